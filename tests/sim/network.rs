@@ -49,7 +49,7 @@ impl Listener for SimListener {
         let name = turmoil::reverse_lookup(from.ip());
         let is_member = name.as_ref().is_some_and(|name| name.starts_with("node"));
         let (is_certified, valid_until, address) = (true, u64::MAX, from.ip().to_string());
-        Ok(SimStream(stream, Peer::known(Identity { name, is_certified, valid_until, is_member, address })))
+        Ok(SimStream(stream, Peer::with_identity(Identity { name, is_certified, valid_until, is_member, address })))
     }
 
     fn peer(stream: &SimStream) -> Peer {

@@ -33,7 +33,7 @@ pub struct RunFacts {
 impl CoverageRequirements {
     /// Describes each unmet requirement. Returns an empty list if the run had enough coverage.
     #[must_use]
-    pub fn unmet(&self, report: &Report, seen: &RunFacts) -> Vec<String> {
+    pub fn unmet(&self, report: &Report, facts: &RunFacts) -> Vec<String> {
         let mut unmet = Vec::new();
         let mut need = |what: &str, least: u64, is: u64| {
             if is < least {
@@ -46,10 +46,10 @@ impl CoverageRequirements {
             need(&format!("{kind} events"), 1, report.seen(kind));
         }
         for (kind, least) in &self.faults {
-            need(&format!("{kind} faults"), *least, seen.faults.get(kind).copied().unwrap_or_default());
+            need(&format!("{kind} faults"), *least, facts.faults.get(kind).copied().unwrap_or_default());
         }
-        need("leader changes", self.leader_changes, seen.leader_changes);
-        if !seen.final_reads {
+        need("leader changes", self.leader_changes, facts.leader_changes);
+        if !facts.final_reads {
             unmet.push("the final reads are not complete".to_owned());
         }
         unmet

@@ -111,8 +111,8 @@ impl History {
 
     /// Records a command that is about to be sent. A retry with the same id, from any client, is the same operation.
     pub fn sent(&mut self, command: &api::Command, at: Moment) -> OperationId {
-        if let Some(known) = self.by_id.get(&command.id) {
-            return *known;
+        if let Some(existing) = self.by_id.get(&command.id) {
+            return *existing;
         }
         let operation = OperationId(self.operations.len());
         let command_bytes = command.encode_to_vec().into_boxed_slice();
@@ -175,6 +175,6 @@ impl History {
 /// Returns whether a received result matches the complete result. Balances may be missing: they are redacted for a
 /// principal that was suspended before the response was sent.
 pub(crate) fn matches_result(received: &api::CommandResult, whole: &api::CommandResult) -> bool {
-    let are_balances_of_it = received.balances.iter().all(|left| whole.balances.contains(left));
-    are_balances_of_it && api::CommandResult { balances: whole.balances.clone(), ..received.clone() } == *whole
+    let balances_match = received.balances.iter().all(|left| whole.balances.contains(left));
+    balances_match && api::CommandResult { balances: whole.balances.clone(), ..received.clone() } == *whole
 }

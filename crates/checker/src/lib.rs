@@ -98,7 +98,7 @@ impl Checker {
         self.report.records += 1;
         self.report.events += events;
         if let Some(operation) = self.history.find(&record.command_id) {
-            self.place(operation, position);
+            self.record_position(operation, position);
         } else if !record.command_id.is_empty() {
             self.report.foreign += 1;
         }
@@ -112,7 +112,7 @@ impl Checker {
         let in_order = !record.events.is_empty() && numbers.eq((found.0..).take(record.events.len()));
         if !in_order || found != expected {
             self.report.add(Violation::Gap { expected, found });
-            self.replay.give_up();
+            self.replay.abandon();
         }
         let backwards =
             position.index < self.last.index || position.term < self.last.term || record.time < self.last_time;
@@ -121,7 +121,7 @@ impl Checker {
         }
     }
 
-    fn place(&mut self, operation: OperationId, position: api::Position) {
+    fn record_position(&mut self, operation: OperationId, position: api::Position) {
         let here = JournalPosition { index: LogIndex(position.index), sequence: Sequence(position.sequence) };
         let recorded = &self.history.operations()[operation.0];
         if recorded.refused {
@@ -131,7 +131,7 @@ impl Checker {
             Some(first) => {
                 let violation = Violation::Doubled { id: recorded.id(), first: first.sequence, second: here.sequence };
                 self.report.add(violation);
-                self.replay.give_up();
+                self.replay.abandon();
             }
             None => self.placed[operation.0] = Some(here),
         }

@@ -23,7 +23,7 @@ pub(crate) fn check_commands(history: &History, placed: &[Option<JournalPosition
     for entry in in_log.chunk_by(|(one, _), (next, _)| one.index == next.index).rev() {
         for &(_, operation) in entry {
             if let Some((answered, _)) = operations[operation].answered
-                && earliest.is_none_or(|(known, _)| answered < known)
+                && earliest.is_none_or(|(acknowledged_so_far, _)| answered < acknowledged_so_far)
             {
                 earliest = Some((answered, operation));
             }
@@ -69,7 +69,7 @@ pub(crate) fn check_reads(history: &History, placed: &[Option<JournalPosition>],
     });
     let linearizable = history.reads().iter().filter(|read| read.level == ReadLevel::Linearizable);
     let reads = linearizable.map(|read| (read.answered, read.position().sequence));
-    let known = HighestByTime::new(answers.chain(reads).collect());
+    let acknowledged_so_far = HighestByTime::new(answers.chain(reads).collect());
 
     let mut later: Vec<(Moment, u64)> =
         commands.filter_map(|(operation, placed)| Some((operation.sent, (*placed)?.sequence.0))).collect();
@@ -83,7 +83,7 @@ pub(crate) fn check_reads(history: &History, placed: &[Option<JournalPosition>],
     for read in history.reads() {
         let saw = read.position().sequence;
         let needed = match read.level {
-            ReadLevel::Linearizable => known.before(read.sent),
+            ReadLevel::Linearizable => acknowledged_so_far.before(read.sent),
             ReadLevel::AtLeast(sequence) => sequence,
             ReadLevel::Stale => 0,
         };

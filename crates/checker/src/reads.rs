@@ -54,9 +54,9 @@ fn difference(saw: &ReadKind, ledger: &Ledger) -> Option<String> {
 }
 
 fn account_difference(saw: &api::GetAccountResponse, ledger: &Ledger) -> Option<String> {
-    let shown = saw.account.as_ref()?;
-    let id = AccountId(shown.account_id);
-    if ledger.account(id).map(state::account).as_ref() != Some(shown) {
+    let returned = saw.account.as_ref()?;
+    let id = AccountId(returned.account_id);
+    if ledger.account(id).map(state::account).as_ref() != Some(returned) {
         return Some(format!("account {id} with the wrong attributes"));
     }
     let balances: Vec<_> = ledger.balances(id).map(state::balance).collect();
@@ -71,13 +71,13 @@ fn account_difference(saw: &api::GetAccountResponse, ledger: &Ledger) -> Option<
 
 fn book_difference(market: MarketId, depth: usize, saw: &api::GetBookResponse, ledger: &Ledger) -> Option<String> {
     let Some(book) = ledger.book(market) else { return Some(format!("market {market}, which does not exist")) };
-    for (side, shown) in [(Side::Buy, &saw.bids), (Side::Sell, &saw.asks)] {
+    for (side, returned) in [(Side::Buy, &saw.bids), (Side::Sell, &saw.asks)] {
         let levels = book.levels(side).take(depth);
         let levels: Vec<_> = levels
             .map(|level| api::BookLevel { price: level.price.0, quantity: level.quantity.0, order_count: level.orders })
             .collect();
-        if levels != *shown {
-            return Some(format!("{side:?} levels of market {market} {shown:?} instead of {levels:?}"));
+        if levels != *returned {
+            return Some(format!("{side:?} levels of market {market} {returned:?} instead of {levels:?}"));
         }
     }
     None

@@ -23,7 +23,7 @@ pub(crate) struct Replay {
     effects: Effects,
     books: Books,
     /// Set once the journal diverges from the replay or has a gap. Nothing after that point can be compared.
-    given_up: bool,
+    abandoned: bool,
 }
 
 impl Replay {
@@ -38,23 +38,23 @@ impl Replay {
 
     /// Returns the current ledger, or `None` if the replay was abandoned.
     pub(crate) fn ledger(&self) -> Option<&Ledger> {
-        (!self.given_up).then_some(&self.ledger)
+        (!self.abandoned).then_some(&self.ledger)
     }
 
     /// Abandons the replay. The caller has already reported the violation.
-    pub(crate) fn give_up(&mut self) {
-        self.given_up = true;
+    pub(crate) fn abandon(&mut self) {
+        self.abandoned = true;
     }
 
     /// Replays the commands of one log entry, and compares the records and the results.
     pub(crate) fn apply(&mut self, group: &[api::Record], history: &History, report: &mut Report) {
-        if self.given_up {
+        if self.abandoned {
             return;
         }
         if let Err(what) = self.compare(group, history, report) {
             let sequence = group.first().and_then(|record| record.position).unwrap_or_default().sequence;
             report.add(Violation::Diverged { sequence: Sequence(sequence), what });
-            self.given_up = true;
+            self.abandoned = true;
         }
     }
 
@@ -121,7 +121,7 @@ impl Replay {
 
     /// Checks the invariants of the final state.
     pub(crate) fn check_end(&self, report: &mut Report) {
-        report.complete = !self.given_up;
+        report.complete = !self.abandoned;
         let Some(ledger) = self.ledger() else { return };
         if let Err(broken) = ledger.check_invariants() {
             report.add(Violation::Invariant { what: broken.to_string() });

@@ -7,7 +7,7 @@ use counterfoil_core::event::{EventBody, RecordView};
 use counterfoil_core::types::{LogIndex, Sequence};
 
 /// The number of violations kept in full. All violations are counted.
-const KEPT_MAX: usize = 20;
+const VIOLATIONS_KEPT_MAX: usize = 20;
 
 /// The state that a node reports once the cluster is idle.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -208,7 +208,7 @@ impl Report {
             _ => {}
         }
         self.violations += 1;
-        if self.kept.len() < KEPT_MAX {
+        if self.kept.len() < VIOLATIONS_KEPT_MAX {
             self.kept.push(violation);
         }
     }

@@ -280,8 +280,8 @@ fn detects_swapped_results() {
     world.history.answered(operations[0], &results[1], at);
     world.history.answered(operations[1], &results[0], at);
     let report = world.check();
-    let told_otherwise = |violation: &Violation| matches!(violation, Violation::WrongResult { .. });
-    assert!(report.violations == 2 && report.kept.iter().all(told_otherwise), "{:#?}", report.kept);
+    let is_wrong_result = |violation: &Violation| matches!(violation, Violation::WrongResult { .. });
+    assert!(report.violations == 2 && report.kept.iter().all(is_wrong_result), "{:#?}", report.kept);
 }
 
 #[test]

@@ -9,7 +9,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
-use counterfoil_http::{Body, READING_MAX};
+use counterfoil_http::{Body, RESPONSE_READ_TIMEOUT};
 use futures::StreamExt as _;
 use http_body_util::{BodyExt as _, StreamBody};
 use hyper::body::Frame;
@@ -40,8 +40,8 @@ const TICKS_THROTTLED: u32 = 6;
 /// The number of ticks between renders of a page that shows elapsed times. Faster updates would be unreadable.
 const TICKS_TIME: u32 = 2;
 /// The lifetime of a stream. It ends, and the browser opens another, before the server would close the connection for
-/// exceeding `READING_MAX`.
-const STREAM_LIFETIME: Duration = Duration::from_secs(READING_MAX.as_secs() / 5 * 4);
+/// exceeding `RESPONSE_READ_TIMEOUT`.
+const STREAM_LIFETIME: Duration = Duration::from_secs(RESPONSE_READ_TIMEOUT.as_secs() / 5 * 4);
 
 /// The state of one update stream.
 #[derive(Debug)]

@@ -379,7 +379,7 @@ mod tests {
     }
 
     #[test]
-    fn notional_is_exact_or_nothing() {
+    fn notional_is_exact_or_none() {
         assert_eq!(notional(Price(18_723), Quantity(100), 0), Some(Amount(1_872_300)));
         assert_eq!(notional(Price(250), Quantity(40), 2), Some(Amount(100)));
         assert_eq!(notional(Price(250), Quantity(1), 2), None, "2.5 units");

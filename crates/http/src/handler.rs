@@ -15,14 +15,14 @@ use tonic::client::Grpc;
 use tonic::codegen::http::Extensions;
 use tower::ServiceExt as _;
 
-use crate::answer::{self, Body};
+use crate::error::HttpError;
 use crate::method::{self, Method, PassThroughCodec, ROOT};
-use crate::refusal::HttpError;
+use crate::response::{self, Body};
 use crate::text::Budget;
 use crate::{Api, Config, Names, Pages, openapi, request};
 
 /// The time allowed for reading a response of any size. A slower client loses its connection.
-pub const READING_MAX: Duration = Duration::from_secs(300);
+pub const RESPONSE_READ_TIMEOUT: Duration = Duration::from_secs(300);
 
 /// The maximum size of a message from the services. It is unlimited here: the services and the JSON conversion have
 /// their own limits.
@@ -44,35 +44,37 @@ impl Handler {
         Self { api, request_bytes_max, names, pages, budget: Budget::default() }
     }
 
-    /// Handles a request. `about` holds the connection's information for the services, and `hang_up` closes the
+    /// Handles a request. `connection_info` holds the connection's information for the services, and `disconnect` closes the
     /// connection.
     pub async fn answer(
         &self,
         request: Request<Incoming>,
-        about: Extensions,
-        hang_up: CancellationToken,
+        connection_info: Extensions,
+        disconnect: CancellationToken,
     ) -> Response<Body> {
-        self.try_respond(request, about, hang_up).await.unwrap_or_else(|refusal| answer::refused(&refusal))
+        self.try_respond(request, connection_info, disconnect)
+            .await
+            .unwrap_or_else(|refusal| response::refused(&refusal))
     }
 
     async fn try_respond(
         &self,
         request: Request<Incoming>,
-        about: Extensions,
-        hang_up: CancellationToken,
+        connection_info: Extensions,
+        disconnect: CancellationToken,
     ) -> Result<Response<Body>, HttpError> {
         self.check_name(&request)?;
         let path = request.uri().path();
         // A request with a JSON body is meant for the API, even if its path is wrong.
         let is_page = !path.starts_with(ROOT) && !request::has_json_body(request.headers());
         if let Some(pages) = self.pages.as_ref().filter(|_| is_page) {
-            return Ok(page(pages.clone(), request, about, hang_up).await);
+            return Ok(page(pages.clone(), request, connection_info, disconnect).await);
         }
         let rpc_path = path.strip_prefix(ROOT).unwrap_or_default();
         if rpc_path == openapi::PATH {
             let is_get = *request.method() == Verb::GET;
             return if is_get {
-                Ok(answer::json(StatusCode::OK, openapi::document()))
+                Ok(response::json(StatusCode::OK, openapi::document()))
             } else {
                 Err(HttpError::method("GET"))
             };
@@ -81,15 +83,15 @@ impl Handler {
         if method.descriptor.is_client_streaming() {
             return Err(HttpError::needs_grpc());
         }
-        self.call(method, request, about, hang_up).await
+        self.call(method, request, connection_info, disconnect).await
     }
 
     async fn call(
         &self,
         method: &'static Method,
         request: Request<Incoming>,
-        about: Extensions,
-        hang_up: CancellationToken,
+        connection_info: Extensions,
+        disconnect: CancellationToken,
     ) -> Result<Response<Body>, HttpError> {
         let metadata = request::metadata(request.headers());
         let (budget, bytes_max) = (self.budget.clone(), self.request_bytes_max);
@@ -102,18 +104,18 @@ impl Handler {
             message.map_err(|refusal| why.set(refusal)).ok()
         };
         let message = futures::stream::once(message).filter_map(std::future::ready);
-        let asked = tonic::Request::from_parts(metadata, about, message);
+        let grpc_request = tonic::Request::from_parts(metadata, connection_info, message);
         let (path, output) = (method.grpc.clone(), method.descriptor.output());
         // If the message was invalid, the services only report that it is missing. Return the original error instead.
         let explain = |status| refused.get().cloned().unwrap_or_else(|| HttpError::from(status));
         // The services are always ready: they refuse excess load instead of applying backpressure.
         let mut api = self.api.clone();
         if method.descriptor.is_server_streaming() {
-            let answers = api.streaming(asked, path, PassThroughCodec).await.map_err(explain)?.into_inner();
-            return Ok(answer::events(output, answers, self.budget.clone()));
+            let answers = api.streaming(grpc_request, path, PassThroughCodec).await.map_err(explain)?.into_inner();
+            return Ok(response::events(output, answers, self.budget.clone()));
         }
-        let answer = api.client_streaming(asked, path, PassThroughCodec).await.map_err(explain)?;
-        answer::message(output, answer.into_inner(), &self.budget, read_in_time(hang_up)).await
+        let answer = api.client_streaming(grpc_request, path, PassThroughCodec).await.map_err(explain)?;
+        response::message(output, answer.into_inner(), &self.budget, start_read_timeout(disconnect)).await
     }
 
     /// Checks that the request's host is one of this node's names, to prevent DNS rebinding.
@@ -130,11 +132,11 @@ impl Handler {
 async fn page(
     pages: Pages,
     mut request: Request<Incoming>,
-    about: Extensions,
-    hang_up: CancellationToken,
+    connection_info: Extensions,
+    disconnect: CancellationToken,
 ) -> Response<Body> {
-    request.extensions_mut().extend(about);
-    let written = read_in_time(hang_up);
+    request.extensions_mut().extend(connection_info);
+    let written = start_read_timeout(disconnect);
     let answer = match pages.oneshot(request).await {
         Ok(answer) => answer,
         Err(never) => match never {},
@@ -160,13 +162,13 @@ fn is_own(host: &str, names: impl Fn() -> Vec<String>) -> bool {
     is_local || names().iter().any(|own| own.eq_ignore_ascii_case(name))
 }
 
-/// Closes the connection unless the returned guard is dropped within [`READING_MAX`].
-fn read_in_time(hang_up: CancellationToken) -> DropGuard {
+/// Closes the connection unless the returned guard is dropped within [`RESPONSE_READ_TIMEOUT`].
+fn start_read_timeout(disconnect: CancellationToken) -> DropGuard {
     let read = CancellationToken::new();
     let guard = read.clone().drop_guard();
     tokio::spawn(async move {
-        if timeout(READING_MAX, read.cancelled()).await.is_err() {
-            hang_up.cancel();
+        if timeout(RESPONSE_READ_TIMEOUT, read.cancelled()).await.is_err() {
+            disconnect.cancel();
         }
     });
     guard

@@ -14,7 +14,7 @@ use prost_reflect::{DescriptorPool, DynamicMessage, FieldDescriptor, Kind, Messa
 use serde_json::Value;
 use serde_path_to_error::Track;
 
-use crate::refusal::HttpError;
+use crate::error::HttpError;
 
 /// The protobuf package of the client API.
 pub const PACKAGE: &str = "counterfoil.v1";

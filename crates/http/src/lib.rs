@@ -2,20 +2,20 @@
 //!
 //! A request is converted to the message that a gRPC client would send (`request`, [`json`], `query`), and passed
 //! in-process to the same services through the same admission control (`handler`, `method`). The response is converted
-//! to JSON or to server-sent events (`answer`), and so are errors (`refusal`). `text` bounds the memory that
+//! to JSON or to server-sent events (`response`), and so are errors (`error`). `text` bounds the memory that
 //! conversions use, and `openapi` generates the OpenAPI document.
 //!
 //! This crate knows messages only by their protobuf descriptors, not by their meaning. [`Config::pages`] serves the
 //! paths outside `/v1/`.
 
-mod answer;
+mod error;
 mod handler;
 pub mod json;
 mod method;
 mod openapi;
 mod query;
-mod refusal;
 mod request;
+mod response;
 mod text;
 
 use std::convert::Infallible;
@@ -40,8 +40,8 @@ use tower::util::BoxCloneSyncService;
 
 use self::handler::Handler;
 
-pub use self::answer::Body;
-pub use self::handler::READING_MAX;
+pub use self::handler::RESPONSE_READ_TIMEOUT;
+pub use self::response::Body;
 use counterfoil_machine as machine;
 
 /// The gRPC services, called in-process.
@@ -117,29 +117,29 @@ where
     S: AsyncRead + AsyncWrite + Connected<ConnectInfo: Clone + Send + Sync + 'static> + Unpin + Send + 'static,
 {
     // Like the gRPC transport, pass the connection information that the services use to authenticate the caller.
-    let mut about = Extensions::new();
-    about.insert(stream.connect_info());
-    let (hang_up, has_request) = (CancellationToken::new(), Arc::new(AtomicBool::new(false)));
-    let (cut, spoken) = (hang_up.clone(), has_request.clone());
+    let mut connection_info = Extensions::new();
+    connection_info.insert(stream.connect_info());
+    let (disconnect, has_request) = (CancellationToken::new(), Arc::new(AtomicBool::new(false)));
+    let (cut, request_flag) = (disconnect.clone(), has_request.clone());
     let service = service_fn(move |request| {
-        spoken.store(true, Ordering::Relaxed);
-        let (handler, about, cut) = (handler.clone(), about.clone(), cut.clone());
-        async move { Ok::<_, Infallible>(handler.answer(request, about, cut).await) }
+        request_flag.store(true, Ordering::Relaxed);
+        let (handler, connection_info, cut) = (handler.clone(), connection_info.clone(), cut.clone());
+        async move { Ok::<_, Infallible>(handler.answer(request, connection_info, cut).await) }
     });
     let builder = builder();
     let mut serving = pin!(builder.serve_connection(TokioIo::new(stream), service));
-    let (mut silence, mut is_over, mut is_known) = (pin!(sleep(IDLE_TIMEOUT)), false, false);
+    let (mut idle_timer, mut is_over, mut is_known) = (pin!(sleep(IDLE_TIMEOUT)), false, false);
     loop {
         tokio::select! {
             // Connection errors concern only the client.
             _ = serving.as_mut() => return,
-            () = hang_up.cancelled() => return,
+            () = disconnect.cancelled() => return,
             () = stop.cancelled(), if !is_over => {
                 is_over = true;
                 serving.as_mut().graceful_shutdown();
             }
             // Check `has_request` here, because `select!` evaluates a precondition only when the wait starts.
-            () = silence.as_mut(), if !is_known => {
+            () = idle_timer.as_mut(), if !is_known => {
                 if !has_request.load(Ordering::Relaxed) {
                     return;
                 }

@@ -13,7 +13,7 @@ use crate::method::{Method, ROOT, methods};
 /// The document's path, relative to [`ROOT`].
 pub const PATH: &str = "openapi.json";
 
-const ABOUT: &str = "Amounts, prices and quantities are integers in the smallest unit. 64-bit fields are strings, but \
+const API_DESCRIPTION: &str = "Amounts, prices and quantities are integers in the smallest unit. 64-bit fields are strings, but \
     requests may also use numbers. Zero, false and empty values are omitted. Requests may use the field names of the \
     .proto files, and may give 16-byte ids in hexadecimal or as UUIDs.";
 
@@ -38,7 +38,7 @@ fn describe() -> Value {
     }
     json!({
         "openapi": "3.1.0",
-        "info": { "title": "Counterfoil", "version": env!("CARGO_PKG_VERSION"), "description": ABOUT },
+        "info": { "title": "Counterfoil", "version": env!("CARGO_PKG_VERSION"), "description": API_DESCRIPTION },
         "servers": [{ "url": "/" }],
         "security": [{}, { "token": [] }],
         "paths": paths,
@@ -97,11 +97,11 @@ fn add_parameters(message: &MessageDescriptor, before: &str, comments: &Comments
 }
 
 /// Adds `description` to a JSON object, unless it is empty.
-fn described(mut thing: Value, description: &str) -> Value {
+fn described(mut object: Value, description: &str) -> Value {
     if !description.is_empty() {
-        thing["description"] = description.into();
+        object["description"] = description.into();
     }
-    thing
+    object
 }
 
 fn reference(name: &str) -> Value {
@@ -143,9 +143,9 @@ fn enum_schema(kind: &EnumDescriptor, comments: &Comments) -> Value {
     let file = kind.parent_file();
     let mut description = comments.of(&file, kind.path());
     for value in kind.values() {
-        let said = comments.of(&file, value.path());
-        if !said.is_empty() {
-            description = format!("{description}\n- `{}`: {said}", value.name());
+        let comment = comments.of(&file, value.path());
+        if !comment.is_empty() {
+            description = format!("{description}\n- `{}`: {comment}", value.name());
         }
     }
     let names: Vec<_> = kind.values().map(|value| value.name().to_owned()).collect();

@@ -3,8 +3,8 @@
 use prost_reflect::{Kind, MessageDescriptor};
 use serde_json::{Map, Value};
 
+use crate::error::HttpError;
 use crate::json::field;
-use crate::refusal::HttpError;
 
 /// Parses query parameters. A repeated parameter forms a list, and a dotted name addresses a nested field.
 ///

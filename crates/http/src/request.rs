@@ -18,8 +18,8 @@ use serde_json::Value;
 use tokio::time::timeout;
 use tonic::metadata::MetadataMap;
 
+use crate::error::HttpError;
 use crate::method::Method;
-use crate::refusal::HttpError;
 use crate::text::{Budget, Reservation};
 use crate::{json, query};
 
@@ -35,7 +35,7 @@ const DRAIN_FACTOR: usize = 4;
 const OBJECTS_MAX: usize = 100_000;
 
 /// The headers that are passed on to the services.
-const PASSED_ON: [&str; 5] =
+const FORWARDED_HEADERS: [&str; 5] =
     ["authorization", "grpc-timeout", "traceparent", "counterfoil-cluster-id", "counterfoil-ledger-id"];
 
 /// The header in which a reconnecting browser sends its position in a stream.
@@ -45,7 +45,8 @@ const FROM: &str = "from_sequence";
 
 /// Returns the headers for the services as gRPC metadata.
 pub fn metadata(headers: &HeaderMap) -> MetadataMap {
-    let passed = PASSED_ON.iter().filter_map(|name| Some((HeaderName::from_static(name), headers.get(*name)?.clone())));
+    let passed =
+        FORWARDED_HEADERS.iter().filter_map(|name| Some((HeaderName::from_static(name), headers.get(*name)?.clone())));
     MetadataMap::from_headers(passed.collect())
 }
 

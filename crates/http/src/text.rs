@@ -10,7 +10,7 @@ use bytes::Bytes;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 use tokio_util::sync::DropGuard;
 
-use crate::refusal::HttpError;
+use crate::error::HttpError;
 use counterfoil_machine as machine;
 
 /// The total size of requests and responses held at one time: several of the largest.
@@ -18,7 +18,7 @@ const BYTES_MAX: usize = 256 << 20;
 /// Messages larger than this are converted on the blocking pool.
 const LARGE: usize = 64 << 10;
 /// The maximum number of concurrent large conversions. Further ones wait.
-const LARGE_AT_ONCE: usize = 2;
+const LARGE_CONVERSIONS_MAX: usize = 2;
 
 /// The shared budget. Cheap to clone.
 #[derive(Debug, Clone)]
@@ -32,7 +32,7 @@ pub type Reservation = OwnedSemaphorePermit;
 
 impl Default for Budget {
     fn default() -> Self {
-        Self { bytes: Arc::new(Semaphore::new(BYTES_MAX)), large: Arc::new(Semaphore::new(LARGE_AT_ONCE)) }
+        Self { bytes: Arc::new(Semaphore::new(BYTES_MAX)), large: Arc::new(Semaphore::new(LARGE_CONVERSIONS_MAX)) }
     }
 }
 

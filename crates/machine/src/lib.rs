@@ -153,7 +153,7 @@ pub fn turns() -> Option<Rc<dyn Turns>> {
 }
 
 /// Sleeps the current thread for `time`.
-pub fn rest(time: Duration) {
+pub fn sleep(time: Duration) {
     match turns() {
         None => std::thread::sleep(time),
         Some(turns) => drop(turns.wait(Some(time))),

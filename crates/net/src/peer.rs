@@ -25,7 +25,7 @@ pub struct Identity {
 impl Peer {
     /// Creates a peer whose identity is already known.
     #[must_use]
-    pub fn known(identity: Identity) -> Self {
+    pub fn with_identity(identity: Identity) -> Self {
         Self(Arc::new(identity.into()))
     }
 

@@ -50,7 +50,7 @@ pub fn dial_tls(credentials: Credentials) -> Dial {
 /// # Errors
 /// Returns a [`TlsError`] if the file is unreadable or invalid.
 pub fn dial_uncertified(authority: &Path) -> Result<Dial, TlsError> {
-    let client = credentials::trusting(authority)?;
+    let client = credentials::config_without_client_cert(authority)?;
     Ok(dial_by(move || Arc::clone(&client)))
 }
 

@@ -87,7 +87,7 @@ pub struct Node {
     /// Keeps alive the weak references through which certificate checks look up the members.
     _members: Arc<Replica>,
     // Holds the lock on the data directory until the node is dropped.
-    _folder: DataDir,
+    _locked_dir: DataDir,
 }
 
 impl Node {
@@ -140,7 +140,7 @@ impl Node {
         if config.node.is_identified_by_host() {
             own_id::renew(&mut config, &mut store, peers_of).await?;
         }
-        let Store { folder, log, log_writer, engine, persister, repair, corrupt_history } = store;
+        let Store { directory, log, log_writer, engine, persister, repair, corrupt_history } = store;
         if corrupt_history {
             faults.tolerate_corrupt_history();
         }
@@ -150,7 +150,7 @@ impl Node {
         parts.thread("persister", move || persister.run())?;
         parts.thread("apply", move || apply_body.run())?;
 
-        let identity = folder.identity.ok_or(NodeError::Ended("recovery"))?;
+        let identity = directory.identity.ok_or(NodeError::Ended("recovery"))?;
         let others = peers_of(identity)?;
         let replica = Replica::open(others.clone(), log, apply, repair).await?;
         if config.node.is_identified_by_host() {
@@ -173,14 +173,14 @@ impl Node {
             readers,
             faults: faults.clone(),
             config: server_config(&config, open_files),
-            disk: DiskSpace { disk: disk.clone(), folder: config.node.data_dir.clone() },
+            disk: DiskSpace { disk: disk.clone(), directory: config.node.data_dir.clone() },
             log_filter: telemetry::change_filter,
             tracer,
         })?;
         // Hand out weak references only: otherwise the replica would keep itself alive through its connections.
         let members = Arc::new(replica.clone());
         if let Some(nodes) = &links.nodes {
-            nodes.admit_only(links::member_hosts(&config, Arc::downgrade(&members)));
+            nodes.restrict_to_hosts(links::member_hosts(&config, Arc::downgrade(&members)));
         }
         let credentials: Vec<_> = links.nodes.iter().chain(&links.clients).cloned().collect();
         let certificates = links.clients.clone();
@@ -217,7 +217,7 @@ impl Node {
             backup_manager,
             ended: tokio::sync::Mutex::new(ended),
             _members: members,
-            _folder: folder,
+            _locked_dir: directory,
         })
     }
 

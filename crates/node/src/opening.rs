@@ -21,7 +21,7 @@ use counterfoil_store::identity::{self, ClusterId, DataDir, DiskId, Identity, No
 use counterfoil_store::journal::{self, CorruptBlock};
 use counterfoil_store::log::{Log, LogOptions, LogWriter};
 use counterfoil_store::persister::Persister;
-use counterfoil_store::repair::{self, Damage, RepairHistory, Scope, Stage};
+use counterfoil_store::repair::{self, CorruptionReport, RepairHistory, Scope, Stage};
 use counterfoil_store::vote::{self, VoteCopy};
 use counterfoil_store::{self as store, Disk, Position, StoreError, backup};
 
@@ -31,7 +31,7 @@ const ROUNDS_MAX: usize = 3;
 
 /// The opened and recovered contents of the data directory.
 pub(crate) struct Store {
-    pub folder: DataDir,
+    pub directory: DataDir,
     pub log: Log,
     pub log_writer: LogWriter,
     pub engine: Engine,
@@ -63,7 +63,7 @@ struct OpenFailure {
 /// A way to repair the directory.
 enum Remedy {
     RepairBlocks(Vec<CorruptBlock>, BTreeMap<u64, Node>),
-    Repair(Damage),
+    Repair(CorruptionReport),
 }
 
 /// The progress of block-level journal repair.
@@ -134,8 +134,8 @@ fn open_store(
     let dir: &Path = &config.node.data_dir;
     backup::restore::ensure_no_unfinished_restore(&disk, dir)?;
     let node = NodeId(config.node.id);
-    let mut folder = DataDir::open(&disk, dir)?;
-    folder.check(cluster, node)?;
+    let mut directory = DataDir::open(&disk, dir)?;
+    directory.check(cluster, node)?;
     // Do this first: on a full disk, even opening the log would fail.
     store::remove_unfinished(&disk, dir)?;
     // Do not discard an intact log and state because no peer could supply old blocks. The next startup retries.
@@ -144,19 +144,19 @@ fn open_store(
     let mut history = repair::resume_repair(&disk, dir, repair::read(&disk, dir)?, opening.segment_bytes())?;
     let mut rounds = 0;
     loop {
-        let broken = match opening.open(&mut folder, &history) {
+        let broken = match opening.open(&mut directory, &history) {
             Ok((log, log_writer, engine, persister)) => {
                 let repair = Repair::new(disk, dir, history);
                 // After a failed block repair, the corruption is not tolerated, because peers may still have the
                 // blocks: reading a corrupt block stops the node, and the next startup retries the repair.
                 let corrupt_history = !opening.fail_on_corruption && block_repair != BlockRepair::Failed;
-                let store = Store { folder, log, log_writer, engine, persister, repair, corrupt_history };
+                let store = Store { directory, log, log_writer, engine, persister, repair, corrupt_history };
                 return Ok(OpenOutcome::Ready(Box::new(store)));
             }
             Err(broken) => broken,
         };
         rounds += 1;
-        if rounds > ROUNDS_MAX || folder.identity.is_none() || !is_lost(&broken.error) {
+        if rounds > ROUNDS_MAX || directory.identity.is_none() || !is_lost(&broken.error) {
             return Err(broken.error.into());
         }
         let (error, suspected) = (broken.error.clone(), broken.suspected);
@@ -195,7 +195,7 @@ impl Opening<'_> {
 
     fn open(
         &self,
-        folder: &mut DataDir,
+        directory: &mut DataDir,
         history: &RepairHistory,
     ) -> Result<(Log, LogWriter, Engine, Persister), Box<OpenFailure>> {
         let in_log = |error| Box::new(OpenFailure { scope: Scope::Log, log: None, suspected: false, error });
@@ -203,13 +203,13 @@ impl Opening<'_> {
             segment_bytes: self.segment_bytes(),
             cache_bytes: (self.config.store.log_cache_mib << 20) as usize,
             // A directory that was used before must have a log. A missing log means a lost vote, not a fresh start.
-            create: folder.identity.is_none(),
+            create: directory.identity.is_none(),
             vote_copy: Some(VoteCopy { path: self.dir().join(vote::FILE_NAME), newer: is_newer_vote }),
             disk: self.disk.clone(),
             ..LogOptions::default()
         };
         let (log, log_writer) = Log::open(&self.dir().join("log"), options).map_err(in_log)?;
-        folder.claim(self.cluster, NodeId(self.config.node.id), DiskId::random()).map_err(in_log)?;
+        directory.claim(self.cluster, NodeId(self.config.node.id), DiskId::random()).map_err(in_log)?;
         let bounds = log.bounds();
         // During a log repair, an empty log does not mean that history starts here: the state covers earlier entries.
         let empty = bounds.last.is_none() && keeps_state(history);
@@ -248,13 +248,13 @@ impl Opening<'_> {
             tracing::error!(damage = %error, "{reason}");
             Ok(None)
         };
-        let whole = log.as_ref().map(|(log, _)| log);
-        let known = others(&self.disk, &self.dir().join("snapshots"), whole, self.config.node.id)?;
+        let intact_log = log.as_ref().map(|(log, _)| log);
+        let stored_members = others(&self.disk, &self.dir().join("snapshots"), intact_log, self.config.node.id)?;
         // A joining node with no stored membership is still waiting to be added, so other voters exist. If it had
         // become the only voter, it would have stored that membership.
-        let waits = known.is_none() && self.config.cluster.join;
-        let others = known.unwrap_or_else(|| self.configured_others());
-        if !others.values().any(|(_, votes)| *votes) && !waits {
+        let is_joining = stored_members.is_none() && self.config.cluster.join;
+        let others = stored_members.unwrap_or_else(|| self.configured_others());
+        if !others.values().any(|(_, votes)| *votes) && !is_joining {
             return stop("the data directory is corrupt, and there is no other voter to repair it from");
         }
         if may_repair_blocks && log.is_some() && history.mark.is_none() {
@@ -266,7 +266,7 @@ impl Opening<'_> {
                 )));
             }
         }
-        let vote = match whole {
+        let vote = match intact_log {
             Some(log) => log.vote(),
             None => match vote::read(&self.disk, &self.dir().join(vote::FILE_NAME)) {
                 Ok(vote) => vote,
@@ -281,8 +281,8 @@ impl Opening<'_> {
             );
         };
         // A log that was recreated during this repair does not show what was acknowledged before.
-        let last = whole.and_then(|log| log.bounds().last).filter(|_| history.mark.is_none());
-        Ok(Some(Remedy::Repair(Damage { scope, cause: error.to_string(), vote, last })))
+        let last = intact_log.and_then(|log| log.bounds().last).filter(|_| history.mark.is_none());
+        Ok(Some(Remedy::Repair(CorruptionReport { scope, cause: error.to_string(), vote, last })))
     }
 
     /// Returns the other members according to the configuration.

@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use crate::config::Config;
 use crate::error::NodeError;
 use crate::opening::Store;
-use counterfoil_replication::membership::succession::{DISCOVER_EVERY, succeeds};
+use counterfoil_replication::membership::succession::{DISCOVER_EVERY, is_successor_of};
 use counterfoil_replication::{Node, Peers, Replica};
 use counterfoil_store::identity::{self, Identity, NodeId};
 use counterfoil_store::{Disk, StoreError};
@@ -19,7 +19,7 @@ use counterfoil_store::{Disk, StoreError};
 pub fn adopt_stored_id(config: &mut Config, disk: &Disk) -> Result<(), StoreError> {
     if config.node.is_identified_by_host()
         && let Some(stored) = identity::read(disk, &config.node.data_dir)?
-        && succeeds(stored.node.0, config.node.id)
+        && is_successor_of(stored.node.0, config.node.id)
     {
         config.node.id = stored.node.0;
     }
@@ -34,11 +34,11 @@ pub(crate) async fn renew(
 ) -> Result<(), NodeError> {
     let bounds = store.log.bounds();
     let is_pristine = store.log.vote().is_none() && bounds.last.is_none() && bounds.purged.is_none();
-    let Some(identity) = store.folder.identity.filter(|_| is_pristine) else { return Ok(()) };
-    config.node.id = peers(identity)?.id_to_take(&others(config)).await;
+    let Some(identity) = store.directory.identity.filter(|_| is_pristine) else { return Ok(()) };
+    config.node.id = peers(identity)?.discover_own_id(&others(config)).await;
     let new = config.node.id;
     if new != identity.node.0 {
-        store.folder.renumber(NodeId(new))?;
+        store.directory.renumber(NodeId(new))?;
     }
     if config.is_successor() {
         tracing::warn!(
@@ -52,7 +52,7 @@ pub(crate) async fn renew(
 /// Stops the node if its id turns out to be taken. The nodes that know this may have been down when it started.
 pub(crate) async fn watch(peers: Peers, replica: Replica, others: BTreeMap<u64, Node>) -> Result<(), NodeError> {
     while replica.status().members.is_empty() {
-        if peers.id_to_take(&others).await != peers.me() {
+        if peers.discover_own_id(&others).await != peers.me() {
             return Err(NodeError::IdUsed(peers.me()));
         }
         tokio::time::sleep(DISCOVER_EVERY).await;

@@ -3,7 +3,7 @@
 
 use std::collections::BTreeSet;
 
-use counterfoil_replication::backup::restore::found;
+use counterfoil_replication::backup::restore::create_cluster;
 use counterfoil_replication::membership::recover::Survivor;
 use counterfoil_replication::{Fault, Node};
 use counterfoil_store::backup::check::survey;
@@ -171,7 +171,7 @@ impl<'a> Restore<'a> {
         let (used, restored) = result.map_err(|error| self.with_newest(error))?;
         let plan = used.plan_among(&self.catalogue, &self.goal)?;
         let node = (NodeId(config.node.id), self.node.clone());
-        found(dir, &restored, cluster, node, config.store.log_segment_mib << 20)?;
+        create_cluster(dir, &restored, cluster, node, config.store.log_segment_mib << 20)?;
         Ok(RestoreReport::new(&plan, Point { sequence: restored.sequence, time: restored.time }, Some(restored)))
     }
 
@@ -211,7 +211,7 @@ impl Recovery {
             return Err(RestoreError::Setting { key: "node.data_dir", reason });
         }
         // With the old name, the old nodes would take this node back, including what it acknowledges from now on.
-        if identity.cluster == cluster && survivor.broken_off != Some(cluster) {
+        if identity.cluster == cluster && survivor.interrupted_cluster != Some(cluster) {
             let reason = "the data directory already belongs to this cluster; a recovery needs a new name".to_owned();
             return Err(RestoreError::Setting { key: "cluster.name", reason });
         }
@@ -223,7 +223,7 @@ impl Recovery {
     /// # Errors
     /// Returns an error if the data directory cannot be written.
     pub fn run(self) -> Result<(), RestoreError> {
-        Ok(self.survivor.found(self.cluster, self.node)?)
+        Ok(self.survivor.create_cluster(self.cluster, self.node)?)
     }
 }
 

@@ -56,7 +56,8 @@ impl Tasks {
         body: impl FnOnce() -> Result<(), E> + Send + 'static,
     ) -> Result<(), NodeError> {
         let (done, waits) = oneshot::channel();
-        let end = ExitGuard { name, told: false, ended: self.ended.clone(), stopping: self.stopping.clone(), done };
+        let end =
+            ExitGuard { name, signalled: false, ended: self.ended.clone(), stopping: self.stopping.clone(), done };
         machine::spawn(name, move || end.report(body().map_err(Into::into)))
             .map_err(|source| NodeError::Thread { name, source })?;
         self.threads.lock().expect("the lock is not poisoned").push((name, waits));
@@ -111,10 +112,10 @@ impl Tasks {
         self.tasks.lock().expect("the lock is not poisoned").push(task);
     }
 
-    /// Waits up to `at_most` for the tasks named in `told` to finish, then aborts all remaining tasks.
-    pub async fn wait_tasks(&self, told: &[&str], at_most: Duration) {
+    /// Waits up to `at_most` for the tasks named in `signalled` to finish, then aborts all remaining tasks.
+    pub async fn wait_tasks(&self, signalled: &[&str], at_most: Duration) {
         let mut tasks = std::mem::take(&mut *self.tasks.lock().expect("the lock is not poisoned"));
-        let (ending, others): (Vec<_>, Vec<_>) = tasks.drain(..).partition(|task| told.contains(&task.name));
+        let (ending, others): (Vec<_>, Vec<_>) = tasks.drain(..).partition(|task| signalled.contains(&task.name));
         let deadline = tokio::time::Instant::now() + at_most;
         for mut task in ending {
             if tokio::time::timeout_at(deadline, &mut task.watch).await.is_err() {
@@ -144,7 +145,7 @@ impl Tasks {
 /// Reports a thread's exit, even if the thread panicked.
 struct ExitGuard {
     name: &'static str,
-    told: bool,
+    signalled: bool,
     ended: mpsc::Sender<NodeError>,
     stopping: CancellationToken,
     done: oneshot::Sender<()>,
@@ -152,7 +153,7 @@ struct ExitGuard {
 
 impl ExitGuard {
     fn report(mut self, result: Result<(), NodeError>) {
-        self.told = true;
+        self.signalled = true;
         if let Err(error) = result {
             let _ = self.ended.try_send(error);
         } else if !self.stopping.is_cancelled() {
@@ -163,7 +164,7 @@ impl ExitGuard {
 
 impl Drop for ExitGuard {
     fn drop(&mut self) {
-        if !self.told {
+        if !self.signalled {
             let _ = self.ended.try_send(NodeError::Ended(self.name));
         }
         // `done` is dropped with `self`, which wakes its receiver.

@@ -120,8 +120,8 @@ enum Step {
 }
 
 impl ApplyInner {
-    /// Waits for the next step. Returns `Step::Idle` if no work arrives within `rest`.
-    fn next(&self, rest: Duration) -> Step {
+    /// Waits for the next step. Returns `Step::Idle` if no work arrives within `idle_timeout`.
+    fn next(&self, idle_timeout: Duration) -> Step {
         let mut waiting = self.lock();
         loop {
             let reads_first = waiting.job_done && !waiting.reads.is_empty();
@@ -137,9 +137,9 @@ impl ApplyInner {
             if waiting.closed {
                 return Step::Closed;
             }
-            let (back, told) = self.wake.wait_for(&self.waiting, waiting, rest);
+            let (back, notified) = self.wake.wait_for(&self.waiting, waiting, idle_timeout);
             waiting = back;
-            if !told && waiting.jobs.is_empty() && waiting.reads.is_empty() && !waiting.closed {
+            if !notified && waiting.jobs.is_empty() && waiting.reads.is_empty() && !waiting.closed {
                 return Step::Idle;
             }
         }
@@ -234,8 +234,8 @@ impl ApplyThread {
         // not, and may keep arriving indefinitely.
         let mut since = Instant::now();
         loop {
-            let rest = self.engine.rest();
-            match self.shared.next(rest.saturating_sub(since.elapsed())) {
+            let idle_timeout = self.engine.idle_timeout();
+            match self.shared.next(idle_timeout.saturating_sub(since.elapsed())) {
                 Step::Job(job) => {
                     let applies = matches!(job, Job::Entries(..));
                     self.run_job(job)?;
@@ -247,7 +247,7 @@ impl ApplyThread {
                 Step::Idle => {}
                 Step::Closed => return Ok(()),
             }
-            if since.elapsed() >= rest {
+            if since.elapsed() >= idle_timeout {
                 self.engine.idle()?;
                 since = Instant::now();
             }
@@ -277,11 +277,11 @@ impl ApplyThread {
                 Ok(())
             }
             Job::Install(received, done) => {
-                let told = received.checkpoint().membership.clone();
+                let notified = received.checkpoint().membership.clone();
                 let result = self.engine.install(*received).map_err(Fault::Store);
                 // Raft continues with the membership it was given. A mismatch here would only show after a restart.
                 debug_assert!(
-                    result.is_err() || self.engine.applied().membership == told,
+                    result.is_err() || self.engine.applied().membership == notified,
                     "the applied membership must match the snapshot"
                 );
                 let result = result

@@ -66,7 +66,7 @@ pub enum Fault {
 pub struct FaultCell {
     cell: watch::Sender<Option<Fault>>,
     /// Whether the journal is known to be corrupt and there is no node to repair it from.
-    bears_damage: Arc<AtomicBool>,
+    tolerates_corruption: Arc<AtomicBool>,
 }
 
 impl FaultCell {
@@ -84,7 +84,7 @@ impl FaultCell {
     /// Reports an error from reading the event history. [Tolerated](Self::tolerate_corrupt_history) corruption is not a
     /// fault.
     pub fn report_read_error(&self, error: StoreError) {
-        if !(error.is_corruption() && self.bears_damage.load(Ordering::Relaxed)) {
+        if !(error.is_corruption() && self.tolerates_corruption.load(Ordering::Relaxed)) {
             self.report(Fault::Store(error));
         }
     }
@@ -92,7 +92,7 @@ impl FaultCell {
     /// Keeps the node running although part of its history is corrupt. There is no other node to repair it from, so the
     /// node would otherwise stop every time a client reads that part.
     pub fn tolerate_corrupt_history(&self) {
-        self.bears_damage.store(true, Ordering::Relaxed);
+        self.tolerates_corruption.store(true, Ordering::Relaxed);
     }
 
     /// Returns the fault, if one was reported.

@@ -13,12 +13,12 @@ use counterfoil_machine as machine;
 const GRANTED_ONE_IN: u64 = 4;
 
 /// Decides at random whether to fake a follower's acknowledgements.
-pub(crate) fn is_granted() -> bool {
+pub(crate) fn should_fake_acknowledgements() -> bool {
     machine::random().is_multiple_of(GRANTED_ONE_IN)
 }
 
 /// Returns fake responses that acknowledge every request.
-pub(crate) fn has_everything<'s>(
+pub(crate) fn fake_acknowledgements<'s>(
     requests: impl Stream<Item = AppendEntriesRequest<TypeConfig>> + Send + 's,
 ) -> BoxStream<'s, Result<StreamAppendResult<TypeConfig>, RPCError<TypeConfig>>> {
     let last = |request: AppendEntriesRequest<TypeConfig>| {

@@ -21,16 +21,16 @@ pub struct Principals(Arc<PrincipalsInner>);
 
 #[derive(Debug, Default)]
 struct PrincipalsInner {
-    known: RwLock<PrincipalTable>,
+    principal_table: RwLock<PrincipalTable>,
     /// The current policy. Also signals every change of permissions.
-    measure: watch::Sender<AccessPolicy>,
+    access_policy: watch::Sender<AccessPolicy>,
 }
 
 /// The cluster-wide settings against which requests are checked.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct AccessPolicy {
     /// Whether access control is enabled.
-    pub asks: bool,
+    pub enforced: bool,
     /// The feature level. Requests that need a higher level are not accepted yet.
     pub level: u32,
     /// A counter that increases whenever any principal's permissions change.
@@ -39,7 +39,7 @@ pub struct AccessPolicy {
 
 impl Default for AccessPolicy {
     fn default() -> Self {
-        Self { asks: false, level: LEVEL_FIRST, changes: 0 }
+        Self { enforced: false, level: LEVEL_FIRST, changes: 0 }
     }
 }
 
@@ -70,7 +70,7 @@ impl PrincipalTable {
         self.tokens.extend(entry.tokens().map(|token| (token.id, id)));
         self.names.insert(entry.principal.name, id);
         match self.entries.get_mut(id.0 as usize - 1) {
-            Some(known) => *known = entry,
+            Some(principal_table) => *principal_table = entry,
             // New principals arrive in id order.
             None => self.entries.push(entry),
         }
@@ -78,87 +78,87 @@ impl PrincipalTable {
 }
 
 impl Principals {
-    fn known(&self) -> RwLockReadGuard<'_, PrincipalTable> {
-        self.0.known.read().unwrap_or_else(PoisonError::into_inner)
+    fn principal_table(&self) -> RwLockReadGuard<'_, PrincipalTable> {
+        self.0.principal_table.read().unwrap_or_else(PoisonError::into_inner)
     }
 
     /// Copies the changes from the engine's state.
     pub(crate) fn follow(&self, engine: &mut Engine) {
         let changed = engine.take_changed_principals();
-        let (asks, level) = (engine.ledger().access_control_enabled(), engine.ledger().feature_level());
-        let now = self.measure();
-        if changed.is_empty() && (now.asks, now.level) == (asks, level) {
+        let (enforced, level) = (engine.ledger().access_control_enabled(), engine.ledger().feature_level());
+        let now = self.access_policy();
+        if changed.is_empty() && (now.enforced, now.level) == (enforced, level) {
             return;
         }
         {
-            let mut known = self.0.known.write().unwrap_or_else(PoisonError::into_inner);
-            changed.into_iter().for_each(|entry| known.put(entry));
+            let mut principal_table = self.0.principal_table.write().unwrap_or_else(PoisonError::into_inner);
+            changed.into_iter().for_each(|entry| principal_table.put(entry));
         }
-        self.0.measure.send_replace(AccessPolicy { asks, level, changes: now.changes + 1 });
+        self.0.access_policy.send_replace(AccessPolicy { enforced, level, changes: now.changes + 1 });
     }
 
     /// Returns the settings against which requests are currently checked.
     #[must_use]
-    pub fn measure(&self) -> AccessPolicy {
-        *self.0.measure.borrow()
+    pub fn access_policy(&self) -> AccessPolicy {
+        *self.0.access_policy.borrow()
     }
 
     /// Subscribes to changes of those settings and of permissions.
     #[must_use]
     pub fn changes(&self) -> watch::Receiver<AccessPolicy> {
-        self.0.measure.subscribe()
+        self.0.access_policy.subscribe()
     }
 
     /// Returns the id of the named principal, or zero if it was never granted anything.
     #[must_use]
     pub fn id_of(&self, name: PrincipalName) -> PrincipalId {
-        self.known().names.get(&name).copied().unwrap_or_default()
+        self.principal_table().names.get(&name).copied().unwrap_or_default()
     }
 
     /// Returns the principal with this id.
     #[must_use]
     pub fn get(&self, id: PrincipalId) -> Option<PrincipalEntry> {
-        self.known().get(id).cloned()
+        self.principal_table().get(id).cloned()
     }
 
     /// Returns the principal with this name.
     #[must_use]
     pub fn named(&self, name: PrincipalName) -> Option<PrincipalEntry> {
-        self.known().named(name).cloned()
+        self.principal_table().named(name).cloned()
     }
 
     /// Returns whether a principal has a permission, directly or through a group.
     #[must_use]
     pub fn may(&self, name: PrincipalName, right: Right) -> bool {
-        let known = self.known();
-        known.named(name).is_some_and(|entry| entry.may(right, |id| known.get(id)))
+        let principal_table = self.principal_table();
+        principal_table.named(name).is_some_and(|entry| entry.may(right, |id| principal_table.get(id)))
     }
 
     /// Like [`Self::may`], by principal id.
     #[must_use]
-    pub fn may_by_id(&self, id: PrincipalId, right: Right) -> bool {
-        let known = self.known();
-        known.get(id).is_some_and(|entry| entry.may(right, |id| known.get(id)))
+    pub fn has_permission_by_id(&self, id: PrincipalId, right: Right) -> bool {
+        let principal_table = self.principal_table();
+        principal_table.get(id).is_some_and(|entry| entry.may(right, |id| principal_table.get(id)))
     }
 
     /// Returns whether a principal has `role` for at least one plant.
     #[must_use]
     pub fn has_role_in_any_plant(&self, name: PrincipalName, role: Role) -> bool {
-        let known = self.known();
-        known.named(name).is_some_and(|entry| entry.has_role_in_any_plant(role, |id| known.get(id)))
+        let principal_table = self.principal_table();
+        principal_table.named(name).is_some_and(|entry| entry.has_role_in_any_plant(role, |id| principal_table.get(id)))
     }
 
     /// Returns whether a principal has any role and is not suspended.
     #[must_use]
-    pub fn may_anything(&self, name: PrincipalName) -> bool {
-        self.known().named(name).is_some_and(|entry| !entry.is_suspended() && entry.roles().next().is_some())
+    pub fn has_any_role(&self, name: PrincipalName) -> bool {
+        self.principal_table().named(name).is_some_and(|entry| !entry.is_suspended() && entry.roles().next().is_some())
     }
 
     /// Returns a token and the name of the principal that it authenticates.
     #[must_use]
     pub fn token(&self, id: CommandId) -> Option<(PrincipalName, Token)> {
-        let known = self.known();
-        let entry = known.get(*known.tokens.get(&id)?)?;
+        let principal_table = self.principal_table();
+        let entry = principal_table.get(*principal_table.tokens.get(&id)?)?;
         Some((entry.principal.name, *entry.token(id)?))
     }
 }

@@ -132,7 +132,7 @@ impl Replica {
     pub async fn open(peers: Peers, log: Log, apply: ApplyHandle, repair: Repair) -> Result<Self, Fault> {
         let stopped = |error: &dyn std::fmt::Display| Fault::Raft(error.to_string());
         let mut config = peers.config().to_raft().map_err(|error| stopped(&error))?;
-        config.enable_elect = !repair.stands();
+        config.enable_elect = !repair.is_in_progress();
         let config = Arc::new(config);
         peers.send_from(&log);
         let log_store = LogStore::new(log.clone(), apply.faults().clone());
@@ -219,28 +219,28 @@ impl Replica {
         let permit = self.shared.in_flight.clone().try_acquire_many_owned(units);
         let permit = permit.map_err(|_| ProposeError::Overloaded)?;
 
-        let (responder, answer) = ProgressResponder::complete_only();
+        let (responder, reply) = ProgressResponder::complete_only();
         let write = self.shared.raft.client_write_ff(ProposalBytes::new(&proposal), Some(responder));
         // Queueing only waits if openraft's queue is full, which the limit above prevents. So one poll is enough,
         // provided that tokio's cooperative budget does not interrupt it.
         match unconstrained(write).now_or_never() {
-            Some(Ok(())) => Ok(Pending(Box::pin(self.clone().answer(answer, term, permit)))),
+            Some(Ok(())) => Ok(Pending(Box::pin(self.clone().reply(reply, term, permit)))),
             Some(Err(_)) => Err(ProposeError::ShuttingDown),
             None => Err(ProposeError::Overloaded),
         }
     }
 
     /// Waits for a proposal's result, for as long as this node can still learn it.
-    async fn answer(
+    async fn reply(
         self,
-        answer: oneshot::Receiver<ClientWriteResult<TypeConfig>>,
+        reply: oneshot::Receiver<ClientWriteResult<TypeConfig>>,
         term: Term,
         permit: OwnedSemaphorePermit,
     ) -> Result<Applied, ProposeError> {
         let _permit = permit;
         tokio::select! {
             biased;
-            answer = answer => match answer {
+            reply = reply => match reply {
                 Ok(Ok(response)) => response.data.0.ok_or(ProposeError::Unavailable),
                 Ok(Err(error)) => Err(self.rejected(error)),
                 Err(_) => Err(ProposeError::ShuttingDown),

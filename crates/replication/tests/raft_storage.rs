@@ -89,10 +89,10 @@ struct Builder;
 
 impl StoreBuilder<TypeConfig, LogStore, Gapless, StoreGuard> for Builder {
     async fn build(&self) -> Result<(StoreGuard, LogStore, Gapless), StorageError<TypeConfig>> {
-        let folder = tempfile::tempdir().unwrap();
+        let temp_dir = tempfile::tempdir().unwrap();
         let options = LogOptions { segment_bytes: 1 << 20, ..LogOptions::default() };
-        let (log, writer) = Log::open(&folder.path().join("log"), options).unwrap();
-        let (engine, persister) = Engine::open(folder.path(), EngineOptions::default()).unwrap();
+        let (log, writer) = Log::open(&temp_dir.path().join("log"), options).unwrap();
+        let (engine, persister) = Engine::open(temp_dir.path(), EngineOptions::default()).unwrap();
         let faults = FaultCell::default();
         let (apply, thread) = apply_thread(engine, 64, faults.clone());
         let threads = vec![
@@ -102,7 +102,7 @@ impl StoreBuilder<TypeConfig, LogStore, Gapless, StoreGuard> for Builder {
         ];
         let store = LogStore::new(log.clone(), faults);
         let machine = Gapless { inner: StateMachine::new(apply.clone()) };
-        let guard = StoreGuard { log, apply, threads: Mutex::new(threads), _folder: folder };
+        let guard = StoreGuard { log, apply, threads: Mutex::new(threads), _folder: temp_dir };
         Ok((guard, store, machine))
     }
 }

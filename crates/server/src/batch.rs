@@ -79,7 +79,7 @@ pub fn batch(wire: Vec<pb::Command>, commands_max: usize, caller: &Caller) -> Re
         return Err(Invalid::new("commands", Reason::TooMany, message).into());
     }
     caller.take(wire.len())?;
-    let level = caller.measure().level;
+    let level = caller.access_policy().level;
     let mut meta = RequestMeta { commands: Vec::with_capacity(wire.len()), by: caller.id(), ..RequestMeta::default() };
     let mut batch = Batch::of(meta.by, wire.len());
     let last = wire.len() - 1;
@@ -112,7 +112,7 @@ pub fn single(wire: Option<pb::Command>, caller: &Caller) -> Result<(Batch, Requ
     if command.linked {
         return Err(Invalid::not_allowed("command.linked", "must not be set: there is no next command").into());
     }
-    check(&command, caller.measure().level, caller)?;
+    check(&command, caller.access_policy().level, caller)?;
     caller.take(1)?;
     let mut meta = RequestMeta { by: caller.id(), ..RequestMeta::default() };
     let mut batch = Batch::of(meta.by, 1);

@@ -140,9 +140,9 @@ fn figures(measured: &ReplicaMetrics) -> pb::Figures {
 fn load(load: &Load) -> pb::Load {
     let request_counters = &load.request_counters;
     let (mut commands, mut rejections, mut calls, mut failed_calls) = (0, 0, 0, 0);
-    for (_, became, count) in request_counters.commands() {
+    for (_, outcome, count) in request_counters.commands() {
         commands += count;
-        rejections += if matches!(became, CommandOutcome::Rejected(_)) { count } else { 0 };
+        rejections += if matches!(outcome, CommandOutcome::Rejected(_)) { count } else { 0 };
     }
     for (_, code, count) in request_counters.codes() {
         calls += count;
@@ -202,8 +202,8 @@ fn repair(status: &RepairStatus) -> Option<pb::Repair> {
     })
 }
 
-fn term_leader(seen: &TermLeader) -> pb::TermLeader {
-    let TermLeader { term, leader, from_ms, until_ms } = *seen;
+fn term_leader(entry: &TermLeader) -> pb::TermLeader {
+    let TermLeader { term, leader, from_ms, until_ms } = *entry;
     pb::TermLeader { term: term.0, node_id: leader, from_ms, until_ms }
 }
 
@@ -211,7 +211,7 @@ fn absent_node(node_id: NodeId, MissingNode { node, why }: &MissingNode) -> pb::
     pb::AbsentNode { node_id, raft_endpoint: node.raft.clone(), reason: why.to_string() }
 }
 
-fn member(id: NodeId, peer: &PeerStatus, life: Option<&PeerLiveness>) -> pb::Member {
+fn member(id: NodeId, peer: &PeerStatus, liveness: Option<&PeerLiveness>) -> pb::Member {
     pb::Member {
         node_id: id,
         client_endpoint: peer.node.client.clone(),
@@ -219,8 +219,8 @@ fn member(id: NodeId, peer: &PeerStatus, life: Option<&PeerLiveness>) -> pb::Mem
         voter: peer.voter,
         matched_index: peer.matched.map_or(0, |index| index.0),
         disk_id: peer.node.disk.map(|disk| format!("{:032x}", disk.0)).unwrap_or_default(),
-        phi: life.and_then(|life| life.phi),
-        silence_ms: life.map(|life| millis(life.silence)),
+        phi: liveness.and_then(|liveness| liveness.phi),
+        silence_ms: liveness.map(|liveness| millis(liveness.silence)),
         under_repair: peer.under_repair,
     }
 }

@@ -31,7 +31,7 @@ pub struct Commands {
     /// Traces session requests.
     pub tracer: Tracer,
     /// Builds responses.
-    pub answers: ResponseBuilder,
+    pub responses: ResponseBuilder,
     /// The server's limits.
     pub config: Arc<ServerConfig>,
 }
@@ -47,7 +47,7 @@ impl Commands {
         let span = caller.span("commit", batch.len());
         let parts = self.sequencer.submit(batch, None)?.await?;
         drop(span);
-        Ok(Response::new(self.answers.answer(M::default(), &parts, meta, caller).await?))
+        Ok(Response::new(self.responses.answer(M::default(), &parts, meta, caller).await?))
     }
 
     // Check leadership before validating: a follower may not know the current feature level yet.
@@ -155,7 +155,7 @@ impl pb::command_service_server::CommandService for Commands {
             return self.pass_on(request.into_inner(), &caller, permit).await;
         }
         let session = Session::new(request.into_inner(), self.clone(), caller);
-        Ok(Response::new(ResponseStream::new(session.answers(), permit)))
+        Ok(Response::new(ResponseStream::new(session.responses(), permit)))
     }
 }
 
@@ -171,7 +171,7 @@ impl Commands {
         // A request that cannot be decoded ends the session on both sides.
         let requests =
             requests.take_while(|request| std::future::ready(request.is_ok())).filter_map(async |it| it.ok());
-        let answers = self.forwarder.session(requests, caller).await?.map(|answer| answer.map(Encoded::from));
-        Ok(Response::new(ResponseStream::new(answers, permit)))
+        let responses = self.forwarder.session(requests, caller).await?.map(|answer| answer.map(Encoded::from));
+        Ok(Response::new(ResponseStream::new(responses, permit)))
     }
 }

@@ -32,7 +32,7 @@ pub struct Connection<S> {
 #[derive(Debug, Clone, Default)]
 pub struct Link {
     /// Closes the connection.
-    pub hang_up: CloseHandle,
+    pub disconnect: CloseHandle,
     /// The remote peer.
     pub peer: Peer,
 }
@@ -51,12 +51,12 @@ struct CloseState {
 
 impl CloseHandle {
     /// Closes the connection and aborts everything in flight on it.
-    pub fn hang_up(&self) {
+    pub fn disconnect(&self) {
         self.0.cut.store(true, Ordering::Release);
         self.0.user.wake();
     }
 
-    /// Returns whether [`Self::hang_up`] was called.
+    /// Returns whether [`Self::disconnect`] was called.
     #[must_use]
     pub fn is_closed_locally(&self) -> bool {
         self.0.cut.load(Ordering::Acquire)
@@ -83,7 +83,7 @@ pub fn incoming_to<L: Listener>(listener: L, permits: Pool) -> impl Stream<Item 
         let permit = permits.wait().await?;
         let accepted = match listener.accept().await {
             Ok(stream) => {
-                let link = Link { hang_up: CloseHandle::default(), peer: L::peer(&stream) };
+                let link = Link { disconnect: CloseHandle::default(), peer: L::peer(&stream) };
                 Ok(Connection { stream, link, _permit: permit })
             }
             Err(error) => {
@@ -110,19 +110,19 @@ impl<S: AsyncRead + Unpin> AsyncRead for Connection<S> {
         context: &mut Context<'_>,
         buffer: &mut ReadBuf<'_>,
     ) -> Poll<io::Result<()>> {
-        self.link.hang_up.check(context)?;
+        self.link.disconnect.check(context)?;
         Pin::new(&mut self.stream).poll_read(context, buffer)
     }
 }
 
 impl<S: AsyncWrite + Unpin> AsyncWrite for Connection<S> {
     fn poll_write(mut self: Pin<&mut Self>, context: &mut Context<'_>, bytes: &[u8]) -> Poll<io::Result<usize>> {
-        self.link.hang_up.check(context)?;
+        self.link.disconnect.check(context)?;
         Pin::new(&mut self.stream).poll_write(context, bytes)
     }
 
     fn poll_flush(mut self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<io::Result<()>> {
-        self.link.hang_up.check(context)?;
+        self.link.disconnect.check(context)?;
         Pin::new(&mut self.stream).poll_flush(context)
     }
 
@@ -135,7 +135,7 @@ impl<S: AsyncWrite + Unpin> AsyncWrite for Connection<S> {
         context: &mut Context<'_>,
         parts: &[io::IoSlice<'_>],
     ) -> Poll<io::Result<usize>> {
-        self.link.hang_up.check(context)?;
+        self.link.disconnect.check(context)?;
         Pin::new(&mut self.stream).poll_write_vectored(context, parts)
     }
 

@@ -237,13 +237,13 @@ impl ApiError {
 }
 
 impl From<ApiError> for Status {
-    fn from(refusal: ApiError) -> Self {
-        let message = shortened(refusal.to_string());
-        let mut details = ErrorDetails::with_error_info(refusal.reason(), ERROR_DOMAIN, refusal.metadata());
-        if !refusal.field().is_empty() {
-            details.add_bad_request_violation(refusal.field(), &message);
+    fn from(api_error: ApiError) -> Self {
+        let message = shortened(api_error.to_string());
+        let mut details = ErrorDetails::with_error_info(api_error.reason(), ERROR_DOMAIN, api_error.metadata());
+        if !api_error.field().is_empty() {
+            details.add_bad_request_violation(api_error.field(), &message);
         }
-        Self::with_error_details(refusal.code(), message, details)
+        Self::with_error_details(api_error.code(), message, details)
     }
 }
 

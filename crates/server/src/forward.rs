@@ -94,7 +94,7 @@ impl Forwarder {
                 Ok(answer) => answer.map_err(explain),
                 Err(_) => Err(ApiError::DeadlineExceeded.into()),
             },
-            refusal = changed(&mut leadership, leader) => Err(refusal.into()),
+            api_error = changed(&mut leadership, leader) => Err(api_error.into()),
         }
     }
 
@@ -123,17 +123,17 @@ impl Forwarder {
         let mut onward = Request::new(requests);
         mark(&mut onward);
         caller.pass_on(&mut onward);
-        let answers = tokio::select! {
+        let responses = tokio::select! {
             biased;
-            answers = client.session(onward) => answers.map_err(explain)?.into_inner(),
-            refusal = changed(&mut leadership, leader) => return Err(refusal.into()),
+            responses = client.session(onward) => responses.map_err(explain)?.into_inner(),
+            api_error = changed(&mut leadership, leader) => return Err(api_error.into()),
         };
         let leader_changed = changed_from(leadership, leader).shared();
         let why = leader_changed.clone();
-        let answers = answers.map(|answer| answer.map_err(explain)).take_until(leader_changed);
+        let responses = responses.map(|answer| answer.map_err(explain)).take_until(leader_changed);
         // Append an error only if a leader change ended the stream. Other endings need no extra status.
-        let last = async move { why.now_or_never().map(|refusal| Err(Status::from(refusal))) };
-        Ok(answers.chain(futures::stream::once(last).filter_map(std::future::ready)))
+        let last = async move { why.now_or_never().map(|api_error| Err(Status::from(api_error))) };
+        Ok(responses.chain(futures::stream::once(last).filter_map(std::future::ready)))
     }
 
     fn client(&self, leader: Option<(NodeId, Node)>) -> Result<(NodeId, Client), ApiError> {
@@ -196,7 +196,7 @@ impl RetryState {
     /// Returns `refused` if it does not indicate a leader change, or if the time for retries has run out.
     pub async fn wait_to_retry(&mut self, refused: Status) -> Result<(), Status> {
         let left = self.retry_timeout.saturating_sub(self.started.elapsed());
-        if left.is_zero() || !has_moved(&refused) {
+        if left.is_zero() || !is_leader_change(&refused) {
             return Err(refused);
         }
         // The new leader may not know of its election yet, so retry even without a leadership change.
@@ -208,7 +208,7 @@ impl RetryState {
 }
 
 /// Returns whether an error indicates that the leader has changed or is about to.
-fn has_moved(refused: &Status) -> bool {
+fn is_leader_change(refused: &Status) -> bool {
     let details = refused.get_error_details();
     let reason = details.error_info().map(|info| info.reason.as_str());
     matches!(reason, Some("NOT_LEADER" | "LEADER_UNREACHABLE"))

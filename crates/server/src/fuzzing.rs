@@ -91,7 +91,7 @@ pub fn requests() -> Vec<Vec<u8>> {
         .chain(goods())
         .chain(work())
         .chain(plans())
-        .chain(rights())
+        .chain(access_commands())
         .map(one)
         .collect()
 }
@@ -297,7 +297,7 @@ fn plans() -> Vec<Body> {
 }
 
 /// Returns commands for access control, cancel-all timers and the audit trail.
-fn rights() -> Vec<Body> {
+fn access_commands() -> Vec<Body> {
     let principal = || "ann".to_owned();
     let right = pb::Right { role: pb::Role::Trader.into(), over: Some(pb::right::Over::AccountId(7)) };
     let secret_hash = vec![7; 32].into();

@@ -60,7 +60,7 @@ impl History {
         });
         match read_task.await {
             Ok(Ok(found)) => Ok(found),
-            Ok(Err(ReadFault::Refused(refusal))) => Err(refusal),
+            Ok(Err(ReadFault::Refused(api_error))) => Err(api_error),
             Ok(Err(ReadFault::Abandoned)) => Err(ApiError::DeadlineExceeded),
             Ok(Err(ReadFault::Store(fault))) => {
                 self.faults.report_read_error(fault);
@@ -175,14 +175,14 @@ impl<'a> EventReader<'a> {
                 let record = record.ok_or(ReadFault::Refused(ApiError::Faulty))?;
                 self.events += record.events.len();
                 if record.events.len() > SMALL_EVENTS_MAX {
-                    self.cache.retain(|known| known.events.len() <= SMALL_EVENTS_MAX);
+                    self.cache.retain(|cached| cached.events.len() <= SMALL_EVENTS_MAX);
                 }
                 self.cache.insert(0, record);
                 self.cache.truncate(CACHED_RECORDS_MAX);
                 let mut events = 0;
-                self.cache.retain(|known| {
-                    let small = known.events.len() <= SMALL_EVENTS_MAX;
-                    events += if small { known.events.len() } else { 0 };
+                self.cache.retain(|cached| {
+                    let small = cached.events.len() <= SMALL_EVENTS_MAX;
+                    events += if small { cached.events.len() } else { 0 };
                     !small || events <= CACHED_EVENTS_MAX
                 });
             }
@@ -228,7 +228,7 @@ mod tests {
 
     #[tokio::test]
     async fn cancelled_read_releases_its_permit() {
-        let (_folder, history) = history(1);
+        let (_directory, history) = history(1);
         let endless = history.read(|reading| -> Result<(), ReadFault> {
             loop {
                 reading.check()?;
@@ -241,7 +241,7 @@ mod tests {
 
     #[tokio::test]
     async fn full_pool_does_not_block_another_pool() {
-        let (_folder, history) = history(1);
+        let (_directory, history) = history(1);
         let (end, ended) = std::sync::mpsc::channel::<()>();
         let busy = tokio::spawn({
             let history = history.clone();

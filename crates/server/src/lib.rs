@@ -183,7 +183,7 @@ impl Service {
         let history = History::new(readers, config.query_reads_max, faults);
         let reads = Reads::new(&replica, config.read_timeout, config.leader_wait);
         let commands = Commands {
-            answers: ResponseBuilder::new(
+            responses: ResponseBuilder::new(
                 history.with_own_permits(config.result_reads_max),
                 reads.clone(),
                 handle.endings(),

@@ -54,7 +54,7 @@ pub struct DiskSpace {
     /// The disk.
     pub disk: Disk,
     /// The data directory.
-    pub folder: PathBuf,
+    pub directory: PathBuf,
 }
 
 impl DiskSpace {
@@ -62,7 +62,7 @@ impl DiskSpace {
     /// about 1 µs.
     #[must_use]
     pub fn free(&self) -> Option<u64> {
-        self.disk.free_bytes(&self.folder).ok()
+        self.disk.free_bytes(&self.directory).ok()
     }
 }
 

@@ -55,22 +55,22 @@ where
 
     /// Returns the response stream and its resume position. `answer` builds each response from the items and the last
     /// scanned sequence.
-    pub fn answers<A: Send + 'static>(
+    pub fn responses<A: Send + 'static>(
         self,
         answer: impl Fn(Vec<T>, Sequence) -> A + Send + 'static,
     ) -> (impl Stream<Item = Result<A, Status>> + Send + 'static, Resume) {
         let resume = self.resume.clone();
-        let answers = futures::stream::unfold((Some(self), answer), async |(progress, answer)| {
+        let responses = futures::stream::unfold((Some(self), answer), async |(progress, answer)| {
             let mut progress = progress?;
             match progress.next().await {
                 Ok((items, through)) => {
                     let item = answer(items, through);
                     Some((Ok(item), (Some(progress), answer)))
                 }
-                Err(refusal) => Some((Err(refusal.into()), (None, answer))),
+                Err(api_error) => Some((Err(api_error.into()), (None, answer))),
             }
         });
-        (answers, resume)
+        (responses, resume)
     }
 
     async fn next(&mut self) -> Result<(Vec<T>, Sequence), ApiError> {

@@ -104,12 +104,12 @@ impl ResponseBuilder {
     /// to send the command. The record does name the sender. The original sender must get the original result, whether
     /// that was a rejection or a success from before the permission was revoked.
     async fn with_original_results(&self, parts: &[Part], meta: &RequestMeta) -> Result<Option<Vec<Part>>, ApiError> {
-        let places = parts
+        let positions = parts
             .iter()
             .enumerate()
             .flat_map(|(at, part)| (0..part.count).map(move |command_index| (at, command_index)));
         let mut taken = Vec::new();
-        for (&fingerprint, (at, command_index)) in meta.fingerprints.iter().zip(places) {
+        for (&fingerprint, (at, command_index)) in meta.fingerprints.iter().zip(positions) {
             if let Outcome::IdReused { sequence } = outcomes(&parts[at])[command_index] {
                 taken.push((sequence, fingerprint, at, command_index));
             }
@@ -140,24 +140,24 @@ impl ResponseBuilder {
             OrderRef::OrderId(id) => self.recent.find(late.named.account, id),
             OrderRef::ClientOrderId(_) => None,
         };
-        let known: Vec<_> = late.iter().map(|late| (late.named.command_index, recent(late))).collect();
-        if known.iter().all(|(_, ending)| ending.is_some()) {
-            return Ok(known);
+        let cached: Vec<_> = late.iter().map(|late| (late.named.command_index, recent(late))).collect();
+        if cached.iter().all(|(_, ending)| ending.is_some()) {
+            return Ok(cached);
         }
         if let Some(last) = late.iter().map(|late| late.at).max() {
             self.reads.reach(last).await?;
         }
         let read = move |reading: &HistoryReader| {
             let mut events = EventReader::new(reading);
-            let ending = |(late, (command_index, known)): (LateCommand, (usize, Option<OrderSummary>))| {
+            let ending = |(late, (command_index, cached)): (LateCommand, (usize, Option<OrderSummary>))| {
                 let NamedOrder { account, order, .. } = late.named;
-                let ending = match known {
+                let ending = match cached {
                     None => ending(reading, &mut events, account, order, late.at)?,
-                    known => known,
+                    cached => cached,
                 };
                 Ok((command_index, ending))
             };
-            late.into_iter().zip(known).map(ending).collect()
+            late.into_iter().zip(cached).map(ending).collect()
         };
         self.history.read(read).await
     }

@@ -122,7 +122,7 @@ impl Session {
     }
 
     /// Returns the stream of responses, in request order.
-    pub fn answers(self) -> impl Stream<Item = Result<Encoded<pb::SessionResponse>, Status>> + Send {
+    pub fn responses(self) -> impl Stream<Item = Result<Encoded<pb::SessionResponse>, Status>> + Send {
         // Boxed because the session is moved for every response.
         futures::stream::unfold(Box::new(self), async |mut session| {
             let answer = session.next().await?;
@@ -216,9 +216,9 @@ impl Session {
     fn refuse(&mut self, number: u64, why: ApiError) {
         // Earlier requests are still executed.
         self.queue();
-        let refusal = if std::mem::replace(&mut self.is_closed, true) { ApiError::SessionClosed } else { why };
+        let api_error = if std::mem::replace(&mut self.is_closed, true) { ApiError::SessionClosed } else { why };
         self.refused += 1;
-        let (meta, answer) = (RequestMeta::default(), Some(Err(refusal)));
+        let (meta, answer) = (RequestMeta::default(), Some(Err(api_error)));
         self.entries.push_back(Entry { number, meta, answer, refused: true, span: None });
     }
 
@@ -227,8 +227,8 @@ impl Session {
     /// client would not learn that it must reconnect.
     fn call(&mut self) {
         let commands = self.calls.make();
-        if let Err(refusal) = self.commands.sequencer.check_serving() {
-            self.ended.get_or_insert(Err(refusal.into()));
+        if let Err(api_error) = self.commands.sequencer.check_serving() {
+            self.ended.get_or_insert(Err(api_error.into()));
             return;
         }
         if let Ok((batch, _)) = batch(commands, usize::MAX, &self.caller) {
@@ -239,7 +239,7 @@ impl Session {
     fn accept(&mut self, request: pb::SessionRequest) {
         let number = request.request_number;
         let span = self.commands.tracer.request(REQUEST, Some(Code::Cancelled));
-        let span = span.map(|span| span.about(request.commands.len()));
+        let span = span.map(|span| span.with_commands(request.commands.len()));
         self.calls.note(&request.commands);
         let (meta, answer) = match batch(request.commands, self.commands.config.batch_commands_max, &self.caller) {
             Ok((batch, meta)) => {
@@ -248,12 +248,12 @@ impl Session {
                 (meta, None)
             }
             // The client will retry this request, so later requests must not overtake it.
-            Err(refusal @ ApiError::Overloaded(_)) => {
+            Err(api_error @ ApiError::Overloaded(_)) => {
                 let pause = self.caller.command_rate_delay().clamp(QUOTA_PAUSE, QUOTA_PAUSE_MAX);
                 self.paused_until = Some(Instant::now() + pause);
-                return self.refuse(number, refusal);
+                return self.refuse(number, api_error);
             }
-            Err(refusal) => (RequestMeta::default(), Some(Err(refusal))),
+            Err(api_error) => (RequestMeta::default(), Some(Err(api_error))),
         };
         self.in_flight += meta.commands.len();
         self.entries.push_back(Entry { number, meta, answer, refused: false, span });
@@ -275,7 +275,7 @@ impl Session {
         for entry in self.entries.iter_mut().filter(|entry| entry.answer.is_none()).take(requests) {
             entry.answer = Some(match &mut outcome {
                 Ok(parts) => Ok(take_parts(parts, entry.meta.commands.len())),
-                Err(refusal) => Err(std::mem::replace(refusal, ApiError::SessionClosed)),
+                Err(api_error) => Err(std::mem::replace(api_error, ApiError::SessionClosed)),
             });
         }
     }
@@ -289,11 +289,11 @@ impl Session {
         self.in_flight -= meta.commands.len();
         let head = pb::SessionResponse { request_number: number, ..Default::default() };
         let answer = match answer {
-            Ok(parts) => self.commands.answers.answer(head, &parts, meta, &self.caller).await,
-            Err(refusal) => Err(refusal),
+            Ok(parts) => self.commands.responses.answer(head, &parts, meta, &self.caller).await,
+            Err(api_error) => Err(api_error),
         };
-        answer.unwrap_or_else(|refusal| {
-            let error = Some(session_error(&refusal));
+        answer.unwrap_or_else(|api_error| {
+            let error = Some(session_error(&api_error));
             pb::SessionResponse { request_number: number, results: Vec::new(), error }.into()
         })
     }
@@ -372,13 +372,13 @@ fn take_parts(parts: &mut VecDeque<Part>, mut count: usize) -> Vec<Part> {
     taken
 }
 
-fn session_error(refusal: &ApiError) -> pb::SessionError {
+fn session_error(api_error: &ApiError) -> pb::SessionError {
     pb::SessionError {
-        status: refusal.code() as i32,
-        reason: refusal.reason().to_owned(),
-        message: refusal.to_string(),
-        field: refusal.field().to_owned(),
-        leader: refusal.leader().to_owned(),
+        status: api_error.code() as i32,
+        reason: api_error.reason().to_owned(),
+        message: api_error.to_string(),
+        field: api_error.field().to_owned(),
+        leader: api_error.leader().to_owned(),
     }
 }
 
@@ -403,15 +403,16 @@ mod tests {
             is_closed: refused > 0,
             is_paused: false,
         };
-        let become_of = |requests, commands, refused, meta| load(requests, commands, refused).admission(meta, &config);
-        assert_eq!(become_of(2, 19, 0, 500), Admission::Accepted, "size does not matter while there is room");
+        let admission_for =
+            |requests, commands, refused, meta| load(requests, commands, refused).admission(meta, &config);
+        assert_eq!(admission_for(2, 19, 0, 500), Admission::Accepted, "size does not matter while there is room");
         for (requests, commands) in [(3, 3), (1, 20)] {
-            assert_eq!(become_of(requests, commands, 0, LARGE_COMMANDS), Admission::Held);
-            assert_eq!(become_of(requests, commands, 0, 1), Admission::Refused);
-            assert_eq!(become_of(requests, commands, 1, LARGE_COMMANDS), Admission::Refused, "must not overtake");
-            assert_eq!(become_of(requests, commands, 3, 1), Admission::Last);
+            assert_eq!(admission_for(requests, commands, 0, LARGE_COMMANDS), Admission::Held);
+            assert_eq!(admission_for(requests, commands, 0, 1), Admission::Refused);
+            assert_eq!(admission_for(requests, commands, 1, LARGE_COMMANDS), Admission::Refused, "must not overtake");
+            assert_eq!(admission_for(requests, commands, 3, 1), Admission::Last);
         }
-        assert_eq!(become_of(0, 0, 1, 1), Admission::Refused, "the session stays closed when there is room again");
+        assert_eq!(admission_for(0, 0, 1, 1), Admission::Refused, "the session stays closed when there is room again");
         let paused = Load { is_paused: true, ..load(0, 0, 1) };
         assert_eq!(paused.admission(LARGE_COMMANDS, &config), Admission::Held);
         assert_eq!(paused.admission(1, &config), Admission::Refused, "leaving it unread would close the connection");

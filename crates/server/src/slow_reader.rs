@@ -29,7 +29,7 @@ struct StreamTimer {
     opened: Instant,
     /// When the unread response was sent, in microseconds after `opened`, or [`READ`] if none is unread.
     unread_since: AtomicU64,
-    hang_up: CloseHandle,
+    disconnect: CloseHandle,
 }
 
 const READ: u64 = u64::MAX;
@@ -50,9 +50,9 @@ impl SlowReaderWatchdog {
 
     /// Registers a stream. Its connection is closed if a response stays unread for longer than `limit`.
     #[must_use]
-    pub fn watch(&self, limit: Duration, hang_up: CloseHandle) -> WatchdogGuard {
+    pub fn watch(&self, limit: Duration, disconnect: CloseHandle) -> WatchdogGuard {
         let timer =
-            Arc::new(StreamTimer { limit, opened: Instant::now(), unread_since: AtomicU64::new(READ), hang_up });
+            Arc::new(StreamTimer { limit, opened: Instant::now(), unread_since: AtomicU64::new(READ), disconnect });
         let mut streams = self.lock();
         streams.last += 1;
         let number = streams.last;
@@ -65,7 +65,7 @@ impl SlowReaderWatchdog {
         loop {
             tokio::time::sleep(SCAN_INTERVAL).await;
             for timer in self.lock().open.values().filter(|timer| timer.is_stalled()) {
-                timer.hang_up.hang_up();
+                timer.disconnect.disconnect();
             }
         }
     }

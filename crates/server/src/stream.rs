@@ -19,7 +19,7 @@ use counterfoil_machine::Instant;
 
 /// A stream of responses.
 pub struct ResponseStream<T> {
-    answers: BoxStream<'static, Result<T, Status>>,
+    responses: BoxStream<'static, Result<T, Status>>,
     read_timeout: Option<ReadTimeout>,
     permit: Option<StreamPermit>,
 }
@@ -65,15 +65,15 @@ impl<T> std::fmt::Debug for ResponseStream<T> {
 impl<T> ResponseStream<T> {
     /// Creates a stream without a slow-reader timeout. It ends when the service stops or the caller loses the required
     /// permission.
-    pub fn new(answers: impl Stream<Item = Result<T, Status>> + Send + 'static, permit: Option<StreamPermit>) -> Self
+    pub fn new(responses: impl Stream<Item = Result<T, Status>> + Send + 'static, permit: Option<StreamPermit>) -> Self
     where
         T: Send + 'static,
     {
-        let answers = match permit.clone() {
-            Some(permit) => until_ended(answers, permit).boxed(),
-            None => answers.boxed(),
+        let responses = match permit.clone() {
+            Some(permit) => until_ended(responses, permit).boxed(),
+            None => responses.boxed(),
         };
-        Self { answers, read_timeout: None, permit }
+        Self { responses, read_timeout: None, permit }
     }
 
     /// Adds a timeout that ends the stream if a response stays unread for longer than `limit`.
@@ -100,16 +100,16 @@ impl ReadTimeout {
     }
 }
 
-/// Yields `answers` until the permit ends the stream, and then an error with the reason.
+/// Yields `responses` until the permit ends the stream, and then an error with the reason.
 fn until_ended<T: Send + 'static>(
-    answers: impl Stream<Item = Result<T, Status>> + Send + 'static,
+    responses: impl Stream<Item = Result<T, Status>> + Send + 'static,
     permit: StreamPermit,
 ) -> impl Stream<Item = Result<T, Status>> + Send + 'static {
     let ended = permit.ended().boxed().shared();
     let why = ended.clone();
     // Append an error only if the permit ended the stream. Other endings need no extra status.
-    let last = async move { why.now_or_never().map(|refusal| Err(Status::from(refusal))) };
-    answers.take_until(ended).chain(futures::stream::once(last).filter_map(std::future::ready))
+    let last = async move { why.now_or_never().map(|api_error| Err(Status::from(api_error))) };
+    responses.take_until(ended).chain(futures::stream::once(last).filter_map(std::future::ready))
 }
 
 impl<T: Send + 'static> Stream for ResponseStream<T> {
@@ -120,11 +120,11 @@ impl<T: Send + 'static> Stream for ResponseStream<T> {
             && let Some(then) = read_timeout.set_handed_out(None)
             && then.elapsed() > read_timeout.limit
         {
-            let refusal = ApiError::SlowReader { resume_from: read_timeout.resume_from.get() };
-            self.answers = Box::pin(futures::stream::empty());
-            return Poll::Ready(Some(Err(refusal.into())));
+            let api_error = ApiError::SlowReader { resume_from: read_timeout.resume_from.get() };
+            self.responses = Box::pin(futures::stream::empty());
+            return Poll::Ready(Some(Err(api_error.into())));
         }
-        let answer = ready!(self.answers.as_mut().poll_next(context));
+        let answer = ready!(self.responses.as_mut().poll_next(context));
         if let Some(read_timeout) = &mut self.read_timeout {
             read_timeout.set_handed_out(Some(Instant::now()));
         }
@@ -142,8 +142,8 @@ mod tests {
     async fn slow_reader_gets_an_error() {
         let resume = Resume::default();
         resume.set(Sequence(7));
-        let answers = futures::stream::iter([Ok(1), Ok(2), Ok(3)]);
-        let mut stream = ResponseStream::new(answers, None).with_read_timeout(Duration::from_millis(20), resume);
+        let responses = futures::stream::iter([Ok(1), Ok(2), Ok(3)]);
+        let mut stream = ResponseStream::new(responses, None).with_read_timeout(Duration::from_millis(20), resume);
         assert_eq!(stream.next().await.map(Result::ok), Some(Some(1)));
         assert_eq!(stream.next().await.map(Result::ok), Some(Some(2)));
         tokio::time::sleep(Duration::from_millis(60)).await;
@@ -155,11 +155,12 @@ mod tests {
 
     #[tokio::test]
     async fn waiting_for_the_next_response_is_not_slow() {
-        let answers = futures::stream::unfold(0, |count| async move {
+        let responses = futures::stream::unfold(0, |count| async move {
             tokio::time::sleep(Duration::from_millis(30)).await;
             (count < 2).then_some((Ok::<_, Status>(count), count + 1))
         });
-        let stream = ResponseStream::new(answers, None).with_read_timeout(Duration::from_millis(20), Resume::default());
+        let stream =
+            ResponseStream::new(responses, None).with_read_timeout(Duration::from_millis(20), Resume::default());
         assert_eq!(stream.map(Result::unwrap).collect::<Vec<_>>().await, [0, 1]);
     }
 }

@@ -108,7 +108,7 @@ impl SpanContext {
     /// Starts a child span that covers `commands` commands.
     #[must_use]
     pub fn span(&self, name: &'static str, commands: usize) -> OpenSpan {
-        OpenSpan::begin(&self.sampler, self.trace, Some(self.span), name, None).about(commands)
+        OpenSpan::begin(&self.sampler, self.trace, Some(self.span), name, None).with_commands(commands)
     }
 
     /// Propagates this span as the parent of an outgoing request.
@@ -139,7 +139,7 @@ impl OpenSpan {
 
     /// Sets the number of commands that the span covers.
     #[must_use]
-    pub fn about(mut self, commands: usize) -> Self {
+    pub fn with_commands(mut self, commands: usize) -> Self {
         self.commands = commands;
         self
     }

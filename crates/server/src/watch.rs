@@ -52,9 +52,9 @@ impl Events {
                 items.extend(parts(record, from));
             }
         };
-        let (answers, resume) = Progress::new(feed, pick)
-            .answers(|records, through| pb::WatchResponse { records, through_sequence: through.0 });
-        Ok(call.answer(answers).with_read_timeout(self.config.slow_reader_timeout, resume))
+        let (responses, resume) = Progress::new(feed, pick)
+            .responses(|records, through| pb::WatchResponse { records, through_sequence: through.0 });
+        Ok(call.answer(responses).with_read_timeout(self.config.slow_reader_timeout, resume))
     }
 }
 

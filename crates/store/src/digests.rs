@@ -63,7 +63,7 @@ impl Schedule {
     /// Returns the records to hash after a proposal with timestamp `time`, given the number of `changed` records.
     /// Shortly before a digest is due, each proposal hashes a share of them, because hashing all at once would cause a
     /// pause.
-    pub fn behind(&mut self, time: Timestamp, changed: usize) -> HashWork {
+    pub fn hash_work_after(&mut self, time: Timestamp, changed: usize) -> HashWork {
         let Some(last) = self.last.replace(time) else { return HashWork::Some(0) };
         if last.0 / Self::SPAN != time.0 / Self::SPAN {
             return HashWork::Digest;
@@ -84,7 +84,7 @@ mod tests {
         let (mut changed, mut due) = (0, Vec::new());
         for step in 0..4_000_u64 {
             changed += 100;
-            match schedule.behind(Timestamp(7 * Schedule::SPAN + step * Schedule::SPAN / 1_000), changed) {
+            match schedule.hash_work_after(Timestamp(7 * Schedule::SPAN + step * Schedule::SPAN / 1_000), changed) {
                 HashWork::Digest => due.push((step, std::mem::take(&mut changed))),
                 HashWork::Some(record_count) => changed -= record_count,
             }
@@ -98,8 +98,8 @@ mod tests {
     fn a_clock_that_is_set_back_does_no_harm() {
         let mut schedule = Schedule::default();
         let late = Timestamp(2 * Schedule::SPAN - 1);
-        assert_eq!(schedule.behind(late, 9), HashWork::Some(0));
-        assert_eq!(schedule.behind(Timestamp(late.0 - 1_000), 9), HashWork::Some(0));
-        assert_eq!(schedule.behind(Timestamp(0), 9), HashWork::Digest);
+        assert_eq!(schedule.hash_work_after(late, 9), HashWork::Some(0));
+        assert_eq!(schedule.hash_work_after(Timestamp(late.0 - 1_000), 9), HashWork::Some(0));
+        assert_eq!(schedule.hash_work_after(Timestamp(0), 9), HashWork::Digest);
     }
 }

@@ -18,7 +18,7 @@ use crate::digests::{Digests, HashWork, Schedule};
 use crate::history::StoredHistory;
 use crate::image::PAGE_BYTES_MAX;
 use crate::index::{FROZEN_TABLES_MAX, IndexReader, IndexWriter};
-use crate::injected_bugs::own_time;
+use crate::injected_bugs::local_clock_time;
 use crate::journal::{Journal, JournalReader};
 pub use crate::options::EngineOptions;
 use crate::outgoing::Outgoing;
@@ -245,25 +245,25 @@ impl Engine {
         let (proposal, fingerprints) = Proposal::from_bytes_fingerprinted(bytes)
             .map_err(|error| StoreError::BadEntry { position, reason: error.to_string() })?;
         StoreError::check_level(proposal.level)?;
-        let time = if injected_bugs::is_active(Bug::OwnClock) { own_time() } else { proposal.time };
+        let time = if injected_bugs::is_active(Bug::OwnClock) { local_clock_time() } else { proposal.time };
         let stamp = Stamp { term: position.term, index: position.index, time };
         let Some(stamp) = self.ledger.begin(stamp, &proposal, effects) else { return Ok(proposal.time) };
         // Flush expirations in batches: no client waits for their results, and they may not all fit in memory.
         while self.ledger.end_due(stamp, effects) {
             self.journal.append_all(effects.records());
-            let full = self.index.past().note(effects);
+            let full = self.index.index_guard().note(effects);
             full.into_iter().for_each(|full| self.persister.push(Job::Table(full)));
             self.candles.note(effects);
             effects.clear();
             self.bound_backlog()?;
         }
-        let mut history = StoredHistory { index: self.index.past(), journal: &self.journal };
+        let mut history = StoredHistory { index: self.index.index_guard(), journal: &self.journal };
         self.ledger.apply_commands(stamp, &proposal, &fingerprints, &mut history, effects);
-        let mut past = history.index;
-        past.check()?;
+        let mut index_guard = history.index;
+        index_guard.check()?;
         // Append before releasing the index lock, so that a reader who finds a command there can read its record.
         self.journal.append_all(effects.records());
-        if let Some(full) = past.note(effects) {
+        if let Some(full) = index_guard.note(effects) {
             self.persister.push(Job::Table(full));
         }
         self.candles.note(effects);
@@ -271,7 +271,7 @@ impl Engine {
     }
 
     fn hash_changes(&mut self, index: LogIndex, time: Timestamp) {
-        match self.schedule.behind(time, self.ledger.change_count()) {
+        match self.schedule.hash_work_after(time, self.ledger.change_count()) {
             HashWork::Digest => {
                 let digest = self.digest();
                 self.digests.note(index, digest);
@@ -394,7 +394,7 @@ impl Engine {
 
     /// Returns how long an idle apply thread may wait before it calls [`Self::idle`].
     #[must_use]
-    pub fn rest(&self) -> Duration {
+    pub fn idle_timeout(&self) -> Duration {
         let is_writing = self.outgoing.is_some() || !self.requested_snapshots.is_empty();
         let is_behind = self.ledger.change_count() > HASH_BATCH_MAX && self.is_write_due();
         if is_writing || is_behind { IDLE_INTERVAL_WRITING } else { IDLE_INTERVAL }

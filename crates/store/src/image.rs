@@ -91,7 +91,7 @@ pub enum PageError {
 
 impl Page {
     /// Builds the page at `key`. `encode` appends the record of each slot, or all zeroes for an empty slot.
-    pub fn made(key: PageKey, mut encode: impl FnMut(RecordKey, &mut Vec<u8>)) -> Self {
+    pub fn built(key: PageKey, mut encode: impl FnMut(RecordKey, &mut Vec<u8>)) -> Self {
         let (table, per_page) = (key.table, slots_per_page(key.table));
         let mut slots = Vec::with_capacity(per_page * table.record_len());
         let mut occupied = 0;
@@ -107,7 +107,7 @@ impl Page {
     /// Builds the page at `key` from the ledger's current records.
     #[must_use]
     pub fn of(ledger: &Ledger, key: PageKey) -> Self {
-        Self::made(key, |key, out| ledger.encode_record(key, out))
+        Self::built(key, |key, out| ledger.encode_record(key, out))
     }
 
     /// Appends the page's on-disk encoding to `out`.
@@ -158,7 +158,7 @@ impl Page {
         let records = self.slots.chunks_exact(table.record_len()).enumerate();
         records
             .filter(|(_, record)| record[0] != 0)
-            .map(move |(place, record)| (RecordKey { table, slot: (first + place) as u32 }, record))
+            .map(move |(nth, record)| (RecordKey { table, slot: (first + nth) as u32 }, record))
     }
 }
 
@@ -264,7 +264,7 @@ impl Image {
 /// Builds a page of synthetic records, each containing its slot number. Every third slot is empty.
 #[cfg(test)]
 pub(crate) fn synthetic_page(table: Table, page: u32, seed: u8) -> Page {
-    Page::made(PageKey { table, page }, |key, out| {
+    Page::built(PageKey { table, page }, |key, out| {
         let start = out.len();
         out.resize(start + table.record_len(), 0);
         if key.slot % 3 != 2 {

@@ -14,7 +14,7 @@ pub(crate) fn is_lost() -> bool {
 }
 
 /// Returns the time of the node's local clock.
-pub(crate) fn own_time() -> Timestamp {
+pub(crate) fn local_clock_time() -> Timestamp {
     let since = machine::time_of_day().duration_since(UNIX_EPOCH).unwrap_or_default();
     Timestamp(u64::try_from(since.as_nanos()).unwrap_or(u64::MAX))
 }

@@ -20,7 +20,7 @@ const PARTS: usize = 128;
 pub struct Outgoing {
     whole: bool,
     /// Pages of tables that cannot be frozen.
-    made: std::vec::IntoIter<Page>,
+    built: std::vec::IntoIter<Page>,
     frozen: std::vec::IntoIter<PageKey>,
     state: Option<State>,
     part_pages: usize,
@@ -36,15 +36,15 @@ impl Outgoing {
             let slots = slots_per_page(page.table) as u32;
             ledger.freeze(page.table, page.page * slots..(page.page + 1) * slots);
         }
-        let made: Vec<Page> = others.into_iter().map(|key| Page::of(ledger, key)).collect();
-        Self { whole, made: made.into_iter(), frozen: frozen.into_iter(), state: Some(state), part_pages }
+        let built: Vec<Page> = others.into_iter().map(|key| Page::of(ledger, key)).collect();
+        Self { whole, built: built.into_iter(), frozen: frozen.into_iter(), state: Some(state), part_pages }
     }
 
     /// Returns the next part. The part whose `state` is set is the last.
     pub fn next(&mut self, ledger: &mut Ledger) -> Part {
-        let read = |key| Page::made(key, |key, out| ledger.read_frozen(key, out));
-        let pages = self.made.by_ref().chain(self.frozen.by_ref().map(read)).take(self.part_pages).collect();
-        let state = if self.made.len() + self.frozen.len() == 0 { self.state.take() } else { None };
+        let read = |key| Page::built(key, |key, out| ledger.read_frozen(key, out));
+        let pages = self.built.by_ref().chain(self.frozen.by_ref().map(read)).take(self.part_pages).collect();
+        let state = if self.built.len() + self.frozen.len() == 0 { self.state.take() } else { None };
         Part { whole: self.whole, pages, state }
     }
 }

@@ -164,7 +164,7 @@ impl Case {
 
 /// The facts about a corruption that are needed to start a repair.
 #[derive(Debug, Clone)]
-pub struct Damage {
+pub struct CorruptionReport {
     /// The data to discard.
     pub scope: Scope,
     /// The corrupt file and the location within it.
@@ -219,12 +219,12 @@ pub fn begin(
     disk: &Disk,
     dir: &Path,
     mut history: RepairHistory,
-    damage: &Damage,
+    corruption: &CorruptionReport,
     now_ms: u64,
     segment_bytes: u64,
 ) -> Result<RepairHistory, StoreError> {
     let again = history.mark.is_some();
-    let mut cause = damage.cause.clone();
+    let mut cause = corruption.cause.clone();
     cause.truncate(cause.floor_char_boundary(CAUSE_BYTES_MAX));
     // If a repair is already in progress, keep its case, which is the one the operator should examine. Clear `last`:
     // the node may since have acknowledged an unknown number of entries beyond the original log.
@@ -232,16 +232,17 @@ pub fn begin(
         Some(mark) => (mark.case, None),
         None => {
             let aside = quarantine_dir_name(history.count + 1, now_ms).into_bytes();
-            (Case { begun_ms: now_ms, cause: cause.into_bytes(), aside }, damage.last)
+            (Case { begun_ms: now_ms, cause: cause.into_bytes(), aside }, corruption.last)
         }
     };
     if !again {
-        expect_room(disk, dir, damage.scope)?;
+        check_free_space(disk, dir, corruption.scope)?;
         if let Some(before) = &history.last {
             remove_dir_all(disk, dir, &dir.join(before.case.aside()))?;
         }
     }
-    let mark = Mark { stage: Stage::Moving, scope: damage.scope, case, vote: damage.vote.to_vec(), last, again };
+    let mark =
+        Mark { stage: Stage::Moving, scope: corruption.scope, case, vote: corruption.vote.to_vec(), last, again };
     history.mark = Some(mark);
     write(disk, dir, &history)?;
     resume_repair(disk, dir, history, segment_bytes)
@@ -280,11 +281,11 @@ pub fn finish(
     disk: &Disk,
     dir: &Path,
     mut history: RepairHistory,
-    came: RepairTraffic,
+    traffic: RepairTraffic,
     now_ms: u64,
 ) -> Result<RepairHistory, StoreError> {
     let Some(mark) = history.mark.take() else { return Ok(history) };
-    let RepairTraffic { from, entries, bytes } = came;
+    let RepairTraffic { from, entries, bytes } = traffic;
     history.last = Some(Repaired { case: mark.case, ended_ms: now_ms, from, entries, bytes });
     history.count += 1;
     write(disk, dir, &history)?;
@@ -339,7 +340,7 @@ fn is_worth_keeping(name: &str) -> bool {
 }
 
 /// Checks that the disk has room for a second copy of the files to be quarantined.
-fn expect_room(disk: &Disk, dir: &Path, scope: Scope) -> Result<(), StoreError> {
+fn check_free_space(disk: &Disk, dir: &Path, scope: Scope) -> Result<(), StoreError> {
     let mut bytes = 0;
     for (_, directory) in dirs(dir, scope) {
         if disk.exists(&directory)? {
@@ -419,8 +420,8 @@ mod tests {
     /// 2026-01-02T03:04:05Z.
     const NOW_MS: u64 = 1_767_323_045_000;
 
-    fn damage(scope: Scope) -> Damage {
-        Damage { scope, cause: "it is corrupt".to_owned(), vote: Bytes::from_static(b"vote"), last: None }
+    fn corruption(scope: Scope) -> CorruptionReport {
+        CorruptionReport { scope, cause: "it is corrupt".to_owned(), vote: Bytes::from_static(b"vote"), last: None }
     }
 
     /// Creates a data directory with one file of each kind, except the state, which needs a real disk.
@@ -438,7 +439,7 @@ mod tests {
         if history.mark.is_some() {
             return resume_repair(&disk, Path::new(DIR), history, SEGMENT_BYTES_MIN);
         }
-        begin(&disk, Path::new(DIR), history, &damage(scope), NOW_MS, SEGMENT_BYTES_MIN)
+        begin(&disk, Path::new(DIR), history, &corruption(scope), NOW_MS, SEGMENT_BYTES_MIN)
     }
 
     fn vote_in_log(sim: &SimDisk) -> Option<Bytes> {
@@ -461,8 +462,8 @@ mod tests {
         assert!(sim.content(Path::new("/data/journal/0.journal")).is_some(), "the intact journal stays in place");
         assert_eq!(vote_in_log(&sim).as_deref(), Some(&b"vote"[..]));
 
-        let came = RepairTraffic { from: 3, entries: 7, bytes: 900 };
-        let done = finish(&sim.disk(), Path::new(DIR), history, came, NOW_MS + 500).expect("recorded");
+        let traffic = RepairTraffic { from: 3, entries: 7, bytes: 900 };
+        let done = finish(&sim.disk(), Path::new(DIR), history, traffic, NOW_MS + 500).expect("recorded");
         assert_eq!(read(&sim.disk(), Path::new(DIR)).expect("readable"), done);
         assert_eq!((done.count, done.mark.is_none()), (1, true));
         let next = start(&sim, Scope::Everything).expect("started");
@@ -477,12 +478,12 @@ mod tests {
     fn corruption_during_a_repair_keeps_the_first_quarantine() {
         let sim = directory();
         let known = Some(Position { term: Term(3), index: LogIndex(40) });
-        let before = Damage { last: known, ..damage(Scope::Log) };
+        let before = CorruptionReport { last: known, ..corruption(Scope::Log) };
         let history = begin(&sim.disk(), Path::new(DIR), RepairHistory::new(), &before, NOW_MS, SEGMENT_BYTES_MIN)
             .expect("started");
         let first = history.mark.clone().expect("under repair");
         assert_eq!(first.last, known);
-        let again = Damage { last: known, ..damage(Scope::Everything) };
+        let again = CorruptionReport { last: known, ..corruption(Scope::Everything) };
         let history =
             begin(&sim.disk(), Path::new(DIR), history, &again, NOW_MS + 9, SEGMENT_BYTES_MIN).expect("started");
         let mark = history.mark.expect("under repair");

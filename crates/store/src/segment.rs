@@ -116,14 +116,14 @@ pub(crate) fn record_checksum(record: &[u8], generation: u64, offset: u64) -> u3
 /// The offset of a record's stamp, whose lowest byte is the record type.
 const KIND_AT: usize = 8;
 
-fn word(bytes: &[u8], at: usize) -> u32 {
-    let mut word = [0; 4];
-    word.copy_from_slice(&bytes[at..at + 4]);
-    u32::from_le_bytes(word)
+fn read_u32(bytes: &[u8], at: usize) -> u32 {
+    let mut read_u32 = [0; 4];
+    read_u32.copy_from_slice(&bytes[at..at + 4]);
+    u32::from_le_bytes(read_u32)
 }
 
-fn double(bytes: &[u8], at: usize) -> u64 {
-    u64::from(word(bytes, at)) | u64::from(word(bytes, at + 4)) << 32
+fn read_u64(bytes: &[u8], at: usize) -> u64 {
+    u64::from(read_u32(bytes, at)) | u64::from(read_u32(bytes, at + 4)) << 32
 }
 
 /// Returns the stamp: a word that holds the record type and the low 24 bits of the segment's generation.
@@ -154,23 +154,23 @@ pub(crate) fn decode_record(bytes: &[u8], generation: u64, offset: u64) -> Resul
     if bytes.len() < RECORD_HEADER_BYTES {
         return Err("no room for a record");
     }
-    let stamped = word(bytes, KIND_AT);
+    let stamped = read_u32(bytes, KIND_AT);
     let kind = Kind::from_number(stamped as u8).ok_or("unknown record type")?;
     if stamped != stamp(kind as u8, generation) {
         return Err("the record belongs to another segment generation");
     }
-    let payload_len = word(bytes, 4) as usize;
+    let payload_len = read_u32(bytes, 4) as usize;
     let disk_bytes = record_bytes(payload_len);
     if disk_bytes > bytes.len() {
         return Err("the record length exceeds the remaining data");
     }
-    if record_checksum(&bytes[..disk_bytes], generation, offset) != word(bytes, 0) {
+    if record_checksum(&bytes[..disk_bytes], generation, offset) != read_u32(bytes, 0) {
         return Err("checksum mismatch");
     }
     Ok(Record {
         kind,
-        position: Position { index: LogIndex(double(bytes, 16)), term: Term(double(bytes, 24)) },
-        synced_before: u64::from(word(bytes, 12)) * ALIGNMENT as u64,
+        position: Position { index: LogIndex(read_u64(bytes, 16)), term: Term(read_u64(bytes, 24)) },
+        synced_before: u64::from(read_u32(bytes, 12)) * ALIGNMENT as u64,
         payload: &bytes[RECORD_HEADER_BYTES..RECORD_HEADER_BYTES + payload_len],
     })
 }
@@ -232,24 +232,24 @@ pub(crate) fn note_durable(file: &File, durable: u64) -> Result<(), StoreError> 
 pub(crate) fn check_header(path: &Path, bytes: &[u8], generation: u64) -> Result<Header, StoreError> {
     let corrupt = |reason: &str| StoreError::corrupt(path, 0, reason);
     let header = bytes.get(..SEGMENT_HEADER_BYTES).ok_or_else(|| corrupt("the file is truncated"))?;
-    if crc32c::crc32c(&header[..SEGMENT_HEADER_BYTES - 4]) != word(header, SEGMENT_HEADER_BYTES - 4) {
+    if crc32c::crc32c(&header[..SEGMENT_HEADER_BYTES - 4]) != read_u32(header, SEGMENT_HEADER_BYTES - 4) {
         return Err(corrupt("segment header checksum mismatch"));
     }
     if header[..8] != MAGIC {
         return Err(corrupt("not a log segment"));
     }
-    let version = word(header, 8);
+    let version = read_u32(header, 8);
     if version > FORMAT_VERSION {
         return Err(StoreError::NewerFormat { path: path.to_owned(), found: version, known: FORMAT_VERSION });
     }
-    if double(header, 16) != generation {
+    if read_u64(header, 16) != generation {
         return Err(corrupt("the generation in the header does not match the file name"));
     }
-    if double(header, 24) != bytes.len() as u64 {
-        let reason = format!("the file has {} bytes, but was created with {}", bytes.len(), double(header, 24));
+    if read_u64(header, 24) != bytes.len() as u64 {
+        let reason = format!("the file has {} bytes, but was created with {}", bytes.len(), read_u64(header, 24));
         return Err(StoreError::corrupt(path, bytes.len() as u64, reason));
     }
-    Ok(Header { heads_end: double(header, 32), durable: double(header, DURABLE_AT) })
+    Ok(Header { heads_end: read_u64(header, 32), durable: read_u64(header, DURABLE_AT) })
 }
 
 /// A summary of the intact records found after the first invalid record of a segment.

@@ -130,7 +130,7 @@ impl StateStore {
     }
 
     fn load(self) -> Result<OpenedState, StoreError> {
-        let damaged = |reason: String| StoreError::corrupt(&self.database, 0, reason);
+        let corruption_error = |reason: String| StoreError::corrupt(&self.database, 0, reason);
         let mut meta_bytes = Vec::new();
         for part in self.db.scan_prefix([META_PREFIX]).values() {
             meta_bytes.extend_from_slice(&part.map_err(|error| self.failed("read", &error))?);
@@ -139,9 +139,9 @@ impl StateStore {
         for page in self.pages() {
             image.load(page?).map_err(|error| self.broken(&error.to_string()))?;
         }
-        let meta = decode_meta(&meta_bytes).map_err(damaged)?;
+        let meta = decode_meta(&meta_bytes).map_err(corruption_error)?;
         let Meta { checkpoint, runs, .. } = meta;
-        checkpoint.check(image.sums()).map_err(damaged)?;
+        checkpoint.check(image.sums()).map_err(corruption_error)?;
         check_override(&self)?;
         Ok(OpenedState { store: self, image, checkpoint, runs })
     }
@@ -493,14 +493,14 @@ mod tests {
                 }
             }
         };
-        for place in 0..40 {
+        for nth in 0..40 {
             let mut bad = good.clone();
-            let at = place * good.len() / 40 + place * 13 % 512;
-            bad[at.min(good.len() - 1)] ^= 1 << (place % 8);
+            let at = nth * good.len() / 40 + nth * 13 % 512;
+            bad[at.min(good.len() - 1)] ^= 1 << (nth % 8);
             try_bytes(&bad);
         }
-        for place in 0..10 {
-            try_bytes(&good[..place * good.len() / 10]);
+        for nth in 0..10 {
+            try_bytes(&good[..nth * good.len() / 10]);
         }
         assert!(errors > 0, "{errors} errors, {older} older, {unharmed} unharmed");
     }

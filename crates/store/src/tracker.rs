@@ -64,10 +64,10 @@ impl Tracker {
         self.follow_some(ledger, usize::MAX);
     }
 
-    /// Processes about `enough` changed records, oldest change first.
-    pub fn follow_some(&mut self, ledger: &mut Ledger, enough: usize) {
+    /// Processes about `records_max` changed records, oldest change first.
+    pub fn follow_some(&mut self, ledger: &mut Ledger, records_max: usize) {
         let (mut keys, mut record) = (std::mem::take(&mut self.keys), std::mem::take(&mut self.record));
-        ledger.take_changes(&mut keys, enough);
+        ledger.take_changes(&mut keys, records_max);
         for key in keys.drain(..) {
             if injected_bugs::is_active(Bug::DigestsNotCompared) && is_lost() {
                 continue;
@@ -101,8 +101,8 @@ impl Tracker {
     fn note(&mut self, key: RecordKey, record: &[u8]) -> bool {
         let is_there = record[0] != 0;
         let after = if is_there { RecordDigest::of(key.table.number(), record) } else { RecordDigest::NONE };
-        let known = &mut self.tables[table_index(key.table)].digests[key.slot as usize];
-        let before = std::mem::replace(known, after);
+        let tracked_table = &mut self.tables[table_index(key.table)].digests[key.slot as usize];
+        let before = std::mem::replace(tracked_table, after);
         if before == after {
             return false;
         }

@@ -3,7 +3,7 @@
 use std::io::{self, Read as _};
 
 /// The largest buffer allocated up front, in bytes. Beyond this, the buffer grows with the actual output.
-const ROOM_BYTES: usize = 2 << 20;
+const INITIAL_CAPACITY_BYTES: usize = 2 << 20;
 
 /// Decompresses a chunk of `raw_len` bytes, a length that the caller must have bounded. A false length in a header does
 /// not cause a large allocation. Excess output is cut off or causes an error.
@@ -11,13 +11,13 @@ const ROOM_BYTES: usize = 2 << 20;
 /// # Errors
 /// Returns an error if the data cannot be decompressed.
 pub fn unpack(stored: &[u8], raw_len: usize) -> io::Result<Vec<u8>> {
-    if raw_len <= ROOM_BYTES {
+    if raw_len <= INITIAL_CAPACITY_BYTES {
         return zstd::bulk::decompress(stored, raw_len);
     }
     let mut decoder = zstd::stream::read::Decoder::with_buffer(stored)?;
     // One-shot compression uses a window no larger than the input.
     decoder.window_log_max(raw_len.next_power_of_two().ilog2())?;
-    let mut raw = Vec::with_capacity(ROOM_BYTES);
+    let mut raw = Vec::with_capacity(INITIAL_CAPACITY_BYTES);
     decoder.take(raw_len as u64 + 1).read_to_end(&mut raw)?;
     Ok(raw)
 }
@@ -28,7 +28,7 @@ mod tests {
 
     #[test]
     fn short_and_long_chunks_round_trip() {
-        for len in [0, 1, 1_000, ROOM_BYTES, ROOM_BYTES + 1, 9 << 20] {
+        for len in [0, 1, 1_000, INITIAL_CAPACITY_BYTES, INITIAL_CAPACITY_BYTES + 1, 9 << 20] {
             let raw: Vec<u8> = (0..len).map(|at| (at / 7) as u8).collect();
             let stored = zstd::bulk::compress(&raw, 1).expect("packed");
             assert!(unpack(&stored, len).expect("unpacked") == raw, "{len} bytes");
@@ -40,6 +40,6 @@ mod tests {
         let stored = zstd::bulk::compress(b"little", 1).expect("packed");
         let raw = unpack(&stored, 256 << 20).expect("unpacked");
         assert_eq!(raw, b"little");
-        assert!(raw.capacity() <= ROOM_BYTES);
+        assert!(raw.capacity() <= INITIAL_CAPACITY_BYTES);
     }
 }

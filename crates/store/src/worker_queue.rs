@@ -13,7 +13,7 @@ struct State<J> {
     jobs: VecDeque<J>,
     working: bool,
     /// The time at which the thread last made progress, or received a job while idle.
-    moved: Option<Instant>,
+    last_progress: Option<Instant>,
     closing: bool,
     closed: bool,
     ended: bool,
@@ -47,7 +47,7 @@ impl<J> WorkerQueue<J> {
         let state = State {
             jobs: VecDeque::new(),
             working: false,
-            moved: None,
+            last_progress: None,
             closing: false,
             closed: false,
             ended: false,
@@ -66,13 +66,13 @@ impl<J> WorkerQueue<J> {
     }
 
     /// Queues a job unless an equivalent job is already queued.
-    pub fn push_unless(&self, job: J, does_the_same: impl Fn(&J) -> bool) {
+    pub fn push_unless(&self, job: J, is_equivalent: impl Fn(&J) -> bool) {
         let mut state = self.lock();
-        if state.jobs.iter().any(does_the_same) {
+        if state.jobs.iter().any(is_equivalent) {
             return;
         }
         if state.jobs.is_empty() && !state.working {
-            state.moved = Some(Instant::now());
+            state.last_progress = Some(Instant::now());
         }
         state.jobs.push_back(job);
         self.changed.notify();
@@ -102,22 +102,22 @@ impl<J> WorkerQueue<J> {
         if busy && state.ended {
             return Err(StoreError::Closed);
         }
-        match state.moved {
-            Some(moved) if busy && moved.elapsed() > self.stall_timeout => {
+        match state.last_progress {
+            Some(last_progress) if busy && last_progress.elapsed() > self.stall_timeout => {
                 Err(StoreError::Hung { path: self.directory.clone(), seconds: self.stall_timeout.as_secs() })
             }
             _ => Ok(()),
         }
     }
 
-    /// Waits until `enough` returns true. It is evaluated again after every job.
-    pub fn wait_until(&self, enough: impl Fn() -> bool) -> Result<(), StoreError> {
+    /// Waits until `condition` returns true. It is evaluated again after every job.
+    pub fn wait_until(&self, condition: impl Fn() -> bool) -> Result<(), StoreError> {
         let mut state = self.lock();
         loop {
             self.check_locked(&state)?;
-            // Release the lock, because `enough` may call back into this queue.
+            // Release the lock, because `condition` may call back into this queue.
             drop(state);
-            if enough() {
+            if condition() {
                 return Ok(());
             }
             state = self.lock();
@@ -178,14 +178,14 @@ impl<J> WorkerQueue<J> {
 
     /// Called by the thread to report progress within a long job.
     pub fn note_progress(&self) {
-        self.lock().moved = Some(Instant::now());
+        self.lock().last_progress = Some(Instant::now());
     }
 
     /// Called by the thread after it completes the action from [`Self::next`].
     pub fn note_done(&self) {
         let mut state = self.lock();
         state.working = false;
-        state.moved = Some(Instant::now());
+        state.last_progress = Some(Instant::now());
         drop(state);
         self.changed.notify();
     }

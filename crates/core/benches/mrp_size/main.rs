@@ -153,6 +153,6 @@ fn situation(rng: &mut Rng) -> Situation {
             })
             .collect(),
         demands: (0..DEMANDS).map(|id| demand(id, rng)).collect(),
-        kept_elsewhere: BTreeSet::new(),
+        stocked_elsewhere: BTreeSet::new(),
     }
 }

@@ -25,7 +25,7 @@ impl Ledger {
         let key = (role, over);
         let entry = existing.map(|slot| &self.access.principals[slot]);
         if granted {
-            self.check_over(name, over)?;
+            self.check_resource(name, over)?;
             let full = entry.is_some_and(|entry| entry.roles.len() >= ROLES_MAX && !entry.roles.contains_key(&key));
             if full || (existing.is_none() && self.access.principals.len() >= PRINCIPALS_MAX) {
                 return Err(Rejection::RolesAboveMax);
@@ -45,7 +45,7 @@ impl Ledger {
     }
 
     /// Rejects a role over a resource that does not exist.
-    fn check_over(&self, name: PrincipalName, over: Over) -> Result<(), Rejection> {
+    fn check_resource(&self, name: PrincipalName, over: Over) -> Result<(), Rejection> {
         let (exists, reason) = match over {
             Over::Everything => return Ok(()),
             Over::Account(id) => (self.account(id).is_some(), Rejection::UnknownAccount),

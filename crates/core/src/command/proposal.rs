@@ -31,7 +31,7 @@ const HAS_CALLERS: u8 = 4;
 impl Encode for Proposal {
     fn encode<O: Output>(&self, out: &mut O) {
         self.time.encode(out);
-        let bit = |is_there, bit| if is_there { bit } else { 0 };
+        let bit = |is_present, bit| if is_present { bit } else { 0 };
         out.put(&[bit(self.ticket.is_some(), HAS_TICKET)
             | bit(self.level.is_some(), HAS_LEVEL)
             | bit(!self.callers.is_empty(), HAS_CALLERS)]);
@@ -202,7 +202,7 @@ mod tests {
     }
 
     #[test]
-    fn a_proposal_without_a_level_is_written_as_the_first_release_wrote_it() {
+    fn proposal_without_level_keeps_the_first_release_encoding() {
         let ticket = Ticket { run: 2, number: 9 };
         let mut expected = Vec::new();
         Timestamp(4).encode(&mut expected);

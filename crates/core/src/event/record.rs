@@ -348,8 +348,8 @@ mod tests {
         assert_eq!(Record::from_bytes(&[&bytes[..], &[0]].concat()), Err(DecodeError::TrailingBytes(1)));
         assert_eq!(Record::from_bytes(&bytes).as_ref(), Ok(&record));
         let origin = record.origin.map(|origin| Origin { by: PrincipalId(300), ..origin });
-        let known = Record { origin, ..record };
-        assert_eq!(Record::from_bytes(&known.view().to_bytes()), Ok(known), "with its caller");
+        let with_caller = Record { origin, ..record };
+        assert_eq!(Record::from_bytes(&with_caller.view().to_bytes()), Ok(with_caller), "with its caller");
     }
 
     #[test]

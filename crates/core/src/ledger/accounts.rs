@@ -1,16 +1,16 @@
 //! Assets, accounts, and each account's terms for an asset.
 
 use super::Ledger;
-use super::balances::OF_ACCOUNT;
+use super::balances::ACCOUNT_BALANCES;
 use super::records::{Account, Asset, Balance};
 use super::slots::{Keyed, List};
-use super::transfers::OF_DEBTOR;
+use super::transfers::ACCOUNT_PENDINGS;
 use crate::command::{CreateAccount, CreateAsset, SetAccountAsset, SetAccountState};
 use crate::event::{Effects, EventBody};
 use crate::rejection::Rejection;
 use crate::state::Table;
 use crate::table::Slot;
-use crate::trading::OF_OWNER;
+use crate::trading::ACCOUNT_ORDERS;
 use crate::types::{AccountId, AccountState, Amount, AssetId, CancelReason, Sequence};
 
 /// An account in memory, with the lists of its balances, orders and pending transfers.
@@ -19,11 +19,11 @@ pub struct AccountEntry {
     /// The record.
     pub account: Account,
     /// The account's balances, in the order in which it first used the assets.
-    pub balances: List<OF_ACCOUNT>,
+    pub balances: List<ACCOUNT_BALANCES>,
     /// The account's open orders, in id order.
-    pub orders: List<OF_OWNER>,
+    pub orders: List<ACCOUNT_ORDERS>,
     /// The pending transfers that debit the account, oldest first.
-    pub pendings: List<OF_DEBTOR>,
+    pub pendings: List<ACCOUNT_PENDINGS>,
 }
 
 impl AccountEntry {
@@ -108,8 +108,8 @@ impl Ledger {
             }
             AccountState::Closed => {
                 let mut balances = self.accounts[slot].balances.iter(&self.balances.of_account);
-                let empty = |place| {
-                    let balance: &Balance = &self.balances.entries[place].balance;
+                let empty = |record_slot| {
+                    let balance: &Balance = &self.balances.entries[record_slot].balance;
                     balance.posted == Amount(0) && balance.reserved == Amount(0)
                 };
                 if !balances.all(empty) {

@@ -21,7 +21,7 @@ use crate::types::{AccountId, Amount, AssetId, Sequence};
 use super::records::Balance;
 
 /// The list tag for an account's balances.
-pub const OF_ACCOUNT: u8 = 1;
+pub const ACCOUNT_BALANCES: u8 = 1;
 
 /// A balance in memory. It fills exactly one cache line, because commands access balances at random.
 #[derive(Debug)]
@@ -51,7 +51,7 @@ pub struct Balances {
     /// The balances, in the order in which accounts first used assets.
     pub entries: KeyedTable<BalanceEntry>,
     /// The links of the per-account balance lists.
-    pub of_account: Links<OF_ACCOUNT>,
+    pub of_account: Links<ACCOUNT_BALANCES>,
     /// The debt of each asset. See the module documentation.
     debts: Vec<u64>,
     /// For each asset, whether it is lot-tracked and how many balances it has.

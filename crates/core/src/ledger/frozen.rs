@@ -57,12 +57,12 @@ impl Frozen {
 
     /// Clears a record's bit, and returns whether it was set.
     fn clear(&mut self, RecordKey { table, slot }: RecordKey) -> bool {
-        let had = self.must_copy(table, slot);
-        if had {
+        let was_set = self.must_copy(table, slot);
+        if was_set {
             let (word, bit) = bit_position(slot);
             self.unchanged[usize::from(table.number()) - 1][word] ^= bit;
         }
-        had
+        was_set
     }
 }
 

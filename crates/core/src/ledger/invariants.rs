@@ -69,7 +69,7 @@ impl Ledger {
     fn check_orders(&self, held: &mut [i128]) -> Result<(), BrokenInvariant> {
         for (slot, entry) in self.orders.entries.iter() {
             self.check_order(slot, entry)?;
-            held[entry.held_in as usize] += i128::from(entry.order.reserved.0);
+            held[entry.reservation_slot as usize] += i128::from(entry.order.reserved.0);
         }
         Ok(())
     }
@@ -122,11 +122,11 @@ impl Ledger {
         ensure!(Some(order.reserved) == needed, Order, slot, "reserves {}, requires {needed:?}", order.reserved);
         // In a fractional market, a partly filled buy can reserve nothing: its earlier fills were rounded up, and that
         // overpayment may cover the open quantity.
-        let may_hold_nothing = market.fractions && order.side == Side::Buy && order.filled > Quantity(0);
-        ensure!(order.reserved > Amount(0) || may_hold_nothing, Order, slot, "order has no reservation");
+        let allows_zero_reservation = market.fractions && order.side == Side::Buy && order.filled > Quantity(0);
+        ensure!(order.reserved > Amount(0) || allows_zero_reservation, Order, slot, "order has no reservation");
         let by_ids = [self.orders.slot(order.id), self.orders.slot_by_client_id(order.account, order.client_order_id)];
         ensure!(by_ids == [Some(slot); 2], Order, slot, "order {} is not indexed by its ids", order.id);
-        let balance = &self.balances.entries[entry.held_in];
+        let balance = &self.balances.entries[entry.reservation_slot];
         let key = (balance.balance.account, balance.asset);
         ensure!(key == (order.account, market.given(order.side)), Order, slot, "reservation is in the wrong balance");
         Ok(())

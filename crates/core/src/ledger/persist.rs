@@ -241,10 +241,10 @@ impl Ledger {
             return Err(restore_error(Table::Order, slot, "hidden quantity is not below the open quantity"));
         }
         let given = self.assets[market.given(order.side)].id;
-        let Some(held_in) = self.balances.entries.slot((order.account, given)) else {
+        let Some(reservation_slot) = self.balances.entries.slot((order.account, given)) else {
             return Err(restore_error(Table::Order, slot, "the balance for the order's reservation is missing"));
         };
-        Ok(OrderEntry::new(order, owner, held_in))
+        Ok(OrderEntry::new(order, owner, reservation_slot))
     }
 
     fn restore_pendings(&mut self, rows: Vec<(Slot, Pending)>, seed: HashSeed) -> Result<(), RestoreError> {

@@ -171,13 +171,13 @@ impl Ledger {
     /// the slots of the command's balances.
     fn prefetch_lists(&self, command: &Command, hints: &SlotHints) -> [Option<Slot>; 2] {
         if let Some((slot, entry)) = hints.order.and_then(|slot| Some((slot, self.orders.entries.get(slot)?))) {
-            self.balances.entries.prefetch_slot(entry.held_in);
-            self.prefetch_mark(entry.held_in);
+            self.balances.entries.prefetch_slot(entry.reservation_slot);
+            self.prefetch_mark(entry.reservation_slot);
             self.orders.prefetch_removal(slot);
             if let Some(side) = self.side_of(entry.order.market, entry.order.side) {
                 side.prefetch_level(entry.level);
             }
-            return [Some(entry.held_in), None];
+            return [Some(entry.reservation_slot), None];
         }
         if let Some(order) = entered(command) {
             if let Some(account) = hints.accounts[0].and_then(|slot| self.accounts.get(slot)) {

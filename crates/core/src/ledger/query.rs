@@ -165,7 +165,7 @@ impl Ledger {
     /// Returns a market's resting orders in a range of slots, in no meaningful order. An order keeps its slot while it
     /// is open, so an incremental scan of all slots sees every order that rested throughout the scan.
     pub fn market_orders_in(&self, market: MarketId, places: std::ops::Range<u32>) -> impl Iterator<Item = &Order> {
-        let entries = places.filter_map(|place| self.orders.entries.get(place));
+        let entries = places.filter_map(|record_slot| self.orders.entries.get(record_slot));
         entries.map(|entry| &entry.order).filter(move |order| order.market == market && !order.waits())
     }
 

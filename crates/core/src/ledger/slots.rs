@@ -1,7 +1,7 @@
 //! In-memory containers for records: append-only keyed tables, slabs that reuse their slots, and linked lists over the
 //! slots of either.
 
-use std::ops::{Index as At, IndexMut as AtMut};
+use std::ops::{Index as IndexOp, IndexMut as IndexMutOp};
 
 use crate::prefetch::prefetch_at;
 use crate::table::{Hash, HashSeed, Index, Key, NO_SLOT, Slot};
@@ -107,7 +107,7 @@ impl<T: Keyed> KeyedTable<T> {
     }
 }
 
-impl<T: Keyed> At<Slot> for KeyedTable<T> {
+impl<T: Keyed> IndexOp<Slot> for KeyedTable<T> {
     type Output = T;
 
     fn index(&self, slot: Slot) -> &T {
@@ -115,7 +115,7 @@ impl<T: Keyed> At<Slot> for KeyedTable<T> {
     }
 }
 
-impl<T: Keyed> AtMut<Slot> for KeyedTable<T> {
+impl<T: Keyed> IndexMutOp<Slot> for KeyedTable<T> {
     fn index_mut(&mut self, slot: Slot) -> &mut T {
         &mut self.rows[slot as usize]
     }
@@ -139,11 +139,11 @@ impl<T> Slab<T> {
     pub fn with_rows(rows: impl Iterator<Item = (Slot, T)>) -> Self {
         let mut slab = Self::default();
         for (slot, row) in rows {
-            let place = slot as usize;
-            while place >= slab.rows.len() {
+            let row_index = slot as usize;
+            while row_index >= slab.rows.len() {
                 push(&mut slab.rows, None);
             }
-            slab.rows[place] = Some(row);
+            slab.rows[row_index] = Some(row);
         }
         slab.free = (0..slab.rows.len() as Slot).rev().filter(|&slot| slab.get(slot).is_none()).collect();
         slab
@@ -200,7 +200,7 @@ impl<T> Slab<T> {
     }
 }
 
-impl<T> At<Slot> for Slab<T> {
+impl<T> IndexOp<Slot> for Slab<T> {
     type Output = T;
 
     fn index(&self, slot: Slot) -> &T {
@@ -208,7 +208,7 @@ impl<T> At<Slot> for Slab<T> {
     }
 }
 
-impl<T> AtMut<Slot> for Slab<T> {
+impl<T> IndexMutOp<Slot> for Slab<T> {
     fn index_mut(&mut self, slot: Slot) -> &mut T {
         self.rows[slot as usize].as_mut().expect("a referenced slot is occupied")
     }
@@ -259,11 +259,11 @@ impl<const LIST: u8> Links<LIST> {
     }
 
     fn set(&mut self, slot: Slot, neighbours: Neighbours) {
-        let place = slot as usize;
-        while place >= self.neighbours.len() {
+        let row_index = slot as usize;
+        while row_index >= self.neighbours.len() {
             push(&mut self.neighbours, Neighbours::NONE);
         }
-        self.neighbours[place] = neighbours;
+        self.neighbours[row_index] = neighbours;
     }
 }
 
@@ -362,9 +362,9 @@ mod tests {
             list.push_back(&mut links, slot);
         }
         let mut removed = Vec::new();
-        for place in [2, 0, 4, 1] {
-            let position = list.remove(&mut links, slots[place]);
-            removed.push((slots[place], position, rows.remove(slots[place])));
+        for row_index in [2, 0, 4, 1] {
+            let position = list.remove(&mut links, slots[row_index]);
+            removed.push((slots[row_index], position, rows.remove(slots[row_index])));
         }
         assert_eq!(numbers(list, &links, &rows), [3]);
         let in_a_freed_slot = rows.insert(9);

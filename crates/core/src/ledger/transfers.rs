@@ -12,7 +12,7 @@ use crate::table::{HashSeed, Index, Slot};
 use crate::types::{AccountId, Amount, CommandId, Sequence, Timestamp};
 
 /// The list tag for the pending transfers that debit an account.
-pub const OF_DEBTOR: u8 = 2;
+pub const ACCOUNT_PENDINGS: u8 = 2;
 
 /// A pending transfer in memory.
 #[derive(Debug, Clone, Copy)]
@@ -41,7 +41,7 @@ pub struct Pendings {
     /// The transfers.
     pub entries: Slab<PendingEntry>,
     /// The links of the per-debit-account lists.
-    pub of_debtor: Links<OF_DEBTOR>,
+    pub of_debtor: Links<ACCOUNT_PENDINGS>,
     by_id: Index,
 }
 
@@ -221,8 +221,8 @@ impl Ledger {
             return Ok(slot);
         }
         let key = CommandKey { scope: Scope::Transfer, account: AccountId(0), id };
-        let was_there = history.find(&key).is_some() || self.undo.ended_pending(id);
-        Err(if was_there { Rejection::TransferNotPending } else { Rejection::UnknownTransfer })
+        let existed_before = history.find(&key).is_some() || self.undo.ended_pending(id);
+        Err(if existed_before { Rejection::TransferNotPending } else { Rejection::UnknownTransfer })
     }
 
     fn release_pending(&mut self, slot: Slot, effects: &mut Effects) -> PendingEnded {

@@ -15,7 +15,7 @@
 use super::materials::{Issue, sum_of_costs};
 use super::records::{Requirement, WorkOrder};
 use super::release::sum_of;
-use super::work_orders::AT_WORK;
+use super::work_orders::ACTIVE_STATES;
 use crate::command::{ByProduct, CompleteWorkOrder, CreateWorkOrder, ReportOperation};
 use crate::event::{Effects, EventBody, OperationReported, WorkOrderCompleted};
 use crate::ledger::Ledger;
@@ -113,18 +113,18 @@ impl Ledger {
 
     /// Returns the order if its state allows work to be reported.
     fn reportable_order(&self, slot: Slot) -> Result<WorkOrder, Rejection> {
-        let may_overproduce = self.may_make_more(&self.production.work_orders.entries[slot].order);
-        let states = [AT_WORK[0], AT_WORK[1], WorkOrderState::Completed];
-        self.workable(slot, if may_overproduce { &states } else { &AT_WORK })
+        let may_overproduce = self.allows_overproduction(&self.production.work_orders.entries[slot].order);
+        let states = [ACTIVE_STATES[0], ACTIVE_STATES[1], WorkOrderState::Completed];
+        self.workable(slot, if may_overproduce { &states } else { &ACTIVE_STATES })
     }
 
-    fn may_make_more(&self, order: &WorkOrder) -> bool {
+    fn allows_overproduction(&self, order: &WorkOrder) -> bool {
         order.over_issue == OverIssue::Warn && self.has(Rule::OverProduction)
     }
 
     /// Returns the maximum number of units that the order may make.
     fn units_max(&self, order: &WorkOrder) -> u64 {
-        if self.may_make_more(order) { CreateWorkOrder::QUANTITY_MAX.0 } else { order.quantity.0 }
+        if self.allows_overproduction(order) { CreateWorkOrder::QUANTITY_MAX.0 } else { order.quantity.0 }
     }
 
     /// Returns the number of units that the command accounts for. It must be positive, and must not exceed the units
@@ -188,9 +188,9 @@ impl Ledger {
         for order_yield in orders.entries[slot].yields.iter().map(|&part| orders.order_yield(part)) {
             let by = |units: u64| order_yield.of(units).ok_or(Rejection::Overflow);
             let quantity = by(before + units)? - by(before)?;
-            match yielded.iter_mut().find(|known| known.asset == order_yield.asset) {
+            match yielded.iter_mut().find(|existing| existing.asset == order_yield.asset) {
                 _ if quantity == 0 => {}
-                Some(known) => known.quantity = Quantity(sum_of(known.quantity.0, quantity)?),
+                Some(existing) => existing.quantity = Quantity(sum_of(existing.quantity.0, quantity)?),
                 None => yielded.push(ByProduct { asset: order_yield.asset, quantity: Quantity(quantity) }),
             }
         }
@@ -312,7 +312,7 @@ mod tests {
     }
 
     #[test]
-    fn a_backflush_consumes_in_proportion_and_the_last_unit_settles_all() {
+    fn backflush_is_proportional_and_last_unit_consumes_the_remainder() {
         let mut shop = Shop::stocked();
         let id = shop.release(CreateWorkOrder { backflush: true, output: YARD, ..cart(3) });
         shop.accept(complete(id, 1, 0, 0));

@@ -15,7 +15,7 @@ pub struct CostInput {
     items: Vec<mrp::Item>,
     purchases: Vec<PurchaseCost>,
     /// The quantity of one whole unit of each item, parallel to `items`.
-    wholes: Vec<Quantity>,
+    whole_units: Vec<Quantity>,
     day: Day,
 }
 
@@ -79,7 +79,8 @@ impl CostInput {
     /// # Errors
     /// Returns an error if a cost overflows or the items do not form a valid network.
     pub fn calculate(self) -> Result<Vec<RolledUpCost>, RollUpError> {
-        let wholes: Vec<(AssetId, Quantity)> = self.items.iter().map(|item| item.id).zip(self.wholes).collect();
+        let whole_units: Vec<(AssetId, Quantity)> =
+            self.items.iter().map(|item| item.id).zip(self.whole_units).collect();
         let network = Network::new(self.items).map_err(RollUpError::Network)?;
         let costs = network.roll_up(&self.purchases, self.day).map_err(|error| match error {
             CostError::UnknownItem(item) | CostError::BadPurchaseCost(item) | CostError::Overflow(item) => {
@@ -88,8 +89,8 @@ impl CostInput {
         })?;
         let rolled = |cost: mrp::StandardCost| {
             let (item, lot) = (cost.item, cost.lot);
-            let index = wholes.binary_search_by_key(&item, |(id, _)| *id).ok();
-            let whole = index.map_or(Quantity(1), |index| wholes[index].1);
+            let index = whole_units.binary_search_by_key(&item, |(id, _)| *id).ok();
+            let whole = index.map_or(Quantity(1), |index| whole_units[index].1);
             let of = |cost: mrp::Cost| cost.of(whole).map_err(|_| RollUpError::TooLarge(item));
             let (materials, operations, total) = (of(cost.materials)?, of(cost.operations)?, of(cost.total)?);
             let level = network.level(item).unwrap_or(0);
@@ -133,7 +134,7 @@ impl Ledger {
             }
             below.insert(entry.item.asset, (planned, entry.item));
         }
-        let mut inquiry = CostInput { items: Vec::new(), purchases: Vec::new(), wholes: Vec::new(), day };
+        let mut input = CostInput { items: Vec::new(), purchases: Vec::new(), whole_units: Vec::new(), day };
         for (asset, (planned, item)) in below {
             let whole = self.asset(asset).map_or(1, |asset| 10_u64.pow(asset.scale.into()));
             // Express a fractional cost as an integer price for a million times the quantity.
@@ -142,11 +143,11 @@ impl Ledger {
                 _ => (item.fine_cost(), whole * super::records::Item::FINE_COST_UNIT),
             };
             let amount = i64::try_from(price).map_err(|_| RollUpError::TooLarge(asset))?;
-            inquiry.items.push(planned);
-            inquiry.wholes.push(Quantity(whole));
-            inquiry.purchases.push(PurchaseCost { item: asset, amount: Amount(amount), per: Quantity(per) });
+            input.items.push(planned);
+            input.whole_units.push(Quantity(whole));
+            input.purchases.push(PurchaseCost { item: asset, amount: Amount(amount), per: Quantity(per) });
         }
-        Ok(inquiry)
+        Ok(input)
     }
 }
 

@@ -72,10 +72,10 @@ impl Ledger {
 
         if let Some(cost) = fine_cost {
             let (whole, part) = (cost / Item::FINE_COST_UNIT, cost % Item::FINE_COST_UNIT);
-            let is_up = part >= Item::FINE_COST_UNIT / 2;
+            let rounds_up = part >= Item::FINE_COST_UNIT / 2;
             let item = &mut self.production.items[slot].item;
-            item.standard_cost = Price(whole + u64::from(is_up));
-            item.cost_remainder = part as i32 - if is_up { Item::FINE_COST_UNIT as i32 } else { 0 };
+            item.standard_cost = Price(whole + u64::from(rounds_up));
+            item.cost_remainder = part as i32 - if rounds_up { Item::FINE_COST_UNIT as i32 } else { 0 };
             self.touch(Table::Item, slot);
         }
         if describe.substitutes.is_some() || describe.suppliers.is_some() {
@@ -90,10 +90,10 @@ impl Ledger {
     pub(super) fn check_details(&self, asset: AssetId, details: &ItemDetails) -> Result<(), Rejection> {
         let ItemDetails { units, substitutes, suppliers, .. } = details;
         let currency = self.item(asset).ok_or(Rejection::UnknownItem)?.currency;
-        let are_few =
+        let within_limits =
             substitutes.len() <= DescribeItem::SUBSTITUTES_MAX && suppliers.len() <= DescribeItem::SUPPLIERS_MAX;
         let have_ratios = substitutes.iter().all(|it| can_be_ordered(it.quantity) && can_be_ordered(it.per));
-        if !(are_few && have_ratios && units.is_whole() && suppliers.iter().all(Supplier::is_whole)) {
+        if !(within_limits && have_ratios && units.is_whole() && suppliers.iter().all(Supplier::is_whole)) {
             return Err(Rejection::Overflow);
         }
         for (index, substitute) in substitutes.iter().enumerate() {

@@ -5,7 +5,7 @@
 
 use super::records::{Deviation, PieceKey, Requirement, WorkOrder};
 use super::release::{EXPLOSION_MAX, OrderParts};
-use super::work_orders::{AT_WORK, can_be_ordered};
+use super::work_orders::{ACTIVE_STATES, can_be_ordered};
 use crate::command::{ChangeMaterials, MaterialChange, Substitution};
 use crate::event::{Effects, EventBody, MaterialsChanged};
 use crate::ledger::Ledger;
@@ -20,7 +20,7 @@ impl Ledger {
     ) -> Result<(), Rejection> {
         let ChangeMaterials { work_order, component, change } = *change;
         let slot = self.find_work_order(work_order)?;
-        let mut order = self.workable(slot, &AT_WORK)?;
+        let mut order = self.workable(slot, &ACTIVE_STATES)?;
         let OrderParts { mut lines, yields } = self.parts_of(slot);
         let changed = match change {
             MaterialChange::Require(Quantity(0)) if lines.iter().all(|line| line.component != component) => {

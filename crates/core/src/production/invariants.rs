@@ -133,8 +133,8 @@ impl Ledger {
         ensure!(linked == purchases.by_order.len(), Purchase, 0, "the linked order index has extra entries");
         let listed = purchases.by_id.len() == purchases.entries.len();
         ensure!(listed, Purchase, 0, "the id index does not match the table");
-        let known = purchases.terms.keys().all(|&slot| purchases.entries.get(slot).is_some());
-        ensure!(known, PurchaseTerms, 0, "the terms belong to no purchase");
+        let have_purchases = purchases.terms.keys().all(|&slot| purchases.entries.get(slot).is_some());
+        ensure!(have_purchases, PurchaseTerms, 0, "the terms belong to no purchase");
         Ok(())
     }
 

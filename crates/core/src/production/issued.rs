@@ -34,11 +34,11 @@ impl Ledger {
         let mut last = None;
         for LotPortion { number, since, quantity } in moved {
             let orders = &mut self.production.work_orders;
-            let known = orders.entries[slot].lots.get(&(component, number)).copied();
+            let existing = orders.entries[slot].lots.get(&(component, number)).copied();
             if count >= LOTS_MAX as usize && last.is_none() {
                 last = orders.last_issued(slot, component).next();
             }
-            let at = known.or(last);
+            let at = existing.or(last);
             let at = match at {
                 Some(at) => {
                     let lot = &mut orders.lots[at];
@@ -76,8 +76,8 @@ impl Ledger {
         if let Some(number) = number {
             let at = orders.entries[slot].lots.get(&(component, number));
             let &at = at.ok_or(Rejection::LotNotIssued)?;
-            let there = orders.lots[at].quantity;
-            return if quantity > there { Err(Rejection::ReturnAboveIssued) } else { Ok(vec![(at, quantity.0)]) };
+            let in_stock = orders.lots[at].quantity;
+            return if quantity > in_stock { Err(Rejection::ReturnAboveIssued) } else { Ok(vec![(at, quantity.0)]) };
         }
         let mut left = quantity.0;
         let mut parts = Vec::new();
@@ -103,7 +103,7 @@ impl Ledger {
                 orders.lots.remove(at);
                 orders.entries[slot].lots.remove(&(component, number));
             }
-            self.production.lots.give_back(component, LotPortion { number, since, quantity });
+            self.production.lots.queue_return(component, LotPortion { number, since, quantity });
             self.touch(Table::IssuedLot, at);
         }
     }

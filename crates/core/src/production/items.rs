@@ -77,8 +77,8 @@ impl Ledger {
         if !item.is_whole() {
             return Err(Rejection::Overflow);
         }
-        let known = self.production.items.slot(new.asset);
-        let slot = match known {
+        let existing = self.production.items.slot(new.asset);
+        let slot = match existing {
             Some(slot) => {
                 let old = &mut self.production.items[slot].item;
                 if (old.currency, old.lot_tracked) != (item.currency, item.lot_tracked) {

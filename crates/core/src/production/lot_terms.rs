@@ -40,12 +40,12 @@ impl LotTerms {
 impl Terms {
     /// Returns a lot's terms, or the defaults if it has no record.
     pub fn of(&self, asset: AssetId, number: Code) -> LotTerms {
-        let known = self.by_lot.get(&(asset, number)).map(|&slot| self.entries[slot]);
-        known.unwrap_or_else(|| LotTerms::none(asset, number))
+        let existing = self.by_lot.get(&(asset, number)).map(|&slot| self.entries[slot]);
+        existing.unwrap_or_else(|| LotTerms::none(asset, number))
     }
 
     /// Returns whether any lot of the asset has a record.
-    pub fn are_any(&self, asset: AssetId) -> bool {
+    pub fn has_terms_for(&self, asset: AssetId) -> bool {
         self.by_lot.range((asset, Code::FIRST)..=(asset, Code::LAST)).next().is_some()
     }
 
@@ -87,9 +87,9 @@ impl Ledger {
         let before = self.production.lots.terms.of(asset, number);
         before.deadline().map(|deadline| self.deadlines.remove(&deadline));
         self.deadlines.extend(terms.deadline());
-        let known = self.production.lots.terms.by_lot.get(&(asset, number)).copied();
+        let existing = self.production.lots.terms.by_lot.get(&(asset, number)).copied();
         let is_any = terms != LotTerms::none(asset, number);
-        let slot = match known {
+        let slot = match existing {
             Some(slot) if is_any => {
                 self.production.lots.terms.entries[slot] = terms;
                 slot
@@ -162,7 +162,10 @@ impl Ledger {
 
     pub(super) fn blocked(&self, balance: Slot) -> u64 {
         let (lots, entry) = (&self.production.lots, &self.balances.entries[balance]);
-        if !entry.tracks_lots || !lots.terms.are_any(entry.balance.asset) || !self.is_location(entry.balance.account) {
+        if !entry.tracks_lots
+            || !lots.terms.has_terms_for(entry.balance.asset)
+            || !self.is_location(entry.balance.account)
+        {
             return 0;
         }
         let own = lots.of_balance(balance).map(|slot| &lots.entries[slot]);
@@ -180,8 +183,8 @@ impl Ledger {
         let locations = self.plant(plant).into_iter().flat_map(|plant| &plant.locations);
         let balances = locations.flat_map(|location| self.balances(*location));
         let lots = balances.flat_map(|balance| self.lots(balance.account, balance.asset));
-        let known = lots.map(|lot| (lot, self.lot_terms(lot.asset, lot.number)));
-        known.filter(move |(_, terms)| terms.is_blocked() || terms.expires.is_some_and(|day| day <= by))
+        let existing = lots.map(|lot| (lot, self.lot_terms(lot.asset, lot.number)));
+        existing.filter(move |(_, terms)| terms.is_blocked() || terms.expires.is_some_and(|day| day <= by))
     }
 
     /// Rejects spending blocked stock. An account with a credit limit cannot go below zero while it has blocked stock.
@@ -223,7 +226,7 @@ impl Ledger {
             return taken;
         }
         let others = lots.of_balance(balance).filter(|slot| Some(*slot) != named);
-        if lots.terms.are_any(self.balances.entries[balance].balance.asset) {
+        if lots.terms.has_terms_for(self.balances.entries[balance].balance.asset) {
             let mut others: Vec<Slot> = others.collect();
             others.sort_by_cached_key(|slot| self.issue_order_key(*slot));
             others.into_iter().all(take);

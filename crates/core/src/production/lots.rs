@@ -92,7 +92,7 @@ impl Lots {
 
     /// Specifies the lot of the next units that an issuer supplies in the next event. The issuer tracks no lots, so the
     /// caller must provide them.
-    pub fn give_back(&mut self, asset: AssetId, part: LotPortion) {
+    pub fn queue_return(&mut self, asset: AssetId, part: LotPortion) {
         self.returned_lots.push((asset, part));
     }
 
@@ -174,12 +174,12 @@ impl Ledger {
         let owner = self.accounts.find(posting.account).expect("a balance has an owner");
         let is_issuer = owner.account.issuer;
         match posting.amount {
-            Amount(given) if given < 0 => self.give_lots(balance, posting, given.unsigned_abs(), is_issuer),
+            Amount(given) if given < 0 => self.debit_lots(balance, posting, given.unsigned_abs(), is_issuer),
             Amount(received) => self.receive_lots(balance, posting, received.unsigned_abs(), is_issuer),
         }
     }
 
-    fn give_lots(&mut self, balance: Slot, posting: &Posting, quantity: u64, is_issuer: bool) {
+    fn debit_lots(&mut self, balance: Slot, posting: &Posting, quantity: u64, is_issuer: bool) {
         let mut left = quantity;
         let named = self.production.lots.named(posting.asset);
         let taken = if is_issuer { Vec::new() } else { self.lots_in_issue_order(balance, named, quantity) };
@@ -260,8 +260,8 @@ impl Ledger {
     ) -> Option<Code> {
         let lots = &mut self.production.lots;
         let full = lots.count(balance) >= LOTS_MAX;
-        let known = lots.find(balance, number);
-        let Some(slot) = known.or_else(|| lots.of_balance(balance).next_back().filter(|_| full)) else {
+        let existing = lots.find(balance, number);
+        let Some(slot) = existing.or_else(|| lots.of_balance(balance).next_back().filter(|_| full)) else {
             let Posting { account, asset, .. } = *posting;
             let slot = lots.insert(balance, Lot { account, asset, number, since, quantity: Quantity(quantity) });
             self.touch_new(Table::Lot, slot);
@@ -313,8 +313,8 @@ impl Ledger {
         self.check_tracked(asset, Some(number))?;
         let balance = self.balances.entries.slot((account, asset));
         let lot = balance.and_then(|balance| self.production.lots.find(balance, number));
-        let there = lot.map_or(0, |slot| self.production.lots.entries[slot].quantity.0);
-        if there < quantity { Err(Rejection::LotTooSmall) } else { Ok(()) }
+        let in_stock = lot.map_or(0, |slot| self.production.lots.entries[slot].quantity.0);
+        if in_stock < quantity { Err(Rejection::LotTooSmall) } else { Ok(()) }
     }
 
     /// Rejects issues that span more lots than one event can list.

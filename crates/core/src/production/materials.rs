@@ -5,7 +5,7 @@
 
 use super::items::fits;
 use super::records::{Item, Requirement, WorkOrder, cost_rounded};
-use super::work_orders::AT_WORK;
+use super::work_orders::ACTIVE_STATES;
 use crate::command::{IssueMaterials, Material, ReturnMaterials};
 use crate::event::{Effects, EventBody, MaterialMoved, MaterialsIssued, MaterialsReturned};
 use crate::ledger::Ledger;
@@ -28,7 +28,7 @@ pub struct Issue {
 impl Ledger {
     pub(crate) fn issue_materials(&mut self, issue: &IssueMaterials, effects: &mut Effects) -> Result<(), Rejection> {
         let slot = self.find_work_order(issue.work_order)?;
-        let mut order = self.workable(slot, &AT_WORK)?;
+        let mut order = self.workable(slot, &ACTIVE_STATES)?;
         let mut lines = self.lines_of(slot);
         let issues = self.requested_issues(&order, &lines, &issue.materials)?;
         self.check_lot_count(&order, &issues)?;
@@ -88,12 +88,12 @@ impl Ledger {
             return Err(Rejection::OverIssue);
         }
         let component = line.component;
-        let giver = self.active_account(order.location)?;
+        let sender = self.active_account(order.location)?;
         let production = self.active_account(self.production_of(order))?;
         self.check_allowed(production, component)?;
         let held = quantity.min(line.reserved.0);
         let asset = self.known_asset(component)?;
-        self.check_spend(giver, asset, (quantity - held) as i64)?;
+        self.check_spend(sender, asset, (quantity - held) as i64)?;
         self.check_lot(order.location, component, lot, quantity)?;
         if self.is_blocked(order.location, component, lot) {
             return Err(Rejection::LotBlocked);
@@ -134,9 +134,13 @@ impl Ledger {
 
     /// Returns material to stock, at the average cost of the issued units and in the lots that were issued (see
     /// [`issued`](super::issued)).
-    pub(crate) fn return_materials(&mut self, give: &ReturnMaterials, effects: &mut Effects) -> Result<(), Rejection> {
-        let Material { component, quantity, lot } = give.material;
-        let slot = self.find_work_order(give.work_order)?;
+    pub(crate) fn return_materials(
+        &mut self,
+        return_command: &ReturnMaterials,
+        effects: &mut Effects,
+    ) -> Result<(), Rejection> {
+        let Material { component, quantity, lot } = return_command.material;
+        let slot = self.find_work_order(return_command.work_order)?;
         let mut order = self.workable(slot, &[WorkOrderState::InProgress, WorkOrderState::Completed])?;
         let mut lines = self.lines_of(slot);
         let line = lines.iter_mut().find(|line| line.component == component);
@@ -241,7 +245,7 @@ mod tests {
         Body::IssueMaterials(IssueMaterials { work_order, materials: materials.iter().map(material).collect() })
     }
 
-    fn give_back(work_order: WorkOrderId, component: AssetId, quantity: u64, lot: Option<&str>) -> Body {
+    fn return_body(work_order: WorkOrderId, component: AssetId, quantity: u64, lot: Option<&str>) -> Body {
         let material = Material { component, quantity: Quantity(quantity), lot: lot.map(code) };
         Body::ReturnMaterials(ReturnMaterials { work_order, material })
     }
@@ -259,9 +263,9 @@ mod tests {
         assert_eq!(cost(&shop, id), 20);
         shop.accept(issue(id, &[]));
         assert_eq!((shop.balance(SHELF, AXLE), shop.balance(WORKS, GLUE)), ((8, 0), (3, 0)));
-        shop.accept(give_back(id, WHEEL, 3, None));
+        shop.accept(return_body(id, WHEEL, 3, None));
         assert_eq!((shop.balance(SHELF, WHEEL), cost(&shop, id)), ((13, 0), 14 + 12 + 3));
-        assert_eq!(shop.expect_rejection(give_back(id, WHEEL, 8, None)), Rejection::ReturnAboveIssued);
+        assert_eq!(shop.expect_rejection(return_body(id, WHEEL, 8, None)), Rejection::ReturnAboveIssued);
     }
 
     #[test]
@@ -272,14 +276,14 @@ mod tests {
         shop.accept(Body::DefineItem(DefineItem { standard_cost: Price(5), ..item(WHEEL) }));
         shop.accept(issue(id, &[(WHEEL, 2)]));
         assert_eq!(cost(&shop, id), 12);
-        shop.accept(give_back(id, WHEEL, 1, None));
+        shop.accept(return_body(id, WHEEL, 1, None));
         assert_eq!(cost(&shop, id), 8);
-        shop.accept(give_back(id, WHEEL, 2, None));
+        shop.accept(return_body(id, WHEEL, 2, None));
         assert_eq!(cost(&shop, id), 0);
     }
 
     #[test]
-    fn lots_go_into_production_and_come_back_by_number() {
+    fn lots_are_issued_and_returned_by_number() {
         let mut shop = Shop::stocked();
         let id = shop.release(cart(2));
         let lot = shop.ledger.lots(SHELF, GLUE).next().expect("there is glue").number;
@@ -288,7 +292,7 @@ mod tests {
         assert_eq!(shop.expect_rejection(named(code("NONE"))), Rejection::LotTooSmall);
         shop.accept(named(lot));
         assert_eq!(shop.ledger.lots(WORKS, GLUE).count(), 0, "an issuer tracks no lots");
-        shop.accept(give_back(id, GLUE, 1, None));
+        shop.accept(return_body(id, GLUE, 1, None));
         let numbers: Vec<String> = shop.ledger.lots(SHELF, GLUE).map(|lot| lot.number.to_string()).collect();
         assert_eq!(numbers, [lot.to_string()]);
     }
@@ -318,22 +322,26 @@ mod tests {
             ("NONE", 1, Rejection::LotNotIssued),
             ("B", 3, Rejection::ReturnAboveIssued),
         ] {
-            assert_eq!(shop.expect_rejection(give_back(id, GLUE, quantity, Some(lot))), reason, "{quantity} of {lot}");
+            assert_eq!(
+                shop.expect_rejection(return_body(id, GLUE, quantity, Some(lot))),
+                reason,
+                "{quantity} of {lot}"
+            );
         }
         // The most recently issued lot is returned first and keeps its age.
-        shop.accept(give_back(id, GLUE, 3, None));
+        shop.accept(return_body(id, GLUE, 3, None));
         let lots = |shop: &Shop| -> Vec<(String, u64)> {
             shop.ledger.lots(SHELF, GLUE).map(|lot| (lot.number.to_string(), lot.quantity.0)).collect()
         };
         let [(_, _), a, b] = &lots(&shop)[..] else { panic!("{:?}", lots(&shop)) };
         assert_eq!((a, b), (&("A".to_owned(), 2), &("B".to_owned(), 1)));
         assert_eq!(
-            shop.expect_rejection(give_back(id, GLUE, 1, Some("A"))),
+            shop.expect_rejection(return_body(id, GLUE, 1, Some("A"))),
             Rejection::LotNotIssued,
             "lot A is fully returned"
         );
-        shop.accept(give_back(id, GLUE, 1, Some("B")));
-        assert_eq!(shop.expect_rejection(give_back(id, GLUE, 1, None)), Rejection::ReturnAboveIssued);
+        shop.accept(return_body(id, GLUE, 1, Some("B")));
+        assert_eq!(shop.expect_rejection(return_body(id, GLUE, 1, None)), Rejection::ReturnAboveIssued);
         assert_eq!(shop.ledger.production.work_orders.lots.len(), 1, "the other order still has its lot");
         shop.ledger.check_invariants().expect("the invariants hold");
     }
@@ -375,12 +383,12 @@ mod tests {
             (issue(id, &[(WHEEL, 0)]), Rejection::Overflow),
             (issue(id, &[(WHEEL, 1), (WHEEL, 1)]), Rejection::ComponentTwice),
             (issue(id, &[(crate::fixture::BOLT, 1)]), Rejection::UnknownComponent),
-            (give_back(id, WHEEL, 1, None), Rejection::WorkOrderInOtherState),
+            (return_body(id, WHEEL, 1, None), Rejection::WorkOrderInOtherState),
         ] {
             assert_eq!(shop.expect_rejection(body), reason);
         }
         shop.accept(issue(id, &[(WHEEL, 16)]));
-        assert_eq!(shop.expect_rejection(give_back(id, WHEEL, 1, Some("X"))), Rejection::NotLotTracked);
+        assert_eq!(shop.expect_rejection(return_body(id, WHEEL, 1, Some("X"))), Rejection::NotLotTracked);
         let warned = shop.release(CreateWorkOrder { over_issue: OverIssue::Warn, ..cart(1) });
         assert_eq!(shop.expect_rejection(issue(warned, &[(WHEEL, 5)])), Rejection::InsufficientAvailable);
     }

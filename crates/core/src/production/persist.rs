@@ -326,7 +326,7 @@ impl Ledger {
             let bom = bom.ok_or_else(|| restore_error(Table::WorkOrder, slot, "its bill of materials is missing"))?;
             entries.push((slot, WorkOrderEntry::new(order, bom)));
         }
-        let places: Vec<_> = entries.iter().map(|(slot, entry)| (*slot, entry.order)).collect();
+        let slotted_orders: Vec<_> = entries.iter().map(|(slot, entry)| (*slot, entry.order)).collect();
         let parts = in_order(Table::WorkOrderPart, parts)?;
         let lots = in_order(Table::IssuedLot, lots)?;
         let mut restored = WorkOrders {
@@ -336,7 +336,7 @@ impl Ledger {
             by_id: BTreeMap::new(),
             ..WorkOrders::default()
         };
-        for (slot, order) in places {
+        for (slot, order) in slotted_orders {
             if restored.by_id.insert(order.id, slot).is_some() {
                 return Err(restore_error(Table::WorkOrder, slot, "has a duplicate id"));
             }

@@ -56,8 +56,8 @@ impl Ledger {
             }
         }
         // Existing locations stay, even if they are closed.
-        let known = self.production.plants.slot(new.plant);
-        let kept = known.map_or(&[][..], |slot| &self.production.plants[slot].plant.locations);
+        let existing = self.production.plants.slot(new.plant);
+        let kept = existing.map_or(&[][..], |slot| &self.production.plants[slot].plant.locations);
         for location in new.locations.iter().filter(|location| !kept.contains(location)) {
             self.active_account(*location)?;
         }
@@ -69,15 +69,15 @@ impl Ledger {
             adjustment: new.adjustment,
             locations: new.locations.clone(),
         };
-        if self.production.plant_names.get(&new.name).is_some_and(|&of| Some(of) != known) {
+        if self.production.plant_names.get(&new.name).is_some_and(|&of| Some(of) != existing) {
             return Err(Rejection::PlantNameTaken);
         }
-        self.check_locations(&plant, known)?;
+        self.check_locations(&plant, existing)?;
         if kept.iter().any(|location| !plant.locations.contains(location)) {
             return Err(Rejection::LocationInUse);
         }
 
-        let slot = match known {
+        let slot = match existing {
             Some(slot) => {
                 self.put_plant(slot, plant);
                 slot

@@ -35,10 +35,10 @@ impl StockPolicy {
     /// that ends that condition.
     #[must_use]
     pub fn to_replenish(&self, stock: ItemStock) -> Quantity {
-        let there = stock.available() + stock.on_order;
+        let stock_position = stock.available() + stock.on_order;
         let above_point = if self.reorder_point.0 > 0 { self.reorder_point.0 + 1 } else { 0 };
         let least = i128::from(self.safety_stock.0.max(above_point));
-        let wanted = if there < least { least.max(self.maximum.0.into()) - there } else { 0 };
+        let wanted = if stock_position < least { least.max(self.maximum.0.into()) - stock_position } else { 0 };
         Quantity(u64::try_from(wanted).unwrap_or(u64::MAX))
     }
 }
@@ -71,11 +71,11 @@ impl Ledger {
         for _ in 0..self.production.policies.len() + 2 {
             let Some(location) = from else { return Ok(()) };
             let plant = self.plant_of(location)?.id;
-            let giver = PolicyKey { plant, item: key.item, location: key.location.and(from) };
-            if giver == key {
+            let supplying = PolicyKey { plant, item: key.item, location: key.location.and(from) };
+            if supplying == key {
                 break;
             }
-            from = self.production.policies.get(&giver).and_then(|policy| policy.from);
+            from = self.production.policies.get(&supplying).and_then(|policy| policy.from);
         }
         Err(Rejection::TransferCycle)
     }
@@ -119,10 +119,10 @@ impl Ledger {
         self.production.policies.get(&PolicyKey { plant, item, location: None })?.from
     }
 
-    /// Returns whether the plant `giver` supplies an item to the plant of `location`.
-    pub(super) fn is_supplied_by(&self, location: AccountId, item: AssetId, giver: PlantId) -> bool {
+    /// Returns whether the plant `supplying` supplies an item to the plant of `location`.
+    pub(super) fn is_supplied_by(&self, location: AccountId, item: AssetId, supplying: PlantId) -> bool {
         let from = self.plant_of(location).ok().and_then(|plant| self.transferred_from(plant.id, item));
-        from.is_some_and(|from| self.check_location(giver, from).is_ok())
+        from.is_some_and(|from| self.check_location(supplying, from).is_ok())
     }
 
     /// Returns the other plants' planned purchases that this plant must supply. Purchases that were ordered from

@@ -69,9 +69,9 @@ mod tests {
     use crate::types::{PlanLineId, Price};
 
     fn promised(shop: &Shop) -> Vec<(i32, u64)> {
-        let inquiry =
+        let input =
             shop.ledger.requirements_input(&RequirementsQuery::new(PLANT, Day(10))).expect("the query is valid");
-        inquiry.promised(WHEEL).iter().map(|it| (it.from.0, it.quantity.0)).collect()
+        input.promised(WHEEL).iter().map(|it| (it.from.0, it.quantity.0)).collect()
     }
 
     fn order(shop: &mut Shop, customer: crate::types::AccountId, quantity: u64, due: i32) {

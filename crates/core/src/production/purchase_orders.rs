@@ -146,12 +146,16 @@ impl Ledger {
     }
 
     /// Returns goods to the supplier. A return is not a delivery, so it consumes no demand.
-    pub(crate) fn return_purchase(&mut self, give: &ReturnPurchase, effects: &mut Effects) -> Result<(), Rejection> {
-        let (slot, mut purchase, mut terms) = self.ordered_purchase(give.purchase)?;
-        if give.quantity > purchase.received {
+    pub(crate) fn return_purchase(
+        &mut self,
+        return_command: &ReturnPurchase,
+        effects: &mut Effects,
+    ) -> Result<(), Rejection> {
+        let (slot, mut purchase, mut terms) = self.ordered_purchase(return_command.purchase)?;
+        if return_command.quantity > purchase.received {
             return Err(Rejection::ReturnAboveReceived);
         }
-        let returned = terms.returned.0.checked_add(give.quantity.0).map(Quantity);
+        let returned = terms.returned.0.checked_add(return_command.quantity.0).map(Quantity);
         terms.returned = returned.filter(|&sum| fits(sum)).ok_or(Rejection::Overflow)?;
         self.move_goods(
             StockMoved {
@@ -160,21 +164,21 @@ impl Ledger {
                 from: purchase.location,
                 to: terms.supplier,
                 asset: purchase.item,
-                quantity: give.quantity,
+                quantity: return_command.quantity,
                 counted: None,
-                lot: give.lot,
-                reason: Some(give.reason),
+                lot: return_command.lot,
+                reason: Some(return_command.reason),
             },
             effects,
         )?;
 
         let outstanding = purchase.outstanding();
-        purchase.received.0 -= give.quantity.0;
-        if !give.replace {
+        purchase.received.0 -= return_command.quantity.0;
+        if !return_command.replace {
             purchase.quantity = Quantity(purchase.received.0 + outstanding);
         }
         self.put_ordered(slot, purchase, terms);
-        let ReturnPurchase { quantity, replace, .. } = *give;
+        let ReturnPurchase { quantity, replace, .. } = *return_command;
         let returned = PurchaseReturned { purchase, terms, quantity, replace };
         self.emit(EventBody::PurchaseReturned(Box::new(returned)), effects);
         Ok(())

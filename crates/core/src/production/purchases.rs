@@ -34,7 +34,7 @@ pub struct Purchases {
 impl Purchases {
     /// Returns whether any purchase is linked to an order, so that trades may be receipts.
     #[inline]
-    pub fn are_linked(&self) -> bool {
+    pub fn has_links(&self) -> bool {
         !self.by_order.is_empty()
     }
 }
@@ -300,7 +300,10 @@ mod tests {
         // Ten units trade on entry, as taker. Three more trade later, as maker.
         let events = shop.accept(buy(purchase, NewOrder { market, ..limit(SHELF, Side::Buy, 20, 5) }));
         assert!(matches!(&events[1], EventBody::PurchaseLinked(_)), "{events:?}");
-        assert!(matches!(&events[3], EventBody::PurchaseReceived(came) if came.quantity == Quantity(10)), "{events:?}");
+        assert!(
+            matches!(&events[3], EventBody::PurchaseReceived(receipt_event) if receipt_event.quantity == Quantity(10)),
+            "{events:?}"
+        );
         assert_eq!(stock(&shop), (10, 4));
         shop.accept(sell(3));
         assert_eq!(stock(&shop), (13, 1));
@@ -366,13 +369,13 @@ mod tests {
             assert_eq!(shop.expect_rejection(buy(purchase, order.clone())), Rejection::NotThePurchase);
         }
         // Orders that are rejected in their own right: insufficient funds, and an unknown market.
-        let dear = NewOrder { market, ..limit(SHELF, Side::Buy, 1, 100_000) };
-        assert_eq!(shop.expect_rejection(buy(purchase, dear)), Rejection::InsufficientAvailable);
+        let unaffordable = NewOrder { market, ..limit(SHELF, Side::Buy, 1, 100_000) };
+        assert_eq!(shop.expect_rejection(buy(purchase, unaffordable)), Rejection::InsufficientAvailable);
         let nowhere = NewOrder { market: MarketId(99), ..limit(SHELF, Side::Buy, 1, 1) };
         assert_eq!(shop.expect_rejection(buy(purchase, nowhere)), Rejection::UnknownMarket);
         shop.accept(Body::Transfer(transfer(ISSUER, SHELF, WHEEL, 1)));
-        let dearer = NewOrder { market, ..limit(SHELF, Side::Sell, 1, 9) };
-        for (order, reason) in [(dearer, Rejection::NotThePurchase), (of_bolts, Rejection::NotThePurchase)] {
+        let higher_offer = NewOrder { market, ..limit(SHELF, Side::Sell, 1, 9) };
+        for (order, reason) in [(higher_offer, Rejection::NotThePurchase), (of_bolts, Rejection::NotThePurchase)] {
             let id = shop.id_of_next(1);
             shop.accept(Body::NewOrder(order));
             assert_eq!(shop.expect_rejection(link(purchase, Some(id))), reason);

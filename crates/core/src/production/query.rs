@@ -285,8 +285,8 @@ impl Ledger {
     /// plant does not. An item that no plant stocks belongs to every plant, or it would never be ordered.
     #[must_use]
     pub fn is_stocked_elsewhere(&self, plant: PlantId, asset: AssetId) -> bool {
-        let has_had = |of: &Plant| of.locations.iter().any(|location| self.balance(*location, asset).is_some());
-        let keeps = |of: &Plant| has_had(of) || self.policies_for(of.id, asset).next().is_some();
+        let has_balance = |of: &Plant| of.locations.iter().any(|location| self.balance(*location, asset).is_some());
+        let keeps = |of: &Plant| has_balance(of) || self.policies_for(of.id, asset).next().is_some();
         !self.plant(plant).is_some_and(keeps) && self.plants().any(keeps)
     }
 

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 
 use super::boms::BomEntry;
 use super::records::{OperationProgress, OrderYield, Progress, Requirement, WorkOrder, WorkOrderPart};
-use super::work_orders::AT_WORK;
+use super::work_orders::ACTIVE_STATES;
 use crate::command::{ByProduct, ReleaseWorkOrder};
 use crate::event::{Effects, EventBody, StockMoved, WorkOrderReleased};
 use crate::ledger::Ledger;
@@ -41,7 +41,7 @@ impl Ledger {
         effects: &mut Effects,
     ) -> Result<(), Rejection> {
         let slot = self.find_work_order(release.work_order)?;
-        let mut order = self.workable(slot, &[WorkOrderState::Planned, AT_WORK[0], AT_WORK[1]])?;
+        let mut order = self.workable(slot, &[WorkOrderState::Planned, ACTIVE_STATES[0], ACTIVE_STATES[1]])?;
         self.active_account(order.location)?;
         let is_new = order.state == WorkOrderState::Planned;
         let OrderParts { mut lines, yields } = self.parts_to_release(slot)?;
@@ -119,15 +119,15 @@ impl Ledger {
         let mut phantoms: BTreeMap<(Reverse<u32>, Slot), u64> = BTreeMap::new();
         let bom = self.production.boms.slot((order.product, order.version)).ok_or(Rejection::UnknownBom)?;
         let (own, mut next) = (bom, Some((bom, order.quantity.0)));
-        let mut seen = 0;
+        let mut line_total = 0;
         while let Some((bom, quantity)) = next {
             let entry: &BomEntry = &self.production.boms[bom];
             let is_phantom = bom != own;
             for by_product in &entry.by_products {
                 add_yield(&mut yields, by_product, entry.bom.output, is_phantom.then_some((quantity, order)))?;
             }
-            seen += entry.lines.len();
-            if seen.max(yields.len()) > EXPLOSION_MAX {
+            line_total += entry.lines.len();
+            if line_total.max(yields.len()) > EXPLOSION_MAX {
                 return Err(Rejection::BomTooLarge);
             }
             for line in entry.lines.iter().filter(|line| order.optional || !line.optional) {
@@ -221,8 +221,8 @@ fn add_yield(
     if more.quantity == Quantity(0) {
         return Ok(());
     }
-    match yields.iter_mut().find(|known| (known.asset, known.per) == (asset, more.per)) {
-        Some(known) => known.quantity = Quantity(sum_of(known.quantity.0, more.quantity.0)?),
+    match yields.iter_mut().find(|existing| (existing.asset, existing.per) == (asset, more.per)) {
+        Some(existing) => existing.quantity = Quantity(sum_of(existing.quantity.0, more.quantity.0)?),
         None => yields.push(more),
     }
     Ok(())
@@ -374,7 +374,7 @@ mod tests {
     }
 
     #[test]
-    fn an_order_whose_phantoms_need_too_much_is_not_created() {
+    fn order_with_oversized_phantom_requirements_is_rejected() {
         let mut shop = Shop::stocked();
         shop.accept(Body::DefineItem(DefineItem { phantom: true, ..item(CART) }));
         let most = CreateWorkOrder::QUANTITY_MAX.0;

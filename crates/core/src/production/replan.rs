@@ -120,7 +120,7 @@ impl Ledger {
             return Err(Rejection::Overflow);
         }
         let by_products = self.yielded_by_last(slot, units)?;
-        self.check_taken_back(&order, undo, &by_products)?;
+        self.check_undo_stock(&order, undo, &by_products)?;
 
         order.completed.0 -= good.0;
         order.scrapped.0 -= scrap.0;
@@ -147,7 +147,7 @@ impl Ledger {
     }
 
     /// Rejects the reversal if the products or by-products are no longer available.
-    fn check_taken_back(
+    fn check_undo_stock(
         &self,
         order: &WorkOrder,
         undo: &UndoCompletion,
@@ -180,7 +180,7 @@ impl Ledger {
         lot: Option<Code>,
     ) -> Result<(), Rejection> {
         let amount = i64::try_from(quantity).map_err(|_| Rejection::Overflow)?;
-        self.check_given(location, asset, amount, self.is_blocked(location, asset, lot))
+        self.check_withdrawal(location, asset, amount, self.is_blocked(location, asset, lot))
     }
 }
 

@@ -158,7 +158,7 @@ pub struct RequirementsInput {
     substitutes: Vec<(AssetId, Vec<Substitute>)>,
     /// Empty unless a schedule was requested.
     workshop: Workshop,
-    question: RequirementsQuery,
+    mrp_query: RequirementsQuery,
 }
 
 /// A recommended change to an open order.
@@ -217,13 +217,13 @@ impl RequirementsInput {
             procurement,
             substitutes,
             workshop,
-            question,
+            mrp_query,
         } = self;
         let network = Network::new(items).map_err(RequirementsError::Network)?;
         let mut plan = mrp::calculate(&network, &situation).map_err(RequirementsError::Plan)?;
         let is_material = |demand: u32| matches!(demand_sources[demand as usize], DemandSource::WorkOrder(_));
         let substitutes = substitution::propose(&plan, &substitutes, is_material);
-        if question.substituted && !substitutes.is_empty() {
+        if mrp_query.substituted && !substitutes.is_empty() {
             substitution::apply_substitutes(&substitutes, &mut situation);
             plan = mrp::calculate(&network, &situation).map_err(RequirementsError::Plan)?;
         }
@@ -239,10 +239,11 @@ impl RequirementsInput {
                 OrderAdvice { order, item, quantity, due, advice }
             })
             .collect();
-        if question.expedited && advice.iter().any(|it| matches!(it.advice, Advice::Expedite(_))) {
+        if mrp_query.expedited && advice.iter().any(|it| matches!(it.advice, Advice::Expedite(_))) {
             plan = mrp::calculate(&network, &situation).map_err(RequirementsError::Plan)?;
         }
-        let schedule = question.scheduling.map(|how| plan.schedule(&network, &situation, &workshop, &how));
+        let schedule =
+            mrp_query.scheduling.map(|parameters| plan.schedule(&network, &situation, &workshop, &parameters));
         let schedule = schedule.transpose().map_err(RequirementsError::Plan)?;
         let receipts = situation.receipts;
         Ok(Requirements {
@@ -266,24 +267,24 @@ impl Ledger {
     ///
     /// # Errors
     /// Returns an error if the parameters refer to something that does not exist.
-    pub fn requirements_input(&self, question: &RequirementsQuery) -> Result<RequirementsInput, RequirementsError> {
-        self.known_plant(question.plant)?;
-        let mut items = self.items_to_plan(question)?;
+    pub fn requirements_input(&self, mrp_query: &RequirementsQuery) -> Result<RequirementsInput, RequirementsError> {
+        self.known_plant(mrp_query.plant)?;
+        let mut items = self.items_to_plan(mrp_query)?;
         let procurement =
-            items.iter_mut().filter_map(|item| Some((item.id, self.adapt(question.plant, item)?))).collect();
+            items.iter_mut().filter_map(|item| Some((item.id, self.adapt(mrp_query.plant, item)?))).collect();
         let kept = items.iter().filter(|item| item.safety_stock.0 > 0).map(|item| item.id);
-        let kept_elsewhere = kept.filter(|asset| self.is_stocked_elsewhere(question.plant, *asset)).collect();
+        let stocked_elsewhere = kept.filter(|asset| self.is_stocked_elsewhere(mrp_query.plant, *asset)).collect();
         let substituted = self.production.details.iter().filter(|(_, details)| !details.substitutes.is_empty());
-        let mut inquiry = RequirementsInput {
+        let mut input = RequirementsInput {
             computed_at: self.sequence(),
             items,
             situation: Situation {
-                calendar: self.calendar_to_plan(question.plant),
-                planning_date: question.planning_date,
-                available: self.available_to_plan(question.plant)?,
+                calendar: self.calendar_to_plan(mrp_query.plant),
+                planning_date: mrp_query.planning_date,
+                available: self.available_to_plan(mrp_query.plant)?,
                 receipts: Vec::new(),
                 demands: Vec::new(),
-                kept_elsewhere,
+                stocked_elsewhere,
             },
             demand_sources: Vec::new(),
             receipt_sources: Vec::new(),
@@ -291,52 +292,47 @@ impl Ledger {
             procurement,
             substitutes: substituted.map(|(item, details)| (*item, details.substitutes.clone())).collect(),
             workshop: Workshop::default(),
-            question: question.clone(),
+            mrp_query: mrp_query.clone(),
         };
-        if question.scheduling.is_some() {
-            inquiry.workshop.capacities.extend(self.work_centres(question.plant).map(|(name, it)| (name, it.clone())));
+        if mrp_query.scheduling.is_some() {
+            input.workshop.capacities.extend(self.work_centres(mrp_query.plant).map(|(name, it)| (name, it.clone())));
         }
-        for view in self.work_orders(question.plant) {
+        for view in self.work_orders(mrp_query.plant) {
             let WorkOrder { id, product, .. } = *view.order;
             let of_order = |reason| RequirementsError::WorkOrder { id, product, reason };
-            self.add_open_order(&view, &mut inquiry).map_err(of_order)?;
+            self.add_open_order(&view, &mut input).map_err(of_order)?;
         }
-        for purchase in self.purchases(question.plant) {
+        for purchase in self.purchases(mrp_query.plant) {
             let quantity = Quantity(purchase.outstanding());
-            inquiry.add_receipt(ReceiptSource::Purchase(purchase.id), purchase.item, quantity, purchase.due);
+            input.add_receipt(ReceiptSource::Purchase(purchase.id), purchase.item, quantity, purchase.due);
         }
-        for purchase in self.transfers_out_of(question.plant) {
+        for purchase in self.transfers_out_of(mrp_query.plant) {
             let quantity = Quantity(purchase.outstanding());
-            inquiry.add_demand(DemandSource::Transfer(purchase.id), purchase.item, quantity, purchase.release);
+            input.add_demand(DemandSource::Transfer(purchase.id), purchase.item, quantity, purchase.release);
         }
-        if let Some(draft) = question.draft {
-            let of_plant = self.plan(draft).is_some_and(|plan| plan.plant == question.plant);
+        if let Some(draft) = mrp_query.draft {
+            let of_plant = self.plan(draft).is_some_and(|plan| plan.plant == mrp_query.plant);
             of_plant.then_some(()).ok_or(Rejection::UnknownPlan)?;
         }
-        let plans = self.plans().filter(|plan| plan.plant == question.plant);
-        for plan in plans.filter(|plan| plan.state == PlanState::Firmed || Some(plan.id) == question.draft) {
+        let plans = self.plans().filter(|plan| plan.plant == mrp_query.plant);
+        for plan in plans.filter(|plan| plan.state == PlanState::Firmed || Some(plan.id) == mrp_query.draft) {
             for row in self.plan_lines(plan.id) {
                 let line = &row.line;
-                inquiry.add_demand(
-                    DemandSource::Line(plan.id, line.line),
-                    line.product,
-                    Quantity(row.open()),
-                    line.due,
-                );
+                input.add_demand(DemandSource::Line(plan.id, line.line), line.product, Quantity(row.open()), line.due);
             }
         }
-        for line in &question.what_if {
-            inquiry.add_demand(DemandSource::WhatIf(line.line), line.product, line.quantity, line.due);
+        for line in &mrp_query.what_if {
+            input.add_demand(DemandSource::WhatIf(line.line), line.product, line.quantity, line.due);
         }
-        self.check_phantoms(&inquiry)?;
-        Ok(inquiry)
+        self.check_phantoms(&input)?;
+        Ok(input)
     }
 
     /// Rejects demand that requires a phantom without a BOM, because its orders could be neither exploded nor released.
-    fn check_phantoms(&self, inquiry: &RequirementsInput) -> Result<(), Rejection> {
+    fn check_phantoms(&self, input: &RequirementsInput) -> Result<(), Rejection> {
         let items = &self.production.items;
         let mut seen = vec![false; items.len() as usize];
-        let mut open: Vec<_> = inquiry.situation.demands.iter().filter_map(|demand| items.slot(demand.item)).collect();
+        let mut open: Vec<_> = input.situation.demands.iter().filter_map(|demand| items.slot(demand.item)).collect();
         while let Some(slot) = open.pop() {
             if std::mem::replace(&mut seen[slot as usize], true) {
                 continue;
@@ -389,9 +385,9 @@ impl Ledger {
         available.collect()
     }
 
-    fn items_to_plan(&self, question: &RequirementsQuery) -> Result<Vec<mrp::Item>, Rejection> {
+    fn items_to_plan(&self, mrp_query: &RequirementsQuery) -> Result<Vec<mrp::Item>, Rejection> {
         let mut chosen = BTreeMap::new();
-        for &(product, version) in &question.versions {
+        for &(product, version) in &mrp_query.versions {
             let bom = self.production.boms.slot((product, version)).ok_or(Rejection::UnknownBom)?;
             chosen.insert(product, bom);
         }
@@ -428,9 +424,9 @@ impl Ledger {
     /// Adds a work order's demand and receipts. The demand is a released order's shortages or a planned order's full
     /// requirements. The receipts are its remaining products and their by-products, which every unit yields regardless
     /// of its outcome.
-    fn add_open_order(&self, view: &WorkOrderView<'_>, inquiry: &mut RequirementsInput) -> Result<(), Rejection> {
+    fn add_open_order(&self, view: &WorkOrderView<'_>, input: &mut RequirementsInput) -> Result<(), Rejection> {
         let order = view.order;
-        let (demands, receipts) = (inquiry.demand_sources.len() as u32, inquiry.receipt_sources.len() as u32);
+        let (demands, receipts) = (input.demand_sources.len() as u32, input.receipt_sources.len() as u32);
         let planned = if order.state == WorkOrderState::Planned { Some(self.requirements(order)?) } else { None };
         let (demand_source, receipt_sources) = (DemandSource::WorkOrder(order.id), ReceiptSource::WorkOrder(order.id));
         let needs: Vec<_> = match &planned {
@@ -438,23 +434,23 @@ impl Ledger {
             None => view.lines.iter().map(|line| (line.component, Quantity(order.shortage_of(line)))).collect(),
         };
         for (component, quantity) in needs {
-            inquiry.add_demand(demand_source, component, quantity, order.start);
+            input.add_demand(demand_source, component, quantity, order.start);
         }
-        inquiry.add_receipt(receipt_sources, order.product, Quantity(order.left()), order.due);
+        input.add_receipt(receipt_sources, order.product, Quantity(order.left()), order.due);
         let yields = planned.iter().flat_map(|planned| &planned.yields).chain(view.yields.iter().copied());
         for order_yield in yields {
             // Round the cumulative yield, as the postings do, because fractions add up across completions.
             let by = |units: u64| order_yield.of(units).ok_or(Rejection::Overflow);
             let quantity = by(order.quantity.0)?.saturating_sub(by(order.done())?);
             if quantity > 0 {
-                inquiry.by_product_receipts.insert(inquiry.receipt_sources.len() as u32);
+                input.by_product_receipts.insert(input.receipt_sources.len() as u32);
             }
-            inquiry.add_receipt(receipt_sources, order_yield.asset, Quantity(quantity), order.due);
+            input.add_receipt(receipt_sources, order_yield.asset, Quantity(quantity), order.due);
         }
-        if inquiry.question.scheduling.is_some() && order.left() > 0 {
+        if input.mrp_query.scheduling.is_some() && order.left() > 0 {
             let (demands, receipts) =
-                (demands..inquiry.demand_sources.len() as u32, receipts..inquiry.receipt_sources.len() as u32);
-            inquiry.workshop.open_orders.push(self.work_left(view, demands, receipts));
+                (demands..input.demand_sources.len() as u32, receipts..input.receipt_sources.len() as u32);
+            input.workshop.open_orders.push(self.work_left(view, demands, receipts));
         }
         Ok(())
     }

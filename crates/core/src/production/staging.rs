@@ -18,8 +18,8 @@ impl Ledger {
     pub(super) fn staging_moves(&self, order: &WorkOrder, component: AssetId, wanted: i64) -> Vec<StockMoved> {
         let to = order.location;
         let mut staged = Vec::new();
-        let may_come = |owner| self.check_allowed(owner, component).is_ok();
-        if wanted <= 0 || !self.has(Rule::StageFromOtherLocations) || !self.active_account(to).is_ok_and(may_come) {
+        let may_receive = |owner| self.check_allowed(owner, component).is_ok();
+        if wanted <= 0 || !self.has(Rule::StageFromOtherLocations) || !self.active_account(to).is_ok_and(may_receive) {
             return staged;
         }
         let mut wanted = wanted;

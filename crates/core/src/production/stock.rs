@@ -58,9 +58,9 @@ impl Ledger {
         self.plant_of(location)?;
         self.known_asset(asset)?;
         self.check_tracked(asset, lot)?;
-        let there = self.on_hand(location, asset, lot);
+        let in_stock = self.on_hand(location, asset, lot);
         let found = i64::try_from(counted.0).map_err(|_| Rejection::Overflow)?;
-        let difference = i128::from(found) - i128::from(there);
+        let difference = i128::from(found) - i128::from(in_stock);
         let kind = StockMoveKind::Count;
         let moved = self.difference(kind, (location, asset), difference, Some(counted), (lot, reason))?;
         if difference == 0 {
@@ -137,7 +137,7 @@ impl Ledger {
     }
 
     /// Rejects taking more than an account's unreserved stock. Units of a `blocked` lot are never reserved.
-    pub(super) fn check_given(
+    pub(super) fn check_withdrawal(
         &self,
         from: AccountId,
         asset: AssetId,
@@ -172,7 +172,7 @@ impl Ledger {
             return Err(Rejection::SameAccount);
         }
         let asset = self.known_asset(id)?;
-        let giver = self.active_account(from)?;
+        let sender = self.active_account(from)?;
         let receiver = self.active_account(to)?;
         self.check_allowed(receiver, id)?;
         let is_blocked = self.is_blocked(from, id, lot);
@@ -180,12 +180,12 @@ impl Ledger {
             return Err(Rejection::LotBlocked);
         }
         let held = if kind.is_write_off() {
-            self.reserved_to_write_off(giver, asset, amount, is_blocked)?
+            self.reserved_to_write_off(sender, asset, amount, is_blocked)?
         } else {
-            self.check_given(from, id, amount, is_blocked)?;
+            self.check_withdrawal(from, id, amount, is_blocked)?;
             0
         };
-        if self.accounts[giver].account.issuer {
+        if self.accounts[sender].account.issuer {
             self.check_tracked(id, lot)?;
         } else {
             self.check_lot(from, id, lot, quantity.0)?;
@@ -246,7 +246,7 @@ mod tests {
     }
 
     #[test]
-    fn the_oldest_lot_goes_first_unless_one_is_named() {
+    fn oldest_lot_is_issued_first_unless_a_lot_is_specified() {
         let mut shop = Shop::new();
         for (quantity, lot) in [(5, "A"), (5, "B"), (5, "C")] {
             shop.accept(receive(GLUE, quantity, Some(lot)));

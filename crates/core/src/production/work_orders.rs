@@ -346,7 +346,7 @@ pub fn can_be_ordered(quantity: Quantity) -> bool {
 }
 
 /// The states in which work is done on an order.
-pub const AT_WORK: [WorkOrderState; 2] = [WorkOrderState::Released, WorkOrderState::InProgress];
+pub const ACTIVE_STATES: [WorkOrderState; 2] = [WorkOrderState::Released, WorkOrderState::InProgress];
 
 #[cfg(test)]
 mod tests {

@@ -90,7 +90,8 @@ impl Ledger {
         }
         let owner = self.accounts.slot(location).expect("a location is an account");
         let open = self.accounts[owner].orders.iter(&self.orders.of_owner);
-        let mut orders: Vec<Slot> = open.filter(|&slot| self.orders.entries[slot].held_in == balance).collect();
+        let mut orders: Vec<Slot> =
+            open.filter(|&slot| self.orders.entries[slot].reservation_slot == balance).collect();
         orders.sort_unstable_by_key(|&slot| Reverse(self.orders.entries[slot].order.id));
         for slot in orders {
             let held = self.orders.entries[slot].order.reserved.0.unsigned_abs();

@@ -100,7 +100,7 @@ impl Ledger {
         let entry = self.markets.find(market)?;
         let [bids, asks] = [Side::Buy, Side::Sell].map(|side| entry.book.side(side));
         let (bid, ask) = bids.best_price().zip(asks.best_price())?;
-        let (bids, asks) = (bids.shown_to(|price| price >= ask), asks.shown_to(|price| price <= bid));
+        let (bids, asks) = (bids.displayed_levels(|price| price >= ask), asks.displayed_levels(|price| price <= bid));
         clear(&bids, &asks, entry.market.last_price, self.has_crossing_limit_order(market, ask..=bid))
     }
 
@@ -117,9 +117,9 @@ impl Ledger {
     /// Returns whether a limit order rests within the range of crossing prices.
     fn has_crossing_limit_order(&self, market: MarketId, prices: RangeInclusive<Price>) -> bool {
         let Some(book) = self.book(market) else { return false };
-        let meets = |order: &&Order| order.limit().is_some_and(|price| prices.contains(&price));
-        let mut meeting = [Side::Buy, Side::Sell].into_iter().flat_map(|side| book.orders(side).take_while(meets));
-        meeting.any(|order| matches!(order.pricing, Pricing::Limit(_)))
+        let crosses = |order: &&Order| order.limit().is_some_and(|price| prices.contains(&price));
+        let mut crossing = [Side::Buy, Side::Sell].into_iter().flat_map(|side| book.orders(side).take_while(crosses));
+        crossing.any(|order| matches!(order.pricing, Pricing::Limit(_)))
     }
 
     /// Determines an auction's clearing price and starts uncrossing.

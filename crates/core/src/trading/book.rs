@@ -6,7 +6,7 @@
 
 use std::collections::BTreeMap;
 
-use super::orders::{OF_LEVEL, Orders};
+use super::orders::{LEVEL_QUEUE, Orders};
 use crate::ledger::records::Order;
 use crate::ledger::slots::{List, Slab};
 use crate::table::{Hash, HashSeed, Index, Slot};
@@ -56,7 +56,7 @@ struct Best {
 struct Level {
     price: Price,
     open: u64,
-    queue: List<OF_LEVEL>,
+    queue: List<LEVEL_QUEUE>,
 }
 
 impl Level {
@@ -243,7 +243,7 @@ impl BookSide {
     }
 
     /// Returns the displayed quantity per price, from the best price until `accepts` fails.
-    pub fn shown_to(&self, accepts: impl Fn(Price) -> bool) -> Vec<(Price, u64)> {
+    pub fn displayed_levels(&self, accepts: impl Fn(Price) -> bool) -> Vec<(Price, u64)> {
         let levels = self.levels().take_while(|level| accepts(level.price));
         levels.map(|level| (level.price, level.quantity.0)).collect()
     }

@@ -111,7 +111,7 @@ impl Ledger {
     pub(super) fn release_reservation(&mut self, entry: &OrderEntry, effects: &mut Effects) {
         let reserved = entry.order.reserved;
         if reserved != Amount(0) && !injected_bugs::is_active(Bug::ReservationKept) {
-            self.post(entry.held_in, 0, -reserved.0, effects);
+            self.post(entry.reservation_slot, 0, -reserved.0, effects);
         }
     }
 
@@ -139,7 +139,7 @@ impl Ledger {
     }
 
     /// Adds an order that is still open after matching to the open orders and to the book.
-    pub(super) fn enlist(&mut self, market: Slot, entry: OrderEntry, effects: &mut Effects) {
+    pub(super) fn add_resting(&mut self, market: Slot, entry: OrderEntry, effects: &mut Effects) {
         let slot = self.register_order(entry);
         self.enqueue(market, slot, effects);
     }

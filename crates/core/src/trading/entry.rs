@@ -77,7 +77,7 @@ impl Ledger {
     fn match_new(&mut self, market: Slot, taker: &mut OrderEntry, effects: &mut Effects) {
         self.match_incoming(market, taker, effects);
         if taker.order.open > Quantity(0) {
-            self.enlist(market, *taker, effects);
+            self.add_resting(market, *taker, effects);
         }
     }
 
@@ -124,8 +124,8 @@ impl Ledger {
             .find(new.market)
             .map(|market| market.given(new.side))
             .expect("the market was checked on admission");
-        entry.held_in = self.balance_slot(entry.owner, given);
-        self.post(entry.held_in, 0, entry.order.reserved.0, effects);
+        entry.reservation_slot = self.balance_slot(entry.owner, given);
+        self.post(entry.reservation_slot, 0, entry.order.reserved.0, effects);
         let mut order = new.clone();
         if order.time_in_force == TimeInForce::Day {
             order.expires_at = entry.order.expires_at;

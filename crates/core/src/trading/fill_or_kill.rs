@@ -31,18 +31,19 @@ impl Ledger {
         }
         let mut taker = *order;
         let within_bands = market.price_range();
-        // `met` is an upper bound on what matching will count, including lots and receipts, so matching cannot hit its
+        // `match_steps` is an upper bound on what matching will count, including lots and receipts, so matching cannot hit its
         // limit before the order is filled.
         let tracked = [market.base, market.quote].into_iter().any(|asset| self.balances.tracks_lots(asset));
         let given = self.assets[market.given(order.side)].id;
         let own = self.balances.entries.slot((order.account, given));
-        let mut met = own.filter(|_| tracked).map_or(0, |balance| self.production.lots.count(balance));
-        let may_be_receipts = buys_purchase || self.production.purchases.are_linked();
+        let mut match_steps = own.filter(|_| tracked).map_or(0, |balance| self.production.lots.count(balance));
+        let may_be_receipts = buys_purchase || self.production.purchases.has_links();
         for (slot, offered, slices) in others.offers(&self.orders) {
             let entry = &self.orders.entries[slot];
-            let lots = if tracked { SPLIT_LOTS_PER_TRADE + self.production.lots.count(entry.held_in) } else { 0 };
-            met = slices.saturating_mul(1 + u32::from(may_be_receipts) + lots).saturating_add(met);
-            if met > MATCHES_MAX {
+            let lots =
+                if tracked { SPLIT_LOTS_PER_TRADE + self.production.lots.count(entry.reservation_slot) } else { 0 };
+            match_steps = slices.saturating_mul(1 + u32::from(may_be_receipts) + lots).saturating_add(match_steps);
+            if match_steps > MATCHES_MAX {
                 return false;
             }
             let maker = &entry.order;

@@ -83,11 +83,16 @@ impl Ledger {
         order: &Order,
         before: Option<&Order>,
     ) -> Result<(), Rejection> {
-        if self.limits.by_key.is_empty() { Ok(()) } else { self.check_some_limits(market, order, before) }
+        if self.limits.by_key.is_empty() { Ok(()) } else { self.check_account_limits(market, order, before) }
     }
 
     #[cold]
-    fn check_some_limits(&self, market: &MarketEntry, order: &Order, before: Option<&Order>) -> Result<(), Rejection> {
+    fn check_account_limits(
+        &self,
+        market: &MarketEntry,
+        order: &Order,
+        before: Option<&Order>,
+    ) -> Result<(), Rejection> {
         let given = self.assets[market.given(order.side)].id;
         if let Some(limits) = self.limits.of(order.account, given) {
             let reserved = self.balance(order.account, given).map_or(0, |balance| i128::from(balance.reserved.0));
@@ -103,15 +108,15 @@ impl Ledger {
             if self.order_count(order.account) > LIMITED_ORDERS_MAX {
                 return Err(Rejection::OpenOrdersAboveMax);
             }
-            let is_coming = |other: &&Order| {
+            let is_open_buy = |other: &&Order| {
                 let buys = other.side == Side::Buy && other.id != order.id;
                 buys && self.markets.find(other.market).is_some_and(|entry| entry.market.base == base)
             };
-            let coming = self.orders(order.account).filter(is_coming);
-            let coming: i128 = coming.map(|other| i128::from(other.open.0)).sum();
+            let open_buys = self.orders(order.account).filter(is_open_buy);
+            let open_buys: i128 = open_buys.map(|other| i128::from(other.open.0)).sum();
             let has = self.balance(order.account, base).map_or(0, |balance| i128::from(balance.posted.0));
             let Quantity(open) = order.open;
-            if TradingLimits::is_exceeded(limits.position_max, has + coming + i128::from(open)) {
+            if TradingLimits::is_exceeded(limits.position_max, has + open_buys + i128::from(open)) {
                 return Err(Rejection::AboveTradingLimit);
             }
         }

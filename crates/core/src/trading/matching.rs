@@ -97,9 +97,9 @@ impl Ledger {
             self.cancel_resting(slot, CancelReason::SelfTrade, effects);
         } else if less > Quantity(0) {
             let mut entry = self.orders.entries[slot];
-            let hid_some = self.reduce_in_book(market, &mut entry, less);
+            let hidden_changed = self.reduce_in_book(market, &mut entry, less);
             self.reduce_order(market, &mut entry, less, effects);
-            if hid_some {
+            if hidden_changed {
                 self.emit(displayed(&entry.order, false), effects);
             }
             self.touch(Table::Order, slot);
@@ -121,7 +121,7 @@ impl Ledger {
     pub(super) fn release_excess(&mut self, market: Slot, entry: &mut OrderEntry, effects: &mut Effects) {
         let change = entry.order.recompute_reservation(&self.markets[market]);
         if change != 0 {
-            self.post(entry.held_in, 0, change, effects);
+            self.post(entry.reservation_slot, 0, change, effects);
         }
     }
 }
@@ -202,7 +202,7 @@ mod tests {
     }
 
     #[test]
-    fn a_budget_stops_at_its_quantity() {
+    fn budget_order_is_capped_by_its_quantity() {
         let mut exchange = Exchange::new();
         exchange.enter(limit(ANN, Side::Sell, 20, 100));
         let (_, events) = exchange.enter(budget(3, 100_000));

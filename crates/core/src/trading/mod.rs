@@ -28,7 +28,7 @@ pub use auction::Clearing;
 pub use book::{BookLevel, BookView};
 pub(crate) use limits::Limits;
 pub(crate) use markets::MarketEntry;
-pub(crate) use orders::{OF_OWNER, OrderEntry, Orders};
+pub(crate) use orders::{ACCOUNT_ORDERS, OrderEntry, Orders};
 pub(crate) use reservation::reservation;
 pub(crate) use schedule::Schedule;
 pub(crate) use stops::ReachedStop;

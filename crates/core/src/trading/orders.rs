@@ -10,9 +10,9 @@ use crate::table::{Hash, HashSeed, Index, NO_SLOT, Slot};
 use crate::types::{AccountId, Amount, CommandId, OrderId, Price, Side, TimeInForce};
 
 /// The list tag for an account's open orders.
-pub const OF_OWNER: u8 = 3;
+pub const ACCOUNT_ORDERS: u8 = 3;
 /// The list tag for the queue of orders at one price.
-pub const OF_LEVEL: u8 = 4;
+pub const LEVEL_QUEUE: u8 = 4;
 
 /// An order in memory: either a resting order, or the incoming order during matching.
 #[derive(Debug, Clone, Copy)]
@@ -22,15 +22,15 @@ pub struct OrderEntry {
     /// The account's slot.
     pub owner: Slot,
     /// The slot of the balance that holds the order's reservation.
-    pub held_in: Slot,
+    pub reservation_slot: Slot,
     /// The order's price level while it rests in the book.
     pub level: Slot,
 }
 
 impl OrderEntry {
     /// Creates an entry that is not in a book yet.
-    pub fn new(order: Order, owner: Slot, held_in: Slot) -> Self {
-        Self { order, owner, held_in, level: NO_SLOT }
+    pub fn new(order: Order, owner: Slot, reservation_slot: Slot) -> Self {
+        Self { order, owner, reservation_slot, level: NO_SLOT }
     }
 
     /// Returns the order's expiry deadline, if any.
@@ -78,9 +78,9 @@ pub struct Orders {
     /// The orders.
     pub entries: Slab<OrderEntry>,
     /// The links of the per-account order lists.
-    pub of_owner: Links<OF_OWNER>,
+    pub of_owner: Links<ACCOUNT_ORDERS>,
     /// The links of the per-price queues.
-    pub of_level: Links<OF_LEVEL>,
+    pub of_level: Links<LEVEL_QUEUE>,
     /// The stop conditions of the orders that have one.
     pub stops: BTreeMap<Slot, Stop>,
     by_id: Index,

@@ -77,13 +77,13 @@ impl Ledger {
     fn shrink(&mut self, market: Slot, slot: Slot, new: Order, effects: &mut Effects) {
         let mut entry = self.orders.entries[slot];
         let less = Quantity(entry.order.open.0 - new.open.0);
-        let hid_some = self.reduce_in_book(market, &mut entry, less);
+        let hidden_changed = self.reduce_in_book(market, &mut entry, less);
         entry.order = Order { hidden: entry.order.hidden, ..new };
         self.release_excess(market, &mut entry, effects);
         self.touch(Table::Order, slot);
         self.orders.entries[slot] = entry;
         self.emit(replaced(&new, true), effects);
-        if hid_some {
+        if hidden_changed {
             self.emit(displayed(&entry.order, false), effects);
         }
     }
@@ -93,9 +93,9 @@ impl Ledger {
         self.dequeue(market, slot);
         new.priority = self.next_sequence();
         new.hidden = Quantity(0);
-        let OrderEntry { order: old, held_in, .. } = self.orders.entries[slot];
+        let OrderEntry { order: old, reservation_slot, .. } = self.orders.entries[slot];
         if new.reserved != old.reserved {
-            self.post(held_in, 0, new.reserved.0 - old.reserved.0, effects);
+            self.post(reservation_slot, 0, new.reserved.0 - old.reserved.0, effects);
         }
         self.emit(replaced(&new, false), effects);
         let mut taker = self.orders.entries[slot];
@@ -113,7 +113,7 @@ impl Ledger {
         mut new: Order,
         effects: &mut Effects,
     ) -> Result<(), Rejection> {
-        let OrderEntry { order: old, held_in, .. } = self.orders.entries[slot];
+        let OrderEntry { order: old, reservation_slot, .. } = self.orders.entries[slot];
         let entry = &self.markets[market];
         new.reserved = check_bounds(entry, &new, Quantity(0))?;
         let more = new.reserved.0 - old.reserved.0;
@@ -123,7 +123,7 @@ impl Ledger {
         }
         self.check_limits(entry, &new, Some(&old))?;
         if more != 0 {
-            self.post(held_in, 0, more, effects);
+            self.post(reservation_slot, 0, more, effects);
         }
         self.touch(Table::Order, slot);
         self.orders.entries[slot].order = new;

@@ -86,7 +86,7 @@ mod tests {
     }
 
     #[test]
-    fn a_rebate_waits_when_the_taker_of_the_trade_pays_nothing() {
+    fn rebate_is_deferred_when_the_taker_pays_no_fee() {
         let mut exchange = Exchange::with_fees(-10_000, 10_000);
         let (maker, _) = exchange.enter(limit(ANN, Side::Sell, 3, 50));
         let earned = |exchange: &Exchange| exchange.ledger.order(maker).map(|order| -order.fee_paid.0);

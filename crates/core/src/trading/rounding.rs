@@ -82,9 +82,9 @@ impl Ledger {
     pub(super) fn rounding_refund(&self, market: Slot) -> i64 {
         let market = &self.markets[market];
         // With a lot-tracked quote asset, a refund would split the lots of one more account. See `fill_or_kill`.
-        let gives = !self.balances.tracks_lots(market.quote)
+        let can_refund = !self.balances.tracks_lots(market.quote)
             && self.check_spend(market.fee_account, market.quote, ROUNDING_REFUND_MAX).is_ok();
-        if gives { ROUNDING_REFUND_MAX } else { 0 }
+        if can_refund { ROUNDING_REFUND_MAX } else { 0 }
     }
 }
 

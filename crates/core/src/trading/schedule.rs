@@ -93,8 +93,8 @@ impl Ledger {
         self.touch(Table::Market, slot);
         self.markets[slot].market.scheduled -= 1;
         // The schedule does not lift a halt, because that is the operator's decision. A scheduled close still applies.
-        let is_kept = self.markets[slot].market.phase == Phase::Halted && change.phase != Phase::Closed;
-        self.change_phase(slot, if is_kept { Phase::Halted } else { change.phase }, effects);
+        let stays_halted = self.markets[slot].market.phase == Phase::Halted && change.phase != Phase::Closed;
+        self.change_phase(slot, if stays_halted { Phase::Halted } else { change.phase }, effects);
     }
 
     /// Returns the market's next scheduled closing time.

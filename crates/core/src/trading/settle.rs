@@ -17,7 +17,7 @@ use crate::types::{Amount, FeeRate, Price, Quantity, Side};
 /// One side's part in a trade.
 struct Leg {
     owner: Slot,
-    held_in: Slot,
+    reservation_slot: Slot,
     fee: i64,
     /// The change in the order's reservation. Never positive.
     hold: i64,
@@ -58,14 +58,14 @@ impl Ledger {
         self.settle(market, &buyer, &seller, quantity, notional, effects);
         let lots = self.production.lots.moved_count();
         self.emit(EventBody::Trade(trade), effects);
-        let was_receipt = self.production.purchases.are_linked()
+        let was_receipt = self.production.purchases.has_links()
             && self.receive_bought(bought_by, self.markets[market].market.base, quantity, effects);
         if maker_open == Quantity(0) {
             self.delist(market, maker_slot);
         } else if maker_shown == Quantity(0) {
             self.show_next(market, maker_slot, effects);
         }
-        if self.markets[market].stops.are_moved_by(price) {
+        if self.markets[market].stops.is_affected_by(price) {
             self.reach_stops(market, price);
         }
         lots + u32::from(was_receipt)
@@ -83,11 +83,11 @@ impl Ledger {
         let MarketEntry { base, quote, fee_account, .. } = self.markets[market];
         let quantity = i64::try_from(quantity.0).expect("the quantity was checked at order entry");
         let (paid, mut fees) = (notional + buyer.fee, buyer.fee + seller.fee);
-        self.post(seller.held_in, -quantity, seller.hold, effects);
+        self.post(seller.reservation_slot, -quantity, seller.hold, effects);
         if (paid, buyer.hold) == (0, 0) || fees < 0 {
             self.settle_fraction(buyer, paid, (fee_account, quote), &mut fees, effects);
         } else {
-            self.post(buyer.held_in, -paid, buyer.hold, effects);
+            self.post(buyer.reservation_slot, -paid, buyer.hold, effects);
         }
         let bought = self.balance_slot(buyer.owner, base);
         self.post(bought, quantity, 0, effects);
@@ -109,7 +109,7 @@ impl Ledger {
         effects: &mut Effects,
     ) {
         if (paid, buyer.hold) != (0, 0) {
-            self.post(buyer.held_in, -paid, buyer.hold, effects);
+            self.post(buyer.reservation_slot, -paid, buyer.hold, effects);
         }
         if *fees < 0 {
             self.receive(fee_account, quote, std::mem::take(fees), effects);
@@ -143,7 +143,7 @@ pub(super) fn terms(
 
 fn fill(market: &MarketEntry, entry: &mut OrderEntry, quantity: Quantity, notional: i64, fee: Fee) -> Leg {
     let hold = entry.order.fill(market, quantity, notional, fee);
-    Leg { owner: entry.owner, held_in: entry.held_in, fee: fee.paid.0, hold }
+    Leg { owner: entry.owner, reservation_slot: entry.reservation_slot, fee: fee.paid.0, hold }
 }
 
 impl Order {

@@ -78,7 +78,7 @@ impl Stops {
 
     /// Returns whether a trade at this price can reach a stop or move a trailing stop.
     #[inline]
-    pub(super) fn are_moved_by(&self, price: Price) -> bool {
+    pub(super) fn is_affected_by(&self, price: Price) -> bool {
         self.len() > 0 && self.is_near(price)
     }
 

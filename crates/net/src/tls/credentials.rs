@@ -63,11 +63,11 @@ impl TlsFiles {
         };
         let chain = certificates(&self.certificate, certificate)?;
         let key = PrivateKeyDer::from_pem_slice(key).map_err(|error| TlsError::new(&self.key, error))?;
-        let (mut roots, mut known) = (RootCertStore::empty(), HashSet::new());
+        let (mut roots, mut loaded_cas) = (RootCertStore::empty(), HashSet::new());
         let mut expiries = vec![(self.certificate.clone(), chain.iter().filter_map(until).min())];
         for (path, authority) in self.authorities.iter().zip(authorities) {
             let found = certificates(path, authority)?;
-            if found.iter().any(|certificate| known.contains(certificate)) {
+            if found.iter().any(|certificate| loaded_cas.contains(certificate)) {
                 let reason = "contains a CA that is also in another CA file: nodes and clients need separate CAs";
                 return Err(TlsError::new(path, reason));
             }
@@ -76,7 +76,7 @@ impl TlsFiles {
             }
             // Use the latest expiry: a CA left over from a rotation may have expired.
             expiries.push((path.clone(), found.iter().filter_map(until).max()));
-            known.extend(found);
+            loaded_cas.extend(found);
         }
         let (roots, provider) = (Arc::new(roots), Arc::new(rustls::crypto::ring::default_provider()));
         let unfit = |error: rustls::Error| TlsError::new(&self.certificate, error);
@@ -104,7 +104,7 @@ impl TlsFiles {
 }
 
 /// Builds the configuration of a client that trusts `authority` and presents no certificate.
-pub(super) fn trusting(authority: &Path) -> Result<Arc<ClientConfig>, TlsError> {
+pub(super) fn config_without_client_cert(authority: &Path) -> Result<Arc<ClientConfig>, TlsError> {
     let pem = std::fs::read(authority).map_err(|error| TlsError::new(authority, error))?;
     let mut roots = RootCertStore::empty();
     for certificate in certificates(authority, &pem)? {
@@ -233,7 +233,7 @@ impl Credentials {
     }
 
     /// Additionally requires a peer's certificate to be valid for one of `hosts`.
-    pub fn admit_only(&self, hosts: Box<Hosts>) {
+    pub fn restrict_to_hosts(&self, hosts: Box<Hosts>) {
         self.0.allowed_hosts.set(hosts);
     }
 
@@ -271,8 +271,8 @@ impl Credentials {
     /// Returns the expiry time of each file's certificates, in seconds since the Unix epoch.
     #[must_use]
     pub fn expiries(&self) -> Vec<(PathBuf, u64)> {
-        let known = |(path, until): &(PathBuf, Option<u64>)| until.map(|until| (path.clone(), until));
-        self.with(|loaded| loaded.expiries.iter().filter_map(known).collect())
+        let loaded_cas = |(path, until): &(PathBuf, Option<u64>)| until.map(|until| (path.clone(), until));
+        self.with(|loaded| loaded.expiries.iter().filter_map(loaded_cas).collect())
     }
 
     /// Returns whether this side accepts a peer that presents the chain `presented`.
@@ -298,8 +298,8 @@ impl Credentials {
         self.with(|loaded| Arc::clone(&loaded.client))
     }
 
-    fn with<T>(&self, look: impl FnOnce(&CredentialState) -> T) -> T {
-        look(&self.0.loaded.read().unwrap_or_else(PoisonError::into_inner))
+    fn with<T>(&self, read_state: impl FnOnce(&CredentialState) -> T) -> T {
+        read_state(&self.0.loaded.read().unwrap_or_else(PoisonError::into_inner))
     }
 }
 

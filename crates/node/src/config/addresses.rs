@@ -22,8 +22,8 @@ impl Config {
                 key: key.to_owned(),
                 reason: format!("{text:?} is not a valid address; expected a value such as {example}"),
             })?;
-            let of_whom = if taken.len() == 2 { "clients or nodes" } else { "clients, nodes or metrics" };
-            require(is_free(address, &taken), key, || format!("the address is already used for {of_whom}"))?;
+            let other_services = if taken.len() == 2 { "clients or nodes" } else { "clients, nodes or metrics" };
+            require(is_free(address, &taken), key, || format!("the address is already used for {other_services}"))?;
             taken.push(address);
         }
         let is_local = self.console.address().is_none_or(|address| address.ip().is_loopback());

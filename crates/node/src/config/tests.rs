@@ -3,8 +3,8 @@
 use super::*;
 
 fn load(text: &str, env: &[(&str, &str)], flags: &[&str]) -> Result<Config, String> {
-    let folder = tempfile::tempdir().unwrap();
-    let path = folder.path().join("node.toml");
+    let temp_dir = tempfile::tempdir().unwrap();
+    let path = temp_dir.path().join("node.toml");
     std::fs::write(&path, text).unwrap();
     let env = env.iter().map(|(name, value)| ((*name).to_owned(), (*value).to_owned()));
     let flags: Vec<String> = flags.iter().map(|flag| (*flag).to_owned()).collect();

@@ -7,7 +7,7 @@ use counterfoil_machine as machine;
 use counterfoil_replication::Replica;
 use counterfoil_replication::backup::{BackupManager, BackupManagerOptions};
 use counterfoil_store::backup::objects::open_vault;
-use counterfoil_store::backup::retention::Keep;
+use counterfoil_store::backup::retention::RetentionPolicy;
 use counterfoil_store::engine::Readers;
 use counterfoil_store::identity::ClusterId;
 use counterfoil_store::{Disk, TRIAL};
@@ -35,7 +35,7 @@ pub async fn open_backup_manager(
         vault,
         target: backup.target.clone(),
         schedule: backup.schedule()?,
-        keep: Keep { full: backup.keep_full as usize, ms: backup.keep_days * DAY_MS },
+        keep: RetentionPolicy { full: backup.keep_full as usize, ms: backup.keep_days * DAY_MS },
         bytes_per_second_max: backup.mib_per_second << 20,
         log_bytes_max: backup.log_mib << 20,
         scratch: config.node.data_dir.join(TRIAL),
@@ -46,10 +46,10 @@ pub async fn open_backup_manager(
 }
 
 pub fn spawn_backup_manager(parts: &Tasks, backup_manager: &BackupManager) {
-    let looking = backup_manager.clone();
-    parts.infallible_task("backup scheduler", async move { looking.poll_target().await });
-    let working = backup_manager.clone();
-    parts.infallible_task("backup worker", async move { working.work().await });
-    let holding = backup_manager.clone();
-    parts.task("log purger", async move { holding.purge_log_loop().await });
+    let poller = backup_manager.clone();
+    parts.infallible_task("backup scheduler", async move { poller.poll_target().await });
+    let worker = backup_manager.clone();
+    parts.infallible_task("backup worker", async move { worker.work().await });
+    let purger = backup_manager.clone();
+    parts.task("log purger", async move { purger.purge_log_loop().await });
 }

@@ -25,24 +25,24 @@ pub fn spawn_replication<L: Listener>(parts: &Tasks, replica: &Replica, config: 
     let (replica, first, is_by_certificate) = (replica.clone(), first_commands(config), config.tls.is_on());
     let watching = replica.clone();
     parts.task("Raft supervisor", async move { watching.supervise().await });
-    let tending = replica.clone();
-    parts.task("membership maintenance task", async move { tending.maintain_membership().await });
+    let membership_replica = replica.clone();
+    parts.task("membership maintenance task", async move { membership_replica.maintain_membership().await });
     if config.cluster.auto_replace {
         let replacing = replica.clone();
         parts.task("automatic member replacement task", async move { replacing.replace_by_successors().await });
     }
     let watching_disk = replica.clone();
     parts.task("disk stall monitor", async move { watching_disk.watch_disk().await });
-    let attending = replica.clone();
-    parts.task("leader liveness monitor", async move { attending.monitor_leader().await });
-    let yielding = replica.clone();
-    parts.task("CheckQuorum task", async move { yielding.check_quorum().await });
+    let liveness_replica = replica.clone();
+    parts.task("leader liveness monitor", async move { liveness_replica.monitor_leader().await });
+    let quorum_replica = replica.clone();
+    parts.task("CheckQuorum task", async move { quorum_replica.check_quorum().await });
     let comparing = replica.clone();
     parts.task("digest comparison task", async move { comparing.exchange_digests().await });
     parts.startup_task("cluster bootstrap", async move {
         replica.bootstrap(&members).await?;
         replica.settle(&first).await;
-        if is_by_certificate && !replica.principals().measure().asks {
+        if is_by_certificate && !replica.principals().access_policy().enforced {
             tracing::warn!(
                 "access control is disabled: any client with a valid certificate has full access until `ctl access \
              enable`"

@@ -273,10 +273,10 @@ fn stop_leg(wire: &pb::NewOrder, order: &NewOrder) -> Validated<Option<Pricing>>
 
 /// Returns whether the order's unfilled remainder stays in the book.
 fn rests(order: &NewOrder) -> bool {
-    stays(order.time_in_force) && matches!(order.pricing, Pricing::Limit(_))
+    rests_in_book(order.time_in_force) && matches!(order.pricing, Pricing::Limit(_))
 }
 
-const fn stays(time_in_force: TimeInForce) -> bool {
+const fn rests_in_book(time_in_force: TimeInForce) -> bool {
     !matches!(time_in_force, TimeInForce::ImmediateOrCancel | TimeInForce::FillOrKill)
 }
 
@@ -290,7 +290,7 @@ fn new_order(wire: &pb::NewOrder) -> Validated<NewOrder> {
         (TimeInForce::GoodTillDate, Some(_)) | (_, None) => {}
         (_, Some(_)) => return Err(Invalid::not_allowed("expires_at", "is allowed only for good-till-date orders")),
     }
-    if wire.post_only && !stays(time_in_force) {
+    if wire.post_only && !rests_in_book(time_in_force) {
         return Err(Invalid::not_allowed("post_only", "is allowed only for limit orders that can rest"));
     }
     let prevention =
@@ -341,7 +341,7 @@ fn time_in_force(wire: i32, pricing: &Pricing, waits: bool) -> Validated<TimeInF
     }
     match requested.unwrap_or(TimeInForce::ImmediateOrCancel) {
         TimeInForce::GoodForAuction if matches!(pricing, Pricing::MarketToPrice(_)) => Ok(TimeInForce::GoodForAuction),
-        immediate if !stays(immediate) => Ok(immediate),
+        immediate if !rests_in_book(immediate) => Ok(immediate),
         _ => Err(Invalid::not_allowed(
             "time_in_force",
             "of a market order must be immediate-or-cancel or fill-or-kill, or good-for-auction with worst_price",

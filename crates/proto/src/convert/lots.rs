@@ -44,13 +44,13 @@ pub(super) fn set(set: &LotSet) -> pb::LotSet {
         LotChange::Quarantine(reason) => Change::Quarantine(reason.to_string()),
         LotChange::Release(reason) => Change::Release(reason.to_string()),
     };
-    let known = terms(&set.terms);
-    let command = pb::SetLot { asset_id: known.asset_id, lot: known.lot.clone(), change: Some(change) };
-    pb::LotSet { terms: Some(known), set: Some(command) }
+    let stored_terms = terms(&set.terms);
+    let command = pb::SetLot { asset_id: stored_terms.asset_id, lot: stored_terms.lot.clone(), change: Some(change) };
+    pb::LotSet { terms: Some(stored_terms), set: Some(command) }
 }
 
 /// Converts a location's holding of a lot to protobuf.
 #[must_use]
-pub fn stocked(lot: &Lot, known: &LotTerms) -> pb::StockedLot {
-    pb::StockedLot { location_id: lot.account.0, quantity: lot.quantity.0, terms: Some(terms(known)) }
+pub fn stocked(lot: &Lot, stored_terms: &LotTerms) -> pb::StockedLot {
+    pb::StockedLot { location_id: lot.account.0, quantity: lot.quantity.0, terms: Some(terms(stored_terms)) }
 }

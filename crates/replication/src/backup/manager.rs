@@ -24,7 +24,7 @@ use counterfoil_machine::{self as machine, Instant};
 use counterfoil_proto::raft::v1 as pb;
 use counterfoil_store::backup::check::{self, Depth, Finding, Scratch, Survey, check_parts};
 use counterfoil_store::backup::plan::Catalogue;
-use counterfoil_store::backup::retention::{self, Keep};
+use counterfoil_store::backup::retention::{self, RetentionPolicy};
 use counterfoil_store::backup::vault::{CHECKS, MANIFESTS, Vault};
 use counterfoil_store::backup::write::{BackupSpec, Origin, Point, abandon, write};
 use counterfoil_store::backup::{BackupError, Control, Kind, Manifest, read_catalogue};
@@ -52,7 +52,7 @@ pub struct BackupManagerOptions {
     /// The backup schedule.
     pub schedule: Schedule,
     /// The retention policy.
-    pub keep: Keep,
+    pub keep: RetentionPolicy,
     /// Rate limit in bytes per second; zero means unlimited.
     pub bytes_per_second_max: u64,
     /// Maximum size of the log retained for a backup, in bytes.
@@ -101,7 +101,7 @@ struct ManagerInner {
     readers: Readers,
     cluster: ClusterId,
     hold: Hold,
-    known: Mutex<ManagerState>,
+    manager_state: Mutex<ManagerState>,
     changed: Notify,
 }
 
@@ -117,12 +117,12 @@ impl BackupManager {
     pub fn new(options: BackupManagerOptions, cluster: ClusterId, replica: Replica, readers: Readers) -> Self {
         replica.backup_jobs().open(identity::NodeId(replica.status().node));
         let hold = Hold::new(options.log_bytes_max);
-        let (known, changed) = (Mutex::default(), Notify::new());
-        Self { shared: Arc::new(ManagerInner { options, replica, readers, cluster, hold, known, changed }) }
+        let (manager_state, changed) = (Mutex::default(), Notify::new());
+        Self { shared: Arc::new(ManagerInner { options, replica, readers, cluster, hold, manager_state, changed }) }
     }
 
-    fn known(&self) -> MutexGuard<'_, ManagerState> {
-        self.shared.known.lock().unwrap_or_else(PoisonError::into_inner)
+    fn manager_state(&self) -> MutexGuard<'_, ManagerState> {
+        self.shared.manager_state.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     /// Periodically purges the log entries that no backup needs, until the node stops.
@@ -140,12 +140,12 @@ impl BackupManager {
             match machine::blocking(move || manager.refresh()).await {
                 Ok(Ok(())) => {
                     self.hold();
-                    self.pace();
+                    self.adjust_rate_limit();
                     self.assign_due_job().await;
                 }
                 Ok(Err(error)) => {
                     self.record_failure("listing of backups", "", &error);
-                    self.known().unreadable.get_or_insert_with(|| (Instant::now(), String::new())).1 =
+                    self.manager_state().unreadable.get_or_insert_with(|| (Instant::now(), String::new())).1 =
                         error.to_string();
                 }
                 // The node is stopping.
@@ -177,20 +177,20 @@ impl BackupManager {
     /// Removes the leftovers of backups that failed while the target was unavailable.
     fn clear_abandoned(&self, catalogue: &Catalogue) {
         let vault = self.shared.options.vault.as_ref();
-        let abandoned = self.known().abandoned.clone();
+        let abandoned = self.manager_state().abandoned.clone();
         // A backup with a manifest did complete: only the target's response was lost.
         let is_settled = |id: &&String| catalogue.find(id).is_some() || abandon(vault, id).is_ok();
         for id in abandoned.iter().filter(is_settled) {
-            self.known().abandoned.remove(id);
+            self.manager_state().abandoned.remove(id);
         }
     }
 
     /// Refreshes the cached contents of the target. Blocks.
     fn refresh(&self) -> Result<(), BackupError> {
         let vault = self.shared.options.vault.as_ref();
-        let old = self.known().catalogue.clone();
+        let old = self.manager_state().catalogue.clone();
         let (catalogue, problems) = read_catalogue(vault, Some(self.shared.cluster), &old)?;
-        let mut findings = self.known().findings.clone();
+        let mut findings = self.manager_state().findings.clone();
         findings.retain(|id, _| catalogue.find(id).is_some());
         for listed in vault.list(CHECKS)? {
             let Some(id) = listed.name.strip_prefix(CHECKS).and_then(|rest| rest.strip_prefix('/')) else { continue };
@@ -203,19 +203,19 @@ impl BackupManager {
             }
         }
         self.clear_abandoned(&catalogue);
-        let mut known = self.known();
-        known.compare(&catalogue);
-        known.unreadable = None;
-        known.problems = problems.iter().map(ToString::to_string).collect();
-        known.catalogue = catalogue;
-        known.findings = findings;
-        known.seen = true;
+        let mut manager_state = self.manager_state();
+        manager_state.compare(&catalogue);
+        manager_state.unreadable = None;
+        manager_state.problems = problems.iter().map(ToString::to_string).collect();
+        manager_state.catalogue = catalogue;
+        manager_state.findings = findings;
+        manager_state.seen = true;
         Ok(())
     }
 
     /// Retains the log from the end of the newest backup.
     fn hold(&self) {
-        let next = self.known().catalogue.newest().map(|newest| newest.end.next_index());
+        let next = self.manager_state().catalogue.newest().map(|newest| newest.end.next_index());
         match next.filter(|_| !self.shared.options.schedule.is_empty()) {
             Some(next) => self.shared.hold.keep_from(next),
             // The first backup starts from a snapshot.
@@ -228,9 +228,9 @@ impl BackupManager {
     }
 
     /// Lifts the rate limit of the running job while the retained log approaches its size limit.
-    fn pace(&self) {
-        if let Some((_, control)) = &self.known().work {
-            control.hurry(self.log_near_limit());
+    fn adjust_rate_limit(&self) {
+        if let Some((_, control)) = &self.manager_state().work {
+            control.unthrottled(self.log_near_limit());
         }
     }
 
@@ -240,18 +240,18 @@ impl BackupManager {
             return;
         }
         let due = {
-            let known = self.known();
-            let findings = known.findings();
+            let manager_state = self.manager_state();
+            let findings = manager_state.findings();
             let log_near_limit = self.log_near_limit();
             let seen = ScheduleInput {
-                catalogue: &known.catalogue,
+                catalogue: &manager_state.catalogue,
                 findings: &findings,
                 log_near_limit,
                 now_ms: machine::unix_ms(),
             };
             let due = self.shared.options.schedule.due(&seen);
             let assigned = |work: &Work| {
-                known
+                manager_state
                     .assigned
                     .as_ref()
                     .is_some_and(|(assigned, _, at)| assigned == work && at.elapsed() < REASSIGN_AFTER)
@@ -262,7 +262,7 @@ impl BackupManager {
         match self.run(work.clone()).await {
             Ok((node, backup)) => {
                 tracing::info!(%work, node, backup, "assigned backup job");
-                self.known().assigned = Some((work, node, Instant::now()));
+                self.manager_state().assigned = Some((work, node, Instant::now()));
             }
             Err(error) => tracing::warn!(%work, %error, "no node accepted the backup job"),
         }
@@ -279,14 +279,14 @@ impl BackupManager {
             let last = status.last.map_or(0, |last| last.0);
             let near = |matched: Option<u64>| matched.is_some_and(|matched| last.saturating_sub(matched) <= LAG_MAX);
             let followers = status.members.iter().filter(|(id, _)| **id != status.node);
-            let mut able: Vec<(NodeId, Node)> = followers
+            let mut eligible: Vec<(NodeId, Node)> = followers
                 .filter(|(_, peer)| near(peer.matched.map(|matched| matched.0)))
                 .map(|(id, peer)| (*id, peer.node.clone()))
                 .collect();
             // Prefer the previous assignee: if it is still running this job, it will not start a duplicate.
-            let before = self.known().assigned.as_ref().map(|(_, node, _)| *node);
-            able.sort_by_key(|(id, _)| (Some(*id) != before, *id));
-            for (id, node) in able {
+            let before = self.manager_state().assigned.as_ref().map(|(_, node, _)| *node);
+            eligible.sort_by_key(|(id, _)| (Some(*id) != before, *id));
+            for (id, node) in eligible {
                 match self.assign(id, &node, &work).await {
                     Ok(backup) => return Ok((id, backup)),
                     Err(reason) => tracing::info!(node = id, %work, reason, "follower did not accept the backup job"),
@@ -305,11 +305,11 @@ impl BackupManager {
         let request =
             pb::AssignBackupWorkRequest { header: Some(peers.route(id).header()), work: Some(wire::backup_work(work)) };
         let request_peer = |mut client: Client| async move { client.assign_backup_work(request).await };
-        let answer = peers
+        let reply = peers
             .request_peer(id, node, peers.config().call_timeout, request_peer)
             .await
             .map_err(|error| error.to_string())?;
-        if answer.accepted { Ok(answer.backup_id) } else { Err(answer.reason) }
+        if reply.accepted { Ok(reply.backup_id) } else { Err(reply.reason) }
     }
 
     /// Runs the jobs queued on this node, until the node stops.
@@ -317,11 +317,11 @@ impl BackupManager {
         loop {
             let job = self.shared.replica.backup_jobs().next().await;
             let (work, backup) = (job.work.clone(), job.backup.clone());
-            let control = Arc::new(Control::paced(self.shared.options.bytes_per_second_max));
-            self.known().work = Some((work.clone(), control.clone()));
+            let control = Arc::new(Control::with_rate_limit(self.shared.options.bytes_per_second_max));
+            self.manager_state().work = Some((work.clone(), control.clone()));
             let begun = Instant::now();
             let done = self.run_job(job, control.clone()).await;
-            self.known().work = None;
+            self.manager_state().work = None;
             match done {
                 Some(Ok(())) => {
                     let (bytes, took) = (control.bytes(), begun.elapsed());
@@ -339,7 +339,7 @@ impl BackupManager {
 
     /// Cancels the running job. Called when the node shuts down.
     pub fn stop(&self) {
-        if let Some((_, control)) = &self.known().work {
+        if let Some((_, control)) = &self.manager_state().work {
             control.stop();
         }
     }
@@ -380,9 +380,10 @@ impl BackupManager {
     }
 
     fn read_catalogue(&self) -> Result<Catalogue, BackupError> {
-        let known = self.known().catalogue.clone();
-        let (catalogue, _) = read_catalogue(self.shared.options.vault.as_ref(), Some(self.shared.cluster), &known)?;
-        self.known().compare(&catalogue);
+        let manager_state = self.manager_state().catalogue.clone();
+        let (catalogue, _) =
+            read_catalogue(self.shared.options.vault.as_ref(), Some(self.shared.cluster), &manager_state)?;
+        self.manager_state().compare(&catalogue);
         Ok(catalogue)
     }
 
@@ -394,14 +395,14 @@ impl BackupManager {
         end: Point,
         control: &Control,
     ) -> Result<(), BackupError> {
-        let (catalogue, findings) = (self.read_catalogue()?, self.known().findings());
+        let (catalogue, findings) = (self.read_catalogue()?, self.manager_state().findings());
         let seen = ScheduleInput {
             catalogue: &catalogue,
             findings: &findings,
             log_near_limit: false,
             now_ms: machine::unix_ms(),
         };
-        let made = self.write(&seen.sound(), (kind, id), image, end, control)?;
+        let made = self.write(&seen.restorable(), (kind, id), image, end, control)?;
         let catalogue = self.read_catalogue()?;
         self.check(&catalogue, &made.id, Depth::Parts, control)?;
         self.remove_expired(&catalogue)
@@ -435,7 +436,7 @@ impl BackupManager {
             made => made,
         };
         if made.is_err() {
-            self.known().abandoned.insert(id.to_owned());
+            self.manager_state().abandoned.insert(id.to_owned());
         }
         // Stop on local corruption: the next start repairs it from other nodes. Until then this node cannot back up.
         if let Err(BackupError::Store(error @ StoreError::Corrupt { .. })) = &made
@@ -455,7 +456,7 @@ impl BackupManager {
         let checked = match depth {
             Depth::Parts => check_parts(vault, manifest, control).map(|()| false),
             Depth::Trial => {
-                let scratch = Scratch { folder: scratch, disk, state_bytes_max: *trial_state_bytes_max };
+                let scratch = Scratch { scratch_dir: scratch, disk, state_bytes_max: *trial_state_bytes_max };
                 check::trial(vault, catalogue, id, scratch, control)
             }
         };
@@ -478,7 +479,7 @@ impl BackupManager {
     /// Stores a check result for each corrupt backup, so that no later backup builds on it.
     fn note(&self, catalogue: &Catalogue, survey: &Survey) -> Result<(), BackupError> {
         let kept = survey.newest.map_or(0, |mark| mark.sequence);
-        for (id, problem) in &survey.damaged {
+        for (id, problem) in &survey.corrupt_backups {
             if let Some(manifest) = catalogue.find(id) {
                 finding(manifest, Depth::Parts, Some(problem), kept).store(self.shared.options.vault.as_ref())?;
             }
@@ -512,33 +513,37 @@ impl BackupManager {
     pub async fn list(&self) -> Result<(Vec<(Manifest, Option<Finding>)>, Vec<String>), BackupError> {
         let manager = self.clone();
         machine::blocking(move || manager.refresh()).await.unwrap_or(Err(BackupError::Stopped))?;
-        let known = self.known();
-        let found = |manifest: &Manifest| known.findings.get(&manifest.id).map(|(_, finding)| finding.clone());
-        let backups = known.catalogue.backups.iter().map(|manifest| (manifest.clone(), found(manifest))).collect();
-        Ok((backups, known.problems.clone()))
+        let manager_state = self.manager_state();
+        let found = |manifest: &Manifest| manager_state.findings.get(&manifest.id).map(|(_, finding)| finding.clone());
+        let backups =
+            manager_state.catalogue.backups.iter().map(|manifest| (manifest.clone(), found(manifest))).collect();
+        Ok((backups, manager_state.problems.clone()))
     }
 
     /// Returns the backup status as of the last read of the target.
     #[must_use]
     pub fn status(&self) -> BackupStatus {
-        let known = self.known();
-        let ManagerState { catalogue, work, problems, .. } = &*known;
-        let (findings, now_ms) = (known.findings(), machine::unix_ms());
+        let manager_state = self.manager_state();
+        let ManagerState { catalogue, work, problems, .. } = &*manager_state;
+        let (findings, now_ms) = (manager_state.findings(), machine::unix_ms());
         let seen = ScheduleInput { catalogue, findings: &findings, log_near_limit: false, now_ms };
         let found_good = |id: &str| findings.iter().any(|finding| finding.backup == id && finding.problem.is_none());
-        let sound = seen.sound();
-        let newest_good = sound.backups.iter().rev().find(|manifest| found_good(&manifest.id));
+        let restorable = seen.restorable();
+        let newest_good = restorable.backups.iter().rev().find(|manifest| found_good(&manifest.id));
         let age = |begun_ms: u64| Duration::from_millis(now_ms.saturating_sub(begun_ms));
         let trials = findings.iter().filter(|finding| finding.depth == Depth::Trial);
         // No backup can be overdue before the first event.
-        let begun = known.seen && self.shared.replica.published().borrow().sequence > Sequence(0);
+        let begun = manager_state.seen && self.shared.replica.published().borrow().sequence > Sequence(0);
         let alarm = begun.then(|| self.shared.options.schedule.alarm(&seen)).flatten();
         BackupStatus {
             target: self.shared.options.target.clone(),
             backups: catalogue.backups.len(),
             newest_good: newest_good.map(|manifest| (manifest.id.clone(), age(manifest.begun_ms))),
             recovery_rate: trials.max_by_key(|finding| finding.at_ms).map(Finding::recovery_rate),
-            alarm: known.target_alarm(self.shared.options.schedule.grace).or(problems.first().cloned()).or(alarm),
+            alarm: manager_state
+                .target_alarm(self.shared.options.schedule.grace)
+                .or(problems.first().cloned())
+                .or(alarm),
             work: work.as_ref().map(|(work, control)| (work.to_string(), control.bytes())),
             last_problem: self.shared.replica.backup_jobs().failures.unresolved().map(|failure| failure.text()),
             held_from: self.shared.hold.from().map(|from| from.0),

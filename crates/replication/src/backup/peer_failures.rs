@@ -18,8 +18,8 @@ impl Replica {
             let peers = &self.shared.peers;
             let request = pb::GetStateRequest { header: Some(peers.route(id).header()) };
             let request_peer = |mut client: Client| async move { client.get_state(request).await };
-            let answer = peers.request_peer(id, &member.node, peers.config().call_timeout, request_peer).await;
-            let failures = answer.map(|answer| answer.backup_failures).unwrap_or_default();
+            let reply = peers.request_peer(id, &member.node, peers.config().call_timeout, request_peer).await;
+            let failures = reply.map(|reply| reply.backup_failures).unwrap_or_default();
             failures.into_iter().map(move |failure| (id, from_wire(failure)))
         });
         join_all(request_peer).await.into_iter().flatten().collect()

@@ -25,7 +25,7 @@ use counterfoil_store::{Disk, Position, StoreError};
 ///
 /// # Errors
 /// Returns a fault if the disk fails or the directory belongs to another node.
-pub fn found(
+pub fn create_cluster(
     dir: &Path,
     restored: &Restored,
     cluster: ClusterId,
@@ -34,20 +34,20 @@ pub fn found(
 ) -> Result<(), Fault> {
     let disk = Disk::real();
     let (id, node) = node;
-    let mut folder = DataDir::open(&disk, dir)?;
-    folder.check(cluster, id)?;
+    let mut locked_dir = DataDir::open(&disk, dir)?;
+    locked_dir.check(cluster, id)?;
     let log_dir = dir.join("log");
-    if folder.identity.is_none() && disk.exists(&log_dir)? {
+    if locked_dir.identity.is_none() && disk.exists(&log_dir)? {
         // Left over from an interrupted attempt. No node can have started from it.
         disk.remove_dir_all(&log_dir)?;
     }
-    if folder.identity.is_none() {
+    if locked_dir.identity.is_none() {
         let disk_id = DiskId::random();
         let options = LogOptions { segment_bytes, disk: disk.clone(), ..LogOptions::default() };
         let (log, writer) = Log::open(&log_dir, options)?;
         let me = (id.0, Node { disk: Some(disk_id), ..node });
         begin_log(&log, writer, restored.position, me)?;
-        folder.claim(cluster, id, disk_id)?;
+        locked_dir.claim(cluster, id, disk_id)?;
     }
     Ok(finish(&disk, dir)?)
 }

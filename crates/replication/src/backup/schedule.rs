@@ -87,14 +87,14 @@ impl ScheduleInput<'_> {
     }
 
     /// Returns the backups that can be restored, according to the check results.
-    pub fn sound(&self) -> Catalogue {
-        self.catalogue.sound(|id| self.finding(id).is_some_and(|finding| finding.problem.is_some()))
+    pub fn restorable(&self) -> Catalogue {
+        self.catalogue.restorable(|id| self.finding(id).is_some_and(|finding| finding.problem.is_some()))
     }
 
-    /// Returns the start time of the newest backup in `sound` that is at least as complete as `kind`. If `good` is set,
+    /// Returns the start time of the newest backup in `restorable` that is at least as complete as `kind`. If `good` is set,
     /// only verified backups count.
-    fn newest_ms(&self, sound: &Catalogue, kind: Kind, good: bool) -> Option<u64> {
-        let backups = sound.backups.iter().filter(|manifest| manifest.kind <= kind);
+    fn newest_ms(&self, restorable: &Catalogue, kind: Kind, good: bool) -> Option<u64> {
+        let backups = restorable.backups.iter().filter(|manifest| manifest.kind <= kind);
         let found_good = |id: &str| self.finding(id).is_some_and(|finding| finding.problem.is_none());
         backups.filter(|manifest| !good || found_good(&manifest.id)).map(|manifest| manifest.begun_ms).max()
     }
@@ -117,50 +117,50 @@ impl Schedule {
 
     /// Returns the most urgent job that is due.
     #[must_use]
-    pub fn due(&self, seen: &ScheduleInput<'_>) -> Option<Work> {
+    pub fn due(&self, input: &ScheduleInput<'_>) -> Option<Work> {
         if self.is_empty() {
             return None;
         }
         // Never build on a corrupt backup.
-        let sound = seen.sound();
-        if sound.newest_full().is_none() {
+        let restorable = input.restorable();
+        if restorable.newest_full().is_none() {
             return Some(Work::BackUp(Kind::Full));
         }
-        let late = self.late(seen, &sound, Duration::ZERO, false).map(Work::BackUp);
-        let pressed = || seen.log_near_limit.then_some(Work::BackUp(Kind::Incremental));
-        late.or_else(pressed).or_else(|| self.due_test_restore(seen, &sound))
+        let late = self.late(input, &restorable, Duration::ZERO, false).map(Work::BackUp);
+        let forced_by_log_size = || input.log_near_limit.then_some(Work::BackUp(Kind::Incremental));
+        late.or_else(forced_by_log_size).or_else(|| self.due_test_restore(input, &restorable))
     }
 
     /// Returns the first kind for which no backup has started since its last scheduled time more than `grace` ago.
-    fn late(&self, seen: &ScheduleInput<'_>, sound: &Catalogue, grace: Duration, good: bool) -> Option<Kind> {
-        let by = seen.now_ms.saturating_sub(u64::try_from(grace.as_millis()).unwrap_or(u64::MAX));
+    fn late(&self, input: &ScheduleInput<'_>, restorable: &Catalogue, grace: Duration, good: bool) -> Option<Kind> {
+        let by = input.now_ms.saturating_sub(u64::try_from(grace.as_millis()).unwrap_or(u64::MAX));
         let late = |(kind, cron_expr): &(Kind, Option<&CronExpr>)| {
             let moment = cron_expr.and_then(|cron_expr| cron_expr.last_ms(by));
-            moment.is_some_and(|moment| seen.newest_ms(sound, *kind, good).is_none_or(|begun| begun < moment))
+            moment.is_some_and(|moment| input.newest_ms(restorable, *kind, good).is_none_or(|begun| begun < moment))
         };
         self.backups().into_iter().find(late).map(|(kind, _)| kind)
     }
 
-    fn due_test_restore(&self, seen: &ScheduleInput<'_>, sound: &Catalogue) -> Option<Work> {
-        let moment = self.trial.as_ref()?.last_ms(seen.now_ms)?;
+    fn due_test_restore(&self, input: &ScheduleInput<'_>, restorable: &Catalogue) -> Option<Work> {
+        let moment = self.trial.as_ref()?.last_ms(input.now_ms)?;
         let tried =
-            seen.findings.iter().filter(|finding| finding.depth == Depth::Trial).map(|finding| finding.at_ms).max();
-        let newest = sound.newest()?;
+            input.findings.iter().filter(|finding| finding.depth == Depth::Trial).map(|finding| finding.at_ms).max();
+        let newest = restorable.newest()?;
         (tried.unwrap_or(0) < moment).then(|| Work::Check(newest.id.clone(), Depth::Trial))
     }
 
     /// Returns an alarm message if a backup is overdue or the newest backup failed its check.
     #[must_use]
-    pub fn alarm(&self, seen: &ScheduleInput<'_>) -> Option<String> {
-        let sound = seen.sound();
+    pub fn alarm(&self, input: &ScheduleInput<'_>) -> Option<String> {
+        let restorable = input.restorable();
         // A newer backup that does not depend on the corrupt ones clears the alarm.
-        let is_sound = sound.newest() == seen.catalogue.newest();
-        let bad = seen.catalogue.backups.iter().rev().filter(|_| !is_sound).find_map(|manifest| {
-            let problem = seen.finding(&manifest.id)?.problem.as_ref()?;
+        let is_sound = restorable.newest() == input.catalogue.newest();
+        let bad = input.catalogue.backups.iter().rev().filter(|_| !is_sound).find_map(|manifest| {
+            let problem = input.finding(&manifest.id)?.problem.as_ref()?;
             Some(format!("backup {} failed verification: {problem}", manifest.id))
         });
         let late = || {
-            let kind = self.late(seen, &sound, self.grace, true)?;
+            let kind = self.late(input, &restorable, self.grace, true)?;
             Some(format!(
                 "{kind} backup is overdue by more than {:?}: no verified backup has started since it was due",
                 self.grace
@@ -239,9 +239,9 @@ mod tests {
         assert_eq!(due(&catalogue, &[good("f", Depth::Trial, START)], now), trial);
         assert_eq!(due(&catalogue, &[good("f", Depth::Trial, now)], now), None);
         let findings = [good("f", Depth::Trial, now)];
-        let seen = ScheduleInput { catalogue: &catalogue, findings: &findings, log_near_limit: true, now_ms: now };
-        assert_eq!(schedule().due(&seen), Some(Work::BackUp(Kind::Incremental)));
-        assert_eq!(Schedule::default().due(&seen), None, "an empty schedule runs nothing");
+        let input = ScheduleInput { catalogue: &catalogue, findings: &findings, log_near_limit: true, now_ms: now };
+        assert_eq!(schedule().due(&input), Some(Work::BackUp(Kind::Incremental)));
+        assert_eq!(Schedule::default().due(&input), None, "an empty schedule runs nothing");
     }
 
     #[test]
@@ -264,16 +264,16 @@ mod tests {
         let now = START + 6 * HOUR;
         let bad = |id: &str| Finding { problem: Some("a bit".to_owned()), ..good(id, Depth::Trial, now) };
         let one = Catalogue::new(vec![backup("f", Kind::Full, now)]);
-        fn seen<'a>(catalogue: &'a Catalogue, findings: &'a [Finding]) -> ScheduleInput<'a> {
+        fn input<'a>(catalogue: &'a Catalogue, findings: &'a [Finding]) -> ScheduleInput<'a> {
             ScheduleInput { catalogue, findings, log_near_limit: false, now_ms: START + 6 * HOUR }
         }
         let findings = [bad("f")];
         assert_eq!(due(&one, &findings, now), Some(Work::BackUp(Kind::Full)));
-        assert!(schedule().alarm(&seen(&one, &findings)).is_some());
+        assert!(schedule().alarm(&input(&one, &findings)).is_some());
         let two = Catalogue::new(vec![backup("f", Kind::Full, now), backup("g", Kind::Full, now)]);
         let findings = [bad("f"), good("g", Depth::Trial, now)];
         assert_eq!(due(&two, &findings, now), None);
-        assert_eq!(schedule().alarm(&seen(&two, &findings)), None);
+        assert_eq!(schedule().alarm(&input(&two, &findings)), None);
     }
 
     #[test]

@@ -94,7 +94,7 @@ impl Replica {
         if let Some(round_trip) = peers.cluster_metrics().record_round_trip(id, asked.elapsed()) {
             check_distance(peers.config(), id, round_trip);
         }
-        peers.cluster_metrics().heard(id, SignalKind::Digest);
+        peers.cluster_metrics().record_contact(id, SignalKind::Digest);
         let digest = |digest: pb::StateDigest| {
             let bytes = <[u8; 16]>::try_from(digest.digest.as_ref()).ok()?;
             Some((LogIndex(digest.index), StateDigest::from_u128(u128::from_le_bytes(bytes))))

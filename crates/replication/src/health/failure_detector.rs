@@ -35,7 +35,7 @@ pub(crate) enum SignalKind {
 /// The failure detector for one peer.
 #[derive(Debug)]
 pub(crate) struct Detector {
-    sign: SignalKind,
+    signal_kind: SignalKind,
     last: Instant,
     /// Recent inter-arrival times, in seconds, followed by their sum and the sum of their squares.
     times: VecDeque<f64>,
@@ -45,18 +45,18 @@ pub(crate) struct Detector {
 
 impl Detector {
     /// Creates a detector from a first signal.
-    pub fn new(sign: SignalKind, at: Instant) -> Self {
-        Self { sign, last: at, times: VecDeque::with_capacity(WINDOW), sum: 0.0, squares: 0.0 }
+    pub fn new(signal_kind: SignalKind, at: Instant) -> Self {
+        Self { signal_kind, last: at, times: VecDeque::with_capacity(WINDOW), sum: 0.0, squares: 0.0 }
     }
 
     /// Records a signal. The detector switches to heartbeats immediately. It falls back to digest responses once
     /// heartbeats have been missing for `fallback_after`, as after a leader change.
-    pub fn heard(&mut self, sign: SignalKind, at: Instant, fallback_after: Duration) {
-        if sign != self.sign {
-            if sign < self.sign && at.saturating_duration_since(self.last) < fallback_after {
+    pub fn record_contact(&mut self, signal_kind: SignalKind, at: Instant, fallback_after: Duration) {
+        if signal_kind != self.signal_kind {
+            if signal_kind < self.signal_kind && at.saturating_duration_since(self.last) < fallback_after {
                 return;
             }
-            *self = Self::new(sign, at);
+            *self = Self::new(signal_kind, at);
             return;
         }
         let time = at.saturating_duration_since(self.last).as_secs_f64();
@@ -114,7 +114,7 @@ mod tests {
         let start = Instant::now();
         let mut detector = Detector::new(SignalKind::Heartbeat, start);
         for beat in 1..=count {
-            detector.heard(SignalKind::Heartbeat, start + BEAT * beat, TIMEOUT);
+            detector.record_contact(SignalKind::Heartbeat, start + BEAT * beat, TIMEOUT);
         }
         (detector, start + BEAT * count)
     }
@@ -135,7 +135,7 @@ mod tests {
         assert!(detector.phi(last + BEAT).expect("enough samples") < 1.0);
         let phis: Vec<f64> = (1..20).map(|beats| detector.phi(last + BEAT * beats).expect("enough samples")).collect();
         assert!(phis.is_sorted() && phis[4] > 8.0, "{phis:?}");
-        detector.heard(SignalKind::Heartbeat, last + BEAT * 4, TIMEOUT);
+        detector.record_contact(SignalKind::Heartbeat, last + BEAT * 4, TIMEOUT);
         assert!(detector.phi(last + BEAT * 5).expect("enough samples") < 1.0);
         assert_eq!(steady(5).0.phi(last), None, "too few samples");
     }
@@ -147,7 +147,7 @@ mod tests {
         let mut at = start;
         for beat in 0..100 {
             at += if beat % 2 == 0 { BEAT / 10 } else { BEAT * 19 / 10 };
-            irregular.heard(SignalKind::Heartbeat, at, TIMEOUT);
+            irregular.record_contact(SignalKind::Heartbeat, at, TIMEOUT);
         }
         let (regular, last) = steady(100);
         let silence = BEAT * 3;
@@ -157,11 +157,11 @@ mod tests {
     #[test]
     fn heartbeat_and_digest_samples_are_not_mixed() {
         let (mut detector, last) = steady(100);
-        detector.heard(SignalKind::Digest, last + BEAT, TIMEOUT);
+        detector.record_contact(SignalKind::Digest, last + BEAT, TIMEOUT);
         assert_eq!(detector.silence(last + BEAT), BEAT, "only heartbeats count");
-        detector.heard(SignalKind::Digest, last + TIMEOUT, TIMEOUT);
+        detector.record_contact(SignalKind::Digest, last + TIMEOUT, TIMEOUT);
         assert_eq!((detector.silence(last + TIMEOUT), detector.phi(last + TIMEOUT)), (Duration::ZERO, None));
-        detector.heard(SignalKind::Heartbeat, last + TIMEOUT + BEAT, TIMEOUT);
-        assert_eq!(detector.sign, SignalKind::Heartbeat);
+        detector.record_contact(SignalKind::Heartbeat, last + TIMEOUT + BEAT, TIMEOUT);
+        assert_eq!(detector.signal_kind, SignalKind::Heartbeat);
     }
 }

@@ -160,10 +160,14 @@ impl ClusterMetrics {
     }
 
     /// Records a liveness signal from a peer.
-    pub fn heard(&self, peer: NodeId, sign: SignalKind) {
+    pub fn record_contact(&self, peer: NodeId, signal_kind: SignalKind) {
         let now = Instant::now();
         let mut inner = self.lock();
-        inner.peers.entry(peer).or_insert_with(|| Detector::new(sign, now)).heard(sign, now, self.fallback_after);
+        inner.peers.entry(peer).or_insert_with(|| Detector::new(signal_kind, now)).record_contact(
+            signal_kind,
+            now,
+            self.fallback_after,
+        );
     }
 
     /// Records the latency of a small request. Returns the round-trip estimate once, when enough samples are in.
@@ -281,8 +285,9 @@ mod tests {
     #[test]
     fn round_trip_is_the_fastest_initial_sample_and_is_reported_once() {
         let cluster_metrics = cluster_metrics();
-        let told = [90, 41, 43, 1].map(|millis| cluster_metrics.record_round_trip(2, Duration::from_millis(millis)));
-        assert_eq!(told, [None, None, Some(Duration::from_millis(41)), None]);
+        let estimates =
+            [90, 41, 43, 1].map(|millis| cluster_metrics.record_round_trip(2, Duration::from_millis(millis)));
+        assert_eq!(estimates, [None, None, Some(Duration::from_millis(41)), None]);
         cluster_metrics.keep(|_| false);
         assert_eq!(cluster_metrics.record_round_trip(2, Duration::ZERO), None, "a returning member is measured again");
     }
@@ -300,20 +305,20 @@ mod tests {
     fn catch_up_is_timed_until_the_replica_is_in_sync() {
         let cluster_metrics = cluster_metrics();
         let start = Instant::now();
-        let look = |millis, reachable, behind| {
+        let observe = |millis, reachable, behind| {
             let followers =
                 BTreeMap::from([(2, Sample { reachable, behind }), (3, Sample { reachable: true, behind: 5 })]);
             cluster_metrics.sample_at(Some(&followers), 3, start + Duration::from_millis(millis));
             let measured = cluster_metrics.measured();
             (measured.copies_in_sync, measured.resyncs.count)
         };
-        assert_eq!(look(0, false, 9), (Some(2), 0), "no response yet");
-        assert_eq!(look(20, true, 0), (Some(3), 0), "being in sync from the start is not a catch-up");
-        assert_eq!(look(50, true, 5_000), (Some(2), 0), "lag alone is not a catch-up");
-        assert_eq!(look(100, true, 0), (Some(3), 0));
-        assert_eq!(look(1_000, false, 0), (Some(2), 0));
-        assert_eq!(look(2_000, true, 5_000), (Some(2), 0));
-        assert_eq!(look(2_400, true, 90), (Some(3), 1));
+        assert_eq!(observe(0, false, 9), (Some(2), 0), "no response yet");
+        assert_eq!(observe(20, true, 0), (Some(3), 0), "being in sync from the start is not a catch-up");
+        assert_eq!(observe(50, true, 5_000), (Some(2), 0), "lag alone is not a catch-up");
+        assert_eq!(observe(100, true, 0), (Some(3), 0));
+        assert_eq!(observe(1_000, false, 0), (Some(2), 0));
+        assert_eq!(observe(2_000, true, 5_000), (Some(2), 0));
+        assert_eq!(observe(2_400, true, 90), (Some(3), 1));
         assert_eq!(cluster_metrics.measured().resyncs.last, Duration::from_millis(400));
         cluster_metrics.sample_at(None, 3, start);
         assert_eq!((cluster_metrics.measured().copies_in_sync, cluster_metrics.measured().copies_wanted), (None, 3));

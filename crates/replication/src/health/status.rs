@@ -163,7 +163,7 @@ pub(crate) fn status(
 }
 
 /// Returns the leader's view of its followers, or `None` if this node is not the leader.
-pub(crate) fn followers(raft: &Raft, fresh: Duration) -> Option<BTreeMap<NodeId, Sample>> {
+pub(crate) fn followers(raft: &Raft, contact_window: Duration) -> Option<BTreeMap<NodeId, Sample>> {
     let metrics = raft.metrics();
     let metrics = metrics.borrow_watched();
     if metrics.state != ServerState::Leader {
@@ -174,7 +174,7 @@ pub(crate) fn followers(raft: &Raft, fresh: Duration) -> Option<BTreeMap<NodeId,
         let acked = metrics.heartbeat.as_ref().and_then(|peers| *peers.get(id)?);
         let matched = metrics.replication.as_ref().and_then(|peers| *peers.get(id)?);
         Sample {
-            reachable: acked.is_some_and(|acked| acked.elapsed() < fresh),
+            reachable: acked.is_some_and(|acked| acked.elapsed() < contact_window),
             behind: last.saturating_sub(matched.map_or(0, |matched| matched.index)),
         }
     };

@@ -36,12 +36,12 @@ impl Replica {
             cluster_metrics.sample(status::followers(&shared.raft, config.quorum_loss).as_ref(), members);
             // A new leader is confirmed by the first heartbeat responses, so wake up for those.
             let unconfirmed = !now.serving && now.leader.as_ref().is_some_and(|(id, _)| *id == shared.peers.me());
-            shared.leadership.send_if_modified(|known| {
-                let changed = *known != now;
+            shared.leadership.send_if_modified(|published_leadership| {
+                let changed = *published_leadership != now;
                 if changed {
                     let leader = now.leader.as_ref().map(|(id, _)| *id);
                     tracing::info!(term = now.term.0, serving = now.serving, leader, "leadership changed");
-                    *known = now;
+                    *published_leadership = now;
                 }
                 changed
             });

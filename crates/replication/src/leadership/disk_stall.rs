@@ -69,7 +69,7 @@ impl Replica {
                 }
                 Step::End => {
                     let seconds = running.unwrap_or_default().as_secs();
-                    let path = self.shared.log.folder().to_owned();
+                    let path = self.shared.log.directory().to_owned();
                     let fault = Fault::Store(StoreError::Hung { path, seconds });
                     self.shared.apply.faults().report(fault.clone());
                     return Err(fault);

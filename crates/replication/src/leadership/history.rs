@@ -59,8 +59,8 @@ mod tests {
         for (leader, term, now) in [(1, 1, 10), (1, 1, 20), (2, 4, 50), (1, 1, 55), (2, 4, 60)] {
             terms.led_by(leader, Term(term), now);
         }
-        let seen: Vec<_> = terms.list().iter().map(|it| (it.term.0, it.leader, it.from_ms, it.until_ms)).collect();
-        assert_eq!(seen, [(1, 1, 10, 20), (4, 2, 50, 60)]);
+        let recorded: Vec<_> = terms.list().iter().map(|it| (it.term.0, it.leader, it.from_ms, it.until_ms)).collect();
+        assert_eq!(recorded, [(1, 1, 10, 20), (4, 2, 50, 60)]);
         for term in 5..1_000 {
             terms.led_by(3, Term(term), 70);
         }

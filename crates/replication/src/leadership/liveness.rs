@@ -37,7 +37,7 @@ const PROBES_MAX: usize = 10;
 const STAGGER: Duration = Duration::from_millis(25);
 
 /// Pause between PreVote rounds.
-const ROUND: Duration = Duration::from_millis(60);
+const PRE_VOTE_PAUSE: Duration = Duration::from_millis(60);
 
 /// The result of probing a leader whose liveness stream ended.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -53,8 +53,8 @@ enum ProbeResult {
 }
 
 /// Classifies the response to a probe. An error status sent by the node itself proves that it is alive.
-fn classify_probe(answer: &Result<pb::GetStateResponse, Status>) -> ProbeResult {
-    let Err(status) = answer else { return ProbeResult::Alive };
+fn classify_probe(reply: &Result<pb::GetStateResponse, Status>) -> ProbeResult {
+    let Err(status) = reply else { return ProbeResult::Alive };
     let mut cause = status.source();
     let mut broken = false;
     while let Some(error) = cause {
@@ -96,7 +96,7 @@ impl Replica {
                 ended = self.attend(id, &node) => ended,
             };
             // A node under repair must neither campaign nor drop a leader's lease.
-            if ended && !self.shared.repair.stands() && self.is_dead(id, &node).await {
+            if ended && !self.shared.repair.is_in_progress() && self.is_dead(id, &node).await {
                 self.elect_another(id).await?;
             }
             sleep(self.shared.peers.config().heartbeat).await;
@@ -166,7 +166,7 @@ impl Replica {
                 return Ok(());
             }
             self.shared.raft.trigger().elect(true).await.map_err(|fatal| stopped(&fatal))?;
-            pause = ROUND + STAGGER * before;
+            pause = PRE_VOTE_PAUSE + STAGGER * before;
         }
         Ok(())
     }

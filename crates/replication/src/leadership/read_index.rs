@@ -40,23 +40,23 @@ struct RoundState {
 
 impl Rounds {
     async fn join(self: &Arc<Self>) -> ReadIndexResult {
-        let mut answer = {
+        let mut reply = {
             let mut state = self.state.lock().unwrap_or_else(PoisonError::into_inner);
             let waiting = state.waiting.get_or_insert_with(|| watch::Sender::new(None));
             if waiting.receiver_count() >= BARRIER_CALLERS_MAX {
                 return Err(ReadError::Overloaded);
             }
-            let answer = waiting.subscribe();
+            let reply = waiting.subscribe();
             if !state.busy {
                 state.busy = true;
                 // Use a separate task, because the caller's future may be dropped while other callers depend on the
                 // round. The task ends when no caller is waiting.
                 tokio::spawn(self.clone().serve());
             }
-            answer
+            reply
         };
-        match answer.wait_for(Option::is_some).await.map(|answer| answer.clone()) {
-            Ok(Some(answer)) => answer,
+        match reply.wait_for(Option::is_some).await.map(|reply| reply.clone()) {
+            Ok(Some(reply)) => reply,
             _ => Err(ReadError::ShuttingDown),
         }
     }
@@ -73,8 +73,8 @@ impl Rounds {
                     }
                 }
             };
-            let answer = (self.request_peer)().await;
-            round.send_replace(Some(answer));
+            let reply = (self.request_peer)().await;
+            round.send_replace(Some(reply));
         }
     }
 }
@@ -132,8 +132,8 @@ async fn confirm_anywhere(raft: Raft, here: Arc<Rounds>, peers: Peers) -> ReadIn
             let request_peer = |mut client: Client| async move { client.get_read_index(request).await };
             // The leader itself waits at most one lease for its quorum.
             let limit = peers.config().call_timeout.max(peers.config().election_max);
-            let answer = timeout(limit, peers.request_peer(id, &node, limit, request_peer)).await;
-            match answer {
+            let reply = timeout(limit, peers.request_peer(id, &node, limit, request_peer)).await;
+            match reply {
                 Ok(Ok(response)) => Ok(LogIndex(response.index)),
                 Ok(Err(status)) if status.code() == tonic::Code::ResourceExhausted => Err(ReadError::Overloaded),
                 Ok(Err(_)) | Err(_) => Err(ReadError::NoLeader),

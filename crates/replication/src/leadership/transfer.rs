@@ -85,10 +85,10 @@ impl Replica {
         if metrics.state != ServerState::Leader {
             return Err(TransferError::NotLeader { leader: status::leader(&self.shared.raft) });
         }
-        let fresh = self.shared.peers.config().election_max;
+        let contact_window = self.shared.peers.config().election_max;
         let alive = |id: &NodeId| {
             let acked = metrics.heartbeat.as_ref().and_then(|peers| *peers.get(id)?);
-            acked.is_some_and(|acked| acked.elapsed() < fresh)
+            acked.is_some_and(|acked| acked.elapsed() < contact_window)
         };
         let under_repair = self.shared.peers.roster().all_under_repair();
         let fit = |id: &NodeId| alive(id) && !under_repair.contains(id);

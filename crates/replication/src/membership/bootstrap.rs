@@ -44,7 +44,7 @@ impl Replica {
             if initialized.map_err(|fatal| Fault::Raft(fatal.to_string()))? {
                 return Ok(());
             }
-            if first && let Some(members) = self.may_begin(members).await {
+            if first && let Some(members) = self.initial_members_if_ready(members).await {
                 let count = members.len();
                 match self.initialize(members).await {
                     Ok(()) if count == 1 => tracing::warn!(
@@ -66,13 +66,13 @@ impl Replica {
 
     /// Returns the initial members if enough peers are pristine and none is initialized. Members that responded have
     /// their disk id set.
-    async fn may_begin(&self, members: &BTreeMap<NodeId, Node>) -> Option<BTreeMap<NodeId, Node>> {
+    async fn initial_members_if_ready(&self, members: &BTreeMap<NodeId, Node>) -> Option<BTreeMap<NodeId, Node>> {
         let me = self.shared.peers.me();
         let mut members = members.clone();
         let others = members.iter().filter(|(id, _)| **id != me);
-        let answers = join_all(others.map(|(&id, node)| async move { (id, self.contact(id, node).await) })).await;
+        let replies = join_all(others.map(|(&id, node)| async move { (id, self.contact(id, node).await) })).await;
         let mut pristine = 0;
-        for (id, contact) in answers {
+        for (id, contact) in replies {
             let Ok(contact) = contact else { continue };
             if contact.initialized {
                 return None;
@@ -89,7 +89,7 @@ impl Replica {
         let peers = &self.shared.peers;
         let request = pb::GetStateRequest { header: Some(peers.route(id).header()) };
         let request_peer = |mut client: Client| async move { client.get_state(request).await };
-        let answer =
+        let reply =
             peers.request_peer(id, node, peers.config().call_timeout, request_peer).await.and_then(|response| {
                 Ok(Contact {
                     initialized: response.initialized,
@@ -98,7 +98,7 @@ impl Replica {
                     level: response.feature_level.max(LEVEL_FIRST),
                 })
             });
-        answer.inspect_err(|status| tracing::debug!(id, %node, %status, "node did not respond"))
+        reply.inspect_err(|status| tracing::debug!(id, %node, %status, "node did not respond"))
     }
 }
 

@@ -83,12 +83,12 @@ impl View {
             return refused("cannot remove the last voter of the cluster".to_owned());
         }
         let now = self.membership.get_joint_config().iter().map(|set| (set, "now has"));
-        for (set, whose) in now.chain([(voters, "would have")]) {
+        for (set, tense) in now.chain([(voters, "would have")]) {
             let missing: Vec<String> = set.difference(&self.reachable).map(u64::to_string).collect();
             let reached = set.len() - missing.len();
             if reached <= set.len() / 2 {
                 return refused(format!(
-                    "of the {} voters that the cluster {whose}, only {reached} can be reached (unreachable: \
+                    "of the {} voters that the cluster {tense}, only {reached} can be reached (unreachable: \
                      node {}): that is not a majority, so the cluster would be unavailable",
                     set.len(),
                     missing.join(", ")
@@ -114,12 +114,12 @@ impl Replica {
     /// See [`MembershipError`].
     pub async fn add_member(&self, id: NodeId, node: Node) -> ChangeResult {
         let view = self.view().await?;
-        if let Some(known) = view.membership.get_node(&id) {
-            if (&known.raft, &known.client) == (&node.raft, &node.client) {
+        if let Some(existing) = view.membership.get_node(&id) {
+            if (&existing.raft, &existing.client) == (&node.raft, &node.client) {
                 return Ok(());
             }
             return refused(format!(
-                "node {id} is already a member, at {known}; use `set-address` to change its address"
+                "node {id} is already a member, at {existing}; use `set-address` to change its address"
             ));
         }
         if id == 0 {
@@ -222,14 +222,14 @@ impl Replica {
     /// See [`MembershipError`].
     pub async fn set_address(&self, id: NodeId, node: Node) -> ChangeResult {
         let view = self.view().await?;
-        let known = view.member(id)?;
+        let existing = view.member(id)?;
         view.check_addresses(id, &node)?;
         let disk = self.reach(id, &node).await?.disk;
-        if known.disk.is_some_and(|known| known != disk) {
+        if existing.disk.is_some_and(|existing| existing != disk) {
             return refused(format!("the node at {} has a different disk id than node {id}", node.raft));
         }
         let node = Node { disk: Some(disk), ..node };
-        if *known == node {
+        if *existing == node {
             return Ok(());
         }
         self.change(&view, ChangeMembers::SetNodes([(id, node)].into())).await
@@ -280,8 +280,8 @@ impl Replica {
             let disk = if id == peers.me() {
                 Some(peers.disk())
             } else {
-                let said = self.contact(id, node).await.ok().map(|contact| contact.disk);
-                said.filter(|disk| peers.roster().check_disk(id, *disk).is_ok())
+                let reported_disk = self.contact(id, node).await.ok().map(|contact| contact.disk);
+                reported_disk.filter(|disk| peers.roster().check_disk(id, *disk).is_ok())
             };
             if disk.is_some() {
                 named.insert(id, Node { disk, ..node.clone() });
@@ -322,10 +322,12 @@ impl Replica {
         let membership = metrics.membership_config.membership().clone();
         let mut used = self.shared.apply.member_ids().used;
         used.extend(membership.nodes().map(|(id, _)| *id));
-        let fresh = self.shared.peers.config().quorum_loss;
-        let heard = metrics.heartbeat.iter().flatten();
-        let mut reachable: BTreeSet<NodeId> =
-            heard.filter(|(_, at)| at.is_some_and(|at| at.elapsed() < fresh)).map(|(id, _)| *id).collect();
+        let contact_window = self.shared.peers.config().quorum_loss;
+        let last_contacts = metrics.heartbeat.iter().flatten();
+        let mut reachable: BTreeSet<NodeId> = last_contacts
+            .filter(|(_, at)| at.is_some_and(|at| at.elapsed() < contact_window))
+            .map(|(id, _)| *id)
+            .collect();
         reachable.insert(metrics.id);
         let last = metrics.last_log_index.unwrap_or(0);
         let mut matched: BTreeMap<NodeId, u64> = metrics

@@ -76,16 +76,16 @@ impl Replica {
     async fn awaited(&self, configured: &BTreeMap<NodeId, Node>) -> BTreeMap<NodeId, MissingNode> {
         let me = self.shared.peers.me();
         let others = configured.iter().filter(|(id, _)| **id != me);
-        let answers = join_all(others.map(|(&id, node)| async move { (id, node, self.contact(id, node).await) })).await;
+        let replies = join_all(others.map(|(&id, node)| async move { (id, node, self.contact(id, node).await) })).await;
         // This node may have been added in the meantime.
         if status::metrics(&self.shared.raft).membership_config.nodes().next().is_some() {
             return BTreeMap::new();
         }
-        let has_formed = answers.iter().any(|(.., contact)| contact.as_ref().is_ok_and(|contact| contact.initialized));
+        let has_formed = replies.iter().any(|(.., contact)| contact.as_ref().is_ok_and(|contact| contact.initialized));
         if let Some(node) = configured.get(&me).filter(|_| has_formed) {
             return BTreeMap::from([(me, MissingNode { node: node.clone(), why: Absence::AwaitingAdd })]);
         }
-        let silent = answers.into_iter().filter(|(.., contact)| contact.is_err());
+        let silent = replies.into_iter().filter(|(.., contact)| contact.is_err());
         silent.map(|(id, node, _)| (id, MissingNode { node: node.clone(), why: Absence::Awaited })).collect()
     }
 }
@@ -125,12 +125,12 @@ mod tests {
     #[test]
     fn missing_nodes_are_reported_with_a_reason() {
         let configured = (1..=5).map(|id| (id, Node::at(format!("n{id}:2"), format!("n{id}:1")))).collect();
-        let look = |started| {
+        let observe = |started| {
             let status = status(&[1, 2, 3, 6], &[(2, 1), (3, 9)]);
             let limits = (Duration::from_secs(5), Duration::from_secs(started));
             missing(&status, &configured, |id| id == 5, limits)
         };
-        let whys = |started| look(started).into_iter().map(|(id, absent)| (id, absent.why)).collect::<Vec<_>>();
+        let whys = |started| observe(started).into_iter().map(|(id, absent)| (id, absent.why)).collect::<Vec<_>>();
         assert_eq!(
             whys(6),
             [(3, Absence::Lost), (4, Absence::NotMember)],

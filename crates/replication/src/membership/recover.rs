@@ -39,9 +39,9 @@ pub struct Survivor {
     /// The cause of the repair, if the node was under repair. Its log may then be missing acknowledged entries.
     pub under_repair: Option<String>,
     /// The id of the new cluster, if an earlier recovery was interrupted.
-    pub broken_off: Option<ClusterId>,
+    pub interrupted_cluster: Option<ClusterId>,
     dir: PathBuf,
-    folder: DataDir,
+    locked_dir: DataDir,
     snapshots: PathBuf,
     log: Log,
     writer: counterfoil_store::log::LogWriter,
@@ -62,14 +62,14 @@ impl Survivor {
                 StoreError::Missing { path: dir.to_owned(), reason: "there is no data directory to recover" }.into()
             );
         }
-        let folder = DataDir::open(&disk, dir)?;
-        let broken_off = match disk.read_file(&founding)? {
+        let locked_dir = DataDir::open(&disk, dir)?;
+        let interrupted_cluster = match disk.read_file(&founding)? {
             None => None,
             Some(bytes) => {
                 Some(cluster_named(&bytes).ok_or_else(|| StoreError::corrupt(&founding, 0, "invalid cluster id"))?)
             }
         };
-        let identity = folder
+        let identity = locked_dir
             .identity
             .ok_or(StoreError::Missing { path: dir.join("IDENTITY"), reason: "this is not a node's data directory" })?;
         let options = LogOptions { segment_bytes, create: false, disk: disk.clone(), ..LogOptions::default() };
@@ -91,9 +91,9 @@ impl Survivor {
             last,
             committed,
             under_repair,
-            broken_off,
+            interrupted_cluster,
             dir,
-            folder,
+            locked_dir,
             snapshots,
             log,
             writer,
@@ -106,14 +106,14 @@ impl Survivor {
     ///
     /// # Errors
     /// Returns a fault if the disk fails or a snapshot is corrupt.
-    pub fn found(self, cluster: ClusterId, node: Node) -> Result<(), Fault> {
-        let Self { identity, last, dir, mut folder, snapshots, log, writer, disk, .. } = self;
+    pub fn create_cluster(self, cluster: ClusterId, node: Node) -> Result<(), Fault> {
+        let Self { identity, last, dir, mut locked_dir, snapshots, log, writer, disk, .. } = self;
         let founding = dir.join(FOUNDING);
         disk.replace_file(&founding, format!("{:032x}", cluster.0).as_bytes())?;
         // Change the cluster id first, so that this node and the old nodes refuse each other and it cannot become their
         // leader. Only then is it safe to make it the only voter.
         snapshot::rename_cluster(&disk, &snapshots, cluster)?;
-        folder.rename_cluster(cluster)?;
+        locked_dir.rename_cluster(cluster)?;
         let me = identity.node.0;
         let voted = [log.vote(), vote::read(&disk, &dir.join(vote::FILE_NAME))?];
         let voted = voted.into_iter().flatten().filter_map(|bytes| codec::decode_vote(&bytes).ok());

@@ -19,13 +19,13 @@ pub(crate) enum IdentityError {
     #[error(
         "node {node} is registered with disk {:032x} but has disk {:032x}: its data was lost or belongs to \
          another node. The node may have voted, so it must not rejoin under its old id. Give it a new id and an \
-         empty data directory, and run `counterfoil ctl cluster replace {node} NEW-ID`", known.0, found.0
+         empty data directory, and run `counterfoil ctl cluster replace {node} NEW-ID`", recorded.0, found.0
     )]
     OtherDisk {
         /// The peer's node id.
         node: NodeId,
         /// The disk id that the cluster has recorded.
-        known: DiskId,
+        recorded: DiskId,
         /// The peer's actual disk id.
         found: DiskId,
     },
@@ -107,23 +107,23 @@ impl Roster {
         let RosterState { members, observed_disks, .. } = &mut *inner;
         // A peer that this node does not know as a member is checked once it becomes one.
         let Some(node) = members.get(&id) else { return Ok(()) };
-        let known = node.disk.unwrap_or_else(|| *observed_disks.entry(id).or_insert(disk));
-        if known == disk { Ok(()) } else { Err(IdentityError::OtherDisk { node: id, known, found: disk }) }
+        let recorded = node.disk.unwrap_or_else(|| *observed_disks.entry(id).or_insert(disk));
+        if recorded == disk { Ok(()) } else { Err(IdentityError::OtherDisk { node: id, recorded, found: disk }) }
     }
 
     /// Records the last entry that a follower acknowledged to this node as the leader of `term`.
     pub fn acknowledge(&self, id: NodeId, term: u64, last: Option<LogId>) {
         let Some(last) = last else { return };
         let mut inner = self.lock();
-        let known = inner.acknowledged.entry(id).or_insert(Acknowledgement { term, last, loss_logged: false });
-        if (known.term, known.last) < (term, last) {
-            *known = Acknowledgement { term, last, loss_logged: false };
+        let recorded = inner.acknowledged.entry(id).or_insert(Acknowledgement { term, last, loss_logged: false });
+        if (recorded.term, recorded.last) < (term, last) {
+            *recorded = Acknowledgement { term, last, loss_logged: false };
         }
     }
 
     /// Returns the last entry that a follower acknowledged to this node as the leader of `term`.
     pub fn acknowledged(&self, id: NodeId, term: u64) -> Option<LogId> {
-        self.lock().acknowledged.get(&id).filter(|known| known.term == term).map(|known| known.last)
+        self.lock().acknowledged.get(&id).filter(|recorded| recorded.term == term).map(|recorded| recorded.last)
     }
 
     /// Records that a follower is under repair: it may have lost acknowledged entries, which are replicated again.
@@ -133,8 +133,9 @@ impl Roster {
     /// the follower must reach before it votes again.
     pub fn under_repair(&self, id: NodeId, term: u64, repair: u64, last: u64) {
         let mut inner = self.lock();
-        let known = inner.under_repair.get(&id).is_some_and(|known| (known.term, known.repair) == (term, repair));
-        if !known {
+        let recorded =
+            inner.under_repair.get(&id).is_some_and(|recorded| (recorded.term, recorded.repair) == (term, repair));
+        if !recorded {
             tracing::warn!(node = id, goal = last, "a follower is under repair; replicating its missing entries");
             inner.under_repair.insert(id, FollowerRepair { term, repair, goal: last });
         }
@@ -166,7 +167,11 @@ impl Roster {
     /// `term`.
     pub fn repair_goal(&self, id: NodeId, term: u64) -> Option<(u64, u64)> {
         let inner = self.lock();
-        inner.under_repair.get(&id).filter(|known| known.term == term).map(|known| (known.repair, known.goal))
+        inner
+            .under_repair
+            .get(&id)
+            .filter(|recorded| recorded.term == term)
+            .map(|recorded| (recorded.repair, recorded.goal))
     }
 
     /// Returns the members that this node knows to be under repair.
@@ -178,12 +183,12 @@ impl Roster {
     /// be impossible. Logs the first occurrence.
     pub fn reverted(&self, id: NodeId, term: u64, conflict: LogId) -> bool {
         let mut inner = self.lock();
-        let Some(known) = inner.acknowledged.get_mut(&id) else { return false };
-        if known.term != term || conflict.index > known.last.index {
+        let Some(recorded) = inner.acknowledged.get_mut(&id) else { return false };
+        if recorded.term != term || conflict.index > recorded.last.index {
             return false;
         }
-        if !std::mem::replace(&mut known.loss_logged, true) {
-            let (acknowledged, missing) = (codec::position(known.last), codec::position(conflict));
+        if !std::mem::replace(&mut recorded.loss_logged, true) {
+            let (acknowledged, missing) = (codec::position(recorded.last), codec::position(conflict));
             tracing::error!(
                 node = id,
                 %acknowledged,
@@ -219,7 +224,10 @@ mod tests {
         let (first, second) = (DiskId(1), DiskId(2));
         let named = roster(Some(first));
         assert_eq!(named.check_disk(1, first), Ok(()));
-        assert_eq!(named.check_disk(1, second), Err(IdentityError::OtherDisk { node: 1, known: first, found: second }));
+        assert_eq!(
+            named.check_disk(1, second),
+            Err(IdentityError::OtherDisk { node: 1, recorded: first, found: second })
+        );
         let unnamed = roster(None);
         assert_eq!(unnamed.disk(1), None);
         assert_eq!(unnamed.check_disk(1, first), Ok(()));

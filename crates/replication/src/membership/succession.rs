@@ -31,18 +31,18 @@ pub const DISCOVER_EVERY: Duration = Duration::from_millis(500);
 
 /// Returns whether `new` is an id that node `old` would adopt after losing its disk one or more times.
 #[must_use]
-pub fn succeeds(new: NodeId, old: NodeId) -> bool {
+pub fn is_successor_of(new: NodeId, old: NodeId) -> bool {
     new > old && (new - old).is_multiple_of(SUCCESSOR_STEP)
 }
 
 /// Chooses the id for a node that has an empty log on `disk` and currently uses `id`.
-fn choose(id: NodeId, disk: DiskId, known: &pb::DiscoverResponse) -> NodeId {
+fn choose(id: NodeId, disk: DiskId, discovery: &pb::DiscoverResponse) -> NodeId {
     let disk = wire::disk(disk);
     // A cluster of five can form without its last member, whose disk id is then unknown.
     let is_mine = |member: &pb::KnownMember| member.disk.is_empty() || member.disk == disk;
-    let is_free = |id: &NodeId| match known.members.iter().find(|member| member.node == *id) {
+    let is_free = |id: &NodeId| match discovery.members.iter().find(|member| member.node == *id) {
         Some(member) => is_mine(member),
-        None => !known.used_ids.contains(id),
+        None => !discovery.used_ids.contains(id),
     };
     std::iter::successors(Some(id), |id| id.checked_add(SUCCESSOR_STEP)).find(is_free).unwrap_or(id)
 }
@@ -50,18 +50,19 @@ fn choose(id: NodeId, disk: DiskId, known: &pb::DiscoverResponse) -> NodeId {
 impl Peers {
     /// Returns the id that this node, whose log is empty, must use according to the nodes in `others`. Returns the
     /// current id if none of them belongs to a cluster.
-    pub async fn id_to_take(&self, others: &BTreeMap<NodeId, Node>) -> NodeId {
-        let answers = join_all(others.iter().map(|(&id, node)| self.discover(id, node))).await;
-        let newest = answers.into_iter().flatten().max_by_key(|known| known.membership_id.map(wire::parse_log_id));
-        newest.map_or(self.me(), |known| choose(self.me(), self.disk(), &known))
+    pub async fn discover_own_id(&self, others: &BTreeMap<NodeId, Node>) -> NodeId {
+        let replies = join_all(others.iter().map(|(&id, node)| self.discover(id, node))).await;
+        let newest =
+            replies.into_iter().flatten().max_by_key(|discovery| discovery.membership_id.map(wire::parse_log_id));
+        newest.map_or(self.me(), |discovery| choose(self.me(), self.disk(), &discovery))
     }
 
     /// Queries whichever node runs at the address of member `id`.
     async fn discover(&self, id: NodeId, node: &Node) -> Option<pb::DiscoverResponse> {
         let request = pb::DiscoverRequest { header: Some(self.route(id).header()) };
         let request_peer = |mut client: Client| async move { client.discover(request).await };
-        let answer = self.request_peer(id, node, self.config().call_timeout, request_peer).await;
-        answer.inspect_err(|status| tracing::debug!(%node, %status, "discovery request failed")).ok()
+        let reply = self.request_peer(id, node, self.config().call_timeout, request_peer).await;
+        reply.inspect_err(|status| tracing::debug!(%node, %status, "discovery request failed")).ok()
     }
 }
 
@@ -69,14 +70,14 @@ impl Service {
     /// Returns this node's id and the members that it knows.
     pub(crate) fn known_members(&self) -> pb::DiscoverResponse {
         let membership = status::metrics(&self.raft).membership_config;
-        let known = |(&id, node): (&NodeId, &Node)| {
+        let discovery = |(&id, node): (&NodeId, &Node)| {
             let disk = node.disk.or_else(|| self.peers.roster().disk(id));
             pb::KnownMember { node: id, disk: disk.map(wire::disk).unwrap_or_default() }
         };
         pb::DiscoverResponse {
             node: self.peers.me(),
             membership_id: membership.log_id().map(wire::log_id),
-            members: membership.nodes().map(known).collect(),
+            members: membership.nodes().map(discovery).collect(),
             used_ids: self.receiver.apply().member_ids().used.into_iter().collect(),
         }
     }
@@ -97,7 +98,9 @@ impl Replica {
             for (&old, member) in status.members.iter().filter(|(id, _)| **id != status.node) {
                 let found = self.shared.peers.discover(old, &member.node).await;
                 // A host name may briefly resolve to an unrelated node that took over the IP address.
-                let Some(new) = found.map(|found| found.node).filter(|new| succeeds(*new, old)) else { continue };
+                let Some(new) = found.map(|found| found.node).filter(|new| is_successor_of(*new, old)) else {
+                    continue;
+                };
                 match self.replace_in_place(old, new, &member.node, member.voter).await {
                     Ok(()) => tracing::warn!(old, new, "a node that lost its disk was replaced by its successor"),
                     Err(MembershipError::NotInSync { .. }) => {}
@@ -124,11 +127,11 @@ mod tests {
     fn id_is_kept_unless_it_belongs_to_another_disk() {
         let (mine, lost) = (DiskId(1), DiskId(2));
         let chosen = |id, members: &[(NodeId, Option<DiskId>)], used: &[NodeId]| {
-            let known = |&(node, disk): &(_, Option<_>)| pb::KnownMember {
+            let discovery = |&(node, disk): &(_, Option<_>)| pb::KnownMember {
                 node,
                 disk: disk.map(wire::disk).unwrap_or_default(),
             };
-            let (members, used_ids) = (members.iter().map(known).collect(), used.to_vec());
+            let (members, used_ids) = (members.iter().map(discovery).collect(), used.to_vec());
             choose(id, mine, &pb::DiscoverResponse { members, used_ids, ..Default::default() })
         };
         assert_eq!(chosen(3, &[], &[]), 3, "there is no cluster yet");
@@ -142,7 +145,7 @@ mod tests {
 
     #[test]
     fn successor_is_a_later_id_of_the_same_member() {
-        assert!(succeeds(103, 3) && succeeds(203, 3) && succeeds(203, 103));
-        assert!(!succeeds(3, 3) && !succeeds(3, 103) && !succeeds(102, 3));
+        assert!(is_successor_of(103, 3) && is_successor_of(203, 3) && is_successor_of(203, 103));
+        assert!(!is_successor_of(3, 3) && !is_successor_of(3, 103) && !is_successor_of(102, 3));
     }
 }

@@ -37,21 +37,24 @@ impl Replica {
     /// not a leader with a quorum.
     pub async fn upgrade(&self) -> Result<LevelChange, MembershipError> {
         let view = self.view().await?;
-        let known = self.shared.peers.config().level_known;
+        let supported_level = self.shared.peers.config().level_known;
         let unsupported: Vec<String> = self
             .levels(&view.membership)
             .await
             .into_iter()
             .filter_map(|(id, level)| match level {
                 None => Some(format!("node {id} does not respond")),
-                Some(level) if level < known => Some(format!("node {id} supports up to level {level}")),
+                Some(level) if level < supported_level => Some(format!("node {id} supports up to level {level}")),
                 Some(_) => None,
             })
             .collect();
         if !unsupported.is_empty() && !injected_bugs::is_active(Bug::LevelUnchecked) {
-            return refused(format!("every member must support feature level {known}: {}", unsupported.join(", ")));
+            return refused(format!(
+                "every member must support feature level {supported_level}: {}",
+                unsupported.join(", ")
+            ));
         }
-        self.raise(known, &[]).await
+        self.raise(supported_level, &[]).await
     }
 
     /// Starts a new cluster at the highest level that all members support, and applies the commands in `first` before

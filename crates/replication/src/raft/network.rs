@@ -106,8 +106,8 @@ impl NetStreamAppend<TypeConfig> for Peer {
             if self.heartbeats {
                 return Ok(self.heartbeats(input, option).boxed());
             }
-            if injected_bugs::is_active(Bug::MinorityCommits) && crate::injected_bugs::is_granted() {
-                return Ok(crate::injected_bugs::has_everything(input));
+            if injected_bugs::is_active(Bug::MinorityCommits) && crate::injected_bugs::should_fake_acknowledgements() {
+                return Ok(crate::injected_bugs::fake_acknowledgements(input));
             }
             let client =
                 self.peers.client(self.target, &self.node(), ConnectionKind::Entries).map_err(|e| unreachable(&e))?;
@@ -151,7 +151,7 @@ impl Peer {
                 let request = pb::HeartbeatRequest { append: Some(append) };
                 let request_peer = |mut client: Client| async move { client.heartbeat(request).await };
                 let response = self.request_peer(RPCTypes::AppendEntries, &option, request_peer).await?;
-                self.peers.cluster_metrics().heard(self.target, SignalKind::Heartbeat);
+                self.peers.cluster_metrics().record_contact(self.target, SignalKind::Heartbeat);
                 let answer = response.append.unwrap_or_default();
                 append::read_response(answer, self.peers.roster(), (self.target, term), self.peers.last_index())
             }

@@ -20,14 +20,14 @@ use counterfoil_core::types::Sequence;
 use counterfoil_machine::blocking;
 use counterfoil_proto::raft::v1 as pb;
 use counterfoil_store::Disk;
-use counterfoil_store::journal::{CorruptBlock, JournalReader, mend};
+use counterfoil_store::journal::{CorruptBlock, JournalReader, rewrite_block};
 
 /// How long to try fetching the records. After a timeout, the caller keeps an intact log and state, and the repair is
 /// retried at the next start.
 const TIMEOUT: Duration = Duration::from_secs(20);
 
 /// Pause between rounds of requests.
-const ROUND: Duration = Duration::from_millis(250);
+const RETRY_PAUSE: Duration = Duration::from_millis(250);
 
 /// Repairs corrupt blocks with records from other nodes. Returns the number of bytes received.
 ///
@@ -40,14 +40,14 @@ pub async fn repair_from_peers(
     blocks: Vec<CorruptBlock>,
 ) -> Result<u64, String> {
     let until = Instant::now() + TIMEOUT;
-    let mut came = 0;
+    let mut received_bytes = 0;
     for block in blocks {
         let damage = block.to_string();
         let (from, bytes) = repair_block(peers, others, disk, block, until).await?;
-        came += bytes;
+        received_bytes += bytes;
         tracing::info!(damage, node = from, bytes, "repaired a journal block from another node");
     }
-    Ok(came)
+    Ok(received_bytes)
 }
 
 async fn repair_block(
@@ -64,7 +64,7 @@ async fn repair_block(
                 Ok(records) => {
                     let bytes = records.len() as u64;
                     let (disk, block) = (disk.clone(), block.clone());
-                    match blocking(move || mend(&disk, &block, &records)).await {
+                    match blocking(move || rewrite_block(&disk, &block, &records)).await {
                         Ok(Ok(())) => return Ok((id, bytes)),
                         Ok(Err(error)) => reason = format!("node {id}: {error}"),
                         Err(error) => return Err(error.to_string()),
@@ -73,7 +73,7 @@ async fn repair_block(
                 Err(status) => reason = format!("node {id}: {}", status.message()),
             }
         }
-        sleep(ROUND).await;
+        sleep(RETRY_PAUSE).await;
     }
     Err(reason)
 }

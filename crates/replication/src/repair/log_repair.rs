@@ -107,7 +107,7 @@ struct RepairInner {
 #[derive(Debug)]
 struct RepairState {
     history: RepairHistory,
-    came: RepairTraffic,
+    traffic: RepairTraffic,
     goal: Option<u64>,
     matched: u64,
     /// Whether the completion is being written to disk.
@@ -134,7 +134,7 @@ impl Repair {
         let elections_disabled = history.mark.is_some();
         let inner = RepairState {
             history,
-            came: RepairTraffic::default(),
+            traffic: RepairTraffic::default(),
             goal: None,
             matched: 0,
             ending: false,
@@ -150,13 +150,13 @@ impl Repair {
 
     /// Returns whether this node is under repair, in which case it must not become leader.
     #[must_use]
-    pub fn stands(&self) -> bool {
+    pub fn is_in_progress(&self) -> bool {
         self.lock().history.mark.is_some()
     }
 
     /// Returns the attempt number to include in every response, or 0 if no repair is in progress.
     pub(crate) fn number(&self) -> u64 {
-        if self.stands() { self.shared.number } else { 0 }
+        if self.is_in_progress() { self.shared.number } else { 0 }
     }
 
     /// Returns whether this node may vote for a candidate whose log ends at `candidate`.
@@ -181,14 +181,15 @@ impl Repair {
     fn took(&self, more: RepairTraffic) {
         let mut inner = self.lock();
         if inner.history.mark.is_some() && (more.entries, more.bytes) != (0, 0) {
-            let RepairTraffic { entries, bytes, .. } = inner.came;
-            inner.came = RepairTraffic { from: more.from, entries: entries + more.entries, bytes: bytes + more.bytes };
+            let RepairTraffic { entries, bytes, .. } = inner.traffic;
+            inner.traffic =
+                RepairTraffic { from: more.from, entries: entries + more.entries, bytes: bytes + more.bytes };
         }
     }
 
     /// Processes a heartbeat that this node accepted. Returns whether the goal is reached, in which case the caller
     /// must persist the completion with [`Self::finish`].
-    pub(crate) fn heard(&self, heartbeat: Heartbeat) -> bool {
+    pub(crate) fn record_contact(&self, heartbeat: Heartbeat) -> bool {
         let mut inner = self.lock();
         if inner.history.mark.is_none() {
             return false;
@@ -196,7 +197,7 @@ impl Repair {
         let Some(goal) = heartbeat.goal.filter(|goal| goal.repair == self.shared.number) else { return false };
         inner.goal = Some(goal.index);
         inner.matched = heartbeat.matched;
-        inner.came.from = heartbeat.leader;
+        inner.traffic.from = heartbeat.leader;
         heartbeat.matched >= goal.index
     }
 
@@ -206,9 +207,9 @@ impl Repair {
     /// # Errors
     /// Returns a fault on an I/O error. The node must stop.
     pub(crate) async fn finish(&self) -> Result<(), Fault> {
-        let Some((history, came)) = self.begin_completion() else { return Ok(()) };
+        let Some((history, traffic)) = self.begin_completion() else { return Ok(()) };
         let ending = self.clone();
-        let ended = machine::blocking(move || ending.write_completion(history, came)).await;
+        let ended = machine::blocking(move || ending.write_completion(history, traffic)).await;
         let failed = |error| Fault::Store(StoreError::io("complete the repair in", &self.shared.dir, error));
         Ok(ended.map_err(failed)??)
     }
@@ -219,12 +220,12 @@ impl Repair {
         if inner.history.mark.is_none() || std::mem::replace(&mut inner.ending, true) {
             return None;
         }
-        Some((inner.history.clone(), inner.came))
+        Some((inner.history.clone(), inner.traffic))
     }
 
     /// Persists the completion. Blocks, without holding the lock.
-    fn write_completion(&self, history: RepairHistory, came: RepairTraffic) -> Result<(), StoreError> {
-        let history = store::finish(&self.shared.disk, &self.shared.dir, history, came, machine::unix_ms())?;
+    fn write_completion(&self, history: RepairHistory, traffic: RepairTraffic) -> Result<(), StoreError> {
+        let history = store::finish(&self.shared.disk, &self.shared.dir, history, traffic, machine::unix_ms())?;
         if let Some(done) = &history.last {
             tracing::info!(
                 damage = done.case.cause(),
@@ -321,7 +322,7 @@ mod tests {
     use crate::types::Vote;
     use counterfoil_core::types::{LogIndex, Term};
     use counterfoil_store::log::SEGMENT_BYTES_MIN;
-    use counterfoil_store::repair::{Damage, Scope};
+    use counterfoil_store::repair::{CorruptionReport, Scope};
     use counterfoil_store::testing::SimDisk;
 
     fn at(term: u64, index: u64) -> Position {
@@ -331,7 +332,8 @@ mod tests {
     fn repair(last: Option<Position>) -> Repair {
         let disk = SimDisk::default().disk();
         disk.create_dir(Path::new("/data")).expect("created");
-        let damage = Damage { scope: Scope::Log, cause: "damaged".to_owned(), vote: bytes::Bytes::new(), last };
+        let damage =
+            CorruptionReport { scope: Scope::Log, cause: "damaged".to_owned(), vote: bytes::Bytes::new(), last };
         let history = store::begin(&disk, Path::new("/data"), RepairHistory::new(), &damage, 5, SEGMENT_BYTES_MIN)
             .expect("begun");
         Repair::new(disk, Path::new("/data"), history)
@@ -360,18 +362,18 @@ mod tests {
         let repair = repair(None);
         let number = repair.number();
         assert_ne!(number, 0);
-        assert!(!repair.heard(heartbeat(100, None)), "the leader does not know about the repair yet");
-        assert!(!repair.heard(heartbeat(100, Some((number ^ 1, 10)))), "the goal of an earlier attempt");
-        assert!(!repair.heard(heartbeat(9, Some((number, 10)))));
+        assert!(!repair.record_contact(heartbeat(100, None)), "the leader does not know about the repair yet");
+        assert!(!repair.record_contact(heartbeat(100, Some((number ^ 1, 10)))), "the goal of an earlier attempt");
+        assert!(!repair.record_contact(heartbeat(9, Some((number, 10)))));
         assert_eq!(repair.status().now.and_then(|now| now.goal), Some(10));
-        assert!(!repair.heard(heartbeat(10, Some((number, 11)))), "another leader, with a longer log");
+        assert!(!repair.record_contact(heartbeat(10, Some((number, 11)))), "another leader, with a longer log");
         repair.count_entries(2, 4, 300);
-        assert!(repair.heard(heartbeat(11, Some((number, 11)))));
-        assert!(repair.stands(), "under repair until the completion is persisted");
-        let (history, came) = repair.begin_completion().expect("the completion is pending");
+        assert!(repair.record_contact(heartbeat(11, Some((number, 11)))));
+        assert!(repair.is_in_progress(), "under repair until the completion is persisted");
+        let (history, traffic) = repair.begin_completion().expect("the completion is pending");
         assert!(repair.begin_completion().is_none(), "the completion is written only once");
-        repair.write_completion(history, came).expect("written");
-        assert!(!repair.stands() && repair.may_vote(None) && repair.number() == 0);
+        repair.write_completion(history, traffic).expect("written");
+        assert!(!repair.is_in_progress() && repair.may_vote(None) && repair.number() == 0);
         let LastRepair { from, entries, bytes, .. } = repair.status().last.expect("done");
         assert_eq!((from, entries, bytes), (2, 4, 300));
         let read = store::read(&repair.shared.disk, Path::new("/data")).expect("readable");

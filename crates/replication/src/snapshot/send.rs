@@ -49,16 +49,16 @@ pub(crate) async fn send(
         meta: Some(wire::snapshot_meta(&snapshot.meta, incoming.bytes, incoming.sequence)),
     };
     let limit = config.connect_timeout + config.call_timeout;
-    let answer = match timeout(limit, client.offer_snapshot(offer.clone())).await {
-        Ok(answer) => answer.inspect_err(|status| peers.refused(route.target, status)),
+    let reply = match timeout(limit, client.offer_snapshot(offer.clone())).await {
+        Ok(reply) => reply.inspect_err(|status| peers.refused(route.target, status)),
         Err(_) => return Err(unreachable(&"the snapshot offer timed out")),
     };
-    let answer = answer.map_err(|status| unreachable(&status))?.into_inner();
-    if let Some(higher) = answer.higher_vote {
+    let reply = reply.map_err(|status| unreachable(&status))?.into_inner();
+    if let Some(higher) = reply.higher_vote {
         let vote = wire::parse_vote(Some(higher)).map_err(|error| unreachable(&error))?;
         return Ok(SnapshotResponse::new(vote));
     }
-    let journal_next = Sequence(answer.journal_end).plus(1);
+    let journal_next = Sequence(reply.journal_end).plus(1);
     let faults = peers.faults().clone();
     stream(client, config, faults, offer, local, journal_next).await
 }

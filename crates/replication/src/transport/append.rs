@@ -80,7 +80,7 @@ where
         wire::append(&route, request, acknowledged.take(), None)
     });
     let config = peers.config();
-    let answers = match timeout(config.connect_timeout + config.call_timeout, client.append(requests)).await {
+    let replies = match timeout(config.connect_timeout + config.call_timeout, client.append(requests)).await {
         Ok(Ok(response)) => response.into_inner(),
         Ok(Err(status)) => {
             peers.refused(target, &status);
@@ -88,13 +88,13 @@ where
         }
         Err(_) => return Err(unreachable(&"timed out opening the append stream")),
     };
-    let state = Some(ResponseStream { answers, progress, peers, target, term });
+    let state = Some(ResponseStream { replies, progress, peers, target, term });
     Ok(unfold(state, next_response).boxed())
 }
 
 /// The responses of one stream, all from one term.
 struct ResponseStream {
-    answers: Streaming<pb::AppendResponse>,
+    replies: Streaming<pb::AppendResponse>,
     progress: Progress,
     peers: Peers,
     target: NodeId,
@@ -115,13 +115,13 @@ pub(crate) fn read_response(
 ) -> AppendOutcome {
     let (from, term) = from;
     let repair = response.repair;
-    let answer = wire::parse_append_response(response).map_err(|error| unreachable(&error))?;
-    match &answer {
-        Err(StreamAppendError::HigherVote(_)) => return Ok(answer),
+    let reply = wire::parse_append_response(response).map_err(|error| unreachable(&error))?;
+    match &reply {
+        Err(StreamAppendError::HigherVote(_)) => return Ok(reply),
         _ if repair == 0 => roster.clear_repair(from),
         _ => roster.under_repair(from, term, repair, last),
     }
-    match &answer {
+    match &reply {
         Ok(matched) => roster.acknowledge(from, term, *matched),
         Err(StreamAppendError::Conflict(_)) if repair != 0 => roster.reset_acknowledged(from),
         Err(StreamAppendError::Conflict(conflict)) if roster.reverted(from, term, *conflict) => {
@@ -129,7 +129,7 @@ pub(crate) fn read_response(
         }
         Err(_) => {}
     }
-    Ok(answer)
+    Ok(reply)
 }
 
 async fn next_response(state: Option<ResponseStream>) -> Option<(AppendOutcome, Option<ResponseStream>)> {
@@ -139,16 +139,16 @@ async fn next_response(state: Option<ResponseStream>) -> Option<(AppendOutcome, 
         let Some(left) = state.progress.left(limit, Instant::now()) else {
             return Some((Err(unreachable(&"the follower does not respond")), None));
         };
-        match timeout(left, state.answers.message()).await {
+        match timeout(left, state.replies.message()).await {
             // There may be no request in flight, so check the deadline again.
             Err(_) => {}
             Ok(Ok(None)) => return None,
             Ok(Ok(Some(response))) => {
                 state.progress.responded(Instant::now());
-                let answer =
+                let reply =
                     read_response(response, state.peers.roster(), (state.target, state.term), state.peers.last_index());
-                let state = answer.is_ok().then_some(state);
-                return Some((answer, state));
+                let state = reply.is_ok().then_some(state);
+                return Some((reply, state));
             }
             Ok(Err(status)) => {
                 state.peers.refused(state.target, &status);

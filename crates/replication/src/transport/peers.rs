@@ -207,9 +207,14 @@ impl Peers {
     }
 
     /// Returns the client for a peer, recreating it if the peer's address has changed.
-    pub(crate) fn client(&self, target: NodeId, node: &Node, lane: ConnectionKind) -> Result<Client, Status> {
+    pub(crate) fn client(
+        &self,
+        target: NodeId,
+        node: &Node,
+        connection_kind: ConnectionKind,
+    ) -> Result<Client, Status> {
         let mut clients = self.shared.clients.lock().unwrap_or_else(PoisonError::into_inner);
-        if let Some((address, client)) = clients.get(&(target, lane))
+        if let Some((address, client)) = clients.get(&(target, connection_kind))
             && *address == node.raft
         {
             return Ok(client.clone());
@@ -229,7 +234,7 @@ impl Peers {
         let client = RaftServiceClient::new((self.shared.dial)(endpoint))
             .max_decoding_message_size(MESSAGE_BYTES_MAX)
             .max_encoding_message_size(MESSAGE_BYTES_MAX);
-        clients.insert((target, lane), (node.raft.clone(), client.clone()));
+        clients.insert((target, connection_kind), (node.raft.clone(), client.clone()));
         Ok(client)
     }
 
@@ -246,7 +251,7 @@ impl Peers {
     {
         let client = self.client(target, node, ConnectionKind::Control)?;
         match tokio::time::timeout(limit, call(client)).await {
-            Ok(answer) => answer.map(Response::into_inner).inspect_err(|status| self.refused(target, status)),
+            Ok(reply) => reply.map(Response::into_inner).inspect_err(|status| self.refused(target, status)),
             Err(_) => Err(Status::deadline_exceeded(format!("node {target} did not respond within {limit:?}"))),
         }
     }

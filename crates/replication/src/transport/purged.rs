@@ -43,8 +43,8 @@ where
 {
     let cut = Cut::default();
     let requests = UntilPurged { requests: input, log, cut: cut.clone() };
-    let answers = append::open(client, peers, target, requests).await?;
-    Ok(ResponsesThenError { answers, cut }.boxed())
+    let replies = append::open(client, peers, target, requests).await?;
+    Ok(ResponsesThenError { replies, cut }.boxed())
 }
 
 /// Whether the request stream was cut off because the follower lags too far.
@@ -76,7 +76,7 @@ impl<S: Stream<Item = Request> + Unpin> Stream for UntilPurged<S> {
 
 /// The responses, followed by an error if the request stream was cut off.
 struct ResponsesThenError {
-    answers: BoxStream<'static, AppendOutcome>,
+    replies: BoxStream<'static, AppendOutcome>,
     cut: Cut,
 }
 
@@ -84,11 +84,11 @@ impl Stream for ResponsesThenError {
     type Item = AppendOutcome;
 
     fn poll_next(mut self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<Option<AppendOutcome>> {
-        let answer = ready!(self.answers.poll_next_unpin(context));
+        let reply = ready!(self.replies.poll_next_unpin(context));
         // Yield the error once; the stream then ends.
-        let lags = answer.is_none() && self.cut.0.swap(false, Ordering::Relaxed);
+        let lags = reply.is_none() && self.cut.0.swap(false, Ordering::Relaxed);
         let error = || Err(unreachable(&"the entries that the follower needs have been purged"));
-        Poll::Ready(if lags { Some(error()) } else { answer })
+        Poll::Ready(if lags { Some(error()) } else { reply })
     }
 }
 
@@ -135,8 +135,8 @@ mod tests {
             let requests = UntilPurged { requests, log: log.clone(), cut: cut.clone() };
             let sent: Vec<_> = requests.collect().await;
             assert_eq!(sent.len(), if served { 3 } else { 1 }, "after {prev}");
-            let told: Vec<AppendOutcome> = ResponsesThenError { answers: iter([]).boxed(), cut }.collect().await;
-            assert_eq!(told.iter().filter(|answer| answer.is_err()).count(), usize::from(!served), "after {prev}");
+            let outcomes: Vec<AppendOutcome> = ResponsesThenError { replies: iter([]).boxed(), cut }.collect().await;
+            assert_eq!(outcomes.iter().filter(|reply| reply.is_err()).count(), usize::from(!served), "after {prev}");
         }
     }
 

@@ -96,9 +96,9 @@ impl Service {
         if injected_bugs::is_active(Bug::DiskUnchecked) {
             return Ok(source);
         }
-        if let Some(known) = target_disk.filter(|disk| *disk != self.peers.disk()) {
+        if let Some(recorded) = target_disk.filter(|disk| *disk != self.peers.disk()) {
             let reason =
-                IdentityError::OtherDisk { node: self.peers.me(), known, found: self.peers.disk() }.to_string();
+                IdentityError::OtherDisk { node: self.peers.me(), recorded, found: self.peers.disk() }.to_string();
             self.peers.faults().report(Fault::IdentityRefused { by: source, reason: reason.clone() });
             return Err(Status::failed_precondition(reason));
         }
@@ -122,7 +122,7 @@ impl Service {
         let append = wire::parse_append(request)?;
         self.repair.count_entries(source, append.entries.len(), bytes);
         // A node under repair is already known to be missing entries.
-        if let Some(acknowledged) = acknowledged.filter(|_| !self.repair.stands()) {
+        if let Some(acknowledged) = acknowledged.filter(|_| !self.repair.is_in_progress()) {
             self.check_acknowledged(append.vote.leader_id.term, codec::position(acknowledged))?;
         }
         Ok(append)
@@ -230,9 +230,10 @@ impl RaftService for Service {
         let refusal = StreamError::default();
         let requests = requests(self.clone(), request.into_inner(), self.config.append_idle, refusal.clone());
         let mut serves_peers = self.serves_peers.clone();
-        let requests = requests.take_until(async move { serves_peers.wait_for(|answers| !answers).await.is_ok() });
+        let requests =
+            requests.take_until(async move { serves_peers.wait_for(|is_serving| !is_serving).await.is_ok() });
         let (repair, begun) = (self.repair.clone(), self.repair.number());
-        let answers = self.raft.stream_append(requests).map(move |answer| match answer {
+        let is_serving = self.raft.stream_append(requests).map(move |answer| match answer {
             Ok(answer) => {
                 // A conflict may have been detected before the repair completed.
                 let number = if answer.is_ok() { repair.number() } else { begun };
@@ -241,7 +242,7 @@ impl RaftService for Service {
             Err(fatal) => Err(stopped(fatal)),
         });
         let end = futures::stream::once(async move { refusal.take().map(Err) }).filter_map(std::future::ready);
-        Ok(Response::new(Box::pin(answers.chain(end))))
+        Ok(Response::new(Box::pin(is_serving.chain(end))))
     }
 
     async fn heartbeat(
@@ -260,14 +261,14 @@ impl RaftService for Service {
         let (previous, term) = (append.prev_log_id, Term(append.vote.leader_id.term));
         self.with_timeout(async {
             let answer = self.raft.append_entries(append).await.map_err(stopped)?;
-            self.peers.cluster_metrics().heard(source, SignalKind::Heartbeat);
+            self.peers.cluster_metrics().record_contact(source, SignalKind::Heartbeat);
             if leads && !matches!(answer, AppendEntriesResponse::HigherVote(_)) {
                 self.peers.cluster_metrics().led_by(source, term);
             }
             let answer = wire::heartbeat_response(answer, previous);
-            if let (Ok(Some(matched)), true) = (&answer, self.repair.stands()) {
+            if let (Ok(Some(matched)), true) = (&answer, self.repair.is_in_progress()) {
                 let heartbeat = Heartbeat { leader: source, matched: matched.index, goal };
-                if self.repair.heard(heartbeat) {
+                if self.repair.record_contact(heartbeat) {
                     let (repair, faults) = (self.repair.clone(), self.peers.faults().clone());
                     // Use a separate task, so that an error is not lost if the leader cancels this heartbeat.
                     let finish = async move { repair.finish().await.inspect_err(|fault| faults.report(fault.clone())) };
@@ -292,7 +293,7 @@ impl RaftService for Service {
                 true => self.raft.vote(ballot).await.map_err(stopped)?,
                 false => Repair::refusal(&self.raft),
             };
-            Ok(pb::VoteResponse { answer: Some(wire::vote_response(&answer, self.repair.stands())) })
+            Ok(pb::VoteResponse { answer: Some(wire::vote_response(&answer, self.repair.is_in_progress())) })
         })
         .await
     }
@@ -306,7 +307,7 @@ impl RaftService for Service {
                 true => self.raft.pre_vote(ballot).await.map_err(stopped)?,
                 false => Repair::refusal(&self.raft),
             };
-            Ok(pb::PreVoteResponse { answer: Some(wire::vote_response(&answer, self.repair.stands())) })
+            Ok(pb::PreVoteResponse { answer: Some(wire::vote_response(&answer, self.repair.is_in_progress())) })
         })
         .await
     }
@@ -318,7 +319,7 @@ impl RaftService for Service {
         let request = request.into_inner();
         self.check(request.header.as_ref())?;
         let transfer = wire::parse_transfer(request)?;
-        if self.repair.stands() {
+        if self.repair.is_in_progress() {
             return Err(Status::failed_precondition("this node is under repair and cannot become leader"));
         }
         self.with_timeout(async {
@@ -423,7 +424,7 @@ impl RaftService for Service {
         let request = request.into_inner();
         self.check(request.header.as_ref())?;
         let work = wire::parse_backup_work(request.work)?;
-        if self.repair.stands() {
+        if self.repair.is_in_progress() {
             let reason = "this node is under repair".to_owned();
             return Ok(Response::new(pb::AssignBackupWorkResponse { reason, ..Default::default() }));
         }

@@ -437,9 +437,9 @@ mod tests {
     fn append_responses_round_trip() {
         let id = LogId::new_term_index(2, 9);
         let vote = Vote { leader_id: RaftLeaderId::new(5, 3), committed: false };
-        let answers: [AppendResult; 4] =
+        let replies: [AppendResult; 4] =
             [Ok(Some(id)), Ok(None), Err(StreamAppendError::Conflict(id)), Err(StreamAppendError::HigherVote(vote))];
-        for answer in answers {
+        for answer in replies {
             assert_eq!(parse_append_response(encode_append_response(answer.clone(), 0)).unwrap(), answer);
         }
         assert!(parse_append_response(pb::AppendResponse::default()).is_err());

@@ -207,14 +207,14 @@ impl Gate {
         let Some((method, rpc)) = RPCS.iter().enumerate().find(|(_, (rpc, ..))| *rpc == path) else {
             return AdmissionOutcome::refused(Status::unimplemented(format!("no such method: {path}")));
         };
-        if let Err(refusal) = self.check_cluster_and_ledger(request.headers()) {
-            return AdmissionOutcome::refused(refusal.into());
+        if let Err(api_error) = self.check_cluster_and_ledger(request.headers()) {
+            return AdmissionOutcome::refused(api_error.into());
         }
         let link = request.extensions().get::<Link>().cloned().unwrap_or_default();
         let caller = Caller::identify(request.headers(), &link.peer, &self.principals);
         // Any client can set this header, so it is trusted only from cluster members.
         let is_forwarded = is_member(&link) && request.headers().contains_key(FORWARDED_METADATA);
-        let is_audited = self.principals.measure().asks && !is_forwarded;
+        let is_audited = self.principals.access_policy().enforced && !is_forwarded;
         let audited = is_audited.then(|| self.audit.call(rpc, &link.peer, caller.as_ref().ok()));
         let span = self.tracer.call(request.headers(), rpc.0);
         let caller = caller.map(|caller| caller.within(span.as_ref().map(OpenSpan::within)));
@@ -225,7 +225,7 @@ impl Gate {
         let admission = caller.map_err(Status::from).and_then(|caller| self.admission(method, request, caller, link));
         let mut counted = self.load.request_counters.call(method);
         if admission.is_err() {
-            counted.without_time();
+            counted.skip_latency();
         }
         AdmissionOutcome { admission, counted: Some(counted), audited, span, pause }
     }
@@ -259,14 +259,14 @@ impl Gate {
             let admission = self.load.streams.take(1).ok_or(ApiError::Overloaded("streams"))?;
             let permit = Arc::new(((admission, own), self.load.request_counters.stream(method)));
             let (caller, permission) = (caller.clone(), purpose.permission());
-            let (stopping, watchdog, hang_up) = (self.stopping.clone(), self.watchdog.clone(), link.hang_up);
+            let (stopping, watchdog, disconnect) = (self.stopping.clone(), self.watchdog.clone(), link.disconnect);
             request.extensions_mut().insert(StreamPermit {
                 _permit: permit,
                 caller,
                 permission,
                 stopping,
                 watchdog,
-                hang_up,
+                disconnect,
             });
         }
         request.extensions_mut().insert(caller);
@@ -304,7 +304,7 @@ fn with_reason(response: http::Response<Body>) -> http::Response<Body> {
         return response;
     }
     match Status::from_header_map(response.headers()).as_ref().and_then(of_transport) {
-        Some(refusal) => Status::from(refusal).into_http(),
+        Some(api_error) => Status::from(api_error).into_http(),
         None => response,
     }
 }

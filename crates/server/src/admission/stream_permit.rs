@@ -23,7 +23,7 @@ pub struct StreamPermit {
     pub(super) permission: Permission,
     pub(super) stopping: CancellationToken,
     pub(super) watchdog: SlowReaderWatchdog,
-    pub(super) hang_up: CloseHandle,
+    pub(super) disconnect: CloseHandle,
 }
 
 impl StreamPermit {
@@ -45,7 +45,7 @@ impl StreamPermit {
         tokio::select! {
             biased;
             () = stopping.cancelled() => ApiError::ShuttingDown,
-            refusal = caller.loses(permission) => refusal,
+            api_error = caller.loses(permission) => api_error,
         }
     }
 
@@ -53,6 +53,6 @@ impl StreamPermit {
     /// longer than `limit`.
     #[must_use]
     pub fn watched(&self, limit: Duration) -> WatchdogGuard {
-        self.watchdog.watch(limit, self.hang_up.clone())
+        self.watchdog.watch(limit, self.disconnect.clone())
     }
 }

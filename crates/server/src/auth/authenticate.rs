@@ -194,8 +194,8 @@ impl Caller {
     /// Returns the settings that requests are checked against: the feature level, and whether access control is
     /// enabled.
     #[must_use]
-    pub fn measure(&self) -> AccessPolicy {
-        self.principals.measure()
+    pub fn access_policy(&self) -> AccessPolicy {
+        self.principals.access_policy()
     }
 
     /// Returns all principals.
@@ -228,7 +228,7 @@ impl Caller {
         if self.is_anonymous_tls {
             return Err(ApiError::Unauthenticated("authentication required: present a certificate or a token"));
         }
-        if !self.measure().asks {
+        if !self.access_policy().enforced {
             return Ok(());
         }
         let unnamed = "access control is enabled: present a certificate with a principal name, or a token";
@@ -239,7 +239,7 @@ impl Caller {
         }
         let missing = match permission {
             Permission::Nothing => return Ok(()),
-            Permission::AnyRole if self.principals.may_anything(identity_claim.name) => return Ok(()),
+            Permission::AnyRole if self.principals.has_any_role(identity_claim.name) => return Ok(()),
             Permission::Right(right) if self.principals.may(identity_claim.name, right) => return Ok(()),
             Permission::AnyPlant if self.principals.has_role_in_any_plant(identity_claim.name, Role::Reader) => {
                 return Ok(());
@@ -281,8 +281,8 @@ impl Caller {
         let mut changes = self.principals.changes();
         loop {
             changes.mark_unchanged();
-            if let Err(refusal) = self.check(permission) {
-                return refusal;
+            if let Err(api_error) = self.check(permission) {
+                return api_error;
             }
             let ends = async {
                 match self.identity_claim.map(|identity_claim| identity_claim.left(&self.principals)) {
@@ -349,9 +349,9 @@ fn by_token(token: &str, principals: &Principals) -> Result<Identity, ApiError> 
     let ended = || ApiError::Unauthenticated(TOKEN_INVALID);
     let (id, secret) = token.split_once('_').ok_or_else(ended)?;
     let id = CommandId(u128::from_str_radix(id, 16).map_err(|_| ended())?);
-    let (name, known) = principals.token(id).ok_or_else(ended)?;
+    let (name, stored_token) = principals.token(id).ok_or_else(ended)?;
     // `blake3::Hash` compares in constant time.
-    let is_match = blake3::hash(secret.as_bytes()) == blake3::Hash::from_bytes(known.hash);
+    let is_match = blake3::hash(secret.as_bytes()) == blake3::Hash::from_bytes(stored_token.hash);
     let identity_claim = Identity { name, credential: Credential::Token(id) };
     if is_match { identity_claim.check_credential(principals).map(|()| identity_claim) } else { Err(ended()) }
 }

@@ -33,14 +33,14 @@ impl<T: Authorize> Authorized<T> {
         Ok(Self { req, caller, permit: permit.map(|permit| permit.requiring(permission)) })
     }
 
-    /// Returns a stream of `answers`, redacted for the caller. The stream ends if the caller loses the required
+    /// Returns a stream of `responses`, redacted for the caller. The stream ends if the caller loses the required
     /// permission.
     pub fn answer<M: Redact + Send + 'static>(
         self,
-        answers: impl Stream<Item = Result<M, Status>> + Send + 'static,
+        responses: impl Stream<Item = Result<M, Status>> + Send + 'static,
     ) -> ResponseStream<M> {
         let Self { caller, permit, .. } = self;
-        let answers = answers.map(move |answer| Ok(redacted(answer?, &caller)?));
-        ResponseStream::new(answers, permit)
+        let responses = responses.map(move |answer| Ok(redacted(answer?, &caller)?));
+        ResponseStream::new(responses, permit)
     }
 }

@@ -66,7 +66,7 @@ redact_with! {
     ListPostingsResponse { |mut it, caller| {
         for entry in &mut it.postings {
             let account = entry.posting.as_ref().map_or(0, |posting| posting.account_id);
-            if !is_of(caller, entry.principal_id, account) {
+            if !is_caller_or_trader(caller, entry.principal_id, account) {
                 // The posting results from another principal's order or transfer, so hide its origin.
                 entry.principal_id = 0;
                 entry.command_id.clear();
@@ -173,10 +173,11 @@ fn reads(caller: &Caller, account: u64) -> bool {
 
 /// Returns whether `principal` is the caller or has the trader role over `account`. Always `false` for an anonymous
 /// principal.
-fn is_of(caller: &Caller, principal: u32, account: u64) -> bool {
+fn is_caller_or_trader(caller: &Caller, principal: u32, account: u64) -> bool {
     let principal = PrincipalId(principal);
     let right = Right { role: Role::Trader, over: Over::Account(AccountId(account)) };
-    principal != PrincipalId(0) && (principal == caller.id() || caller.principals().may_by_id(principal, right))
+    principal != PrincipalId(0)
+        && (principal == caller.id() || caller.principals().has_permission_by_id(principal, right))
 }
 
 fn of_plant<T>(response: T, plant: u32, (what, id): (&'static str, u64), caller: &Caller) -> Result<T, ApiError> {
@@ -206,7 +207,7 @@ fn redact_record(record: &mut pb::Record, caller: &Caller) -> bool {
     let is_own = by != 0 && PrincipalId(by) == caller.id();
     record.events.retain_mut(|event| redact_event(event, is_own, caller));
     let mut postings = record.events.iter().flat_map(|event| &event.postings);
-    if !is_own && !postings.any(|posting| is_of(caller, by, posting.account_id)) {
+    if !is_own && !postings.any(|posting| is_caller_or_trader(caller, by, posting.account_id)) {
         // The visible events result from another principal's command, so hide its origin.
         record.command_id.clear();
         record.principal_id = 0;

@@ -28,10 +28,10 @@ impl Access {
 
     async fn audit(&self, req: pb::ListAuditTrailRequest) -> Result<pb::ListAuditTrailResponse, ApiError> {
         let page = PageQuery::of(req.page.as_ref(), "audit trail", &[])?;
-        let seen = self.reads.inspect(Consistency::Linearizable, |_| ()).await?;
-        let read = move |reading: &HistoryReader| audit_trail(reading, &page, seen.sequence);
+        let state_read = self.reads.inspect(Consistency::Linearizable, |_| ()).await?;
+        let read = move |reading: &HistoryReader| audit_trail(reading, &page, state_read.sequence);
         let (records, next_page_token) = self.history.read(read).await?;
-        Ok(pb::ListAuditTrailResponse { records, next_page_token, position: Some(seen.position) })
+        Ok(pb::ListAuditTrailResponse { records, next_page_token, position: Some(state_read.position) })
     }
 
     async fn list(&self, req: pb::ListPrincipalsRequest) -> Result<pb::ListPrincipalsResponse, ApiError> {
@@ -40,9 +40,9 @@ impl Access {
             let (principals, token) = page.slice(ledger.access().principals());
             (principals.into_iter().map(to_principal).collect(), token)
         };
-        let seen = self.reads.inspect(Consistency::Linearizable, list).await?;
-        let (principals, next_page_token) = seen.value;
-        Ok(pb::ListPrincipalsResponse { principals, next_page_token, position: Some(seen.position) })
+        let state_read = self.reads.inspect(Consistency::Linearizable, list).await?;
+        let (principals, next_page_token) = state_read.value;
+        Ok(pb::ListPrincipalsResponse { principals, next_page_token, position: Some(state_read.position) })
     }
 }
 
@@ -57,7 +57,7 @@ impl pb::access_service_server::AccessService for Access {
         Ok(Response::new(pb::GetCallerResponse {
             principal: caller.name().map(|name| name.to_string()).unwrap_or_default(),
             principal_id: caller.id().0,
-            enabled: caller.measure().asks,
+            enabled: caller.access_policy().enforced,
             rights: entry.iter().flat_map(|entry| entry.roles()).map(to_right).collect(),
             suspended: entry.is_some_and(|entry| entry.principal.suspended),
         }))

@@ -95,8 +95,8 @@ impl BookProjection {
             touched_at: HashMap::new(),
         };
         for (id, resting) in orders {
-            if let Some(known) = book.orders.insert(id, resting) {
-                book.take_from_level(&known);
+            if let Some(existing) = book.orders.insert(id, resting) {
+                book.take_from_level(&existing);
             }
             book.add_to_level(&resting);
         }
@@ -314,14 +314,14 @@ mod tests {
         }
 
         fn take(&mut self, change: &OrderChange) {
-            let place = (change.now.side.number(), change.now.price);
-            let queue = self.0.entry(place).or_default();
+            let level_key = (change.now.side.number(), change.now.price);
+            let queue = self.0.entry(level_key).or_default();
             match queue.iter_mut().find(|(id, _)| *id == change.order) {
                 Some(order) if !change.requeued && change.now.open > Quantity(0) => order.1 = change.now.open,
                 _ => {
                     self.0.values_mut().for_each(|queue| queue.retain(|(id, _)| *id != change.order));
                     if change.now.open > Quantity(0) {
-                        self.0.entry(place).or_default().push((change.order, change.now.open));
+                        self.0.entry(level_key).or_default().push((change.order, change.now.open));
                     }
                 }
             }
@@ -375,7 +375,7 @@ mod tests {
     }
 
     /// Points a replace or cancel command at one of the open orders.
-    fn aim(ledger: &Ledger, body: Body, nth: usize) -> Body {
+    fn target_open_order(ledger: &Ledger, body: Body, nth: usize) -> Body {
         let open: Vec<(OrderId, AccountId)> =
             ledger.market_orders(BOLT_USD).map(|order| (order.id, order.account)).collect();
         let Some((id, owner)) = (!open.is_empty()).then(|| open[nth % open.len()]) else { return body };
@@ -400,14 +400,14 @@ mod tests {
         ) {
             let mut exchange = Exchange::new();
             for (body, nth) in before {
-                let body = aim(&exchange.ledger, body, nth);
+                let body = target_open_order(&exchange.ledger, body, nth);
                 exchange.send(body);
             }
             let snapshot = exchange.ledger.market_orders(BOLT_USD).map(|order| (order.id, RestingOrder::of(order)));
             let mut book = BookProjection::new(BOLT_USD, snapshot);
             let mut client = ClientBook::of(&exchange.ledger);
             for (body, nth) in after {
-                let body = aim(&exchange.ledger, body, nth);
+                let body = target_open_order(&exchange.ledger, body, nth);
                 let record = exchange.send(body);
                 let mut changed = Vec::new();
                 if let Some(change) = book.take(record.view()) {
@@ -438,12 +438,12 @@ mod tests {
         ) {
             let mut exchange = Exchange::new();
             let send = |exchange: &mut Exchange, (body, nth): (Body, usize)| {
-                let body = aim(&exchange.ledger, body, nth);
+                let body = target_open_order(&exchange.ledger, body, nth);
                 exchange.send(body)
             };
             before.into_iter().for_each(|step| drop(send(&mut exchange, step)));
-            let taken = |exchange: &Exchange, places: std::ops::Range<u32>| {
-                let orders = exchange.ledger.market_orders_in(BOLT_USD, places);
+            let taken = |exchange: &Exchange, slot_range: std::ops::Range<u32>| {
+                let orders = exchange.ledger.market_orders_in(BOLT_USD, slot_range);
                 orders.map(|order| (order.id, RestingOrder::of(order))).collect::<Vec<_>>()
             };
             let cut = exchange.ledger.order_slot_count() * share / 100;

@@ -36,9 +36,9 @@ impl Interval {
     pub fn of(seconds: u32, field: &str) -> Result<Self, Invalid> {
         let seconds = if seconds == 0 { MINUTE } else { u64::from(seconds) };
         let is_whole = seconds.is_multiple_of(MINUTE) && DAY.is_multiple_of(seconds);
-        let refusal =
+        let api_error =
             || Invalid::new(field, Reason::OutOfRange, "must be whole minutes that divide a day evenly, such as 3600");
-        if is_whole { Ok(Self(seconds)) } else { Err(refusal()) }
+        if is_whole { Ok(Self(seconds)) } else { Err(api_error()) }
     }
 
     /// Returns the start of the interval that contains `time`.
@@ -124,7 +124,7 @@ impl DayCache {
     /// Caches a day, unless another reader has cached more of it. Evicts the least recently used days if the cache is
     /// full.
     fn put(&mut self, key: DayKey, day: &Arc<Day>) {
-        let before = self.days.get(&key).map(|(_, known)| (known.through, known.minutes.len()));
+        let before = self.days.get(&key).map(|(_, cached)| (cached.through, cached.minutes.len()));
         if before.is_some_and(|(through, _)| through > day.through) {
             return;
         }
@@ -132,9 +132,9 @@ impl DayCache {
         self.days.insert(key, (self.lookups, day.clone()));
         while self.candles > CACHED_CANDLES_MAX
             && let Some((&oldest, _)) = self.days.iter().min_by_key(|(_, (req, _))| *req)
-            && let Some((_, gone)) = self.days.remove(&oldest)
+            && let Some((_, evicted)) = self.days.remove(&oldest)
         {
-            self.candles -= gone.minutes.len();
+            self.candles -= evicted.minutes.len();
         }
     }
 }
@@ -231,8 +231,8 @@ impl Candles {
     /// Returns a day's candles, as far as one query may read, and whether they are complete.
     fn day(&self, reading: &HistoryReader, req: &CandleQuery, date: u64) -> Result<(Vec<Candle>, bool), ReadFault> {
         let key = (req.market, date);
-        let known = self.cache().get(key);
-        let mut day = match known {
+        let cached = self.cache().get(key);
+        let mut day = match cached {
             Some(day) => day,
             None => {
                 let through = reading.last_before(Timestamp(date * DAY * NANOSECONDS), req.last)?;

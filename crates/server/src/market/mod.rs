@@ -48,18 +48,18 @@ impl MarketData {
         let market = request::market_id(req.market_id, "market_id")?;
         let depth = request::size(req.depth, "depth", BOOK_DEPTH_DEFAULT, BOOK_DEPTH_MAX)?;
         let consistency = request::consistency(req.consistency.as_ref())?;
-        let seen = self.reads.inspect(consistency, move |ledger| book_by_price(ledger, market, depth)).await?;
-        let book = seen.value.ok_or_else(|| no_market(market))?;
-        Ok(pb::GetBookResponse { position: Some(seen.position), ..book })
+        let state_read = self.reads.inspect(consistency, move |ledger| book_by_price(ledger, market, depth)).await?;
+        let book = state_read.value.ok_or_else(|| no_market(market))?;
+        Ok(pb::GetBookResponse { position: Some(state_read.position), ..book })
     }
 
     async fn order_book(&self, req: pb::GetOrderBookRequest) -> Result<pb::GetOrderBookResponse, ApiError> {
         let market = request::market_id(req.market_id, "market_id")?;
         let limit = request::size(req.limit, "limit", BOOK_ORDERS_DEFAULT, BOOK_ORDERS_MAX)?;
         let consistency = request::consistency(req.consistency.as_ref())?;
-        let seen = self.reads.inspect(consistency, move |ledger| book_by_order(ledger, market, limit)).await?;
-        let book = seen.value.ok_or_else(|| no_market(market))?;
-        Ok(pb::GetOrderBookResponse { position: Some(seen.position), ..book })
+        let state_read = self.reads.inspect(consistency, move |ledger| book_by_order(ledger, market, limit)).await?;
+        let book = state_read.value.ok_or_else(|| no_market(market))?;
+        Ok(pb::GetOrderBookResponse { position: Some(state_read.position), ..book })
     }
 }
 

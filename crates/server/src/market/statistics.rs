@@ -26,18 +26,18 @@ use counterfoil_store::index::{Direction, HistoryKey};
 
 /// Returns the statistics that come from the live state, and the ledger's time.
 fn live(ledger: &Ledger, market: MarketId) -> Option<(pb::MarketStatistics, Timestamp)> {
-    let (known, book) = (ledger.market(market)?, ledger.book(market)?);
+    let (market_record, book) = (ledger.market(market)?, ledger.book(market)?);
     let best = |side| book.levels(side).next().map(level);
     let statistics = pb::MarketStatistics {
         market_id: market.0,
-        phase: i32::from(known.phase.number()),
-        last_price: known.last_price.map_or(0, |price| price.0),
+        phase: i32::from(market_record.phase.number()),
+        last_price: market_record.last_price.map_or(0, |price| price.0),
         best_bid: best(Side::Buy),
         best_ask: best(Side::Sell),
         day: None,
         previous_close: 0,
         auction: Some(market)
-            .filter(|_| known.phase == Phase::Auction)
+            .filter(|_| market_record.phase == Phase::Auction)
             .and_then(|market| ledger.indication(market))
             .map(|clearing| pb::IndicativeAuction {
                 price: clearing.price.0,
@@ -94,9 +94,9 @@ impl MarketData {
         market: MarketId,
         consistency: Consistency,
     ) -> Result<StateRead<pb::MarketStatistics>, ApiError> {
-        let seen = self.reads.inspect(consistency, move |ledger| live(ledger, market)).await?;
-        let (statistics, now) = seen.value.ok_or_else(|| no_market(market))?;
-        let (today, last) = (Interval::DAY.begin_of(now), seen.sequence);
+        let state_read = self.reads.inspect(consistency, move |ledger| live(ledger, market)).await?;
+        let (statistics, now) = state_read.value.ok_or_else(|| no_market(market))?;
+        let (today, last) = (Interval::DAY.begin_of(now), state_read.sequence);
         let previous_close = self.history.read(move |reading| close_before(reading, market, today, last)).await?;
         let req = CandleQuery::new(market, Interval::DAY, (today, None), last);
         // The first query may take several steps if the day has many trades from before the node started.
@@ -110,7 +110,7 @@ impl MarketData {
         let last_price = day.first().filter(|day| day.last > last).map_or(statistics.last_price, |day| day.close.0);
         let day = day.first().map(to_wire);
         let value = pb::MarketStatistics { day, previous_close, last_price, ..statistics };
-        Ok(StateRead { value, sequence: seen.sequence, position: seen.position })
+        Ok(StateRead { value, sequence: state_read.sequence, position: state_read.position })
     }
 
     /// Returns the first page of the requested candles, and whether it is the only page.
@@ -125,8 +125,8 @@ impl MarketData {
         req: pb::GetStatisticsRequest,
     ) -> Result<pb::GetStatisticsResponse, ApiError> {
         let market = request::market_id(req.market_id, "market_id")?;
-        let seen = self.statistics_at(market, request::consistency(req.consistency.as_ref())?).await?;
-        Ok(pb::GetStatisticsResponse { statistics: Some(seen.value), position: Some(seen.position) })
+        let state_read = self.statistics_at(market, request::consistency(req.consistency.as_ref())?).await?;
+        Ok(pb::GetStatisticsResponse { statistics: Some(state_read.value), position: Some(state_read.position) })
     }
 
     pub(super) async fn statistics_stream(
@@ -134,24 +134,24 @@ impl MarketData {
         call: Authorized<pb::StreamStatisticsRequest>,
     ) -> Result<ResponseStream<pb::StreamStatisticsResponse>, ApiError> {
         let market = request::market_id(call.req.market_id, "market_id")?;
-        self.check_known(market).await?;
+        self.check_market_exists(market).await?;
         let resume = Resume::default();
         let begin = (self.clone(), self.throttle(), None, resume.clone());
-        let answers = try_unfold(begin, move |(data, mut throttle, mut last_sent, resume)| async move {
+        let responses = try_unfold(begin, move |(data, mut throttle, mut last_sent, resume)| async move {
             loop {
                 throttle.next().await?;
-                let seen = data.statistics_at(market, Consistency::Stale).await?;
-                throttle.through = seen.sequence;
-                resume.set(seen.sequence.plus(1));
-                if last_sent.as_ref() != Some(&seen.value) {
-                    let statistics = *last_sent.insert(seen.value);
-                    let through_sequence = seen.sequence.0;
+                let state_read = data.statistics_at(market, Consistency::Stale).await?;
+                throttle.through = state_read.sequence;
+                resume.set(state_read.sequence.plus(1));
+                if last_sent.as_ref() != Some(&state_read.value) {
+                    let statistics = *last_sent.insert(state_read.value);
+                    let through_sequence = state_read.sequence.0;
                     let answer = pb::StreamStatisticsResponse { statistics: Some(statistics), through_sequence };
                     return Ok(Some((answer, (data, throttle, last_sent, resume))));
                 }
             }
         });
-        Ok(call.answer(answers).with_read_timeout(self.config.slow_reader_timeout, resume))
+        Ok(call.answer(responses).with_read_timeout(self.config.slow_reader_timeout, resume))
     }
 
     pub(super) async fn candle_page(&self, req: pb::ListCandlesRequest) -> Result<pb::ListCandlesResponse, ApiError> {
@@ -160,16 +160,16 @@ impl MarketData {
         let consistency = request::consistency(req.consistency.as_ref())?;
         let filters = [u64::from(req.market_id), u64::from(req.interval_seconds), req.from_time, req.until_time];
         let page = PageQuery::of(req.page.as_ref(), "candles", &filters)?;
-        let seen = self.reads.inspect(consistency, move |ledger| ledger.market(market).is_some()).await?;
-        if !seen.value {
+        let state_read = self.reads.inspect(consistency, move |ledger| ledger.market(market).is_some()).await?;
+        if !state_read.value {
             return Err(no_market(market));
         }
         let until = (req.until_time > 0).then_some(Timestamp(req.until_time));
-        let req = CandleQuery::new(market, interval, (Timestamp(req.from_time), until), seen.sequence);
+        let req = CandleQuery::new(market, interval, (Timestamp(req.from_time), until), state_read.sequence);
         let candles = self.candles.clone();
         let (candles, next_page_token) = self.history.read(move |reading| candles.page(reading, req, &page)).await?;
         let candles = candles.iter().map(to_wire).collect();
-        Ok(pb::ListCandlesResponse { candles, next_page_token, position: Some(seen.position) })
+        Ok(pb::ListCandlesResponse { candles, next_page_token, position: Some(state_read.position) })
     }
 
     pub(super) async fn candle_stream(
@@ -178,14 +178,14 @@ impl MarketData {
     ) -> Result<ResponseStream<pb::StreamCandlesResponse>, ApiError> {
         let market = request::market_id(call.req.market_id, "market_id")?;
         let interval = Interval::of(call.req.interval_seconds, "interval_seconds")?;
-        self.check_known(market).await?;
+        self.check_market_exists(market).await?;
         let from = match call.req.from_time {
             0 => interval.begin_of(self.reads.inspect(Consistency::Stale, Ledger::time).await?.value),
             time => Timestamp(time),
         };
         let resume = Resume::default();
         let begin = (self.clone(), self.throttle(), from, None::<Candle>, resume.clone());
-        let answers = try_unfold(begin, move |(data, mut throttle, mut from, mut last_sent, resume)| async move {
+        let responses = try_unfold(begin, move |(data, mut throttle, mut from, mut last_sent, resume)| async move {
             loop {
                 throttle.next().await?;
                 let last = data.reads.last();
@@ -209,6 +209,6 @@ impl MarketData {
                 return Ok(Some((answer, (data, throttle, from, last_sent, resume))));
             }
         });
-        Ok(call.answer(answers).with_read_timeout(self.config.slow_reader_timeout, resume))
+        Ok(call.answer(responses).with_read_timeout(self.config.slow_reader_timeout, resume))
     }
 }

@@ -71,7 +71,7 @@ impl BookFeed {
 /// apply thread is not blocked for long.
 fn inspect(ledger: &Ledger, market: MarketId, left: Option<Range<u32>>) -> Option<SnapshotChunk> {
     let book = ledger.book(market)?;
-    let known = ledger.market(market)?;
+    let market_record = ledger.market(market)?;
     let taken = |order: &Order| (order.id, RestingOrder::of(order));
     let few = book.order_count(Side::Buy) + book.order_count(Side::Sell) <= SCAN_ORDERS_MAX;
     let (orders, left) = match left {
@@ -83,7 +83,12 @@ fn inspect(ledger: &Ledger, market: MarketId, left: Option<Range<u32>>) -> Optio
             (ledger.market_orders_in(market, start..next).map(taken).collect(), next..end)
         }
     };
-    Some(SnapshotChunk { orders, last_price: known.last_price, phase: i32::from(known.phase.number()), left })
+    Some(SnapshotChunk {
+        orders,
+        last_price: market_record.last_price,
+        phase: i32::from(market_record.phase.number()),
+        left,
+    })
 }
 
 impl MarketData {
@@ -97,12 +102,13 @@ impl MarketData {
         let mut first: Option<Sequence> = None;
         let last: StateRead<SnapshotChunk> = loop {
             // A stale read is enough, because the stream catches up from the journal.
-            let seen = self.reads.inspect(Consistency::Stale, move |ledger| inspect(ledger, market, left)).await?;
-            let mut value = seen.value.ok_or_else(|| no_market(market))?;
-            first.get_or_insert(seen.sequence);
+            let state_read =
+                self.reads.inspect(Consistency::Stale, move |ledger| inspect(ledger, market, left)).await?;
+            let mut value = state_read.value.ok_or_else(|| no_market(market))?;
+            first.get_or_insert(state_read.sequence);
             orders.append(&mut value.orders);
             if value.left.is_empty() {
-                break StateRead { value, sequence: seen.sequence, position: seen.position };
+                break StateRead { value, sequence: state_read.sequence, position: state_read.position };
             }
             left = Some(value.left);
         };
@@ -150,8 +156,8 @@ impl MarketData {
         });
         let change = |change: BookChange, previous| book_change(&change, previous);
         let resume = feed.resume.clone();
-        let answers = answers(updates(first, feed, change), |it| pb::StreamBookResponse { update: Some(it) });
-        Ok(call.answer(answers).with_read_timeout(self.config.slow_reader_timeout, resume))
+        let responses = responses(updates(first, feed, change), |it| pb::StreamBookResponse { update: Some(it) });
+        Ok(call.answer(responses).with_read_timeout(self.config.slow_reader_timeout, resume))
     }
 
     pub(super) async fn order_book_stream(
@@ -168,12 +174,12 @@ impl MarketData {
         });
         let change = |change: BookChange, previous| order_book_change(&change, previous);
         let resume = feed.resume.clone();
-        let answers = answers(updates(first, feed, change), |it| pb::StreamOrderBookResponse { update: Some(it) });
-        Ok(call.answer(answers).with_read_timeout(self.config.slow_reader_timeout, resume))
+        let responses = responses(updates(first, feed, change), |it| pb::StreamOrderBookResponse { update: Some(it) });
+        Ok(call.answer(responses).with_read_timeout(self.config.slow_reader_timeout, resume))
     }
 
     /// Checks that the market exists before a stream starts.
-    pub(super) async fn check_known(&self, market: MarketId) -> Result<(), ApiError> {
+    pub(super) async fn check_market_exists(&self, market: MarketId) -> Result<(), ApiError> {
         let exists = self.reads.inspect(Consistency::Stale, move |ledger| ledger.market(market).is_some()).await?;
         if exists.value { Ok(()) } else { Err(no_market(market)) }
     }
@@ -183,7 +189,7 @@ impl MarketData {
         call: Authorized<pb::StreamTradesRequest>,
     ) -> Result<ResponseStream<pb::StreamTradesResponse>, ApiError> {
         let market = request::market_id(call.req.market_id, "market_id")?;
-        self.check_known(market).await?;
+        self.check_market_exists(market).await?;
         let from = first_event(&self.reads, Sequence(call.req.from_sequence), "from_sequence").await?;
         let feed = Feed::new(self.history.clone(), self.reads.published(), from, self.config.stream_step_bytes);
         let pick = move |record: &counterfoil_core::Record, trades: &mut VecDeque<Item<pb::Trade>>| {
@@ -198,9 +204,9 @@ impl MarketData {
                 }
             }
         };
-        let (answers, resume) = Progress::new(feed, pick)
-            .answers(|trades, through| pb::StreamTradesResponse { trades, through_sequence: through.0 });
-        Ok(call.answer(answers).with_read_timeout(self.config.slow_reader_timeout, resume))
+        let (responses, resume) = Progress::new(feed, pick)
+            .responses(|trades, through| pb::StreamTradesResponse { trades, through_sequence: through.0 });
+        Ok(call.answer(responses).with_read_timeout(self.config.slow_reader_timeout, resume))
     }
 }
 
@@ -216,7 +222,7 @@ fn updates<U: Send + 'static>(
         while parts.is_empty() {
             match feed.next().await {
                 Ok((changed, previous)) => parts.extend(change(changed, previous)),
-                Err(refusal) => return Some((Err(refusal), (parts, None, change))),
+                Err(api_error) => return Some((Err(api_error), (parts, None, change))),
             }
         }
         let part = parts.pop_front()?;
@@ -224,7 +230,7 @@ fn updates<U: Send + 'static>(
     })
 }
 
-fn answers<U, T>(
+fn responses<U, T>(
     updates: impl Stream<Item = Result<U, ApiError>> + Send + 'static,
     answer: impl Fn(U) -> T + Send + 'static,
 ) -> impl Stream<Item = Result<T, Status>> + Send + 'static {
@@ -248,7 +254,7 @@ fn in_parts<T, U>(bids: Vec<T>, asks: Vec<T>, make: impl Fn(Vec<T>, Vec<T>, bool
 }
 
 /// Returns a part's `previous_sequence`: the previous change for the first part, and this change for the other parts.
-fn follows(part: usize, change: &BookChange, previous: Sequence) -> u64 {
+fn previous_of_part(part: usize, change: &BookChange, previous: Sequence) -> u64 {
     if part == 0 { previous.0 } else { change.sequence.0 }
 }
 
@@ -263,10 +269,10 @@ fn book_change(change: &BookChange, previous: Sequence) -> Vec<pb::stream_book_r
         phase: change.phase.map_or(0, |phase| i32::from(phase.number())),
         continues,
     });
-    let parts = parts
-        .into_iter()
-        .enumerate()
-        .map(|(part_index, part)| pb::BookChange { previous_sequence: follows(part_index, change, previous), ..part });
+    let parts = parts.into_iter().enumerate().map(|(part_index, part)| pb::BookChange {
+        previous_sequence: previous_of_part(part_index, change, previous),
+        ..part
+    });
     parts.map(pb::stream_book_response::Update::Change).collect()
 }
 
@@ -280,7 +286,7 @@ fn order_book_change(change: &BookChange, previous: Sequence) -> Vec<pb::stream_
         continues,
     });
     let parts = parts.into_iter().enumerate().map(|(part_index, part)| pb::OrderBookChange {
-        previous_sequence: follows(part_index, change, previous),
+        previous_sequence: previous_of_part(part_index, change, previous),
         ..part
     });
     parts.map(pb::stream_order_book_response::Update::Change).collect()

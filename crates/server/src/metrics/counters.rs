@@ -162,7 +162,7 @@ impl CallGuard {
     }
 
     /// Excludes the call from the latency histogram.
-    pub fn without_time(&mut self) {
+    pub fn skip_latency(&mut self) {
         self.is_timed = false;
     }
 }

@@ -104,10 +104,14 @@ fn cluster(page: &mut Page, status: &Status) {
 
 fn peers(page: &mut Page, status: &Status) {
     let of = |node: &u64| vec![("node", node.to_string())];
-    let lives = || status.measured.peers.iter();
+    let peer_liveness = || status.measured.peers.iter();
     let help = "Failure suspicion (phi): -log10 of the probability that a live peer stays silent this long";
-    page.gauges("peer_phi", help, lives().filter_map(|(node, life)| Some((of(node), Value::Real(life.phi?)))));
-    let silence = lives().map(|(node, life)| (of(node), Value::Real(life.silence.as_secs_f64())));
+    page.gauges(
+        "peer_phi",
+        help,
+        peer_liveness().filter_map(|(node, liveness)| Some((of(node), Value::Real(liveness.phi?)))),
+    );
+    let silence = peer_liveness().map(|(node, liveness)| (of(node), Value::Real(liveness.silence.as_secs_f64())));
     page.gauges("peer_silence_seconds", "Time since the last contact with a peer", silence);
     let help = "Highest log index known to be replicated on a member (leader only)";
     let matched = status.members.iter().filter_map(|(node, member)| Some((of(node), Value::Whole(member.matched?.0))));
@@ -123,7 +127,9 @@ fn method(path: &str) -> (&'static str, String) {
 fn calls(page: &mut Page, load: &Load) {
     let request_counters = &load.request_counters;
     let code = |code| if code == Code::Ok { "OK".to_owned() } else { format!("{code:?}") };
-    let ended = request_counters.codes().map(|(path, how, count)| (vec![method(path), ("code", code(how))], count));
+    let ended = request_counters
+        .codes()
+        .map(|(path, status_code, count)| (vec![method(path), ("code", code(status_code))], count));
     page.counts("calls", "Completed calls and stream requests, by gRPC status code", ended);
     let times = request_counters.calls().map(|(path, times)| (vec![method(path)], Value::Histogram(times)));
     page.times("call_seconds", "Latency of unary calls", times);
@@ -163,8 +169,8 @@ fn result(result: CommandOutcome) -> String {
 
 fn commands(page: &mut Page, load: &Load, principals: &Principals) {
     let mut counts: BTreeMap<Labels, u64> = BTreeMap::new();
-    for (name, became, count) in load.request_counters.commands() {
-        *counts.entry(vec![("kind", kind(name)), ("result", result(became))]).or_default() += count;
+    for (name, outcome, count) in load.request_counters.commands() {
+        *counts.entry(vec![("kind", kind(name)), ("result", result(outcome))]).or_default() += count;
     }
     page.counts("commands", "Commands that this node handled as leader, by kind and result", counts);
     let waits = load.request_counters.waits();

@@ -16,7 +16,7 @@ use counterfoil_store::Disk;
 /// Returns the status of a leader that has a value for every metric.
 fn status() -> Status {
     let spans = DurationStats { count: 2, last: Duration::from_millis(80), total: Duration::from_millis(300) };
-    let life = PeerLiveness { silence: Duration::from_millis(40), phi: Some(0.25) };
+    let liveness = PeerLiveness { silence: Duration::from_millis(40), phi: Some(0.25) };
     let member =
         PeerStatus { node: Node::at("h:1", "h:2"), voter: true, matched: Some(LogIndex(9)), under_repair: false };
     Status {
@@ -35,7 +35,7 @@ fn status() -> Status {
             leaderless: spans,
             copies_in_sync: Some(2),
             copies_wanted: 3,
-            peers: BTreeMap::from([(2, life)]),
+            peers: BTreeMap::from([(2, liveness)]),
             ..ReplicaMetrics::default()
         },
         repair: RepairStatus { count: 2, now: Some(UnderRepair::default()), last: None },
@@ -45,7 +45,7 @@ fn status() -> Status {
 
 /// Renders the metrics of a node with every feature enabled.
 fn page() -> String {
-    let load = Load::new(&ServerConfig::default(), DiskSpace { disk: Disk::real(), folder: std::env::temp_dir() });
+    let load = Load::new(&ServerConfig::default(), DiskSpace { disk: Disk::real(), directory: std::env::temp_dir() });
     load.request_counters.call(0).end(Code::Ok);
     load.request_counters.waited(Duration::from_millis(3), 2);
     let (order, with_terms) = (20, 25);
@@ -54,7 +54,7 @@ fn page() -> String {
     run.add(with_terms, CommandOutcome::Accepted);
     run.add(order, CommandOutcome::Rejected(Rejection::AccountFrozen));
     drop(run);
-    let place = load.connections.take(1);
+    let permit = load.connections.take(1);
     let stream = load.request_counters.stream(2);
     let backups = BackupStatus {
         backups: 3,
@@ -70,7 +70,7 @@ fn page() -> String {
         backups: Some(&backups),
         certificates: &[("/etc/node.pem".into(), 1_800_000_000)],
     });
-    drop((place, stream));
+    drop((permit, stream));
     text
 }
 
@@ -140,7 +140,8 @@ fn released_metrics_keep_their_types_and_labels() {
 #[test]
 fn unknown_metrics_are_omitted() {
     let status = Status { role: Role::Follower, measured: ReplicaMetrics::default(), ..status() };
-    let load = Load::new(&ServerConfig::default(), DiskSpace { disk: Disk::real(), folder: "/nowhere/at/all".into() });
+    let load =
+        Load::new(&ServerConfig::default(), DiskSpace { disk: Disk::real(), directory: "/nowhere/at/all".into() });
     let principals = &Principals::default();
     let scrape = Scrape { status: &status, load: &load, principals, backups: None, certificates: &[] };
     let text = render(&scrape);

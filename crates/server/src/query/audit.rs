@@ -16,11 +16,11 @@ pub fn audit_trail(
     page: &PageQuery,
     last: Sequence,
 ) -> Result<(Vec<pb::Record>, String), ReadFault> {
-    let shown = |record: &Record, sequence: Sequence, _: &EventBody| {
+    let convert_event = |record: &Record, sequence: Sequence, _: &EventBody| {
         let mut record = event::record(record.view());
-        let is_refusal = |event: &pb::Event| matches!(event.body, Some(pb::event::Body::Rejected(_)));
-        record.events.retain(|event| event.sequence == sequence.0 || is_refusal(event));
+        let is_rejection = |event: &pb::Event| matches!(event.body, Some(pb::event::Body::Rejected(_)));
+        record.events.retain(|event| event.sequence == sequence.0 || is_rejection(event));
         Some(record)
     };
-    page_of(reading, HistoryKey::AuditTrail, page, last, shown)
+    page_of(reading, HistoryKey::AuditTrail, page, last, convert_event)
 }

@@ -28,30 +28,34 @@ impl Queries {
         let find = move |ledger: &Ledger| {
             ledger.account(account)?;
             let all: Vec<&Balance> = ledger.balances(account).collect();
-            let (shown, token) =
+            let (listed, token) =
                 page.map_or_else(|| (all.clone(), String::new()), |page| page.slice(all.iter().copied()));
-            Some((shown.into_iter().copied().collect::<Vec<Balance>>(), token))
+            Some((listed.into_iter().copied().collect::<Vec<Balance>>(), token))
         };
-        let seen = self.reads.inspect(consistency, find).await?;
-        let (balances, next_page_token) = seen.value.ok_or_else(|| no_account(account))?;
+        let state_read = self.reads.inspect(consistency, find).await?;
+        let (balances, next_page_token) = state_read.value.ok_or_else(|| no_account(account))?;
         let at = Sequence(requested.at_sequence);
-        if at > seen.sequence {
-            return Err(ApiError::SequenceOutOfRange { field: "at_sequence", requested: at, last: seen.sequence });
+        if at > state_read.sequence {
+            return Err(ApiError::SequenceOutOfRange {
+                field: "at_sequence",
+                requested: at,
+                last: state_read.sequence,
+            });
         }
         if at == Sequence(0) && requested.at_time == 0 {
             let balances = balances.iter().map(state::balance).collect();
-            return Ok(pb::ListBalancesResponse { balances, next_page_token, position: Some(seen.position) });
+            return Ok(pb::ListBalancesResponse { balances, next_page_token, position: Some(state_read.position) });
         }
         let read = move |reading: &HistoryReader| {
             let at = match requested.at_time {
                 0 => at,
-                time => reading.last_before(Timestamp(time), seen.sequence)?,
+                time => reading.last_before(Timestamp(time), state_read.sequence)?,
             };
             let past = if at == Sequence(0) { Vec::new() } else { balances_at(reading, &balances, at)? };
             Ok((past, at))
         };
         let (balances, at) = self.history.read(read).await?;
-        let position = pb::Position { sequence: at.0, ..seen.position };
+        let position = pb::Position { sequence: at.0, ..state_read.position };
         Ok(pb::ListBalancesResponse { balances, next_page_token, position: Some(position) })
     }
 }
@@ -70,7 +74,7 @@ fn balances_at(reading: &HistoryReader, today: &[Balance], at: Sequence) -> Resu
         let mut trail = PostingChain::begin(balance, at, true, &mut events)?;
         let Some(last) = trail.next(&mut events)? else { continue };
         let (_, _, postings) = events.event(last)?;
-        if let Some(posting) = postings.iter().rev().find(|posting| trail.is_of(posting)) {
+        if let Some(posting) = postings.iter().rev().find(|posting| trail.contains_posting(posting)) {
             let then = Balance { posted: posting.posted, reserved: posting.reserved, ..*balance };
             past.push(state::balance(&then));
         }

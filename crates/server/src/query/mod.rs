@@ -69,17 +69,17 @@ impl Queries {
 }
 
 /// Implements a service. Each RPC authorizes the request, calls the method of the same name and redacts the response.
-macro_rules! answered_by {
+macro_rules! implement_service {
     ($service:path; $($(#[$doc:meta])* $rpc:ident($request:ident) -> $response:ident;)*) => {
         #[tonic::async_trait]
         impl $service for Queries {$(
             async fn $rpc(&self, request: Request<pb::$request>) -> Result<Response<pb::$response>, Status> {
                 let caller = Caller::of(&request)?;
                 let req = request.into_inner();
-                if let Err(refusal) = caller.check(req.required_permission())
+                if let Err(api_error) = caller.check(req.required_permission())
                     && !self.is_of_own_plant(&req, &caller).await?
                 {
-                    return Err(refusal.into());
+                    return Err(api_error.into());
                 }
                 Ok(Response::new(redacted(Queries::$rpc(self, req).await?, &caller)?))
             }
@@ -87,5 +87,5 @@ macro_rules! answered_by {
     };
 }
 
-counterfoil_proto::query_calls!(answered_by pb::query_service_server::QueryService);
-counterfoil_proto::production_calls!(answered_by pb::production_service_server::ProductionService);
+counterfoil_proto::query_calls!(implement_service pb::query_service_server::QueryService);
+counterfoil_proto::production_calls!(implement_service pb::production_service_server::ProductionService);

@@ -65,9 +65,9 @@ impl Queries {
             };
             (order.copied(), order.and_then(|order| ledger.stop_price(order.id)))
         };
-        let seen = self.reads.inspect(consistency, find).await?;
-        let (open, stop) = seen.value;
-        let last = seen.sequence;
+        let state_read = self.reads.inspect(consistency, find).await?;
+        let (open, stop) = state_read.value;
+        let last = state_read.sequence;
         let read = move |reading: &HistoryReader| {
             let Some(id) = (match open {
                 Some(order) => Some(order.id),
@@ -87,12 +87,12 @@ impl Queries {
             let Some(mut past) = past else { return Ok(None) };
             // No event records the current price of a trailing stop.
             past.terms.stop = past.terms.stop.or(stop);
-            Ok(Some((shown(open, past), fills)))
+            Ok(Some((listed(open, past), fills)))
         };
         let found = self.history.read(read).await?;
         let found = found.filter(|(order, _)| account.is_none_or(|account| account.0 == order.account_id));
         let (order, fills) = found.ok_or_else(|| no_order(named))?;
-        Ok(pb::GetOrderResponse { order: Some(order), fills, position: Some(seen.position) })
+        Ok(pb::GetOrderResponse { order: Some(order), fills, position: Some(state_read.position) })
     }
 
     pub(super) async fn list_orders(&self, req: pb::ListOrdersRequest) -> Result<pb::ListOrdersResponse, ApiError> {
@@ -118,11 +118,11 @@ impl Queries {
             check_exists(ledger, wanted.account, wanted.market)?;
             open_orders(ledger, wanted, &page)
         };
-        let seen = self.reads.inspect(consistency, find).await?;
-        let (orders, next) = match (seen.value?, wanted.account) {
+        let state_read = self.reads.inspect(consistency, find).await?;
+        let (orders, next) = match (state_read.value?, wanted.account) {
             (LiveResult::Page(orders, next), _) => (orders, next),
             (LiveResult::NeedsIndex, Some(account)) => {
-                return self.orders_of(account, wanted, page, seen.sequence).await;
+                return self.orders_of(account, wanted, page, state_read.sequence).await;
             }
             (LiveResult::NeedsIndex, None) => {
                 let message = format!(
@@ -133,17 +133,17 @@ impl Queries {
         };
         let read = move |reading: &HistoryReader| {
             let mut events = EventReader::new(reading);
-            let mut shown = Vec::with_capacity(orders.len());
+            let mut listed = Vec::with_capacity(orders.len());
             for order in orders {
-                shown.push(show_open(&mut events, &order)?);
+                listed.push(show_open(&mut events, &order)?);
                 if events.events_read() >= LIST_EVENTS_MAX {
-                    return Ok((shown, page.token(Cursor::at(order.id.0))));
+                    return Ok((listed, page.token(Cursor::at(order.id.0))));
                 }
             }
-            Ok((shown, next))
+            Ok((listed, next))
         };
         let (orders, next_page_token) = self.history.read(read).await?;
-        Ok(pb::ListOrdersResponse { orders, next_page_token, position: Some(seen.position) })
+        Ok(pb::ListOrdersResponse { orders, next_page_token, position: Some(state_read.position) })
     }
 
     /// Returns a page of an account's orders, found through the index. The response must reflect at least event
@@ -167,18 +167,18 @@ impl Queries {
         let inspect = move |ledger: &Ledger| {
             let newer = ledger.orders_newest_first(account).take_while(|order| order.id.0 > before.0);
             let newer = newer.take(CANDIDATES_MAX + 1);
-            let known = candidates.iter().filter_map(|id| ledger.order(OrderId(id.0)));
-            let open: HashMap<OrderId, Order> = newer.chain(known).map(|order| (order.id, *order)).collect();
+            let still_open = candidates.iter().filter_map(|id| ledger.order(OrderId(id.0)));
+            let open: HashMap<OrderId, Order> = newer.chain(still_open).map(|order| (order.id, *order)).collect();
             open
         };
-        let seen = self.reads.inspect(request::Consistency::Stale, inspect).await?;
-        let (open, last) = (seen.value, seen.sequence);
+        let state_read = self.reads.inspect(request::Consistency::Stale, inspect).await?;
+        let (open, last) = (state_read.value, state_read.sequence);
         if open.keys().filter(|id| id.0 > before.0).count() > CANDIDATES_MAX {
             return Err(ApiError::Overloaded("new orders while the list was being read"));
         }
         let read = move |reading: &HistoryReader| past_orders(reading, account, wanted, &page, last, &open);
         let (orders, next_page_token) = self.history.read(read).await?;
-        Ok(pb::ListOrdersResponse { orders, next_page_token, position: Some(seen.position) })
+        Ok(pb::ListOrdersResponse { orders, next_page_token, position: Some(state_read.position) })
     }
 }
 
@@ -215,12 +215,12 @@ fn open_orders(ledger: &Ledger, wanted: OrderFilter, page: &PageQuery) -> Result
         }
         (None, None) => Vec::new(),
     };
-    let place = |order: &&Order| if page.descending { u64::MAX - order.id.0 } else { order.id.0 };
+    let sort_key = |order: &&Order| if page.descending { u64::MAX - order.id.0 } else { order.id.0 };
     if orders.len() > page.size + 1 {
-        orders.select_nth_unstable_by_key(page.size, place);
+        orders.select_nth_unstable_by_key(page.size, sort_key);
         orders.truncate(page.size + 1);
     }
-    orders.sort_unstable_by_key(place);
+    orders.sort_unstable_by_key(sort_key);
     let token = page.cut(&mut orders, |order| Cursor::at(order.id.0));
     Ok(LiveResult::Page(orders.into_iter().copied().collect(), token))
 }
@@ -237,8 +237,9 @@ pub(super) fn past_order_id(
         OrderRef::ClientOrderId(id) => {
             let key = CommandKey { scope: Scope::Trading, account: account.unwrap_or_default(), id };
             let Some(record) = command_record(reading, &key, last)? else { return Ok(None) };
-            let is_it = |body: &EventBody| matches!(body, EventBody::OrderAccepted(accepted) if accepted.id == id);
-            let accepted = record.view().events().find(|(_, body, _)| is_it(body));
+            let is_acceptance =
+                |body: &EventBody| matches!(body, EventBody::OrderAccepted(accepted) if accepted.id == id);
+            let accepted = record.view().events().find(|(_, body, _)| is_acceptance(body));
             Ok(accepted.map(|(sequence, ..)| OrderId(sequence.0)))
         }
     }
@@ -290,7 +291,7 @@ fn rebuild(
 }
 
 /// Converts an order for the response, from the live state if it is open and from its rebuilt state otherwise.
-fn shown(open: Option<Order>, past: PastOrder) -> pb::Order {
+fn listed(open: Option<Order>, past: PastOrder) -> pb::Order {
     match open {
         Some(order) => live(&order, &past.terms, past.accepted_at),
         None => state::order(&past.order, &past.terms, past.reason, past.accepted_at.0),
@@ -329,14 +330,14 @@ fn past_orders(
     let ids = walk.next(reading, HistoryKey::OrdersOf(account), limit)?.unwrap_or_default();
     let whole = ids.len() < limit;
     let mut orders = Vec::new();
-    let mut looked_at = None;
+    let mut last_scanned = None;
     for id in ids {
-        looked_at = Some(id);
+        last_scanned = Some(id);
         let order = match open.get(&OrderId(id.0)) {
             Some(order) if wanted.shows(order) => Some(show_open(&mut events, order)?),
             None if wanted.ended => {
                 let past = rebuild(reading, &mut events, OrderId(id.0), last, |_| true)?;
-                past.filter(|past| wanted.shows(&past.order)).map(|past| shown(None, past))
+                past.filter(|past| wanted.shows(&past.order)).map(|past| listed(None, past))
             }
             _ => None,
         };
@@ -349,7 +350,7 @@ fn past_orders(
             return Ok((orders, page.token(Cursor::at(id.0))));
         }
     }
-    let token = looked_at.filter(|_| !whole).map(|id| page.token(Cursor::at(id.0))).unwrap_or_default();
+    let token = last_scanned.filter(|_| !whole).map(|id| page.token(Cursor::at(id.0))).unwrap_or_default();
     Ok((orders, token))
 }
 

@@ -19,7 +19,7 @@ pub struct Cursor {
     /// An id or a sequence.
     pub key: u64,
     /// The number of items with this key that were already returned.
-    pub place: u32,
+    pub offset: u32,
 }
 
 /// A validated page request.
@@ -71,7 +71,7 @@ impl PageQuery {
     pub fn token(&self, end: Cursor) -> String {
         let mut text = String::with_capacity(2 * TOKEN_BYTES);
         // Writing to a string cannot fail.
-        let _ = write!(text, "{:016x}{:08x}{:08x}", end.key, end.place, self.query);
+        let _ = write!(text, "{:016x}{:08x}{:08x}", end.key, end.offset, self.query);
         text
     }
 
@@ -114,28 +114,28 @@ impl PageQuery {
         let after = self.after_within(last)?.map_or(Bound::Unbounded, |after| Bound::Excluded(after.key));
         let candidates: Vec<T> = from(after).take(SCAN_ORDERS_MAX).collect();
         let end = candidates.last().filter(|_| candidates.len() == SCAN_ORDERS_MAX).map(&id);
-        let mut shown: Vec<T> = candidates.into_iter().filter(shows).take(self.size + 1).collect();
-        let token = self.cut(&mut shown, |item| Cursor::at(id(item)));
+        let mut listed: Vec<T> = candidates.into_iter().filter(shows).take(self.size + 1).collect();
+        let token = self.cut(&mut listed, |item| Cursor::at(id(item)));
         let token = if token.is_empty() { end.map(|id| self.token(Cursor::at(id))).unwrap_or_default() } else { token };
-        Ok((shown, token))
+        Ok((listed, token))
     }
 
     /// Returns a page of a list sorted by cursor. Items may have been removed since the previous page.
     pub fn pick<T>(&self, all: impl Iterator<Item = (Cursor, T)>) -> (Vec<T>, String) {
         let is_after_cursor =
             |at: Cursor| self.after.is_none_or(|after| if self.descending { at < after } else { at > after });
-        let mut shown: Vec<_> = all.filter(|(at, _)| is_after_cursor(*at)).collect();
+        let mut listed: Vec<_> = all.filter(|(at, _)| is_after_cursor(*at)).collect();
         if self.descending {
-            shown.reverse();
+            listed.reverse();
         }
-        shown.truncate(self.size + 1);
-        let token = self.cut(&mut shown, |(at, _)| *at);
-        (shown.into_iter().map(|(_, item)| item).collect(), token)
+        listed.truncate(self.size + 1);
+        let token = self.cut(&mut listed, |(at, _)| *at);
+        (listed.into_iter().map(|(_, item)| item).collect(), token)
     }
 
     /// Returns a filtered page of an append-only in-memory list. One read scans a bounded number of items, so the page
     /// may be short.
-    pub fn sift<T>(
+    pub fn filtered_slice<T>(
         &self,
         all: impl DoubleEndedIterator<Item = T> + ExactSizeIterator,
         shows: impl Fn(&T) -> bool,
@@ -150,43 +150,43 @@ impl PageQuery {
         };
         let cursor = |scanned: usize| Cursor::at(if self.descending { count + 1 - scanned } else { scanned } as u64);
         let in_order: Box<dyn Iterator<Item = T>> = if self.descending { Box::new(all.rev()) } else { Box::new(all) };
-        let (mut shown, mut end) = (Vec::new(), scanned);
+        let (mut listed, mut end) = (Vec::new(), scanned);
         for item in in_order.skip(scanned).take(SCAN_ITEMS_MAX) {
             end += 1;
             if shows(&item) {
-                shown.push((cursor(end), item));
+                listed.push((cursor(end), item));
             }
-            if shown.len() > self.size {
+            if listed.len() > self.size {
                 break;
             }
         }
-        let mut token = self.cut(&mut shown, |(at, _)| *at);
+        let mut token = self.cut(&mut listed, |(at, _)| *at);
         if token.is_empty() && end < count {
             token = self.token(cursor(end));
         }
-        (shown.into_iter().map(|(_, item)| item).collect(), token)
+        (listed.into_iter().map(|(_, item)| item).collect(), token)
     }
 
-    /// Returns the token for a page of [`Self::slice`] or [`Self::sift`] that ends early, before the item at index
-    /// `place` of the whole list.
+    /// Returns the token for a page of [`Self::slice`] or [`Self::filtered_slice`] that ends early, before the item at index
+    /// `offset` of the whole list.
     #[must_use]
-    pub fn token_before(&self, place: usize) -> String {
+    pub fn token_before(&self, offset: usize) -> String {
         // A key is the 1-based position of the last item returned.
-        self.token(Cursor::at(if self.descending { place + 2 } else { place } as u64))
+        self.token(Cursor::at(if self.descending { offset + 2 } else { offset } as u64))
     }
 
     /// Returns a page of an append-only in-memory list.
     pub fn slice<T>(&self, all: impl DoubleEndedIterator<Item = T> + ExactSizeIterator) -> (Vec<T>, String) {
         let count = all.len();
-        let shown = self.after.map_or(0, |after| usize::try_from(after.key).unwrap_or(usize::MAX));
+        let listed = self.after.map_or(0, |after| usize::try_from(after.key).unwrap_or(usize::MAX));
         if self.descending {
             // The key is the 1-based position of the last item returned.
-            let end = self.after.map_or(count, |_| shown.saturating_sub(1).min(count));
+            let end = self.after.map_or(count, |_| listed.saturating_sub(1).min(count));
             let start = end.saturating_sub(self.size);
             let token = if start > 0 { self.token(Cursor::at(start as u64 + 1)) } else { String::new() };
             (all.rev().skip(count - end).take(end - start).collect(), token)
         } else {
-            let start = shown.min(count);
+            let start = listed.min(count);
             let end = start.saturating_add(self.size).min(count);
             let token = if end < count { self.token(Cursor::at(end as u64)) } else { String::new() };
             (all.skip(start).take(end - start).collect(), token)
@@ -198,7 +198,7 @@ impl Cursor {
     /// Returns the cursor for an item with a unique key.
     #[must_use]
     pub const fn at(key: u64) -> Self {
-        Self { key, place: 0 }
+        Self { key, offset: 0 }
     }
 }
 
@@ -208,7 +208,7 @@ fn read_token(text: &str, query: u32) -> Result<Cursor, Invalid> {
         return Err(malformed());
     }
     let number = |range: std::ops::Range<usize>| u64::from_str_radix(&text[range], 16).map_err(|_| malformed());
-    let cursor = Cursor { key: number(0..16)?, place: number(16..24)? as u32 };
+    let cursor = Cursor { key: number(0..16)?, offset: number(16..24)? as u32 };
     if number(24..32)? != u64::from(query) {
         return Err(Invalid::not_allowed("page.token", "belongs to another list, filter or direction"));
     }
@@ -224,15 +224,15 @@ mod tests {
     }
 
     #[test]
-    fn every_item_comes_once_in_both_directions() {
+    fn every_item_is_listed_once_in_both_directions() {
         let all: Vec<u32> = (1..=23).collect();
         for descending in [false, true] {
-            let mut seen = Vec::new();
+            let mut state_read = Vec::new();
             let mut token = String::new();
             loop {
                 let query = PageQuery::of(Some(&page(5, &token, descending)), "list", &[]).expect("valid page");
                 let (mut items, next) = query.slice(all.iter().copied());
-                seen.append(&mut items);
+                state_read.append(&mut items);
                 token = next;
                 if token.is_empty() {
                     break;
@@ -242,7 +242,7 @@ mod tests {
             if descending {
                 expected.reverse();
             }
-            assert_eq!(seen, expected, "descending {descending}");
+            assert_eq!(state_read, expected, "descending {descending}");
         }
     }
 
@@ -251,7 +251,7 @@ mod tests {
         let all: Vec<usize> = (1..=2 * SCAN_ITEMS_MAX + 5).collect();
         let rare = |item: &usize| item.is_multiple_of(SCAN_ITEMS_MAX - 3);
         for descending in [false, true] {
-            let (mut seen, mut token, mut looks) = (Vec::new(), String::new(), Vec::new());
+            let (mut state_read, mut token, mut scan_counts) = (Vec::new(), String::new(), Vec::new());
             loop {
                 let query = PageQuery::of(Some(&page(5, &token, descending)), "list", &[]).expect("valid page");
                 let scanned = std::cell::Cell::new(0);
@@ -259,17 +259,17 @@ mod tests {
                     scanned.set(scanned.get() + 1);
                     rare(item)
                 };
-                let (mut items, next) = query.sift(all.iter().copied(), shows);
-                seen.append(&mut items);
-                looks.push(scanned.get());
+                let (mut items, next) = query.filtered_slice(all.iter().copied(), shows);
+                state_read.append(&mut items);
+                scan_counts.push(scanned.get());
                 token = next;
                 if token.is_empty() {
                     break;
                 }
             }
-            seen.sort_unstable();
-            assert_eq!(seen, all.iter().copied().filter(rare).collect::<Vec<_>>(), "descending {descending}");
-            assert_eq!(looks, [SCAN_ITEMS_MAX, SCAN_ITEMS_MAX, 5], "descending {descending}");
+            state_read.sort_unstable();
+            assert_eq!(state_read, all.iter().copied().filter(rare).collect::<Vec<_>>(), "descending {descending}");
+            assert_eq!(scan_counts, [SCAN_ITEMS_MAX, SCAN_ITEMS_MAX, 5], "descending {descending}");
         }
     }
 
@@ -277,11 +277,11 @@ mod tests {
     fn remaining_items_appear_once_despite_removals() {
         for descending in [false, true] {
             let mut all: Vec<u64> = (1..=23).collect();
-            let (mut seen, mut token) = (Vec::new(), String::new());
+            let (mut state_read, mut token) = (Vec::new(), String::new());
             loop {
                 let query = PageQuery::of(Some(&page(5, &token, descending)), "list", &[]).expect("valid page");
                 let (mut items, next) = query.pick(all.iter().map(|item| (Cursor::at(*item), *item)));
-                seen.append(&mut items);
+                state_read.append(&mut items);
                 token = next;
                 if token.is_empty() {
                     break;
@@ -290,12 +290,12 @@ mod tests {
                 all.retain(|item| !matches!(item, 2 | 3 | 12 | 21 | 22));
             }
             let stays = |item: &u64| !matches!(item, 2 | 3 | 12 | 21 | 22);
-            let shown: Vec<u64> = seen.into_iter().filter(stays).collect();
+            let listed: Vec<u64> = state_read.into_iter().filter(stays).collect();
             let mut expected: Vec<u64> = (1..=23).filter(stays).collect();
             if descending {
                 expected.reverse();
             }
-            assert_eq!(shown, expected, "descending {descending}");
+            assert_eq!(listed, expected, "descending {descending}");
         }
     }
 
@@ -310,9 +310,9 @@ mod tests {
     #[test]
     fn a_foreign_or_broken_token_is_refused() {
         let query = PageQuery::of(Some(&page(1, "", false)), "orders", &[7]).expect("valid page");
-        let token = query.token(Cursor { key: 9, place: 2 });
+        let token = query.token(Cursor { key: 9, offset: 2 });
         let again = PageQuery::of(Some(&page(1, &token, false)), "orders", &[7]).expect("same query");
-        assert_eq!(again.after, Some(Cursor { key: 9, place: 2 }));
+        assert_eq!(again.after, Some(Cursor { key: 9, offset: 2 }));
         for (list, filters, descending) in
             [("orders", &[8][..], false), ("trades", &[7], false), ("orders", &[7], true)]
         {
@@ -331,8 +331,8 @@ mod tests {
                     last: Sequence(9)
                 })
             ));
-            let shown = forged.slice([1, 2, 3].into_iter()).0;
-            assert_eq!(shown, if descending { vec![3] } else { Vec::new() }, "the key is clamped to the list's end");
+            let listed = forged.slice([1, 2, 3].into_iter()).0;
+            assert_eq!(listed, if descending { vec![3] } else { Vec::new() }, "the key is clamped to the list's end");
         }
         for broken in ["x", "é".repeat(16).as_str(), &token[1..], &"+".repeat(32)] {
             let refused = PageQuery::of(Some(&page(1, broken, false)), "orders", &[7]).expect_err("broken");

@@ -22,7 +22,7 @@ use counterfoil_proto::convert::{event, id_bytes, request};
 use counterfoil_proto::v1 as pb;
 
 /// The maximum number of balance chains to seek in. Each seek costs as much as scanning a few hundred journal events.
-const TRAILS_SOUGHT_MAX: usize = 128;
+const CHAIN_SEEKS_MAX: usize = 128;
 /// The number of events per step of a journal scan. Steps make it possible to scan backwards.
 const STEP_EVENTS: u64 = 4_096;
 /// The maximum number of records and bytes per journal read.
@@ -39,8 +39,8 @@ impl Queries {
         // Omit unset times from the digest, so that tokens from before the time filters existed stay valid.
         let filters = if (from_time, until_time) == (0, 0) { &filters[..2] } else { &filters[..] };
         let page = PageQuery::of(req.page.as_ref(), "postings", filters)?;
-        let (shown, position) = self.read_postings(&req, page, |_, _, shown| Ok(shown)).await?;
-        let (postings, next_page_token) = shown;
+        let (listed, position) = self.read_postings(&req, page, |_, _, listed| Ok(listed)).await?;
+        let (postings, next_page_token) = listed;
         Ok(pb::ListPostingsResponse { postings, next_page_token, position: Some(position) })
     }
 
@@ -63,17 +63,17 @@ impl Queries {
                 None => ledger.balances(account).copied().collect(),
             })
         };
-        let seen = self.reads.inspect(consistency, find).await?;
-        let balances = seen.value.ok_or_else(|| no_account(account))?;
-        let last = seen.sequence;
+        let state_read = self.reads.inspect(consistency, find).await?;
+        let balances = state_read.value.ok_or_else(|| no_account(account))?;
+        let last = state_read.sequence;
         let read = move |reading: &HistoryReader| {
             let before = |time| reading.last_before(Timestamp(time), last);
             let first = if from_time == 0 { Sequence(1) } else { before(from_time)?.plus(1) };
             let end = if until_time == 0 { last } else { before(until_time)? };
-            let shown = postings(reading, (account, asset), &balances, &page, (first, end))?;
-            make(reading, last, shown)
+            let listed = postings(reading, (account, asset), &balances, &page, (first, end))?;
+            make(reading, last, listed)
         };
-        Ok((self.history.read(read).await?, seen.position))
+        Ok((self.history.read(read).await?, state_read.position))
     }
 }
 
@@ -93,8 +93,8 @@ fn postings(
     }
     let begin = if page.descending { last } else { first };
     let from = page.after_within(last)?.map_or(begin, |after| Sequence(after.key));
-    let sought = balances.iter().filter(|balance| !PostingChain::is_known(balance, from, page.descending));
-    if sought.take(TRAILS_SOUGHT_MAX + 1).count() <= TRAILS_SOUGHT_MAX {
+    let to_seek = balances.iter().filter(|balance| !PostingChain::needs_no_seek(balance, from, page.descending));
+    if to_seek.take(CHAIN_SEEKS_MAX + 1).count() <= CHAIN_SEEKS_MAX {
         return by_trails(reading, balances, page, (from, first, last));
     }
     let is_wanted = |posting: &Posting| posting.account == account && asset.is_none_or(|asset| asset == posting.asset);
@@ -108,11 +108,11 @@ fn entries(
     (record, all): (&Record, &[Posting]),
     mut postings: Vec<&Posting>,
 ) -> Vec<(Cursor, pb::PostingEntry)> {
-    let shown = page.after.filter(|after| after.key == sequence.0).map_or(0, |after| after.place as usize);
+    let listed = page.after.filter(|after| after.key == sequence.0).map_or(0, |after| after.offset as usize);
     if page.descending {
         postings.reverse();
     }
-    let entry = |(place, posting): (u32, &Posting)| {
+    let entry = |(offset, posting): (u32, &Posting)| {
         let entry = pb::PostingEntry {
             sequence: sequence.0,
             time: record.stamp.time.0,
@@ -121,9 +121,9 @@ fn entries(
             principal_id: record.origin.map_or(0, |origin| origin.by.0),
             counterparty_ids: counterparties(posting, all),
         };
-        (Cursor { key: sequence.0, place }, entry)
+        (Cursor { key: sequence.0, offset }, entry)
     };
-    (1..).zip(postings).skip(shown).map(entry).collect()
+    (1..).zip(postings).skip(listed).map(entry).collect()
 }
 
 /// Returns the accounts whose balance of the same asset moved in the opposite direction in the same event.
@@ -149,9 +149,9 @@ fn by_trails(
     let mut trails = Vec::with_capacity(balances.len());
     // The next event of each balance, with the balance's index.
     let mut heads = BTreeSet::new();
-    for (place, balance) in balances.iter().enumerate() {
+    for (offset, balance) in balances.iter().enumerate() {
         let mut trail = PostingChain::begin(balance, from, page.descending, &mut events)?;
-        heads.extend(trail.next(&mut events)?.map(|event| (event, place)));
+        heads.extend(trail.next(&mut events)?.map(|event| (event, offset)));
         trails.push(trail);
     }
     let next = |heads: &BTreeSet<(Sequence, usize)>| {
@@ -161,28 +161,29 @@ fn by_trails(
     // The initial seeks do not count against the page's read limit. Otherwise long seeks would leave room for only one
     // event.
     let begun = events.events_read();
-    let mut shown: Vec<(Cursor, pb::PostingEntry)> = Vec::new();
+    let mut listed: Vec<(Cursor, pb::PostingEntry)> = Vec::new();
     while let Some(sequence) = next(&heads).filter(|next| (first..=last).contains(next)) {
-        let here: Vec<usize> = heads.range((sequence, 0)..=(sequence, usize::MAX)).map(|(_, place)| *place).collect();
+        let here: Vec<usize> = heads.range((sequence, 0)..=(sequence, usize::MAX)).map(|(_, offset)| *offset).collect();
         let (record, _, postings) = events.event(sequence)?;
-        let mine = postings.iter().filter(|posting| here.iter().any(|place| trails[*place].is_of(posting)));
-        shown.append(&mut entries(page, sequence, (record, postings), mine.collect()));
-        if shown.len() > page.size {
+        let matching =
+            postings.iter().filter(|posting| here.iter().any(|offset| trails[*offset].contains_posting(posting)));
+        listed.append(&mut entries(page, sequence, (record, postings), matching.collect()));
+        if listed.len() > page.size {
             break;
         }
         if events.events_read() - begun >= LIST_EVENTS_MAX
-            && let Some((end, _)) = shown.last()
+            && let Some((end, _)) = listed.last()
         {
             let token = page.token(*end);
-            return Ok((shown.into_iter().map(|(_, entry)| entry).collect(), token));
+            return Ok((listed.into_iter().map(|(_, entry)| entry).collect(), token));
         }
-        for place in here {
-            heads.remove(&(sequence, place));
-            heads.extend(trails[place].next(&mut events)?.map(|event| (event, place)));
+        for offset in here {
+            heads.remove(&(sequence, offset));
+            heads.extend(trails[offset].next(&mut events)?.map(|event| (event, offset)));
         }
     }
-    let token = page.cut(&mut shown, |(cursor, _)| *cursor);
-    Ok((shown.into_iter().map(|(_, entry)| entry).collect(), token))
+    let token = page.cut(&mut listed, |(cursor, _)| *cursor);
+    Ok((listed.into_iter().map(|(_, entry)| entry).collect(), token))
 }
 
 /// Scans the journal from `from` in the page's direction, within events `least..=last`.
@@ -192,26 +193,26 @@ fn by_journal(
     page: &PageQuery,
     (from, least, last): (Sequence, Sequence, Sequence),
 ) -> Result<PostingPage, ReadFault> {
-    let mut shown: Vec<(Cursor, pb::PostingEntry)> = Vec::new();
+    let mut listed: Vec<(Cursor, pb::PostingEntry)> = Vec::new();
     let (mut at, mut read) = (from, 0);
-    while at >= least && at <= last && shown.len() <= page.size {
+    while at >= least && at <= last && listed.len() <= page.size {
         if read >= LIST_EVENTS_MAX as u64 {
             // Event `at` has not been scanned yet, and the event before it has been returned completely.
             let before = if page.descending { at.0 + 1 } else { at.0 - 1 };
-            let token = page.token(Cursor { key: before, place: u32::MAX });
-            return Ok((shown.into_iter().map(|(_, entry)| entry).collect(), token));
+            let token = page.token(Cursor { key: before, offset: u32::MAX });
+            return Ok((listed.into_iter().map(|(_, entry)| entry).collect(), token));
         }
         let (first, end) = match page.descending {
             true => (Sequence(at.0.saturating_sub(STEP_EVENTS - 1).max(least.0)), at),
             false => (at, Sequence(at.0.saturating_add(STEP_EVENTS - 1).min(last.0))),
         };
         let mut step = found(reading, &is_wanted, page, (first, end))?;
-        shown.append(&mut step);
+        listed.append(&mut step);
         read += end.0 - first.0 + 1;
         at = if page.descending { Sequence(first.0 - 1) } else { end.plus(1) };
     }
-    let token = page.cut(&mut shown, |(cursor, _)| *cursor);
-    Ok((shown.into_iter().map(|(_, entry)| entry).collect(), token))
+    let token = page.cut(&mut listed, |(cursor, _)| *cursor);
+    Ok((listed.into_iter().map(|(_, entry)| entry).collect(), token))
 }
 
 /// Returns the entries of events `first..=end`, in the page's direction.
@@ -230,9 +231,9 @@ fn found(
         for record in &records {
             let inside = record.view().events().filter(|(sequence, ..)| (first..=end).contains(sequence));
             for (sequence, _, postings) in inside {
-                let mine: Vec<&Posting> = postings.iter().filter(|posting| is_wanted(posting)).collect();
-                if !mine.is_empty() {
-                    events.push(entries(page, sequence, (record, postings), mine));
+                let matching: Vec<&Posting> = postings.iter().filter(|posting| is_wanted(posting)).collect();
+                if !matching.is_empty() {
+                    events.push(entries(page, sequence, (record, postings), matching));
                 }
             }
         }

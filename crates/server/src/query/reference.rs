@@ -23,9 +23,9 @@ impl Queries {
             Key::AssetId(id) => ledger.asset(counterfoil_core::types::AssetId(id)).map(state::asset),
             Key::Code(code) => Code::new(&code).and_then(|code| ledger.asset_by_code(code)).map(state::asset),
         };
-        let seen = self.reads.inspect(consistency, find).await?;
-        let asset = seen.value.ok_or(ApiError::NotFound { what: "asset", key: name })?;
-        Ok(pb::GetAssetResponse { asset: Some(asset), position: Some(seen.position) })
+        let state_read = self.reads.inspect(consistency, find).await?;
+        let asset = state_read.value.ok_or(ApiError::NotFound { what: "asset", key: name })?;
+        Ok(pb::GetAssetResponse { asset: Some(asset), position: Some(state_read.position) })
     }
 
     pub(super) async fn list_assets(&self, req: pb::ListAssetsRequest) -> Result<pb::ListAssetsResponse, ApiError> {
@@ -35,9 +35,9 @@ impl Queries {
             let (assets, token) = page.slice(ledger.assets());
             (assets.into_iter().map(state::asset).collect(), token)
         };
-        let seen = self.reads.inspect(consistency, list).await?;
-        let (assets, next_page_token) = seen.value;
-        Ok(pb::ListAssetsResponse { assets, next_page_token, position: Some(seen.position) })
+        let state_read = self.reads.inspect(consistency, list).await?;
+        let (assets, next_page_token) = state_read.value;
+        Ok(pb::ListAssetsResponse { assets, next_page_token, position: Some(state_read.position) })
     }
 
     pub(super) async fn get_market(&self, req: pb::GetMarketRequest) -> Result<pb::GetMarketResponse, ApiError> {
@@ -56,9 +56,9 @@ impl Queries {
             let schedule = ledger.schedule(market.id).map(phase_change).collect();
             Some(pb::Market { schedule, ..state::market(market) })
         };
-        let seen = self.reads.inspect(consistency, find).await?;
-        let market = seen.value.ok_or(ApiError::NotFound { what: "market", key: name })?;
-        Ok(pb::GetMarketResponse { market: Some(market), position: Some(seen.position) })
+        let state_read = self.reads.inspect(consistency, find).await?;
+        let market = state_read.value.ok_or(ApiError::NotFound { what: "market", key: name })?;
+        Ok(pb::GetMarketResponse { market: Some(market), position: Some(state_read.position) })
     }
 
     pub(super) async fn list_markets(&self, req: pb::ListMarketsRequest) -> Result<pb::ListMarketsResponse, ApiError> {
@@ -68,9 +68,9 @@ impl Queries {
             let (markets, token) = page.slice(ledger.markets());
             (markets.into_iter().map(state::market).collect(), token)
         };
-        let seen = self.reads.inspect(consistency, list).await?;
-        let (markets, next_page_token) = seen.value;
-        Ok(pb::ListMarketsResponse { markets, next_page_token, position: Some(seen.position) })
+        let state_read = self.reads.inspect(consistency, list).await?;
+        let (markets, next_page_token) = state_read.value;
+        Ok(pb::ListMarketsResponse { markets, next_page_token, position: Some(state_read.position) })
     }
 
     pub(super) async fn get_account(&self, req: pb::GetAccountRequest) -> Result<pb::GetAccountResponse, ApiError> {
@@ -88,9 +88,9 @@ impl Queries {
             let position = None;
             Some(pb::GetAccountResponse { account, balances, holds, holds_truncated, position, trading_limits })
         };
-        let seen = self.reads.inspect(consistency, find).await?;
-        let answer = seen.value.ok_or_else(|| no_account(id))?;
-        Ok(pb::GetAccountResponse { position: Some(seen.position), ..answer })
+        let state_read = self.reads.inspect(consistency, find).await?;
+        let answer = state_read.value.ok_or_else(|| no_account(id))?;
+        Ok(pb::GetAccountResponse { position: Some(state_read.position), ..answer })
     }
 
     pub(super) async fn list_accounts(
@@ -99,9 +99,9 @@ impl Queries {
     ) -> Result<pb::ListAccountsResponse, ApiError> {
         let consistency = request::consistency(req.consistency.as_ref())?;
         let page = PageQuery::of(req.page.as_ref(), "accounts", &[])?;
-        let seen = self.reads.inspect(consistency, move |ledger| accounts(ledger, &page)).await?;
-        let (accounts, next_page_token) = seen.value;
-        Ok(pb::ListAccountsResponse { accounts, next_page_token, position: Some(seen.position) })
+        let state_read = self.reads.inspect(consistency, move |ledger| accounts(ledger, &page)).await?;
+        let (accounts, next_page_token) = state_read.value;
+        Ok(pb::ListAccountsResponse { accounts, next_page_token, position: Some(state_read.position) })
     }
 }
 

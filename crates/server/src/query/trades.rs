@@ -30,13 +30,13 @@ impl Queries {
         let exists = self.reads.inspect(consistency, move |ledger| check_exists(ledger, account, market)).await?;
         exists.value?;
         let (last, position) = (exists.sequence, exists.position);
-        let shown = move |record: &Record, sequence, body: &EventBody| match body {
+        let convert_event = move |record: &Record, sequence, body: &EventBody| match body {
             EventBody::Trade(trade) if market.is_none_or(|market| trade.market == market) => {
                 Some(event::trade(sequence, record.stamp.time, trade))
             }
             _ => None,
         };
-        let read = move |reading: &HistoryReader| page_of(reading, key, &page, last, shown);
+        let read = move |reading: &HistoryReader| page_of(reading, key, &page, last, convert_event);
         let (trades, next_page_token) = self.history.read(read).await?;
         Ok(pb::ListTradesResponse { trades, next_page_token, position: Some(position) })
     }
@@ -57,14 +57,14 @@ pub(super) fn check_exists(
     Ok(())
 }
 
-/// Returns a page of the events indexed under `key` up to event `last`, filtered and converted by `shown`. A short page
+/// Returns a page of the events indexed under `key` up to event `last`, filtered and converted by `convert_event`. A short page
 /// may still have a next page.
 pub(in crate::query) fn page_of<T>(
     reading: &HistoryReader,
     key: HistoryKey,
     page: &PageQuery,
     last: Sequence,
-    shown: impl Fn(&Record, Sequence, &EventBody) -> Option<T>,
+    convert_event: impl Fn(&Record, Sequence, &EventBody) -> Option<T>,
 ) -> Result<(Vec<T>, String), ReadFault> {
     let mut events = EventReader::new(reading);
     let mut found = Vec::new();
@@ -73,7 +73,7 @@ pub(in crate::query) fn page_of<T>(
     while let Some(sequences) = walk.next(reading, key, page.size + 1)? {
         for sequence in sequences {
             let (record, body, _) = events.event(sequence)?;
-            found.extend(shown(record, sequence, body).map(|item| (sequence, item)));
+            found.extend(convert_event(record, sequence, body).map(|item| (sequence, item)));
             if found.len() > page.size {
                 let token = page.cut(&mut found, |(at, _)| Cursor::at(at.0));
                 return Ok((items(found), token));

@@ -27,9 +27,9 @@ impl PostingChain {
     /// Returns whether iteration from `from` needs no index seek, because the balance's own record shows where the
     /// iteration starts or that it is empty.
     #[must_use]
-    pub fn is_known(balance: &Balance, from: Sequence, backward: bool) -> bool {
-        let is_behind = if backward { balance.last_posting <= from } else { balance.last_posting < from };
-        is_behind || balance.postings == 1
+    pub fn needs_no_seek(balance: &Balance, from: Sequence, backward: bool) -> bool {
+        let has_no_later_posting = if backward { balance.last_posting <= from } else { balance.last_posting < from };
+        has_no_later_posting || balance.postings == 1
     }
 
     /// Starts iterating over this balance's events from `from`, in either direction, up to its last posting.
@@ -51,7 +51,7 @@ impl PostingChain {
                 false => {}
             }
         } else if backward {
-            trail.at = trail.last_known(from, events)?;
+            trail.at = trail.next_indexed(from, events)?;
             while trail.at > from {
                 trail.at = trail.before(trail.at, events)?;
             }
@@ -78,23 +78,23 @@ impl PostingChain {
     }
 
     /// Returns whether a posting belongs to this balance.
-    pub fn is_of(&self, posting: &Posting) -> bool {
+    pub fn contains_posting(&self, posting: &Posting) -> bool {
         (posting.account, posting.asset) == (self.balance.account, self.balance.asset)
     }
 
     fn find_forward(&mut self, events: &mut EventReader<'_>) -> Result<(), ReadFault> {
-        let known = self.last_known(self.at, events)?;
-        let mut event = known;
+        let indexed = self.next_indexed(self.at, events)?;
+        let mut event = indexed;
         while event >= self.at && event > Sequence(0) {
             self.found.push(event);
             event = self.before(event, events)?;
         }
-        self.at = known.plus(1);
+        self.at = indexed.plus(1);
         Ok(())
     }
 
     /// Returns the first indexed event at or after `from`, or the balance's last event if there is none.
-    fn last_known(&self, from: Sequence, events: &EventReader<'_>) -> Result<Sequence, ReadFault> {
+    fn next_indexed(&self, from: Sequence, events: &EventReader<'_>) -> Result<Sequence, ReadFault> {
         let Balance { account, asset, last_posting, .. } = self.balance;
         if from >= last_posting {
             return Ok(last_posting);
@@ -107,7 +107,7 @@ impl PostingChain {
     /// Returns the event of the balance's last posting before `event`, or zero if there is none.
     fn before(&self, event: Sequence, events: &mut EventReader<'_>) -> Result<Sequence, ReadFault> {
         let (_, _, postings) = events.event(event)?;
-        let first = postings.iter().find(|posting| self.is_of(posting));
+        let first = postings.iter().find(|posting| self.contains_posting(posting));
         let before = first.and_then(|first| event.0.checked_sub(first.back)).map(Sequence);
         // A broken chain means that the journal differs from what the ledger wrote.
         Ok(before.filter(|before| *before < event).ok_or(ApiError::Faulty)?)

@@ -19,11 +19,11 @@ impl Queries {
     pub(super) async fn get_transfer(&self, req: pb::GetTransferRequest) -> Result<pb::GetTransferResponse, ApiError> {
         let consistency = request::consistency(req.consistency.as_ref())?;
         let id = request::client_id(&req.transfer_id, "transfer_id")?;
-        let seen = self.reads.inspect(consistency, move |ledger: &Ledger| ledger.pending(id).is_some()).await?;
-        let (pending, last) = (seen.value, seen.sequence);
+        let state_read = self.reads.inspect(consistency, move |ledger: &Ledger| ledger.pending(id).is_some()).await?;
+        let (pending, last) = (state_read.value, state_read.sequence);
         let read = move |reading: &HistoryReader| transfer(reading, id, pending, last);
         let answer = self.history.read(read).await?.ok_or_else(|| no_transfer(id))?;
-        Ok(pb::GetTransferResponse { position: Some(seen.position), ..answer })
+        Ok(pb::GetTransferResponse { position: Some(state_read.position), ..answer })
     }
 
     /// Lists an account's transfers by scanning its postings.
@@ -37,9 +37,9 @@ impl Queries {
         let filters = [account_id, asset_id.into(), from_time, until_time, code.into(), own[0], own[1]];
         let page = PageQuery::of(req.page.as_ref(), "transfers", &filters)?;
         // Scan a full page of postings, because many of them do not belong to transfers.
-        let looked = page.sized(PAGE_SIZE_MAX);
+        let scan_page = page.sized(PAGE_SIZE_MAX);
         let postings = pb::ListPostingsRequest { account_id, asset_id, page: None, consistency, from_time, until_time };
-        let is_asked = move |it: &pb::Transfer| {
+        let is_selected = move |it: &pb::Transfer| {
             (code == 0 || it.code == code) && (user_data == 0 || it.user_data == req.user_data)
         };
         let make = move |reading: &HistoryReader, last, (entries, token): PostingPage| {
@@ -49,7 +49,7 @@ impl Queries {
                 let pending = reading.index().scan(HistoryKey::EndOf(id), Sequence(0), Direction::Forward, 1)?;
                 let is_pending = pending.first().is_none_or(|end| *end > last);
                 let Some(transfer) = transfer(reading, id, is_pending, last)? else { continue };
-                if transfer.transfer.as_ref().is_some_and(&is_asked) {
+                if transfer.transfer.as_ref().is_some_and(&is_selected) {
                     found.push((entry.sequence, transfer));
                 }
                 if found.len() > page.size {
@@ -57,12 +57,12 @@ impl Queries {
                 }
             }
             // A transfer has one posting per account.
-            let end = |(sequence, _): &(u64, _)| Cursor { key: *sequence, place: 1 };
+            let end = |(sequence, _): &(u64, _)| Cursor { key: *sequence, offset: 1 };
             let cut = page.cut(&mut found, end);
             let token = if cut.is_empty() { token } else { cut };
             Ok((found.into_iter().map(|(_, transfer)| transfer).collect(), token))
         };
-        let ((transfers, next_page_token), position) = self.read_postings(&postings, looked, make).await?;
+        let ((transfers, next_page_token), position) = self.read_postings(&postings, scan_page, make).await?;
         Ok(pb::ListTransfersResponse { transfers, next_page_token, position: Some(position) })
     }
 
@@ -72,13 +72,13 @@ impl Queries {
     ) -> Result<pb::GetCommandResultResponse, ApiError> {
         let consistency = request::consistency(req.consistency.as_ref())?;
         let key = request::command_key(&req)?;
-        let seen = self.reads.inspect(consistency, |_| ()).await?;
-        let last = seen.sequence;
+        let state_read = self.reads.inspect(consistency, |_| ()).await?;
+        let last = state_read.sequence;
         let record = self.history.read(move |reading| command_record(reading, &key, last)).await?;
         let record = record.ok_or_else(|| ApiError::NotFound { what: "command", key: format!("{:032x}", key.id.0) })?;
         let result = result::result(req.id, &Summary::of(record.view()), false);
         let principal_id = record.origin.map_or(0, |origin| origin.by.0);
-        Ok(pb::GetCommandResultResponse { result: Some(result), position: Some(seen.position), principal_id })
+        Ok(pb::GetCommandResultResponse { result: Some(result), position: Some(state_read.position), principal_id })
     }
 }
 

@@ -55,7 +55,7 @@ impl PendingRequest {
     }
 
     /// Fails the request and discards its unproposed part. Returns the size of that part.
-    fn refuse(&mut self, refusal: &ApiError) -> Unproposed {
+    fn refuse(&mut self, api_error: &ApiError) -> Unproposed {
         let unproposed = self.unproposed();
         self.next_unit = self.batch.units().len();
         if let Some(lane) = &self.lane {
@@ -63,7 +63,7 @@ impl PendingRequest {
         }
         if let Some(reply) = self.reply.take() {
             // The receiver is dropped if the client has disconnected.
-            let _ = reply.send(Err(refusal.clone()));
+            let _ = reply.send(Err(api_error.clone()));
         }
         unproposed
     }
@@ -140,12 +140,12 @@ impl Batcher {
 
     /// Encodes the next proposal for the leader of `term`, and returns it with the mapping of its commands to requests.
     /// A proposal without commands is a tick. Requests with a closed lane are refused. The proposal records its senders
-    /// if `names_callers` is set and at least one sender has a principal id.
+    /// if `records_callers` is set and at least one sender has a principal id.
     pub fn next_proposal(
         &mut self,
         time: Timestamp,
         (term, ticket): (Term, Ticket),
-        names_callers: bool,
+        records_callers: bool,
     ) -> (Vec<u8>, Shares) {
         let mut bytes = Vec::with_capacity(self.config.proposal_bytes_max.min(HEAD_BYTES + self.unproposed.bytes));
         time.encode(&mut bytes);
@@ -176,7 +176,7 @@ impl Batcher {
         }
         let count = u32::try_from(commands).expect("a proposal is bounded by its configuration and one batch");
         bytes[count_at..count_at + size_of::<u32>()].copy_from_slice(&count.to_le_bytes());
-        if names_callers && callers.iter().any(|run| run.by != PrincipalId(0)) {
+        if records_callers && callers.iter().any(|run| run.by != PrincipalId(0)) {
             append_callers(&mut bytes, &callers);
         }
         (bytes, Shares(shares))
@@ -211,11 +211,11 @@ impl Batcher {
     pub fn settle(&mut self, shares: Shares, outcome: &Result<Applied, ApiError>) {
         for share in shares.0 {
             // A request that failed in the meantime has already been removed.
-            let Some(place) = share.request.checked_sub(self.first) else { continue };
-            let open = &mut self.open[place as usize];
+            let Some(queue_index) = share.request.checked_sub(self.first) else { continue };
+            let open = &mut self.open[queue_index as usize];
             match outcome {
-                Err(refusal) => {
-                    let never = open.refuse(refusal);
+                Err(api_error) => {
+                    let never = open.refuse(api_error);
                     self.unproposed.take(never);
                 }
                 Ok(applied) => {
@@ -229,22 +229,22 @@ impl Batcher {
                 }
             }
         }
-        self.forget_answered();
+        self.remove_completed();
     }
 
     /// Fails every request that still has unproposed commands. Fully proposed requests remain, because their outcome is
     /// still to come.
-    pub fn refuse_unproposed(&mut self, refusal: &ApiError) {
+    pub fn refuse_unproposed(&mut self, api_error: &ApiError) {
         let start = (self.next - self.first) as usize;
         for open in self.open.range_mut(start..) {
-            let never = open.refuse(refusal);
+            let never = open.refuse(api_error);
             self.unproposed.take(never);
         }
         self.next = self.first + self.open.len() as u64;
-        self.forget_answered();
+        self.remove_completed();
     }
 
-    fn forget_answered(&mut self) {
+    fn remove_completed(&mut self) {
         while self.open.front().is_some_and(|open| open.reply.is_none()) {
             self.open.pop_front();
             self.first += 1;
@@ -392,11 +392,11 @@ mod tests {
     fn session_requests_never_overtake_a_failed_one() {
         let mut batcher = batcher(1);
         let lane = Lane::new(Term(1));
-        let mut answers = Vec::new();
+        let mut responses = Vec::new();
         for id in 1..=3 {
             let (request, answer) = request(&[command(id, false)]);
             batcher.push(Request { lane: Some(lane.clone()), ..request });
-            answers.push(answer);
+            responses.push(answer);
         }
         let (bytes, lost) = batcher.next_proposal(Timestamp(9), (Term(1), TICKET), true);
         assert_eq!(ids(&bytes), [1]);
@@ -404,7 +404,7 @@ mod tests {
         let (bytes, _) = batcher.next_proposal(Timestamp(9), (Term(1), TICKET), true);
         assert!(ids(&bytes).is_empty(), "requests after a failed request must fail too");
         assert!(!batcher.has_commands());
-        assert!(answers.iter_mut().all(|answer| matches!(answer.try_recv(), Ok(Err(_)))));
+        assert!(responses.iter_mut().all(|answer| matches!(answer.try_recv(), Ok(Err(_)))));
     }
 
     #[test]

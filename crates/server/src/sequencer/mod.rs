@@ -66,10 +66,10 @@ pub struct PendingOutcome {
 impl PendingOutcome {
     /// Returns a future that fails immediately, for a request that was not queued.
     #[must_use]
-    pub fn refused(refusal: ApiError) -> Self {
+    pub fn refused(api_error: ApiError) -> Self {
         let (reply, answer) = oneshot::channel();
         // Cannot fail: the receiver is stored on the next line.
-        let _ = reply.send(Err(refusal));
+        let _ = reply.send(Err(api_error));
         Self { answer, counted: None }
     }
 }
@@ -308,7 +308,7 @@ impl SequencerTask {
         }
         let ticket = self.ticket;
         self.ticket.number += 1;
-        let (bytes, shares) = self.batcher.next_proposal(self.time, (term, ticket), self.names_callers());
+        let (bytes, shares) = self.batcher.next_proposal(self.time, (term, ticket), self.records_callers());
         match self.replica.propose(bytes.into()) {
             Ok(pending) => self.in_flight.push_back(InFlightProposal { pending, shares, ticket }),
             Err(error) => {
@@ -319,8 +319,8 @@ impl SequencerTask {
     }
 
     /// Returns whether the feature level lets proposals record their senders, so that every member can decode them.
-    fn names_callers(&self) -> bool {
-        self.principals.measure().level >= CALLERS_SINCE
+    fn records_callers(&self) -> bool {
+        self.principals.access_policy().level >= CALLERS_SINCE
     }
 
     fn check_leadership(&mut self) {
@@ -335,8 +335,8 @@ impl SequencerTask {
         while let Ok(request) = self.queue.try_recv() {
             self.batcher.push(request);
         }
-        let refusal = not_serving(self.leadership.borrow().leader.as_ref(), self.me);
-        self.batcher.refuse_unproposed(&refusal);
+        let api_error = not_serving(self.leadership.borrow().leader.as_ref(), self.me);
+        self.batcher.refuse_unproposed(&api_error);
     }
 
     /// Returns the ledger's next deadline, unless an in-flight proposal covers it. If that proposal is refused, the

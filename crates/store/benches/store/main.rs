@@ -63,7 +63,7 @@ fn rounds<T>(commands: u64, new: impl Fn() -> T, mut work: impl FnMut(&mut T, us
         let mut made = new();
         let count = left.min(AHEAD);
         let begin = Instant::now();
-        (0..count).for_each(|place| work(&mut made, place));
+        (0..count).for_each(|nth| work(&mut made, nth));
         spent += begin.elapsed();
         left -= count;
     }
@@ -76,8 +76,8 @@ fn journal(criterion: &mut Criterion) {
     let mut group = criterion.benchmark_group("journal");
     group.throughput(Throughput::Elements(1));
     group.bench_function("append a transfer, pack it and write it", |bencher| {
-        let append = |journal: &mut Journaling, place: usize| {
-            journal.append(&transfers[place]);
+        let append = |journal: &mut Journaling, nth: usize| {
+            journal.append(&transfers[nth]);
             journal.write_out();
         };
         bencher.iter_custom(|commands| rounds(commands, new, append));
@@ -90,12 +90,12 @@ fn index(criterion: &mut Criterion) {
     let mut group = criterion.benchmark_group("index");
     group.throughput(Throughput::Elements(1));
     group.bench_function("note a transfer", |bencher| {
-        let note = |index: &mut Index, place: usize| index.note(&transfers[place]);
+        let note = |index: &mut Index, nth: usize| index.note(&transfers[nth]);
         bencher.iter_custom(|commands| rounds(commands, new, note));
     });
     group.bench_function("note a transfer, write it and merge it", |bencher| {
-        let note = |index: &mut Index, place: usize| {
-            index.note(&transfers[place]);
+        let note = |index: &mut Index, nth: usize| {
+            index.note(&transfers[nth]);
             index.write();
         };
         bencher.iter_custom(|commands| rounds(commands, new, note));
@@ -125,7 +125,7 @@ fn engine(criterion: &mut Criterion) {
     let mut group = criterion.benchmark_group("engine");
     group.throughput(Throughput::Elements(1));
     group.bench_function("apply a transfer", |bencher| {
-        let apply = |node: &mut Node, place: usize| node.apply(&transfers[place]);
+        let apply = |node: &mut Node, nth: usize| node.apply(&transfers[nth]);
         bencher.iter_custom(|commands| rounds(commands, || Node::after(&opening), apply));
     });
     let directory = LazyCell::new(|| Node::after(opening.iter().chain(&transfers)).close());

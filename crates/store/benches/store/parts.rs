@@ -142,13 +142,13 @@ impl Index {
 
     /// Indexes the effects of a proposal.
     pub fn note(&mut self, applied: &Applied) {
-        let mut past = self.writer.past();
+        let mut index_guard = self.writer.index_guard();
         for record in applied.effects.records() {
             if let Some(Origin { key, fingerprint, .. }) = record.origin {
-                past.remember(key, HistoryEntry { fingerprint, sequence: record.sequence });
+                index_guard.remember(key, HistoryEntry { fingerprint, sequence: record.sequence });
             }
         }
-        self.full.extend(past.note(&applied.effects));
+        self.full.extend(index_guard.note(&applied.effects));
     }
 
     /// Writes the full memtables and runs all due merges.
@@ -161,9 +161,9 @@ impl Index {
 
     /// Looks up a command in the same way as the ledger.
     pub fn find(&mut self, key: &CommandKey) -> Option<HistoryEntry> {
-        let mut past = self.writer.past();
-        let found = past.find(key);
-        past.check().expect("readable");
+        let mut index_guard = self.writer.index_guard();
+        let found = index_guard.find(key);
+        index_guard.check().expect("readable");
         found
     }
 }

@@ -7,21 +7,21 @@ use super::vault::{MANIFESTS, Vault};
 use crate::identity::ClusterId;
 
 /// Returns the complete backups in a vault, optionally only those of one cluster, and an error for each invalid
-/// manifest and each missing parent manifest. Manifests in `known` are not read again, because manifests are immutable.
+/// manifest and each missing parent manifest. Manifests in `cached` are not read again, because manifests are immutable.
 ///
 /// # Errors
 /// Returns [`BackupError::Target`], or [`BackupError::Key`] if no manifest can be decrypted.
 pub fn read_catalogue(
     vault: &dyn Vault,
     cluster: Option<ClusterId>,
-    known: &Catalogue,
+    cached: &Catalogue,
 ) -> Result<(Catalogue, Vec<BackupError>), BackupError> {
     let (mut backups, mut problems) = (Vec::new(), Vec::new());
     let mut read = 0;
     let all = vault.list(MANIFESTS)?;
     for listed in &all {
         let id = listed.name.strip_prefix(MANIFESTS).and_then(|rest| rest.strip_prefix('/')).unwrap_or_default();
-        let manifest = match known.find(id) {
+        let manifest = match cached.find(id) {
             Some(manifest) => Ok(manifest.clone()),
             None => match vault.get(&listed.name) {
                 // The manifest was deleted after the listing.

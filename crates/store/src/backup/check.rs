@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 
 use super::BackupError;
 use super::control::Control;
-use super::manifest::{Holds, Manifest, Mark, Part};
+use super::manifest::{Manifest, Mark, Part, PartKind};
 use super::part::{Entries, Records, blame, fetch};
 use super::plan::{Catalogue, Goal, Plan};
 use super::restore::{RestoreOptions, restore, restore_without_state};
@@ -45,7 +45,7 @@ const RESTORED_BYTES_PER_BYTE: u64 = 2;
 #[derive(Debug, Clone, Copy)]
 pub struct Scratch<'a> {
     /// The scratch directory, which is always removed afterwards.
-    pub folder: &'a Path,
+    pub scratch_dir: &'a Path,
     /// The disk that holds the directory.
     pub disk: &'a Disk,
     /// A state with a larger estimated size in bytes is not built in memory. The log is then not replayed, but only
@@ -135,7 +135,7 @@ struct OpenPart {
 
 impl<'a> ImageParts<'a> {
     fn new(vault: &'a dyn Vault, manifest: &'a Manifest, control: &'a Control) -> Self {
-        let parts: Vec<&Part> = manifest.parts_of(Holds::Image).collect();
+        let parts: Vec<&Part> = manifest.parts_of(PartKind::Image).collect();
         let len = parts.iter().map(|part| part.bytes).sum();
         let name = PathBuf::from(format!("the image of backup {}", manifest.id));
         Self { vault, manifest, parts, control, len, name, open: RefCell::default() }
@@ -149,7 +149,7 @@ impl<'a> ImageParts<'a> {
         })?;
         self.control.check()?;
         let bytes = fetch(self.vault, self.manifest, part)?;
-        self.control.moved(bytes.len() as u64);
+        self.control.record_transfer(bytes.len() as u64);
         Ok((part.first, bytes))
     }
 }
@@ -265,36 +265,38 @@ pub fn trial(
     scratch: Scratch<'_>,
     control: &Control,
 ) -> Result<bool, BackupError> {
-    let Scratch { folder, disk, state_bytes_max } = scratch;
-    if disk.exists(folder)? {
-        disk.remove_dir_all(folder)?;
+    let Scratch { scratch_dir, disk, state_bytes_max } = scratch;
+    if disk.exists(scratch_dir)? {
+        disk.remove_dir_all(scratch_dir)?;
     }
     let plan = catalogue.plan(&Goal::Backup(id.to_owned()))?;
     let options = RestoreOptions { disk: disk.clone(), cluster: ClusterId::random() };
     let applies = state_bytes(&plan) <= state_bytes_max;
-    check_room(&plan, applies, folder, disk)?;
+    check_room(&plan, applies, scratch_dir, disk)?;
     let restored = match applies {
-        true => restore(vault, &plan, folder, &options, control).map(drop),
-        false => restore_without_state(vault, &plan, folder, &options, control),
+        true => restore(vault, &plan, scratch_dir, &options, control).map(drop),
+        false => restore_without_state(vault, &plan, scratch_dir, &options, control),
     };
-    let removed = if disk.exists(folder)? { disk.remove_dir_all(folder) } else { Ok(()) };
+    let removed = if disk.exists(scratch_dir)? { disk.remove_dir_all(scratch_dir) } else { Ok(()) };
     restored?;
     removed?;
     Ok(applies)
 }
 
 /// Returns an error if the test restore could fill the disk, which the node itself needs.
-fn check_room(plan: &Plan<'_>, applies: bool, folder: &Path, disk: &Disk) -> Result<(), BackupError> {
+fn check_room(plan: &Plan<'_>, applies: bool, scratch_dir: &Path, disk: &Disk) -> Result<(), BackupError> {
     let bytes = |manifest: &Manifest| {
-        let written = manifest.parts.iter().filter(|part| applies || part.holds != Holds::Log);
+        let written = manifest.parts.iter().filter(|part| applies || part.holds != PartKind::Log);
         written.map(|part| part.bytes).sum::<u64>()
     };
     let manifests = plan.image.iter().chain(&plan.journal).chain(&plan.log).chain(&plan.records);
     let each: BTreeMap<&str, u64> = manifests.map(|manifest| (manifest.id.as_str(), bytes(manifest))).collect();
     let needed = each.values().sum::<u64>().saturating_mul(RESTORED_BYTES_PER_BYTE);
-    let parent = folder.parent().unwrap_or(folder);
+    let parent = scratch_dir.parent().unwrap_or(scratch_dir);
     if disk.free_bytes(parent)? < needed {
-        return Err(StoreError::Full { what: "test-restore a backup in", path: folder.to_owned(), at: None }.into());
+        return Err(
+            StoreError::Full { what: "test-restore a backup in", path: scratch_dir.to_owned(), at: None }.into()
+        );
     }
     Ok(())
 }
@@ -304,7 +306,7 @@ fn state_bytes(plan: &Plan<'_>) -> u64 {
     match plan.image.and_then(|manifest| manifest.image.as_ref()) {
         Some(image) => image.records.saturating_mul(STATE_BYTES_PER_RECORD),
         None => {
-            let parts = plan.log.iter().flat_map(|manifest| manifest.parts_of(Holds::Log));
+            let parts = plan.log.iter().flat_map(|manifest| manifest.parts_of(PartKind::Log));
             parts.map(|part| part.bytes).sum::<u64>().saturating_mul(STATE_BYTES_PER_LOG_BYTE)
         }
     }
@@ -314,7 +316,7 @@ fn state_bytes(plan: &Plan<'_>) -> u64 {
 #[derive(Debug)]
 pub struct Survey {
     /// The backups with corrupt or missing parts.
-    pub damaged: Vec<(String, BackupError)>,
+    pub corrupt_backups: Vec<(String, BackupError)>,
     /// The newest point that can be restored without them.
     pub newest: Option<Mark>,
 }
@@ -324,14 +326,16 @@ pub struct Survey {
 /// # Errors
 /// Returns operational errors such as [`BackupError::Target`]. Corruption is reported in the result instead.
 pub fn survey(vault: &dyn Vault, catalogue: &Catalogue, control: &Control) -> Result<Survey, BackupError> {
-    let mut damaged = Vec::new();
+    let mut corrupt_backups = Vec::new();
     for manifest in &catalogue.backups {
         match check_parts(vault, manifest, control) {
             Ok(()) => {}
-            Err(error) if error.is_corruption() => damaged.push((manifest.id.clone(), error)),
+            Err(error) if error.is_corruption() => corrupt_backups.push((manifest.id.clone(), error)),
             Err(error) => return Err(error),
         }
     }
-    let newest = catalogue.sound(|id| damaged.iter().any(|(damaged, _)| damaged == id)).newest_restorable();
-    Ok(Survey { damaged, newest })
+    let newest = catalogue
+        .restorable(|id| corrupt_backups.iter().any(|(corrupt_backups, _)| corrupt_backups == id))
+        .newest_restorable();
+    Ok(Survey { corrupt_backups, newest })
 }

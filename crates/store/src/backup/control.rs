@@ -13,7 +13,7 @@ const SLEEP_STEP: Duration = Duration::from_millis(50);
 pub struct Control {
     stop: AtomicBool,
     bytes: AtomicU64,
-    hurry: AtomicBool,
+    unthrottled: AtomicBool,
     /// The rate limit in bytes per second. Zero means unlimited.
     bytes_per_second_max: u64,
 }
@@ -21,7 +21,7 @@ pub struct Control {
 impl Control {
     /// Creates a control with a rate limit in bytes per second. Zero means unlimited.
     #[must_use]
-    pub fn paced(bytes_per_second_max: u64) -> Self {
+    pub fn with_rate_limit(bytes_per_second_max: u64) -> Self {
         Self { bytes_per_second_max, ..Self::default() }
     }
 
@@ -31,8 +31,8 @@ impl Control {
     }
 
     /// Suspends or restores the rate limit.
-    pub fn hurry(&self, hurry: bool) {
-        self.hurry.store(hurry, Ordering::Relaxed);
+    pub fn unthrottled(&self, unthrottled: bool) {
+        self.unthrottled.store(unthrottled, Ordering::Relaxed);
     }
 
     /// Returns the number of bytes transferred so far.
@@ -46,12 +46,12 @@ impl Control {
     }
 
     /// Records transferred bytes and sleeps as the rate limit requires.
-    pub(super) fn moved(&self, bytes: u64) {
+    pub(super) fn record_transfer(&self, bytes: u64) {
         self.bytes.fetch_add(bytes, Ordering::Relaxed);
         if let Some(nanos) = (u128::from(bytes) * 1_000_000_000).checked_div(u128::from(self.bytes_per_second_max)) {
             let mut left = Duration::from_nanos(u64::try_from(nanos).unwrap_or(u64::MAX));
-            // Sleep in short steps, to react to `stop` and `hurry`.
-            let interrupted = || self.stop.load(Ordering::Relaxed) || self.hurry.load(Ordering::Relaxed);
+            // Sleep in short steps, to react to `stop` and `unthrottled`.
+            let interrupted = || self.stop.load(Ordering::Relaxed) || self.unthrottled.load(Ordering::Relaxed);
             while !left.is_zero() && !interrupted() {
                 let step = left.min(SLEEP_STEP);
                 std::thread::sleep(step);

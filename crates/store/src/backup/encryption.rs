@@ -70,8 +70,8 @@ impl EncryptionKey {
             return Err(wrong());
         }
         let mut bytes = [0; KEY_BYTES];
-        for (place, byte) in bytes.iter_mut().enumerate() {
-            *byte = u8::from_str_radix(&digits[2 * place..2 * place + 2], 16).map_err(|_| wrong())?;
+        for (nth, byte) in bytes.iter_mut().enumerate() {
+            *byte = u8::from_str_radix(&digits[2 * nth..2 * nth + 2], 16).map_err(|_| wrong())?;
         }
         Ok(Self::new(bytes))
     }
@@ -116,17 +116,18 @@ impl EncryptedVault {
     }
 
     /// Returns the associated data for an object.
-    fn bound(&self, name: &str) -> Vec<u8> {
+    fn associated_data(&self, name: &str) -> Vec<u8> {
         [&MAGIC[..], &self.key.id, name.as_bytes()].concat()
     }
 
     fn open(&self, name: &str, bytes: &[u8]) -> Result<Bytes, BackupError> {
-        let damaged = |reason: &str| BackupError::Corrupt { part: name.to_owned(), reason: reason.to_owned() };
-        let (head, content) = bytes.split_at_checked(HEAD_BYTES).ok_or_else(|| damaged("the object is truncated"))?;
+        let corruption_error = |reason: &str| BackupError::Corrupt { part: name.to_owned(), reason: reason.to_owned() };
+        let (head, content) =
+            bytes.split_at_checked(HEAD_BYTES).ok_or_else(|| corruption_error("the object is truncated"))?;
         let (magic, head) = head.split_at(MAGIC.len());
         let (id, nonce) = head.split_at(KEY_ID_BYTES);
         if magic != MAGIC {
-            return Err(damaged("the object is not encrypted, but a key was given"));
+            return Err(corruption_error("the object is not encrypted, but a key was given"));
         }
         if id != self.key.id {
             let (old, new) = (hex(id), self.key.id());
@@ -135,24 +136,24 @@ impl EncryptedVault {
             );
             return Err(BackupError::Key { reason });
         }
-        let nonce = XNonce::try_from(nonce).map_err(|_| damaged("the object is truncated"))?;
-        let payload = Payload { msg: content, aad: &self.bound(name) };
+        let nonce = XNonce::try_from(nonce).map_err(|_| corruption_error("the object is truncated"))?;
+        let payload = Payload { msg: content, aad: &self.associated_data(name) };
         let opened = self.key.cipher().decrypt(&nonce, payload);
-        opened.map(Bytes::from).map_err(|_| damaged("decryption failed: authentication tag mismatch"))
+        opened.map(Bytes::from).map_err(|_| corruption_error("decryption failed: authentication tag mismatch"))
     }
 }
 
 impl Vault for EncryptedVault {
     fn put(&self, name: &str, bytes: Bytes) -> Result<(), BackupError> {
         let nonce = XNonce::generate();
-        let payload = Payload { msg: &bytes, aad: &self.bound(name) };
+        let payload = Payload { msg: &bytes, aad: &self.associated_data(name) };
         let content = self.key.cipher().encrypt(&nonce, payload).map_err(|_| BackupError::Target {
             what: "encrypt",
             name: name.to_owned(),
             reason: format!("{} bytes exceed the cipher's limit", bytes.len()),
         })?;
-        let sealed = [&MAGIC[..], &self.key.id, &nonce, &content].concat();
-        self.below.put(name, sealed.into())
+        let encrypted = [&MAGIC[..], &self.key.id, &nonce, &content].concat();
+        self.below.put(name, encrypted.into())
     }
 
     fn get(&self, name: &str) -> Result<Option<Bytes>, BackupError> {
@@ -189,27 +190,27 @@ mod tests {
     #[test]
     fn decryption_requires_the_right_key_and_name() {
         let below = Arc::new(MemoryVault::default());
-        let sealed = EncryptedVault::new(below.clone(), EncryptionKey::generate());
+        let encrypted = EncryptedVault::new(below.clone(), EncryptionKey::generate());
         let content = Bytes::from_static(b"what is in it");
-        sealed.put("parts/a/one", content.clone()).expect("encrypted");
-        assert_eq!(sealed.get("parts/a/one").expect("opened"), Some(content));
-        assert_eq!(sealed.get("parts/a/two").expect("read"), None);
+        encrypted.put("parts/a/one", content.clone()).expect("encrypted");
+        assert_eq!(encrypted.get("parts/a/one").expect("opened"), Some(content));
+        assert_eq!(encrypted.get("parts/a/two").expect("read"), None);
         let stored = below.get("parts/a/one").expect("read").expect("exists");
         assert!(is_encrypted(&stored) && !stored.windows(4).any(|window| window == b"what"));
 
         below.put("parts/a/two", stored.clone()).expect("copied");
-        assert!(matches!(sealed.get("parts/a/two"), Err(BackupError::Corrupt { .. })), "wrong object name");
+        assert!(matches!(encrypted.get("parts/a/two"), Err(BackupError::Corrupt { .. })), "wrong object name");
         let other = EncryptedVault::new(below.clone(), EncryptionKey::generate());
         assert!(matches!(other.get("parts/a/one"), Err(BackupError::Key { .. })), "wrong key");
         for bit in 0..stored.len() * 8 {
             let mut bad = stored.to_vec();
             bad[bit / 8] ^= 1 << (bit % 8);
             below.put("parts/a/one", bad.into()).expect("written");
-            assert!(sealed.get("parts/a/one").is_err(), "bit {bit}");
+            assert!(encrypted.get("parts/a/one").is_err(), "bit {bit}");
         }
         for cut in 0..stored.len() {
             below.put("parts/a/one", stored.slice(..cut)).expect("written");
-            assert!(sealed.get("parts/a/one").is_err(), "truncated at {cut}");
+            assert!(encrypted.get("parts/a/one").is_err(), "truncated at {cut}");
         }
     }
 

@@ -23,16 +23,16 @@ pub fn without_known_corrupt(vault: &dyn Vault, all: &Catalogue, goal: &Goal) ->
     let mut rest = all.clone();
     loop {
         let Ok(plan) = rest.plan_among(all, goal) else { return Ok(all.clone()) };
-        let mut damaged = Vec::new();
+        let mut corrupt_backups = Vec::new();
         for manifest in plan.backups() {
             if Finding::load(vault, &manifest.id)?.is_some_and(|finding| finding.problem.is_some()) {
-                damaged.push(manifest.id.clone());
+                corrupt_backups.push(manifest.id.clone());
             }
         }
-        if damaged.is_empty() {
+        if corrupt_backups.is_empty() {
             return Ok(rest);
         }
-        rest = damaged.iter().fold(rest, |rest, id| rest.without(id));
+        rest = corrupt_backups.iter().fold(rest, |rest, id| rest.without(id));
     }
 }
 
@@ -60,12 +60,12 @@ pub fn restore_with_fallback(
         if !error.is_corruption() && !is_begun {
             return Err(error);
         }
-        let damaged = damaged(vault, &plan, control)?;
-        let others = damaged.iter().fold(rest.clone(), |rest, (manifest, _)| rest.without(&manifest.id));
-        if damaged.is_empty() || others.plan_among(all, goal).is_err() {
+        let corrupt_backups = corrupt_backups(vault, &plan, control)?;
+        let others = corrupt_backups.iter().fold(rest.clone(), |rest, (manifest, _)| rest.without(&manifest.id));
+        if corrupt_backups.is_empty() || others.plan_among(all, goal).is_err() {
             return Err(error);
         }
-        damaged.iter().for_each(|(_, problem)| passed(problem));
+        corrupt_backups.iter().for_each(|(_, problem)| passed(problem));
         if !is_begun {
             clear(&options.disk, dir)?;
         }
@@ -74,18 +74,18 @@ pub fn restore_with_fallback(
 }
 
 /// Returns the corrupt backups of a plan, each with its error.
-fn damaged<'a>(
+fn corrupt_backups<'a>(
     vault: &dyn Vault,
     plan: &Plan<'a>,
     control: &Control,
 ) -> Result<Vec<(&'a Manifest, BackupError)>, BackupError> {
-    let mut damaged = Vec::new();
+    let mut corrupt_backups = Vec::new();
     for manifest in plan.backups() {
         match check_parts(vault, manifest, control) {
             Ok(()) => {}
-            Err(error) if error.is_corruption() => damaged.push((manifest, error)),
+            Err(error) if error.is_corruption() => corrupt_backups.push((manifest, error)),
             Err(error) => return Err(error),
         }
     }
-    Ok(damaged)
+    Ok(corrupt_backups)
 }

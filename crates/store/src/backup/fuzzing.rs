@@ -2,8 +2,8 @@
 
 use bytes::Bytes;
 
-use super::manifest::{Holds, Manifest, Part, sample};
-use super::part::{Cutter, Entries, Entry, Records, Shipper};
+use super::manifest::{Manifest, Part, PartKind, sample};
+use super::part::{Entries, Entry, PartBuilder, PartUploader, Records};
 use super::testing::MemoryVault;
 use super::vault::Vault as _;
 use super::{BackupError, Control};
@@ -43,7 +43,7 @@ pub fn manifests() -> Vec<Vec<u8>> {
 
 /// Reads every item of a journal or log part.
 pub fn part(bytes: &[u8]) {
-    for holds in [Holds::Journal, Holds::Log] {
+    for holds in [PartKind::Journal, PartKind::Log] {
         let digest = blake3::hash(bytes).to_hex().to_string();
         let part = Part { name: "p".to_owned(), holds, first: 1, last: u64::MAX, bytes: bytes.len() as u64, digest };
         let manifest = Manifest { parts: vec![part], ..sample(ID) };
@@ -52,7 +52,7 @@ pub fn part(bytes: &[u8]) {
             return;
         }
         match holds {
-            Holds::Journal => {
+            PartKind::Journal => {
                 let mut records = Records::new(&vault, &[&manifest], Sequence(1));
                 while let Ok(Some(_)) = records.next() {}
             }
@@ -72,18 +72,18 @@ pub fn parts() -> Vec<Vec<u8>> {
         let position = Position { term: Term(1), index: LogIndex(index) };
         Entry { position, proposal: Some(proposal.into()) }.to_bytes()
     });
-    [written(Holds::Journal, records.into_iter()), written(Holds::Log, entries)]
+    [written(PartKind::Journal, records.into_iter()), written(PartKind::Log, entries)]
         .into_iter()
         .flatten()
         .flatten()
         .collect()
 }
 
-fn written(holds: Holds, items: impl Iterator<Item = Vec<u8>>) -> Result<Vec<Vec<u8>>, BackupError> {
+fn written(holds: PartKind, items: impl Iterator<Item = Vec<u8>>) -> Result<Vec<Vec<u8>>, BackupError> {
     let (vault, control) = (MemoryVault::default(), Control::default());
     let mut manifest = Manifest { parts: Vec::new(), ..sample(ID) };
-    let mut shipper = Shipper { vault: &vault, control: &control, manifest: &mut manifest };
-    let mut cutter = Cutter::new(&mut shipper, holds);
+    let mut shipper = PartUploader { vault: &vault, control: &control, manifest: &mut manifest };
+    let mut cutter = PartBuilder::new(&mut shipper, holds);
     for (item, number) in items.zip(1..) {
         cutter.push(&item, number, number)?;
     }

@@ -52,7 +52,7 @@ impl fmt::Display for Kind {
 /// The type of data in a part.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
-pub enum Holds {
+pub enum PartKind {
     /// A byte range of the image, which is a snapshot file. The part's range is in bytes.
     Image,
     /// Journal records. The part's range is in event sequences.
@@ -61,10 +61,10 @@ pub enum Holds {
     Log,
 }
 
-impl Holds {
+impl PartKind {
     /// Returns the name prefix of parts of this type.
     #[must_use]
-    pub fn word(self) -> &'static str {
+    pub fn name_prefix(self) -> &'static str {
         match self {
             Self::Image => "image",
             Self::Journal => "journal",
@@ -80,7 +80,7 @@ pub struct Part {
     /// The part's name within the backup.
     pub name: String,
     /// The type of data.
-    pub holds: Holds,
+    pub holds: PartKind,
     /// The first byte offset, event or entry in the part.
     pub first: u64,
     /// The last byte offset, event or entry in the part.
@@ -108,8 +108,8 @@ impl From<Position> for LogPosition {
 }
 
 impl From<LogPosition> for Position {
-    fn from(place: LogPosition) -> Self {
-        Self { term: Term(place.term), index: LogIndex(place.index) }
+    fn from(position: LogPosition) -> Self {
+        Self { term: Term(position.term), index: LogIndex(position.index) }
     }
 }
 
@@ -263,7 +263,7 @@ impl Manifest {
     /// Returns the time up to which the backup is complete, even if no event occurred that late. The id contains the
     /// time of the request, and the end was chosen afterwards to include everything committed by then.
     #[must_use]
-    pub fn quiet_until(&self) -> Timestamp {
+    pub fn complete_until(&self) -> Timestamp {
         let requested_ms = super::begun_ms(&self.id).unwrap_or(0).saturating_sub(IN_FLIGHT_MS);
         Timestamp(requested_ms.saturating_mul(1_000_000)).max(self.end.time())
     }
@@ -281,7 +281,7 @@ impl Manifest {
     }
 
     /// Returns the parts of one type, in order.
-    pub fn parts_of(&self, holds: Holds) -> impl Iterator<Item = &Part> {
+    pub fn parts_of(&self, holds: PartKind) -> impl Iterator<Item = &Part> {
         self.parts.iter().filter(move |part| part.holds == holds)
     }
 
@@ -304,24 +304,25 @@ impl Manifest {
     /// Returns [`BackupError::Corrupt`], [`BackupError::OtherFormat`], or [`BackupError::Key`] if it is still
     /// encrypted.
     pub fn decode(object: &str, bytes: &[u8]) -> Result<Self, BackupError> {
-        let damaged = |reason: &str| BackupError::Corrupt { part: object.to_owned(), reason: reason.to_owned() };
+        let corruption_error =
+            |reason: &str| BackupError::Corrupt { part: object.to_owned(), reason: reason.to_owned() };
         if is_encrypted(bytes) {
             return Err(BackupError::Key { reason: format!("{object} is encrypted, but no key was given") });
         }
-        let text = std::str::from_utf8(bytes).map_err(|_| damaged("invalid UTF-8"))?;
-        let (mark, rest) = text.split_once('\n').ok_or_else(|| damaged("the manifest is truncated"))?;
+        let text = std::str::from_utf8(bytes).map_err(|_| corruption_error("invalid UTF-8"))?;
+        let (mark, rest) = text.split_once('\n').ok_or_else(|| corruption_error("the manifest is truncated"))?;
         let format = mark.strip_prefix(MARK).and_then(|rest| rest.strip_prefix(' ')).and_then(|rest| rest.parse().ok());
-        let found: u32 = format.ok_or_else(|| damaged("not a manifest"))?;
+        let found: u32 = format.ok_or_else(|| corruption_error("not a manifest"))?;
         if found != FORMAT {
             return Err(BackupError::OtherFormat { part: object.to_owned(), found, known: FORMAT });
         }
-        let (digest, rest) = rest.split_once('\n').ok_or_else(|| damaged("the manifest is truncated"))?;
-        let json = rest.strip_suffix('\n').ok_or_else(|| damaged("the manifest is truncated"))?;
+        let (digest, rest) = rest.split_once('\n').ok_or_else(|| corruption_error("the manifest is truncated"))?;
+        let json = rest.strip_suffix('\n').ok_or_else(|| corruption_error("the manifest is truncated"))?;
         if digest != blake3::hash(json.as_bytes()).to_hex().as_str() {
-            return Err(damaged("digest mismatch"));
+            return Err(corruption_error("digest mismatch"));
         }
-        let manifest: Self = serde_json::from_str(json).map_err(|error| damaged(&error.to_string()))?;
-        manifest.check(object).map_err(|reason| damaged(&reason))?;
+        let manifest: Self = serde_json::from_str(json).map_err(|error| corruption_error(&error.to_string()))?;
+        manifest.check(object).map_err(|reason| corruption_error(&reason))?;
         Ok(manifest)
     }
 
@@ -386,7 +387,7 @@ pub fn sample(id: &str) -> Manifest {
         chain: None,
         parts: vec![Part {
             name: "log-000001".to_owned(),
-            holds: Holds::Log,
+            holds: PartKind::Log,
             first: 0,
             last: 9,
             bytes: 100,

@@ -9,7 +9,7 @@ use std::path::PathBuf;
 use bytes::Bytes;
 
 use super::control::Control;
-use super::manifest::{Holds, Manifest, Part};
+use super::manifest::{Manifest, Part, PartKind};
 use super::vault::Vault;
 use super::{BackupError, PART_BYTES};
 use crate::Position;
@@ -77,11 +77,11 @@ record! {
 }
 
 impl Header {
-    fn new(holds: Holds, first: u64) -> Self {
+    fn new(holds: PartKind, first: u64) -> Self {
         let holds = match holds {
-            Holds::Image => 1,
-            Holds::Journal => 2,
-            Holds::Log => 3,
+            PartKind::Image => 1,
+            PartKind::Journal => 2,
+            PartKind::Log => 3,
         };
         Self { format: FORMAT, holds, first }
     }
@@ -89,19 +89,19 @@ impl Header {
 
 /// Uploads the parts of one backup to the vault and records them in the manifest.
 #[derive(Debug)]
-pub(super) struct Shipper<'a> {
+pub(super) struct PartUploader<'a> {
     pub vault: &'a dyn Vault,
     pub control: &'a Control,
     /// The manifest under construction. Its id must already be set.
     pub manifest: &'a mut Manifest,
 }
 
-impl Shipper<'_> {
+impl PartUploader<'_> {
     /// Writes one part.
-    pub fn ship(&mut self, holds: Holds, first: u64, last: u64, bytes: Bytes) -> Result<(), BackupError> {
+    pub fn ship(&mut self, holds: PartKind, first: u64, last: u64, bytes: Bytes) -> Result<(), BackupError> {
         let number = self.manifest.parts_of(holds).count() + 1;
         let part = Part {
-            name: format!("{}-{number:06}", holds.word()),
+            name: format!("{}-{number:06}", holds.name_prefix()),
             holds,
             first,
             last,
@@ -110,24 +110,24 @@ impl Shipper<'_> {
         };
         self.control.check()?;
         self.vault.put(&self.manifest.part_object(&part), bytes)?;
-        self.control.moved(part.bytes);
+        self.control.record_transfer(part.bytes);
         self.manifest.parts.push(part);
         Ok(())
     }
 }
 
 /// Buffers items and uploads a part whenever one is full.
-pub(super) struct Cutter<'a, 'b> {
-    shipper: &'a mut Shipper<'b>,
-    holds: Holds,
+pub(super) struct PartBuilder<'a, 'b> {
+    shipper: &'a mut PartUploader<'b>,
+    holds: PartKind,
     open: Option<Writer<Buffer>>,
     raw: Vec<u8>,
     first: u64,
     last: u64,
 }
 
-impl<'a, 'b> Cutter<'a, 'b> {
-    pub fn new(shipper: &'a mut Shipper<'b>, holds: Holds) -> Self {
+impl<'a, 'b> PartBuilder<'a, 'b> {
+    pub fn new(shipper: &'a mut PartUploader<'b>, holds: PartKind) -> Self {
         Self { shipper, holds, open: None, raw: Vec::with_capacity(2 * CHUNK_BYTES), first: 0, last: 0 }
     }
 
@@ -188,12 +188,16 @@ pub(super) fn fetch(vault: &dyn Vault, manifest: &Manifest, part: &Part) -> Resu
         found => found?,
     };
     let Some(bytes) = bytes else { return Err(BackupError::Missing { part: object }) };
-    let damaged = |reason: String| Err(BackupError::Corrupt { part: object.clone(), reason });
+    let corruption_error = |reason: String| Err(BackupError::Corrupt { part: object.clone(), reason });
     if bytes.len() as u64 != part.bytes {
-        return damaged(format!("the part has {} bytes, but the manifest specifies {}", bytes.len(), part.bytes));
+        return corruption_error(format!(
+            "the part has {} bytes, but the manifest specifies {}",
+            bytes.len(),
+            part.bytes
+        ));
     }
     if blake3::hash(&bytes).to_hex().as_str() != part.digest {
-        return damaged("the digest does not match the manifest".to_owned());
+        return corruption_error("the digest does not match the manifest".to_owned());
     }
     Ok(bytes)
 }
@@ -226,18 +230,19 @@ impl Items {
         let opened = Chunks::open(source, MAGIC, CHUNK_BYTES_MAX, "backup part");
         let (header, chunks) = opened.map_err(|error| blame(&object, error))?;
         let items = Self { object, chunks, raw: Bytes::new() };
-        let format = u32::decode(&mut Reader::new(&header)).map_err(|error| items.damaged(&error.to_string()))?;
+        let format =
+            u32::decode(&mut Reader::new(&header)).map_err(|error| items.corruption_error(&error.to_string()))?;
         if format != FORMAT {
             return Err(BackupError::OtherFormat { part: items.object, found: format, known: FORMAT });
         }
-        let header = Header::from_bytes(&header).map_err(|error| items.damaged(&error.to_string()))?;
+        let header = Header::from_bytes(&header).map_err(|error| items.corruption_error(&error.to_string()))?;
         if header != Header::new(part.holds, part.first) {
-            return Err(items.damaged("the header belongs to another part"));
+            return Err(items.corruption_error("the header belongs to another part"));
         }
         Ok(items)
     }
 
-    fn damaged(&self, reason: &str) -> BackupError {
+    fn corruption_error(&self, reason: &str) -> BackupError {
         BackupError::Corrupt { part: self.object.clone(), reason: reason.to_owned() }
     }
 
@@ -249,10 +254,10 @@ impl Items {
             }
         }
         let mut input = Reader::new(&self.raw);
-        let len = u32::decode(&mut input).map_err(|error| self.damaged(&error.to_string()))? as usize;
+        let len = u32::decode(&mut input).map_err(|error| self.corruption_error(&error.to_string()))? as usize;
         let start = self.raw.len() - input.remaining().len();
         if input.remaining().len() < len {
-            return Err(self.damaged("truncated item"));
+            return Err(self.corruption_error("truncated item"));
         }
         let item = self.raw.slice(start..start + len);
         self.raw = self.raw.slice(start + len..);
@@ -271,7 +276,7 @@ struct Pieces<'a> {
 
 impl<'a> Pieces<'a> {
     /// Creates a reader that skips the parts that end before `first`.
-    fn new(vault: &'a dyn Vault, manifests: &[&'a Manifest], holds: Holds, first: u64) -> Self {
+    fn new(vault: &'a dyn Vault, manifests: &[&'a Manifest], holds: PartKind, first: u64) -> Self {
         let parts = manifests.iter().flat_map(|manifest| manifest.parts_of(holds).map(|part| (*manifest, part)));
         let parts: Vec<_> = parts.filter(|(_, part)| part.last >= first).collect();
         Self { vault, parts: parts.into_iter(), open: None, object: String::new() }
@@ -292,7 +297,7 @@ impl<'a> Pieces<'a> {
         }
     }
 
-    fn damaged(&self, reason: String) -> BackupError {
+    fn corruption_error(&self, reason: String) -> BackupError {
         BackupError::Corrupt { part: self.object.clone(), reason }
     }
 }
@@ -314,22 +319,22 @@ pub(super) struct Records<'a> {
 impl<'a> Records<'a> {
     /// Starts at the record whose first event is `first`.
     pub fn new(vault: &'a dyn Vault, manifests: &[&'a Manifest], first: Sequence) -> Self {
-        let pieces = Pieces::new(vault, manifests, Holds::Journal, first.0);
+        let pieces = Pieces::new(vault, manifests, PartKind::Journal, first.0);
         Self { pieces, next: first, peeked: None }
     }
 
     /// Starts at the beginning of the part that contains the event `wanted`.
     pub fn around(vault: &'a dyn Vault, manifests: &[&'a Manifest], wanted: Sequence) -> Self {
-        let parts = manifests.iter().flat_map(|manifest| manifest.parts_of(Holds::Journal));
+        let parts = manifests.iter().flat_map(|manifest| manifest.parts_of(PartKind::Journal));
         let first = parts.filter(|part| part.last >= wanted.0).map(|part| part.first).next();
-        let pieces = Pieces::new(vault, manifests, Holds::Journal, wanted.0);
+        let pieces = Pieces::new(vault, manifests, PartKind::Journal, wanted.0);
         Self { pieces, next: first.map_or(wanted, Sequence), peeked: None }
     }
 
     /// Returns the first sequence of each part that has events at or after `first`, skipping parts that earlier ones
     /// cover.
     pub fn part_starts(manifests: &[&Manifest], first: Sequence) -> Vec<Sequence> {
-        let parts = manifests.iter().flat_map(|manifest| manifest.parts_of(Holds::Journal));
+        let parts = manifests.iter().flat_map(|manifest| manifest.parts_of(PartKind::Journal));
         let mut reached = 0;
         let begins = parts.filter(|part| part.last >= first.0).filter_map(|part| {
             let is_next = part.last > reached;
@@ -355,14 +360,15 @@ impl<'a> Records<'a> {
 
     fn read(&mut self) -> Result<Option<ArchivedRecord>, BackupError> {
         while let Some(encoded) = self.pieces.next()? {
-            let record = Record::from_bytes(&encoded).map_err(|error| self.pieces.damaged(error.to_string()))?;
+            let record =
+                Record::from_bytes(&encoded).map_err(|error| self.pieces.corruption_error(error.to_string()))?;
             // Backups may overlap: a differential backup repeats the data of the incremental backups before it.
             if record.sequence < self.next {
                 continue;
             }
             if record.sequence > self.next {
                 let reason = format!("found the record of event {}, expected {}", record.sequence, self.next);
-                return Err(self.pieces.damaged(reason));
+                return Err(self.pieces.corruption_error(reason));
             }
             self.next = record.view().last_sequence().plus(1);
             return Ok(Some(ArchivedRecord { record, encoded }));
@@ -385,19 +391,19 @@ pub(super) struct Entries<'a> {
 impl<'a> Entries<'a> {
     /// Starts at the entry `first`.
     pub fn new(vault: &'a dyn Vault, manifests: &[&'a Manifest], first: LogIndex) -> Self {
-        Self { pieces: Pieces::new(vault, manifests, Holds::Log, first.0), next: first }
+        Self { pieces: Pieces::new(vault, manifests, PartKind::Log, first.0), next: first }
     }
 
     /// Returns the next entry.
     pub fn next(&mut self) -> Result<Option<Entry>, BackupError> {
         while let Some(encoded) = self.pieces.next()? {
-            let entry = Entry::from_bytes(&encoded).map_err(|error| self.pieces.damaged(error.to_string()))?;
+            let entry = Entry::from_bytes(&encoded).map_err(|error| self.pieces.corruption_error(error.to_string()))?;
             let index = entry.position.index;
             if index < self.next {
                 continue;
             }
             if index > self.next {
-                return Err(self.pieces.damaged(format!("found entry {index}, expected {}", self.next)));
+                return Err(self.pieces.corruption_error(format!("found entry {index}, expected {}", self.next)));
             }
             self.next = LogIndex(index.0 + 1);
             return Ok(Some(entry));
@@ -420,12 +426,12 @@ mod tests {
     #[test]
     fn a_part_in_another_format_is_not_reported_as_corrupt() {
         let vault = MemoryVault::default();
-        let header = Header { format: FORMAT - 1, ..Header::new(Holds::Journal, 1) };
+        let header = Header { format: FORMAT - 1, ..Header::new(PartKind::Journal, 1) };
         let writer = Writer::begin(Buffer::default(), MAGIC, &header.to_bytes()).expect("started");
         let (buffer, _) = writer.finish().expect("finished");
         let digest = blake3::hash(&buffer.bytes).to_hex().to_string();
         let bytes = buffer.bytes.len() as u64;
-        let part = Part { name: "p".to_owned(), holds: Holds::Journal, first: 1, last: 1, bytes, digest };
+        let part = Part { name: "p".to_owned(), holds: PartKind::Journal, first: 1, last: 1, bytes, digest };
         let manifest = Manifest { parts: vec![part], ..sample("a") };
         vault.put(&manifest.part_object(&manifest.parts[0]), buffer.bytes.into()).expect("put");
         let read = Records::new(&vault, &[&manifest], Sequence(1)).next();

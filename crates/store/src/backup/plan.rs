@@ -141,11 +141,11 @@ impl Catalogue {
         Self { backups: self.backups.iter().filter(|manifest| manifest.id != id).cloned().collect() }
     }
 
-    /// Returns a copy without the backups that satisfy `damaged`, and without those that cannot be restored as a
+    /// Returns a copy without the backups that satisfy `is_corrupt`, and without those that cannot be restored as a
     /// result.
     #[must_use]
-    pub fn sound(&self, damaged: impl Fn(&str) -> bool) -> Self {
-        let whole = |manifest: &&Manifest| !damaged(&manifest.id);
+    pub fn restorable(&self, is_corrupt: impl Fn(&str) -> bool) -> Self {
+        let whole = |manifest: &&Manifest| !is_corrupt(&manifest.id);
         let rest = Self { backups: self.backups.iter().filter(whole).cloned().collect() };
         if rest.backups.len() == self.backups.len() {
             return rest;
@@ -227,7 +227,7 @@ impl Catalogue {
                     all.backups.iter().partition(|manifest| manifest.end.time() >= *time);
                 // A later event proves that a backup is complete up to this time. Without one, rely on the backup's
                 // start time.
-                let quiet = earlier.into_iter().filter(|manifest| manifest.quiet_until() >= *time);
+                let quiet = earlier.into_iter().filter(|manifest| manifest.complete_until() >= *time);
                 self.build_first_chain(later.into_iter().chain(quiet), Until::Time(*time))
             }
         }
@@ -360,8 +360,8 @@ mod tests {
         let another = catalogue.without("inc-1");
         let plan = another.plan_among(&catalogue, &Goal::Backup("inc-1".to_owned())).expect("another backup covers it");
         assert_eq!((ids(&plan.log), plan.end), (vec!["full-1".to_owned(), "diff".to_owned()], mark(20)));
-        let behind = catalogue.plan(&Goal::Time(Timestamp(5_001))).expect_err("after the end").to_string();
-        assert!(behind.contains("end before it"), "{behind}");
+        let following = catalogue.plan(&Goal::Time(Timestamp(5_001))).expect_err("after the end").to_string();
+        assert!(following.contains("end before it"), "{following}");
         assert!(Catalogue::default().plan(&Goal::Newest).is_err());
         assert!(catalogue.plan(&Goal::Backup("none".to_owned())).is_err());
     }
@@ -376,7 +376,7 @@ mod tests {
         let plan = |ms: u64| catalogue.plan(&Goal::Time(Timestamp(ms * nanos))).map(|plan| plan.until);
         assert_eq!(plan(hour + 60_000).ok(), Some(Until::Time(Timestamp((hour + 60_000) * nanos))));
         assert!(plan(2 * hour - 60_000).is_ok());
-        let behind = plan(2 * hour).expect_err("a command may have been in flight").to_string();
-        assert!(behind.contains("end before it"), "{behind}");
+        let following = plan(2 * hour).expect_err("a command may have been in flight").to_string();
+        assert!(following.contains("end before it"), "{following}");
     }
 }

@@ -10,7 +10,7 @@
 use std::path::Path;
 
 use super::control::Control;
-use super::manifest::{Holds, Manifest};
+use super::manifest::{Manifest, PartKind};
 use super::part::{ArchivedRecord, Entries, Entry, Records, blame, fetch, is_part};
 use super::plan::{Plan, Until};
 use super::vault::Vault;
@@ -140,12 +140,12 @@ pub(super) fn restore_without_state(
     let (mut next, mut sequence) = (start.next_index(), start.sequence());
     let last = plan.log.last().map_or(start, |manifest| manifest.end);
     while next < last.next_index() {
-        let damaged = |object: &str, reason: String| BackupError::Corrupt { part: object.to_owned(), reason };
+        let corruption_error = |object: &str, reason: String| BackupError::Corrupt { part: object.to_owned(), reason };
         let Some(entry) = entries.next()? else {
-            return Err(damaged(entries.object(), format!("the log ends before entry {next}")));
+            return Err(corruption_error(entries.object(), format!("the log ends before entry {next}")));
         };
         if let Some(Err(error)) = entry.proposal.as_deref().map(Proposal::from_bytes) {
-            return Err(damaged(entries.object(), format!("entry {next}: {error}")));
+            return Err(corruption_error(entries.object(), format!("entry {next}: {error}")));
         }
         while let Some(archived) = records.peek()?
             && archived.record.stamp.index <= entry.position.index
@@ -223,17 +223,17 @@ fn install_image(
     let fetched = dirs.snapshots.join(FETCHED);
     fetch_image(vault, manifest, disk, &fetched, control)?;
     let image = format!("the image of backup {}", manifest.id);
-    let damaged = |reason: &str| BackupError::Corrupt { part: image.clone(), reason: reason.to_owned() };
+    let corruption_error = |reason: &str| BackupError::Corrupt { part: image.clone(), reason: reason.to_owned() };
     // The copy drops the old cluster's membership, which does not apply to the new cluster.
     let unfinished = path.with_extension(snapshot::UNFINISHED);
-    let header = snapshot_file::transcribe(disk, &fetched, &unfinished, options.cluster);
+    let header = snapshot_file::copy_for_cluster(disk, &fetched, &unfinished, options.cluster);
     let header = header.map_err(|error| blame(&image, error))?;
     let Checkpoint { position: found, sequence, digest, .. } = header.checkpoint;
     if Some(header.cluster) != manifest.cluster() {
-        return Err(damaged("the image belongs to another cluster"));
+        return Err(corruption_error("the image belongs to another cluster"));
     }
     if found != Some(position) || sequence != facts.at.sequence() || Some(digest) != facts.digest() {
-        return Err(damaged("the image's state does not match the manifest"));
+        return Err(corruption_error("the image's state does not match the manifest"));
     }
     disk.rename(&unfinished, &path)?;
     Ok(disk.remove_file(&fetched)?)
@@ -249,7 +249,7 @@ fn fetch_image(
 ) -> Result<(), BackupError> {
     let before = disk.exists(to)?;
     let file = disk.open(to, if before { Access::Write } else { Access::Create })?;
-    for part in manifest.parts_of(Holds::Image) {
+    for part in manifest.parts_of(PartKind::Image) {
         control.check()?;
         if part.first.saturating_add(part.bytes) <= file.len()? {
             let mut there = vec![0; part.bytes as usize];
@@ -260,9 +260,9 @@ fn fetch_image(
         }
         let bytes = fetch(vault, manifest, part)?;
         file.write_at(&bytes, part.first)?;
-        control.moved(bytes.len() as u64);
+        control.record_transfer(bytes.len() as u64);
     }
-    Ok(file.set_len(manifest.parts_of(Holds::Image).map(|part| part.bytes).sum())?)
+    Ok(file.set_len(manifest.parts_of(PartKind::Image).map(|part| part.bytes).sum())?)
 }
 
 /// Writes the journal up to the image, resuming where an interrupted restore stopped.
@@ -284,7 +284,7 @@ fn write_journal(
         if journal.backlog_bytes() >= BATCH_BYTES {
             control.check()?;
             flusher.write_out()?;
-            control.moved(BATCH_BYTES as u64);
+            control.record_transfer(BATCH_BYTES as u64);
         }
     }
     let have = journal.last_sequence();
@@ -346,7 +346,7 @@ impl Run<'_> {
         let mut records = Records::new(self.vault, &self.plan.records, applied.sequence.plus(1));
         self.compare_with_manifests()?;
         let mut since_check = 0;
-        while !self.has_arrived() {
+        while !self.has_reached_goal() {
             let Some(entry) = entries.next()? else { return self.check_end(entries.object()) };
             let mut group = Vec::new();
             while let Some(archived) = records.peek()?
@@ -362,7 +362,7 @@ impl Run<'_> {
             since_check += entry.proposal.as_ref().map_or(0, bytes::Bytes::len);
             if since_check >= READ_BYTES {
                 self.control.check()?;
-                self.control.moved(since_check as u64);
+                self.control.record_transfer(since_check as u64);
                 since_check = 0;
             }
             self.apply_entry(&entry, &group, entries.object())?;
@@ -371,7 +371,7 @@ impl Run<'_> {
         Ok(())
     }
 
-    fn has_arrived(&self) -> bool {
+    fn has_reached_goal(&self) -> bool {
         let applied = self.engine.applied();
         match self.plan.until {
             Until::Entry(index) => applied.position.is_some_and(|position| position.index >= index),
@@ -462,12 +462,12 @@ pub(super) fn cut<'a>(
     last: Sequence,
     object: &str,
 ) -> Result<(Option<Vec<u8>>, &'a [ArchivedRecord]), BackupError> {
-    let Some(place) = group.iter().position(|archived| archived.record.view().last_sequence() >= last) else {
+    let Some(nth) = group.iter().position(|archived| archived.record.view().last_sequence() >= last) else {
         return Ok((None, group));
     };
-    let damaged = |reason: String| BackupError::Corrupt { part: object.to_owned(), reason };
-    let mut proposal = Proposal::from_bytes(proposal).map_err(|error| damaged(error.to_string()))?;
-    let Some(origin) = group[place].record.origin else {
+    let corruption_error = |reason: String| BackupError::Corrupt { part: object.to_owned(), reason };
+    let mut proposal = Proposal::from_bytes(proposal).map_err(|error| corruption_error(error.to_string()))?;
+    let Some(origin) = group[nth].record.origin else {
         // Expirations come before all commands of an entry.
         let ended = group.iter().take_while(|archived| archived.record.origin.is_none()).count();
         proposal.commands.clear();
@@ -476,11 +476,11 @@ pub(super) fn cut<'a>(
     let made = |command: &Command| command.key() == origin.key && command.fingerprint() == origin.fingerprint;
     let first = proposal.commands.iter().position(made);
     let first = first.ok_or_else(|| {
-        damaged(format!("no command in the log entry produced event {}", group[place].record.sequence))
+        corruption_error(format!("no command in the log entry produced event {}", group[nth].record.sequence))
     })?;
     let linked = proposal.commands[first..].iter().take_while(|command| command.linked).count();
     let kept = (first + linked + 1).min(proposal.commands.len());
-    let records = place + 1 + records_of_rest(&proposal.commands[first + 1..kept], &group[place + 1..]);
+    let records = nth + 1 + records_of_rest(&proposal.commands[first + 1..kept], &group[nth + 1..]);
     proposal.commands.truncate(kept);
     Ok((Some(proposal.to_bytes()), &group[..records]))
 }

@@ -17,7 +17,7 @@ pub const UNFINISHED_MS: u64 = 24 * 3_600_000;
 
 /// The retention policy.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Keep {
+pub struct RetentionPolicy {
     /// The number of full backups to keep, each with its dependents. At least one is always kept.
     pub full: usize,
     /// The minimum age for removal, in milliseconds.
@@ -26,7 +26,12 @@ pub struct Keep {
 
 /// Returns the expired backups in removal order: dependents before the backups that they depend on.
 #[must_use]
-pub fn expired(catalogue: &Catalogue, good: impl Fn(&Manifest) -> bool, keep: Keep, now_ms: u64) -> Vec<&Manifest> {
+pub fn expired(
+    catalogue: &Catalogue,
+    good: impl Fn(&Manifest) -> bool,
+    keep: RetentionPolicy,
+    now_ms: u64,
+) -> Vec<&Manifest> {
     let fulls = catalogue.backups.iter().rev().filter(|manifest| manifest.kind == Kind::Full && good(manifest));
     let fulls: Vec<&Manifest> = fulls.take(keep.full.max(1)).collect();
     let Some(newest) = fulls.first() else { return Vec::new() };
@@ -117,7 +122,7 @@ mod tests {
 
     fn expired_ids(good: impl Fn(&Manifest) -> bool, full: usize, days: u64, today: u64) -> Vec<String> {
         let day = 24 * 3_600_000;
-        let keep = Keep { full, ms: days * day };
+        let keep = RetentionPolicy { full, ms: days * day };
         expired(&catalogue(), good, keep, today * day).iter().map(|manifest| manifest.id.clone()).collect()
     }
 

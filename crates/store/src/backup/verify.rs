@@ -53,6 +53,6 @@ fn restore_to_temp_dir(vault: &dyn Vault, catalogue: &Catalogue, manifest: &Mani
     let temp =
         tempfile::tempdir().map_err(|error| StoreError::io("create a directory in", &std::env::temp_dir(), error))?;
     let dir = temp.path().join("trial");
-    let scratch = Scratch { folder: &dir, disk: &Disk::real(), state_bytes_max: u64::MAX };
+    let scratch = Scratch { scratch_dir: &dir, disk: &Disk::real(), state_bytes_max: u64::MAX };
     trial(vault, catalogue, &manifest.id, scratch, &Control::default()).map(drop)
 }

@@ -6,8 +6,8 @@
 //! between the image and the end is stored as log entries.
 
 use super::control::Control;
-use super::manifest::{ChainFacts, FORMAT, Holds, ImageFacts, Kind, Manifest, Mark, hex128, hex256};
-use super::part::{Cutter, Entry, Shipper};
+use super::manifest::{ChainFacts, FORMAT, ImageFacts, Kind, Manifest, Mark, PartKind, hex128, hex256};
+use super::part::{Entry, PartBuilder, PartUploader};
 use super::vault::{PARTS, Vault};
 use super::{BackupError, PART_BYTES, READ_BYTES};
 use crate::identity::{ClusterId, NodeId};
@@ -129,7 +129,7 @@ fn ship(
     control: &Control,
     (mut manifest, image): (Manifest, Option<&Outbox>),
 ) -> Result<Manifest, BackupError> {
-    let mut shipper = Shipper { vault, control, manifest: &mut manifest };
+    let mut shipper = PartUploader { vault, control, manifest: &mut manifest };
     // Upload the log first, because it may be purged while a long journal is uploaded.
     ship_log(&mut shipper, origin)?;
     if let Some(image) = image {
@@ -246,7 +246,7 @@ fn scope<'a>(
     Ok((manifest, outbox))
 }
 
-fn ship_image(shipper: &mut Shipper<'_>, outbox: &Outbox) -> Result<(), BackupError> {
+fn ship_image(shipper: &mut PartUploader<'_>, outbox: &Outbox) -> Result<(), BackupError> {
     let mut offset = 0;
     loop {
         let bytes = outbox.read_chunk(offset, PART_BYTES)?;
@@ -254,15 +254,15 @@ fn ship_image(shipper: &mut Shipper<'_>, outbox: &Outbox) -> Result<(), BackupEr
             return Ok(());
         }
         let next = offset + bytes.len() as u64;
-        shipper.ship(Holds::Image, offset, next - 1, bytes)?;
+        shipper.ship(PartKind::Image, offset, next - 1, bytes)?;
         offset = next;
     }
 }
 
-fn ship_journal(shipper: &mut Shipper<'_>, origin: &Origin<'_>) -> Result<(), BackupError> {
+fn ship_journal(shipper: &mut PartUploader<'_>, origin: &Origin<'_>) -> Result<(), BackupError> {
     let (after, end) = (Sequence(shipper.manifest.journal_after), shipper.manifest.end.sequence());
     let mut next = after.plus(1);
-    let mut cutter = Cutter::new(shipper, Holds::Journal);
+    let mut cutter = PartBuilder::new(shipper, PartKind::Journal);
     while next <= end {
         let shipped = origin.journal.read_encoded(next, end, READ_BYTES)?;
         let mut input = Reader::new(&shipped);
@@ -291,10 +291,10 @@ fn chain(journal: &JournalReader, end: Sequence) -> Result<Option<ChainFacts>, B
     Ok(Some(ChainFacts { sequence: sequence.0, digest: hex256(&digest) }))
 }
 
-fn ship_log(shipper: &mut Shipper<'_>, origin: &Origin<'_>) -> Result<(), BackupError> {
+fn ship_log(shipper: &mut PartUploader<'_>, origin: &Origin<'_>) -> Result<(), BackupError> {
     let end = shipper.manifest.end.next_index();
     let mut next = shipper.manifest.log_after.next_index();
-    let mut cutter = Cutter::new(shipper, Holds::Log);
+    let mut cutter = PartBuilder::new(shipper, PartKind::Log);
     let mut bytes = Vec::new();
     while next < end {
         let entries = origin.log.read(next, end, READ_BYTES)?;

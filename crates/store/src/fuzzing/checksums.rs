@@ -17,8 +17,8 @@ fn word(bytes: &[u8], at: usize) -> Option<usize> {
 }
 
 fn put(bytes: &mut [u8], at: usize, word: u32) {
-    if let Some(place) = bytes.get_mut(at..at + WORD) {
-        place.copy_from_slice(&word.to_le_bytes());
+    if let Some(field) = bytes.get_mut(at..at + WORD) {
+        field.copy_from_slice(&word.to_le_bytes());
     }
 }
 
@@ -81,14 +81,14 @@ fn journal_sections(bytes: &mut [u8], begin: usize, end: usize, digest: &[u8]) {
     const STORED_LEN_AT: usize = 12;
     const CHECKSUM_AT: usize = 16;
     let Some(count) = word(bytes, begin + COUNT_AT).filter(|_| end <= bytes.len()) else { return };
-    let Some(behind) = count.checked_mul(SECTION).map(|table| begin + TABLE_HEADER + table) else { return };
-    let mut at = behind;
-    for entry in (begin + TABLE_HEADER..behind.min(end)).step_by(SECTION) {
+    let Some(following) = count.checked_mul(SECTION).map(|table| begin + TABLE_HEADER + table) else { return };
+    let mut at = following;
+    for entry in (begin + TABLE_HEADER..following.min(end)).step_by(SECTION) {
         let next = at.saturating_add(word(bytes, entry + STORED_LEN_AT).unwrap_or_default());
         fix_checksum(bytes, entry + CHECKSUM_AT, at, next.min(end));
         at = next;
     }
-    if let Some(table) = bytes.get(begin + COUNT_AT..behind) {
+    if let Some(table) = bytes.get(begin + COUNT_AT..following) {
         let checksum = crc32c::crc32c_append(crc32c::crc32c(digest), table);
         put(bytes, begin, checksum);
     }
@@ -122,8 +122,8 @@ pub(super) fn chunked(bytes: &mut [u8]) {
             }
             END => {
                 let digest = *blake3::hash(&bytes[..=at]).as_bytes();
-                if let Some(place) = bytes.get_mut(at + 1..at + 1 + digest.len()) {
-                    place.copy_from_slice(&digest);
+                if let Some(field) = bytes.get_mut(at + 1..at + 1 + digest.len()) {
+                    field.copy_from_slice(&digest);
                 }
                 return;
             }
@@ -180,7 +180,7 @@ pub(super) fn vote_copy(bytes: &mut [u8]) {
     for copy in bytes.chunks_mut(4096) {
         let len = copy.get(8..12).map_or(0, |len| u32::from_le_bytes([len[0], len[1], len[2], len[3]]) as usize);
         let end = len.saturating_add(12);
-        if end.checked_add(4).is_some_and(|behind| behind <= copy.len()) {
+        if end.checked_add(4).is_some_and(|following| following <= copy.len()) {
             let sum = crc32c::crc32c(&copy[..end]);
             copy[end..end + 4].copy_from_slice(&sum.to_le_bytes());
         }

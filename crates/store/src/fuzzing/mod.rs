@@ -134,8 +134,8 @@ fn split_pages(bytes: &[u8]) -> impl Iterator<Item = &[u8]> {
     std::iter::from_fn(move || {
         let table = rest.get(1).and_then(|number| Table::from_number(*number));
         let len = table.map_or(rest.len(), page_len).min(rest.len());
-        let (page, behind) = rest.split_at(len);
-        rest = behind;
+        let (page, following) = rest.split_at(len);
+        rest = following;
         (!page.is_empty()).then_some(page)
     })
 }
@@ -220,11 +220,11 @@ mod tests {
             (checksums::vote_copy, seeds::vote_copies),
             (checksums::identity, seeds::repair_histories),
         ];
-        for (place, (fix_checksum, seeds)) in cases.into_iter().enumerate() {
+        for (nth, (fix_checksum, seeds)) in cases.into_iter().enumerate() {
             for seed in seeds() {
                 let mut sealed = seed.clone();
                 fix_checksum(&mut sealed);
-                assert!(sealed == seed, "case {place}");
+                assert!(sealed == seed, "case {nth}");
             }
         }
     }

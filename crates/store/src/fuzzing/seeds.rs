@@ -11,7 +11,7 @@ use crate::image::Page;
 use crate::index::{IndexFiles, IndexWriter, Memtable, RunName};
 use crate::journal::{self, Journal, JournalOptions};
 use crate::log::SEGMENT_BYTES_MIN;
-use crate::repair::{self, Damage, RepairHistory, Scope};
+use crate::repair::{self, CorruptionReport, RepairHistory, Scope};
 use crate::segment::{self, Kind};
 use crate::state::{self, Meta};
 use crate::testing::SimDisk;
@@ -221,7 +221,7 @@ pub fn journal_tails() -> Vec<Vec<u8>> {
         short_workload().records.iter().take(TAIL_RECORDS).for_each(|record| journal.append(record.view()));
         journal.flusher().sync(journal.last_sequence())
     });
-    let tails = [0, 1].map(|place| sim.content(&journal::tail_path(directory(), place)).unwrap_or_default());
+    let tails = [0, 1].map(|nth| sim.content(&journal::tail_path(directory(), nth)).unwrap_or_default());
     written.map(|_| tails.into_iter().max_by_key(Vec::len)).ok().flatten().into_iter().collect()
 }
 
@@ -296,14 +296,14 @@ pub fn vote_copies() -> Vec<Vec<u8>> {
 /// Returns a repair history with a repair in progress.
 pub fn repair_histories() -> Vec<Vec<u8>> {
     let sim = SimDisk::default();
-    let damage = Damage {
+    let corruption = CorruptionReport {
         scope: Scope::Everything,
         cause: "a file is corrupt at byte 7".to_owned(),
         vote: bytes::Bytes::from_static(b"a vote"),
         last: Some(Position { term: Term(2), index: LogIndex(9) }),
     };
     let begun = sim.disk().create_dir(directory()).and_then(|()| {
-        repair::begin(&sim.disk(), directory(), RepairHistory::new(), &damage, 1_000, SEGMENT_BYTES_MIN)
+        repair::begin(&sim.disk(), directory(), RepairHistory::new(), &corruption, 1_000, SEGMENT_BYTES_MIN)
             .map(|_| sim.clone())
     });
     file_of(begun, &directory().join(repair::FILE_NAME))

@@ -62,7 +62,7 @@ impl BlockReader {
             _ => None,
         };
         if !first.is_some_and(|first| first.starts_with(self.key())) {
-            return Err(self.damaged(run, "the first entry does not match the fence key"));
+            return Err(self.corruption_error(run, "the first entry does not match the fence key"));
         }
         Ok(())
     }
@@ -72,15 +72,15 @@ impl BlockReader {
         if self.page == Some(page) {
             return Ok(());
         }
-        let place = run.fence_pages().get(page);
-        run.read_piece(place, &mut self.bytes)?;
+        let location = run.fence_pages().get(page);
+        run.read_piece(location, &mut self.bytes)?;
         let count = (run.block_count() - page * FENCES_PER_PAGE).min(FENCES_PER_PAGE);
         let fences = Fences::from_bytes(&self.bytes[CHECKSUM_BYTES..]).ok();
         let fits = |fences: &Fences| fences.len() == count && fences.key(0) == run.fence_pages().key(page);
         let Some(fences) = fences.filter(fits) else {
             return Err(StoreError::corrupt(
                 run.path(),
-                place.offset,
+                location.offset,
                 format!("fence page {page} does not match the footer"),
             ));
         };
@@ -108,7 +108,7 @@ impl BlockReader {
     }
 
     /// Creates a corruption error for this block.
-    pub fn damaged(&self, run: &Run, reason: &str) -> StoreError {
+    pub fn corruption_error(&self, run: &Run, reason: &str) -> StoreError {
         StoreError::corrupt(run.path(), self.fence().offset, format!("index block {}: {reason}", self.number))
     }
 
@@ -124,7 +124,7 @@ impl BlockReader {
         let mut input = Reader::new(&self.bytes[self.at..]);
         let decoded = next_entry(&mut input, &mut self.entry);
         self.at = self.bytes.len() - input.remaining().len();
-        run.quarantine_on_corruption(decoded.map_err(|error| self.damaged(run, &error.to_string())))?;
+        run.quarantine_on_corruption(decoded.map_err(|error| self.corruption_error(run, &error.to_string())))?;
         Ok(true)
     }
 

@@ -164,9 +164,9 @@ mod tests {
                 shared + 1,
                 "block {position}: the fence key must be the shortest distinguishing prefix"
             );
-            let (before, behind) = (entries[first - 1].as_slice(), entries[first].as_slice());
+            let (before, following) = (entries[first - 1].as_slice(), entries[first].as_slice());
             let above = [before, &[0]].concat();
-            let bounds = [key, before, behind, &above, &key[..key.len() - 1], &behind[..behind.len() - 1]];
+            let bounds = [key, before, following, &above, &key[..key.len() - 1], &following[..following.len() - 1]];
             for bound in bounds.into_iter().filter(|bound| bound.len() <= ENTRY_BYTES_MAX) {
                 let expected = entries.partition_point(|entry| entry.as_slice() < bound);
                 let around =

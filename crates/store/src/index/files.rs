@@ -112,8 +112,8 @@ impl IndexFiles {
         let merged = Arc::new(merge.writer.finish()?);
         let mut parts = write(&self.shared);
         let mut runs = parts.runs.as_ref().clone();
-        let place = runs.iter().position(|run| run.name() == inputs[0].name()).unwrap_or(runs.len());
-        runs.splice(place..(place + inputs.len()).min(runs.len()), [merged]);
+        let nth = runs.iter().position(|run| run.name() == inputs[0].name()).unwrap_or(runs.len());
+        runs.splice(nth..(nth + inputs.len()).min(runs.len()), [merged]);
         parts.set_runs(runs);
         drop(parts);
         self.merged.extend(inputs);
@@ -176,11 +176,11 @@ impl Merge {
     fn enqueue_input(&mut self, input: usize) {
         if let Some(next) = self.inputs[input].next() {
             let prefix = next.prefix();
-            let place = self.waiting.partition_point(|other| {
+            let nth = self.waiting.partition_point(|other| {
                 let by_entry = || self.inputs[other.input].next().cmp(&Some(next));
                 other.prefix.cmp(&prefix).then_with(by_entry).is_lt()
             });
-            self.waiting.insert(place, MergeInput { prefix, input });
+            self.waiting.insert(nth, MergeInput { prefix, input });
         }
     }
 }

@@ -60,9 +60,9 @@ impl Filter {
     /// Creates a run's filter without reading it. Returns `None` if a page has an invalid length or extends past `end`.
     #[must_use]
     pub fn at(run: RunMark, pages: Fences, end: u64) -> Option<Self> {
-        let mut places = (0..pages.len()).map(|number| pages.get(number));
-        let lies = |page: Fence| page.offset.checked_add(page.len.into()).is_some_and(|behind| behind <= end);
-        let sound = places.all(|page| blocks_of(page).is_some() && lies(page));
+        let mut page_fences = (0..pages.len()).map(|number| pages.get(number));
+        let lies = |page: Fence| page.offset.checked_add(page.len.into()).is_some_and(|following| following <= end);
+        let sound = page_fences.all(|page| blocks_of(page).is_some() && lies(page));
         sound.then(|| Self { run, pages, slots: OnceLock::new() })
     }
 
@@ -151,7 +151,7 @@ impl Walk<'_> {
 
     /// Returns whether every page has been probed.
     #[must_use]
-    pub fn is_over(&self) -> bool {
+    pub fn is_exhausted(&self) -> bool {
         self.next == self.filter.pages.len()
     }
 }
@@ -280,14 +280,14 @@ mod tests {
         let (filter, file) = written(dir.path(), &keys);
         let mut walk = filter.walk(&file);
         for key in &keys {
-            assert!(!walk.is_over() || *key as usize > 2 * PAGE_KEYS);
+            assert!(!walk.is_exhausted() || *key as usize > 2 * PAGE_KEYS);
             assert!(walk.has(&key.to_be_bytes(), hash(*key)).expect("readable"), "key {key}");
         }
-        assert!(walk.is_over());
+        assert!(walk.is_exhausted());
         assert!(!walk.has(&1_u64.to_be_bytes(), hash(1)).expect("readable"), "the walk is past that page");
         let mut walk = filter.walk(&file);
         let last = walk.has(&5_000_u64.to_be_bytes(), hash(5_000));
-        assert!(!last.expect("readable") && !walk.is_over(), "pages were skipped");
+        assert!(!last.expect("readable") && !walk.is_exhausted(), "pages were skipped");
         assert!(filter.resident().is_empty());
     }
 

@@ -272,7 +272,7 @@ impl IndexWriter {
 
     /// Locks the index for applying one proposal. The ledger uses the guard to look up and record commands; their
     /// records must then be passed to [`IndexGuard::note`]. Readers block in the meantime.
-    pub fn past(&mut self) -> IndexGuard<'_> {
+    pub fn index_guard(&mut self) -> IndexGuard<'_> {
         IndexGuard { parts: write(&self.shared), table_entries: self.table_entries, fault: OnceCell::new() }
     }
 
@@ -435,11 +435,11 @@ mod tests {
         let history = HistoryKey::PostingMarks(AccountId(3), ASSET);
         let all = reader.scan(history, Sequence(0), Direction::Forward, usize::MAX).expect("readable");
         assert_eq!(all, mine);
-        for (place, from) in mine.iter().enumerate().step_by(41) {
+        for (nth, from) in mine.iter().enumerate().step_by(41) {
             let page = reader.scan(history, *from, Direction::Forward, 5).expect("readable");
-            assert_eq!(page, mine[place..(place + 5).min(mine.len())]);
+            assert_eq!(page, mine[nth..(nth + 5).min(mine.len())]);
             let page = reader.scan(history, *from, Direction::Backward, 5).expect("readable");
-            let before: Vec<_> = mine[..=place].iter().rev().take(5).copied().collect();
+            let before: Vec<_> = mine[..=nth].iter().rev().take(5).copied().collect();
             assert_eq!(page, before);
         }
         let other = HistoryKey::PostingMarks(AccountId(3), AssetId(2));
@@ -517,10 +517,10 @@ mod tests {
         let (found, names) = chain(4_000, |_, _| ());
         assert_eq!(found, names);
         assert_eq!(chain(names[1].last.0 - 1, |_, _| ()).0, names[..1]);
-        let damage = |directory: &std::path::Path, names: &[RunName]| {
+        let inject_corruption = |directory: &std::path::Path, names: &[RunName]| {
             std::fs::write(directory.join(names[2].file_name()), b"damaged").expect("written");
         };
-        assert_eq!(chain(4_000, damage).0, names[..2]);
+        assert_eq!(chain(4_000, inject_corruption).0, names[..2]);
         let remove = |directory: &std::path::Path, names: &[RunName]| {
             std::fs::remove_file(directory.join(names[0].file_name())).expect("removed");
         };
@@ -530,13 +530,13 @@ mod tests {
     #[test]
     fn a_command_is_found_within_its_own_proposal() {
         let mut writer = IndexWriter::new(Vec::new(), 300);
-        let mut past = writer.past();
-        assert_eq!(past.find(&key(1)), None);
+        let mut index_guard = writer.index_guard();
+        assert_eq!(index_guard.find(&key(1)), None);
         let used = HistoryEntry { fingerprint: 3, sequence: Sequence(1) };
-        past.remember(key(1), used);
-        assert_eq!(past.find(&key(1)), Some(used));
-        past.check().expect("no error");
-        assert!(past.note(&Effects::default()).is_none());
+        index_guard.remember(key(1), used);
+        assert_eq!(index_guard.find(&key(1)), Some(used));
+        index_guard.check().expect("no error");
+        assert!(index_guard.note(&Effects::default()).is_none());
         assert_eq!(writer.reader().find(&key(1)).expect("readable"), Some(used), "still found after the proposal");
     }
 
@@ -548,10 +548,10 @@ mod tests {
         let mut bytes = std::fs::read(&path).expect("readable");
         bytes[500] ^= 1;
         std::fs::write(&path, bytes).expect("written");
-        let mut past = writer.past();
-        let wrong = (1..=20).filter(|number| past.find(&key(*number)).is_none()).count();
+        let mut index_guard = writer.index_guard();
+        let wrong = (1..=20).filter(|number| index_guard.find(&key(*number)).is_none()).count();
         assert!(wrong > 0);
-        assert!(past.check().is_err());
+        assert!(index_guard.check().is_err());
         assert!(!path.exists(), "the next startup must not use the corrupt run");
     }
 }

@@ -25,8 +25,8 @@ pub fn append(out: &mut Vec<u8>, run: RunMark, offset: u64, write: impl FnOnce(&
 
 /// Writes the checksum into the first bytes of `piece`, which starts at `offset` in its file.
 pub fn write_checksum(piece: &mut [u8], run: RunMark, offset: u64) {
-    if let Some((place, body)) = piece.split_first_chunk_mut() {
-        *place = checksum(body, run, offset);
+    if let Some((field, body)) = piece.split_first_chunk_mut() {
+        *field = checksum(body, run, offset);
     }
 }
 

@@ -106,9 +106,9 @@ impl Run {
         let path = directory.join(name.file_name());
         let file = disk.open(&path, Access::Read)?;
         let bytes = file.len()?;
-        let damaged = |offset: u64, reason: String| StoreError::corrupt(&path, offset, reason);
+        let corruption_error = |offset: u64, reason: String| StoreError::corrupt(&path, offset, reason);
         let Some(trailer_at) = bytes.checked_sub(TRAILER_BYTES as u64) else {
-            return Err(damaged(0, "too short for an index run".to_owned()));
+            return Err(corruption_error(0, "too short for an index run".to_owned()));
         };
         let mut trailer = [0; TRAILER_BYTES];
         file.read_exact_at(&mut trailer, trailer_at)?;
@@ -116,23 +116,26 @@ impl Run {
         let footer_len = u32::from_le_bytes(trailer[8..12].try_into().unwrap_or_default());
         let checksum = u32::from_le_bytes(trailer[12..16].try_into().unwrap_or_default());
         if &trailer[16..] != MAGIC || footer_at.checked_add(u64::from(footer_len)) != Some(trailer_at) {
-            return Err(damaged(trailer_at, "invalid index run trailer".to_owned()));
+            return Err(corruption_error(trailer_at, "invalid index run trailer".to_owned()));
         }
         let mut footer = vec![0; footer_len as usize];
         file.read_exact_at(&mut footer, footer_at)?;
         if crc32c::crc32c(&footer) != checksum {
-            return Err(damaged(footer_at, "footer checksum mismatch".to_owned()));
+            return Err(corruption_error(footer_at, "footer checksum mismatch".to_owned()));
         }
-        let footer = Footer::decode(&footer).map_err(|e| damaged(footer_at, format!("footer: {e}")))?;
+        let footer = Footer::decode(&footer).map_err(|e| corruption_error(footer_at, format!("footer: {e}")))?;
         if footer.name != name {
-            return Err(damaged(footer_at, format!("the footer belongs to run {}", footer.name.file_name())));
+            return Err(corruption_error(footer_at, format!("the footer belongs to run {}", footer.name.file_name())));
         }
         let Footer { blocks, fence_pages, last, entries, commands, ids, filter_pages, .. } = footer;
         if (blocks as usize).div_ceil(FENCES_PER_PAGE) != fence_pages.len() {
-            return Err(damaged(footer_at, format!("{blocks} blocks do not match {} fence pages", fence_pages.len())));
+            return Err(corruption_error(
+                footer_at,
+                format!("{blocks} blocks do not match {} fence pages", fence_pages.len()),
+            ));
         }
         let Some(filter) = Filter::at(name.mark(), filter_pages, footer_at) else {
-            return Err(damaged(footer_at, "invalid filter page location".to_owned()));
+            return Err(corruption_error(footer_at, "invalid filter page location".to_owned()));
         };
         Ok(Self {
             disk: disk.clone(),
@@ -232,15 +235,15 @@ impl Run {
     }
 
     /// Reads and verifies a block or fence page. `bytes` includes the leading checksum.
-    pub(super) fn read_piece(&self, place: Fence, bytes: &mut Vec<u8>) -> Result<(), StoreError> {
-        let damaged = |reason: &str| Err(StoreError::corrupt(self.path(), place.offset, reason));
-        if !(CHECKSUM_BYTES + 1..=PIECE_BYTES_MAX).contains(&(place.len as usize)) {
-            return damaged("invalid block or page length");
+    pub(super) fn read_piece(&self, location: Fence, bytes: &mut Vec<u8>) -> Result<(), StoreError> {
+        let corruption_error = |reason: &str| Err(StoreError::corrupt(self.path(), location.offset, reason));
+        if !(CHECKSUM_BYTES + 1..=PIECE_BYTES_MAX).contains(&(location.len as usize)) {
+            return corruption_error("invalid block or page length");
         }
-        bytes.resize(place.len as usize, 0);
-        self.file.read_exact_at(bytes, place.offset)?;
-        if piece::open(bytes, self.mark, place.offset).is_none() {
-            return damaged("block or page checksum mismatch");
+        bytes.resize(location.len as usize, 0);
+        self.file.read_exact_at(bytes, location.offset)?;
+        if piece::open(bytes, self.mark, location.offset).is_none() {
+            return corruption_error("block or page checksum mismatch");
         }
         Ok(())
     }
@@ -256,21 +259,22 @@ impl Run {
             block.load(self, number)?;
             // `load` has checked that the block's first entry starts with the fence key.
             if last.is_some_and(|last| block.key() <= last.as_slice()) {
-                return Err(block.damaged(self, "the block is out of order"));
+                return Err(block.corruption_error(self, "the block is out of order"));
             }
             while block.advance(self)? {
                 entries += 1;
                 let Some(key) = command_key_of(block.entry().as_slice()) else { continue };
                 if !self.quarantine_on_corruption(filter.has(key, hash_of(key)))? || !self.ids.span_bytes(key) {
-                    return Err(
-                        block.damaged(self, &format!("command {key:02x?} is missing from the filter or id ranges"))
-                    );
+                    return Err(block.corruption_error(
+                        self,
+                        &format!("command {key:02x?} is missing from the filter or id ranges"),
+                    ));
                 }
                 commands += 1;
             }
             last = Some(*block.entry());
         }
-        let counted = (entries, commands) == (self.entries, self.commands) && filter.is_over();
+        let counted = (entries, commands) == (self.entries, self.commands) && filter.is_exhausted();
         if !counted || last.as_ref().map_or(&[][..], Entry::as_slice) != self.last {
             let reason = format!("the run's {entries} entries ({commands} commands) do not match its footer or filter");
             return Err(StoreError::corrupt(self.path(), 0, reason));
@@ -351,12 +355,12 @@ pub(super) mod tests {
             std::fs::write(run.path(), &bad).expect("written");
             let run = Run::open(&Disk::real(), dir.path(), run.name()).expect("opened");
             let found = (1..=60).map(|number| run.find(&HashedKey::from(&command(number).0)));
-            let (found, damaged): (Vec<_>, Vec<_>) = found.partition(Result::is_ok);
+            let (found, corruption_error): (Vec<_>, Vec<_>) = found.partition(Result::is_ok);
             assert!(
                 found.iter().all(|used| matches!(used, Ok(Some(_)))),
                 "byte {at}: a used id was reported as unused"
             );
-            assert!(!damaged.is_empty(), "byte {at}");
+            assert!(!corruption_error.is_empty(), "byte {at}");
         }
     }
 
@@ -398,27 +402,33 @@ pub(super) mod tests {
         };
         let only = |pages: &mut Fences, places: &[(usize, Option<u8>)]| {
             let old = std::mem::take(pages);
-            for (place, key) in places {
-                let key = key.as_ref().map_or(old.key(*place), std::slice::from_ref);
-                pages.push(old.get(*place).offset, old.get(*place).len, key);
+            for (location, key) in places {
+                let key = key.as_ref().map_or(old.key(*location), std::slice::from_ref);
+                pages.push(old.get(*location).offset, old.get(*location).len, key);
             }
         };
         verify(&|footer| only(&mut footer.filter_pages, &[(0, None), (1, None)])).expect("unchanged footer");
         verify(&|footer| only(&mut footer.fence_pages, &[(0, None)])).expect("unchanged footer");
-        let damaged = |change: &dyn Fn(&mut Footer), what: &str| {
+        let corruption_error = |change: &dyn Fn(&mut Footer), what: &str| {
             let error = verify(change).expect_err(what);
             assert!(matches!(error, StoreError::Corrupt { .. }), "{what}: {error}");
         };
-        damaged(&|footer| footer.commands -= 1, "wrong command count");
-        damaged(&|footer| footer.blocks -= 1, "block count too low");
-        damaged(&|footer| footer.blocks += 1, "block count too high");
-        damaged(&|footer| only(&mut footer.fence_pages, &[]), "no fence pages");
-        damaged(&|footer| only(&mut footer.fence_pages, &[(0, Some(0xff))]), "fence key above the page's blocks");
-        damaged(&|footer| footer.fence_pages = std::mem::take(&mut footer.filter_pages), "filter pages as fence pages");
+        corruption_error(&|footer| footer.commands -= 1, "wrong command count");
+        corruption_error(&|footer| footer.blocks -= 1, "block count too low");
+        corruption_error(&|footer| footer.blocks += 1, "block count too high");
+        corruption_error(&|footer| only(&mut footer.fence_pages, &[]), "no fence pages");
+        corruption_error(
+            &|footer| only(&mut footer.fence_pages, &[(0, Some(0xff))]),
+            "fence key above the page's blocks",
+        );
+        corruption_error(
+            &|footer| footer.fence_pages = std::mem::take(&mut footer.filter_pages),
+            "filter pages as fence pages",
+        );
         let others: [&[_]; 4] = [&[], &[(0, None)], &[(1, None)], &[(0, None), (1, None), (1, Some(0xff))]];
         for other in others {
             let change = |footer: &mut Footer| only(&mut footer.filter_pages, other);
-            damaged(&change, "a key probes the wrong filter page, or a page is never probed");
+            corruption_error(&change, "a key probes the wrong filter page, or a page is never probed");
         }
     }
 
@@ -452,8 +462,8 @@ pub(super) mod tests {
         std::fs::write(&path, &bytes).expect("written");
         for number in [1, 101] {
             let error = run.find(&HashedKey::from(&command(number).0)).expect_err("the filter page is corrupt");
-            let place = format!("{} is corrupt at byte {filter}", path.display());
-            assert!(error.to_string().contains(&place), "{error}");
+            let location = format!("{} is corrupt at byte {filter}", path.display());
+            assert!(error.to_string().contains(&location), "{error}");
         }
         assert!(!path.exists(), "the next startup must not use the corrupt run");
     }

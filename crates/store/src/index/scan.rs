@@ -12,7 +12,7 @@ use crate::StoreError;
 pub struct Scan {
     run: Arc<Run>,
     block: BlockReader,
-    is_over: bool,
+    is_exhausted: bool,
 }
 
 impl Scan {
@@ -21,7 +21,7 @@ impl Scan {
     /// # Errors
     /// Returns an error if the first block is unreadable or corrupt.
     pub fn start(run: Arc<Run>) -> Result<Self, StoreError> {
-        let mut scan = Self { run, block: BlockReader::new(), is_over: false };
+        let mut scan = Self { run, block: BlockReader::new(), is_exhausted: false };
         scan.begin_block(0)?;
         Ok(scan)
     }
@@ -35,7 +35,7 @@ impl Scan {
     /// Returns the next entry without consuming it, or `None` at the end.
     #[must_use]
     pub fn next(&self) -> Option<&Entry> {
-        (!self.is_over).then(|| self.block.entry())
+        (!self.is_exhausted).then(|| self.block.entry())
     }
 
     /// Consumes the entry that [`Self::next`] returns.
@@ -43,12 +43,16 @@ impl Scan {
     /// # Errors
     /// Returns an error if a block is unreadable or corrupt.
     pub fn advance(&mut self) -> Result<(), StoreError> {
-        if self.is_over || self.block.advance(&self.run)? { Ok(()) } else { self.begin_block(self.block.number() + 1) }
+        if self.is_exhausted || self.block.advance(&self.run)? {
+            Ok(())
+        } else {
+            self.begin_block(self.block.number() + 1)
+        }
     }
 
     fn begin_block(&mut self, number: usize) -> Result<(), StoreError> {
-        self.is_over = number >= self.run.block_count();
-        if !self.is_over {
+        self.is_exhausted = number >= self.run.block_count();
+        if !self.is_exhausted {
             self.block.load(&self.run, number)?;
             // No block is empty.
             self.block.advance(&self.run)?;

@@ -48,7 +48,7 @@ pub(super) struct Block {
 
 impl Block {
     /// Creates an empty block with capacity for a typical full block.
-    pub(super) fn with_room() -> Self {
+    pub(super) fn preallocated() -> Self {
         let raw = Vec::with_capacity(BLOCK_RAW_BYTES + BLOCK_RAW_BYTES / 8);
         Self { raw, starts: Vec::with_capacity(BLOCK_RAW_BYTES / RECORD_BYTES_USUAL), ..Self::default() }
     }
@@ -170,7 +170,7 @@ impl Block {
     }
 
     /// Returns the index of the record that contains this event, or `None` if the event is in another block.
-    pub(super) fn place_of(&self, sequence: Sequence) -> Option<usize> {
+    pub(super) fn locate(&self, sequence: Sequence) -> Option<usize> {
         if sequence > self.last {
             return None;
         }
@@ -192,7 +192,7 @@ impl Block {
 
     /// Copies the records starting with the one that contains `from`: as many as fit in `bytes_max`, but at least one.
     pub(super) fn part(&self, from: Sequence, bytes_max: usize) -> Option<Self> {
-        let first = self.place_of(from)?;
+        let first = self.locate(from)?;
         let begin = self.starts[first].offset as usize;
         let limit = begin.saturating_add(bytes_max);
         // A record ends where the next starts, so all but the last of the records that start within the limit fit.
@@ -299,7 +299,7 @@ pub(super) fn chain(previous: &BlockDigest, raw: &[u8]) -> BlockDigest {
 
 impl BlockHeader {
     /// Encodes the header with its magic number and checksum, in [`BLOCK_HEADER_BYTES`] bytes.
-    pub(super) fn sealed(&self) -> Vec<u8> {
+    pub(super) fn encode_with_checksum(&self) -> Vec<u8> {
         let mut bytes = Vec::with_capacity(BLOCK_HEADER_BYTES);
         MAGIC.encode(&mut bytes);
         0_u32.encode(&mut bytes);

@@ -11,7 +11,7 @@ use super::BlockDigest;
 use super::block::BLOCK_HEADER_BYTES;
 use super::files::{self, BLOCKS_PER_SEGMENT};
 use super::locations::BlockLocation;
-use super::scan::{self, Cursor, Go};
+use super::scan::{self, Cursor, ScanControl};
 use crate::StoreError;
 use crate::file::{Access, Disk, File};
 use counterfoil_core::codec::{Decode as _, Encode as _, record};
@@ -187,12 +187,12 @@ fn read_headers(disk: &Disk, segment: &File, number: u64) -> Result<Vec<BlockLoc
         last: Sequence(first.first.0.saturating_sub(1)),
     };
     let mut blocks = Vec::new();
-    let (end, damage) = scan::walk_from(begin, disk, dir, &[number], |visited| {
+    let (end, corruption) = scan::walk_from(begin, disk, dir, &[number], |visited| {
         blocks.push(BlockLocation::of(&visited.header, visited.offset));
-        Ok(Go::On)
+        Ok(ScanControl::On)
     })?;
-    match damage {
-        Some(damage) => Err(damage.into_error()),
+    match corruption {
+        Some(corruption) => Err(corruption.into_error()),
         None if blocks.len() as u64 == BLOCKS_PER_SEGMENT => Ok(blocks),
         None => {
             let reason = format!("the segment should be full, but ends before block {}", end.number);

@@ -89,29 +89,29 @@ mod tests {
 
     #[test]
     fn a_block_is_located_in_memory_or_by_segment() {
-        let mut places = BlockLocations::default();
+        let mut locations = BlockLocations::default();
         let block = |number: u64| BlockLocation {
             first: Sequence(number * 10 + 1),
             offset: number,
             ..BlockLocation::default()
         };
         for number in 0..2 * BLOCKS_PER_SEGMENT + 3 {
-            let filled = places.filled_by(block(number));
+            let filled = locations.filled_by(block(number));
             assert_eq!(filled.is_some(), (number + 1).is_multiple_of(BLOCKS_PER_SEGMENT), "block {number}");
             if let Some(blocks) = filled {
                 let first = number + 1 - BLOCKS_PER_SEGMENT;
                 assert!(blocks == (first..=number).map(block).collect::<Vec<_>>(), "block {number}");
             }
-            places.push(block(number));
+            locations.push(block(number));
             for asked in [0, BLOCKS_PER_SEGMENT - 1, BLOCKS_PER_SEGMENT, number] {
                 let segment = asked / BLOCKS_PER_SEGMENT;
                 let is_full = segment < (number + 1) / BLOCKS_PER_SEGMENT;
                 let expected =
                     if is_full { BlockLookup::Segment(segment) } else { BlockLookup::Block(asked, block(asked)) };
-                let found = places.last_matching(|place| place.first <= Sequence(asked * 10 + 5));
+                let found = locations.last_matching(|location| location.first <= Sequence(asked * 10 + 5));
                 assert!(asked > number || found == Some(expected), "block {asked} of {number}: {found:?}");
             }
         }
-        assert_eq!(places.last_matching(|place| place.first <= Sequence(0)), None);
+        assert_eq!(locations.last_matching(|location| location.first <= Sequence(0)), None);
     }
 }

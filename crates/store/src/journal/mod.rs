@@ -39,7 +39,7 @@ mod verify;
 #[cfg(any(test, feature = "testing"))]
 pub(crate) use files::{segment_path, tail_path};
 pub use reader::JournalReader;
-pub use repair::{CorruptBlock, corrupt_blocks, mend, recheck_suspected_corruption};
+pub use repair::{CorruptBlock, corrupt_blocks, recheck_suspected_corruption, rewrite_block};
 use shared::JournalInner;
 pub use verify::{JournalReport, verify_journal};
 
@@ -83,7 +83,7 @@ impl Journal {
     /// Returns [`StoreError::JournalShort`] if the journal ends before `keep` or no record ends exactly there, or
     /// [`StoreError::Corrupt`] if corruption is the cause. Also returns [`StoreError::Locked`] or an I/O error.
     pub fn open(dir: &Path, options: JournalOptions, keep: Sequence) -> Result<Self, StoreError> {
-        Self::recover(dir, &options, recovery::Keep::UpTo(keep))
+        Self::recover(dir, &options, recovery::KeepRange::UpTo(keep))
     }
 
     /// Opens the journal in `dir`, creating it if needed, and keeps its longest intact prefix. Use this for a journal
@@ -92,10 +92,10 @@ impl Journal {
     /// # Errors
     /// Returns [`StoreError::Locked`] or an I/O error.
     pub fn open_intact_prefix(dir: &Path, options: JournalOptions) -> Result<Self, StoreError> {
-        Self::recover(dir, &options, recovery::Keep::IntactPrefix)
+        Self::recover(dir, &options, recovery::KeepRange::IntactPrefix)
     }
 
-    fn recover(dir: &Path, options: &JournalOptions, keep: recovery::Keep) -> Result<Self, StoreError> {
+    fn recover(dir: &Path, options: &JournalOptions, keep: recovery::KeepRange) -> Result<Self, StoreError> {
         options.disk.create_dir(dir)?;
         let lock = options.disk.lock_dir(dir)?;
         let recovered = recovery::recover(&options.disk, dir, keep)?;

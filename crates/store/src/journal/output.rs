@@ -154,7 +154,7 @@ impl OutputState {
             previous: self.digest,
             digest,
         };
-        bytes[..BLOCK_HEADER_BYTES].copy_from_slice(&header.sealed());
+        bytes[..BLOCK_HEADER_BYTES].copy_from_slice(&header.encode_with_checksum());
         let offset = self.offset_in_segment()?;
         let segment = self.segment.as_ref().ok_or(StoreError::Closed)?;
         segment.write_at(&bytes, offset)?;

@@ -52,10 +52,10 @@ pub(super) fn pack(block: &Block, digest: &BlockDigest, out: &mut Vec<u8>) {
     let table_end = begin + table_bytes(cuts.len());
     out.resize(table_end, 0);
     let mut sections = Vec::with_capacity(cuts.len());
-    for places in cuts {
-        let (at, first) = (out.len(), block.first_of(places.start));
-        let raw_len = block.raw_range(places.end - 1).end - block.raw_range(places.start).start;
-        pack_section(block, places, out);
+    for record_range in cuts {
+        let (at, first) = (out.len(), block.first_of(record_range.start));
+        let raw_len = block.raw_range(record_range.end - 1).end - block.raw_range(record_range.start).start;
+        pack_section(block, record_range, out);
         let stored = &out[at..];
         let (raw_len, stored_len) = (raw_len as u32, stored.len() as u32);
         sections.push(Section { first, raw_len, stored_len, checksum: crc32c::crc32c(stored) });
@@ -70,20 +70,20 @@ pub(super) fn pack(block: &Block, digest: &BlockDigest, out: &mut Vec<u8>) {
 fn cut(block: &Block) -> Vec<Range<usize>> {
     let mut sections = Vec::with_capacity(SECTIONS_MAX);
     let mut begun = 0;
-    for place in 0..block.record_count() {
-        let raw_len = block.raw_range(place).end - block.raw_range(begun).start;
-        if raw_len >= SECTION_RAW_BYTES || place + 1 == block.record_count() {
-            sections.push(begun..place + 1);
-            begun = place + 1;
+    for nth in 0..block.record_count() {
+        let raw_len = block.raw_range(nth).end - block.raw_range(begun).start;
+        if raw_len >= SECTION_RAW_BYTES || nth + 1 == block.record_count() {
+            sections.push(begun..nth + 1);
+            begun = nth + 1;
         }
     }
     sections
 }
 
-fn pack_section(block: &Block, places: Range<usize>, out: &mut Vec<u8>) {
+fn pack_section(block: &Block, record_range: Range<usize>, out: &mut Vec<u8>) {
     let mut out = DenseOutput::at_end_of(out);
     let mut before: &[u8] = &[];
-    for record in places.map(|place| block.encoded(place)) {
+    for record in record_range.map(|nth| block.encoded(nth)) {
         let shared = shared_prefix(before, record).min(u8::MAX.into());
         let rest = &record[shared..];
         out.put(&[shared as u8]);
@@ -188,13 +188,13 @@ impl Table {
     /// # Errors
     /// Returns an error if no section contains the event.
     pub(super) fn find(&self, event: Sequence) -> Result<SectionLocation, String> {
-        let behind = self.sections.partition_point(|section| section.first <= event);
-        let Some((section, before)) = self.sections[..behind].split_last() else {
+        let following = self.sections.partition_point(|section| section.first <= event);
+        let Some((section, before)) = self.sections[..following].split_last() else {
             return Err(format!("no section holds event {event}"));
         };
         let at =
             table_bytes(self.sections.len()) + before.iter().map(|section| section.stored_len as usize).sum::<usize>();
-        Ok(SectionLocation { section: *section, at, next: self.sections.get(behind).map(|next| next.first) })
+        Ok(SectionLocation { section: *section, at, next: self.sections.get(following).map(|next| next.first) })
     }
 }
 
@@ -285,7 +285,7 @@ mod tests {
             let part = Block::parse(raw, found.section.first).expect("records");
             assert!(part.first().0 <= event && event <= part.last().0, "{event}");
             assert_eq!(found.next.unwrap_or(block.last().plus(1)), part.last().plus(1));
-            let (mine, whole) = (part.place_of(Sequence(event)), block.place_of(Sequence(event)));
+            let (mine, whole) = (part.locate(Sequence(event)), block.locate(Sequence(event)));
             assert_eq!(part.encoded(mine.expect("in the block")), block.encoded(whole.expect("in the block")));
         }
         assert!(table.find(Sequence(0)).is_err());

@@ -99,7 +99,7 @@ impl JournalReader {
         let mut bytes = 0;
         let mut any = false;
         while let Some(block) = self.block_of(next, bytes_max.saturating_sub(bytes))? {
-            let Some(first) = block.place_of(next) else { return Ok(()) };
+            let Some(first) = block.locate(next) else { return Ok(()) };
             for place in first..block.record_count() {
                 bytes = bytes.saturating_add(block.encoded(place).len());
                 if any && bytes > bytes_max {
@@ -123,7 +123,7 @@ impl JournalReader {
     /// or by a newer version.
     fn undecodable(&self, block: &Block, place: usize, error: DecodeError) -> StoreError {
         let sequence = block.last_of(place);
-        let (path, offset) = match self.place_of(sequence) {
+        let (path, offset) = match self.locate(sequence) {
             Ok(Some((number, found))) => {
                 (files::segment_path(&self.shared.dir, number / BLOCKS_PER_SEGMENT), found.offset)
             }
@@ -137,14 +137,14 @@ impl JournalReader {
         if let Some(block) = self.shared.lock().in_memory(event, bytes_max) {
             return Ok(Some(block));
         }
-        let part_will_do = bytes_max < SECTION_RAW_BYTES;
-        if let Some(block) = self.shared.lock_cache().get(event, part_will_do) {
+        let accept_partial = bytes_max < SECTION_RAW_BYTES;
+        if let Some(block) = self.shared.lock_cache().get(event, accept_partial) {
             return Ok(Some(block));
         }
-        let read = self.read_written(event, part_will_do).inspect_err(|error| self.record_corruption(error));
+        let read = self.read_written(event, accept_partial).inspect_err(|error| self.record_corruption(error));
         let block = read?.map(Arc::new);
         if let Some(block) = &block {
-            self.shared.lock_cache().put(Arc::clone(block), part_will_do);
+            self.shared.lock_cache().put(Arc::clone(block), accept_partial);
         }
         Ok(block)
     }
@@ -156,14 +156,15 @@ impl JournalReader {
     }
 
     /// Reads the written block, or only the section, that contains an event. Returns `None` if there is none.
-    fn read_written(&self, event: Sequence, part_will_do: bool) -> Result<Option<Block>, StoreError> {
-        let Some((number, place)) = self.place_of(event)? else { return Ok(None) };
-        let read = if part_will_do { self.read_section(number, place, event) } else { self.read_block(number, place) };
+    fn read_written(&self, event: Sequence, accept_partial: bool) -> Result<Option<Block>, StoreError> {
+        let Some((number, place)) = self.locate(event)? else { return Ok(None) };
+        let read =
+            if accept_partial { self.read_section(number, place, event) } else { self.read_block(number, place) };
         read.map(Some)
     }
 
     /// Returns the number and location of the written block that contains an event.
-    fn place_of(&self, event: Sequence) -> Result<Option<(u64, BlockLocation)>, StoreError> {
+    fn locate(&self, event: Sequence) -> Result<Option<(u64, BlockLocation)>, StoreError> {
         let is_written = event <= self.shared.lock().written;
         if is_written { self.last_matching(|block| block.first <= event) } else { Ok(None) }
     }
@@ -263,8 +264,8 @@ impl JournalReader {
             written
         } else {
             // Find the block that contains `end + 1`. The wanted block ends just before that block starts.
-            let behind = self.last_matching(|block| block.first <= end.plus(1))?;
-            behind.map_or(Sequence(0), |(_, block)| Sequence(block.first.0 - 1))
+            let following = self.last_matching(|block| block.first <= end.plus(1))?;
+            following.map_or(Sequence(0), |(_, block)| Sequence(block.first.0 - 1))
         };
         Ok(self.digest_at(last)?.map(|digest| (last, digest)))
     }
@@ -280,7 +281,7 @@ impl JournalReader {
             return Ok((sequence > Sequence(0)).then_some(inner.digest));
         }
         drop(inner);
-        let Some((number, place)) = self.place_of(sequence)? else { return Ok(None) };
+        let Some((number, place)) = self.locate(sequence)? else { return Ok(None) };
         let file = self.segment(number / BLOCKS_PER_SEGMENT)?;
         let mut bytes = [0; BLOCK_HEADER_BYTES];
         let read = file.read_exact_at(&mut bytes, place.offset);

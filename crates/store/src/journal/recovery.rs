@@ -7,7 +7,7 @@ use super::contents;
 use super::files::{self, BLOCKS_PER_SEGMENT, Tail};
 use super::locations::{BlockLocation, BlockLocations};
 use super::output::OutputState;
-use super::scan::{self, Corruption, Cursor, Go};
+use super::scan::{self, Corruption, Cursor, ScanControl};
 use super::shared::JournalState;
 use crate::StoreError;
 use crate::file::{Access, Disk, File};
@@ -15,14 +15,14 @@ use counterfoil_core::types::Sequence;
 
 /// The part of the journal to keep.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Keep {
+pub(super) enum KeepRange {
     /// Everything up to this event, which must be present.
     UpTo(Sequence),
     /// The longest intact prefix.
     IntactPrefix,
 }
 
-impl Keep {
+impl KeepRange {
     fn limit(self) -> Sequence {
         match self {
             Self::UpTo(keep) => keep,
@@ -38,7 +38,7 @@ pub(super) struct RecoveredJournal {
 }
 
 /// Opens the journal's files and truncates everything that is not kept.
-pub(super) fn recover(disk: &Disk, dir: &Path, keep: Keep) -> Result<RecoveredJournal, StoreError> {
+pub(super) fn recover(disk: &Disk, dir: &Path, keep: KeepRange) -> Result<RecoveredJournal, StoreError> {
     let numbers = scan::segments(disk, dir)?;
     let mut found = find_blocks(disk, dir, &numbers, keep)?;
     let tails = open_tails(disk, dir)?;
@@ -82,12 +82,12 @@ struct SegmentScan {
     /// The records of the block that extends past the truncation point.
     boundary: Option<Block>,
     /// Corruption found during the scan. It is reported only if required records are missing.
-    damage: Vec<Corruption>,
+    corruption: Vec<Corruption>,
 }
 
-fn find_blocks(disk: &Disk, dir: &Path, numbers: &[u64], keep: Keep) -> Result<SegmentScan, StoreError> {
-    let check_all = keep == Keep::IntactPrefix;
-    let (mut cursor, mut damage) = (Cursor::default(), Vec::new());
+fn find_blocks(disk: &Disk, dir: &Path, numbers: &[u64], keep: KeepRange) -> Result<SegmentScan, StoreError> {
+    let check_all = keep == KeepRange::IntactPrefix;
+    let (mut cursor, mut corruption) = (Cursor::default(), Vec::new());
     let (mut locations, mut boundary) = (BlockLocations::default(), None);
     for &number in numbers {
         if !check_all && let Some(first) = contents::skip_segment(disk, dir, number, keep.limit(), &mut cursor)? {
@@ -102,29 +102,29 @@ fn find_blocks(disk: &Disk, dir: &Path, numbers: &[u64], keep: Keep) -> Result<S
                     Ok(block) if extends_past_limit => boundary = Some(block),
                     Ok(_) => {}
                     Err(StoreError::Corrupt { path, offset, reason }) => {
-                        damage.push(Corruption { path, offset, reason });
-                        return Ok(Go::Stop);
+                        corruption.push(Corruption { path, offset, reason });
+                        return Ok(ScanControl::Stop);
                     }
                     Err(error) => return Err(error),
                 }
             }
             if extends_past_limit {
-                return Ok(Go::Stop);
+                return Ok(ScanControl::Stop);
             }
             let place = BlockLocation::of(header, visited.offset);
             if let Some(blocks) = locations.filled_by(place) {
                 contents::write(disk, visited.file, number, blocks)?;
             }
             locations.push(place);
-            Ok(Go::On)
+            Ok(ScanControl::On)
         })?;
         cursor = walked.0;
-        damage.extend(walked.1);
-        if boundary.is_some() || !damage.is_empty() {
+        corruption.extend(walked.1);
+        if boundary.is_some() || !corruption.is_empty() {
             break;
         }
     }
-    Ok(SegmentScan { cursor, locations, boundary, damage })
+    Ok(SegmentScan { cursor, locations, boundary, corruption })
 }
 
 fn open_tails(disk: &Disk, dir: &Path) -> Result<[File; 2], StoreError> {
@@ -152,7 +152,9 @@ fn read_tails(tails: &[File; 2], found: &mut SegmentScan) -> Result<(Option<Tail
         match file.read_all().and_then(|bytes| files::decode_tail(file.path(), &bytes)) {
             Ok(Some(tail)) if newest.as_ref().is_none_or(|newest| newest.write < tail.write) => newest = Some(tail),
             Ok(_) => {}
-            Err(StoreError::Corrupt { path, offset, reason }) => found.damage.push(Corruption { path, offset, reason }),
+            Err(StoreError::Corrupt { path, offset, reason }) => {
+                found.corruption.push(Corruption { path, offset, reason })
+            }
             Err(error) => return Err(error),
         }
     }
@@ -175,14 +177,14 @@ fn choose_open(found: &mut SegmentScan, tail: Option<Tail>, limit: Sequence) -> 
     best
 }
 
-fn check_kept(dir: &Path, found: &SegmentScan, open: &Block, keep: Keep) -> Result<(), StoreError> {
-    let Keep::UpTo(need) = keep else { return Ok(()) };
+fn check_kept(dir: &Path, found: &SegmentScan, open: &Block, keep: KeepRange) -> Result<(), StoreError> {
+    let KeepRange::UpTo(need) = keep else { return Ok(()) };
     let have = if open.is_empty() { found.cursor.last } else { open.last() };
     if have >= need {
         return Ok(());
     }
-    match found.damage.first() {
-        Some(damage) => Err(damage.clone().into_error()),
+    match found.corruption.first() {
+        Some(corruption) => Err(corruption.clone().into_error()),
         None => Err(StoreError::JournalShort { path: dir.to_owned(), have, need }),
     }
 }

@@ -83,7 +83,7 @@ impl CorruptBlock {
 pub fn corrupt_blocks(disk: &Disk, dir: &Path) -> Result<Option<Vec<CorruptBlock>>, StoreError> {
     let mut found = Vec::new();
     let numbers = scan::segments(disk, dir)?;
-    let (_, damage) = scan::walk(disk, dir, &numbers, |visited| {
+    let (_, corruption) = scan::walk(disk, dir, &numbers, |visited| {
         let (header, path) = (visited.header.clone(), visited.file.path());
         let whole = scan::read_block(&visited).and_then(|block| {
             match block::chain(&header.previous, block.raw()) == header.digest {
@@ -98,12 +98,12 @@ pub fn corrupt_blocks(disk: &Disk, dir: &Path) -> Result<Option<Vec<CorruptBlock
             }
             Err(error) => return Err(error),
         }
-        Ok(scan::Go::On)
+        Ok(scan::ScanControl::On)
     })?;
-    let is_intact = match damage {
+    let is_intact = match corruption {
         None => true,
         // A torn end left by a crash is harmless, because startup truncates it.
-        Some(damage) => scan::is_torn_end(disk, dir, &damage)?,
+        Some(corruption) => scan::is_torn_end(disk, dir, &corruption)?,
     };
     Ok(is_intact.then_some(found))
 }
@@ -114,7 +114,7 @@ pub fn corrupt_blocks(disk: &Disk, dir: &Path) -> Result<Option<Vec<CorruptBlock
 /// # Errors
 /// Returns [`StoreError::Malformed`] or [`StoreError::RecordOutOfOrder`], without writing anything, if the records are
 /// not the block's. Also returns I/O errors.
-pub fn mend(disk: &Disk, block: &CorruptBlock, records: &[u8]) -> Result<(), StoreError> {
+pub fn rewrite_block(disk: &Disk, block: &CorruptBlock, records: &[u8]) -> Result<(), StoreError> {
     let CorruptBlock { path, offset, header, .. } = block;
     let mut whole = Block::default();
     for record in &block::split_shipped(records, header.first)? {
@@ -197,16 +197,16 @@ mod tests {
         };
         let (one, two) = (records(&blocks[0]), records(&blocks[1]));
         for wrong in [&two[..], &one[..one.len() / 2], b"", &[]] {
-            assert!(mend(&disk, &blocks[0], wrong).is_err());
+            assert!(rewrite_block(&disk, &blocks[0], wrong).is_err());
         }
         let mut forged = Record::from_bytes(&one[4..4 + u32::from_le_bytes([one[0], one[1], one[2], one[3]]) as usize])
             .expect("a record");
         forged.stamp.time.0 += 1;
         let forged = [&one[..4], &forged.view().to_bytes(), &one[4 + forged.view().to_bytes().len()..]].concat();
-        assert!(mend(&disk, &blocks[0], &forged).is_err(), "records of another history must be rejected");
+        assert!(rewrite_block(&disk, &blocks[0], &forged).is_err(), "records of another history must be rejected");
         assert_eq!(sim.content(&path).expect("exists"), bad, "nothing was written");
-        mend(&disk, &blocks[0], &one).expect("repaired");
-        mend(&disk, &blocks[1], &two).expect("repaired");
+        rewrite_block(&disk, &blocks[0], &one).expect("repaired");
+        rewrite_block(&disk, &blocks[1], &two).expect("repaired");
         assert!(sim.content(&path).expect("exists") == good, "the repaired file must be byte-identical");
     }
 

@@ -51,7 +51,7 @@ pub(super) struct VisitedBlock<'a> {
 
 /// A visitor's decision whether to continue.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Go {
+pub(super) enum ScanControl {
     /// Continue with the next block.
     On,
     /// Stop before this block.
@@ -71,7 +71,7 @@ pub(super) fn walk(
     disk: &Disk,
     dir: &Path,
     numbers: &[u64],
-    visit: impl FnMut(VisitedBlock<'_>) -> Result<Go, StoreError>,
+    visit: impl FnMut(VisitedBlock<'_>) -> Result<ScanControl, StoreError>,
 ) -> Result<(Cursor, Option<Corruption>), StoreError> {
     walk_from(Cursor::default(), disk, dir, numbers, visit)
 }
@@ -82,21 +82,21 @@ pub(super) fn walk_from(
     disk: &Disk,
     dir: &Path,
     numbers: &[u64],
-    mut visit: impl FnMut(VisitedBlock<'_>) -> Result<Go, StoreError>,
+    mut visit: impl FnMut(VisitedBlock<'_>) -> Result<ScanControl, StoreError>,
 ) -> Result<(Cursor, Option<Corruption>), StoreError> {
     for &number in numbers {
         let path = files::segment_path(dir, number);
-        let damaged = |offset, reason: String| Some(Corruption { path: path.clone(), offset, reason });
+        let corruption_error = |offset, reason: String| Some(Corruption { path: path.clone(), offset, reason });
         if cursor.segment() != number || !cursor.number.is_multiple_of(BLOCKS_PER_SEGMENT) {
             let reason = format!("there is a gap before this segment: the journal ends at event {}", cursor.last);
-            return Ok((cursor, damaged(0, reason)));
+            return Ok((cursor, corruption_error(0, reason)));
         }
         cursor.offset = 0;
         let file = disk.open(&path, Access::Read)?;
         let len = file.len()?;
         if let Err(error) = check_segment(&file, number) {
             return match error {
-                StoreError::Corrupt { offset, reason, .. } => Ok((cursor, damaged(offset, reason))),
+                StoreError::Corrupt { offset, reason, .. } => Ok((cursor, corruption_error(offset, reason))),
                 error => Err(error),
             };
         }
@@ -106,7 +106,7 @@ pub(super) fn walk_from(
                 Ok(header) => header,
                 Err(reason) => {
                     let offset = cursor.offset;
-                    return Ok((cursor, damaged(offset, reason)));
+                    return Ok((cursor, corruption_error(offset, reason)));
                 }
             };
             let next = Cursor {
@@ -115,14 +115,14 @@ pub(super) fn walk_from(
                 digest: header.digest,
                 last: header.last,
             };
-            if visit(VisitedBlock { file: &file, offset: cursor.offset, header })? == Go::Stop {
+            if visit(VisitedBlock { file: &file, offset: cursor.offset, header })? == ScanControl::Stop {
                 return Ok((cursor, None));
             }
             cursor = next;
         }
         if cursor.offset < len {
             let offset = cursor.offset;
-            return Ok((cursor, damaged(offset, "trailing bytes after the segment's last block".to_owned())));
+            return Ok((cursor, corruption_error(offset, "trailing bytes after the segment's last block".to_owned())));
         }
     }
     Ok((cursor, None))

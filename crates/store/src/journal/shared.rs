@@ -57,7 +57,7 @@ impl JournalState {
         assert_eq!(record.sequence, expected, "journal records must be contiguous");
         self.open.push(record);
         if self.open.is_full() {
-            let full = std::mem::replace(&mut self.open, Block::with_room());
+            let full = std::mem::replace(&mut self.open, Block::preallocated());
             self.pending_bytes += full.raw().len();
             self.pending.push_back(Arc::new(full));
         }
@@ -178,12 +178,12 @@ impl BlockCache {
         Self { blocks: BTreeMap::new(), used: BTreeMap::new(), clock: 0, bytes: 0, bytes_max }
     }
 
-    /// Returns the cached block that contains this event. Returns a partial block only if `part_will_do` is set.
-    pub(super) fn get(&mut self, event: Sequence, part_will_do: bool) -> Option<Arc<Block>> {
+    /// Returns the cached block that contains this event. Returns a partial block only if `accept_partial` is set.
+    pub(super) fn get(&mut self, event: Sequence, accept_partial: bool) -> Option<Arc<Block>> {
         // Only the block's own sections can start between the block's start and the event, which bounds the search.
         let near = self.blocks.range_mut(..=(event, true)).rev().take(SECTIONS_MAX + 1);
         let mut fitting =
-            near.filter(|((_, is_part), cached)| event <= cached.block.last() && (part_will_do || !is_part));
+            near.filter(|((_, is_part), cached)| event <= cached.block.last() && (accept_partial || !is_part));
         let (key, cached) = fitting.next()?;
         self.clock += 1;
         self.used.remove(&cached.used);
@@ -238,8 +238,8 @@ mod tests {
     #[test]
     fn the_cache_finds_blocks_and_evicts_the_least_recently_used() {
         let whole = block(1, 400);
-        let behind = whole.last().0 + 1;
-        let (early, late) = (block(1, 40), block(behind, behind + 40));
+        let following = whole.last().0 + 1;
+        let (early, late) = (block(1, 40), block(following, following + 40));
         let mut cache = BlockCache::new(whole.raw().len() + early.raw().len() + late.raw().len());
         cache.put(Arc::clone(&early), true);
         assert!(cache.get(early.last(), true).is_some());

@@ -106,14 +106,14 @@ fn records_are_readable_at_once_and_after_a_restart() {
     let reader = journal.reader();
     assert_eq!((reader.first(), reader.last()), (None, None));
     assert_eq!(reader.record_at(Sequence(1)).expect("read"), None);
-    for (place, record) in records.iter().enumerate() {
+    for (nth, record) in records.iter().enumerate() {
         journal.append(record.view());
         let last = record.view().last_sequence();
         assert_eq!(reader.last(), Some(last));
-        if place % 97 == 0 {
+        if nth % 97 == 0 {
             assert_eq!(reader.record_at(last).expect("read").as_ref(), Some(record));
         }
-        match place {
+        match nth {
             1000 => journal.flusher().write_out().expect("written"),
             2000 => drop(journal.flusher().sync(Sequence(500)).expect("synced")),
             _ => {}
@@ -203,8 +203,8 @@ fn pages_times_and_digests() {
 fn a_time_lookup_finds_the_last_of_equal_timestamps() {
     let dir = tempfile::tempdir().expect("temp dir");
     let mut records = records(6000);
-    for (record, place) in records.iter_mut().zip(0..) {
-        record.stamp.time = Timestamp((1 + place / 2000) * SECOND);
+    for (record, nth) in records.iter_mut().zip(0..) {
+        record.stamp.time = Timestamp((1 + nth / 2000) * SECOND);
     }
     filled(dir.path(), &records[..5000]);
     let mut journal = open(dir.path(), last_of(&records[..5000])).expect("opens");
@@ -454,7 +454,7 @@ fn synced_records_survive_a_power_failure_at_any_operation() {
 }
 
 /// Corrupts each file in turn. The journal must either return the same records or report the corrupt file.
-fn damage(change: impl Fn(&mut Vec<u8>, &mut Rng)) {
+fn inject_corruption(change: impl Fn(&mut Vec<u8>, &mut Rng)) {
     let dir = tempfile::tempdir().expect("temp dir");
     let records = records(1200);
     filled(dir.path(), &records);
@@ -497,13 +497,13 @@ fn damage(change: impl Fn(&mut Vec<u8>, &mut Rng)) {
 
 #[test]
 fn any_bit_flip_is_detected_or_harmless() {
-    damage(|bytes, random| {
-        let place = random.below(bytes.len() as u64) as usize;
-        bytes[place] ^= 1 << random.below(8);
+    inject_corruption(|bytes, random| {
+        let nth = random.below(bytes.len() as u64) as usize;
+        bytes[nth] ^= 1 << random.below(8);
     });
 }
 
 #[test]
 fn a_truncated_file_is_detected() {
-    damage(|bytes, random| bytes.truncate(random.below(bytes.len() as u64) as usize));
+    inject_corruption(|bytes, random| bytes.truncate(random.below(bytes.len() as u64) as usize));
 }

@@ -5,7 +5,7 @@ use std::path::Path;
 use super::BlockDigest;
 use super::block;
 use super::files;
-use super::scan::{self, Corruption, Go, VisitedBlock};
+use super::scan::{self, Corruption, ScanControl, VisitedBlock};
 use crate::StoreError;
 use crate::file::Disk;
 use counterfoil_core::types::Sequence;
@@ -38,15 +38,15 @@ pub struct JournalReport {
 /// Returns [`StoreError::Corrupt`] at the first failed check, or an I/O error.
 pub fn verify_journal(disk: &Disk, dir: &Path, needed: Option<Sequence>) -> Result<JournalReport, StoreError> {
     let numbers = scan::segments(disk, dir)?;
-    let (mut records, mut damaged) = (0, None);
+    let (mut records, mut first_corruption) = (0, None);
     let (cursor, ended) = scan::walk(disk, dir, &numbers, |visited| match check_block(&visited) {
         Ok(count) => {
             records += count;
-            Ok(Go::On)
+            Ok(ScanControl::On)
         }
         Err(StoreError::Corrupt { path, offset, reason }) => {
-            damaged = Some(Corruption { path, offset, reason });
-            Ok(Go::Stop)
+            first_corruption = Some(Corruption { path, offset, reason });
+            Ok(ScanControl::Stop)
         }
         Err(error) => Err(error),
     })?;
@@ -56,16 +56,18 @@ pub fn verify_journal(disk: &Disk, dir: &Path, needed: Option<Sequence>) -> Resu
         records,
         last: cursor.last,
         digest: cursor.digest,
-        torn: damaged.is_some() || ended.is_some(),
+        torn: first_corruption.is_some() || ended.is_some(),
     };
     if let Some(ended) = ended
         && !scan::is_torn_end(disk, dir, &ended)?
     {
-        damaged = Some(ended);
+        first_corruption = Some(ended);
     }
     add_tail(disk, dir, &mut report)?;
-    match damaged {
-        Some(damaged) if needed.is_none_or(|needed| report.last < needed) => Err(damaged.into_error()),
+    match first_corruption {
+        Some(first_corruption) if needed.is_none_or(|needed| report.last < needed) => {
+            Err(first_corruption.into_error())
+        }
         _ => Ok(report),
     }
 }

@@ -204,7 +204,7 @@ impl Log {
 
     /// Returns the log directory.
     #[must_use]
-    pub fn folder(&self) -> &Path {
+    pub fn directory(&self) -> &Path {
         &self.shared().dir
     }
 

@@ -99,7 +99,7 @@ impl SpareWorker {
 
     fn pause_after(&self, took: Duration) {
         if !self.awaited.load(Ordering::Relaxed) {
-            machine::rest((took * ZERO_PAUSE_FACTOR).min(PAUSE_MAX));
+            machine::sleep((took * ZERO_PAUSE_FACTOR).min(PAUSE_MAX));
         }
     }
 }
@@ -114,9 +114,9 @@ fn parent_dir(path: &Path) -> &Path {
     path.parent().unwrap_or(Path::new("."))
 }
 
-/// Creates a spare by writing zeroes, because blocks that are only allocated are slow to fsync. Calls `rest` with the
+/// Creates a spare by writing zeroes, because blocks that are only allocated are slow to fsync. Calls `sleep` with the
 /// duration of each chunk.
-pub(super) fn make(disk: &Disk, path: &Path, segment_bytes: u64, rest: impl Fn(Duration)) -> Result<(), StoreError> {
+pub(super) fn make(disk: &Disk, path: &Path, segment_bytes: u64, sleep: impl Fn(Duration)) -> Result<(), StoreError> {
     debug_assert!(segment_bytes <= segment::SEGMENT_BYTES_MAX);
     let unfinished = path.with_extension(files::UNFINISHED);
     let file = disk.open(&unfinished, Access::Create)?;
@@ -128,7 +128,7 @@ pub(super) fn make(disk: &Disk, path: &Path, segment_bytes: u64, rest: impl Fn(D
         file.write_at(&zeroes[..count], at)?;
         file.sync()?;
         at += count as u64;
-        rest(started.elapsed());
+        sleep(started.elapsed());
     }
     disk.rename(&unfinished, path)
 }
@@ -175,7 +175,7 @@ enum Executor {
     Thread { tasks: Sender<Task>, results: Receiver<TaskResult> },
     /// The log thread itself, synchronously. For tests that need a deterministic order.
     #[cfg(test)]
-    Here { helper: SpareWorker, results: VecDeque<TaskResult> },
+    Inline { helper: SpareWorker, results: VecDeque<TaskResult> },
 }
 
 impl Executor {
@@ -183,7 +183,7 @@ impl Executor {
         match self {
             Self::Thread { tasks, .. } => tasks.send(task).map_err(|_| StoreError::Closed),
             #[cfg(test)]
-            Self::Here { helper, results } => {
+            Self::Inline { helper, results } => {
                 results.extend(helper.run_task(task));
                 Ok(())
             }
@@ -195,7 +195,7 @@ impl Executor {
         match self {
             Self::Thread { results, .. } => machine::receive(results).map_err(|_| StoreError::Closed),
             #[cfg(test)]
-            Self::Here { results, .. } => results.pop_front().ok_or(StoreError::Closed),
+            Self::Inline { results, .. } => results.pop_front().ok_or(StoreError::Closed),
         }
     }
 
@@ -204,7 +204,7 @@ impl Executor {
         match self {
             Self::Thread { results, .. } => results.try_recv().ok(),
             #[cfg(test)]
-            Self::Here { results, .. } => results.pop_front(),
+            Self::Inline { results, .. } => results.pop_front(),
         }
     }
 }
@@ -239,9 +239,9 @@ impl Spares {
 
     /// Like [`Self::start`], but runs tasks on the calling thread. Only the first call is needed.
     #[cfg(test)]
-    pub(super) fn start_here(&mut self, disk: &Disk, segment_bytes: u64) -> Result<(), StoreError> {
+    pub(super) fn start_inline(&mut self, disk: &Disk, segment_bytes: u64) -> Result<(), StoreError> {
         if self.link.is_none() {
-            self.link = Some(Executor::Here { helper: self.helper(disk, segment_bytes), results: VecDeque::new() });
+            self.link = Some(Executor::Inline { helper: self.helper(disk, segment_bytes), results: VecDeque::new() });
         }
         self.top_up()
     }

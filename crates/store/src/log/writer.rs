@@ -151,7 +151,7 @@ impl LogWriter {
     #[cfg(test)]
     pub(crate) fn step(&mut self) -> Result<(), StoreError> {
         let (disk, segment_bytes) = (self.options.disk.clone(), self.options.segment_bytes);
-        let result = self.spares.start_here(&disk, segment_bytes).and_then(|()| self.process_next_group());
+        let result = self.spares.start_inline(&disk, segment_bytes).and_then(|()| self.process_next_group());
         if let Err(error) = &result {
             self.shared.fail(error);
         }

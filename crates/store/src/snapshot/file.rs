@@ -125,7 +125,7 @@ pub fn check_source(source: &impl Source) -> Result<(Header, u64), StoreError> {
 ///
 /// # Errors
 /// Same as [`read`].
-pub fn transcribe(disk: &Disk, from: &Path, to: &Path, cluster: ClusterId) -> Result<Header, StoreError> {
+pub fn copy_for_cluster(disk: &Disk, from: &Path, to: &Path, cluster: ClusterId) -> Result<Header, StoreError> {
     let source = OnDisk::new(disk.open(from, Access::Read)?)?;
     let mut pages = Pages::open(&source)?;
     let checkpoint = Checkpoint { membership: None, ..pages.header.checkpoint.clone() };
@@ -166,12 +166,12 @@ impl<'a, S: Source> Pages<&'a S> {
         let mut rest = &raw[..];
         while let [_, table, ..] = rest {
             let table = Table::from_number(*table).ok_or_else(|| chunks.corrupt_error("page of an unknown table"))?;
-            let Some((page, behind)) = rest.split_at_checked(page_len(table)) else {
+            let Some((page, following)) = rest.split_at_checked(page_len(table)) else {
                 return Err(chunks.corrupt_error("truncated page"));
             };
             let page = Page::decode(page).map_err(|error| chunks.corrupt_error(&error.to_string()))?;
             take(page).map_err(|error| chunks.corrupt_error(&error.to_string()))?;
-            rest = behind;
+            rest = following;
         }
         if !rest.is_empty() {
             return Err(chunks.corrupt_error("truncated page"));
@@ -200,7 +200,7 @@ pub(crate) fn write_synthetic(
     use crate::image::{PageKey, slots_per_page};
     let pages = records.div_ceil(slots_per_page(Table::Order) as u64);
     let page = |page: u64| {
-        Page::made(PageKey { table: Table::Order, page: page as u32 }, |key, out| {
+        Page::built(PageKey { table: Table::Order, page: page as u32 }, |key, out| {
             let mut bytes = [0; Table::Order.record_len()];
             if u64::from(key.slot) < records {
                 // A record that starts with zero is an empty slot.
@@ -213,11 +213,11 @@ pub(crate) fn write_synthetic(
             out.extend_from_slice(&bytes);
         })
     };
-    let mut made = PageSums::default();
+    let mut built = PageSums::default();
     for page in (0..pages).map(page) {
-        made.add(&page).expect("in order");
+        built.add(&page).expect("in order");
     }
-    let (digest, records) = made.sums();
+    let (digest, records) = built.sums();
     let checkpoint = Checkpoint { digest, records, ..checkpoint };
     let header = Header { format: FORMAT, cluster, checkpoint: checkpoint.clone(), pages }.to_bytes();
     let file = Disk::real().open(path, Access::Create).expect("created");
@@ -242,9 +242,9 @@ mod tests {
 
     fn state() -> (Vec<Page>, Checkpoint) {
         let pages: Vec<Page> = (0..800).map(|page| synthetic_page(Table::Order, page, page as u8)).collect();
-        let mut made = PageSums::default();
-        pages.iter().for_each(|page| made.add(page).expect("in order"));
-        let (digest, records) = made.sums();
+        let mut built = PageSums::default();
+        pages.iter().for_each(|page| built.add(page).expect("in order"));
+        let (digest, records) = built.sums();
         (pages, Checkpoint { sequence: Sequence(20_000), digest, records, ..Checkpoint::default() })
     }
 
@@ -261,21 +261,21 @@ mod tests {
         assert_eq!(check(&Disk::real(), &path).expect("intact"), (contents.header.clone(), bytes));
         assert!(contents.image.pages().eq(&pages));
         let other = dir.path().join("other.snapshot");
-        let header = transcribe(&Disk::real(), &path, &other, ClusterId(10)).expect("intact");
+        let header = copy_for_cluster(&Disk::real(), &path, &other, ClusterId(10)).expect("intact");
         assert_eq!(header, contents.header);
         let written = read(&Disk::real(), &other).expect("intact");
         assert_eq!((written.header.cluster, &written.header.checkpoint), (ClusterId(10), &checkpoint));
         assert!(written.image.pages().eq(&pages));
 
         let good = std::fs::read(&path).expect("readable");
-        for place in 0..150 {
+        for nth in 0..150 {
             let mut bad = good.clone();
-            let at = if place < 100 { place } else { place * (good.len() - 1) / 149 };
-            bad[at] ^= 1 << (place % 8);
+            let at = if nth < 100 { nth } else { nth * (good.len() - 1) / 149 };
+            bad[at] ^= 1 << (nth % 8);
             std::fs::write(&path, &bad).expect("written");
             assert!(read(&Disk::real(), &path).is_err(), "byte {at}");
             assert!(check(&Disk::real(), &path).is_err(), "byte {at}");
-            assert!(transcribe(&Disk::real(), &path, &other, ClusterId(10)).is_err(), "byte {at}");
+            assert!(copy_for_cluster(&Disk::real(), &path, &other, ClusterId(10)).is_err(), "byte {at}");
             std::fs::write(&path, &good[..at]).expect("written");
             assert!(read(&Disk::real(), &path).is_err(), "truncated at {at}");
         }

@@ -211,18 +211,18 @@ impl ReceivedSnapshot {
         while at < self.journal_bytes {
             let mut head = [0; 8];
             self.journal.read_exact_at(&mut head, at)?;
-            let damaged = |reason: &str| StoreError::corrupt(self.journal.path(), at, reason);
+            let corruption_error = |reason: &str| StoreError::corrupt(self.journal.path(), at, reason);
             let len = u64::from(u32::from_le_bytes([head[0], head[1], head[2], head[3]]));
             if len > self.journal_bytes.saturating_sub(at + 8) {
-                return Err(damaged("invalid batch length"));
+                return Err(corruption_error("invalid batch length"));
             }
             let mut encoded = vec![0; len as usize];
             self.journal.read_exact_at(&mut encoded, at + 8)?;
             if crc32c::crc32c(&encoded).to_le_bytes() != head[4..] {
-                return Err(damaged("checksum mismatch"));
+                return Err(corruption_error("checksum mismatch"));
             }
             for record in shipped(&encoded) {
-                take(record.map_err(|error| damaged(&error.to_string()))?)?;
+                take(record.map_err(|error| corruption_error(&error.to_string()))?)?;
             }
             at += 8 + len;
         }

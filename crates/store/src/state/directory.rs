@@ -108,11 +108,11 @@ pub fn remove_unfinished(disk: &Disk, directory: &Path) -> Result<(), StoreError
 /// Removes all databases except `keep` and the newest quarantined one.
 pub(super) fn remove_others(disk: &Disk, directory: &Path, keep: u64) -> Result<(), StoreError> {
     let names = disk.list(directory)?;
-    let damaged = |name: &str| name.strip_prefix("damaged-").and_then(|number| number.parse::<u64>().ok());
-    let newest = names.iter().filter_map(|name| damaged(name)).max();
+    let quarantine_number = |name: &str| name.strip_prefix("damaged-").and_then(|number| number.parse::<u64>().ok());
+    let newest = names.iter().filter_map(|name| quarantine_number(name)).max();
     for name in &names {
         let stale = name.parse::<u64>().is_ok_and(|number| number != keep);
-        if stale || (damaged(name).is_some() && damaged(name) != newest) {
+        if stale || (quarantine_number(name).is_some() && quarantine_number(name) != newest) {
             disk.remove_dir_all(&directory.join(name))?;
         }
     }

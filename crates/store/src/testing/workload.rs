@@ -77,7 +77,7 @@ impl Workload {
         let mut numbers = Rng::new(self.0 << 32 | index);
         let mut commands: Vec<Command> = match index {
             1 => setup(),
-            _ => (0..numbers.below(8)).map(|place| command(&mut numbers, index, place)).collect(),
+            _ => (0..numbers.below(8)).map(|nth| command(&mut numbers, index, nth)).collect(),
         };
         if index.is_multiple_of(HALT_EVERY) {
             commands.extend(halt(index));
@@ -150,11 +150,11 @@ fn halt(index: u64) -> Vec<Command> {
     bodies.into_iter().zip(ids).map(|(body, id)| plain(id, body)).collect()
 }
 
-fn command(numbers: &mut Rng, index: u64, place: u64) -> Command {
-    let id = u128::from(index) << 64 | u128::from(place) << 8 | 1;
+fn command(numbers: &mut Rng, index: u64, nth: u64) -> Command {
+    let id = u128::from(index) << 64 | u128::from(nth) << 8 | 1;
     // The first command of an entry uses a predictable account, so that later entries can refer to it.
     let first_by = |index: u64| AccountId(1 + index % ACCOUNTS);
-    let account = if place == 0 { first_by(index) } else { AccountId(1 + numbers.below(ACCOUNTS)) };
+    let account = if nth == 0 { first_by(index) } else { AccountId(1 + numbers.below(ACCOUNTS)) };
     let other = AccountId(1 + account.0 % ACCOUNTS);
     let amount = 1 + numbers.below(500) as i64;
     let earlier = index - 1 - numbers.below(index.min(20));

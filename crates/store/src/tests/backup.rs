@@ -12,7 +12,7 @@ use bytes::Bytes;
 
 use super::*;
 use crate::backup::check::{Scratch, check_parts, trial};
-use crate::backup::manifest::{Holds, Kind, Manifest};
+use crate::backup::manifest::{Kind, Manifest, PartKind};
 use crate::backup::plan::{Catalogue, Goal};
 use crate::backup::restore::{self, RestoreOptions, Restored, restore};
 use crate::backup::testing::MemoryVault;
@@ -439,8 +439,8 @@ impl Vault for FailingReads<'_> {
         self.0.get(name)
     }
 
-    fn list(&self, folder: &str) -> Result<Vec<Listed>, BackupError> {
-        self.0.list(folder)
+    fn list(&self, directory: &str) -> Result<Vec<Listed>, BackupError> {
+        self.0.list(directory)
     }
 
     fn remove(&self, name: &str) -> Result<(), BackupError> {
@@ -487,12 +487,12 @@ fn a_test_restore_does_not_build_an_oversized_state() {
     let (_node, _) = backed_up(&vault);
     let catalogue = catalogue(&vault);
     let dir = tempfile::tempdir().expect("temp dir");
-    let folder = dir.path().join("scratch");
+    let directory = dir.path().join("scratch");
     for manifest in &catalogue.backups {
         for (state_bytes_max, applies) in [(u64::MAX, true), (0, false)] {
-            let scratch = Scratch { folder: &folder, disk: &Disk::real(), state_bytes_max };
+            let scratch = Scratch { scratch_dir: &directory, disk: &Disk::real(), state_bytes_max };
             let applied = trial(&vault, &catalogue, &manifest.id, scratch, &Control::default()).expect("valid");
-            assert!(applied == applies && !folder.exists(), "{}", manifest.id);
+            assert!(applied == applies && !directory.exists(), "{}", manifest.id);
         }
     }
 }
@@ -514,7 +514,7 @@ fn a_replay_mismatch_is_detected_despite_valid_checksums() {
     let parts = |manifest: &Manifest, holds| manifest.parts_of(holds).cloned().collect::<Vec<_>>();
     let all = catalogue(&vault).backups;
     let mut swapped = Catalogue::new(all[..2].to_vec());
-    swapped.backups[1].parts = [parts(&all[1], Holds::Log), parts(&all[5], Holds::Journal)].concat();
+    swapped.backups[1].parts = [parts(&all[1], PartKind::Log), parts(&all[5], PartKind::Journal)].concat();
     let plan = swapped.plan(&goal).expect("exists");
     let dir = tempfile::tempdir().expect("temp dir");
     let refused = restore(&vault, &plan, dir.path(), &restore_options(), &Control::default());

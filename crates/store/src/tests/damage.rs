@@ -37,7 +37,7 @@ fn directory() -> (tempfile::TempDir, Facts) {
 }
 
 /// Returns the usual options with fewer writes, because these tests start the engine many times.
-fn seldom() -> EngineOptions {
+fn infrequent_write_options() -> EngineOptions {
     EngineOptions { sync_interval: Duration::from_secs(60), index_table_entries: 1_000_000, ..options() }
 }
 
@@ -48,27 +48,27 @@ fn damage(kind: &str, positions: u64) {
     let (dir, facts) = directory();
     let all = files(&dir.path().join(kind));
     assert!(!all.is_empty());
-    for place in 0..positions {
+    for nth in 0..positions {
         let copy = tempfile::tempdir().expect("temp dir");
         copy_dir(dir.path(), copy.path());
-        let (path, len) = &all[(place % all.len() as u64) as usize];
+        let (path, len) = &all[(nth % all.len() as u64) as usize];
         let path = copy.path().join(path.strip_prefix(dir.path()).expect("under the root"));
-        let at = (place * 0x9e37_79b9 + place) % len;
+        let at = (nth * 0x9e37_79b9 + nth) % len;
         let mut bytes = std::fs::read(&path).expect("readable");
-        if place % 4 == 3 {
+        if nth % 4 == 3 {
             bytes.truncate(at as usize);
         } else {
-            bytes[at as usize] ^= 1 << (place % 8);
+            bytes[at as usize] ^= 1 << (nth % 8);
         }
         std::fs::write(&path, bytes).expect("written");
         let context = format!("{kind}: {} at {at}", path.display());
-        let mut running =
-            Running::open_with(copy.path(), seldom()).unwrap_or_else(|error| panic!("{context}: {error}"));
+        let mut running = Running::open_with(copy.path(), infrequent_write_options())
+            .unwrap_or_else(|error| panic!("{context}: {error}"));
         running.apply_to(WORKLOAD, LAST).unwrap_or_else(|error| panic!("{context}: {error}"));
         assert_eq!(running.engine.digest(), facts.digest, "{context}");
         assert_eq!(running.engine.applied().sequence, facts.sequence, "{context}");
         // Digest and sequence are always compared. The full journal and index are checked only in some cases.
-        if kind == "index" || place % 6 == 0 {
+        if kind == "index" || nth % 6 == 0 {
             let found = std::panic::catch_unwind(std::panic::AssertUnwindSafe(|| running.facts()));
             match found {
                 Ok(found) => assert_eq!(found, facts, "{context}"),

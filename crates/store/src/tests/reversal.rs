@@ -14,7 +14,7 @@ use counterfoil_core::types::{Amount, LogIndex, Term, Timestamp};
 fn apply(dir: &Path, index: u64, bodies: &[Body]) -> Vec<Option<Rejection>> {
     let mut running = Running::open(dir).expect("opens");
     running.apply_to(Workload(11), 1).expect("applied");
-    let mut commands: Vec<Command> = (0..600).map(|place| pending(u128::from(index) * 1_000 + place)).collect();
+    let mut commands: Vec<Command> = (0..600).map(|nth| pending(u128::from(index) * 1_000 + nth)).collect();
     commands.iter_mut().zip(bodies).for_each(|(command, body)| command.body = body.clone());
     let bytes = Proposal::new(Timestamp(2_000_000), commands).to_bytes();
     let position = Position { term: Term(1), index: LogIndex(index) };

@@ -55,7 +55,9 @@ impl Plan {
                                 advice.push((receipt, Advice::Reduce(Quantity(used))));
                             }
                             let due = situation.receipts[receipt as usize].due;
-                            advice.extend(moved(&situation.calendar, due, entry.day, needed).map(|it| (receipt, it)));
+                            advice.extend(
+                                reschedule_advice(&situation.calendar, due, entry.day, needed).map(|it| (receipt, it)),
+                            );
                         }
                     }
                 }
@@ -67,7 +69,7 @@ impl Plan {
 }
 
 /// Returns advice to reschedule a receipt, if any. `expected` is its due day, or the planning date if it is overdue.
-fn moved(calendar: &Calendar, due: Day, expected: Day, needed: Day) -> Option<Advice> {
+fn reschedule_advice(calendar: &Calendar, due: Day, expected: Day, needed: Day) -> Option<Advice> {
     let needed = calendar.back(needed, 0).unwrap_or(needed);
     if needed < expected {
         return Some(Advice::Expedite(needed));

@@ -81,7 +81,7 @@ impl Network {
     pub fn roll_up(&self, purchases: &[PurchaseCost], day: Day) -> Result<Vec<Option<StandardCost>>, CostError> {
         let mut costs: Vec<Option<StandardCost>> = vec![None; self.nodes.len()];
         for purchase in purchases {
-            let item = self.place(purchase.item).ok_or(CostError::UnknownItem(purchase.item))?;
+            let item = self.position(purchase.item).ok_or(CostError::UnknownItem(purchase.item))?;
             let bad = CostError::BadPurchaseCost(purchase.item);
             let amount = u64::try_from(purchase.amount.0).map_err(|_| bad)?;
             let materials = Cost::new(amount.into(), purchase.per.0.into()).ok_or(bad)?;
@@ -114,7 +114,7 @@ impl Network {
         let mut materials = Some(Cost::ZERO);
         let mut too_large = false;
         let taken = explosion.each(self, version, lot, day, |flow| {
-            if let Flow::Takes { item, quantity } = flow {
+            if let Flow::Consumes { item, quantity } = flow {
                 let more = costs[item].map(|cost| cost.total.times(quantity.0));
                 materials = match (materials, more) {
                     (Some(sum), Some(more)) => {

@@ -57,12 +57,12 @@ impl Network {
     /// # Errors
     /// Returns an error if the item is unknown or a quantity overflows.
     pub fn explode(&self, item: AssetId, quantity: Quantity, day: Day) -> Result<Vec<GrossNeed>, PlanError> {
-        let first = self.place(item).ok_or(PlanError::UnknownItem(item))?;
+        let first = self.position(item).ok_or(PlanError::UnknownItem(item))?;
         let mut open = BTreeMap::from([(self.rank[first], quantity)]);
         let mut needs = Vec::new();
         while let Some((rank, quantity)) = open.pop_first() {
-            let place = self.order[rank as usize] as usize;
-            let lines = self.lines_on(place, day);
+            let position = self.order[rank as usize] as usize;
+            let lines = self.lines_on(position, day);
             let below = lines.iter().flat_map(|(version, lines)| lines.iter().map(|line| (*version, *line)));
             for (version, line) in below {
                 let component = line.component as usize;
@@ -74,7 +74,7 @@ impl Network {
                 }
             }
             let leaf = lines.is_none_or(|(_, lines)| lines.is_empty());
-            needs.push(GrossNeed { item: self.nodes[place].id, quantity, leaf });
+            needs.push(GrossNeed { item: self.nodes[position].id, quantity, leaf });
         }
         Ok(needs)
     }
@@ -92,12 +92,12 @@ impl Network {
         day: Day,
         depth_max: u32,
     ) -> Result<impl Iterator<Item = Result<IndentedLine, PlanError>>, PlanError> {
-        let place = self.place(item).ok_or(PlanError::UnknownItem(item))?;
-        let mut open = vec![(0, place, quantity)];
+        let position = self.position(item).ok_or(PlanError::UnknownItem(item))?;
+        let mut open = vec![(0, position, quantity)];
         Ok(std::iter::from_fn(move || {
-            let (depth, place, quantity) = open.pop()?;
-            let node = &self.nodes[place];
-            let lines = self.lines_on(place, day);
+            let (depth, position, quantity) = open.pop()?;
+            let node = &self.nodes[position];
+            let lines = self.lines_on(position, day);
             if depth < depth_max {
                 // Push in reverse, so that the lines are popped in BOM order.
                 let below = lines.iter().flat_map(|(version, lines)| lines.iter().rev().map(|line| (*version, *line)));
@@ -122,8 +122,8 @@ impl Network {
     /// # Errors
     /// Returns an error if the item is unknown.
     pub fn where_used(&self, item: AssetId) -> Result<impl Iterator<Item = Use>, PlanError> {
-        let place = self.place(item).ok_or(PlanError::UnknownItem(item))?;
-        Ok(self.uses_of(place).map(|(version, line)| Use {
+        let position = self.position(item).ok_or(PlanError::UnknownItem(item))?;
+        Ok(self.uses_of(position).map(|(version, line)| Use {
             parent: self.nodes[version.item as usize].id,
             version: version.number,
             quantity: line.line.quantity,
@@ -137,10 +137,10 @@ impl Network {
     ///
     /// # Errors
     /// Returns an error if the item is unknown.
-    pub fn where_used_at_all(&self, item: AssetId) -> Result<Vec<(u32, AssetId)>, PlanError> {
-        let place = self.place(item).ok_or(PlanError::UnknownItem(item))?;
+    pub fn where_used_multi_level(&self, item: AssetId) -> Result<Vec<(u32, AssetId)>, PlanError> {
+        let position = self.position(item).ok_or(PlanError::UnknownItem(item))?;
         let mut seen = vec![false; self.nodes.len()];
-        let mut layer = vec![place];
+        let mut layer = vec![position];
         let mut found = Vec::new();
         for levels in 1.. {
             let parents = layer.iter().flat_map(|item| self.uses_of(*item));

@@ -198,7 +198,7 @@ impl Line {
 impl ByProduct {
     pub(super) fn yielded(&self, order: Quantity, output: Quantity) -> Result<Quantity, Overflow> {
         let base = u128::from(self.quantity.0) * u128::from(order.0);
-        fitting(base / u128::from(output.0)).map(Quantity)
+        checked_quantity(base / u128::from(output.0)).map(Quantity)
     }
 }
 
@@ -234,16 +234,16 @@ impl Work {
 
 fn rounded_up(quantity: u128, multiple: u64) -> Result<u64, Overflow> {
     if multiple <= 1 {
-        return fitting(quantity);
+        return checked_quantity(quantity);
     }
-    fitting(quantity.div_ceil(u128::from(multiple)) * u128::from(multiple))
+    checked_quantity(quantity.div_ceil(u128::from(multiple)) * u128::from(multiple))
 }
 
-fn fitting(quantity: u128) -> Result<u64, Overflow> {
+fn checked_quantity(quantity: u128) -> Result<u64, Overflow> {
     u64::try_from(quantity).ok().filter(|quantity| *quantity <= QUANTITY_MAX).ok_or(Overflow)
 }
 
 /// Adds two quantities, failing if the sum does not fit in 63 bits.
 pub(super) fn sum(a: u64, b: u64) -> Result<u64, Overflow> {
-    fitting(u128::from(a) + u128::from(b))
+    checked_quantity(u128::from(a) + u128::from(b))
 }

@@ -14,7 +14,7 @@ pub(super) struct Edge {
 }
 
 impl Edge {
-    fn turned(self) -> Self {
+    fn reversed(self) -> Self {
         Self { from: self.to, to: self.from }
     }
 }
@@ -53,7 +53,7 @@ impl Levels {
             return Ok(Self { up: levels.clone(), down: levels, counted: Vec::new() });
         }
         let down = || components.iter().copied().chain(yields.iter().map(|of| of.edge));
-        let up = || components.iter().copied().chain(yields.iter().map(|of| of.edge.turned()));
+        let up = || components.iter().copied().chain(yields.iter().map(|of| of.edge.reversed()));
         let mut counted = vec![true; yields.iter().map(|of| of.by_product as usize + 1).max().unwrap_or_default()];
         for scc in [Graph::new(count, down()).strong_components(), Graph::new(count, up()).strong_components()] {
             for Yield { by_product, edge } in yields {
@@ -63,7 +63,7 @@ impl Levels {
         // Every cycle has lost its by-product edges, and the component edges alone are acyclic.
         let left = || yields.iter().filter(|of| counted[of.by_product as usize]).map(|of| of.edge);
         let down = Graph::new(count, components.iter().copied().chain(left())).longest_paths().0;
-        let up = Graph::new(count, components.iter().copied().chain(left().map(Edge::turned))).longest_paths().0;
+        let up = Graph::new(count, components.iter().copied().chain(left().map(Edge::reversed))).longest_paths().0;
         Ok(Self { down: levels_of_all(down), up: levels_of_all(up), counted })
     }
 }
@@ -101,7 +101,7 @@ impl Graph {
         self.starts.len() - 1
     }
 
-    fn leaving(&self, node: u32) -> &[u32] {
+    fn outgoing(&self, node: u32) -> &[u32] {
         &self.to[self.starts[node as usize] as usize..self.starts[node as usize + 1] as usize]
     }
 
@@ -120,7 +120,7 @@ impl Graph {
             let length = lengths[node as usize];
             levels[node as usize] = Some(length);
             settled += 1;
-            for &to in self.leaving(node) {
+            for &to in self.outgoing(node) {
                 lengths[to as usize] = lengths[to as usize].max(length + 1);
                 waiting_for[to as usize] -= 1;
                 if waiting_for[to as usize] == 0 {
@@ -154,7 +154,7 @@ impl Graph {
                     finds += 1;
                     open.push(node);
                 }
-                if let Some(&to) = self.leaving(node).get(next) {
+                if let Some(&to) = self.outgoing(node).get(next) {
                     path.push((node, next + 1));
                     if found[to as usize] == NONE {
                         path.push((to, 0));

@@ -97,14 +97,14 @@ impl<'a> Netting<'a> {
         let today = self.situation.planning_date;
         let mut stock = vec![0; self.network.nodes.len()];
         for held in &self.situation.available {
-            let item = self.place(held.item)?;
+            let item = self.position(held.item)?;
             stock[item] = sum(stock[item], held.quantity.0).map_err(|_| PlanError::Overflow(held.item))?;
         }
         for (given, quantity) in self.given.iter_mut().zip(stock).filter(|(_, quantity)| *quantity > 0) {
             given.push(ExistingSupply { quantity, day: today, origin: Origin::Stock });
         }
         for (index, receipt) in (0..).zip(&self.situation.receipts) {
-            let item = self.place(receipt.item)?;
+            let item = self.position(receipt.item)?;
             if receipt.quantity.0 > 0 {
                 let day = receipt.due.max(today);
                 self.given[item].push(ExistingSupply {
@@ -121,14 +121,14 @@ impl<'a> Netting<'a> {
         let mut order: Vec<(u32, &Demand)> = (0..).zip(&self.situation.demands).collect();
         order.sort_by_key(|(_, demand)| (demand.due, demand.id));
         for (index, demand) in order {
-            let item = self.place(demand.item)?;
+            let item = self.position(demand.item)?;
             self.require(item, demand.quantity.0, demand.due, Need::Demand(index))?;
         }
         Ok(())
     }
 
-    fn place(&self, item: AssetId) -> Result<usize, PlanError> {
-        self.network.place(item).ok_or(PlanError::UnknownItem(item))
+    fn position(&self, item: AssetId) -> Result<usize, PlanError> {
+        self.network.position(item).ok_or(PlanError::UnknownItem(item))
     }
 
     fn require(&mut self, item: usize, quantity: u64, day: Day, need: Need) -> Result<(), PlanError> {
@@ -181,8 +181,8 @@ impl<'a> Netting<'a> {
             }
         }
         let orders = first_order..self.plan.orders.len() as u32;
-        self.lay_rows(item, &needs);
-        self.lay_lots(item, given, orders.clone())?;
+        self.build_rows(item, &needs);
+        self.build_lots(item, given, orders.clone())?;
         self.plan.sections[item].orders = orders;
         Ok(())
     }
@@ -191,8 +191,8 @@ impl<'a> Netting<'a> {
     fn require_safety_stock(&mut self, item: usize) -> Result<(), PlanError> {
         let network = self.network;
         let node = &network.nodes[item];
-        let kept_elsewhere = self.pending[item].is_empty() && self.situation.kept_elsewhere.contains(&node.id);
-        if node.safety_stock == 0 || kept_elsewhere {
+        let stocked_elsewhere = self.pending[item].is_empty() && self.situation.stocked_elsewhere.contains(&node.id);
+        if node.safety_stock == 0 || stocked_elsewhere {
             return Ok(());
         }
         let today = self.situation.planning_date;
@@ -253,8 +253,8 @@ impl<'a> Netting<'a> {
     fn most_ordered(&self, item: usize, more: u64) -> AssetId {
         let own = self.plan.orders.iter().rev().take_while(|order| order.item as usize == item).count() as u64;
         let of_item = |section: &Section| (section.orders.len() as u64, section.id);
-        let most = self.plan.sections.iter().map(of_item).max().filter(|(count, _)| *count > own + more);
-        most.map_or(self.network.nodes[item].id, |(_, id)| id)
+        let largest = self.plan.sections.iter().map(of_item).max().filter(|(count, _)| *count > own + more);
+        largest.map_or(self.network.nodes[item].id, |(_, id)| id)
     }
 
     /// Adds an order's material requirements on its release day and its by-products on its due day.
@@ -263,14 +263,14 @@ impl<'a> Netting<'a> {
         let mut explosion = std::mem::take(&mut self.explosion);
         explosion.each(self.network, version, size, due, |flow| {
             match flow {
-                Flow::Takes { item, quantity } => self.require(item, quantity.0, release, Need::Order(order))?,
-                Flow::Gives { by_product, quantity } if by_product.counted => {
+                Flow::Consumes { item, quantity } => self.require(item, quantity.0, release, Need::Order(order))?,
+                Flow::Produces { by_product, quantity } if by_product.counted => {
                     self.count_one(by_product.item as usize)?;
                     let day = due.max(self.situation.planning_date);
                     let given = ExistingSupply { quantity: quantity.0, day, origin: Origin::ByProduct(order) };
                     self.given[by_product.item as usize].push(given);
                 }
-                Flow::Gives { .. } => {}
+                Flow::Produces { .. } => {}
             }
             Ok(())
         })?;
@@ -278,7 +278,7 @@ impl<'a> Netting<'a> {
         Ok(())
     }
 
-    fn lay_rows(&mut self, item: usize, needs: &[PendingRequirement]) {
+    fn build_rows(&mut self, item: usize, needs: &[PendingRequirement]) {
         let first = self.plan.rows.len() as u32;
         let mut start = 0;
         for need in needs {
@@ -291,7 +291,7 @@ impl<'a> Netting<'a> {
     }
 
     /// Merges the existing supplies and the planned orders, both sorted by day, into one list sorted by day.
-    fn lay_lots(
+    fn build_lots(
         &mut self,
         item: usize,
         given: Vec<ExistingSupply>,
@@ -331,7 +331,7 @@ mod tests {
     use crate::production::mrp::{Calendar, Item, LotRule, Source};
 
     #[test]
-    fn the_item_with_too_small_a_lot_is_named_when_there_are_too_many_orders() {
+    fn too_many_orders_error_names_the_item_with_the_undersized_lot() {
         let bought = |id: u32, lot| Item {
             id: AssetId(id),
             source: Source::Buy { lead_days: 0 },
@@ -355,7 +355,7 @@ mod tests {
                 available: Vec::new(),
                 receipts: Vec::new(),
                 demands: vec![demand(1, one), demand(2, other)],
-                kept_elsewhere: BTreeSet::new(),
+                stocked_elsewhere: BTreeSet::new(),
             };
             let mut netting = Netting::new(&network, &situation).expect("the items exist");
             netting.orders_max = 10;

@@ -184,7 +184,7 @@ impl Network {
             network.add(item, &ids)?;
         }
         network.index_uses();
-        network.lay_levels()?;
+        network.assign_levels()?;
         Ok(network)
     }
 
@@ -210,7 +210,7 @@ impl Network {
     /// component, because its quantity is known only once the order is.
     #[must_use]
     pub fn level(&self, item: AssetId) -> Option<u32> {
-        self.place(item).map(|place| self.levels[place])
+        self.position(item).map(|position| self.levels[position])
     }
 
     /// Returns the pairs of product and by-product where the by-product is not counted as supply until it is in stock.
@@ -223,7 +223,7 @@ impl Network {
         })
     }
 
-    pub(super) fn place(&self, item: AssetId) -> Option<usize> {
+    pub(super) fn position(&self, item: AssetId) -> Option<usize> {
         self.nodes.binary_search_by_key(&item, |node| node.id).ok()
     }
 
@@ -253,7 +253,7 @@ impl Network {
     }
 
     fn add(&mut self, item: Item, ids: &[AssetId]) -> Result<(), NetworkError> {
-        let place = self.nodes.len() as u32;
+        let position = self.nodes.len() as u32;
         let find = |named: AssetId| {
             let found = ids.binary_search(&named).map_err(|_| NetworkError::UnknownItem { parent: item.id, named })?;
             Ok(found as u32)
@@ -279,7 +279,7 @@ impl Network {
                     }
                     self.versions.push(Version {
                         number: bom.version,
-                        item: place,
+                        item: position,
                         effective_from: bom.effective_from,
                         output: bom.output,
                         work,
@@ -324,7 +324,7 @@ impl Network {
         self.uses = uses;
     }
 
-    fn lay_levels(&mut self) -> Result<(), NetworkError> {
+    fn assign_levels(&mut self) -> Result<(), NetworkError> {
         let mut components = Vec::with_capacity(self.lines.len());
         for version in &self.versions {
             let edge = |line: &CompiledLine| Edge { from: version.item, to: line.component };

@@ -35,17 +35,17 @@ impl Network {
         due: Day,
         calendar: &Calendar,
     ) -> Result<Option<OrderContent>, PlanError> {
-        let place = self.place(item).ok_or(PlanError::UnknownItem(item))?;
-        let Some(version) = self.version(place, due) else {
+        let position = self.position(item).ok_or(PlanError::UnknownItem(item))?;
+        let Some(version) = self.version(position, due) else {
             return Ok(None);
         };
-        let lead_days = self.nodes[place].days_to_make(version, size, calendar)?;
+        let lead_days = self.nodes[position].days_to_make(version, size, calendar)?;
         let mut content =
             OrderContent { version: version.number, materials: Vec::new(), by_products: Vec::new(), lead_days };
         Explosion::default().each(self, version, size, due, |flow| {
             match flow {
-                Flow::Takes { item, quantity } => content.materials.push((self.nodes[item].id, quantity)),
-                Flow::Gives { by_product, quantity } => {
+                Flow::Consumes { item, quantity } => content.materials.push((self.nodes[item].id, quantity)),
+                Flow::Produces { by_product, quantity } => {
                     content.by_products.push((self.nodes[by_product.item as usize].id, quantity));
                 }
             }
@@ -58,9 +58,9 @@ impl Network {
 /// An input or output of an order.
 pub(super) enum Flow<'a> {
     /// A material.
-    Takes { item: usize, quantity: Quantity },
+    Consumes { item: usize, quantity: Quantity },
     /// A by-product.
-    Gives { by_product: &'a CompiledByProduct, quantity: Quantity },
+    Produces { by_product: &'a CompiledByProduct, quantity: Quantity },
 }
 
 /// Reusable state for exploding orders.
@@ -96,14 +96,14 @@ impl Explosion {
                     let all = self.phantoms.entry(network.rank[item]).or_default();
                     all.0 = sum(all.0, quantity.0).map_err(overflow)?;
                 } else {
-                    emit(Flow::Takes { item, quantity })?;
+                    emit(Flow::Consumes { item, quantity })?;
                 }
             }
             for by_product in network.by_products_of(version) {
                 let overflow = |Overflow| PlanError::Overflow(network.nodes[by_product.item as usize].id);
                 let quantity = by_product.by_product.yielded(size, version.output).map_err(overflow)?;
                 if quantity.0 > 0 {
-                    emit(Flow::Gives { by_product, quantity })?;
+                    emit(Flow::Produces { by_product, quantity })?;
                 }
             }
             next = self.phantoms.pop_first().and_then(|(rank, quantity)| {

@@ -22,9 +22,9 @@ pub(super) fn settle(network: &Network, situation: &Situation, plan: &mut Plan) 
     for &item in &network.upwards {
         settle_item(item as usize, &situation.calendar, plan, &mut materials)?;
     }
-    for (place, row) in (0..).zip(&plan.rows) {
+    for (position, row) in (0..).zip(&plan.rows) {
         if let Need::Demand(demand) = row.need {
-            plan.demand_rows[demand as usize] = place;
+            plan.demand_rows[demand as usize] = position;
         }
     }
     Ok(())
@@ -60,9 +60,9 @@ fn settle_item(item: usize, calendar: &Calendar, plan: &mut Plan, materials: &mu
             *materials = ready.max(*materials);
         }
     }
-    for (place, lot) in (section.lots.start..).zip(lots) {
+    for (position, lot) in (section.lots.start..).zip(lots) {
         if let Origin::Order(order) = lot.origin {
-            plan.orders[order.0 as usize].lot = place;
+            plan.orders[order.0 as usize].lot = position;
         }
     }
     Ok(())

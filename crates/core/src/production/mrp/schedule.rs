@@ -139,7 +139,7 @@ impl Plan {
         network: &Network,
         situation: &Situation,
         workshop: &Workshop,
-        how: &Scheduling,
+        parameters: &Scheduling,
     ) -> Result<Schedule, PlanError> {
         let made = self.orders().filter(|(_, order)| order.version.is_some());
         let versions =
@@ -148,25 +148,32 @@ impl Plan {
             return Err(PlanError::TooManySteps);
         }
         let calendar = &situation.calendar;
-        let jobs =
-            Jobs { plan: self, downward: self.downward(), network, calendar, workshop, ahead_days: how.ahead_days };
-        let mut centres = Centres::new(self.planning_date, calendar, workshop, &how.bounds);
+        let jobs = Jobs {
+            plan: self,
+            downward: self.downward(),
+            network,
+            calendar,
+            workshop,
+            ahead_days: parameters.ahead_days,
+        };
+        let mut centres = Centres::new(self.planning_date, calendar, workshop, &parameters.bounds);
         // For each visited job: its index in the schedule, once it has been scheduled.
-        let mut met: BTreeMap<Job, Option<usize>> = BTreeMap::new();
+        let mut visited: BTreeMap<Job, Option<usize>> = BTreeMap::new();
         let mut orders: Vec<ScheduledJob> = Vec::new();
         let mut open: Vec<(Job, bool)> = jobs.by_due_day().into_iter().rev().map(|job| (job, false)).collect();
         while let Some((job, is_next)) = open.pop() {
             if is_next {
                 // If work orders depend on each other in a cycle, the first to be scheduled assumes that the others are
                 // on time.
-                let there = |supply: Supply| match jobs.maker(&supply).and_then(|maker| *met.get(&maker)?) {
-                    Some(place) => orders[place].ready,
+                let available_on = |supply: Supply| match jobs.maker(&supply).and_then(|maker| *visited.get(&maker)?) {
+                    Some(position) => orders[position].ready,
                     None => jobs.bought_by(&supply),
                 };
-                let materials = jobs.supplies(job).try_fold(self.planning_date, |day, it| Some(day.max(there(it)?)));
-                met.insert(job, Some(orders.len()));
-                orders.push(centres.lay(job, &jobs.work(job), materials));
-            } else if let std::collections::btree_map::Entry::Vacant(new) = met.entry(job) {
+                let materials =
+                    jobs.supplies(job).try_fold(self.planning_date, |day, it| Some(day.max(available_on(it)?)));
+                visited.insert(job, Some(orders.len()));
+                orders.push(centres.allocate(job, &jobs.work(job), materials));
+            } else if let std::collections::btree_map::Entry::Vacant(new) = visited.entry(job) {
                 new.insert(None);
                 open.push((job, true));
                 let makers = open.len();
@@ -292,24 +299,24 @@ impl<'a> Centres<'a> {
     }
 
     /// Allocates working time to a job. Allocates none if `materials` is `None`, which means beyond the horizon.
-    fn lay(&mut self, job: Job, work: &Work, materials: Option<Day>) -> ScheduledJob {
+    fn allocate(&mut self, job: Job, work: &Work, materials: Option<Day>) -> ScheduledJob {
         let (calendar, usual) = (self.calendar, &self.usual);
         run_steps(calendar, work.start, &work.steps, |step, from| {
-            let stretch = usual.at(from)..usual.at(from).saturating_add(step.seconds);
-            add_up(&mut self.planned, step.work_centre, usual, self.bounds, &stretch);
-            usual.moment(stretch.end)
+            let interval = usual.at(from)..usual.at(from).saturating_add(step.seconds);
+            add_up(&mut self.planned, step.work_centre, usual, self.bounds, &interval);
+            usual.moment(interval.end)
         });
         let mut steps = Vec::new();
         let ready = materials.and_then(|materials| {
             let begin = materials.max(work.earliest);
             let ready = run_steps(calendar, begin, &work.steps, |&Step { work_centre, seconds, .. }, from| {
                 let timeline = self.own.get(&work_centre).unwrap_or(usual);
-                let stretch = self.taken.entry(work_centre).or_default().take(timeline.at(from), seconds);
-                let end = timeline.moment(stretch.end)?;
+                let interval = self.taken.entry(work_centre).or_default().take(timeline.at(from), seconds);
+                let end = timeline.moment(interval.end)?;
                 steps.push(ScheduledStep {
                     work_centre,
                     seconds,
-                    first: timeline.moment(stretch.start + 1)?.day,
+                    first: timeline.moment(interval.start + 1)?.day,
                     last: end.day,
                 });
                 Some(end)
@@ -323,7 +330,9 @@ impl<'a> Centres<'a> {
         let timeline = |name: Code| self.own.get(&name).unwrap_or(&self.usual);
         let mut scheduled = BTreeMap::new();
         for (name, taken) in &self.taken {
-            taken.stretches().for_each(|stretch| add_up(&mut scheduled, *name, timeline(*name), self.bounds, &stretch));
+            taken
+                .intervals()
+                .for_each(|interval| add_up(&mut scheduled, *name, timeline(*name), self.bounds, &interval));
         }
         let keys: std::collections::BTreeSet<_> = self.planned.keys().chain(scheduled.keys()).copied().collect();
         let load = |key @ (work_centre, bucket): (Code, usize)| {
@@ -365,15 +374,15 @@ fn add_up(
     name: Code,
     timeline: &Timeline,
     bounds: &[Day],
-    stretch: &Range<u64>,
+    interval: &Range<u64>,
 ) {
-    let first = bounds.partition_point(|day| begin_of(timeline, *day) <= stretch.start).saturating_sub(1);
+    let first = bounds.partition_point(|day| begin_of(timeline, *day) <= interval.start).saturating_sub(1);
     for (bucket, days) in bounds.windows(2).enumerate().skip(first) {
         let (start, end) = (begin_of(timeline, days[0]), begin_of(timeline, days[1]));
-        if start >= stretch.end {
+        if start >= interval.end {
             break;
         }
-        let seconds = end.min(stretch.end).saturating_sub(start.max(stretch.start));
+        let seconds = end.min(interval.end).saturating_sub(start.max(interval.start));
         if seconds > 0 {
             let sum = sums.entry((name, bucket)).or_default();
             *sum = sum.saturating_add(seconds);

@@ -19,7 +19,7 @@ pub struct Situation {
     /// The demand lines.
     pub demands: Vec<Demand>,
     /// The items whose safety stock is kept by other plants. It is planned here only if this plant requires the item.
-    pub kept_elsewhere: BTreeSet<AssetId>,
+    pub stocked_elsewhere: BTreeSet<AssetId>,
 }
 
 /// The available stock of an item.

@@ -34,7 +34,7 @@ impl Timeline {
         let (mut starts, mut end) = (vec![0], 0);
         for day in (first.0..=i32::MAX).take(HORIZON_DAYS).map(Day) {
             end += u64::from(match differing.binary_search_by_key(&day, |it| it.day) {
-                Ok(place) => differing[place].seconds,
+                Ok(position) => differing[position].seconds,
                 Err(_) if calendar.is_working(day) => usual,
                 Err(_) => 0,
             });
@@ -46,15 +46,15 @@ impl Timeline {
     /// Returns the offset of a moment, or the end of the timeline for a moment after the horizon.
     pub(super) fn at(&self, moment: Moment) -> u64 {
         let last = self.starts.len() - 1;
-        let place = usize::try_from(i64::from(moment.day.0) - i64::from(self.first.0)).unwrap_or(0).min(last);
-        (self.starts[place] + moment.seconds).min(self.starts[(place + 1).min(last)])
+        let position = usize::try_from(i64::from(moment.day.0) - i64::from(self.first.0)).unwrap_or(0).min(last);
+        (self.starts[position] + moment.seconds).min(self.starts[(position + 1).min(last)])
     }
 
     /// Returns the moment at which work ending at offset `point` finishes, or `None` after the horizon.
     pub(super) fn moment(&self, point: u64) -> Option<Moment> {
-        let place = self.starts.partition_point(|start| *start < point).checked_sub(1)?;
-        self.starts.get(place + 1)?;
-        Some(Moment { day: Day(self.first.0 + place as i32), seconds: point - self.starts[place] })
+        let position = self.starts.partition_point(|start| *start < point).checked_sub(1)?;
+        self.starts.get(position + 1)?;
+        Some(Moment { day: Day(self.first.0 + position as i32), seconds: point - self.starts[position] })
     }
 }
 
@@ -79,7 +79,7 @@ impl Bookings {
         first..end
     }
 
-    pub(super) fn stretches(&self) -> impl Iterator<Item = Range<u64>> {
+    pub(super) fn intervals(&self) -> impl Iterator<Item = Range<u64>> {
         self.0.iter().map(|(start, end)| *start..*end)
     }
 }

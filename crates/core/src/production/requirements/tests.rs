@@ -14,8 +14,8 @@ fn planned(shop: &mut Shop, quantity: u64) -> PlanId {
 }
 
 fn calculate_for(shop: &Shop, draft: Option<PlanId>) -> Requirements {
-    let question = RequirementsQuery { draft, ..RequirementsQuery::new(PLANT, Day(10)) };
-    shop.ledger.requirements_input(&question).and_then(RequirementsInput::calculate).expect("the calculation succeeds")
+    let mrp_query = RequirementsQuery { draft, ..RequirementsQuery::new(PLANT, Day(10)) };
+    shop.ledger.requirements_input(&mrp_query).and_then(RequirementsInput::calculate).expect("the calculation succeeds")
 }
 
 fn orders(requirements: &Requirements) -> Vec<(AssetId, u64)> {
@@ -93,16 +93,16 @@ fn a_what_if_changes_nothing() {
     let shop = Shop::stocked();
     let before = shop.content();
     let line = DemandLine { line: PlanLineId(1), product: CART, quantity: Quantity(10), due: Day(30) };
-    let question = RequirementsQuery { what_if: vec![line], ..RequirementsQuery::new(PLANT, Day(10)) };
+    let mrp_query = RequirementsQuery { what_if: vec![line], ..RequirementsQuery::new(PLANT, Day(10)) };
     let found = shop
         .ledger
-        .requirements_input(&question)
+        .requirements_input(&mrp_query)
         .and_then(RequirementsInput::calculate)
         .expect("the calculation succeeds");
     assert_eq!(orders(&found), [(CART, 10), (WHEEL, 20), (AXLE, 8), (GLUE, 2)]);
     assert_eq!(found.demand_sources, [DemandSource::WhatIf(PlanLineId(1))]);
     assert_eq!(shop.content(), before);
-    let missing = RequirementsQuery { versions: vec![(CART, BomVersion(9))], ..question };
+    let missing = RequirementsQuery { versions: vec![(CART, BomVersion(9))], ..mrp_query };
     let refused = shop.ledger.requirements_input(&missing).map(|_| ());
     assert_eq!(refused, Err(RequirementsError::Rejected(Rejection::UnknownBom)));
     let nowhere = shop.ledger.requirements_input(&RequirementsQuery::new(PlantId(9), Day(1))).map(|_| ());

@@ -69,7 +69,7 @@ fn where_used_goes_up_one_level_or_all() {
     let uses = network.where_used(AssetId(SCREW)).expect("a screw");
     assert_eq!(uses.map(|of| (of.parent.0, of.quantity.0)).collect::<Vec<_>>(), [(SHADE, 3), (STAND, 4)]);
     let all = |item| -> Vec<(u32, u32)> {
-        let found = network.where_used_at_all(AssetId(item)).expect("an item");
+        let found = network.where_used_multi_level(AssetId(item)).expect("an item");
         found.iter().map(|(levels, item)| (*levels, item.0)).collect()
     };
     assert_eq!(all(SCREW), [(1, SHADE), (1, STAND), (2, LAMP)]);

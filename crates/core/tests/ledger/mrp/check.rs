@@ -171,7 +171,7 @@ impl<'a> Checker<'a> {
             }
         }
         let needed: BTreeSet<AssetId> = expected.iter().filter(|(_, all)| **all > 0).map(|(key, _)| key.0).collect();
-        let keeps = |item: &&Item| needed.contains(&item.id) || !self.situation.kept_elsewhere.contains(&item.id);
+        let keeps = |item: &&Item| needed.contains(&item.id) || !self.situation.stocked_elsewhere.contains(&item.id);
         for item in self.items.iter().filter(keeps) {
             let lot = self.lot_of(item, u128::from(item.safety_stock.max(item.maximum).0));
             let lead_days = self.lead_days(item, lot, self.situation.planning_date);

@@ -462,8 +462,8 @@ fn item_lead_time_is_the_minimum() {
 fn item_stocked_elsewhere_gets_safety_stock_only_when_required() {
     let kept = |id| Item { safety_stock: Quantity(50), ..bought(id, 0) };
     let items = [made(1, 0, &[(2, 1)]), kept(2), kept(3)];
-    let kept_elsewhere = [AssetId(2), AssetId(3)].into();
-    let situation = Situation { demands: vec![demand(1, 1, 4, 20)], kept_elsewhere, ..idle() };
+    let stocked_elsewhere = [AssetId(2), AssetId(3)].into();
+    let situation = Situation { demands: vec![demand(1, 1, 4, 20)], stocked_elsewhere, ..idle() };
     let plan = plan(&items, &situation);
     assert_eq!((ordered(&plan, 2), ordered(&plan, 3)), (54, 0));
 }

@@ -168,8 +168,8 @@ impl<'a> CaseBuilder<'a> {
             .map(|_| Receipt { item: self.any(), quantity: Quantity(self.rng.below(60)), due: self.day(-3, far + 20) })
             .collect();
         let others = self.rng.below(3) * 25;
-        let kept_elsewhere = self.ids.clone().into_iter().filter(|_| self.rng.chance(others)).collect();
-        Situation { calendar, planning_date: self.planning_date, available, receipts, demands, kept_elsewhere }
+        let stocked_elsewhere = self.ids.clone().into_iter().filter(|_| self.rng.chance(others)).collect();
+        Situation { calendar, planning_date: self.planning_date, available, receipts, demands, stocked_elsewhere }
     }
 
     /// Picks an item, usually from the upper levels.

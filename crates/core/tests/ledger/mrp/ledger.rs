@@ -395,7 +395,7 @@ fn agrees(rules: bool) {
     let proposals = RefCell::new(0);
     for_all_networks(rules, |case, network: &Network, plan| {
         let mut case = case.clone();
-        case.situation.kept_elsewhere.clear();
+        case.situation.stocked_elsewhere.clear();
         let expected = |case: &Case| match rules {
             false => reference::orders(&case.items, &case.situation),
             // With rules, compare with the direct calculation, which is checked against those rules separately.

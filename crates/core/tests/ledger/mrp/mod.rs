@@ -119,7 +119,7 @@ fn cycle_is_detected_and_reported() {
         let Some(lowest) = network.items().max_by_key(|item| network.level(*item)) else {
             return;
         };
-        let above = network.where_used_at_all(lowest).expect("an item of the network");
+        let above = network.where_used_multi_level(lowest).expect("an item of the network");
         for (_, parent) in above.into_iter().chain([(0, lowest)]) {
             let mut items = case.items.clone();
             let item = items.iter_mut().find(|item| item.id == lowest).expect("an item of the case");

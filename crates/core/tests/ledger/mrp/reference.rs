@@ -83,7 +83,7 @@ impl Reference<'_> {
             let mut free = self.free(id);
             let mut days: Vec<Day> = self.needs.keys().filter(|(item, _)| *item == id).map(|(_, day)| *day).collect();
             let is_needed = self.needs.iter().any(|((item, _), needed)| *item == id && *needed > 0);
-            let keeps = is_needed || !self.situation.kept_elsewhere.contains(&id);
+            let keeps = is_needed || !self.situation.stocked_elsewhere.contains(&id);
             let safety_stock = if keeps { i128::from(self.item(id).safety_stock.0) } else { 0 };
             let safety_day = self.safety_day(id);
             days.push(safety_day);

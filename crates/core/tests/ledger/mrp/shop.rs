@@ -104,7 +104,7 @@ pub fn idle() -> Situation {
         available: Vec::new(),
         receipts: Vec::new(),
         demands: Vec::new(),
-        kept_elsewhere: BTreeSet::new(),
+        stocked_elsewhere: BTreeSet::new(),
     }
 }
 

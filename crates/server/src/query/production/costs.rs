@@ -21,27 +21,27 @@ impl Queries {
         let product = request::asset_id(req.product_id, "product_id")?;
         let day = Day(req.on_day);
         let permit = self.calculations.clone().acquire_owned().await.map_err(|_| ApiError::ShuttingDown)?;
-        let gather = move |ledger: &Ledger| -> Result<(AssetId, CostInput), ApiError> {
+        let collect_input = move |ledger: &Ledger| -> Result<(AssetId, CostInput), ApiError> {
             let currency = ledger.item(product).map_or(AssetId(0), |item| item.currency);
-            let inquiry = ledger.cost_input(product, day);
-            Ok((currency, inquiry.map_err(|refusal| self::refusal(ledger, product, &refusal))?))
+            let input = ledger.cost_input(product, day);
+            Ok((currency, input.map_err(|api_error| self::api_error(ledger, product, &api_error))?))
         };
-        let seen = self.reads.inspect(consistency, gather).await?;
-        let (currency, inquiry) = seen.value?;
+        let state_read = self.reads.inspect(consistency, collect_input).await?;
+        let (currency, input) = state_read.value?;
         let calculated = machine::blocking(move || {
             let _permit = permit;
-            inquiry.calculate()
+            input.calculate()
         });
         let costs = match calculated.await.map_err(|_| ApiError::ShuttingDown)? {
             Ok(costs) => costs,
             // The error message needs item names from the ledger.
             Err(error) => {
-                let describe = move |ledger: &Ledger| refusal(ledger, product, &error);
+                let describe = move |ledger: &Ledger| api_error(ledger, product, &error);
                 return Err(self.reads.inspect(Consistency::Stale, describe).await?.value);
             }
         };
         let costs = costs.iter().map(cost).collect();
-        Ok(pb::RollUpCostResponse { costs, currency_asset_id: currency.0, position: Some(seen.position) })
+        Ok(pb::RollUpCostResponse { costs, currency_asset_id: currency.0, position: Some(state_read.position) })
     }
 }
 
@@ -56,10 +56,10 @@ fn cost(cost: &RolledUpCost) -> pb::RolledUpCost {
     }
 }
 
-fn refusal(ledger: &Ledger, product: AssetId, refusal: &RollUpError) -> ApiError {
+fn api_error(ledger: &Ledger, product: AssetId, api_error: &RollUpError) -> ApiError {
     let name = |item| name_of(ledger, item);
-    match refusal {
+    match api_error {
         RollUpError::Rejected(Rejection::UnknownItem) => ApiError::NotFound { what: "item", key: name(product) },
-        refusal => ApiError::Incalculable(refusal.describe(&name)),
+        api_error => ApiError::Incalculable(api_error.describe(&name)),
     }
 }

@@ -29,7 +29,7 @@ pub struct MrpRequest {
     /// The plant, or `None` to use the draft plan's plant.
     pub plant: Option<PlantId>,
     /// The calculation's parameters, apart from the plant.
-    question: RequirementsQuery,
+    mrp_query: RequirementsQuery,
     /// The content of the response.
     pub view: View,
 }
@@ -48,13 +48,13 @@ impl MrpRequest {
     /// Returns the draft plan whose demand is included.
     #[must_use]
     pub const fn draft(&self) -> Option<PlanId> {
-        self.question.draft
+        self.mrp_query.draft
     }
 
     /// Returns the calculation's parameters for a plant.
     #[must_use]
-    pub fn question(&self, plant: PlantId) -> RequirementsQuery {
-        RequirementsQuery { plant, ..self.question.clone() }
+    pub fn mrp_query(&self, plant: PlantId) -> RequirementsQuery {
+        RequirementsQuery { plant, ..self.mrp_query.clone() }
     }
 }
 
@@ -72,9 +72,9 @@ pub fn mrp_request(wire: &pb::GetRequirementsRequest) -> Checked<MrpRequest> {
     let mut items = list(&wire.item_ids, FILTER_IDS_MAX, "item_ids", |item| asset(*item, "item_ids"))?;
     items.sort_unstable();
     let part = |part: &i32| {
-        let known = pb::RequirementsPart::try_from(*part).ok();
+        let parsed = pb::RequirementsPart::try_from(*part).ok();
         let unknown = || Invalid::new("parts", Reason::UnknownValue, format!("has unknown value {part}"));
-        known.filter(|part| *part != pb::RequirementsPart::Unspecified).ok_or_else(unknown)
+        parsed.filter(|part| *part != pb::RequirementsPart::Unspecified).ok_or_else(unknown)
     };
     let version = |wire: &pb::ChosenVersion| Ok((asset(wire.product_id, "product_id")?, BomVersion(wire.version)));
     let parts: Vec<_> = wire.parts.iter().map(part).collect::<Checked<_>>()?;
@@ -83,7 +83,7 @@ pub fn mrp_request(wire: &pb::GetRequirementsRequest) -> Checked<MrpRequest> {
     // time-phased record includes all later days.
     let bounds =
         Buckets::regular(planning_date, days as u32, count as u32 + u32::from(is_scheduled)).ok_or_else(no_days)?;
-    let question = RequirementsQuery {
+    let mrp_query = RequirementsQuery {
         draft,
         what_if: list(&wire.what_if, WHAT_IF_MAX, "what_if", demand_line)?,
         versions: list(&wire.versions, WHAT_IF_MAX, "versions", version)?,
@@ -98,7 +98,7 @@ pub fn mrp_request(wire: &pb::GetRequirementsRequest) -> Checked<MrpRequest> {
         pegs_max: request::size(wire.pegs_max, "pegs_max", PEGS_DEFAULT, PEGS_MAX)?,
         parts,
     };
-    Ok(MrpRequest { plant: of_plant, question, view })
+    Ok(MrpRequest { plant: of_plant, mrp_query, view })
 }
 
 /// Converts calculated requirements to a response. This can be slow.
@@ -110,15 +110,15 @@ pub fn answer(found: &Requirements, plant: PlantId, view: &View) -> pb::GetRequi
         computed_at: found.computed_at.0,
         ..Default::default()
     };
-    let mut shown = ResponseWriter { found, view, pegging: OnceCell::new(), pegs_left: REQUIREMENT_PEGS_MAX };
+    let mut writer = ResponseWriter { found, view, pegging: OnceCell::new(), pegs_left: REQUIREMENT_PEGS_MAX };
     if view.has(pb::RequirementsPart::Items) {
-        shown.add_items(&mut answer);
+        writer.add_items(&mut answer);
     }
     if view.has(pb::RequirementsPart::Orders) {
-        shown.add_orders(&mut answer);
+        writer.add_orders(&mut answer);
     }
     if view.has(pb::RequirementsPart::Shortages) {
-        shown.add_shortages(&mut answer);
+        writer.add_shortages(&mut answer);
     }
     if view.has(pb::RequirementsPart::Advice) {
         let advice = found.advice.iter().filter(|it| view.shows(it.item));
@@ -268,14 +268,14 @@ impl<'a> ResponseWriter<'a> {
 
     /// Returns pegs for the largest causes, and the total quantity of the other causes.
     fn pegs(&mut self, causes: BTreeMap<Cause, u64>) -> (Vec<pb::RequirementPeg>, u64) {
-        let mut told: Vec<(Cause, u64)> = causes.iter().map(|(cause, quantity)| (*cause, *quantity)).collect();
-        told.retain(|(cause, _)| *cause != Cause::Others);
-        told.sort_by_key(|(_, quantity)| std::cmp::Reverse(*quantity));
-        told.truncate(self.view.pegs_max.min(self.pegs_left));
-        self.pegs_left -= told.len();
-        let pegged: u64 = told.iter().map(|(_, quantity)| quantity).sum();
+        let mut largest: Vec<(Cause, u64)> = causes.iter().map(|(cause, quantity)| (*cause, *quantity)).collect();
+        largest.retain(|(cause, _)| *cause != Cause::Others);
+        largest.sort_by_key(|(_, quantity)| std::cmp::Reverse(*quantity));
+        largest.truncate(self.view.pegs_max.min(self.pegs_left));
+        self.pegs_left -= largest.len();
+        let pegged: u64 = largest.iter().map(|(_, quantity)| quantity).sum();
         let all: u64 = causes.values().sum();
-        (told.into_iter().map(|(cause, quantity)| self.peg(cause, quantity)).collect(), all - pegged)
+        (largest.into_iter().map(|(cause, quantity)| self.peg(cause, quantity)).collect(), all - pegged)
     }
 
     fn peg(&self, cause: Cause, quantity: u64) -> pb::RequirementPeg {
@@ -380,9 +380,9 @@ mod tests {
         let wire = pb::GetRequirementsRequest { plan_id: 7, planning_day: 3, ..Default::default() };
         let found = mrp_request(&wire).expect("valid request");
         assert_eq!((found.plant, found.draft()), (None, Some(PlanId(7))));
-        let question = found.question(PlantId(4));
+        let mrp_query = found.mrp_query(PlantId(4));
         assert_eq!(
-            question,
+            mrp_query,
             RequirementsQuery { draft: Some(PlanId(7)), ..RequirementsQuery::new(PlantId(4), Day(3)) }
         );
     }

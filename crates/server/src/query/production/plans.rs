@@ -23,9 +23,9 @@ impl Queries {
                 ledger.plan_lines(id).map(planning::plan_line).collect(),
             ))
         };
-        let seen = self.reads.inspect(consistency, find).await?;
-        let (plan, lines) = seen.value?;
-        Ok(pb::GetPlanResponse { plan: Some(plan), lines, position: Some(seen.position) })
+        let state_read = self.reads.inspect(consistency, find).await?;
+        let (plan, lines) = state_read.value?;
+        Ok(pb::GetPlanResponse { plan: Some(plan), lines, position: Some(state_read.position) })
     }
 
     pub(in crate::query) async fn list_plans(
@@ -52,9 +52,9 @@ impl Queries {
                 token,
             ))
         };
-        let seen = self.reads.inspect(consistency, list).await?;
-        let (plans, next_page_token) = seen.value?;
-        Ok(pb::ListPlansResponse { plans, next_page_token, position: Some(seen.position) })
+        let state_read = self.reads.inspect(consistency, list).await?;
+        let (plans, next_page_token) = state_read.value?;
+        Ok(pb::ListPlansResponse { plans, next_page_token, position: Some(state_read.position) })
     }
 
     pub(in crate::query) async fn get_purchase(
@@ -64,10 +64,10 @@ impl Queries {
         let consistency = request::consistency(req.consistency.as_ref())?;
         let id = planning::purchase(req.purchase_id)?;
         let find = move |ledger: &Ledger| ledger.purchase(id).map(|purchase| to_wire(ledger, purchase));
-        let seen = self.reads.inspect(consistency, find).await?;
+        let state_read = self.reads.inspect(consistency, find).await?;
         let missing = || ApiError::NotFound { what: "purchase", key: id.to_string() };
-        let purchase = Some(seen.value.ok_or_else(missing)?);
-        Ok(pb::GetPurchaseResponse { purchase, position: Some(seen.position) })
+        let purchase = Some(state_read.value.ok_or_else(missing)?);
+        Ok(pb::GetPurchaseResponse { purchase, position: Some(state_read.position) })
     }
 
     pub(in crate::query) async fn list_purchases(
@@ -97,9 +97,9 @@ impl Queries {
             let (purchases, token) = page.scan_by_id(ledger.sequence(), from, |purchase| purchase.id.0, shows)?;
             Ok((purchases.into_iter().map(|purchase| to_wire(ledger, purchase)).collect(), token))
         };
-        let seen = self.reads.inspect(consistency, list).await?;
-        let (purchases, next_page_token) = seen.value?;
-        Ok(pb::ListPurchasesResponse { purchases, next_page_token, position: Some(seen.position) })
+        let state_read = self.reads.inspect(consistency, list).await?;
+        let (purchases, next_page_token) = state_read.value?;
+        Ok(pb::ListPurchasesResponse { purchases, next_page_token, position: Some(state_read.position) })
     }
 }
 

@@ -24,21 +24,21 @@ impl Queries {
         let page = PageQuery::of(req.page.as_ref(), "stock policies", &[plant.0.into(), only_wanted.into()])?;
         let list = move |ledger: &Ledger| -> Result<_, ApiError> {
             known_plant(ledger, plant)?;
-            let (mut shown, mut last) = (Vec::new(), Cursor::at(0));
-            for (looked_at, (key, policy)) in from_page_on(ledger, plant, &page).enumerate() {
-                if shown.len() == page.size || looked_at == SCAN_ITEMS_MAX {
-                    return Ok((shown, page.token(last)));
+            let (mut listed, mut last) = (Vec::new(), Cursor::at(0));
+            for (scan_count, (key, policy)) in from_page_on(ledger, plant, &page).enumerate() {
+                if listed.len() == page.size || scan_count == SCAN_ITEMS_MAX {
+                    return Ok((listed, page.token(last)));
                 }
-                // A 32-bit item id fits in the cursor's `place`.
-                last = Cursor { key: key.location.unwrap_or_default().0, place: key.item.0 };
+                // A 32-bit item id fits in the cursor's `offset`.
+                last = Cursor { key: key.location.unwrap_or_default().0, offset: key.item.0 };
                 let kept = kept(ledger, key, policy).map_err(|error| too_large(ledger, error))?;
-                shown.extend((!only_wanted || kept.to_replenish > 0).then_some(kept));
+                listed.extend((!only_wanted || kept.to_replenish > 0).then_some(kept));
             }
-            Ok((shown, String::new()))
+            Ok((listed, String::new()))
         };
-        let seen = self.reads.inspect(consistency, list).await?;
-        let (policies, next_page_token) = seen.value?;
-        Ok(pb::ListStockPoliciesResponse { policies, next_page_token, position: Some(seen.position) })
+        let state_read = self.reads.inspect(consistency, list).await?;
+        let (policies, next_page_token) = state_read.value?;
+        Ok(pb::ListStockPoliciesResponse { policies, next_page_token, position: Some(state_read.position) })
     }
 }
 
@@ -54,7 +54,7 @@ fn from_page_on<'a>(
         location: (location != 0).then_some(AccountId(location)),
     };
     let (first, last) = (Bound::Included(key(0, 0)), Bound::Included(key(u32::MAX, u64::MAX)));
-    let after = page.after.map(|after| Bound::Excluded(key(after.place, after.key)));
+    let after = page.after.map(|after| Bound::Excluded(key(after.offset, after.key)));
     if page.descending {
         Box::new(ledger.stock_policies((first, after.unwrap_or(last))).rev())
     } else {

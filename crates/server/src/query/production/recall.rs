@@ -26,8 +26,8 @@ impl Queries {
         let asset = request::asset_id(req.asset_id, "asset_id")?;
         let number = request::lot_number(&req.lot, "lot")?;
         let find = move |ledger: &Ledger| super::known_item(ledger, asset).map(|()| account_roles(ledger));
-        let seen = self.reads.inspect(consistency, find).await?;
-        let (account_roles, last) = (seen.value?, seen.sequence);
+        let state_read = self.reads.inspect(consistency, find).await?;
+        let (account_roles, last) = (state_read.value?, state_read.sequence);
         let read = move |reading: &HistoryReader| {
             let mut trace = Trace::new(reading, last, pb::TraceDirection::Forward);
             trace.follow(asset, number)?;
@@ -38,10 +38,10 @@ impl Queries {
             return Err(ApiError::NotFound { what: "lot", key: format!("{number} of asset {asset}") });
         }
         let lots = traced.into_iter().map(|lot| recalled(&lot, &account_roles)).collect();
-        let answer = pb::GetRecallResponse { lots, truncated, position: Some(seen.position) };
+        let answer = pb::GetRecallResponse { lots, truncated, position: Some(state_read.position) };
         // Add the current terms of each lot. A lot found in the history may have none.
-        let known = move |ledger: &Ledger| with_terms(ledger, answer);
-        Ok(self.reads.inspect(consistency, known).await?.value)
+        let add_terms = move |ledger: &Ledger| with_terms(ledger, answer);
+        Ok(self.reads.inspect(consistency, add_terms).await?.value)
     }
 
     pub(in crate::query) async fn list_expiring_lots(
@@ -56,12 +56,12 @@ impl Queries {
         let list = move |ledger: &Ledger| -> Result<_, ApiError> {
             known_plant(ledger, plant)?;
             let found = ledger.expiring_lots(plant, by).zip(0..);
-            let (found, token) = page.pick(found.map(|(found, place)| (Cursor { key: 0, place }, found)));
+            let (found, token) = page.pick(found.map(|(found, offset)| (Cursor { key: 0, offset }, found)));
             Ok((found.into_iter().map(|(lot, terms)| lots::stocked(lot, &terms)).collect(), token))
         };
-        let seen = self.reads.inspect(consistency, list).await?;
-        let (lots, next_page_token) = seen.value?;
-        Ok(pb::ListExpiringLotsResponse { lots, next_page_token, position: Some(seen.position) })
+        let state_read = self.reads.inspect(consistency, list).await?;
+        let (lots, next_page_token) = state_read.value?;
+        Ok(pb::ListExpiringLotsResponse { lots, next_page_token, position: Some(state_read.position) })
     }
 }
 

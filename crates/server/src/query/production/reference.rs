@@ -22,9 +22,9 @@ impl Queries {
                 .map(|(name, it)| pb::WorkCentre { name: name.to_string(), capacity: Some(master_data::capacity(it)) });
             Ok(pb::Plant { work_centres: centres.collect(), ..plant(ledger, known_plant(ledger, id)?) })
         };
-        let seen = self.reads.inspect(consistency, find).await?;
-        let plant: Result<pb::Plant, ApiError> = seen.value;
-        Ok(pb::GetPlantResponse { plant: Some(plant?), position: Some(seen.position) })
+        let state_read = self.reads.inspect(consistency, find).await?;
+        let plant: Result<pb::Plant, ApiError> = state_read.value;
+        Ok(pb::GetPlantResponse { plant: Some(plant?), position: Some(state_read.position) })
     }
 
     pub(in crate::query) async fn list_plants(
@@ -37,9 +37,9 @@ impl Queries {
             let (plants, token) = page.slice(ledger.plants());
             (plants.into_iter().map(|found| plant(ledger, found)).collect(), token)
         };
-        let seen = self.reads.inspect(consistency, list).await?;
-        let (plants, next_page_token) = seen.value;
-        Ok(pb::ListPlantsResponse { plants, next_page_token, position: Some(seen.position) })
+        let state_read = self.reads.inspect(consistency, list).await?;
+        let (plants, next_page_token) = state_read.value;
+        Ok(pb::ListPlantsResponse { plants, next_page_token, position: Some(state_read.position) })
     }
 
     pub(in crate::query) async fn get_item(&self, req: pb::GetItemRequest) -> Result<pb::GetItemResponse, ApiError> {
@@ -49,8 +49,8 @@ impl Queries {
             known_item(ledger, asset)?;
             Ok(ledger.item(asset).map(|item| production_state::item(item, ledger.item_details(asset))))
         };
-        let seen = self.reads.inspect(consistency, find).await?;
-        Ok(pb::GetItemResponse { item: seen.value?, position: Some(seen.position) })
+        let state_read = self.reads.inspect(consistency, find).await?;
+        Ok(pb::GetItemResponse { item: state_read.value?, position: Some(state_read.position) })
     }
 
     pub(in crate::query) async fn list_items(
@@ -61,20 +61,20 @@ impl Queries {
         let page = PageQuery::of(req.page.as_ref(), "items", &[])?;
         let list = move |ledger: &Ledger| {
             let (items, token) = page.slice(ledger.items().enumerate());
-            let (mut shown, mut bytes) = (Vec::new(), 0);
-            for (place, item) in items {
+            let (mut listed, mut bytes) = (Vec::new(), 0);
+            for (offset, item) in items {
                 if bytes >= ITEM_PAGE_BYTES {
-                    return (shown, page.token_before(place));
+                    return (listed, page.token_before(offset));
                 }
                 let item = production_state::item(item, ledger.item_details(item.asset));
                 bytes += prost::Message::encoded_len(&item);
-                shown.push(item);
+                listed.push(item);
             }
-            (shown, token)
+            (listed, token)
         };
-        let seen = self.reads.inspect(consistency, list).await?;
-        let (items, next_page_token) = seen.value;
-        Ok(pb::ListItemsResponse { items, next_page_token, position: Some(seen.position) })
+        let state_read = self.reads.inspect(consistency, list).await?;
+        let (items, next_page_token) = state_read.value;
+        Ok(pb::ListItemsResponse { items, next_page_token, position: Some(state_read.position) })
     }
 
     pub(in crate::query) async fn get_bom(&self, req: pb::GetBomRequest) -> Result<pb::GetBomResponse, ApiError> {
@@ -89,9 +89,9 @@ impl Queries {
             };
             found.map(production_state::bom)
         };
-        let seen = self.reads.inspect(consistency, find).await?;
-        let bom = seen.value.ok_or_else(|| no_bom(product, &key))?;
-        Ok(pb::GetBomResponse { bom: Some(bom), position: Some(seen.position) })
+        let state_read = self.reads.inspect(consistency, find).await?;
+        let bom = state_read.value.ok_or_else(|| no_bom(product, &key))?;
+        Ok(pb::GetBomResponse { bom: Some(bom), position: Some(state_read.position) })
     }
 
     pub(in crate::query) async fn list_boms(&self, req: pb::ListBomsRequest) -> Result<pb::ListBomsResponse, ApiError> {
@@ -104,9 +104,9 @@ impl Queries {
             let (boms, token) = page.slice(versions.into_iter());
             Ok((boms.into_iter().map(production_state::bom).collect(), token))
         };
-        let seen = self.reads.inspect(consistency, list).await?;
-        let (boms, next_page_token) = seen.value?;
-        Ok(pb::ListBomsResponse { boms, next_page_token, position: Some(seen.position) })
+        let state_read = self.reads.inspect(consistency, list).await?;
+        let (boms, next_page_token) = state_read.value?;
+        Ok(pb::ListBomsResponse { boms, next_page_token, position: Some(state_read.position) })
     }
 
     pub(in crate::query) async fn explode_bom(
@@ -134,8 +134,8 @@ impl Queries {
             let exploded = production_state::explosion(product, priced, currency);
             exploded.map_err(|error| too_large(ledger, error))
         };
-        let seen = self.reads.inspect(consistency, find).await?;
-        Ok(pb::ExplodeBomResponse { position: Some(seen.position), ..seen.value? })
+        let state_read = self.reads.inspect(consistency, find).await?;
+        Ok(pb::ExplodeBomResponse { position: Some(state_read.position), ..state_read.value? })
     }
 
     pub(in crate::query) async fn list_where_used(
@@ -151,9 +151,9 @@ impl Queries {
             let (uses, token) = page.slice(uses.into_iter());
             Ok((uses.into_iter().map(|(bom, line)| production_state::where_used(bom, line)).collect(), token))
         };
-        let seen = self.reads.inspect(consistency, list).await?;
-        let (uses, next_page_token) = seen.value?;
-        Ok(pb::ListWhereUsedResponse { uses, next_page_token, position: Some(seen.position) })
+        let state_read = self.reads.inspect(consistency, list).await?;
+        let (uses, next_page_token) = state_read.value?;
+        Ok(pb::ListWhereUsedResponse { uses, next_page_token, position: Some(state_read.position) })
     }
 }
 

@@ -22,16 +22,17 @@ impl Queries {
         let consistency = request::consistency(mrp_request.consistency.as_ref())?;
         let plant = request::plant_id(mrp_request.plant_id)?;
         let item = request::asset_id(mrp_request.item_id, "item_id")?;
-        let question = RequirementsQuery::new(plant, Day(mrp_request.planning_day));
+        let mrp_query = RequirementsQuery::new(plant, Day(mrp_request.planning_day));
         let promise = move |ledger: &Ledger| -> Result<_, ApiError> {
             known_plant(ledger, plant)?;
             known_item(ledger, item)?;
-            let inquiry = ledger.requirements_input(&question).map_err(|error| refusal(ledger, &error))?;
-            Ok(inquiry.promised(item))
+            let input = ledger.requirements_input(&mrp_query).map_err(|error| api_error(ledger, &error))?;
+            Ok(input.promised(item))
         };
-        let seen = self.reads.inspect(consistency, promise).await?;
-        let promised = seen.value?.into_iter().map(|it| pb::Promised { from_day: it.from.0, quantity: it.quantity.0 });
-        Ok(pb::GetPromiseResponse { promised: promised.collect(), position: Some(seen.position) })
+        let state_read = self.reads.inspect(consistency, promise).await?;
+        let promised =
+            state_read.value?.into_iter().map(|it| pb::Promised { from_day: it.from.0, quantity: it.quantity.0 });
+        Ok(pb::GetPromiseResponse { promised: promised.collect(), position: Some(state_read.position) })
     }
 
     pub(in crate::query) async fn get_requirements(
@@ -43,17 +44,18 @@ impl Queries {
         // Acquire the permit first, so that no copy of the state occupies memory while it waits.
         let permit = self.calculations.clone().acquire_owned().await.map_err(|_| ApiError::ShuttingDown)?;
         let view = mrp_request.view.clone();
-        let seen = self.reads.inspect(consistency, move |ledger| requirements_input(ledger, &mrp_request)).await?;
-        let (plant, inquiry) = seen.value?;
+        let state_read =
+            self.reads.inspect(consistency, move |ledger| requirements_input(ledger, &mrp_request)).await?;
+        let (plant, input) = state_read.value?;
         let calculated = machine::blocking(move || {
             let _permit = permit;
-            inquiry.calculate().map(|found| answer(&found, plant, &view))
+            input.calculate().map(|found| answer(&found, plant, &view))
         });
         match calculated.await.map_err(|_| ApiError::ShuttingDown)? {
-            Ok(answer) => Ok(pb::GetRequirementsResponse { position: Some(seen.position), ..answer }),
+            Ok(answer) => Ok(pb::GetRequirementsResponse { position: Some(state_read.position), ..answer }),
             // The error message needs item names from the ledger.
             Err(error) => {
-                Err(self.reads.inspect(Consistency::Stale, move |ledger| refusal(ledger, &error)).await?.value)
+                Err(self.reads.inspect(Consistency::Stale, move |ledger| api_error(ledger, &error)).await?.value)
             }
         }
     }
@@ -63,10 +65,10 @@ fn requirements_input(ledger: &Ledger, mrp_request: &MrpRequest) -> Result<(Plan
     let of_draft = mrp_request.draft().map(|draft| known_plan(ledger, draft)).transpose()?.map(|plan| plan.plant);
     let plant = mrp_request.plant.or(of_draft).unwrap_or(PlantId(0));
     known_plant(ledger, plant)?;
-    Ok((plant, ledger.requirements_input(&mrp_request.question(plant)).map_err(|error| refusal(ledger, &error))?))
+    Ok((plant, ledger.requirements_input(&mrp_request.mrp_query(plant)).map_err(|error| api_error(ledger, &error))?))
 }
 
-fn refusal(ledger: &Ledger, error: &RequirementsError) -> ApiError {
+fn api_error(ledger: &Ledger, error: &RequirementsError) -> ApiError {
     let name = |item| name_of(ledger, item);
     match error {
         RequirementsError::Plan(PlanError::UnknownItem(item)) => ApiError::NotFound { what: "item", key: name(*item) },

@@ -38,9 +38,9 @@ pub fn add_orders(
 fn scheduled(found: &Requirements, it: &ScheduledJob) -> Option<pb::ScheduledOrder> {
     let (work_order_id, item, quantity) = match it.job {
         Job::Planned(index) => found.plan.order(index).map(|order| (0, order.item, order.quantity))?,
-        Job::OpenOrder(place) => {
+        Job::OpenOrder(receipt_index) => {
             let (ReceiptSource::WorkOrder(id), receipt) =
-                (found.receipt_sources.get(place as usize)?, found.receipts.get(place as usize)?)
+                (found.receipt_sources.get(receipt_index as usize)?, found.receipts.get(receipt_index as usize)?)
             else {
                 return None;
             };

@@ -22,8 +22,8 @@ impl Queries {
     ) -> Result<pb::GetProductionStateResponse, ApiError> {
         let consistency = request::consistency(req.consistency.as_ref())?;
         let plant = request::plant_id(req.plant_id)?;
-        let seen = self.reads.inspect(consistency, move |ledger| state(ledger, plant)).await?;
-        Ok(pb::GetProductionStateResponse { position: Some(seen.position), ..seen.value? })
+        let state_read = self.reads.inspect(consistency, move |ledger| state(ledger, plant)).await?;
+        Ok(pb::GetProductionStateResponse { position: Some(state_read.position), ..state_read.value? })
     }
 }
 
@@ -31,7 +31,7 @@ fn state(ledger: &Ledger, id: PlantId) -> Result<pb::GetProductionStateResponse,
     let plant = known_plant(ledger, id)?;
     let mut answer =
         pb::GetProductionStateResponse { plant: Some(reference::plant(ledger, plant)), ..Default::default() };
-    let mut making: BTreeMap<AssetId, WorkInProgress> = BTreeMap::new();
+    let mut in_progress: BTreeMap<AssetId, WorkInProgress> = BTreeMap::new();
     let mut open_orders: BTreeMap<PlanId, OpenOrderCounts> = BTreeMap::new();
     for order in ledger.work_order_heads(id) {
         match order.state {
@@ -40,7 +40,7 @@ fn state(ledger: &Ledger, id: PlantId) -> Result<pb::GetProductionStateResponse,
             WorkOrderState::InProgress => {
                 answer.in_progress_count += 1;
                 let too_large = |error| too_large(ledger, error);
-                making.entry(order.product).or_default().add(order).map_err(too_large)?;
+                in_progress.entry(order.product).or_default().add(order).map_err(too_large)?;
             }
             WorkOrderState::Completed => answer.completed_count += 1,
             // Ended work orders are not kept in the state.
@@ -61,7 +61,7 @@ fn state(ledger: &Ledger, id: PlantId) -> Result<pb::GetProductionStateResponse,
     for shortage in ledger.shortages(id).take(STATE_ITEMS_MAX + 1) {
         push(&mut answer.shortages, &mut answer.shortages_truncated, || production_state::shortage(shortage));
     }
-    for (product, made) in making {
+    for (product, made) in in_progress {
         let currency = ledger.item(product).map_or(AssetId(0), |item| item.currency);
         let WorkInProgress { quantity, cost, count } = made;
         let made = production_state::work_in_progress(product, currency, quantity, cost, count);

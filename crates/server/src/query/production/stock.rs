@@ -40,9 +40,9 @@ impl Queries {
             let levels = items.into_iter().map(|item| levels.of(item)).collect::<Result<Vec<_>, _>>()?;
             Ok((levels.into_iter().filter(is_any).collect(), token))
         };
-        let seen = self.reads.inspect(consistency, list).await?;
-        let (stock, next_page_token) = seen.value?;
-        Ok(pb::ListStockResponse { stock, next_page_token, position: Some(seen.position) })
+        let state_read = self.reads.inspect(consistency, list).await?;
+        let (stock, next_page_token) = state_read.value?;
+        Ok(pb::ListStockResponse { stock, next_page_token, position: Some(state_read.position) })
     }
 
     pub(in crate::query) async fn list_reorder(
@@ -56,12 +56,12 @@ impl Queries {
             let locations = &known_plant(ledger, plant)?.locations;
             let levels = Levels { ledger, plant, locations };
             // Page by position among all items. Positions are stable, while the set to reorder changes between pages.
-            let (items, token) = page.sift(ledger.items(), |item| ledger.is_to_reorder(plant, item));
+            let (items, token) = page.filtered_slice(ledger.items(), |item| ledger.is_to_reorder(plant, item));
             Ok((items.into_iter().map(|item| levels.of(item)).collect::<Result<Vec<_>, _>>()?, token))
         };
-        let seen = self.reads.inspect(consistency, list).await?;
-        let (stock, next_page_token) = seen.value?;
-        Ok(pb::ListReorderResponse { stock, next_page_token, position: Some(seen.position) })
+        let state_read = self.reads.inspect(consistency, list).await?;
+        let (stock, next_page_token) = state_read.value?;
+        Ok(pb::ListReorderResponse { stock, next_page_token, position: Some(state_read.position) })
     }
 
     pub(in crate::query) async fn list_lots(&self, req: pb::ListLotsRequest) -> Result<pb::ListLotsResponse, ApiError> {
@@ -91,9 +91,9 @@ impl Queries {
             let lot = |lot: &Lot| production_state::lot(lot, &ledger.lot_terms(lot.asset, lot.number));
             Ok((lots.into_iter().map(lot).collect(), token))
         };
-        let seen = self.reads.inspect(consistency, list).await?;
-        let (lots, next_page_token) = seen.value?;
-        Ok(pb::ListLotsResponse { lots, next_page_token, position: Some(seen.position) })
+        let state_read = self.reads.inspect(consistency, list).await?;
+        let (lots, next_page_token) = state_read.value?;
+        Ok(pb::ListLotsResponse { lots, next_page_token, position: Some(state_read.position) })
     }
 }
 
@@ -102,7 +102,7 @@ fn by_age<'a>(lots: impl Iterator<Item = &'a Lot>) -> impl Iterator<Item = (Curs
     let mut last = Cursor::at(0);
     lots.map(move |lot| {
         let key = lot.since.0;
-        last = Cursor { key, place: if key == last.key { last.place + 1 } else { 0 } };
+        last = Cursor { key, offset: if key == last.key { last.offset + 1 } else { 0 } };
         (last, lot)
     })
 }

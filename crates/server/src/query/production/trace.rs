@@ -31,9 +31,9 @@ impl Queries {
             direction => direction,
         };
         let find = move |ledger: &Ledger| known_item(ledger, asset).map(drop);
-        let seen = self.reads.inspect(consistency, find).await?;
-        seen.value?;
-        let last = seen.sequence;
+        let state_read = self.reads.inspect(consistency, find).await?;
+        state_read.value?;
+        let last = state_read.sequence;
         let read = move |reading: &HistoryReader| {
             let mut trace = Trace::new(reading, last, direction);
             trace.follow(asset, number)?;
@@ -43,7 +43,7 @@ impl Queries {
         if lots.first().is_none_or(|lot| lot.moves.is_empty()) {
             return Err(ApiError::NotFound { what: "lot", key: format!("{number} of asset {asset}") });
         }
-        Ok(pb::TraceLotResponse { lots, truncated, position: Some(seen.position) })
+        Ok(pb::TraceLotResponse { lots, truncated, position: Some(state_read.position) })
     }
 }
 
@@ -97,7 +97,7 @@ impl<'a> Trace<'a> {
 
     /// Traces a lot and all lots linked to it, breadth first.
     pub(super) fn follow(&mut self, asset: AssetId, number: Code) -> Result<(), ReadFault> {
-        let mut known = BTreeSet::from([(asset, number)]);
+        let mut visited = BTreeSet::from([(asset, number)]);
         let mut waiting = VecDeque::from([QueuedLot { asset, number, depth: 0, by: None }]);
         let mut orders = BTreeSet::new();
         while let Some(found) = waiting.pop_front() {
@@ -107,16 +107,16 @@ impl<'a> Trace<'a> {
             }
             let onward = self.lot(&found)?;
             for number in onward.counted_to.into_iter().filter(|_| self.direction == pb::TraceDirection::Forward) {
-                if known.insert((found.asset, number)) {
+                if visited.insert((found.asset, number)) {
                     waiting.push_back(QueuedLot { number, ..found });
                 }
             }
-            for (asset, number) in onward.disassembled.into_iter().filter(|lot| known.insert(*lot)) {
+            for (asset, number) in onward.disassembled.into_iter().filter(|lot| visited.insert(*lot)) {
                 waiting.push_back(QueuedLot { asset, number, depth: found.depth + 1, by: None });
             }
             for (order, plant) in onward.orders.into_iter().filter(|(order, _)| orders.insert(*order)) {
                 for (asset, number) in self.other_side(order, plant)? {
-                    if known.insert((asset, number)) {
+                    if visited.insert((asset, number)) {
                         waiting.push_back(QueuedLot { asset, number, depth: found.depth + 1, by: Some(order) });
                     }
                 }
@@ -148,8 +148,8 @@ impl<'a> Trace<'a> {
             let (record, body, _) = self.events.event(sequence)?;
             let time = record.stamp.time.0;
             let EventBody::LotsMoved(lots) = body else { continue };
-            let mine = |moved: &&LotMove| (moved.asset, moved.lot) == (found.asset, found.number);
-            let mine: Vec<LotMove> = lots.moves.iter().filter(mine).copied().collect();
+            let matching = |moved: &&LotMove| (moved.asset, moved.lot) == (found.asset, found.number);
+            let matching: Vec<LotMove> = lots.moves.iter().filter(matching).copied().collect();
             // The preceding event is the cause of the movement.
             let before = Sequence(sequence.0 - 1);
             let (record, cause, _) = self.events.event(before)?;
@@ -157,11 +157,11 @@ impl<'a> Trace<'a> {
                 && it.kind == StockMoveKind::Disassembly
                 && (it.from == it.location) == (self.direction == pb::TraceDirection::Forward)
             {
-                onward.disassembled.extend(given_by(record, it.to));
+                onward.disassembled.extend(lots_sent_by(record, it.to));
             }
-            for moved in mine {
-                let passage = passage(cause, &moved);
-                match (passage, self.direction) {
+            for moved in matching {
+                let move_role = move_role(cause, &moved);
+                match (move_role, self.direction) {
                     (MoveRole::Consumed(order, plant), pb::TraceDirection::Forward)
                     | (MoveRole::Yielded(order, plant), pb::TraceDirection::Backward) => {
                         onward.orders.insert((order, plant));
@@ -186,7 +186,7 @@ impl<'a> Trace<'a> {
             let (record, cause, _) = self.events.event(sequence)?;
             let Some((EventBody::LotsMoved(lots), _)) = record.view().event(sequence.plus(1)) else { continue };
             for moved in &lots.moves {
-                let wanted = match passage(cause, moved) {
+                let wanted = match move_role(cause, moved) {
                     MoveRole::Consumed(by, at) => !forward && (by, at) == (order, plant),
                     MoveRole::Yielded(by, at) => forward && (by, at) == (order, plant),
                     MoveRole::Moved => false,
@@ -217,18 +217,18 @@ impl<'a> Trace<'a> {
     }
 }
 
-/// Returns the lots that left account `giver` in a record.
-fn given_by(record: &Record, giver: AccountId) -> impl Iterator<Item = (AssetId, Code)> {
+/// Returns the lots that left account `sender` in a record.
+fn lots_sent_by(record: &Record, sender: AccountId) -> impl Iterator<Item = (AssetId, Code)> {
     let moves = record.events.iter().flat_map(|event| match &event.body {
         EventBody::LotsMoved(lots) => &lots.moves[..],
         _ => &[],
     });
-    moves.filter(move |moved| moved.from == giver).map(|moved| (moved.asset, moved.lot))
+    moves.filter(move |moved| moved.from == sender).map(|moved| (moved.asset, moved.lot))
 }
 
 /// Classifies a movement by the work order that caused it, if any. Uses the work order's own location, because the
 /// plant may have had different accounts at the time.
-fn passage(cause: &EventBody, moved: &LotMove) -> MoveRole {
+fn move_role(cause: &EventBody, moved: &LotMove) -> MoveRole {
     match cause.work_order() {
         None => MoveRole::Moved,
         Some(_) if matches!(cause, EventBody::MaterialsReturned(_) | EventBody::CompletionUndone(_)) => MoveRole::Moved,

@@ -47,7 +47,7 @@ impl Queries {
             let locations = &known_plant(ledger, plant)?.locations;
             let balances = |item: AssetId| locations.iter().filter_map(move |&at| ledger.balance(at, item));
             let (items, token) =
-                page.sift(ledger.items().enumerate(), |(_, item)| balances(item.asset).next().is_some());
+                page.filtered_slice(ledger.items().enumerate(), |(_, item)| balances(item.asset).next().is_some());
             let mut markets: BTreeMap<_, Vec<_>> = BTreeMap::new();
             for market in ledger.markets().filter(|_| moving_average) {
                 markets.entry((market.base, market.quote)).or_default().push(market.id);
@@ -66,9 +66,9 @@ impl Queries {
             };
             Ok((items.into_iter().map(stocked).collect::<Vec<_>>(), token))
         };
-        let seen = self.reads.inspect(consistency, find).await?;
-        let (stocked, mut next_page_token) = seen.value?;
-        let last = seen.sequence;
+        let state_read = self.reads.inspect(consistency, find).await?;
+        let (stocked, mut next_page_token) = state_read.value?;
+        let last = state_read.sequence;
         let read = move |reading: &HistoryReader| {
             let before = |time| reading.last_before(Timestamp(time), last);
             let first = if from_time == 0 { Sequence(1) } else { before(from_time)?.plus(1) };
@@ -92,7 +92,7 @@ impl Queries {
             Ok((values, next_page_token))
         };
         let (values, next_page_token) = self.history.read(read).await?;
-        Ok(pb::ListStockValueResponse { values, next_page_token, position: Some(seen.position) })
+        Ok(pb::ListStockValueResponse { values, next_page_token, position: Some(state_read.position) })
     }
 }
 
@@ -120,12 +120,12 @@ impl StockedItem {
             let mut trail = PostingChain::begin(balance, end, true, events)?;
             while let Some(sequence) = trail.next(events)? {
                 let (record, event, postings) = events.event(sequence)?;
-                let mut mine = postings.iter().filter(|posting| trail.is_of(posting));
+                let mut matching = postings.iter().filter(|posting| trail.contains_posting(posting));
                 if sequence < first {
-                    opening += mine.next_back().map_or(0, |posting| i128::from(posting.posted.0));
+                    opening += matching.next_back().map_or(0, |posting| i128::from(posting.posted.0));
                     break;
                 }
-                for posting in mine.filter(|posting| posting.amount.0 != 0) {
+                for posting in matching.filter(|posting| posting.amount.0 != 0) {
                     *changes.entry(self.cause(event, posting.amount)).or_default() += i128::from(posting.amount.0);
                     *by_day.entry(Day::of(record.stamp.time)).or_default() += i128::from(posting.amount.0);
                 }
@@ -157,7 +157,9 @@ impl StockedItem {
             let (record, event, postings) = events.event(sequence)?;
             // Movements between locations net to zero.
             let mut changes: BTreeMap<StockCause, i128> = BTreeMap::new();
-            for posting in postings.iter().filter(|posting| trails.iter().any(|(_, trail)| trail.is_of(posting))) {
+            for posting in
+                postings.iter().filter(|posting| trails.iter().any(|(_, trail)| trail.contains_posting(posting)))
+            {
                 *changes.entry(self.cause(event, posting.amount)).or_default() += i128::from(posting.amount.0);
             }
             for (cause, quantity) in changes.into_iter().filter(|(_, quantity)| *quantity != 0) {

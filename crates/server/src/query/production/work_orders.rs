@@ -34,9 +34,9 @@ impl Queries {
         let find = move |ledger: &Ledger| {
             ledger.work_order(id).map(|view| (detail(ledger, &view), standard(ledger, view.order)))
         };
-        let seen = self.reads.inspect(consistency, find).await?;
-        let (last, position) = (seen.sequence, seen.position);
-        if let Some((open, standard)) = seen.value {
+        let state_read = self.reads.inspect(consistency, find).await?;
+        let (last, position) = (state_read.sequence, state_read.position);
+        if let Some((open, standard)) = state_read.value {
             let work_order = Some(pb::WorkOrderDetail { standard: standard?, ..open });
             return Ok(pb::GetWorkOrderResponse { work_order, position: Some(position) });
         }
@@ -79,13 +79,13 @@ impl Queries {
             known_plant(ledger, plant)?;
             if ended { Ok(None) } else { page_of(ledger, &page, shows).map(Some) }
         };
-        let seen = self.reads.inspect(consistency, list).await?;
-        let last = seen.sequence;
-        let (work_orders, next_page_token) = match seen.value? {
+        let state_read = self.reads.inspect(consistency, list).await?;
+        let last = state_read.sequence;
+        let (work_orders, next_page_token) = match state_read.value? {
             Some(open) => open,
             None => self.history.read(move |reading| past_page(reading, plant, shows, &page, last)).await?,
         };
-        Ok(pb::ListWorkOrdersResponse { work_orders, next_page_token, position: Some(seen.position) })
+        Ok(pb::ListWorkOrdersResponse { work_orders, next_page_token, position: Some(state_read.position) })
     }
 }
 
@@ -206,11 +206,11 @@ impl PastWorkOrder {
             EventBody::OperationReported(reported) => {
                 self.issue(&reported.materials);
                 let fresh = OperationProgress { good: Quantity(0), scrap: Quantity(0) };
-                let place = reported.operation as usize;
-                if self.operations.len() <= place {
-                    self.operations.resize(place + 1, fresh);
+                let operation_index = reported.operation as usize;
+                if self.operations.len() <= operation_index {
+                    self.operations.resize(operation_index + 1, fresh);
                 }
-                if let Some(operation) = self.operations.get_mut(place) {
+                if let Some(operation) = self.operations.get_mut(operation_index) {
                     operation.good.0 += reported.good.0;
                     operation.scrap.0 += reported.scrap.0;
                 }

@@ -26,7 +26,7 @@ const DUE: Day = Day(4);
 /// Returns commands that create the plans and their demand. Each produces one event, after `before` earlier events.
 pub fn setup(before: u64) -> Vec<Body> {
     let create = (0..PLANS).map(|_| Body::CreatePlan(CreatePlan { plant: PLANT, name: code("SPRING") }));
-    let lines = (0..PLANS).map(|place| set_lines(PlanId(before + 1 + place), 1, 5, Vec::new()));
+    let lines = (0..PLANS).map(|nth| set_lines(PlanId(before + 1 + nth), 1, 5, Vec::new()));
     create.chain(lines).collect()
 }
 
@@ -51,11 +51,11 @@ pub fn firm(plans_before: u64, before: u64) -> Vec<Body> {
         due: DUE,
         pegs: vec![DemandPeg { plan, line: PlanLineId(1), quantity: Quantity(20) }],
     };
-    let firm = |place| {
-        let plan = PlanId(plans_before + 1 + place);
+    let firm = |nth| {
+        let plan = PlanId(plans_before + 1 + nth);
         Body::FirmPlan(FirmPlan {
             plan,
-            computed_at: Sequence(before + place * EVENTS_OF_FIRMING),
+            computed_at: Sequence(before + nth * EVENTS_OF_FIRMING),
             location: SHELF,
             output: YARD,
             backflush: true,
@@ -71,8 +71,8 @@ pub fn firm(plans_before: u64, before: u64) -> Vec<Body> {
 /// `firms_before`.
 pub fn body(numbers: &mut Rng, plans_before: u64, firms_before: u64) -> Body {
     let plan = PlanId(plans_before + 1 + numbers.below(PLANS));
-    let (firming, place) = (numbers.below(PLANS), numbers.below(PURCHASES_OF_PLAN));
-    let purchase = PurchaseId(firms_before + 1 + firming * EVENTS_OF_FIRMING + place);
+    let (firming, nth) = (numbers.below(PLANS), numbers.below(PURCHASES_OF_PLAN));
+    let purchase = PurchaseId(firms_before + 1 + firming * EVENTS_OF_FIRMING + nth);
     match numbers.below(12) {
         0 => Body::CreatePlan(CreatePlan { plant: PLANT, name: code("LATER") }),
         1..=4 => {

@@ -19,9 +19,9 @@ enum Corruption<'a> {
 /// Returns bit flips and truncations at many positions of an object of this length, plus deletion and swaps.
 fn corruptions(len: usize, others: &[String]) -> Vec<Corruption<'_>> {
     let positions = counterfoil_testkit::scale::scaled(50).max(6) as usize;
-    let place = |round: usize| round * (len - 1) / (positions - 1);
-    let bits = (0..positions).map(|round| Corruption::Bit(place(round), (round % 8) as u8));
-    let cuts = (0..positions).step_by(5).map(|round| Corruption::Cut(place(round)));
+    let nth = |round: usize| round * (len - 1) / (positions - 1);
+    let bits = (0..positions).map(|round| Corruption::Bit(nth(round), (round % 8) as u8));
+    let cuts = (0..positions).step_by(5).map(|round| Corruption::Cut(nth(round)));
     let swapped = others.iter().map(|other| Corruption::Swapped(other));
     bits.chain(cuts).chain([Corruption::Missing]).chain(swapped).collect()
 }
@@ -105,8 +105,8 @@ fn any_corrupt_part_is_reported_and_never_restored() {
 #[test]
 fn any_corrupt_encrypted_part_is_reported_and_never_restored() {
     let raw = Arc::new(MemoryVault::default());
-    let sealed = EncryptedVault::new(raw.clone(), EncryptionKey::generate());
-    expect_corruption_is_reported(&raw, &sealed);
+    let encrypted = EncryptedVault::new(raw.clone(), EncryptionKey::generate());
+    expect_corruption_is_reported(&raw, &encrypted);
 }
 
 /// Checks that a restore that needs the corrupt part reports it, and leaves no directory that a node could start on.
@@ -123,15 +123,19 @@ fn expect_restore_fails(vault: &dyn Vault, manifest: &Manifest, name: &str, what
 fn expect_test_restore_fails(vault: &dyn Vault, manifest: &Manifest, name: &str) {
     let dir = tempfile::tempdir().expect("temp dir");
     let catalogue = catalogue(vault).without("003-full");
-    let folder = dir.path().join("scratch");
+    let scratch_dir = dir.path().join("scratch");
     // Test with and without building the state in memory.
     for state_bytes_max in [u64::MAX, 0] {
-        let scratch = Scratch { folder: &folder, disk: &Disk::real(), state_bytes_max };
+        let scratch = Scratch { scratch_dir: &scratch_dir, disk: &Disk::real(), state_bytes_max };
         let tried = trial(vault, &catalogue, &manifest.id, scratch, &Control::default());
         let error = tried.expect_err(name).to_string();
-        assert!(error.contains(name) && !folder.exists(), "{name}: {error}");
+        assert!(error.contains(name) && !scratch_dir.exists(), "{name}: {error}");
     }
     let found = survey(vault, &catalogue, &Control::default()).expect("read");
     assert!(found.newest.map(|mark| mark.sequence) < Some(manifest.end.sequence), "{name}");
-    assert!(found.damaged.iter().any(|(_, error)| error.to_string().contains(name)), "{name}: {:?}", found.damaged);
+    assert!(
+        found.corrupt_backups.iter().any(|(_, error)| error.to_string().contains(name)),
+        "{name}: {:?}",
+        found.corrupt_backups
+    );
 }

@@ -70,7 +70,7 @@ fn without_a_fallback_the_restore_reports_the_corruption() {
     let (_node, _) = backed_up(&vault);
     let all = catalogue(&vault);
     let newest = all.newest().expect("not empty");
-    let journal = newest.parts_of(Holds::Journal).next().expect("a journal part");
+    let journal = newest.parts_of(PartKind::Journal).next().expect("a journal part");
     let name = newest.part_object(journal);
     spoil(&vault, &name);
     let dir = tempfile::tempdir().expect("temp dir");

@@ -59,8 +59,8 @@ fn a_backup_of_ten_million_records_uses_little_memory() {
     let (made, writing) = peak_of(|| write(&vault, &origin, &order, &control).expect("written"));
     assert_eq!(made.image.as_ref().map(|image| image.records), Some(RECORDS));
     let ((), checking) = peak_of(|| check_parts(&vault, &made, &control).expect("valid"));
-    let folder = target.path().join("scratch");
-    let scratch = Scratch { folder: &folder, disk: &Disk::real(), state_bytes_max: 128 << 20 };
+    let scratch_dir = target.path().join("scratch");
+    let scratch = Scratch { scratch_dir: &scratch_dir, disk: &Disk::real(), state_bytes_max: 128 << 20 };
     let catalogue = catalogue(&vault);
     let (applied, trying) = peak_of(|| trial(&vault, &catalogue, "big", scratch, &control).expect("valid"));
     assert!(!applied, "a state this large must not be built in memory");

@@ -71,8 +71,8 @@ fn mix(old: &[u8], new: &[u8], random: &mut Rng) -> Vec<u8> {
     let odds = [1, 2, 10, 50][random.below(4) as usize];
     let (most, few) = if random.below(2) == 0 { (new, old) } else { (old, new) };
     let mut bytes = most.to_vec();
-    for (place, sector) in few.chunks(SECTOR_BYTES).enumerate() {
-        let at = place * SECTOR_BYTES;
+    for (nth, sector) in few.chunks(SECTOR_BYTES).enumerate() {
+        let at = nth * SECTOR_BYTES;
         if at + sector.len() <= bytes.len() && random.below(odds) == 0 {
             bytes[at..at + sector.len()].copy_from_slice(sector);
         }

@@ -16,7 +16,7 @@ use tokio::time::timeout;
 use tokio_util::sync::DropGuard;
 use tonic::codec::Streaming;
 
-use crate::refusal::HttpError;
+use crate::error::HttpError;
 use crate::text::Budget;
 
 /// The body of a response.
@@ -51,13 +51,13 @@ pub fn json(status: StatusCode, text: Bytes) -> Response<Body> {
 pub fn refused(refusal: &HttpError) -> Response<Body> {
     let text = format!("{}\n", refusal.to_json());
     let mut response = json(refusal.status(), text.into());
-    let said = match refusal.status() {
+    let required_header = match refusal.status() {
         // HTTP requires these headers with these two statuses.
         StatusCode::UNAUTHORIZED => Some((WWW_AUTHENTICATE, "Bearer")),
         StatusCode::METHOD_NOT_ALLOWED => Some((ALLOW, refusal.allowed())),
         _ => None,
     };
-    if let Some((name, value)) = said {
+    if let Some((name, value)) = required_header {
         response.headers_mut().insert(name, HeaderValue::from_static(value));
     }
     response
