@@ -1,7 +1,7 @@
-"""Every call of the API that has one answer, as a method with the request's fields as arguments.
+"""One method for each unary call of the API, with the request's fields as keyword arguments.
 
-Written by `generate` from proto/; do not edit. An answer that has one thing besides its position is that thing. Lists are
-iterators, which ask for further pages by themselves.
+Written by `generate` from proto/; do not edit. If a response has only one field besides its position, the method
+returns that field. List methods return iterators that fetch further pages automatically.
 """
 
 from __future__ import annotations
@@ -15,7 +15,7 @@ from .stubs import Stubs
 
 
 class AsyncCalls:
-    """The calls, for asyncio."""
+    """The unary calls, for asyncio."""
 
     stubs: Stubs
 
@@ -32,7 +32,7 @@ class AsyncCalls:
         code: str | None = None,
         consistency: m.Consistency | None = None,
     ) -> m.Asset:
-        """Get asset."""
+        """Returns an asset by id or code."""
         return await self._ask(
             self.stubs.query.GetAsset,
             "asset",
@@ -48,7 +48,7 @@ class AsyncCalls:
         page_size: int = 1000,
         descending: bool = False,
     ) -> AsyncIterator[m.Asset]:
-        """List assets."""
+        """Lists the assets."""
         return self._list(self.stubs.query.ListAssets, "assets", page_size, descending, consistency=consistency)
 
     async def get_market(
@@ -58,7 +58,7 @@ class AsyncCalls:
         symbol: str | None = None,
         consistency: m.Consistency | None = None,
     ) -> m.Market:
-        """Get market."""
+        """Returns a market by id or symbol."""
         return await self._ask(
             self.stubs.query.GetMarket,
             "market",
@@ -74,7 +74,7 @@ class AsyncCalls:
         page_size: int = 1000,
         descending: bool = False,
     ) -> AsyncIterator[m.Market]:
-        """List markets."""
+        """Lists the markets."""
         return self._list(self.stubs.query.ListMarkets, "markets", page_size, descending, consistency=consistency)
 
     async def get_account(
@@ -83,7 +83,7 @@ class AsyncCalls:
         account_id: int = 0,
         consistency: m.Consistency | None = None,
     ) -> m.GetAccountResponse:
-        """An account, its balances, and what holds its reservations, at one sequence."""
+        """Returns a consistent snapshot of an account, its balances and its reservations."""
         return await self._ask(self.stubs.query.GetAccount, "", account_id=account_id, consistency=consistency)
 
     def list_accounts(
@@ -93,7 +93,7 @@ class AsyncCalls:
         page_size: int = 1000,
         descending: bool = False,
     ) -> AsyncIterator[m.Account]:
-        """List accounts."""
+        """Lists the accounts."""
         return self._list(self.stubs.query.ListAccounts, "accounts", page_size, descending, consistency=consistency)
 
     def list_balances(
@@ -106,7 +106,7 @@ class AsyncCalls:
         page_size: int = 0,
         descending: bool = False,
     ) -> AsyncIterator[m.Balance]:
-        """Balances of one account, now or as they were after a past sequence."""
+        """Lists an account's balances, either current or as of a past sequence or time."""
         return self._list(
             self.stubs.query.ListBalances,
             "balances",
@@ -125,7 +125,7 @@ class AsyncCalls:
         order: m.OrderReference | None = None,
         consistency: m.Consistency | None = None,
     ) -> m.GetOrderResponse:
-        """An order, open or ended, with its fills."""
+        """Returns an open or ended order with its fills."""
         return await self._ask(
             self.stubs.query.GetOrder,
             "",
@@ -145,10 +145,10 @@ class AsyncCalls:
         page_size: int = 1000,
         descending: bool = False,
     ) -> AsyncIterator[m.Order]:
-        """Orders of an account or of a market: open ones, or all of an account that ever were.
+        """Lists the open orders of an account or a market, or the full order history of an account.
 
-        Of a market with more than 20,000 open orders they are listed for one account alone; StreamOrderBook gives them
-        all.
+        If a market has more than 20,000 open orders, an account must be specified; use StreamOrderBook to get all of
+        them.
         """
         return self._list(
             self.stubs.query.ListOrders,
@@ -171,7 +171,7 @@ class AsyncCalls:
         page_size: int = 1000,
         descending: bool = False,
     ) -> AsyncIterator[m.Trade]:
-        """Trades of a market or of an account."""
+        """Lists the trades of a market or an account."""
         return self._list(
             self.stubs.query.ListTrades,
             "trades",
@@ -193,7 +193,7 @@ class AsyncCalls:
         page_size: int = 1000,
         descending: bool = False,
     ) -> AsyncIterator[m.PostingEntry]:
-        """Postings of an account, in one asset or in all."""
+        """Lists an account's postings, for one asset or for all assets."""
         return self._list(
             self.stubs.query.ListPostings,
             "postings",
@@ -212,7 +212,7 @@ class AsyncCalls:
         transfer_id: bytes = b"",
         consistency: m.Consistency | None = None,
     ) -> m.GetTransferResponse:
-        """A transfer, pending or ended."""
+        """Returns a transfer in any state."""
         return await self._ask(self.stubs.query.GetTransfer, "", transfer_id=transfer_id, consistency=consistency)
 
     def list_transfers(
@@ -228,7 +228,7 @@ class AsyncCalls:
         page_size: int = 1000,
         descending: bool = False,
     ) -> AsyncIterator[m.GetTransferResponse]:
-        """An account's transfers, given and received."""
+        """Lists an account's incoming and outgoing transfers."""
         return self._list(
             self.stubs.query.ListTransfers,
             "transfers",
@@ -251,7 +251,7 @@ class AsyncCalls:
         id: bytes = b"",
         consistency: m.Consistency | None = None,
     ) -> m.GetCommandResultResponse:
-        """The answer that a command got, by its idempotency key."""
+        """Returns the result of a command by its idempotency key."""
         return await self._ask(
             self.stubs.query.GetCommandResult,
             "",
@@ -262,43 +262,43 @@ class AsyncCalls:
         )
 
     async def get_caller(self) -> m.GetCallerResponse:
-        """Who the node takes the caller for, and what that one may do."""
+        """Returns the principal that the caller is authenticated as, and its permissions."""
         return await self._ask(self.stubs.access.GetCaller, "")
 
     def list_principals(self, *, page_size: int = 1000, descending: bool = False) -> AsyncIterator[m.Principal]:
-        """Every principal, page by page. For administrators."""
+        """Lists all principals. Requires the administrator role."""
         return self._list(self.stubs.access.ListPrincipals, "principals", page_size, descending)
 
     def list_audit_trail(self, *, page_size: int = 1000, descending: bool = False) -> AsyncIterator[m.Record]:
         """
-        The audit trail, page by page: every change of rights and of reference data that somebody known has made, every
-        command that was refused for want of a right, and what nodes have told (AddAuditEntry). Reading it is told, too.
-        For whoever may read everything.
+        Lists the audit trail: every change to permissions or reference data by an authenticated principal, every
+        command rejected for a missing permission, and the entries that nodes added with AddAuditEntry. Reading the
+        audit trail is itself audited. Requires read access to everything.
         """
         return self._list(self.stubs.access.ListAuditTrail, "records", page_size, descending)
 
     async def run_backup(self, *, kind: m.BackupKind = m.BackupKind.UNSPECIFIED) -> m.RunBackupResponse:
-        """Begins a backup, on a follower if there is one that can, and does not wait for it."""
+        """Starts a backup, on a follower if possible, and returns without waiting for it to finish."""
         return await self._ask(self.stubs.backup.RunBackup, "", kind=kind)
 
     async def list_backups(self) -> m.ListBackupsResponse:
-        """The complete backups in the target, oldest first."""
+        """Lists the completed backups in the target, oldest first."""
         return await self._ask(self.stubs.backup.ListBackups, "")
 
     async def check_backup(self, *, backup_id: str = "", trial: bool = False) -> int:
-        """Begins a check of a backup, and does not wait for it."""
+        """Starts verifying a backup, and returns without waiting for the result."""
         return await self._ask(self.stubs.backup.CheckBackup, "node_id", backup_id=backup_id, trial=trial)
 
     async def get_backup_status(self) -> m.GetBackupStatusResponse:
-        """How the backups are doing."""
+        """Returns the health and progress of backups."""
         return await self._ask(self.stubs.backup.GetBackupStatus, "")
 
     async def get_status(self) -> m.GetStatusResponse:
-        """How the answering node sees the cluster."""
+        """Returns the cluster's status as seen by the responding node."""
         return await self._ask(self.stubs.cluster.GetStatus, "")
 
     async def transfer_leadership(self, *, node_id: int = 0) -> int:
-        """Moves leadership to another voter."""
+        """Transfers leadership to another voter."""
         return await self._ask(self.stubs.cluster.TransferLeadership, "leader_id", node_id=node_id)
 
     async def add_member(
@@ -308,7 +308,10 @@ class AsyncCalls:
         client_endpoint: str = "",
         raft_endpoint: str = "",
     ) -> Sequence[m.Member]:
-        """Adds a node that follows without a vote. It runs with an empty data folder, and answers."""
+        """Adds a node as a learner (a non-voting member).
+
+        The node must be running with an empty data directory and be reachable.
+        """
         return await self._ask(
             self.stubs.cluster.AddMember,
             "members",
@@ -318,15 +321,15 @@ class AsyncCalls:
         )
 
     async def promote_member(self, *, node_id: int = 0) -> Sequence[m.Member]:
-        """Gives a member a vote, when it has nearly all of the log."""
+        """Promotes a learner to a voter. The learner must have nearly caught up with the log."""
         return await self._ask(self.stubs.cluster.PromoteMember, "members", node_id=node_id)
 
     async def remove_member(self, *, node_id: int = 0) -> Sequence[m.Member]:
-        """Removes a member. Its id is never used again."""
+        """Removes a member. Its node id can never be reused."""
         return await self._ask(self.stubs.cluster.RemoveMember, "members", node_id=node_id)
 
     async def replace_member(self, *, old_node_id: int = 0, new_node_id: int = 0) -> Sequence[m.Member]:
-        """Gives the vote of one member to another, and removes the one, in one change."""
+        """Promotes a learner and removes a voter in a single membership change."""
         return await self._ask(
             self.stubs.cluster.ReplaceMember,
             "members",
@@ -341,7 +344,7 @@ class AsyncCalls:
         client_endpoint: str = "",
         raft_endpoint: str = "",
     ) -> Sequence[m.Member]:
-        """Changes where a member is reached. It answers there already."""
+        """Changes a member's endpoints. The member must already be reachable at the new address."""
         return await self._ask(
             self.stubs.cluster.SetMemberAddress,
             "members",
@@ -351,14 +354,14 @@ class AsyncCalls:
         )
 
     async def upgrade_cluster(self) -> m.UpgradeClusterResponse:
-        """Raises the feature level to the newest that the leader knows, once every member knows it.
-
-        There is no way back: versions that do not know the level can no longer be members.
+        """
+        Raises the feature level to the newest level that the leader supports, provided that every member supports it.
+        This is irreversible: versions that do not support the level can no longer be members.
         """
         return await self._ask(self.stubs.cluster.UpgradeCluster, "")
 
     async def set_log_filter(self, *, filter: str = "") -> m.SetLogFilterResponse:
-        """Changes which log lines the answering node writes, until it ends."""
+        """Changes the log filter of the responding node. The change lasts until the node exits."""
         return await self._ask(self.stubs.cluster.SetLogFilter, "", filter=filter)
 
     async def get_book(
@@ -368,7 +371,7 @@ class AsyncCalls:
         depth: int = 0,
         consistency: m.Consistency | None = None,
     ) -> m.GetBookResponse:
-        """The book by price: the first `depth` levels of each side."""
+        """Returns the order book aggregated by price: the best `depth` levels of each side."""
         return await self._ask(
             self.stubs.market_data.GetBook,
             "",
@@ -384,7 +387,7 @@ class AsyncCalls:
         limit: int = 0,
         consistency: m.Consistency | None = None,
     ) -> m.GetOrderBookResponse:
-        """The book by order, in priority order."""
+        """Returns the individual orders in the book, in priority order."""
         return await self._ask(
             self.stubs.market_data.GetOrderBook,
             "",
@@ -399,7 +402,7 @@ class AsyncCalls:
         market_id: int = 0,
         consistency: m.Consistency | None = None,
     ) -> m.MarketStatistics:
-        """What a market's trades of the day came to, and its best prices."""
+        """Returns a market's trading statistics for the current day and its best prices."""
         return await self._ask(
             self.stubs.market_data.GetStatistics,
             "statistics",
@@ -418,7 +421,7 @@ class AsyncCalls:
         page_size: int = 1000,
         descending: bool = False,
     ) -> AsyncIterator[m.Candle]:
-        """What a market's trades came to, interval by interval."""
+        """Lists a market's candles (open, high, low, close and volume per interval)."""
         return self._list(
             self.stubs.market_data.ListCandles,
             "candles",
@@ -432,7 +435,7 @@ class AsyncCalls:
         )
 
     async def get_plant(self, *, plant_id: int = 0, consistency: m.Consistency | None = None) -> m.Plant:
-        """Get plant."""
+        """Returns a plant with its calendar and work centres."""
         return await self._ask(self.stubs.production.GetPlant, "plant", plant_id=plant_id, consistency=consistency)
 
     def list_plants(
@@ -442,11 +445,11 @@ class AsyncCalls:
         page_size: int = 1000,
         descending: bool = False,
     ) -> AsyncIterator[m.Plant]:
-        """List plants."""
+        """Lists the plants."""
         return self._list(self.stubs.production.ListPlants, "plants", page_size, descending, consistency=consistency)
 
     async def get_item(self, *, asset_id: int = 0, consistency: m.Consistency | None = None) -> m.Item:
-        """Get item."""
+        """Returns an item."""
         return await self._ask(self.stubs.production.GetItem, "item", asset_id=asset_id, consistency=consistency)
 
     def list_items(
@@ -456,7 +459,7 @@ class AsyncCalls:
         page_size: int = 1000,
         descending: bool = False,
     ) -> AsyncIterator[m.Item]:
-        """List items."""
+        """Lists the items."""
         return self._list(self.stubs.production.ListItems, "items", page_size, descending, consistency=consistency)
 
     async def get_bom(
@@ -467,7 +470,7 @@ class AsyncCalls:
         on_day: int | None = None,
         consistency: m.Consistency | None = None,
     ) -> m.Bom:
-        """A version of a bill of materials, or the one in effect on a day."""
+        """Returns a bill of materials, either a specific version or the version in effect on a day."""
         return await self._ask(
             self.stubs.production.GetBom,
             "bom",
@@ -485,7 +488,7 @@ class AsyncCalls:
         page_size: int = 1000,
         descending: bool = False,
     ) -> AsyncIterator[m.Bom]:
-        """Every version of a product's bill of materials."""
+        """Lists all versions of a product's bill of materials."""
         return self._list(
             self.stubs.production.ListBoms,
             "boms",
@@ -503,7 +506,7 @@ class AsyncCalls:
         page_size: int = 1000,
         descending: bool = False,
     ) -> AsyncIterator[m.WhereUsed]:
-        """The lines of all bills of materials that need an item."""
+        """Lists the bill of materials lines that use an item as a component."""
         return self._list(
             self.stubs.production.ListWhereUsed,
             "uses",
@@ -521,7 +524,9 @@ class AsyncCalls:
         on_day: int = 0,
         consistency: m.Consistency | None = None,
     ) -> m.ExplodeBomResponse:
-        """All that goes into a quantity of a product, whatever is in stock, and what it costs."""
+        """
+        Returns the gross requirements and the cost for a quantity of a product, through all levels and ignoring stock.
+        """
         return await self._ask(
             self.stubs.production.ExplodeBom,
             "",
@@ -538,7 +543,7 @@ class AsyncCalls:
         on_day: int = 0,
         consistency: m.Consistency | None = None,
     ) -> m.RollUpCostResponse:
-        """What a product costs by what is bought for it and what is done, rolled up level by level."""
+        """Returns a product's cost, rolled up level by level from purchased materials and operations."""
         return await self._ask(
             self.stubs.production.RollUpCost,
             "",
@@ -557,7 +562,7 @@ class AsyncCalls:
         page_size: int = 1000,
         descending: bool = False,
     ) -> AsyncIterator[m.StockLevel]:
-        """What a plant has of each item, in all and by location."""
+        """Lists a plant's stock of each item, in total and by location."""
         return self._list(
             self.stubs.production.ListStock,
             "stock",
@@ -577,7 +582,7 @@ class AsyncCalls:
         page_size: int = 1000,
         descending: bool = False,
     ) -> AsyncIterator[m.StockLevel]:
-        """The items of which a plant has, available and on order, no more than their reorder point."""
+        """Lists the items whose available plus on-order quantity in a plant is at or below the reorder point."""
         return self._list(
             self.stubs.production.ListReorder,
             "stock",
@@ -596,7 +601,9 @@ class AsyncCalls:
         page_size: int = 1000,
         descending: bool = False,
     ) -> AsyncIterator[m.KeptStock]:
-        """What a plant and its locations keep of items, and how much more that takes now."""
+        """
+        Lists the stock policies of a plant and its locations, with the quantities that currently need replenishing.
+        """
         return self._list(
             self.stubs.production.ListStockPolicies,
             "policies",
@@ -617,7 +624,7 @@ class AsyncCalls:
         page_size: int = 1000,
         descending: bool = False,
     ) -> AsyncIterator[m.Lot]:
-        """The lots of an item at a location, oldest first, or wherever a lot's units are."""
+        """Lists an account's lots of an item, oldest first, or the accounts that hold a given lot."""
         return self._list(
             self.stubs.production.ListLots,
             "lots",
@@ -636,7 +643,7 @@ class AsyncCalls:
         consistency: m.Consistency | None = None,
         with_standard: bool = False,
     ) -> m.WorkOrderDetail:
-        """A work order, open or ended, with what it requires and how far its operations are."""
+        """Returns an open or ended work order, with its material requirements and the progress of its operations."""
         return await self._ask(
             self.stubs.production.GetWorkOrder,
             "work_order",
@@ -656,7 +663,7 @@ class AsyncCalls:
         page_size: int = 1000,
         descending: bool = False,
     ) -> AsyncIterator[m.WorkOrder]:
-        """A plant's work orders that have not ended, or all that there ever were."""
+        """Lists a plant's open work orders, and optionally its ended ones."""
         return self._list(
             self.stubs.production.ListWorkOrders,
             "work_orders",
@@ -677,7 +684,7 @@ class AsyncCalls:
         direction: m.TraceDirection = m.TraceDirection.UNSPECIFIED,
         consistency: m.Consistency | None = None,
     ) -> m.TraceLotResponse:
-        """Where the units of a lot came from and what became of them, through work orders, transfers and trades."""
+        """Traces a lot forward or backward through work orders, transfers and trades."""
         return await self._ask(
             self.stubs.production.TraceLot,
             "",
@@ -694,7 +701,7 @@ class AsyncCalls:
         lot: str = "",
         consistency: m.Consistency | None = None,
     ) -> m.GetRecallResponse:
-        """Where the units of a lot are, and those of all that was made of it: in stock, thrown away, or with whom."""
+        """Returns the whereabouts of a lot and of everything made from it: in stock, scrapped or delivered."""
         return await self._ask(self.stubs.production.GetRecall, "", asset_id=asset_id, lot=lot, consistency=consistency)
 
     def list_expiring_lots(
@@ -706,7 +713,7 @@ class AsyncCalls:
         page_size: int = 1000,
         descending: bool = False,
     ) -> AsyncIterator[m.StockedLot]:
-        """The lots of a plant that expire soon, have expired, or are in quarantine."""
+        """Lists a plant's lots that expire soon, have expired or are in quarantine."""
         return self._list(
             self.stubs.production.ListExpiringLots,
             "lots",
@@ -729,7 +736,7 @@ class AsyncCalls:
         page_size: int = 1000,
         descending: bool = False,
     ) -> AsyncIterator[m.StockValue]:
-        """What a plant's stock is worth, at standard or at moving average cost, and why that changed."""
+        """Lists the value of a plant's stock at standard or moving average cost, with the changes by cause."""
         return self._list(
             self.stubs.production.ListStockValue,
             "values",
@@ -749,11 +756,14 @@ class AsyncCalls:
         plant_id: int = 0,
         consistency: m.Consistency | None = None,
     ) -> m.GetProductionStateResponse:
-        """Plans, orders, planned purchases, shortages, work in progress and stock of a plant, at one sequence."""
+        """
+        Returns a consistent snapshot of a plant's plans, work orders, planned purchases, shortages, work in progress
+        and stock.
+        """
         return await self._ask(self.stubs.production.GetProductionState, "", plant_id=plant_id, consistency=consistency)
 
     async def get_plan(self, *, plan_id: int = 0, consistency: m.Consistency | None = None) -> m.GetPlanResponse:
-        """A production plan that is not closed, with all its lines."""
+        """Returns an open production plan with all its lines."""
         return await self._ask(self.stubs.production.GetPlan, "", plan_id=plan_id, consistency=consistency)
 
     def list_plans(
@@ -764,7 +774,7 @@ class AsyncCalls:
         page_size: int = 1000,
         descending: bool = False,
     ) -> AsyncIterator[m.ProductionPlan]:
-        """The production plans that are not closed."""
+        """Lists the open production plans."""
         return self._list(
             self.stubs.production.ListPlans,
             "plans",
@@ -775,7 +785,7 @@ class AsyncCalls:
         )
 
     async def get_purchase(self, *, purchase_id: int = 0, consistency: m.Consistency | None = None) -> m.Purchase:
-        """A planned purchase of which something is still to come."""
+        """Returns an open purchase."""
         return await self._ask(
             self.stubs.production.GetPurchase,
             "purchase",
@@ -793,7 +803,7 @@ class AsyncCalls:
         page_size: int = 1000,
         descending: bool = False,
     ) -> AsyncIterator[m.Purchase]:
-        """The planned purchases of which something is still to come."""
+        """Lists the open purchases."""
         return self._list(
             self.stubs.production.ListPurchases,
             "purchases",
@@ -813,7 +823,7 @@ class AsyncCalls:
         planning_day: int = 0,
         consistency: m.Consistency | None = None,
     ) -> Sequence[m.Promised]:
-        """What can be promised of an item, and from when on."""
+        """Returns the available-to-promise quantities of an item over time."""
         return await self._ask(
             self.stubs.production.GetPromise,
             "promised",
@@ -841,7 +851,10 @@ class AsyncCalls:
         substituted: bool = False,
         ahead_days: int = 0,
     ) -> m.GetRequirementsResponse:
-        """What has to be made and bought for the plans of a plant, one of its drafts, or a what-if. Changes nothing."""
+        """
+        Calculates what must be made and bought (MRP) for a plant's firmed plans, optionally with a draft plan or what-
+        if demand. Does not change the ledger.
+        """
         return await self._ask(
             self.stubs.production.GetRequirements,
             "",
@@ -863,7 +876,7 @@ class AsyncCalls:
 
 
 class Calls:
-    """The calls, each of which waits for its answer."""
+    """The unary calls, as blocking methods."""
 
     stubs: Stubs
 
@@ -880,7 +893,7 @@ class Calls:
         code: str | None = None,
         consistency: m.Consistency | None = None,
     ) -> m.Asset:
-        """Get asset."""
+        """Returns an asset by id or code."""
         return self._ask(self.stubs.query.GetAsset, "asset", asset_id=asset_id, code=code, consistency=consistency)
 
     def list_assets(
@@ -890,7 +903,7 @@ class Calls:
         page_size: int = 1000,
         descending: bool = False,
     ) -> Iterator[m.Asset]:
-        """List assets."""
+        """Lists the assets."""
         return self._list(self.stubs.query.ListAssets, "assets", page_size, descending, consistency=consistency)
 
     def get_market(
@@ -900,7 +913,7 @@ class Calls:
         symbol: str | None = None,
         consistency: m.Consistency | None = None,
     ) -> m.Market:
-        """Get market."""
+        """Returns a market by id or symbol."""
         return self._ask(
             self.stubs.query.GetMarket,
             "market",
@@ -916,11 +929,11 @@ class Calls:
         page_size: int = 1000,
         descending: bool = False,
     ) -> Iterator[m.Market]:
-        """List markets."""
+        """Lists the markets."""
         return self._list(self.stubs.query.ListMarkets, "markets", page_size, descending, consistency=consistency)
 
     def get_account(self, *, account_id: int = 0, consistency: m.Consistency | None = None) -> m.GetAccountResponse:
-        """An account, its balances, and what holds its reservations, at one sequence."""
+        """Returns a consistent snapshot of an account, its balances and its reservations."""
         return self._ask(self.stubs.query.GetAccount, "", account_id=account_id, consistency=consistency)
 
     def list_accounts(
@@ -930,7 +943,7 @@ class Calls:
         page_size: int = 1000,
         descending: bool = False,
     ) -> Iterator[m.Account]:
-        """List accounts."""
+        """Lists the accounts."""
         return self._list(self.stubs.query.ListAccounts, "accounts", page_size, descending, consistency=consistency)
 
     def list_balances(
@@ -943,7 +956,7 @@ class Calls:
         page_size: int = 0,
         descending: bool = False,
     ) -> Iterator[m.Balance]:
-        """Balances of one account, now or as they were after a past sequence."""
+        """Lists an account's balances, either current or as of a past sequence or time."""
         return self._list(
             self.stubs.query.ListBalances,
             "balances",
@@ -962,7 +975,7 @@ class Calls:
         order: m.OrderReference | None = None,
         consistency: m.Consistency | None = None,
     ) -> m.GetOrderResponse:
-        """An order, open or ended, with its fills."""
+        """Returns an open or ended order with its fills."""
         return self._ask(self.stubs.query.GetOrder, "", account_id=account_id, order=order, consistency=consistency)
 
     def list_orders(
@@ -976,10 +989,10 @@ class Calls:
         page_size: int = 1000,
         descending: bool = False,
     ) -> Iterator[m.Order]:
-        """Orders of an account or of a market: open ones, or all of an account that ever were.
+        """Lists the open orders of an account or a market, or the full order history of an account.
 
-        Of a market with more than 20,000 open orders they are listed for one account alone; StreamOrderBook gives them
-        all.
+        If a market has more than 20,000 open orders, an account must be specified; use StreamOrderBook to get all of
+        them.
         """
         return self._list(
             self.stubs.query.ListOrders,
@@ -1002,7 +1015,7 @@ class Calls:
         page_size: int = 1000,
         descending: bool = False,
     ) -> Iterator[m.Trade]:
-        """Trades of a market or of an account."""
+        """Lists the trades of a market or an account."""
         return self._list(
             self.stubs.query.ListTrades,
             "trades",
@@ -1024,7 +1037,7 @@ class Calls:
         page_size: int = 1000,
         descending: bool = False,
     ) -> Iterator[m.PostingEntry]:
-        """Postings of an account, in one asset or in all."""
+        """Lists an account's postings, for one asset or for all assets."""
         return self._list(
             self.stubs.query.ListPostings,
             "postings",
@@ -1043,7 +1056,7 @@ class Calls:
         transfer_id: bytes = b"",
         consistency: m.Consistency | None = None,
     ) -> m.GetTransferResponse:
-        """A transfer, pending or ended."""
+        """Returns a transfer in any state."""
         return self._ask(self.stubs.query.GetTransfer, "", transfer_id=transfer_id, consistency=consistency)
 
     def list_transfers(
@@ -1059,7 +1072,7 @@ class Calls:
         page_size: int = 1000,
         descending: bool = False,
     ) -> Iterator[m.GetTransferResponse]:
-        """An account's transfers, given and received."""
+        """Lists an account's incoming and outgoing transfers."""
         return self._list(
             self.stubs.query.ListTransfers,
             "transfers",
@@ -1082,7 +1095,7 @@ class Calls:
         id: bytes = b"",
         consistency: m.Consistency | None = None,
     ) -> m.GetCommandResultResponse:
-        """The answer that a command got, by its idempotency key."""
+        """Returns the result of a command by its idempotency key."""
         return self._ask(
             self.stubs.query.GetCommandResult,
             "",
@@ -1093,47 +1106,50 @@ class Calls:
         )
 
     def get_caller(self) -> m.GetCallerResponse:
-        """Who the node takes the caller for, and what that one may do."""
+        """Returns the principal that the caller is authenticated as, and its permissions."""
         return self._ask(self.stubs.access.GetCaller, "")
 
     def list_principals(self, *, page_size: int = 1000, descending: bool = False) -> Iterator[m.Principal]:
-        """Every principal, page by page. For administrators."""
+        """Lists all principals. Requires the administrator role."""
         return self._list(self.stubs.access.ListPrincipals, "principals", page_size, descending)
 
     def list_audit_trail(self, *, page_size: int = 1000, descending: bool = False) -> Iterator[m.Record]:
         """
-        The audit trail, page by page: every change of rights and of reference data that somebody known has made, every
-        command that was refused for want of a right, and what nodes have told (AddAuditEntry). Reading it is told, too.
-        For whoever may read everything.
+        Lists the audit trail: every change to permissions or reference data by an authenticated principal, every
+        command rejected for a missing permission, and the entries that nodes added with AddAuditEntry. Reading the
+        audit trail is itself audited. Requires read access to everything.
         """
         return self._list(self.stubs.access.ListAuditTrail, "records", page_size, descending)
 
     def run_backup(self, *, kind: m.BackupKind = m.BackupKind.UNSPECIFIED) -> m.RunBackupResponse:
-        """Begins a backup, on a follower if there is one that can, and does not wait for it."""
+        """Starts a backup, on a follower if possible, and returns without waiting for it to finish."""
         return self._ask(self.stubs.backup.RunBackup, "", kind=kind)
 
     def list_backups(self) -> m.ListBackupsResponse:
-        """The complete backups in the target, oldest first."""
+        """Lists the completed backups in the target, oldest first."""
         return self._ask(self.stubs.backup.ListBackups, "")
 
     def check_backup(self, *, backup_id: str = "", trial: bool = False) -> int:
-        """Begins a check of a backup, and does not wait for it."""
+        """Starts verifying a backup, and returns without waiting for the result."""
         return self._ask(self.stubs.backup.CheckBackup, "node_id", backup_id=backup_id, trial=trial)
 
     def get_backup_status(self) -> m.GetBackupStatusResponse:
-        """How the backups are doing."""
+        """Returns the health and progress of backups."""
         return self._ask(self.stubs.backup.GetBackupStatus, "")
 
     def get_status(self) -> m.GetStatusResponse:
-        """How the answering node sees the cluster."""
+        """Returns the cluster's status as seen by the responding node."""
         return self._ask(self.stubs.cluster.GetStatus, "")
 
     def transfer_leadership(self, *, node_id: int = 0) -> int:
-        """Moves leadership to another voter."""
+        """Transfers leadership to another voter."""
         return self._ask(self.stubs.cluster.TransferLeadership, "leader_id", node_id=node_id)
 
     def add_member(self, *, node_id: int = 0, client_endpoint: str = "", raft_endpoint: str = "") -> Sequence[m.Member]:
-        """Adds a node that follows without a vote. It runs with an empty data folder, and answers."""
+        """Adds a node as a learner (a non-voting member).
+
+        The node must be running with an empty data directory and be reachable.
+        """
         return self._ask(
             self.stubs.cluster.AddMember,
             "members",
@@ -1143,15 +1159,15 @@ class Calls:
         )
 
     def promote_member(self, *, node_id: int = 0) -> Sequence[m.Member]:
-        """Gives a member a vote, when it has nearly all of the log."""
+        """Promotes a learner to a voter. The learner must have nearly caught up with the log."""
         return self._ask(self.stubs.cluster.PromoteMember, "members", node_id=node_id)
 
     def remove_member(self, *, node_id: int = 0) -> Sequence[m.Member]:
-        """Removes a member. Its id is never used again."""
+        """Removes a member. Its node id can never be reused."""
         return self._ask(self.stubs.cluster.RemoveMember, "members", node_id=node_id)
 
     def replace_member(self, *, old_node_id: int = 0, new_node_id: int = 0) -> Sequence[m.Member]:
-        """Gives the vote of one member to another, and removes the one, in one change."""
+        """Promotes a learner and removes a voter in a single membership change."""
         return self._ask(self.stubs.cluster.ReplaceMember, "members", old_node_id=old_node_id, new_node_id=new_node_id)
 
     def set_member_address(
@@ -1161,7 +1177,7 @@ class Calls:
         client_endpoint: str = "",
         raft_endpoint: str = "",
     ) -> Sequence[m.Member]:
-        """Changes where a member is reached. It answers there already."""
+        """Changes a member's endpoints. The member must already be reachable at the new address."""
         return self._ask(
             self.stubs.cluster.SetMemberAddress,
             "members",
@@ -1171,14 +1187,14 @@ class Calls:
         )
 
     def upgrade_cluster(self) -> m.UpgradeClusterResponse:
-        """Raises the feature level to the newest that the leader knows, once every member knows it.
-
-        There is no way back: versions that do not know the level can no longer be members.
+        """
+        Raises the feature level to the newest level that the leader supports, provided that every member supports it.
+        This is irreversible: versions that do not support the level can no longer be members.
         """
         return self._ask(self.stubs.cluster.UpgradeCluster, "")
 
     def set_log_filter(self, *, filter: str = "") -> m.SetLogFilterResponse:
-        """Changes which log lines the answering node writes, until it ends."""
+        """Changes the log filter of the responding node. The change lasts until the node exits."""
         return self._ask(self.stubs.cluster.SetLogFilter, "", filter=filter)
 
     def get_book(
@@ -1188,7 +1204,7 @@ class Calls:
         depth: int = 0,
         consistency: m.Consistency | None = None,
     ) -> m.GetBookResponse:
-        """The book by price: the first `depth` levels of each side."""
+        """Returns the order book aggregated by price: the best `depth` levels of each side."""
         return self._ask(self.stubs.market_data.GetBook, "", market_id=market_id, depth=depth, consistency=consistency)
 
     def get_order_book(
@@ -1198,7 +1214,7 @@ class Calls:
         limit: int = 0,
         consistency: m.Consistency | None = None,
     ) -> m.GetOrderBookResponse:
-        """The book by order, in priority order."""
+        """Returns the individual orders in the book, in priority order."""
         return self._ask(
             self.stubs.market_data.GetOrderBook,
             "",
@@ -1208,7 +1224,7 @@ class Calls:
         )
 
     def get_statistics(self, *, market_id: int = 0, consistency: m.Consistency | None = None) -> m.MarketStatistics:
-        """What a market's trades of the day came to, and its best prices."""
+        """Returns a market's trading statistics for the current day and its best prices."""
         return self._ask(
             self.stubs.market_data.GetStatistics,
             "statistics",
@@ -1227,7 +1243,7 @@ class Calls:
         page_size: int = 1000,
         descending: bool = False,
     ) -> Iterator[m.Candle]:
-        """What a market's trades came to, interval by interval."""
+        """Lists a market's candles (open, high, low, close and volume per interval)."""
         return self._list(
             self.stubs.market_data.ListCandles,
             "candles",
@@ -1241,7 +1257,7 @@ class Calls:
         )
 
     def get_plant(self, *, plant_id: int = 0, consistency: m.Consistency | None = None) -> m.Plant:
-        """Get plant."""
+        """Returns a plant with its calendar and work centres."""
         return self._ask(self.stubs.production.GetPlant, "plant", plant_id=plant_id, consistency=consistency)
 
     def list_plants(
@@ -1251,11 +1267,11 @@ class Calls:
         page_size: int = 1000,
         descending: bool = False,
     ) -> Iterator[m.Plant]:
-        """List plants."""
+        """Lists the plants."""
         return self._list(self.stubs.production.ListPlants, "plants", page_size, descending, consistency=consistency)
 
     def get_item(self, *, asset_id: int = 0, consistency: m.Consistency | None = None) -> m.Item:
-        """Get item."""
+        """Returns an item."""
         return self._ask(self.stubs.production.GetItem, "item", asset_id=asset_id, consistency=consistency)
 
     def list_items(
@@ -1265,7 +1281,7 @@ class Calls:
         page_size: int = 1000,
         descending: bool = False,
     ) -> Iterator[m.Item]:
-        """List items."""
+        """Lists the items."""
         return self._list(self.stubs.production.ListItems, "items", page_size, descending, consistency=consistency)
 
     def get_bom(
@@ -1276,7 +1292,7 @@ class Calls:
         on_day: int | None = None,
         consistency: m.Consistency | None = None,
     ) -> m.Bom:
-        """A version of a bill of materials, or the one in effect on a day."""
+        """Returns a bill of materials, either a specific version or the version in effect on a day."""
         return self._ask(
             self.stubs.production.GetBom,
             "bom",
@@ -1294,7 +1310,7 @@ class Calls:
         page_size: int = 1000,
         descending: bool = False,
     ) -> Iterator[m.Bom]:
-        """Every version of a product's bill of materials."""
+        """Lists all versions of a product's bill of materials."""
         return self._list(
             self.stubs.production.ListBoms,
             "boms",
@@ -1312,7 +1328,7 @@ class Calls:
         page_size: int = 1000,
         descending: bool = False,
     ) -> Iterator[m.WhereUsed]:
-        """The lines of all bills of materials that need an item."""
+        """Lists the bill of materials lines that use an item as a component."""
         return self._list(
             self.stubs.production.ListWhereUsed,
             "uses",
@@ -1330,7 +1346,9 @@ class Calls:
         on_day: int = 0,
         consistency: m.Consistency | None = None,
     ) -> m.ExplodeBomResponse:
-        """All that goes into a quantity of a product, whatever is in stock, and what it costs."""
+        """
+        Returns the gross requirements and the cost for a quantity of a product, through all levels and ignoring stock.
+        """
         return self._ask(
             self.stubs.production.ExplodeBom,
             "",
@@ -1347,7 +1365,7 @@ class Calls:
         on_day: int = 0,
         consistency: m.Consistency | None = None,
     ) -> m.RollUpCostResponse:
-        """What a product costs by what is bought for it and what is done, rolled up level by level."""
+        """Returns a product's cost, rolled up level by level from purchased materials and operations."""
         return self._ask(
             self.stubs.production.RollUpCost,
             "",
@@ -1366,7 +1384,7 @@ class Calls:
         page_size: int = 1000,
         descending: bool = False,
     ) -> Iterator[m.StockLevel]:
-        """What a plant has of each item, in all and by location."""
+        """Lists a plant's stock of each item, in total and by location."""
         return self._list(
             self.stubs.production.ListStock,
             "stock",
@@ -1386,7 +1404,7 @@ class Calls:
         page_size: int = 1000,
         descending: bool = False,
     ) -> Iterator[m.StockLevel]:
-        """The items of which a plant has, available and on order, no more than their reorder point."""
+        """Lists the items whose available plus on-order quantity in a plant is at or below the reorder point."""
         return self._list(
             self.stubs.production.ListReorder,
             "stock",
@@ -1405,7 +1423,9 @@ class Calls:
         page_size: int = 1000,
         descending: bool = False,
     ) -> Iterator[m.KeptStock]:
-        """What a plant and its locations keep of items, and how much more that takes now."""
+        """
+        Lists the stock policies of a plant and its locations, with the quantities that currently need replenishing.
+        """
         return self._list(
             self.stubs.production.ListStockPolicies,
             "policies",
@@ -1426,7 +1446,7 @@ class Calls:
         page_size: int = 1000,
         descending: bool = False,
     ) -> Iterator[m.Lot]:
-        """The lots of an item at a location, oldest first, or wherever a lot's units are."""
+        """Lists an account's lots of an item, oldest first, or the accounts that hold a given lot."""
         return self._list(
             self.stubs.production.ListLots,
             "lots",
@@ -1445,7 +1465,7 @@ class Calls:
         consistency: m.Consistency | None = None,
         with_standard: bool = False,
     ) -> m.WorkOrderDetail:
-        """A work order, open or ended, with what it requires and how far its operations are."""
+        """Returns an open or ended work order, with its material requirements and the progress of its operations."""
         return self._ask(
             self.stubs.production.GetWorkOrder,
             "work_order",
@@ -1465,7 +1485,7 @@ class Calls:
         page_size: int = 1000,
         descending: bool = False,
     ) -> Iterator[m.WorkOrder]:
-        """A plant's work orders that have not ended, or all that there ever were."""
+        """Lists a plant's open work orders, and optionally its ended ones."""
         return self._list(
             self.stubs.production.ListWorkOrders,
             "work_orders",
@@ -1486,7 +1506,7 @@ class Calls:
         direction: m.TraceDirection = m.TraceDirection.UNSPECIFIED,
         consistency: m.Consistency | None = None,
     ) -> m.TraceLotResponse:
-        """Where the units of a lot came from and what became of them, through work orders, transfers and trades."""
+        """Traces a lot forward or backward through work orders, transfers and trades."""
         return self._ask(
             self.stubs.production.TraceLot,
             "",
@@ -1503,7 +1523,7 @@ class Calls:
         lot: str = "",
         consistency: m.Consistency | None = None,
     ) -> m.GetRecallResponse:
-        """Where the units of a lot are, and those of all that was made of it: in stock, thrown away, or with whom."""
+        """Returns the whereabouts of a lot and of everything made from it: in stock, scrapped or delivered."""
         return self._ask(self.stubs.production.GetRecall, "", asset_id=asset_id, lot=lot, consistency=consistency)
 
     def list_expiring_lots(
@@ -1515,7 +1535,7 @@ class Calls:
         page_size: int = 1000,
         descending: bool = False,
     ) -> Iterator[m.StockedLot]:
-        """The lots of a plant that expire soon, have expired, or are in quarantine."""
+        """Lists a plant's lots that expire soon, have expired or are in quarantine."""
         return self._list(
             self.stubs.production.ListExpiringLots,
             "lots",
@@ -1538,7 +1558,7 @@ class Calls:
         page_size: int = 1000,
         descending: bool = False,
     ) -> Iterator[m.StockValue]:
-        """What a plant's stock is worth, at standard or at moving average cost, and why that changed."""
+        """Lists the value of a plant's stock at standard or moving average cost, with the changes by cause."""
         return self._list(
             self.stubs.production.ListStockValue,
             "values",
@@ -1558,11 +1578,14 @@ class Calls:
         plant_id: int = 0,
         consistency: m.Consistency | None = None,
     ) -> m.GetProductionStateResponse:
-        """Plans, orders, planned purchases, shortages, work in progress and stock of a plant, at one sequence."""
+        """
+        Returns a consistent snapshot of a plant's plans, work orders, planned purchases, shortages, work in progress
+        and stock.
+        """
         return self._ask(self.stubs.production.GetProductionState, "", plant_id=plant_id, consistency=consistency)
 
     def get_plan(self, *, plan_id: int = 0, consistency: m.Consistency | None = None) -> m.GetPlanResponse:
-        """A production plan that is not closed, with all its lines."""
+        """Returns an open production plan with all its lines."""
         return self._ask(self.stubs.production.GetPlan, "", plan_id=plan_id, consistency=consistency)
 
     def list_plans(
@@ -1573,7 +1596,7 @@ class Calls:
         page_size: int = 1000,
         descending: bool = False,
     ) -> Iterator[m.ProductionPlan]:
-        """The production plans that are not closed."""
+        """Lists the open production plans."""
         return self._list(
             self.stubs.production.ListPlans,
             "plans",
@@ -1584,7 +1607,7 @@ class Calls:
         )
 
     def get_purchase(self, *, purchase_id: int = 0, consistency: m.Consistency | None = None) -> m.Purchase:
-        """A planned purchase of which something is still to come."""
+        """Returns an open purchase."""
         return self._ask(
             self.stubs.production.GetPurchase,
             "purchase",
@@ -1602,7 +1625,7 @@ class Calls:
         page_size: int = 1000,
         descending: bool = False,
     ) -> Iterator[m.Purchase]:
-        """The planned purchases of which something is still to come."""
+        """Lists the open purchases."""
         return self._list(
             self.stubs.production.ListPurchases,
             "purchases",
@@ -1622,7 +1645,7 @@ class Calls:
         planning_day: int = 0,
         consistency: m.Consistency | None = None,
     ) -> Sequence[m.Promised]:
-        """What can be promised of an item, and from when on."""
+        """Returns the available-to-promise quantities of an item over time."""
         return self._ask(
             self.stubs.production.GetPromise,
             "promised",
@@ -1650,7 +1673,10 @@ class Calls:
         substituted: bool = False,
         ahead_days: int = 0,
     ) -> m.GetRequirementsResponse:
-        """What has to be made and bought for the plans of a plant, one of its drafts, or a what-if. Changes nothing."""
+        """
+        Calculates what must be made and bought (MRP) for a plant's firmed plans, optionally with a draft plan or what-
+        if demand. Does not change the ledger.
+        """
         return self._ask(
             self.stubs.production.GetRequirements,
             "",

@@ -1,7 +1,7 @@
-"""The messages of the API: what commands say, and what answers and events have.
+"""The API's messages: commands, responses and events.
 
-Written by `generate` from proto/; do not edit. Amounts are decimals, in whole units of their asset. They take Decimal, int
-and str, and refuse floats. Whatever can be left out is None then.
+Written by `generate` from proto/; do not edit. Amounts are decimals in whole units of their asset. Amount fields
+accept Decimal, int and str, but not float. An optional field is None when it is unset.
 """
 
 from __future__ import annotations
@@ -15,44 +15,45 @@ from .enums import OpenEnum
 
 
 class Role(OpenEnum):
-    """What somebody may do. Every role may read what it is over."""
+    """A set of operations that a principal may perform. Every role includes read access to its scope."""
 
     UNSPECIFIED = 0
-    # Read.
+    # Read-only access.
     READER = 1
-    # Move money and goods, and trade.
+    # May transfer money and goods, and trade.
     TRADER = 2
-    # Keep stock, plan and make.
+    # May manage stock, planning and production.
     PLANNER = 3
-    # Keep assets, accounts, markets and plants, and run the cluster.
+    # May manage assets, accounts, markets and plants, and operate the cluster.
     OPERATOR = 4
-    # Say who may do what.
+    # May manage principals, roles and tokens.
     ADMINISTRATOR = 5
 
 
 class AuditAct(OpenEnum):
-    """What somebody did besides giving commands."""
+    """The kind of an audited action that is not a ledger command."""
 
     UNSPECIFIED = 0
-    # Asked for what it has no right to.
+    # The caller made a request without the required permission.
     REFUSED = 1
-    # Ran the cluster: changed its members, took a backup.
+    # The caller performed a cluster operation, such as a membership change or a backup.
     OPERATED = 2
-    # Read the audit trail.
+    # The caller read the audit trail.
     AUDITED = 3
 
 
 class Source(OpenEnum):
-    """Where an item comes from."""
+    """How an item is procured."""
 
     UNSPECIFIED = 0
-    # Work orders make it, by its bill of materials.
+    # The item is made by work orders, according to its bill of materials.
     MAKE = 1
+    # The item is bought.
     BUY = 2
 
 
 class StockMoveKind(OpenEnum):
-    """What a movement of stock is."""
+    """The kind of a stock movement."""
 
     UNSPECIFIED = 0
     RECEIPT = 1
@@ -61,67 +62,69 @@ class StockMoveKind(OpenEnum):
     COUNT = 4
     SCRAP = 5
     MOVE = 6
-    # Back to who had supplied them.
+    # A return to the supplier.
     RETURN = 7
-    # Into production to be taken apart, or back from there as a part of it.
+    # A product moved into production for disassembly, or a recovered part moved back into stock.
     DISASSEMBLY = 8
 
 
 class OverIssue(OpenEnum):
-    """What happens when more is issued to a work order than it requires."""
+    """The policy for issuing more material to a work order than it requires."""
 
-    # The default: refuse.
+    # Defaults to rejecting the issue.
     UNSPECIFIED = 0
+    # The issue is rejected.
     REFUSE = 1
-    # It is carried out, and its event says how much was too much. Such an order may also make more than it is for.
+    # The issue is applied, and its event reports the excess. The work order may also produce more than its quantity.
     WARN = 2
 
 
 class WorkOrderState(OpenEnum):
-    """Where a work order stands."""
+    """The state of a work order."""
 
     UNSPECIFIED = 0
-    # Known, and holds nothing.
+    # The order exists but has no reservations.
     PLANNED = 1
-    # Its materials are reserved.
+    # The order's materials are reserved.
     RELEASED = 2
-    # Materials were issued, operations reported, or products completed.
+    # Materials have been issued, operations reported or products completed.
     IN_PROGRESS = 3
-    # Nothing is left to make. Materials can still be returned.
+    # Nothing remains to be made. Materials can still be returned.
     COMPLETED = 4
-    # Ended after work on it; holds nothing.
+    # The order was closed after work had started. It has no reservations.
     CLOSED = 5
-    # Ended before it was completed; holds nothing.
+    # The order was cancelled before completion. It has no reservations.
     CANCELLED = 6
 
 
 class WorkOrderChange(OpenEnum):
-    """What becomes of a work order by itself."""
+    """A change to a work order's state."""
 
     UNSPECIFIED = 0
-    # Work on it begins. A report of work says so too.
+    # Starts work on the order. Reporting work also starts it.
     START = 1
-    # It stops, and keeps what it holds: until it is resumed it can only be ended.
+    # Puts the order on hold and keeps its reservations. Until it is resumed, it can only be closed or cancelled.
     HOLD = 2
+    # Resumes an order that is on hold.
     RESUME = 3
-    # It ends with what was made of it, and gives back what it holds.
+    # Closes the order with the quantity made so far and releases its reservations.
     CLOSE = 4
-    # It ends before it is completed, and gives back what it holds.
+    # Cancels the order before completion and releases its reservations.
     CANCEL = 5
 
 
 class PlanState(OpenEnum):
-    """Where a production plan stands."""
+    """The state of a production plan."""
 
     UNSPECIFIED = 0
-    # Its demand concerns nobody yet but who calculates with it.
+    # The plan's demand is included only in calculations that specify this plan.
     DRAFT = 1
-    # Orders were made for it; its demand is part of every calculation of its plant.
+    # Orders were created for the plan. Its demand is included in every calculation for its plant.
     FIRMED = 2
 
 
 class AssetKind(OpenEnum):
-    """What an asset is."""
+    """The kind of an asset."""
 
     UNSPECIFIED = 0
     CURRENCY = 1
@@ -131,13 +134,13 @@ class AssetKind(OpenEnum):
 
 
 class AccountState(OpenEnum):
-    """Whether an account may be used."""
+    """The state of an account."""
 
     UNSPECIFIED = 0
     ACTIVE = 1
-    # Nothing enters, leaves or is reserved; its open orders were cancelled.
+    # The account cannot send, receive or reserve anything. Its open orders were cancelled.
     FROZEN = 2
-    # Ended for good, with every balance at zero.
+    # The account is permanently closed, and all its balances are zero.
     CLOSED = 3
 
 
@@ -150,23 +153,23 @@ class Side(OpenEnum):
 
 
 class TimeInForce(OpenEnum):
-    """How long an order stays in force (FIX tag 59)."""
+    """How long an order remains in force (FIX tag 59)."""
 
     UNSPECIFIED = 0
     GOOD_TILL_CANCEL = 1
     GOOD_TILL_DATE = 2
     IMMEDIATE_OR_CANCEL = 3
     FILL_OR_KILL = 4
-    # Until the market's schedule closes it.
+    # The order expires when the market's schedule closes the market.
     DAY = 5
-    # For the auction that is under way: it trades in it, or ends with it (FIX 59=B).
+    # The order is valid only for the current auction. Any unfilled quantity ends with the auction (FIX 59=B).
     GOOD_FOR_AUCTION = 6
 
 
 class SelfTradePrevention(OpenEnum):
-    """What happens when an order would trade with one of its own account (FIX tag 2964)."""
+    """The action taken when an order would trade with another order of the same account (FIX tag 2964)."""
 
-    # The default: cancel newest.
+    # Defaults to cancelling the newest order.
     UNSPECIFIED = 0
     CANCEL_NEWEST = 1
     CANCEL_OLDEST = 2
@@ -181,12 +184,13 @@ class Phase(OpenEnum):
     CONTINUOUS = 1
     HALTED = 2
     CLOSED = 3
-    # Orders are collected. When the market is continuous or closed next, they trade at one price.
+    # Orders are collected without matching. They trade at a single price when the phase next changes to continuous or
+    # closed.
     AUCTION = 4
 
 
 class OrderStatus(OpenEnum):
-    """The state of an order (FIX tag 39)."""
+    """The status of an order (FIX tag 39)."""
 
     UNSPECIFIED = 0
     NEW = 1
@@ -198,167 +202,239 @@ class OrderStatus(OpenEnum):
 
 
 class CancelReason(OpenEnum):
-    """Why an order ended before all of its quantity was filled."""
+    """The reason why an order ended before it was completely filled."""
 
     UNSPECIFIED = 0
-    # Its owner cancelled it.
+    # The order's owner cancelled it.
     REQUESTED = 1
-    # A mass cancel named it.
+    # A mass cancel included the order.
     MASS_CANCEL = 2
-    # Of an immediate-or-cancel or market order: nobody offered more at its price.
+    # An immediate-or-cancel or market order found no more liquidity within its price limit.
     NOT_FILLED = 3
-    # It would have traded with an order of its own account.
+    # The order would have traded with another order of the same account.
     SELF_TRADE = 4
-    # Its time in force ended.
+    # The order's time in force ended.
     EXPIRED = 5
-    # Its account was frozen.
+    # The order's account was frozen.
     ACCOUNT_FROZEN = 6
-    # It met 65,536 resting orders, as many as one command may; the rest does not go on.
+    # The order matched 65,536 resting orders, the limit for one command, so its remainder was cancelled.
     MATCH_LIMIT = 7
-    # A market order bought what its budget pays for. It is filled, though its quantity was the most that it wanted.
+    # A market order spent its budget. It counts as filled, because its quantity was only an upper limit.
     BUDGET_SPENT = 8
-    # A market order's budget does not pay for one lot.
+    # A market order's budget was too small to buy one lot.
     BUDGET_TOO_SMALL = 9
-    # When its stop price was reached, the sums that it takes part in would have left their range.
+    # The stop order was triggered, but entering it would have overflowed a total.
     OUT_OF_RANGE = 10
-    # Its account did not call again in time (CancelAllAfter).
+    # The account's dead man's switch (CancelAllAfter) was not renewed in time.
     NOT_CALLED_AGAIN = 11
-    # It would have traded outside of the market's price bands.
+    # The order would have traded outside the market's price bands.
     PRICE_BAND = 12
-    # The goods that it sells were found gone: by a count, an adjustment or scrap.
+    # The goods that the order had reserved were written off by a count, an adjustment or scrap.
     GOODS_GONE = 20
-    # Who entered it was suspended.
+    # The principal that entered the order was suspended.
     PRINCIPAL_SUSPENDED = 21
 
 
 class Rejection(OpenEnum):
-    """Why the ledger refused a command."""
+    """The reason why the ledger rejected a command."""
 
-    # Not refused.
+    # The command was not rejected.
     UNSPECIFIED = 0
+    # The command id was already used by a command with different content.
     ID_REUSED = 1
+    # Another command in the same linked chain was rejected.
     LINKED_CHAIN_FAILED = 2
-    # The caller lacks a right; the answer names it.
+    # The caller does not have the required permission. The result's `right_missing` field identifies it.
     NOT_ALLOWED = 3
+    # The principal does not exist.
     UNKNOWN_PRINCIPAL = 4
+    # The role cannot be revoked because the principal does not have it in this scope.
     ROLE_NOT_GRANTED = 5
-    # More principals, roles or tokens than there may be.
+    # The command would exceed the maximum number of principals, roles or tokens.
     ROLES_ABOVE_MAX = 6
-    # Nobody would be left who may say who may do what.
+    # Access control would be enabled with no active administrator.
     NOBODY_ADMINISTERS = 7
+    # The token does not exist.
     UNKNOWN_TOKEN = 8
+    # The asset does not exist.
     UNKNOWN_ASSET = 10
+    # An asset with this id or code already exists.
     ASSET_EXISTS = 11
+    # The account does not exist.
     UNKNOWN_ACCOUNT = 20
+    # An account with this id already exists.
     ACCOUNT_EXISTS = 21
+    # The account is frozen.
     ACCOUNT_FROZEN = 22
+    # The account is closed.
     ACCOUNT_CLOSED = 23
+    # The account cannot be closed because one of its balances is not zero.
     ACCOUNT_NOT_EMPTY = 24
+    # The account is restricted and is not allowed to hold this asset.
     ASSET_NOT_ALLOWED = 25
+    # The account collects a market's fees, so it must remain active and allowed to hold the fee asset.
     ACCOUNT_IN_USE = 26
+    # The source and destination accounts are the same, or a supplier is listed twice.
     SAME_ACCOUNT = 30
+    # The available balance is less than the command requires.
     INSUFFICIENT_AVAILABLE = 31
+    # A value is out of range, or a balance, notional or total would not fit in 63 bits.
     OVERFLOW = 32
+    # The pending transfer does not exist. For a reversal, no settled transfer with this id moved this asset between
+    # these accounts.
     UNKNOWN_TRANSFER = 33
+    # The transfer is not pending: it has already settled, been voided or expired.
     TRANSFER_NOT_PENDING = 34
+    # The amount to post exceeds the pending amount.
     AMOUNT_EXCEEDS_PENDING = 35
+    # The expiry time or scheduled time is not in the future.
     ALREADY_EXPIRED = 36
+    # The reversals would total more than the settled amount of the original transfer.
     REVERSAL_ABOVE_TRANSFER = 37
+    # The market does not exist.
     UNKNOWN_MARKET = 40
+    # A market with this id or symbol already exists.
     MARKET_EXISTS = 41
+    # The base and quote assets are the same, or a by-product is the product itself or is listed twice.
     SAME_ASSET = 42
+    # The tick or lot size is zero. At feature level 1, this also means that tick × lot is not a multiple of 10^s, where
+    # s is the base asset's scale.
     TICK_LOT_INEXACT = 43
+    # A fee rate exceeds 100%, the taker's fee is negative, or the maker's rebate exceeds the taker's fee.
     FEE_OUT_OF_RANGE = 44
+    # The market is halted.
     MARKET_HALTED = 45
+    # The market is closed.
     MARKET_CLOSED = 46
+    # The price is not a multiple of the market's tick size.
     PRICE_NOT_ON_TICK = 50
+    # The quantity is not a multiple of the market's lot size.
     QUANTITY_NOT_IN_LOTS = 51
+    # The quantity exceeds the market's maximum order quantity.
     QUANTITY_ABOVE_MAX = 52
+    # The notional (price × quantity) exceeds the market's maximum for one order.
     NOTIONAL_ABOVE_MAX = 53
+    # The post-only order would trade on entry.
     POST_ONLY_WOULD_TRADE = 54
+    # The fill-or-kill order cannot be filled completely.
     NOT_FILLABLE = 55
+    # The order does not exist or belongs to another account.
     UNKNOWN_ORDER = 56
+    # The order is no longer open: it was filled, was cancelled or expired.
     ORDER_NOT_OPEN = 57
-    # The account has 65,536 open orders, as many as one may have.
+    # The account already has the maximum of 65,536 open orders.
     OPEN_ORDERS_ABOVE_MAX = 58
-    # Price × quantity is less than the quote asset's smallest unit.
+    # The notional (price × quantity) is less than the quote asset's smallest unit.
     NOTIONAL_BELOW_UNIT = 59
-    # The order would show so little of itself at a time that it had too many parts.
+    # The iceberg order's display quantity is less than 1% of its total quantity.
     DISPLAY_TOO_SMALL = 60
-    # An auction takes no order that ends at once, and nothing else takes one that is good for an auction.
+    # The order's time in force is not valid in the current phase. An auction does not accept immediate orders, and
+    # good-for-auction orders are accepted only during an auction.
     ORDER_NOT_FOR_PHASE = 61
-    # An order for the day, in a market whose schedule does not close it.
+    # A day order requires a scheduled market close, and this market has none.
     NO_CLOSING_TIME = 62
-    # The order would pass one of its account's trading limits.
+    # The order would exceed one of the account's trading limits.
     ABOVE_TRADING_LIMIT = 63
+    # The plant does not exist.
     UNKNOWN_PLANT = 70
+    # A plant's production, scrap and adjustment accounts must be issuers, and one of them is not.
     NOT_AN_ISSUER = 71
+    # The account is an issuer and therefore cannot be a stock location.
     ISSUER_AS_LOCATION = 72
+    # A location belongs to another plant, is listed twice, or would be removed from this plant.
     LOCATION_IN_USE = 73
+    # The account is not a stock location, or belongs to a different plant.
     NOT_A_LOCATION = 74
+    # The asset has not been defined as an item with DefineItem.
     UNKNOWN_ITEM = 75
+    # The currency and lot tracking of an existing item cannot be changed.
     ITEM_FIXED = 76
+    # Lot tracking cannot be enabled because an account has already held the asset.
     ASSET_IN_USE = 77
+    # A lot number was specified for an asset that is not lot-tracked.
     NOT_LOT_TRACKED = 78
+    # The account holds less of the specified lot than the command requires.
     LOT_TOO_SMALL = 79
+    # The bill of materials version does not exist, or the item has no bill of materials.
     UNKNOWN_BOM = 80
+    # The product already has a bill of materials with this version number.
     BOM_EXISTS = 81
+    # The product would become a direct or indirect component of itself.
     BOM_CYCLE = 82
+    # A product would have more than 32 bill of materials levels below it.
     BOM_TOO_DEEP = 83
+    # There are more lines, by-products or operations than one bill of materials or work order allows.
     BOM_TOO_LARGE = 84
+    # A component or substitute is costed in a different currency than the item that uses it.
     CURRENCY_DIFFERS = 85
+    # The due day is before the start or release day.
     DATES_REVERSED = 86
+    # Another version of the bill of materials takes effect on the same day.
     BOM_DATE_TAKEN = 87
-    # Another plant has the name.
+    # Another plant already has this name.
     PLANT_NAME_TAKEN = 88
+    # The work order does not exist.
     UNKNOWN_WORK_ORDER = 90
+    # The work order is closed or cancelled.
     WORK_ORDER_NOT_OPEN = 91
+    # The work order is on hold.
     WORK_ORDER_ON_HOLD = 92
+    # The work order's current state does not allow this command.
     WORK_ORDER_IN_OTHER_STATE = 93
+    # The work order does not require this component.
     UNKNOWN_COMPONENT = 94
+    # The command lists the same item twice, or lists an item as its own substitute.
     COMPONENT_TWICE = 95
+    # The quantity issued would exceed the work order's requirement.
     OVER_ISSUE = 96
+    # The quantity to return exceeds the quantity issued to the work order.
     RETURN_ABOVE_ISSUED = 97
+    # The work order has no operation with this index.
     UNKNOWN_OPERATION = 98
+    # More units were reported than have reached this operation or, for a completion, have passed the last operation.
     OPERATION_OUT_OF_ORDER = 99
+    # More units were reported than the work order has left to make.
     QUANTITY_ABOVE_ORDER = 100
-    # The lot was not issued to the work order.
+    # The specified lot was not issued to the work order.
     LOT_NOT_ISSUED = 101
-    # The materials are spread over more than 16,384 lots: issue fewer at a time, or complete fewer units. Or a linked
-    # chain moves some tens of thousands: send it in parts.
+    # The command would move too many lots. If the materials span more than 16,384 lots, issue fewer materials or
+    # complete fewer units at a time. If a linked chain moves tens of thousands of lots, split the chain.
     LOTS_ABOVE_MAX = 102
-    # No such plan, or it is closed.
+    # The plan does not exist or is closed.
     UNKNOWN_PLAN = 110
+    # The plan has no line with this number.
     UNKNOWN_PLAN_LINE = 111
+    # The command lists the same plan line twice.
     PLAN_LINE_TWICE = 112
-    # More lines, orders or pegs than one plan or command can have.
+    # There are more lines, orders or pegs than one plan or command allows.
     PLAN_TOO_LARGE = 113
-    # What plans are made from has changed since the orders were calculated.
+    # Planning data has changed since the orders were calculated. Calculate the requirements again.
     PLAN_OUTDATED = 114
-    # The plant does not work on the day.
+    # The due day is not a working day of the plant.
     NOT_A_WORKING_DAY = 115
-    # No such planned purchase, or it has ended.
+    # The purchase does not exist or has ended.
     UNKNOWN_PURCHASE = 116
-    # The order buys another planned purchase.
+    # The order is already linked to another planned purchase.
     ORDER_LINKED = 117
-    # The order sells, trades another item than the planned purchase, or is of another account than its location.
+    # The order does not match the planned purchase: it is a sell order, or its item, account or plant differs.
     NOT_THE_PURCHASE = 118
-    # Another order, which is open, buys the planned purchase.
+    # The planned purchase is already linked to another order on a market.
     PURCHASE_LINKED = 119
     # The lot has expired or is in quarantine.
     LOT_BLOCKED = 120
-    # The purchase is ordered of a supplier already.
+    # The purchase has already been ordered from a supplier.
     PURCHASE_ORDERED = 121
-    # The purchase is not ordered of a supplier yet.
+    # The purchase has not been ordered from a supplier yet.
     PURCHASE_NOT_ORDERED = 122
+    # The quantity to return to the supplier exceeds the quantity received.
     RETURN_ABOVE_RECEIVED = 123
-    # Less than the work order has made or begun.
+    # The new quantity is less than the work order has already made or started.
     QUANTITY_BELOW_DONE = 124
-    # More is taken back than was completed, scrapped or lost.
+    # The command would reverse more units than were completed, scrapped or lost.
     UNDONE_ABOVE_DONE = 125
-    # The item is none of the component's substitutes.
+    # The item is not one of the component's substitutes.
     NOT_A_SUBSTITUTE = 126
-    # A plant or a location would get an item from itself, at once or by way of others.
+    # A plant or location would be replenished from itself, directly or indirectly.
     TRANSFER_CYCLE = 127
 
 
@@ -366,21 +442,21 @@ class TransferState(OpenEnum):
     """Transfer state."""
 
     UNSPECIFIED = 0
-    # Settled, at once or by a post: `posted_amount` says how much.
+    # The transfer settled, either immediately or by being posted. `posted_amount` is the settled amount.
     POSTED = 1
-    # Reserved. Nothing has moved.
+    # The amount is reserved and has not moved.
     PENDING = 2
-    # A command with this id was refused, and nothing moved. It was a transfer, or the post or the void of another one:
-    # a refusal's record does not tell them apart.
+    # A command with this id was rejected, and nothing moved. The command may have been a transfer, a post or a void;
+    # the record of a rejection does not distinguish them.
     REJECTED = 4
-    # A pending transfer that was voided. Nothing has moved.
+    # The pending transfer was voided. Nothing moved.
     VOIDED = 5
-    # A pending transfer that expired. Nothing has moved.
+    # The pending transfer expired. Nothing moved.
     EXPIRED = 6
 
 
 class CommandScope(OpenEnum):
-    """Command scope."""
+    """The scope within which a command id is unique."""
 
     UNSPECIFIED = 0
     ADMIN = 1
@@ -393,11 +469,11 @@ class BackupKind(OpenEnum):
     """Backup kind."""
 
     UNSPECIFIED = 0
-    # Everything.
+    # Contains all data.
     FULL = 1
-    # What came since the last full one.
+    # Contains the changes since the last full backup.
     DIFFERENTIAL = 2
-    # What came since the last one of any kind.
+    # Contains the changes since the last backup of any kind.
     INCREMENTAL = 3
 
 
@@ -412,22 +488,23 @@ class NodeRole(OpenEnum):
 
 
 class LotPlace(OpenEnum):
-    """What an account is to a lot."""
+    """The kind of account that received units of a lot."""
 
     UNSPECIFIED = 0
-    # A plant's location: the units are in stock.
+    # The units are in stock at a plant's location.
     STOCK = 1
-    # They went into products, which are lots below.
+    # The units were consumed in production. The resulting products are listed as further lots.
     PRODUCTION = 2
+    # The units were scrapped.
     SCRAP = 3
-    # A count or an adjustment found them gone.
+    # The units were written off by a count or an adjustment.
     ADJUSTMENT = 4
-    # Somebody received them who is no plant: a customer, or a supplier who got them back.
+    # The units went to an account outside the plants: a customer, or a supplier to which they were returned.
     RECEIVER = 5
 
 
 class RequirementsPart(OpenEnum):
-    """What an answer about requirements has."""
+    """A section of GetRequirementsResponse."""
 
     UNSPECIFIED = 0
     ITEMS = 1
@@ -435,76 +512,81 @@ class RequirementsPart(OpenEnum):
     SHORTAGES = 3
     ADVICE = 4
     SUBSTITUTES = 5
-    # These two are calculated only where they are named.
+    # The work centre load. Calculated only if requested explicitly.
     LOAD = 6
+    # The finite-capacity schedule. Calculated only if requested explicitly.
     SCHEDULE = 7
 
 
 class StockCause(OpenEnum):
-    """Why a plant has more or less of an item."""
+    """The cause of a change in a plant's stock."""
 
     UNSPECIFIED = 0
-    # Suppliers brought it, less what went back to them.
+    # Received from suppliers, net of returns.
     SUPPLIED = 1
-    # Work orders made it, less what turned out not to be made.
+    # Produced by work orders, net of reversed completions.
     MADE = 2
-    # Work orders consumed it, less what they gave back.
+    # Consumed by work orders, net of returned materials.
     CONSUMED = 3
-    # It was issued to customers and others.
+    # Issued to customers or other accounts.
     ISSUED = 4
-    # It was bought and sold on markets.
+    # Bought or sold on markets.
     TRADED = 5
+    # Sent or received by ledger transfers.
     TRANSFERRED = 6
-    # It came from another plant, or went there.
+    # Moved to or from another plant.
     MOVED = 7
+    # Scrapped.
     SCRAPPED = 8
-    # A count found more or less than there was in the books.
+    # Corrected by a physical count.
     COUNTED = 9
+    # Corrected by a stock adjustment.
     ADJUSTED = 10
-    # It was taken apart, or came out of what was.
+    # Disassembled, or recovered by disassembly.
     DISASSEMBLED = 11
 
 
 class TraceDirection(OpenEnum):
-    """Which way a lot is followed."""
+    """The direction of a lot trace."""
 
     UNSPECIFIED = 0
-    # To what its units went into, and who has those.
+    # Finds the lots made from this lot, and the accounts that received them.
     FORWARD = 1
-    # To what its units were made of, and who gave those.
+    # Finds the lots that this lot was made from, and the accounts that supplied them.
     BACKWARD = 2
 
 
 @dataclass(frozen=True, kw_only=True)
 class Right:
-    """A role, and what it is over."""
+    """A permission: a role and the scope that it applies to."""
 
     role: Role = Role.UNSPECIFIED
     everything: bool | None = None
     account_id: int | None = None
     market_id: int | None = None
     plant_id: int | None = None
-    # Whatever this principal has the same role over: a group that is named once.
+    # Inherits the scopes in which this other principal has the same role. Use it to define a group once.
     same_as_principal_id: int | None = None
 
 
 @dataclass(frozen=True, kw_only=True)
 class SetRole:
-    """Gives somebody a role, or takes it away."""
+    """Grants a role to a principal, or revokes it."""
 
-    # What the certificate or the token shows: 1 to 64 bytes, no control characters. New ones are added.
+    # The principal's name, as presented by its certificate or token: 1 to 64 bytes, no control characters. Granting a
+    # role to an unknown name creates the principal.
     principal: str = ""
     right: Right | None = None
-    # Whether the principal has it from now on.
+    # True grants the role; false revokes it.
     granted: bool = False
 
 
 @dataclass(frozen=True, kw_only=True)
 class SuspendPrincipal:
-    """Suspends somebody, or lets them in again.
+    """Suspends or reinstates a principal.
 
-    Open orders that a suspended principal entered are cancelled, up to 65,536 by one command; the answer's event says
-    how many are left.
+    Suspension cancels the open orders that the principal entered, up to 65,536 per command. The PrincipalSuspended
+    event reports how many remain.
     """
 
     principal: str = ""
@@ -513,54 +595,55 @@ class SuspendPrincipal:
 
 @dataclass(frozen=True, kw_only=True)
 class AddToken:
-    """Adds a token for somebody who has a role. The command's id is the token's."""
+    """Adds an access token for a principal that has a role. The command id becomes the token id."""
 
     principal: str = ""
-    # BLAKE3 of the secret, 32 bytes. The secret itself never leaves who made it.
+    # The BLAKE3 hash of the token's secret, 32 bytes. This command never carries the secret itself.
     secret_hash: bytes = b""
-    # In nanoseconds since the Unix epoch; 0 for never.
+    # The expiry time, in nanoseconds since the Unix epoch. 0 means that the token never expires.
     expires_at: int = 0
 
 
 @dataclass(frozen=True, kw_only=True)
 class RemoveToken:
-    """Ends a token."""
+    """Revokes a token."""
 
     token_id: bytes = b""
 
 
 @dataclass(frozen=True, kw_only=True)
 class SetAccess:
-    """Says whether rights are asked for. They are not as long as nobody could give them."""
+    """Enables or disables access control. It cannot be enabled until there is an administrator who can grant roles."""
 
     enabled: bool = False
 
 
 @dataclass(frozen=True, kw_only=True)
 class AddAuditEntry:
-    """Tells the audit trail what somebody did besides giving commands.
+    """Records an action other than a ledger command in the audit trail.
 
-    Nodes do, each of what it was asked; from others it is refused.
+    Each node submits this command for the requests that it received. Clients are not allowed to submit it.
     """
 
     act: AuditAct = AuditAct.UNSPECIFIED
-    # What the certificate or the token showed; empty without either. No text here is longer than 256 bytes.
+    # The name presented by the caller's certificate or token; empty if there was neither. Every text field of this
+    # message is limited to 256 bytes.
     principal: str = ""
-    # From where, without the port.
+    # The caller's network address, without the port.
     address: str = ""
-    # What was asked for.
+    # The requested operation.
     what: str = ""
-    # Why it was refused, if it was.
+    # The reason why the request was denied; empty if it was allowed.
     why: str = ""
-    # How many times the same was asked for, in one go.
+    # The number of identical requests that this entry represents.
     count: int = 0
-    # The node that was asked.
+    # The node that received the request.
     node_id: int = 0
 
 
 @dataclass(frozen=True, kw_only=True)
 class RoleSet:
-    """Somebody has a role from now on, or has it no more."""
+    """A role was granted or revoked."""
 
     principal_id: int = 0
     principal: str = ""
@@ -570,13 +653,13 @@ class RoleSet:
 
 @dataclass(frozen=True, kw_only=True)
 class PrincipalSuspended:
-    """Somebody was suspended, or let in again."""
+    """A principal was suspended or reinstated."""
 
     principal_id: int = 0
     suspended: bool = False
-    # Orders of theirs that were cancelled.
+    # The number of the principal's orders that were cancelled.
     cancelled: int = 0
-    # Orders of theirs that are still open: the same asked again ends these.
+    # The number of the principal's orders that are still open. Submit another SuspendPrincipal command to cancel them.
     left: int = 0
     principal: str = ""
 
@@ -593,7 +676,7 @@ class TokenAdded:
 
 @dataclass(frozen=True, kw_only=True)
 class TokenRemoved:
-    """A token was ended."""
+    """A token was revoked."""
 
     token_id: bytes = b""
     principal_id: int = 0
@@ -601,28 +684,29 @@ class TokenRemoved:
 
 @dataclass(frozen=True, kw_only=True)
 class SetLot:
-    """Says something of a lot, wherever its units are.
+    """Sets the expiry or quarantine status of a lot, wherever its units are.
 
-    It need not be there yet: what is said before the goods come holds for them. What expires first is taken first. What
-    has expired or is in quarantine is not available in a plant's locations: who held it there gives it up, as of goods
-    that are gone (see CountStock). Named by its number it can be moved, counted and thrown away.
+    The lot need not exist yet: the status also applies to goods received later. Lots that expire first are used first.
+    An expired or quarantined lot is blocked: it is not available in a plant's locations, and reservations on it are
+    released as for a write-off (see CountStock). A blocked lot can still be moved, counted and scrapped by specifying
+    its lot number.
     """
 
     asset_id: int = 0
     lot: str = ""
-    # The last day on which it may be used, until midnight UTC.
+    # Sets the last day on which the lot may be used. It expires at the end of that day, at midnight UTC.
     expires_day: int | None = None
-    # It does not expire.
+    # Removes the lot's expiry day.
     never_expires: bool | None = None
-    # It must not be used, for this reason: 1 to 24 printable ASCII characters, no spaces.
+    # Quarantines the lot. The value is the reason: 1 to 24 printable ASCII characters without spaces.
     quarantine: str | None = None
-    # It may be used again, for this reason.
+    # Releases the lot from quarantine. The value is the reason.
     release: str | None = None
 
 
 @dataclass(frozen=True, kw_only=True)
 class LotTerms:
-    """What is known of a lot."""
+    """The expiry and quarantine status of a lot."""
 
     asset_id: int = 0
     lot: str = ""
@@ -633,38 +717,40 @@ class LotTerms:
 
 @dataclass(frozen=True, kw_only=True)
 class LotSet:
-    """Something was said of a lot."""
+    """The expiry or quarantine status of a lot was set."""
 
-    # What is known of it now.
+    # The lot's status after the change.
     terms: LotTerms | None = None
     set: SetLot | None = None
 
 
 @dataclass(frozen=True, kw_only=True)
 class LotExpired:
-    """The last day of a lot is over."""
+    """A lot expired."""
 
     terms: LotTerms | None = None
 
 
 @dataclass(frozen=True, kw_only=True)
 class DescribeItem:
-    """Says more of an item. What is left out stays as it is; a list takes the place of the one before."""
+    """Updates an item's details. Unset fields keep their values. A list that is set replaces the previous list."""
 
     asset_id: int = 0
-    # What people call it, and what else there is to say: at most 2,048 bytes each.
+    # The item's display name, up to 2,048 bytes.
     name: str | None = None
+    # The item's description, up to 2,048 bytes.
     description: str | None = None
     units: Units | None = None
     substitutes: Substitutes | None = None
     suppliers: Suppliers | None = None
-    # Its standard cost in millionths of the currency's smallest unit, until it is defined anew.
+    # A more precise standard cost, in millionths of the currency's smallest unit. It applies until the item is
+    # redefined.
     fine_cost: int | None = None
 
 
 @dataclass(frozen=True, kw_only=True)
 class ItemDetails:
-    """What is known of an item besides how it is planned; see DescribeItem."""
+    """An item's descriptive and sourcing data. See DescribeItem."""
 
     name: str = ""
     description: str = ""
@@ -675,24 +761,24 @@ class ItemDetails:
 
 @dataclass(frozen=True, kw_only=True)
 class Units:
-    """The units of measure of an item.
+    """An item's units of measure.
 
-    Clients convert: the API has every quantity in the asset's smallest unit. A name has at most 32 bytes, and its case
-    does not count.
+    The API always uses the asset's smallest unit, so clients must convert. Unit names are case-insensitive and limited
+    to 32 bytes.
     """
 
-    # What one whole unit of the asset is: "kg". Empty for pieces, and when nobody has said.
+    # The name of one whole unit of the asset, such as "kg". Empty for pieces, or if not specified.
     stock_unit: str = ""
-    # At most 16.
+    # Up to 16 alternative units.
     conversions: Sequence[UnitConversion] = ()
 
 
 @dataclass(frozen=True, kw_only=True)
 class UnitConversion:
-    """A further unit of an item: a box of 12."""
+    """An alternative unit of an item, such as a box of 12."""
 
     unit: str = ""
-    # What one of it is.
+    # The quantity of the item in one such unit.
     quantity: Exact = Exact()
 
 
@@ -700,16 +786,16 @@ class UnitConversion:
 class Substitutes:
     """Substitutes."""
 
-    # The best first; at most 16.
+    # Up to 16 substitutes, in order of preference.
     substitutes: Sequence[Substitute] = ()
 
 
 @dataclass(frozen=True, kw_only=True)
 class Substitute:
-    """What can be used in the place of an item. Both are costed in one currency."""
+    """An item that can replace another item. Both must be costed in the same currency."""
 
     item_id: int = 0
-    # So much of the substitute takes the place of `per` of the item.
+    # The quantity of the substitute that replaces the quantity `per` of the original item.
     quantity: Exact = Exact()
     per: Exact = Exact()
 
@@ -718,85 +804,88 @@ class Substitute:
 class Suppliers:
     """Suppliers."""
 
-    # Plans count on the first; at most 16.
+    # Up to 16 suppliers. Planning uses the first.
     suppliers: Sequence[Supplier] = ()
 
 
 @dataclass(frozen=True, kw_only=True)
 class Supplier:
-    """On which terms somebody sells an item."""
+    """A supplier's terms for an item."""
 
     account_id: int = 0
-    # What the supplier calls the item; at most 256 bytes.
+    # The supplier's own code for the item, up to 256 bytes.
     code: str = ""
-    # Working days from order to receipt, where they are not the item's.
+    # The working days from order to receipt. If set, overrides the item's lead time.
     lead_days: int | None = None
-    # The least that is sold, and in multiples of what; 0 is any.
+    # The minimum order quantity; 0 for none.
     minimum: Exact = Exact()
+    # The order quantity must be a multiple of this; 0 allows any quantity.
     multiple: Exact = Exact()
-    # By ascending quantity; at most 16.
+    # Up to 16 price breaks, in ascending order of quantity.
     prices: Sequence[PriceBreak] = ()
 
 
 @dataclass(frozen=True, kw_only=True)
 class PriceBreak:
-    """A price that holds for orders of so much and more."""
+    """A price that applies to orders of at least the given quantity."""
 
     quantity: Exact = Exact()
-    # What one whole unit costs, in the item's currency.
+    # The price of one whole unit, in the item's currency.
     unit_price: Exact = Exact()
 
 
 @dataclass(frozen=True, kw_only=True)
 class SetStockPolicy:
-    """Says how much a plant, or one of its locations, keeps of an item.
+    """Sets the stock policy for an item in a plant or in one of its locations.
 
-    A plant's policy takes the place of the item's safety stock and reorder point there.
+    A plant's policy overrides the item's safety stock and reorder point in that plant.
     """
 
     plant_id: int = 0
     item_id: int = 0
-    # 0 for the plant as a whole.
+    # The location that the policy applies to; 0 for the whole plant.
     location_id: int = 0
-    # Left out, it is taken away.
+    # The new policy. Leave unset to remove the policy.
     policy: StockPolicy | None = None
 
 
 @dataclass(frozen=True, kw_only=True)
 class StockPolicy:
-    """How much is kept of an item, and where more comes from."""
+    """The target stock levels for an item and its source of replenishment."""
 
-    # What plans leave untouched. A plant keeps no less than its locations do together.
+    # The stock that planning keeps in reserve. A plant's safety stock is at least the sum of its locations' safety
+    # stocks.
     safety_stock: Exact = Exact()
-    # The minimum: at or below this it is to be replenished; never, when 0.
+    # The level at or below which the item should be replenished; 0 disables the reorder point.
     reorder_point: Exact = Exact()
-    # What is replenished is filled up to this; 0 is no more than is needed. Above the reorder point, and not below the
-    # safety stock.
+    # The level that replenishment fills up to; 0 orders only what is needed. If set, it must be above the reorder point
+    # and at least the safety stock.
     maximum: Exact = Exact()
-    # The location that more is transferred from: for a plant one of another plant, for a location one of its own plant.
+    # The location that supplies the item by transfer. For a plant's policy it must be in another plant; for a
+    # location's policy it must be in the same plant.
     from_location_id: int = 0
-    # Working days of a transfer between plants.
+    # The lead time of a transfer between plants, in working days.
     lead_days: int = 0
 
 
 @dataclass(frozen=True, kw_only=True)
 class SetWorkCentre:
-    """Says how long a work centre works. A plant has at most 1,000 with a capacity of their own."""
+    """Sets a work centre's capacity. Up to 1,000 work centres per plant can have their own capacity."""
 
     plant_id: int = 0
-    # As operations name it.
+    # The work centre's name, as used in operations.
     work_centre: str = ""
-    # Left out, it works as long as its plant.
+    # The new capacity. If unset, the work centre uses the plant's working time.
     capacity: Capacity | None = None
 
 
 @dataclass(frozen=True, kw_only=True)
 class Capacity:
-    """The working time of a work centre. Two machines have twice the time."""
+    """The working time of a work centre. For two machines, specify twice the time."""
 
-    # On each day that the plant works.
+    # The working time on each of the plant's working days.
     seconds_per_day: int = 0
-    # On days that differ, be they the plant's working days or not: in order, at most 200.
+    # Up to 200 exceptions for specific days, in ascending order. They may also fall on the plant's non-working days.
     days: Sequence[DayCapacity] = ()
 
 
@@ -810,7 +899,7 @@ class DayCapacity:
 
 @dataclass(frozen=True, kw_only=True)
 class WorkCentre:
-    """A work centre that has a capacity of its own."""
+    """A work centre that has its own capacity."""
 
     name: str = ""
     capacity: Capacity | None = None
@@ -818,70 +907,70 @@ class WorkCentre:
 
 @dataclass(frozen=True, kw_only=True)
 class DefinePlant:
-    """Defines a plant, or defines it anew."""
+    """Creates or redefines a plant."""
 
     plant_id: int = 0
-    # 1 to 24 printable ASCII characters, no spaces; no other plant's.
+    # A unique name of 1 to 24 printable ASCII characters without spaces.
     name: str = ""
-    # What is consumed goes to this issuer, and what is yielded comes from it.
+    # The issuer account that receives consumed materials and supplies finished products.
     production_account_id: int = 0
-    # What is thrown away goes to this issuer.
+    # The issuer account that receives scrap.
     scrap_account_id: int = 0
-    # Differences of counts and adjustments are booked against this issuer.
+    # The issuer account against which count and adjustment differences are posted.
     adjustment_account_id: int = 0
-    # The accounts that hold its stock, at most 32. Each belongs to this plant alone, and stays.
+    # Up to 32 accounts that hold the plant's stock. A location belongs to only one plant and cannot be removed.
     location_ids: Sequence[int] = ()
 
 
 @dataclass(frozen=True, kw_only=True)
 class SetCalendar:
-    """Sets the days on which a plant works. Without one it works every day."""
+    """Sets a plant's working calendar. A plant without a calendar works every day."""
 
     plant_id: int = 0
-    # The days of the week: bit 0 is Monday. At least one.
+    # The working days of the week as a bit mask, with bit 0 for Monday. At least one bit must be set.
     weekdays: int = 0
-    # The days on which it does not work although it is such a day of the week, in order, at most 366.
+    # Up to 366 non-working days, in ascending order.
     holidays: Sequence[int] = ()
-    # The working time of a day.
+    # The working time per day.
     seconds_per_day: int = 0
 
 
 @dataclass(frozen=True, kw_only=True)
 class DefineItem:
-    """Defines how an asset is planned, or defines it anew.
+    """Creates or redefines an item, which is the planning data of an asset.
 
-    Its currency, and whether its lots are tracked, stay as they were first defined.
+    The currency and lot tracking cannot be changed after the first definition.
     """
 
     asset_id: int = 0
     source: Source = Source.UNSPECIFIED
-    # Working days from the order to the receipt of what is bought. What is made takes the days of its operations, and
-    # no fewer than these.
+    # The lead time in working days. For a bought item, this is the time from order to receipt. For a made item, it is a
+    # minimum that applies if the operations take less time.
     lead_days: int = 0
-    # How much is ordered at once. What is needed, no more, when left out.
+    # The rule for order quantities. If unset, exactly the required quantity is ordered (lot-for-lot).
     lot_rule: LotRule | None = None
-    # Stock that plans leave untouched.
+    # The stock that planning keeps in reserve.
     safety_stock: Exact = Exact()
-    # At or below this the item is on the list of what to reorder; never, when zero.
+    # The level at or below which ListReorder lists the item; 0 disables the reorder point.
     reorder_point: Exact = Exact()
-    # Units of the currency for one whole unit.
+    # The cost of one whole unit, in the item's currency.
     standard_cost: Exact = Exact()
-    # What it costs is counted in this asset.
+    # The currency in which the item is costed.
     currency_asset_id: int = 0
-    # Whether its units are followed by lot number. Only before any account has had any of it.
+    # Whether units are tracked by lot number. Can be enabled only if no account has ever held the asset.
     lot_tracked: bool = False
-    # Whether it is never stocked as such: where it is a component, the lines of its own bill of materials stand in its
-    # place, and what it yields besides is yielded by the order that needs it.
+    # Whether the item is a phantom, which is never stocked. Where it is a component, the lines of its own bill of
+    # materials replace it, and the parent order yields its by-products.
     phantom: bool = False
 
 
 @dataclass(frozen=True, kw_only=True)
 class LotRule:
-    """How much is ordered at once to cover what is needed."""
+    """The rule that determines order quantities from a requirement."""
 
-    # So many times this quantity.
+    # Orders as many lots of this fixed size as are needed.
     fixed: ExactOrNone = ExactOrNone()
-    # What is needed, at least a minimum, in whole multiples.
+    # Orders the required quantity, raised to a minimum and rounded up to a multiple.
     multiple: MultipleLot | None = None
 
 
@@ -889,50 +978,50 @@ class LotRule:
 class MultipleLot:
     """Multiple lot."""
 
-    # The least that is ordered.
+    # The minimum order quantity.
     minimum: Exact = Exact()
-    # At least 1.
+    # The order quantity is rounded up to a multiple of this. Must be at least 1.
     multiple: Exact = Exact()
 
 
 @dataclass(frozen=True, kw_only=True)
 class DefineBom:
-    """Adds a version of a product's bill of materials. A version never changes."""
+    """Adds a version of a product's bill of materials. Versions are immutable."""
 
     product_id: int = 0
     version: int = 0
-    # The first day on which it is in effect, until the next version is; the first version is also in effect before. No
-    # two versions of a product begin on one day.
+    # The day on which the version takes effect. It applies until the next version takes effect; the earliest version
+    # also applies to all earlier days. Two versions of a product cannot start on the same day.
     from_day: int = 0
-    # What one run makes.
+    # The quantity of the product that one run makes.
     output: Exact = Exact()
-    # What one run needs, at most 512.
+    # The components of one run, up to 512.
     lines: Sequence[BomLine] = ()
-    # What one run yields besides, at most 16, each item once.
+    # The by-products of one run, up to 16. Each item may appear only once.
     by_products: Sequence[ByProduct] = ()
-    # What is done, in order, at most 64.
+    # The routing: up to 64 operations, in order.
     operations: Sequence[Operation] = ()
 
 
 @dataclass(frozen=True, kw_only=True)
 class BomLine:
-    """What one run needs of one component."""
+    """The quantity of one component that one run requires."""
 
     component_id: int = 0
     quantity: Exact = Exact()
-    # How much more, for what is lost on the way, in millionths; at most 1,000,000.
+    # The extra quantity allowed for losses, in millionths of the quantity, up to 1,000,000.
     attrition: int = 0
-    # How much more, once per order, whatever its size.
+    # The extra quantity required once per order, regardless of the order's size.
     setup: Exact = Exact()
-    # What is needed is rounded up to a multiple of this; not at all, when zero.
+    # The requirement is rounded up to a multiple of this; 0 disables rounding.
     multiple: Exact = Exact()
-    # Needed only by orders that ask for optional lines.
+    # Whether the line is required only by work orders that have `optional` set.
     optional: bool = False
 
 
 @dataclass(frozen=True, kw_only=True)
 class ByProduct:
-    """What one run yields besides the product, or what came of it."""
+    """A by-product: the quantity per run in a bill of materials, or the quantity actually yielded in an event."""
 
     asset_id: int = 0
     quantity: Exact = Exact()
@@ -940,68 +1029,68 @@ class ByProduct:
 
 @dataclass(frozen=True, kw_only=True)
 class Operation:
-    """A step of the work."""
+    """One step of a routing."""
 
     work_centre: str = ""
-    # Time to prepare, once per order.
+    # The setup time, once per order.
     setup_seconds: int = 0
-    # Time per run.
+    # The working time per run.
     run_seconds: int = 0
-    # Working days on top: waiting, drying, the way to a subcontractor.
+    # Additional working days, for example for waiting, drying or transport to a subcontractor.
     lead_days: int = 0
-    # What the work centre costs per hour, in the product's currency.
+    # The work centre's cost per hour, in the product's currency.
     hourly_cost: Exact = Exact()
 
 
 @dataclass(frozen=True, kw_only=True)
 class ReceiveStock:
-    """Takes goods in."""
+    """Receives goods into a location."""
 
     location_id: int = 0
     asset_id: int = 0
     quantity: Exact = Exact()
-    # Who gives them: an issuer such as a supplier, or any account that has them.
+    # The source of the goods: an issuer such as a supplier, or any account that holds them.
     from_account_id: int = 0
-    # Their lot number. Without one, tracked goods of an issuer get one: L and the event's number.
+    # The lot number. If empty, lot-tracked goods from an issuer are assigned "L" followed by the event's sequence.
     lot: str = ""
 
 
 @dataclass(frozen=True, kw_only=True)
 class IssueStock:
-    """Gives goods out."""
+    """Issues goods from a location to another account."""
 
     location_id: int = 0
     asset_id: int = 0
     quantity: Exact = Exact()
     to_account_id: int = 0
-    # Of this lot; without one of those that expire first, then of the oldest.
+    # The lot to issue from. If empty, the lots that expire first are used, then the oldest.
     lot: str = ""
 
 
 @dataclass(frozen=True, kw_only=True)
 class AdjustStock:
-    """Books a known difference. Of goods that are gone, see CountStock."""
+    """Posts a known stock difference. See CountStock for the effect on reserved goods."""
 
     location_id: int = 0
     asset_id: int = 0
-    # How much more there is, or less; not zero.
+    # The change in quantity, positive or negative. Must not be zero.
     difference: Exact = Exact()
     lot: str = ""
-    # Why: 1 to 24 printable ASCII characters, no spaces.
+    # The reason: 1 to 24 printable ASCII characters without spaces.
     reason: str = ""
 
 
 @dataclass(frozen=True, kw_only=True)
 class CountStock:
-    """Says how much was counted; the difference is booked, though the goods are held.
+    """Records a physical count and posts the difference, even if the missing goods are reserved.
 
-    Then work orders lack them, the last to begin first; if that is not enough, orders on markets and pending transfers
-    that hold them end, the youngest first.
+    In that case work orders lose their reservations first, latest start day first. If that is not enough, orders on
+    markets and then pending transfers that reserve the goods are cancelled, newest first.
     """
 
     location_id: int = 0
     asset_id: int = 0
-    # Of the lot, if one is named.
+    # The counted quantity. If `lot` is set, this is the quantity of that lot only.
     counted: Exact = Exact()
     lot: str = ""
     reason: str = ""
@@ -1009,7 +1098,7 @@ class CountStock:
 
 @dataclass(frozen=True, kw_only=True)
 class ScrapStock:
-    """Throws goods away. Of goods that are held, see CountStock."""
+    """Scraps goods. See CountStock for the effect on reserved goods."""
 
     location_id: int = 0
     asset_id: int = 0
@@ -1020,7 +1109,7 @@ class ScrapStock:
 
 @dataclass(frozen=True, kw_only=True)
 class MoveStock:
-    """Moves goods between two locations, of one plant or of two."""
+    """Moves goods between two locations, in the same plant or in different plants."""
 
     from_location_id: int = 0
     to_location_id: int = 0
@@ -1031,43 +1120,45 @@ class MoveStock:
 
 @dataclass(frozen=True, kw_only=True)
 class CreateWorkOrder:
-    """Adds a work order. It holds nothing until it is released."""
+    """Creates a work order. It reserves nothing until it is released."""
 
     plant_id: int = 0
     product_id: int = 0
     quantity: Exact = Exact()
-    # By which version; by the one in effect on the due day without. It keeps this one.
+    # The bill of materials version, which is then fixed for the order. Defaults to the version in effect on the due
+    # day.
     version: int | None = None
-    # Materials are taken from this location of the plant.
+    # The plant location from which materials are taken.
     location_id: int = 0
-    # Products are put into this one; into the same when left out.
+    # The location that receives the products. Defaults to `location_id`.
     output_id: int = 0
     start_day: int = 0
-    # The day on which it is to be ready.
+    # The day by which the products should be ready.
     due_day: int = 0
-    # Whether completing products consumes the materials they took.
+    # Whether completing products automatically consumes their materials.
     backflush: bool = False
-    # Whether the optional lines are needed.
+    # Whether to include the optional lines of the bill of materials.
     optional: bool = False
     over_issue: OverIssue = OverIssue.UNSPECIFIED
 
 
 @dataclass(frozen=True, kw_only=True)
 class ReleaseWorkOrder:
-    """Reserves a work order's materials; of an order released before, what is still missing.
+    """Releases a work order by reserving its materials.
 
-    What its location lacks is moved there from the plant's other locations. Of a refused release the result says what
-    is missing.
+    Releasing it again reserves whatever is still missing. Materials that are short in the order's location are moved
+    there from the plant's other locations. If the release is rejected for insufficient stock, the result lists the
+    shortages.
     """
 
     work_order_id: int = 0
-    # Reserves what there is, instead of all or nothing.
+    # Whether to reserve as much as is available instead of all or nothing.
     partial: bool = False
 
 
 @dataclass(frozen=True, kw_only=True)
 class SetWorkOrder:
-    """Starts, holds, resumes or ends a work order."""
+    """Starts, holds, resumes, closes or cancels a work order."""
 
     work_order_id: int = 0
     change: WorkOrderChange = WorkOrderChange.UNSPECIFIED
@@ -1075,7 +1166,7 @@ class SetWorkOrder:
 
 @dataclass(frozen=True, kw_only=True)
 class Material:
-    """A quantity of a component that goes into a work order, or comes back."""
+    """A quantity of a component that is issued to a work order or returned from it."""
 
     component_id: int = 0
     quantity: Exact = Exact()
@@ -1084,47 +1175,47 @@ class Material:
 
 @dataclass(frozen=True, kw_only=True)
 class IssueMaterials:
-    """Issues materials to a work order: from stock into production."""
+    """Issues materials from stock to a work order."""
 
     work_order_id: int = 0
-    # Each component once, at most 512; all that is still required, when empty.
+    # Up to 512 materials, with each component at most once. If empty, all outstanding materials are issued.
     materials: Sequence[Material] = ()
 
 
 @dataclass(frozen=True, kw_only=True)
 class ReturnMaterials:
-    """Brings issued material back into stock. It is not reserved again."""
+    """Returns issued material to stock. The material is not reserved again."""
 
     work_order_id: int = 0
-    # At most what was issued and has not come back; of a lot that is named, at most what was issued of it. Without a
-    # lot, tracked goods are of the lots that were issued last.
+    # The material to return, up to the quantity issued and not yet returned. If a lot is specified, the limit applies
+    # to that lot. Otherwise lot-tracked goods are returned to the most recently issued lots.
     material: Material | None = None
 
 
 @dataclass(frozen=True, kw_only=True)
 class ReportOperation:
-    """Reports work on an operation."""
+    """Reports progress on an operation of a work order."""
 
     work_order_id: int = 0
-    # The operation's place in the bill of materials, from 0.
+    # The zero-based index of the operation in the bill of materials.
     operation: int = 0
-    # Units that went through, on to the next operation.
+    # The units that passed the operation and move on to the next one.
     good: Exact = Exact()
-    # Units that were spoilt there; the order makes them no more, and their by-products come now.
+    # The units scrapped at the operation. The work order no longer makes them, and their by-products are yielded now.
     scrap: Exact = Exact()
 
 
 @dataclass(frozen=True, kw_only=True)
 class CompleteWorkOrder:
-    """Completes products of a work order: from production into stock."""
+    """Reports completed products of a work order and receives them into stock."""
 
     work_order_id: int = 0
     good: Exact = Exact()
-    # Finished units that are thrown away.
+    # The finished units that are scrapped.
     scrap: Exact = Exact()
-    # Units that never came to be.
+    # The units that were lost and never produced.
     loss: Exact = Exact()
-    # The good units' lot number. Without one, tracked goods get one.
+    # The lot number of the good units. If empty, lot-tracked goods are assigned a number.
     lot: str = ""
 
 
@@ -1132,16 +1223,16 @@ class CompleteWorkOrder:
 class WorkOrder:
     """A work order."""
 
-    # The sequence of its creation.
+    # The work order id, which is the sequence of the event that created it.
     work_order_id: int = 0
-    # The id of the command that created it.
+    # The id of the command that created the work order.
     command_id: bytes = b""
     plant_id: int = 0
     product_id: int = 0
     version: int = 0
     location_id: int = 0
     output_id: int = 0
-    # Whatever became of its quantity is completed, scrapped or lost.
+    # The quantity to make. Each unit is eventually counted as completed, scrapped or lost.
     quantity: Exact = Exact()
     completed: Exact = Exact()
     scrapped: Exact = Exact()
@@ -1153,34 +1244,34 @@ class WorkOrder:
     over_issue: OverIssue = OverIssue.UNSPECIFIED
     state: WorkOrderState = WorkOrderState.UNSPECIFIED
     held: bool = False
-    # What its materials cost so far, in the product's currency, rounded up.
+    # The material cost so far, in the product's currency, rounded up.
     cost: Exact = Exact()
-    # The plan that it was made for, if any.
+    # The plan that the work order was created for; 0 if there is none.
     plan_id: int = 0
 
 
 @dataclass(frozen=True, kw_only=True)
 class Requirement:
-    """What a work order requires of one component."""
+    """A work order's requirement for one component."""
 
     component_id: int = 0
     required: Exact = Exact()
     reserved: Exact = Exact()
     issued: Exact = Exact()
-    # As the order's, of this component.
+    # The cost so far of this component, in the product's currency, rounded up.
     cost: Exact = Exact()
 
 
 @dataclass(frozen=True, kw_only=True)
 class OrderYield:
-    """
-    What units of a work order that come to their end yield besides: by its own bill of materials, and by those of
-    phantoms that are made within it.
+    """A by-product of a work order, from its own bill of materials or from that of a phantom.
+
+    It is yielded for every unit that is completed, scrapped or lost.
     """
 
     asset_id: int = 0
     quantity: Exact = Exact()
-    # So many units of the order yield that.
+    # The number of work order units that yield `quantity` of the by-product.
     per: Exact = Exact()
 
 
@@ -1189,51 +1280,52 @@ class StockMoved:
     """Goods were received, issued, adjusted, counted, scrapped or moved."""
 
     kind: StockMoveKind = StockMoveKind.UNSPECIFIED
-    # What it is about; of a move the location that gave.
+    # The location concerned. For a move, this is the source location.
     location_id: int = 0
     from_account_id: int = 0
     to_account_id: int = 0
     asset_id: int = 0
-    # Nothing, when a count found what the books said.
+    # The quantity moved; 0 if a count matched the recorded stock.
     quantity: Exact = Exact()
-    # Of a count.
+    # For a count: the counted quantity.
     counted: Exact = Exact()
-    # The lot that was named.
+    # The lot specified in the command, if any.
     lot: str = ""
     reason: str = ""
 
 
 @dataclass(frozen=True, kw_only=True)
 class LotsMoved:
-    """Which lots went where in the event before, of the assets whose lots are tracked."""
+    """The lot movements of the preceding event, for lot-tracked assets."""
 
     moves: Sequence[LotMove] = ()
 
 
 @dataclass(frozen=True, kw_only=True)
 class LotMove:
-    """A part of one lot went from one account to another."""
+    """A quantity of one lot that moved between two accounts."""
 
     asset_id: int = 0
     lot: str = ""
-    # An issuer keeps no lots: what comes from one is new, what goes to one is gone.
+    # The source account. Issuers do not track lots: units from an issuer start a lot, and units sent to an issuer are
+    # no longer tracked.
     from_account_id: int = 0
     to_account_id: int = 0
     quantity: Exact = Exact()
-    # The lot that the receiver counts it to, when it keeps as many lots apart as it may.
+    # The lot into which the units were merged, if the receiving balance already has the maximum number of lots.
     counted_to: str = ""
 
 
 @dataclass(frozen=True, kw_only=True)
 class WorkOrderCreated:
-    """A work order was added."""
+    """A work order was created."""
 
     work_order: WorkOrder | None = None
 
 
 @dataclass(frozen=True, kw_only=True)
 class WorkOrderReleased:
-    """A work order's materials were reserved, as far as the postings say."""
+    """A work order was released. The event's postings show the quantities reserved."""
 
     work_order: WorkOrder | None = None
     lines: Sequence[Requirement] = ()
@@ -1242,7 +1334,7 @@ class WorkOrderReleased:
 
 @dataclass(frozen=True, kw_only=True)
 class WorkOrderChanged:
-    """A work order was started, held, resumed or ended."""
+    """A work order was started, put on hold, resumed, closed or cancelled."""
 
     work_order: WorkOrder | None = None
     change: WorkOrderChange = WorkOrderChange.UNSPECIFIED
@@ -1250,15 +1342,15 @@ class WorkOrderChanged:
 
 @dataclass(frozen=True, kw_only=True)
 class MaterialMoved:
-    """A quantity of a component that went into production, or came back."""
+    """A quantity of a component that was issued to a work order or returned from it."""
 
     component_id: int = 0
     quantity: Exact = Exact()
-    # How much of it was more than the order requires.
+    # The part of the quantity that exceeds the work order's requirement.
     over: Exact = Exact()
-    # What it costs, in the product's currency, rounded up.
+    # The cost of the quantity, in the product's currency, rounded up.
     cost: Exact = Exact()
-    # The lot that was named.
+    # The lot specified in the command, if any.
     lot: str = ""
 
 
@@ -1272,7 +1364,7 @@ class MaterialsIssued:
 
 @dataclass(frozen=True, kw_only=True)
 class MaterialsReturned:
-    """Material came back from a work order."""
+    """Material was returned from a work order to stock."""
 
     work_order: WorkOrder | None = None
     material: MaterialMoved | None = None
@@ -1280,15 +1372,15 @@ class MaterialsReturned:
 
 @dataclass(frozen=True, kw_only=True)
 class OperationReported:
-    """Work on an operation was reported."""
+    """Progress on an operation was reported."""
 
     work_order: WorkOrder | None = None
     operation: int = 0
     good: Exact = Exact()
     scrap: Exact = Exact()
-    # What was consumed with the spoilt units.
+    # The materials backflushed for the scrapped units.
     materials: Sequence[MaterialMoved] = ()
-    # What those yielded besides.
+    # The by-products of the scrapped units.
     by_products: Sequence[ByProduct] = ()
 
 
@@ -1300,17 +1392,17 @@ class WorkOrderCompleted:
     good: Exact = Exact()
     scrap: Exact = Exact()
     loss: Exact = Exact()
-    # What was consumed with them.
+    # The materials backflushed by this completion.
     materials: Sequence[MaterialMoved] = ()
-    # What was yielded besides.
+    # The by-products yielded by this completion.
     by_products: Sequence[ByProduct] = ()
-    # The lot that was named for the good units.
+    # The lot specified for the good units, if any.
     lot: str = ""
 
 
 @dataclass(frozen=True, kw_only=True)
 class MaterialShortage:
-    """A component that a released work order requires and neither holds nor has got."""
+    """The quantity of a component that a released work order requires but that is neither reserved nor issued."""
 
     work_order_id: int = 0
     component_id: int = 0
@@ -1319,18 +1411,21 @@ class MaterialShortage:
 
 @dataclass(frozen=True, kw_only=True)
 class ReservationLost:
-    """Goods that a work order held were found gone by a count, an adjustment or scrap: it lacks them from now on."""
+    """A count, adjustment or scrap removed goods that a work order had reserved.
+
+    The work order is now short of them.
+    """
 
     work_order: WorkOrder | None = None
-    # What it requires and holds now of the component.
+    # The work order's requirement and reservation for the component after the loss.
     line: Requirement | None = None
-    # How much it held no more.
+    # The reserved quantity that was lost.
     lost: Exact = Exact()
 
 
 @dataclass(frozen=True, kw_only=True)
 class MissingMaterial:
-    """What is missing of one component."""
+    """The missing quantity of one component."""
 
     component_id: int = 0
     quantity: Exact = Exact()
@@ -1338,7 +1433,7 @@ class MissingMaterial:
 
 @dataclass(frozen=True, kw_only=True)
 class MaterialsMissing:
-    """The release before this event was refused for want of these materials."""
+    """The materials whose shortage caused the preceding rejection of a release."""
 
     work_order_id: int = 0
     materials: Sequence[MissingMaterial] = ()
@@ -1346,33 +1441,33 @@ class MaterialsMissing:
 
 @dataclass(frozen=True, kw_only=True)
 class CreatePlan:
-    """Adds a production plan, a draft without demand. The sequence of its event is its id."""
+    """Creates a production plan as an empty draft. The plan id is the sequence of the resulting event."""
 
     plant_id: int = 0
-    # 1 to 24 printable ASCII characters, no spaces.
+    # The plan's name: 1 to 24 printable ASCII characters without spaces.
     name: str = ""
 
 
 @dataclass(frozen=True, kw_only=True)
 class PlaceCustomerOrder:
-    """A customer orders goods of a plant.
+    """Records a customer's order from a plant.
 
-    The order is a plan, firmed from the beginning, whose demand is used up by what this customer gets: SetPlanLines
-    changes it, ClosePlan ends it.
+    The order is a plan that is firmed from the start, and only deliveries to this customer consume its demand. Change
+    it with SetPlanLines and close it with ClosePlan.
     """
 
     plant_id: int = 0
-    # Who gets the goods.
+    # The account that receives the goods.
     customer_account_id: int = 0
-    # The number that people know the order by: 1 to 24 printable ASCII characters, no spaces.
+    # The order number shown to users: 1 to 24 printable ASCII characters without spaces.
     number: str = ""
-    # At least one, at most 1,000, each number once.
+    # The order lines: 1 to 1,000, each with a unique `line_id`.
     lines: Sequence[DemandLine] = ()
 
 
 @dataclass(frozen=True, kw_only=True)
 class CustomerOrderPlaced:
-    """A customer has ordered; the event's sequence is the id of the order, which is a plan."""
+    """A customer order was placed. The event's sequence is the id of the order, which is also its plan id."""
 
     plan: ProductionPlan | None = None
     lines: Sequence[DemandLine] = ()
@@ -1382,36 +1477,38 @@ class CustomerOrderPlaced:
 class DemandLine:
     """A line of demand."""
 
-    # The client's number of the line, unique within the plan. Of lines that are due on one day, the lower number is
-    # served first.
+    # The line number, chosen by the client and unique within the plan. Among lines due on the same day, lower numbers
+    # are served first.
     line_id: int = 0
-    # An item, and one with a bill of materials if it is made.
+    # The item demanded. An item that is made must have a bill of materials.
     product_id: int = 0
     quantity: Exact = Exact()
-    # What is due on a day on which the plant does not work is planned for the last one before on which it does.
+    # The due day. Demand that is due on a non-working day is planned for the preceding working day.
     due_day: int = 0
-    # How much of it was delivered since its plan was firmed; only read. Goods that leave the plant's locations for
-    # another account than the plant's own use up the demand for them in firmed plans, what is due first before what is
-    # due later.
+    # Output only: the quantity delivered since the plan was firmed. Goods that leave the plant's locations for an
+    # account outside the plant consume the demand in firmed plans, earliest due day first.
     delivered: Exact = Exact()
 
 
 @dataclass(frozen=True, kw_only=True)
 class SetPlanLines:
-    """Sets and removes lines of a plan's demand, of a firmed one too: the next calculation sees it."""
+    """Adds, replaces and removes demand lines of a plan, even a firmed plan.
+
+    The next calculation uses the new lines.
+    """
 
     plan_id: int = 0
-    # New lines, and lines that take the place of those of the same number. At most 1,000 with the removed ones; a plan
-    # has at most 10,000.
+    # The lines to add, or to replace if their `line_id` exists. One command can set and remove up to 1,000 lines in
+    # total. A plan can have up to 10,000 lines.
     set: Sequence[DemandLine] = ()
     remove_line_ids: Sequence[int] = ()
 
 
 @dataclass(frozen=True, kw_only=True)
 class DemandPeg:
-    """A quantity of an order that is for a line of demand."""
+    """The part of an order's quantity that is pegged to a demand line."""
 
-    # The firmed plan, or another one that is served by the same calculation.
+    # The plan being firmed, or another plan covered by the same calculation.
     plan_id: int = 0
     line_id: int = 0
     quantity: Exact = Exact()
@@ -1419,45 +1516,45 @@ class DemandPeg:
 
 @dataclass(frozen=True, kw_only=True)
 class OrderToFirm:
-    """An order that was calculated."""
+    """A calculated order to be firmed."""
 
     item_id: int = 0
-    # By which version of its bill of materials it is made; without one it is bought.
+    # The bill of materials version for an item that is made. If unset, the item is bought.
     version: int | None = None
     quantity: Exact = Exact()
-    # The day on which it has to begin.
+    # The day on which the order must start.
     release_day: int = 0
-    # The day on which it has to be there.
+    # The day by which the goods must be available.
     due_day: int = 0
-    # What it is for, at most its quantity.
+    # The demand that the order serves. The pegs must not total more than the order's quantity.
     pegs: Sequence[DemandPeg] = ()
 
 
 @dataclass(frozen=True, kw_only=True)
 class FirmPlan:
-    """Makes planned work orders and planned purchases of what was calculated for a plan."""
+    """Creates planned work orders and planned purchases from the calculation for a plan."""
 
     plan_id: int = 0
-    # The sequence of the state that the orders were calculated from. Refused when what plans are made from has changed
-    # since: an item, a bill of materials, a calendar, the lines of this plan, or the lines, orders or end of a firmed
-    # one. Stock is not among it.
+    # The `computed_at` value returned by GetRequirements. The command is rejected with PLAN_OUTDATED if planning data
+    # has changed since then: an item, a bill of materials, a calendar or this plan's lines changed, or a firmed plan
+    # was changed, firmed again or closed. Stock changes do not count.
     computed_at: int = 0
-    # Work orders take their materials from this location of the plant; purchases come there.
+    # The plant location from which work orders take materials and into which purchases are received.
     location_id: int = 0
-    # Products are put into this one; into the same when left out.
+    # The location that receives the products. Defaults to `location_id`.
     output_id: int = 0
-    # Whether completing products consumes the materials they took.
+    # Whether completing products automatically consumes their materials.
     backflush: bool = False
     over_issue: OverIssue = OverIssue.UNSPECIFIED
-    # At most 1,000, with at most 10,000 pegs in all.
+    # Up to 1,000 orders, with up to 10,000 pegs in total.
     orders: Sequence[OrderToFirm] = ()
-    # Whether further orders of the same calculation follow, in another command.
+    # True if another FirmPlan command follows with more orders from the same calculation.
     more: bool = False
 
 
 @dataclass(frozen=True, kw_only=True)
 class ClosePlan:
-    """Ends a plan. What was ordered for it stays."""
+    """Closes a plan. The orders created for it remain."""
 
     plan_id: int = 0
 
@@ -1472,32 +1569,35 @@ class PurchaseReceipt:
 
 @dataclass(frozen=True, kw_only=True)
 class ReceivePurchase:
-    """Says that goods of a planned purchase came. When all have, it ends."""
+    """Records that goods of a planned purchase have arrived.
+
+    The purchase ends when it is fully received, unless it was ordered from a supplier.
+    """
 
     purchase_id: int = 0
     quantity: Exact = Exact()
-    # Takes the goods in with the same command. Without it they are in the books already: bought on a market, or
-    # received by themselves.
+    # If set, the command also receives the goods into stock. Leave unset if the goods are already in the ledger because
+    # they were bought on a market or received separately.
     receipt: PurchaseReceipt | None = None
 
 
 @dataclass(frozen=True, kw_only=True)
 class LinkPurchase:
-    """Says which order of its location buys a planned purchase.
+    """Links a planned purchase to an order on a market.
 
-    From then on every trade of that order is also a receipt of the purchase, in the same record; what the order bought
-    before is not. The order is open, buys the purchase's item, and is named by its client order id; BuyPurchase enters
-    one that is linked from the beginning.
+    Every later trade of the order is also recorded as a receipt of the purchase, in the same record; earlier trades are
+    not. The order must be an open buy order of the purchase's location for the purchased item. Use BuyPurchase to enter
+    an order that is linked from the start.
     """
 
     purchase_id: int = 0
-    # None any more, when empty.
+    # The client order id of the order to link. Empty removes the link.
     client_order_id: bytes = b""
 
 
 @dataclass(frozen=True, kw_only=True)
 class ClosePurchase:
-    """Ends a planned purchase of which no more will come."""
+    """Closes a purchase for which no more goods are expected."""
 
     purchase_id: int = 0
 
@@ -1506,18 +1606,18 @@ class ClosePurchase:
 class ProductionPlan:
     """A production plan."""
 
-    # The sequence of its creation.
+    # The plan id, which is the sequence of the event that created the plan.
     plan_id: int = 0
     plant_id: int = 0
     name: str = ""
     state: PlanState = PlanState.UNSPECIFIED
-    # How many lines of demand it has.
+    # The number of demand lines.
     line_count: int = 0
-    # The last event that changed them, or created the plan.
+    # The sequence of the last event that changed the lines or created the plan.
     changed_sequence: int = 0
-    # The state that the calculation was made from of which orders are still to follow.
+    # While a calculation is being firmed in several commands: its `computed_at`. Otherwise 0.
     firming_computed_at: int = 0
-    # The customer whose order it is; 0 of a plan for anybody.
+    # The customer, if the plan is a customer order; otherwise 0.
     customer_account_id: int = 0
 
 
@@ -1525,57 +1625,59 @@ class ProductionPlan:
 class Purchase:
     """A planned purchase."""
 
-    # The sequence of its planning, or of the order of one that no plan asked for.
+    # The purchase id, which is the sequence of the event that planned the purchase or, if it was not planned, ordered
+    # it.
     purchase_id: int = 0
-    # 0 where no plan asked for it.
+    # The plan that the purchase was created for; 0 if there is none.
     plan_id: int = 0
     plant_id: int = 0
-    # Where the goods come in.
+    # The location that receives the goods.
     location_id: int = 0
     item_id: int = 0
     quantity: Exact = Exact()
-    # How much of it came.
+    # The quantity received so far.
     received: Exact = Exact()
-    # The day on which it has to be ordered.
+    # The day on which the goods must be ordered.
     release_day: int = 0
-    # The day on which it has to be there.
+    # The day by which the goods must arrive.
     due_day: int = 0
-    # The order of the location that buys it, if one was named.
+    # The client order id of the linked order on a market; empty if there is none.
     client_order_id: bytes = b""
-    # What was agreed with the supplier, once it is ordered.
+    # The terms agreed with the supplier; set once the purchase has been ordered.
     terms: PurchaseTerms | None = None
 
 
 @dataclass(frozen=True, kw_only=True)
 class PurchaseTerms:
-    """What was agreed with a supplier about a purchase."""
+    """The terms of a purchase that was ordered from a supplier."""
 
     supplier_account_id: int = 0
-    # The number of the purchase order that it is a line of.
+    # The number of the purchase order that this purchase is a line of.
     order_number: str = ""
-    # What one whole unit costs, in the item's currency; 0 where it is not known.
+    # The price of one whole unit, in the item's currency; 0 if unknown.
     price: Exact = Exact()
-    # What was ordered, and for when.
+    # The quantity originally ordered.
     asked: Exact = Exact()
+    # The delivery day originally requested.
     wanted_day: int = 0
     # Whether the supplier has confirmed the purchase's quantity and due day.
     confirmed: bool = False
-    # How much went back.
+    # The quantity returned to the supplier.
     returned: Exact = Exact()
 
 
 @dataclass(frozen=True, kw_only=True)
 class PlanCreated:
-    """A plan was added."""
+    """A plan was created."""
 
     plan: ProductionPlan | None = None
 
 
 @dataclass(frozen=True, kw_only=True)
 class OrderPeg:
-    """A quantity of a planned order that is for a line of demand."""
+    """The part of a planned order's quantity that is pegged to a demand line."""
 
-    # The id of a work order or of a purchase.
+    # The id of a work order or a purchase.
     order_id: int = 0
     plan_id: int = 0
     line_id: int = 0
@@ -1584,13 +1686,13 @@ class OrderPeg:
 
 @dataclass(frozen=True, kw_only=True)
 class PlanFirmed:
-    """Orders were made for a plan, by the events before this one of the same record."""
+    """A plan was firmed. The preceding events in the same record created its orders."""
 
     plan: ProductionPlan | None = None
     computed_at: int = 0
-    # Where work orders take their materials, and purchases come in.
+    # The location from which work orders take materials and into which purchases are received.
     location_id: int = 0
-    # Where products are put.
+    # The location that receives the products.
     output_id: int = 0
     order_count: int = 0
     pegs: Sequence[OrderPeg] = ()
@@ -1598,23 +1700,23 @@ class PlanFirmed:
 
 @dataclass(frozen=True, kw_only=True)
 class DeliveredLine:
-    """What was delivered of one line of demand."""
+    """A delivery against one demand line."""
 
     plan_id: int = 0
     line_id: int = 0
-    # What it asks for.
+    # The item demanded.
     product_id: int = 0
-    # How much was delivered now.
+    # The quantity of this delivery.
     quantity: Exact = Exact()
-    # How much in all.
+    # The total quantity delivered so far.
     delivered: Exact = Exact()
 
 
 @dataclass(frozen=True, kw_only=True)
 class DemandDelivered:
-    """What the events before this one of the same record took out of a plant used up this demand."""
+    """Demand was consumed by goods that left a plant in the preceding events of the same record."""
 
-    # In the order in which they were used up, at most 10,000.
+    # Up to 10,000 lines, in the order in which they were consumed.
     lines: Sequence[DeliveredLine] = ()
 
 
@@ -1634,7 +1736,10 @@ class PurchasePlanned:
 
 @dataclass(frozen=True, kw_only=True)
 class PurchaseReceived:
-    """Goods of a purchase came. It has ended when all have."""
+    """Goods of a purchase were received.
+
+    The purchase ends when it is fully received, unless it was ordered from a supplier.
+    """
 
     purchase: Purchase | None = None
     quantity: Exact = Exact()
@@ -1642,33 +1747,34 @@ class PurchaseReceived:
 
 @dataclass(frozen=True, kw_only=True)
 class PurchaseLinked:
-    """It was said which order buys a purchase."""
+    """A purchase was linked to an order on a market, or unlinked from it."""
 
     purchase: Purchase | None = None
 
 
 @dataclass(frozen=True, kw_only=True)
 class PurchaseClosed:
-    """A purchase was ended before all of it came."""
+    """A purchase was closed. No more goods are expected for it."""
 
     purchase: Purchase | None = None
 
 
 @dataclass(frozen=True, kw_only=True)
 class PlacePurchaseOrder:
-    """Orders goods of a supplier: planned purchases, others that are entered by hand, or both.
+    """Orders goods from a supplier.
 
-    Each line is a purchase of its own from then on, and stays until it is closed.
+    The lines can be planned purchases, manual entries or both. Each line becomes a separate purchase that remains open
+    until it is closed.
     """
 
     plant_id: int = 0
-    # Where the goods are to come in, a location of the plant.
+    # The plant location that receives the goods.
     location_id: int = 0
-    # Who delivers: the account that goods come from and go back to.
+    # The supplier's account, which goods are received from and returned to.
     supplier_account_id: int = 0
-    # The number that people know the order by: 1 to 24 printable ASCII characters, no spaces.
+    # The order number shown to users: 1 to 24 printable ASCII characters without spaces.
     number: str = ""
-    # At least one, at most 1,000.
+    # The order lines: 1 to 1,000.
     lines: Sequence[PurchaseOrderLine] = ()
 
 
@@ -1676,59 +1782,59 @@ class PlacePurchaseOrder:
 class PurchaseOrderLine:
     """Purchase order line."""
 
-    # The planned purchase that is ordered by it; 0 when the line is entered by hand.
+    # The planned purchase that this line orders; 0 for a manual entry.
     purchase_id: int = 0
     item_id: int = 0
     quantity: Exact = Exact()
-    # The day on which it is wanted.
+    # The requested delivery day.
     due_day: int = 0
-    # What one whole unit costs, in the item's currency; 0 is the supplier's price, where one is known.
+    # The price of one whole unit, in the item's currency. 0 uses the supplier's list price, if known.
     price: Exact = Exact()
 
 
 @dataclass(frozen=True, kw_only=True)
 class ConfirmPurchase:
-    """Says what a supplier has confirmed. Plans count on that from then on."""
+    """Records a supplier's order confirmation. Planning then uses the confirmed quantity and day."""
 
     purchase_id: int = 0
-    # How much will come in all, what has come included.
+    # The confirmed total quantity, including the quantity already received.
     quantity: Exact = Exact()
-    # When the rest comes.
+    # The confirmed delivery day for the outstanding quantity.
     due_day: int = 0
 
 
 @dataclass(frozen=True, kw_only=True)
 class ReturnPurchase:
-    """Gives goods of an ordered purchase back to its supplier. That uses up no demand."""
+    """Returns goods of an ordered purchase to the supplier. A return does not consume demand."""
 
     purchase_id: int = 0
-    # At most what came.
+    # The quantity to return, up to the quantity received.
     quantity: Exact = Exact()
-    # Of this lot, which may be blocked; without one of those that would go next.
+    # The lot to return, which may be blocked. If empty, lots are taken in the normal issue order.
     lot: str = ""
-    # Why: 1 to 24 printable ASCII characters, no spaces.
+    # The reason: 1 to 24 printable ASCII characters without spaces.
     reason: str = ""
-    # Whether others are to come for them.
+    # Whether the supplier will deliver replacements.
     replace: bool = False
 
 
 @dataclass(frozen=True, kw_only=True)
 class PurchaseOrdered:
-    """A purchase was ordered. The event's sequence is the id of one that was not planned."""
+    """A purchase was ordered from a supplier. If it was not planned, its purchase id is the event's sequence."""
 
     purchase: Purchase | None = None
 
 
 @dataclass(frozen=True, kw_only=True)
 class PurchaseConfirmed:
-    """The supplier has confirmed a purchase."""
+    """The supplier confirmed a purchase."""
 
     purchase: Purchase | None = None
 
 
 @dataclass(frozen=True, kw_only=True)
 class PurchaseReturned:
-    """Goods of a purchase went back to the supplier, by the event before."""
+    """Goods of a purchase were returned to the supplier. The preceding event moved the stock."""
 
     purchase: Purchase | None = None
     quantity: Exact = Exact()
@@ -1737,14 +1843,14 @@ class PurchaseReturned:
 
 @dataclass(frozen=True, kw_only=True)
 class ReplanWorkOrder:
-    """Changes how much a work order is for, and its days, at whatever point it stands before its end.
+    """Changes the quantity and dates of a work order that is neither closed nor cancelled.
 
-    A released one requires what a new order of that quantity would, and gives back what it holds beyond; what it lacks
-    it gets by another release.
+    A released order gets the requirements of a new order of that quantity, and excess reservations are freed. Release
+    the order again to reserve additional materials.
     """
 
     work_order_id: int = 0
-    # In all, what is done included.
+    # The new total quantity, including the units already completed, scrapped or lost.
     quantity: Exact = Exact()
     start_day: int = 0
     due_day: int = 0
@@ -1752,177 +1858,180 @@ class ReplanWorkOrder:
 
 @dataclass(frozen=True, kw_only=True)
 class UndoCompletion:
-    """Takes back what was reported as completed by mistake.
+    """Reverses a completion that was reported by mistake.
 
-    Materials that were consumed with it stay issued: completed again, the units take no more.
+    Backflushed materials remain issued and are not consumed a second time when the units are completed again.
     """
 
     work_order_id: int = 0
-    # Good units, which are taken out of stock again.
+    # The good units to reverse. They are removed from stock.
     good: Exact = Exact()
-    # Units that were thrown away.
+    # The scrapped units to reverse.
     scrap: Exact = Exact()
-    # Units that were lost, not at an operation.
+    # The lost units to reverse. Units scrapped at an operation cannot be reversed.
     loss: Exact = Exact()
-    # The good units' lot. Without one, tracked goods are of those that would go next.
+    # The lot of the good units. If empty, lot-tracked goods are taken in the normal issue order.
     lot: str = ""
 
 
 @dataclass(frozen=True, kw_only=True)
 class WorkOrderReplanned:
-    """A work order is for another quantity or has other days."""
+    """A work order's quantity or dates changed."""
 
     work_order: WorkOrder | None = None
-    # What it requires and holds now; nothing before it is released.
+    # The new requirements and reservations; empty if the order has not been released.
     lines: Sequence[Requirement] = ()
     yields: Sequence[OrderYield] = ()
 
 
 @dataclass(frozen=True, kw_only=True)
 class CompletionUndone:
-    """Units that were reported as completed were not."""
+    """A completion was reversed."""
 
     work_order: WorkOrder | None = None
     good: Exact = Exact()
     scrap: Exact = Exact()
     loss: Exact = Exact()
-    # The lot that was named for the good ones.
+    # The lot specified for the good units, if any.
     lot: str = ""
-    # What was yielded with them, and is taken back.
+    # The by-products of the reversed units, which are also removed from stock.
     by_products: Sequence[ByProduct] = ()
 
 
 @dataclass(frozen=True, kw_only=True)
 class ChangeMaterials:
-    """Changes what a released work order requires.
+    """Changes the material requirements of a released work order.
 
-    That is then reserved, issued and planned for like any other material, and the difference to the bill of materials
-    stays when the order is replanned.
+    The new requirement is reserved, issued and planned like any other. The deviation from the bill of materials is
+    preserved if the order is replanned.
     """
 
     work_order_id: int = 0
-    # The component, which the bill of materials need not have.
+    # The component to change. It need not be in the bill of materials.
     component_id: int = 0
-    # So much is required in all, what was issued included.
+    # The new total requirement, including the quantity already issued.
     required: ExactOrNone = ExactOrNone()
     substitution: Substitution | None = None
 
 
 @dataclass(frozen=True, kw_only=True)
 class Substitution:
-    """A substitute of a component takes the place of some of it."""
+    """The replacement of part of a component by one of its substitutes."""
 
-    # How much of the component, of what is not issued yet.
+    # The quantity of the component to replace, up to the quantity not yet issued.
     quantity: Exact = Exact()
     substitute_id: int = 0
 
 
 @dataclass(frozen=True, kw_only=True)
 class MaterialsChanged:
-    """A work order requires other materials. What it holds beyond what it requires now is given back."""
+    """A work order's material requirements changed. Excess reservations were freed."""
 
     work_order: WorkOrder | None = None
     change: ChangeMaterials | None = None
-    # What it requires and holds now.
+    # The new requirements and reservations.
     lines: Sequence[Requirement] = ()
 
 
 @dataclass(frozen=True, kw_only=True)
 class Disassemble:
-    """Takes products apart: they go into the plant's production account, and what is recovered comes from there.
+    """Disassembles products.
 
-    Each is a movement of stock of its own.
+    The products move to the plant's production account, and the recovered parts come from that account. Each is
+    recorded as a separate stock movement.
     """
 
     location_id: int = 0
-    # What is taken apart. Its lot may be blocked.
+    # The product to disassemble. Its lot may be blocked.
     product: Material | None = None
-    # What can be used again: each item once, at most 512. A tracked one without a lot gets a new one.
+    # Up to 512 recovered parts, with each item at most once. A lot-tracked part without a lot number is assigned a new
+    # one.
     recovered: Sequence[Material] = ()
 
 
 @dataclass(frozen=True, kw_only=True)
 class Position:
-    """Where in the log a command was applied, or at which point a read was answered."""
+    """The position in the log at which a command was applied or a read was served."""
 
     # The Raft term of the log entry.
     term: int = 0
     # The index of the log entry.
     index: int = 0
-    # The number of the event: of a command its first one, of a read the last one it saw.
+    # The event sequence: the first event of a command, or the last event visible to a read.
     sequence: int = 0
 
 
 @dataclass(frozen=True, kw_only=True)
 class Balance:
-    """What one account has of one asset."""
+    """An account's balance in one asset."""
 
     account_id: int = 0
     asset_id: int = 0
-    # Settled.
+    # The settled balance.
     posted: Exact = Exact()
-    # Held by open orders, pending transfers and work orders.
+    # The amount reserved by open orders, pending transfers and work orders.
     reserved: Exact = Exact()
-    # posted - reserved.
+    # `posted` minus `reserved`.
     available: Exact = Exact()
-    # How far available may go below zero.
+    # The amount by which `available` may go below zero.
     credit_limit: Exact = Exact()
-    # Whether a restricted account may hold the asset.
+    # Whether the account may hold the asset. Applies only to restricted accounts.
     allowed: bool = False
 
 
 @dataclass(frozen=True, kw_only=True)
 class Posting:
-    """One signed change of one balance, and what it left."""
+    """One signed change to a balance, and the resulting balance."""
 
     account_id: int = 0
     asset_id: int = 0
-    # Change of posted; sums to zero per asset over the postings of one event.
+    # The change to `posted`. The postings of one event sum to zero for each asset.
     amount: Exact = Exact()
-    # Change of reserved.
+    # The change to `reserved`.
     hold: Exact = Exact()
-    # posted afterwards.
+    # The settled balance after the posting.
     posted: Exact = Exact()
-    # reserved afterwards.
+    # The reserved amount after the posting.
     reserved: Exact = Exact()
-    # Which posting of this balance it is, from one on without a gap: a statement that lacks one shows it.
+    # The posting's serial number within this balance. Numbers start at 1 and have no gaps, so a missing posting in a
+    # statement can be detected.
     number: int = 0
 
 
 @dataclass(frozen=True, kw_only=True)
 class Consistency:
-    """How fresh a read must be."""
+    """The consistency level of a read."""
 
-    # The default: linearizable. Sees every command acknowledged before the read was sent.
+    # The read sees every command that was acknowledged before the read was sent. This is the default.
     linearizable: bool | None = None
-    # Answers once this node has applied the event with this sequence.
+    # The read waits until the node has applied the event with this sequence.
     at_least_sequence: int | None = None
-    # Answers at once from what this node has.
+    # The read is served immediately from the node's local state, which may be out of date.
     stale: bool | None = None
 
 
 @dataclass(frozen=True, kw_only=True)
 class CreateAsset:
-    """Adds an asset."""
+    """Creates an asset."""
 
     asset_id: int = 0
-    # Unique; 1 to 24 printable ASCII characters, no spaces: "USD", "BOLT-M6".
+    # A unique code of 1 to 24 printable ASCII characters without spaces, such as "USD" or "BOLT-M6".
     code: str = ""
-    # Decimal places of a whole unit, 0 to 12.
+    # The number of decimal places, 0 to 12.
     scale: int = 0
     kind: AssetKind = AssetKind.UNSPECIFIED
 
 
 @dataclass(frozen=True, kw_only=True)
 class CreateAccount:
-    """Adds an account."""
+    """Creates an account."""
 
     account_id: int = 0
-    # May go below zero in every asset: where value enters the books.
+    # Whether the account is an issuer. An issuer may go below zero in every asset; value enters the ledger through it.
     issuer: bool = False
-    # May hold only assets that SetAccountAsset allows.
+    # Whether the account may hold only the assets allowed by SetAccountAsset.
     restricted: bool = False
-    # A number of the client's own: empty, or 16 bytes.
+    # Application-defined data: empty or 16 bytes.
     user_data: bytes = b""
 
 
@@ -1940,45 +2049,45 @@ class SetAccountAsset:
 
     account_id: int = 0
     asset_id: int = 0
-    # Whether a restricted account may hold it.
+    # Whether the account may hold the asset. Applies only to restricted accounts.
     allowed: bool = False
-    # How far below zero its available balance may go.
+    # The amount by which the available balance may go below zero.
     credit_limit: Exact = Exact()
 
 
 @dataclass(frozen=True, kw_only=True)
 class CreateMarket:
-    """Adds a market."""
+    """Creates a market."""
 
     market_id: int = 0
-    # Unique; 1 to 24 printable ASCII characters, no spaces: "AAPL/USD".
+    # A unique symbol of 1 to 24 printable ASCII characters without spaces, such as "AAPL/USD".
     symbol: str = ""
-    # What is traded.
+    # The asset that is traded.
     base_asset_id: int = 0
-    # What it is traded for.
+    # The asset in which prices are quoted and trades are paid.
     quote_asset_id: int = 0
-    # Prices are multiples of this. A price is in the quote asset for one whole base unit.
+    # The tick size: prices must be multiples of it. A price is in the quote asset per whole unit of the base asset.
     tick: Exact = Exact()
-    # Quantities are multiples of this. Where tick × lot is no multiple of 10^s, s the base asset's scale, the notional
-    # of a trade can be rounded (docs/guides/trading.md).
+    # The lot size: quantities must be multiples of it. If tick × lot is not a multiple of 10^s, where s is the base
+    # asset's scale, the notional of a trade may be rounded (see docs/guides/trading.md).
     lot: Exact = Exact()
-    # In hundredths of a basis point (10^-6) of the notional; negative is a rebate.
+    # The maker's fee rate, in hundredths of a basis point (10^-6) of the notional. A negative rate is a rebate.
     maker_fee: int = 0
-    # In hundredths of a basis point (10^-6) of the notional.
+    # The taker's fee rate, in hundredths of a basis point (10^-6) of the notional.
     taker_fee: int = 0
-    # Where fees go.
+    # The account that collects the fees.
     fee_account_id: int = 0
-    # The largest quantity of one order.
+    # The maximum quantity of one order.
     quantity_max: Exact = Exact()
-    # The largest price × quantity of one order, in the quote asset.
+    # The maximum notional (price × quantity) of one order, in the quote asset.
     notional_max: Exact = Exact()
-    # The phase it opens in; continuous when left out.
+    # The initial trading phase. Defaults to continuous trading.
     phase: Phase = Phase.UNSPECIFIED
 
 
 @dataclass(frozen=True, kw_only=True)
 class SetMarketPhase:
-    """Moves a market to another trading phase."""
+    """Changes a market's trading phase."""
 
     market_id: int = 0
     phase: Phase = Phase.UNSPECIFIED
@@ -1986,10 +2095,10 @@ class SetMarketPhase:
 
 @dataclass(frozen=True, kw_only=True)
 class SetMarketSchedule:
-    """Sets when a market's phase changes by itself, in place of what was set before."""
+    """Sets a market's schedule of automatic phase changes, replacing any previous schedule."""
 
     market_id: int = 0
-    # By time, each at another one, and all in the future; at most 4,096.
+    # Up to 4,096 phase changes, in strictly ascending order of time. All times must be in the future.
     changes: Sequence[PhaseChange] = ()
 
 
@@ -1997,73 +2106,78 @@ class SetMarketSchedule:
 class PhaseChange:
     """Phase change."""
 
-    # In nanoseconds since the Unix epoch.
+    # The time of the change, in nanoseconds since the Unix epoch.
     time: int = 0
     phase: Phase = Phase.UNSPECIFIED
 
 
 @dataclass(frozen=True, kw_only=True)
 class SetPriceBands:
-    """Sets how far from the prices of others an order may trade in a market."""
+    """Sets a market's price bands, which limit how far from a reference price an order may trade."""
 
     market_id: int = 0
-    # None when not set.
+    # The new price bands. Leave unset to remove them.
     bands: PriceBands | None = None
 
 
 @dataclass(frozen=True, kw_only=True)
 class PriceBands:
-    """An order that would trade further from a reference loses its rest, or the market goes on with an auction.
+    """Limits on how far from a reference price an order may trade.
 
-    It is measured by the prices before it came.
+    If an order would trade outside a band, either its remainder is cancelled or the market switches to an auction. The
+    reference prices are those from before the order arrived.
     """
 
-    # From the price of the last auction, in millionths; at most 1,000,000, and 0 is no band.
+    # The maximum deviation from the last auction price, in millionths, up to 1,000,000. 0 disables the band.
     static_band: int = 0
-    # From the price of the last trade, likewise.
+    # The maximum deviation from the last trade price, in millionths, up to 1,000,000. 0 disables the band.
     dynamic_band: int = 0
-    # How long the market collects orders then, at most 86,400; 0 cancels the order's rest instead.
+    # The duration of the auction that a breach triggers, up to 86,400 seconds. 0 cancels the order's remainder instead.
     auction_seconds: int = 0
 
 
 @dataclass(frozen=True, kw_only=True)
 class SetTradingLimits:
-    """Sets how much of an asset an account may trade at most."""
+    """Sets an account's trading limits for one asset."""
 
     account_id: int = 0
     asset_id: int = 0
-    # None when not set.
+    # The new limits. Leave unset to remove them.
     limits: TradingLimits | None = None
 
 
 @dataclass(frozen=True, kw_only=True)
 class TradingLimits:
-    """They are asked for when an order comes in or grows. 0 is no limit."""
+    """An account's trading limits for one asset.
 
-    # What one order may hold of the asset: of the quote asset to buy, of the base asset to sell.
+    They are checked when an order is entered or increased. 0 means no limit.
+    """
+
+    # The maximum amount of the asset that one order may reserve. A buy reserves the quote asset, a sell the base asset.
     order_max: Exact = Exact()
-    # What may be held of it in all then.
+    # The maximum total amount of the asset that may be reserved, including the new order.
     open_max: Exact = Exact()
-    # What the account may have of it, with all that its open orders would buy.
+    # The maximum position in the asset: the account's balance plus everything that its open orders would buy.
     position_max: Exact = Exact()
 
 
 @dataclass(frozen=True, kw_only=True)
 class Transfer:
-    """Moves an amount of one asset from the debit to the credit account."""
+    """Moves an amount of one asset from the debit account to the credit account."""
 
     debit_account_id: int = 0
     credit_account_id: int = 0
     asset_id: int = 0
-    # At least 1.
+    # The amount to transfer; at least 1.
     amount: Exact = Exact()
-    # Reserves the amount until it is posted, voided or expires, instead of settling at once.
+    # Whether to reserve the amount instead of settling immediately. The reservation lasts until the transfer is posted,
+    # is voided or expires.
     pending: bool = False
-    # When a pending transfer is voided by itself, in nanoseconds since the Unix epoch; 0 is never.
+    # The time at which a pending transfer expires, in nanoseconds since the Unix epoch. 0 means never.
     expires_at: int = 0
-    # A number of the client's own: empty, or 16 bytes.
+    # Application-defined data: empty or 16 bytes.
     user_data: bytes = b""
-    # A reason of the client's own.
+    # An application-defined reason code.
     code: int = 0
 
 
@@ -2073,13 +2187,13 @@ class PostPending:
 
     # The pending transfer's id.
     transfer_id: bytes = b""
-    # How much of it; 0 is all of it. The rest of the reservation is given back.
+    # The amount to settle; 0 settles the full amount. The rest of the reservation is released.
     amount: Exact = Exact()
 
 
 @dataclass(frozen=True, kw_only=True)
 class VoidPending:
-    """Gives a pending transfer's reservation back."""
+    """Voids a pending transfer and releases its reservation."""
 
     # The pending transfer's id.
     transfer_id: bytes = b""
@@ -2087,109 +2201,114 @@ class VoidPending:
 
 @dataclass(frozen=True, kw_only=True)
 class ReverseTransfer:
-    """A transfer that gives back what another one has moved.
+    """Reverses all or part of a settled transfer.
 
-    All reversals of a transfer together move no more than it did.
+    The reversals of a transfer cannot total more than its settled amount.
     """
 
-    # The id of a transfer that has settled, at once or by a post.
+    # The id of the transfer to reverse. It must have settled, either immediately or by being posted.
     original_id: bytes = b""
-    # The way back: the same asset from who received it to who gave it. It is never pending.
+    # The reversing transfer: the same asset, with the debit and credit accounts swapped. It must not be pending.
     transfer: Transfer | None = None
 
 
 @dataclass(frozen=True, kw_only=True)
 class NewOrder:
-    """Enters an order (FIX NewOrderSingle). The command's id is the client order id."""
+    """Enters an order (FIX NewOrderSingle). The command id is the client order id."""
 
     account_id: int = 0
     market_id: int = 0
     side: Side = Side.UNSPECIFIED
-    # In the base asset. Of a market order with a budget it is the most it buys.
+    # In the base asset. For a market order with a budget, this is the maximum quantity to buy.
     quantity: Exact = Exact()
-    # Trades at this price or better, and rests at it.
+    # Makes this a limit order, which trades at this price or better. The remainder rests in the book at this price.
     limit_price: ExactOrNone = ExactOrNone()
-    # A market order: trades at this price or better; the rest is cancelled.
+    # Makes this a market order that trades at this price or better. The remainder is cancelled.
     worst_price: ExactOrNone = ExactOrNone()
-    # A market order that buys for at most this much, fees included. When no more can be had for what is left, it is
-    # filled.
+    # Makes this a market buy order that spends at most this amount, including fees. The order counts as filled when the
+    # remaining budget cannot buy any more.
     quote_budget: ExactOrNone = ExactOrNone()
-    # Limit orders: good till cancel when left out. Market orders: immediate or cancel.
+    # Defaults to good-till-cancel for limit orders and immediate-or-cancel for market orders.
     time_in_force: TimeInForce = TimeInForce.UNSPECIFIED
-    # When a good-till-date order ends, in nanoseconds since the Unix epoch; otherwise 0.
+    # The expiry time of a good-till-date order, in nanoseconds since the Unix epoch. Must be 0 for other orders.
     expires_at: int = 0
-    # Refused when it would trade on entry.
+    # Whether to reject the order if it would trade on entry.
     post_only: bool = False
     self_trade_prevention: SelfTradePrevention = SelfTradePrevention.UNSPECIFIED
-    # Makes it a stop order (FIX tag 99): it holds what it could cost and stands in no book until there is a trade at
-    # this price or beyond it, which is above the market for a buy and below it for a sell. One that is past it already
-    # enters at once. It stays until then, unless it is good till date; what time_in_force says holds from then on. 0
-    # for none.
+    # Makes this a stop order (FIX tag 99); 0 for none. The order reserves its maximum cost but stays out of the book
+    # until a trade occurs at or above this price (buy), or at or below it (sell). If the market is already past this
+    # price, the order triggers immediately. Only a good-till-date order expires while it waits; any other
+    # `time_in_force` applies once the order is triggered.
     stop_price: Exact = Exact()
-    # Makes it an iceberg order (FIX tag 1138): the book shows so much of it at a time, a hundredth of the quantity at
-    # least. When that is traded, the next part comes behind the others of its price. 0 shows all of it.
+    # Makes this an iceberg order (FIX tag 1138) that displays this quantity at a time, at least 1% of the order's
+    # quantity. When a slice is filled, the next slice joins the back of the queue at its price. 0 displays the whole
+    # order.
     display_quantity: Exact = Exact()
-    # Makes it a trailing stop, in place of a stop_price: it waits for a trade so far below the highest price since it
-    # came (to sell), or above the lowest (to buy). The last trade before it counts. Its limit or worst price stays. 0
-    # for none.
+    # Makes this a trailing stop order, as an alternative to `stop_price`; 0 for none. A sell triggers on a trade this
+    # far below the highest price since entry, a buy on a trade this far above the lowest. The last trade before entry
+    # counts. The order's limit or worst price does not move.
     trail: Exact = Exact()
-    # One cancels the other, with a limit_price and a stop_price or trail: it stands in the book at its limit while it
-    # waits. When the stop is reached it leaves the book, and what is open enters anew with this limit. 0 for none.
+    # Makes this a one-cancels-the-other order; 0 for none. Requires `limit_price` and either `stop_price` or `trail`.
+    # The order rests in the book at `limit_price` while it waits. When the stop triggers, the order leaves the book and
+    # its open quantity is re-entered with this limit price.
     stop_limit_price: Exact = Exact()
-    # The same, but it enters as a market order up to this price.
+    # Like `stop_limit_price`, but the open quantity is re-entered as a market order with this worst price.
     stop_worst_price: Exact = Exact()
 
 
 @dataclass(frozen=True, kw_only=True)
 class CancelAllAfter:
-    """Cancels every open order of an account after a time, unless this comes again before: a dead man's switch.
-
-    The ledger keeps it, so that it works through a failover.
+    """
+    Sets a dead man's switch: all open orders of the account are cancelled after a timeout, unless a new CancelAllAfter
+    command renews it first. The timer is part of the ledger's state, so it survives a failover.
     """
 
     account_id: int = 0
-    # From now, at most 86,400; 0 switches it off.
+    # The timeout from now, up to 86,400 seconds. 0 disables the switch.
     seconds: int = 0
-    # In a session alone: the node sends it again in time as long as the session lasts, so that the orders are cancelled
-    # when the client, the connection or the node is gone and no other session has asked for it.
+    # Enables cancel on disconnect; allowed only in a session. The node renews the timer for as long as the session
+    # lasts. The orders are therefore cancelled if the client, the connection or the node fails and no other session
+    # renews the timer.
     while_connected: bool = False
 
 
 @dataclass(frozen=True, kw_only=True)
 class BuyPurchase:
-    """Enters an order that buys a planned purchase.
+    """Enters an order that buys the goods of a planned purchase.
 
-    When it is accepted, each of its trades is also a receipt of the purchase, in the same record, from the first one
-    on; an order that is refused buys nothing. It is refused while another open order buys the purchase.
+    If the order is accepted, each of its trades, including the first, is also recorded as a receipt of the purchase in
+    the same record. A rejected order is not linked to the purchase. The command is rejected if another open order is
+    already linked to the purchase.
     """
 
     purchase_id: int = 0
-    # A buy order of the account where the purchase comes in, on a market of its item.
+    # A buy order from the purchase's receiving location, on a market whose base asset is the purchased item.
     order: NewOrder | None = None
 
 
 @dataclass(frozen=True, kw_only=True)
 class OrderReference:
-    """Names an open order."""
+    """Identifies an order by either of its ids."""
 
-    # The ledger's id (FIX tag 37).
+    # The order id assigned by the ledger (FIX tag 37).
     order_id: int | None = None
-    # The client order id it was entered with, 16 bytes (FIX tag 41).
+    # The client order id that the order was entered with, 16 bytes (FIX tag 41).
     client_order_id: bytes | None = None
 
 
 @dataclass(frozen=True, kw_only=True)
 class ReplaceOrder:
-    """Changes price or quantity of an open order (FIX OrderCancelReplaceRequest).
+    """Changes the price or quantity of an open order (FIX OrderCancelReplaceRequest).
 
-    It keeps its ids, and its priority when the price stays and the quantity does not grow.
+    The order keeps its ids. It also keeps its time priority if the price is unchanged and the quantity does not
+    increase.
     """
 
     account_id: int = 0
     order: OrderReference | None = None
-    # The new total quantity, what is filled already included.
+    # The new total quantity, including the quantity already filled.
     quantity: Exact = Exact()
-    # The new limit price; 0 leaves it.
+    # The new limit price; 0 keeps the current price.
     limit_price: Exact = Exact()
 
 
@@ -2203,88 +2322,90 @@ class CancelOrder:
 
 @dataclass(frozen=True, kw_only=True)
 class MassCancel:
-    """Cancels every open order of an account (FIX OrderMassCancelRequest)."""
+    """Cancels all open orders of an account (FIX OrderMassCancelRequest)."""
 
     account_id: int = 0
-    # Of this market alone; 0 is all.
+    # Cancels only orders in this market; 0 means all markets.
     market_id: int = 0
-    # Of this side alone; unspecified is both.
+    # Cancels only orders on this side; unspecified means both sides.
     side: Side = Side.UNSPECIFIED
 
 
 @dataclass(frozen=True, kw_only=True)
 class CommandResult:
-    """What became of one command."""
+    """The result of one command."""
 
-    # The command's id.
+    # The command id.
     id: bytes = b""
-    # Why it was refused; unspecified when it was carried out.
+    # The reason why the command was rejected; unspecified if it succeeded.
     rejection: Rejection = Rejection.UNSPECIFIED
-    # It had been answered before; this is that answer.
+    # True if the command had already been applied. This is then the original result.
     duplicate: bool = False
-    # Where it was applied, the first time; none with ID_REUSED.
+    # The position at which the command was first applied. Unset for ID_REUSED.
     position: Position | None = None
-    # The leader's time when it was applied, in nanoseconds since the Unix epoch.
+    # The leader's time when the command was applied, in nanoseconds since the Unix epoch.
     time: int = 0
-    # Of a trading command about one order: what the order is after it. With ORDER_NOT_OPEN: what became of the order
-    # before (GetCommandResult, which does not know what the command named, leaves it out).
+    # For a trading command on a single order: the order's state after the command. For ORDER_NOT_OPEN: the order's
+    # final state. GetCommandResult omits the latter, because it does not know which order the command referred to.
     order: OrderResult | None = None
-    # How many orders a mass cancel cancelled.
+    # The number of orders that a mass cancel cancelled.
     cancelled_count: int = 0
-    # The balances that it left: of the trading account for an order, of every account for a transfer, a movement of
-    # stock or a work order.
+    # The balances after the command. For an order, these are the trading account's balances. For a transfer, a stock
+    # movement or a work order, they are those of every affected account.
     balances: Sequence[BalanceLeft] = ()
-    # With ID_REUSED: the first event of the command that has the id. Such an answer has no position and no time, since
-    # it made no record of its own.
+    # For ID_REUSED: the sequence of the first event of the command that already has this id. Such a result has no
+    # position or time, because it creates no record.
     conflicting_sequence: int = 0
-    # Of a command about a work order: what the order is after it.
+    # For a command on a work order: the work order's state after the command.
     work_order: WorkOrder | None = None
-    # What work orders lack since the command: of one whose goods a count, an adjustment or scrap found gone, all that
-    # it lacks of them; of one whose release was refused, what is missing for it in all of the plant.
+    # Material shortages of work orders. If a count, adjustment or scrap removed reserved stock, this lists each
+    # affected work order's total shortage of that material. If a release was rejected, this lists the materials that
+    # are missing across the whole plant.
     lacking: Sequence[MaterialShortage] = ()
-    # The right that the caller lacks, when it is refused as NOT_ALLOWED.
+    # For NOT_ALLOWED: the permission that the caller is missing.
     right_missing: Right | None = None
 
 
 @dataclass(frozen=True, kw_only=True)
 class OrderResult:
-    """An order after a command."""
+    """The state of an order after a command."""
 
     order_id: int = 0
     status: OrderStatus = OrderStatus.UNSPECIFIED
-    # Filled by this command.
+    # The quantity filled by this command.
     filled: Exact = Exact()
-    # price × quantity of those fills, in the quote asset.
+    # The notional (price × quantity) of this command's fills, in the quote asset.
     filled_notional: Exact = Exact()
-    # Fees of those fills, in the quote asset; negative is a rebate.
+    # The fees for this command's fills, in the quote asset. A negative value is a rebate.
     fees: Exact = Exact()
-    # Open afterwards.
+    # The quantity still open after the command.
     open: Exact = Exact()
-    # How many trades those fills were.
+    # The number of trades that this command produced.
     trade_count: int = 0
-    # Cancelled by this command, or taken off by self-trade prevention.
+    # The quantity cancelled by this command or removed by self-trade prevention.
     cancelled: Exact = Exact()
-    # Why the order ended before all of its quantity was filled, or, while it is open, why a part was taken off.
+    # The reason why the order ended before it was completely filled. For an order that is still open, the reason why
+    # its quantity was reduced.
     end_reason: CancelReason = CancelReason.UNSPECIFIED
 
 
 @dataclass(frozen=True, kw_only=True)
 class BalanceLeft:
-    """A balance as a command left it."""
+    """A balance after a command."""
 
     account_id: int = 0
     asset_id: int = 0
-    # Settled.
+    # The settled balance.
     posted: Exact = Exact()
-    # Held by open orders, pending transfers and work orders.
+    # The amount reserved by open orders, pending transfers and work orders.
     reserved: Exact = Exact()
-    # posted - reserved.
+    # `posted` minus `reserved`.
     available: Exact = Exact()
 
 
 @dataclass(frozen=True, kw_only=True)
 class EventFilter:
-    """A record passes when it passes every list that is not empty."""
+    """A filter for records. A record must match every list that is not empty."""
 
     account_ids: Sequence[int] = ()
     market_ids: Sequence[int] = ()
@@ -2293,25 +2414,25 @@ class EventFilter:
 
 @dataclass(frozen=True, kw_only=True)
 class Record:
-    """All that one command did, or that time brought about."""
+    """All events caused by one command, or by a timer such as an expiry."""
 
-    # The position of its first event.
+    # The position of the record's first event.
     position: Position | None = None
     # The leader's time, in nanoseconds since the Unix epoch.
     time: int = 0
-    # The command's id; empty for expiries.
+    # The command id; empty for expiries.
     command_id: bytes = b""
     events: Sequence[Event] = ()
-    # More of its events come in the next message, in a record of the same position: a record that is too large for one
-    # message comes in parts.
+    # True if more events of this record follow in the next message, in a record with the same position. A record that
+    # is too large for one message is split into parts.
     continues: bool = False
-    # Who gave the command; 0 when that is not known.
+    # The principal that submitted the command; 0 if unknown.
     principal_id: int = 0
 
 
 @dataclass(frozen=True, kw_only=True)
 class FeatureLevelRaised:
-    """The ledger goes by other rules from here on."""
+    """The feature level was raised. The new level's rules apply from this event on."""
 
     feature_level: int = 0
     previous_feature_level: int = 0
@@ -2322,17 +2443,17 @@ class Event:
     """Event."""
 
     sequence: int = 0
-    # What happened, such as trade or order_accepted.
+    # The event type, such as trade or order_accepted.
     kind: EventKind | Literal[""] = ""
-    # None when a newer node tells of something that this client does not know.
+    # None if a newer node sent an event type that this client does not know.
     body: EventBody | None = None
-    # The changes of balances that the event made.
+    # The balance changes caused by the event.
     postings: Sequence[Posting] = ()
 
 
 @dataclass(frozen=True, kw_only=True)
 class Transferred:
-    """A transfer settled, or reserved its amount if it is pending."""
+    """A transfer settled or, if it is pending, reserved its amount."""
 
     transfer_id: bytes = b""
     transfer: Transfer | None = None
@@ -2340,7 +2461,7 @@ class Transferred:
 
 @dataclass(frozen=True, kw_only=True)
 class PendingPosted:
-    """A pending transfer settled, whole or in part."""
+    """A pending transfer settled, fully or partly."""
 
     transfer_id: bytes = b""
     amount: Exact = Exact()
@@ -2356,19 +2477,19 @@ class PendingEnded:
 
 @dataclass(frozen=True, kw_only=True)
 class TransferReversed:
-    """The transfer of this record gave back what another one had moved. The fields are of that other one."""
+    """The transfer in this record reversed an earlier transfer. The fields describe the earlier transfer."""
 
     original_id: bytes = b""
     debit_account_id: int = 0
     credit_account_id: int = 0
     asset_id: int = 0
-    # What can still be reversed.
+    # The amount that can still be reversed.
     reversible: Exact = Exact()
 
 
 @dataclass(frozen=True, kw_only=True)
 class OrderAccepted:
-    """An order was accepted; its id is the event's sequence."""
+    """An order was accepted. Its order id is the event's sequence."""
 
     client_order_id: bytes = b""
     order: NewOrder | None = None
@@ -2376,10 +2497,10 @@ class OrderAccepted:
 
 @dataclass(frozen=True, kw_only=True)
 class OrderTermsSet:
-    """An order has terms that few have.
+    """The stop, trailing or iceberg terms of an order.
 
-    Whoever keeps a book by events takes one with a stop_price or trail out until it is triggered, unless it has a
-    stop_limit_price or stop_worst_price.
+    A client that builds a book from events must keep an order with a `stop_price` or `trail` out of the book until it
+    is triggered, unless it also has a `stop_limit_price` or `stop_worst_price`.
     """
 
     order_id: int = 0
@@ -2394,43 +2515,46 @@ class OrderTermsSet:
 
 @dataclass(frozen=True, kw_only=True)
 class OrderDisplayed:
-    """What the book does not show of an iceberg order changed.
+    """The hidden quantity of an iceberg order changed.
 
-    Its trades change what is shown alone, and are not followed by this.
+    A trade changes only the displayed quantity, so it does not by itself cause this event.
     """
 
     order_id: int = 0
     account_id: int = 0
     market_id: int = 0
-    # What the book shows of it.
+    # The quantity displayed in the book.
     shown: Exact = Exact()
-    # What is open of it in all.
+    # The total open quantity, displayed and hidden.
     open: Exact = Exact()
-    # It stands behind the others of its price now.
+    # True if the order moved to the back of the queue at its price.
     queued: bool = False
 
 
 @dataclass(frozen=True, kw_only=True)
 class OrderTriggered:
-    """A waiting order's stop price was reached: it enters, behind all others at its price. Its trades follow."""
+    """A stop order was triggered.
+
+    It enters the market at the back of the queue at its price. Any resulting trades follow.
+    """
 
     order_id: int = 0
     account_id: int = 0
     market_id: int = 0
     side: Side = Side.UNSPECIFIED
-    # The worst price that it trades at.
+    # The worst price at which the order may trade.
     price: Exact = Exact()
-    # What is open, before any trade.
+    # The open quantity before any resulting trades.
     open: Exact = Exact()
 
 
 @dataclass(frozen=True, kw_only=True)
 class Trade:
-    """Two orders traded; the trade's id is the event's sequence."""
+    """Two orders traded. The trade id is the event's sequence."""
 
     trade_id: int = 0
     market_id: int = 0
-    # The maker's price.
+    # The trade price, which is the maker's price.
     price: Exact = Exact()
     quantity: Exact = Exact()
     taker_side: Side = Side.UNSPECIFIED
@@ -2438,15 +2562,18 @@ class Trade:
     maker_account_id: int = 0
     taker_order_id: int = 0
     taker_account_id: int = 0
-    # In the quote asset; negative is a rebate.
+    # The maker's fee, in the quote asset. A negative value is a rebate.
     maker_fee: Exact = Exact()
+    # The taker's fee, in the quote asset.
     taker_fee: Exact = Exact()
-    # What each still has open.
+    # The maker's open quantity after the trade.
     maker_open: Exact = Exact()
+    # The taker's open quantity after the trade.
     taker_open: Exact = Exact()
-    # Nanoseconds since the Unix epoch.
+    # The time of the trade, in nanoseconds since the Unix epoch.
     time: int = 0
-    # price × quantity in the quote asset: what the buyer pays before fees (docs/guides/trading.md says how it is rounded).
+    # The amount that the buyer pays before fees: price × quantity, in the quote asset. See docs/guides/trading.md for
+    # rounding.
     notional: Exact = Exact()
 
 
@@ -2458,17 +2585,18 @@ class OrderReplaced:
     account_id: int = 0
     market_id: int = 0
     side: Side = Side.UNSPECIFIED
-    # Its total quantity now.
+    # The new total quantity.
     quantity: Exact = Exact()
     limit_price: Exact = Exact()
-    # Open now, before any trade. 0 when it wants no more than was filled: then it is filled, and has ended.
+    # The open quantity before any resulting trades. 0 if the new quantity does not exceed the filled quantity; the
+    # order then ends as filled.
     open: Exact = Exact()
     priority_kept: bool = False
 
 
 @dataclass(frozen=True, kw_only=True)
 class OrderReduced:
-    """Self-trade prevention took quantity off an order, which stays open."""
+    """Self-trade prevention reduced the quantity of an order, which remains open."""
 
     order_id: int = 0
     account_id: int = 0
@@ -2479,7 +2607,7 @@ class OrderReduced:
 
 @dataclass(frozen=True, kw_only=True)
 class OrderCancelled:
-    """An order ended before all of its quantity was filled. With BUDGET_SPENT it counts as filled."""
+    """An order ended before it was completely filled. With the reason BUDGET_SPENT, the order counts as filled."""
 
     order_id: int = 0
     account_id: int = 0
@@ -2491,40 +2619,43 @@ class OrderCancelled:
 
 @dataclass(frozen=True, kw_only=True)
 class CancelAllSet:
-    """An account's open orders end at a time, unless it is set anew before."""
+    """An account's dead man's switch was set.
+
+    Its open orders are cancelled at the given time unless the switch is renewed first.
+    """
 
     account_id: int = 0
-    # In nanoseconds since the Unix epoch; 0 when they do not end so.
+    # The cancellation time, in nanoseconds since the Unix epoch; 0 if the switch was disabled.
     cancel_all_at: int = 0
 
 
 @dataclass(frozen=True, kw_only=True)
 class AuctionEnded:
-    """An auction has found its price.
+    """An auction determined its clearing price.
 
-    Its trades follow. There can be another price, for those whose partner was cancelled before he would have traded
-    with himself.
+    Its trades follow. If self-trade prevention cancels an order, the orders left without a counterparty may clear at a
+    further price.
     """
 
     market_id: int = 0
-    # 0 when nobody's orders met.
+    # The clearing price; 0 if no orders crossed.
     price: Exact = Exact()
-    # What can trade at it.
+    # The quantity that can trade at the clearing price.
     quantity: Exact = Exact()
 
 
 @dataclass(frozen=True, kw_only=True)
 class AuctionCalled:
-    """An order would have traded outside of the price bands: the market collects orders for a while."""
+    """An order would have traded outside the price bands, so the market switched to an auction."""
 
     market_id: int = 0
-    # When it goes on, unless its phase is set before; in nanoseconds since the Unix epoch.
+    # The time at which trading resumes unless the phase is changed earlier, in nanoseconds since the Unix epoch.
     until_time: int = 0
 
 
 @dataclass(frozen=True, kw_only=True)
 class MassCancelled:
-    """A mass cancel was carried out."""
+    """A mass cancel was executed."""
 
     account_id: int = 0
     market_id: int = 0
@@ -2558,16 +2689,16 @@ class Market:
     quantity_max: Exact = Exact()
     notional_max: Exact = Exact()
     phase: Phase = Phase.UNSPECIFIED
-    # The price of the last trade; 0 before the first.
+    # The last trade price; 0 before the first trade.
     last_price: Exact = Exact()
-    # Not set when there are none.
+    # The price bands; unset if the market has none.
     bands: PriceBands | None = None
-    # What the market traded at after its last auction, from which the static price band is measured; 0 before the
-    # first.
+    # The reference price of the static price band, which is the price at which the market traded after its last
+    # auction. 0 until there is one.
     auction_price: Exact = Exact()
-    # When an auction ends that the price bands have begun; 0 when there is none.
+    # The end of the current auction if a price band triggered it, in nanoseconds since the Unix epoch; otherwise 0.
     reopens_at: int = 0
-    # When its phase changes by itself. Lists leave it out.
+    # The scheduled phase changes. Omitted by ListMarkets.
     schedule: Sequence[PhaseChange] = ()
 
 
@@ -2592,7 +2723,7 @@ class Order:
     market_id: int = 0
     side: Side = Side.UNSPECIFIED
     status: OrderStatus = OrderStatus.UNSPECIFIED
-    # Total quantity, without what self-trade prevention took off.
+    # The total quantity, excluding any quantity removed by self-trade prevention.
     quantity: Exact = Exact()
     filled: Exact = Exact()
     open: Exact = Exact()
@@ -2603,34 +2734,35 @@ class Order:
     expires_at: int = 0
     post_only: bool = False
     self_trade_prevention: SelfTradePrevention = SelfTradePrevention.UNSPECIFIED
-    # price × quantity of its fills, in the quote asset.
+    # The total notional (price × quantity) of the order's fills, in the quote asset.
     filled_notional: Exact = Exact()
-    # In the quote asset; negative is a rebate.
+    # The total fees, in the quote asset. A negative value is a rebate.
     fees: Exact = Exact()
-    # What it holds: the quote asset of a buy, the base asset of a sell.
+    # The amount that the order reserves: of the quote asset for a buy, and of the base asset for a sell.
     reserved: Exact = Exact()
-    # When it was accepted, in nanoseconds since the Unix epoch.
+    # The time at which the order was accepted, in nanoseconds since the Unix epoch.
     accepted_at: int = 0
-    # Why it ended before all of its quantity was filled; unspecified while it is open.
+    # The reason why the order ended before it was completely filled; unspecified while it is open.
     end_reason: CancelReason = CancelReason.UNSPECIFIED
-    # Who entered it; 0 when that is not known.
+    # The principal that entered the order; 0 if unknown.
     principal_id: int = 0
-    # Of a stop order: the price that it waits for, or has waited for.
+    # For a stop order: the stop price. It remains set after the order is triggered.
     stop_price: Exact = Exact()
-    # It waits for its stop price, and stands in no book.
+    # True if the order is waiting for its stop price and is not in the book.
     waiting: bool = False
-    # Of an iceberg order: how much of it the book shows at a time.
+    # For an iceberg order: the quantity displayed at a time.
     display_quantity: Exact = Exact()
-    # Of a trailing stop: how far it trails. GetOrder has in stop_price where that is now.
+    # For a trailing stop order: the trailing distance. GetOrder returns the current stop price in `stop_price`.
     trail: Exact = Exact()
-    # Of one that cancels the other: the price that it has once its stop is reached, as in NewOrder.
+    # For a one-cancels-the-other order: the limit price after the stop triggers, as in NewOrder.
     stop_limit_price: Exact = Exact()
+    # For a one-cancels-the-other order: the worst price after the stop triggers, as in NewOrder.
     stop_worst_price: Exact = Exact()
 
 
 @dataclass(frozen=True, kw_only=True)
 class Hold:
-    """What holds part of a reservation."""
+    """The part of a reserved balance that one order, pending transfer or work order holds."""
 
     asset_id: int = 0
     amount: Exact = Exact()
@@ -2645,11 +2777,11 @@ class GetAccountResponse:
 
     account: Account | None = None
     balances: Sequence[Balance] = ()
-    # At most 1,000; `holds_truncated` says whether there are more.
+    # Up to 1,000 reservations. `holds_truncated` is true if there are more.
     holds: Sequence[Hold] = ()
     holds_truncated: bool = False
     position: Position | None = None
-    # How much it may trade at most, by asset. None where there are no limits.
+    # The account's trading limits by asset. Assets without limits are omitted.
     trading_limits: Sequence[SetTradingLimits] = ()
 
 
@@ -2658,24 +2790,24 @@ class GetOrderResponse:
     """Get order response."""
 
     order: Order | None = None
-    # Its fills, oldest first; at most 1,000, the rest by ListTrades.
+    # The order's first 1,000 fills, oldest first. Use ListTrades for the rest.
     fills: Sequence[Trade] = ()
     position: Position | None = None
 
 
 @dataclass(frozen=True, kw_only=True)
 class PostingEntry:
-    """A posting with the event that made it."""
+    """A posting and the event that caused it."""
 
     sequence: int = 0
-    # Nanoseconds since the Unix epoch.
+    # The time of the event, in nanoseconds since the Unix epoch.
     time: int = 0
     posting: Posting | None = None
-    # The command that caused it; empty for expiries.
+    # The command that caused the posting; empty for expiries.
     command_id: bytes = b""
-    # Who gave it; 0 when that is not known.
+    # The principal that submitted the command; 0 if unknown.
     principal_id: int = 0
-    # Who gave what this posting received, or received what it gave, fee accounts included. Empty where nothing moved.
+    # The accounts on the other side of the posting, including fee accounts. Empty if no amount moved.
     counterparty_ids: Sequence[int] = ()
 
 
@@ -2684,22 +2816,24 @@ class GetTransferResponse:
     """Get transfer response."""
 
     transfer_id: bytes = b""
-    # Empty for a rejected one.
+    # The transfer; empty if it was rejected.
     transfer: Transfer | None = None
     state: TransferState = TransferState.UNSPECIFIED
     rejection: Rejection = Rejection.UNSPECIFIED
-    # Its event.
+    # The sequence of the transfer's event.
     sequence: int = 0
     time: int = 0
     position: Position | None = None
-    # What settled: all of an immediate transfer, of a pending one what was posted. Otherwise 0.
+    # The settled amount: the full amount of an immediate transfer, or the posted amount of a pending transfer.
+    # Otherwise 0.
     posted_amount: Exact = Exact()
-    # Of a pending transfer that has ended: the event that ended it, and when.
+    # For a pending transfer that has ended: the sequence of the event that ended it.
     ended_sequence: int = 0
+    # For a pending transfer that has ended: the time at which it ended, in nanoseconds since the Unix epoch.
     ended_at: int = 0
-    # Of a reversal: the transfer that it reverses.
+    # For a reversal: the id of the transfer that it reverses.
     original_id: bytes = b""
-    # How much of posted_amount reversals have given back.
+    # The part of `posted_amount` that has been reversed.
     reversed_amount: Exact = Exact()
 
 
@@ -2709,7 +2843,7 @@ class GetCommandResultResponse:
 
     result: CommandResult | None = None
     position: Position | None = None
-    # Who gave the command; 0 when that is not known.
+    # The principal that submitted the command; 0 if unknown.
     principal_id: int = 0
 
 
@@ -2717,11 +2851,11 @@ class GetCommandResultResponse:
 class GetCallerResponse:
     """Get caller response."""
 
-    # What the certificate or the token shows; empty without one.
+    # The name presented by the caller's certificate or token; empty if there is neither.
     principal: str = ""
-    # 0 when no role was ever granted to it.
+    # The principal's id; 0 if it has never been granted a role.
     principal_id: int = 0
-    # Whether rights are asked for.
+    # Whether access control is enabled.
     enabled: bool = False
     rights: Sequence[Right] = ()
     suspended: bool = False
@@ -2729,7 +2863,7 @@ class GetCallerResponse:
 
 @dataclass(frozen=True, kw_only=True)
 class Principal:
-    """Somebody who has, or had, a role."""
+    """A named identity that has, or once had, a role."""
 
     principal_id: int = 0
     name: str = ""
@@ -2740,7 +2874,7 @@ class Principal:
 
 @dataclass(frozen=True, kw_only=True)
 class Token:
-    """A token, without its secret."""
+    """An access token, without its secret."""
 
     token_id: bytes = b""
     expires_at: int = 0
@@ -2750,9 +2884,9 @@ class Token:
 class RunBackupResponse:
     """Run backup response."""
 
-    # The node that does it.
+    # The node that runs the backup.
     node_id: int = 0
-    # The backup that it makes; it is among the complete ones when it is.
+    # The id of the new backup. It appears in ListBackups once the backup is complete.
     backup_id: str = ""
 
 
@@ -2761,7 +2895,7 @@ class ListBackupsResponse:
     """List backups response."""
 
     backups: Sequence[Backup] = ()
-    # What is wrong with manifests that cannot be read.
+    # Error messages for manifests that could not be read.
     problems: Sequence[str] = ()
 
 
@@ -2771,26 +2905,26 @@ class Backup:
 
     backup_id: str = ""
     kind: BackupKind = BackupKind.UNSPECIFIED
-    # The backup that it goes on from; empty when it stands by itself.
+    # The backup that this one is based on; empty if it is self-contained.
     parent_id: str = ""
-    # The node that made it.
+    # The node that created the backup.
     node_id: int = 0
-    # Milliseconds since the Unix epoch, by that node's clock.
+    # The start time by that node's clock, in milliseconds since the Unix epoch.
     begun_ms: int = 0
     ended_ms: int = 0
-    # Length of all parts, in bytes.
+    # The total size of all parts, in bytes.
     bytes: int = 0
-    # Restores reach back to this event, without the backups before it.
+    # The earliest event that can be restored to from this backup without earlier backups.
     first_sequence: int = 0
-    # The last event that it holds.
+    # The sequence of the last event in the backup.
     last_sequence: int = 0
-    # The time of that event, in nanoseconds since the Unix epoch.
+    # The time of the last event, in nanoseconds since the Unix epoch.
     last_time: int = 0
-    # The last log entry that it holds.
+    # The index of the last log entry in the backup.
     last_index: int = 0
-    # The digest of the state there, in hexadecimal digits.
+    # The state digest at `last_index`, in hexadecimal.
     state_digest: str = ""
-    # What the last check found; absent when it was not checked yet.
+    # The result of the latest verification; unset if the backup has not been verified yet.
     check: BackupCheck | None = None
 
 
@@ -2798,17 +2932,17 @@ class Backup:
 class BackupCheck:
     """Backup check."""
 
-    # Milliseconds since the Unix epoch.
+    # The time of the verification, in milliseconds since the Unix epoch.
     at_ms: int = 0
     took_ms: int = 0
-    # Whether it was restored on trial, and not only read.
+    # Whether the verification included a test restore, in addition to reading the backup.
     trial: bool = False
-    # What is wrong; empty when all is well.
+    # The problem that was found; empty if the backup is intact.
     problem: str = ""
-    # 1 - lost / all, of events.
+    # The fraction of events that can be recovered, from 0 to 1.
     recovery_rate: float = 0.0
-    # Whether on trial the log was applied, too, and the digest of the state at the end compared: where there is memory
-    # for that.
+    # Whether the test restore also replayed the log and compared the final state digest. This step runs only if enough
+    # memory is available.
     log_applied: bool = False
 
 
@@ -2816,26 +2950,26 @@ class BackupCheck:
 class GetBackupStatusResponse:
     """Get backup status response."""
 
-    # Where backups go; empty when this node has no target.
+    # The backup destination; empty if this node has no target configured.
     target: str = ""
-    # Complete backups there.
+    # The number of completed backups in the target.
     backups: int = 0
-    # The newest one that was found good; empty when there is none.
+    # The newest backup that passed verification; empty if there is none.
     newest_good_id: str = ""
-    # Since that was begun, in milliseconds.
+    # The time since that backup started, in milliseconds.
     newest_good_age_ms: int = 0
-    # Why an operator should look; empty when all is well.
+    # A condition that needs an operator's attention; empty if there is none.
     alarm: str = ""
-    # What this node is doing; empty when nothing.
+    # The backup task in progress on this node; empty if idle.
     work: str = ""
-    # Bytes it has moved for that.
+    # The bytes transferred so far by that task.
     work_bytes: int = 0
-    # What went wrong last on this node, or else on another one, which it names then; empty when all has succeeded
-    # since.
+    # The latest error on this node or, failing that, on another node, which the text then names. Empty if everything
+    # has succeeded since.
     last_problem: str = ""
-    # The first log entry that this node keeps for the next backup; 0 when it keeps none.
+    # The first log entry that this node retains for the next backup; 0 if it retains none.
     held_from_index: int = 0
-    # The last pieces of work that failed, on whichever node, as far as these answer.
+    # The most recent failed tasks, from all reachable nodes.
     failures: Sequence[BackupFailure] = ()
 
 
@@ -2844,13 +2978,13 @@ class BackupFailure:
     """Backup failure."""
 
     node_id: int = 0
-    # The backup that was to be made or checked; empty when the target was looked at.
+    # The backup that was being created or verified; empty if the task was a scan of the target.
     backup_id: str = ""
-    # What was to be done.
+    # The task that failed.
     work: str = ""
-    # Why it was not.
+    # The cause of the failure.
     reason: str = ""
-    # Milliseconds since the Unix epoch, by that node's clock.
+    # The time of the failure by that node's clock, in milliseconds since the Unix epoch.
     at_ms: int = 0
 
 
@@ -2859,113 +2993,119 @@ class Member:
     """Member."""
 
     node_id: int = 0
-    # Where clients reach it.
+    # The member's endpoint for clients.
     client_endpoint: str = ""
-    # Where the other nodes reach it.
+    # The member's endpoint for other nodes.
     raft_endpoint: str = ""
     voter: bool = False
-    # Its last log index known to match the leader's; from the leader alone.
+    # The member's highest log index that is known to match the leader's log. Reported only by the leader.
     matched_index: int = 0
-    # The disk it is known by, in hexadecimal; empty before it was first met.
+    # The id of the disk that the member is registered with, in hexadecimal; empty before the first contact.
     disk_id: str = ""
-    # How surely it is gone, as the answering node sees it: -log10 of the probability that a node that lives is silent
-    # for so long. Absent while there are too few signs of life to judge by.
+    # The responding node's suspicion that the member is down (phi accrual): -log10 of the probability that a live node
+    # stays silent this long. Unset until enough heartbeats have been received.
     phi: float | None = None
-    # Since its last sign of life, in milliseconds. Absent when there was none, and for the answering node.
+    # The time since the last contact with the member, in milliseconds. Unset if there has been no contact, and for the
+    # responding node itself.
     silence_ms: int | None = None
-    # It said that it is under repair: it follows, and has no vote until its log holds again what it had acknowledged.
-    # Known to the node itself, to the leader, and to whoever asked for its vote.
+    # Whether the member reported that it is under repair. It then replicates the log but does not vote until it has
+    # recovered every entry that it had acknowledged. Only the member itself, the leader and nodes that requested its
+    # vote know this.
     under_repair: bool = False
 
 
 @dataclass(frozen=True, kw_only=True)
 class Repair:
-    """How a data folder was made good from the other nodes after damage that its own files could not mend."""
+    """The repair of a data directory from other nodes, after corruption that could not be fixed from local files."""
 
-    # Repairs that were done.
+    # The number of completed repairs.
     count: int = 0
-    # One is under way. What follows is about it; about the last one that was done otherwise.
+    # Whether a repair is in progress. The following fields describe that repair, or otherwise the last completed one.
     under_way: bool = False
-    # What was damaged: the file, and the place in it.
+    # The corrupt file and the position in it.
     damage: str = ""
-    # The folder below the data folder in which the damaged files are kept.
+    # The subdirectory of the data directory to which the corrupt files were moved.
     aside: str = ""
-    # Milliseconds since the Unix epoch.
+    # The start time, in milliseconds since the Unix epoch.
     begun_ms: int = 0
-    # 0 while it is under way.
+    # The end time, in milliseconds since the Unix epoch; 0 while the repair is in progress.
     ended_ms: int = 0
-    # The last log index that it must have before it votes again; 0 until a leader has said so.
+    # The log index that the node must reach before it votes again; 0 until a leader has set it.
     goal_index: int = 0
-    # The last log index that it is known to have.
+    # The highest log index that the node is known to have.
     matched_index: int = 0
-    # The leader that sent the last of what was missing.
+    # The leader that sent the last of the missing data.
     from_node_id: int = 0
-    # Log entries that came.
+    # The number of log entries received.
     entries: int = 0
-    # Bytes that came: entries, snapshots and journal.
+    # The bytes received: log entries, snapshots and journal.
     bytes: int = 0
 
 
 @dataclass(frozen=True, kw_only=True)
 class Figures:
-    """What the answering node measured since it started."""
+    """Replication metrics of the responding node since it started."""
 
-    # Times without a leader: silences that outlasted a leader's lease, and changes of the leader.
+    # The number of periods without a leader. These are leader changes, and gaps in contact longer than the leader's
+    # lease.
     leaderless_count: int = 0
     leaderless_last_ms: int = 0
     leaderless_total_ms: int = 0
-    # Since when there is no leader now; 0 when there is one.
+    # The duration of the current period without a leader, in milliseconds; 0 if there is a leader.
     leaderless_now_ms: int = 0
-    # Nodes that were away and came back, from their return until they were in sync. From the leader alone.
+    # The number of resyncs. A resync lasts from the return of an absent node until it has caught up. Reported only by
+    # the leader.
     resync_count: int = 0
     resync_last_ms: int = 0
     resync_total_ms: int = 0
-    # Copies of the log that are in sync, the leader's too; from the leader alone.
+    # The number of in-sync replicas of the log, including the leader's. Reported only by the leader.
     copies_in_sync: int = 0
-    # Members.
+    # The desired number of replicas, which is the number of members.
     copies_wanted: int = 0
-    # Syncs of the log to disk.
+    # The number of fsyncs of the write-ahead log.
     log_syncs: int = 0
-    # The longest one.
+    # The duration of the slowest fsync, in microseconds.
     log_sync_max_us: int = 0
-    # All of them.
+    # The total duration of all fsyncs, in microseconds.
     log_sync_total_us: int = 0
 
 
 @dataclass(frozen=True, kw_only=True)
 class Load:
-    """What the answering node has to do, and what it did since it started."""
+    """The current load of the responding node, and its request counters since it started."""
 
-    # Commands that it answered as the leader.
+    # The number of commands that the node completed as the leader.
     commands: int = 0
-    # Those of them that the ledger refused.
+    # The number of those commands that the ledger rejected.
     rejections: int = 0
-    # How long commands took from their arrival at the leader until their outcome.
+    # A histogram of command latency, from arrival at the leader to the result.
     command_times: Sequence[TimesWithin] = ()
-    # Calls that it answered, whatever the answer was.
+    # The number of completed calls, with any status.
     calls: int = 0
-    # Those of them that ended with an error of the node: it was overloaded, had no leader, or was too slow.
+    # The number of those calls that failed with a server error: the node was overloaded, had no leader or timed out.
     failed_calls: int = 0
-    # Connections of clients by gRPC.
+    # The number of open gRPC client connections.
     connections: int = 0
-    # Calls under way.
+    # The number of calls in flight.
     open_calls: int = 0
-    # Sessions that are open.
+    # The number of open sessions.
     sessions: int = 0
-    # Other streams that are open.
+    # The number of open streams other than sessions.
     streams: int = 0
-    # Places taken in the leader's queue of commands, and how many there are.
+    # The number of slots in use in the leader's command queue.
     queued_commands: int = 0
+    # The capacity of the leader's command queue.
     queued_commands_max: int = 0
-    # Free space of the disk that holds the data folder. Absent when the system does not say.
+    # The free space on the disk that holds the data directory. Unset if the operating system does not report it.
     disk_free_bytes: int | None = None
 
 
 @dataclass(frozen=True, kw_only=True)
 class TimesWithin:
-    """How often something took so long."""
+    """One bucket of a latency histogram. Buckets are not cumulative."""
 
-    # At most so many microseconds, and more than the entry before; 0 is longer than all others.
+    # The bucket's inclusive upper bound, in microseconds. The lower bound is that of the previous bucket. 0 marks the
+    # last bucket, which is unbounded.
     up_to_us: int = 0
     count: int = 0
 
@@ -2974,54 +3114,58 @@ class TimesWithin:
 class GetStatusResponse:
     """Get status response."""
 
-    # The cluster's id, in hexadecimal.
+    # The cluster id, in hexadecimal.
     cluster_id: str = ""
-    # The answering node.
+    # The responding node.
     node_id: int = 0
     role: NodeRole = NodeRole.UNSPECIFIED
     term: int = 0
-    # 0 while there is none.
+    # The leader's node id; 0 if there is no leader.
     leader_id: int = 0
-    # Where clients reach the leader; empty while there is none.
+    # The leader's endpoint for clients; empty if there is no leader.
     leader_endpoint: str = ""
     last_log_index: int = 0
     committed_index: int = 0
     applied_index: int = 0
-    # The last event.
+    # The sequence of the last event.
     sequence: int = 0
-    # The state's digest after `applied_index`, in hexadecimal.
+    # The state digest after applying `applied_index`, in hexadecimal.
     state_digest: str = ""
     snapshot_index: int = 0
     purged_index: int = 0
     members: Sequence[Member] = ()
     version: str = ""
-    # Nanoseconds since the Unix epoch of the last applied stamp.
+    # The timestamp of the last applied log entry, in nanoseconds since the Unix epoch.
     time: int = 0
     figures: Figures | None = None
-    # Absent on a node that was never repaired.
+    # The current or last repair; unset if the node has never been repaired.
     repair: Repair | None = None
-    # The rules that the cluster goes by.
+    # The feature level that the cluster runs at.
     feature_level: int = 0
-    # The newest feature level that the answering node knows.
+    # The newest feature level that the responding node supports.
     feature_level_known: int = 0
-    # Nodes that are to belong to the cluster and are not there, as the answering node sees it.
+    # The nodes that should belong to the cluster but are missing, as seen by the responding node.
     absent: Sequence[AbsentNode] = ()
-    # Which ledger this is, in hexadecimal: clusters of one name that formed apart have different ones. Empty before the
-    # first event.
+    # The ledger id, in hexadecimal. Clusters that were formed separately under the same name have different ledger ids.
+    # Empty before the first event.
     ledger_id: str = ""
-    # Who led, as the answering node saw it since it started, oldest first; of the last 256 terms.
+    # The leaders that the responding node has observed since it started, oldest first. Covers at most the last 256
+    # terms.
     terms: Sequence[TermLeader] = ()
     load: Load | None = None
+    # The commit from which the responding node was built, or `unknown`. Empty from nodes of version 0.1.0.
+    commit: str = ""
 
 
 @dataclass(frozen=True, kw_only=True)
 class TermLeader:
-    """A term has one leader at most."""
+    """The leader of a Raft term. A term has at most one leader."""
 
     term: int = 0
     node_id: int = 0
-    # When the answering node first knew it to lead, and when last, in milliseconds since the Unix epoch.
+    # When the responding node first observed this leader, in milliseconds since the Unix epoch.
     from_ms: int = 0
+    # When the responding node last observed this leader, in milliseconds since the Unix epoch.
     until_ms: int = 0
 
 
@@ -3030,9 +3174,9 @@ class AbsentNode:
     """Absent node."""
 
     node_id: int = 0
-    # Where the others are to reach it.
+    # The endpoint at which the other nodes expect to reach the node.
     raft_endpoint: str = ""
-    # What is wrong, for people.
+    # A human-readable description of the problem.
     reason: str = ""
 
 
@@ -3040,9 +3184,9 @@ class AbsentNode:
 class UpgradeClusterResponse:
     """Upgrade cluster response."""
 
-    # The feature level from now on.
+    # The feature level after the upgrade.
     feature_level: int = 0
-    # The one until now; the same when there was nothing to raise.
+    # The feature level before the upgrade. Equals `feature_level` if there was nothing to upgrade.
     previous_feature_level: int = 0
 
 
@@ -3050,16 +3194,17 @@ class UpgradeClusterResponse:
 class SetLogFilterResponse:
     """Set log filter response."""
 
-    # The answering node.
+    # The responding node.
     node_id: int = 0
-    # The filter that holds now, and the one before.
+    # The filter now in effect.
     filter: str = ""
+    # The filter that was in effect before.
     previous_filter: str = ""
 
 
 @dataclass(frozen=True, kw_only=True)
 class StockedLot:
-    """Units of a lot in a location."""
+    """The quantity of a lot in one location."""
 
     location_id: int = 0
     quantity: Exact = Exact()
@@ -3070,23 +3215,23 @@ class StockedLot:
 class GetRecallResponse:
     """Get recall response."""
 
-    # The lot that was asked for, and those that were made of it, each once, nearest first.
+    # The requested lot and all lots made from it, nearest first. Each lot appears once.
     lots: Sequence[RecalledLot] = ()
-    # Whether there are more than one answer shows.
+    # True if there are more lots than fit in one response.
     truncated: bool = False
     position: Position | None = None
 
 
 @dataclass(frozen=True, kw_only=True)
 class RecalledLot:
-    """A lot that a recall concerns."""
+    """A lot affected by a recall."""
 
     terms: LotTerms | None = None
-    # How many work orders lie between it and the lot that was asked for.
+    # The number of work orders between this lot and the requested lot.
     depth: int = 0
-    # The work order that made it of a lot above. 0 of the first.
+    # The work order that made this lot from a lot earlier in the list; 0 for the requested lot.
     by_work_order_id: int = 0
-    # Where its units are now, or where they went last.
+    # The current or last known locations of the lot's units.
     whereabouts: Sequence[LotWhereabouts] = ()
 
 
@@ -3096,10 +3241,10 @@ class LotWhereabouts:
 
     account_id: int = 0
     place: LotPlace = LotPlace.UNSPECIFIED
-    # The plant that the account belongs to; 0 of a receiver.
+    # The plant that the account belongs to; 0 for an outside receiver.
     plant_id: int = 0
     quantity: Exact = Exact()
-    # When the account got the last of it, in nanoseconds since the Unix epoch.
+    # The last time that the account received units of the lot, in nanoseconds since the Unix epoch.
     last_time: int = 0
 
 
@@ -3108,7 +3253,7 @@ class BookLevel:
     """Book level."""
 
     price: Exact = Exact()
-    # Open quantity of all orders at the price.
+    # The total open quantity of the orders at this price.
     quantity: Exact = Exact()
     order_count: int = 0
 
@@ -3128,13 +3273,13 @@ class BookOrder:
 class GetBookResponse:
     """Get book response."""
 
-    # Best first.
+    # The bid levels. Both sides are sorted best price first.
     bids: Sequence[BookLevel] = ()
     asks: Sequence[BookLevel] = ()
     last_price: Exact = Exact()
     phase: Phase = Phase.UNSPECIFIED
     position: Position | None = None
-    # Of a stream: the next message continues the snapshot, with more levels.
+    # In a stream: true if the next message continues this snapshot with more levels.
     continues: bool = False
 
 
@@ -3142,31 +3287,31 @@ class GetBookResponse:
 class GetOrderBookResponse:
     """Get order book response."""
 
-    # Best price first, then oldest first.
+    # The buy orders. Both sides are sorted best price first, then oldest first.
     bids: Sequence[BookOrder] = ()
     asks: Sequence[BookOrder] = ()
     position: Position | None = None
-    # Of a stream: the next message continues the snapshot, with more orders.
+    # In a stream: true if the next message continues this snapshot with more orders.
     continues: bool = False
 
 
 @dataclass(frozen=True, kw_only=True)
 class MarketStatistics:
-    """A market's day, which begins at midnight UTC."""
+    """A market's statistics for the current day, which starts at midnight UTC."""
 
     market_id: int = 0
     phase: Phase = Phase.UNSPECIFIED
-    # Of the last trade, whenever it was; 0 when there was none.
+    # The last trade price, on any day; 0 if the market has never traded.
     last_price: Exact = Exact()
-    # The best price of each side; not set when there is no order.
+    # The best bid level; unset if there are no bids.
     best_bid: BookLevel | None = None
+    # The best ask level; unset if there are no offers.
     best_ask: BookLevel | None = None
-    # The day's trades; not set when there was none.
+    # The candle for the current day; unset if there have been no trades today.
     day: Candle | None = None
-    # Of the last trade before the day; 0 when there was none.
+    # The last trade price before the current day; 0 if there was none.
     previous_close: Exact = Exact()
-    # While orders are collected: what the auction would come to now, by what the book shows. Not set when nobody's
-    # orders meet.
+    # During an auction: the indicative result, based on the displayed quantities. Unset if no orders cross.
     auction: IndicativeAuction | None = None
 
 
@@ -3176,27 +3321,31 @@ class IndicativeAuction:
 
     price: Exact = Exact()
     quantity: Exact = Exact()
-    # What would be left over at this price: of the buyers, or negative of the sellers.
+    # The quantity that would remain unmatched at this price: positive for a buy surplus, negative for a sell surplus.
     surplus: Exact = Exact()
 
 
 @dataclass(frozen=True, kw_only=True)
 class Candle:
-    """What a market's trades of one interval came to. An interval without trades has none."""
+    """A summary of a market's trades in one interval. An interval without trades has no candle."""
 
-    # When the interval begins, in nanoseconds since the Unix epoch. A day begins at midnight UTC.
+    # The start of the interval, in nanoseconds since the Unix epoch. Days start at midnight UTC.
     time: int = 0
-    # The prices of the first, the dearest, the cheapest and the last trade.
+    # The price of the first trade.
     open: Exact = Exact()
+    # The highest trade price.
     high: Exact = Exact()
+    # The lowest trade price.
     low: Exact = Exact()
+    # The price of the last trade.
     close: Exact = Exact()
-    # Of all trades, at most 2^64 - 1.
+    # The total traded quantity, capped at 2^64 - 1.
     quantity: Exact = Exact()
-    # What they cost in the quote asset, at most 2^64 - 1: divided by the quantity it is the average price (VWAP).
+    # The total notional in the quote asset, capped at 2^64 - 1. Divide it by the quantity to get the volume-weighted
+    # average price (VWAP).
     notional: Exact = Exact()
     trades: int = 0
-    # The last trade that is in it.
+    # The last trade included in the candle.
     last_trade_id: int = 0
 
 
@@ -3205,14 +3354,14 @@ class GetPlanResponse:
     """Get plan response."""
 
     plan: ProductionPlan | None = None
-    # By number.
+    # The plan's demand lines, ordered by `line_id`.
     lines: Sequence[DemandLine] = ()
     position: Position | None = None
 
 
 @dataclass(frozen=True, kw_only=True)
 class ChosenVersion:
-    """By which version of its bill of materials an item is made, instead of the one in effect."""
+    """A bill of materials version to use for an item instead of the version in effect."""
 
     product_id: int = 0
     version: int = 0
@@ -3220,34 +3369,37 @@ class ChosenVersion:
 
 @dataclass(frozen=True, kw_only=True)
 class GetRequirementsResponse:
-    """Calculated from one state of the ledger; nothing is changed."""
+    """The result of a material requirements calculation.
+
+    It is based on one consistent state of the ledger and changes nothing.
+    """
 
     plant_id: int = 0
     planning_day: int = 0
-    # The last event of that state, as FirmPlan has to name it.
+    # The sequence of the last event in the state used. Pass it to FirmPlan.
     computed_at: int = 0
-    # By id: those that anything is needed or there of. At most 50,000 buckets in all.
+    # The items that have any requirements or supply, ordered by id. Limited to 50,000 buckets in total.
     items: Sequence[ItemRequirements] = ()
     items_truncated: bool = False
-    # An item's by due day, and behind those of all that it goes into. At most 100,000.
+    # Up to 100,000 planned orders. An item's orders are sorted by due day and follow the orders of all items that use
+    # it.
     orders: Sequence[PlannedOrder] = ()
     orders_truncated: bool = False
-    # Lines of demand that cannot be met on their day. At most 10,000.
+    # Up to 10,000 demand lines that cannot be met by their due day.
     shortages: Sequence[DemandShortage] = ()
     shortages_truncated: bool = False
     position: Position | None = None
-    # What should become of orders that are under way. At most 10,000.
+    # Up to 10,000 recommended changes to open orders.
     advice: Sequence[OrderAdvice] = ()
     advice_truncated: bool = False
-    # Stock that nothing needs, which could be used instead of buying. At most 10,000.
+    # Up to 10,000 proposals to use surplus stock of a substitute instead of buying.
     substitutes: Sequence[ProposedSubstitute] = ()
     substitutes_truncated: bool = False
-    # By work centre and day, the buckets in which there is any work; what lies behind the horizon is left out. At most
-    # 50,000.
+    # Up to 50,000 buckets that have any work, ordered by work centre and day. Work after the horizon is omitted.
     load: Sequence[WorkCentreLoad] = ()
     load_truncated: bool = False
-    # Work orders and planned orders within the hours of the work centres: by their due days, each behind those that
-    # make its materials. At most 50,000 orders and operations.
+    # The work orders and planned orders, scheduled within the capacity of the work centres. They are sorted by due day,
+    # but each follows the orders that make its materials. Limited to 50,000 orders and operations.
     schedule: Sequence[ScheduledOrder] = ()
     schedule_truncated: bool = False
 
@@ -3256,8 +3408,9 @@ class GetRequirementsResponse:
 class ProposedSubstitute:
     """A substitute that could be used instead of buying."""
 
-    # What would be bought, and how much of it need not be.
+    # The item that would otherwise be bought.
     item_id: int = 0
+    # The quantity of the item that would no longer have to be bought.
     quantity: Exact = Exact()
     substitute_id: int = 0
     substitute_quantity: Exact = Exact()
@@ -3265,30 +3418,30 @@ class ProposedSubstitute:
 
 @dataclass(frozen=True, kw_only=True)
 class WorkCentreLoad:
-    """The working time of a work centre in one bucket."""
+    """The capacity and load of a work centre in one time bucket."""
 
     work_centre: str = ""
     start_day: int = 0
     capacity_seconds: int = 0
-    # What orders take if each is done on its planned days; what is overdue, from the planning day on.
+    # The working time required if every order runs on its planned days. Overdue work counts from the planning day.
     planned_seconds: int = 0
-    # What they take by the schedule. Never more than the capacity.
+    # The working time used by the finite-capacity schedule. Never exceeds the capacity.
     scheduled_seconds: int = 0
 
 
 @dataclass(frozen=True, kw_only=True)
 class ScheduledOrder:
-    """When an order is done, if no work centre works longer than it can."""
+    """The timing of an order when no work centre exceeds its capacity."""
 
-    # 0 of an order that is only proposed.
+    # The work order; 0 for an order that is only proposed.
     work_order_id: int = 0
     item_id: int = 0
-    # What is still to be made.
+    # The quantity still to be made.
     quantity: Exact = Exact()
     due_day: int = 0
-    # The working day behind its last work; left out when that is more than ten years away.
+    # The working day after the order's last work. Unset if that is more than ten years away.
     ready_day: int | None = None
-    # Those that take working time, in order.
+    # The operations that require working time, in order.
     operations: Sequence[ScheduledOperation] = ()
 
 
@@ -3298,49 +3451,50 @@ class ScheduledOperation:
 
     work_centre: str = ""
     working_seconds: int = 0
-    # The first and the last day with work on it.
+    # The first day of work on the operation.
     first_day: int = 0
+    # The last day of work on the operation.
     last_day: int = 0
 
 
 @dataclass(frozen=True, kw_only=True)
 class OrderAdvice:
-    """
-    What should become of an order that is under way: one that comes too late, too early, for less than it brings, or
-    for nothing. One can have two, for its day and its quantity.
+    """A recommended change to an open order that is late, early, too large or not needed.
+
+    An order can have two recommendations: one for its due day and one for its quantity.
     """
 
     work_order_id: int | None = None
     purchase_id: int | None = None
     item_id: int = 0
-    # What is still to come, and when.
+    # The quantity still outstanding.
     quantity: Exact = Exact()
     due_day: int = 0
-    # It is needed by this day, which is before it comes.
+    # Expedite the order: it is needed by this day, which is before it is due.
     expedite_to_day: int | None = None
-    # It is not needed before this day, seven days or more behind.
+    # Postpone the order: it is not needed until this day, which is at least seven days after it is due.
     postpone_to_day: int | None = None
-    # No more than this is needed of it.
+    # Reduce the order: only this quantity is needed.
     reduce_to: ExactOrNone = ExactOrNone()
-    # Nothing is needed of it.
+    # Cancel the order: it is not needed.
     cancel: bool | None = None
 
 
 @dataclass(frozen=True, kw_only=True)
 class RequirementPeg:
-    """What something is for in the end."""
+    """The original source of demand for a quantity."""
 
-    # A line of a plan.
+    # A demand line of a plan.
     plan_line: PlanLine | None = None
-    # A line of the what-if.
+    # A what-if line from the request.
     what_if_line_id: int | None = None
-    # A work order that takes it.
+    # A work order that requires the material.
     work_order_id: int | None = None
-    # The safety stock of an item.
+    # The safety stock of this item.
     safety_stock_item_id: int | None = None
-    # The lot rule or the maximum of an item, by which more is ordered than is needed.
+    # The lot rule or maximum stock of this item, which causes more to be ordered than is needed.
     lot_rule_item_id: int | None = None
-    # A planned purchase of another plant, which gets the item from this one.
+    # A planned purchase by which another plant obtains the item from this plant.
     transfer_purchase_id: int | None = None
     quantity: Exact = Exact()
 
@@ -3358,13 +3512,13 @@ class ItemRequirements:
     """An item's requirements over time."""
 
     item_id: int = 0
-    # How many levels of bills of materials lie above it.
+    # The item's low-level code: the number of bill of materials levels above it.
     level: int = 0
-    # On hand in the plant's locations and held by nothing.
+    # The unreserved stock in the plant's locations.
     available: Exact = Exact()
-    # Stock that is left untouched. It is counted from the day on which a new order for it could be there.
+    # The stock kept in reserve. It counts as a requirement from the first day on which a new order could arrive.
     safety_stock: Exact = Exact()
-    # Those in which there is anything, in order.
+    # The non-empty buckets, in chronological order.
     buckets: Sequence[RequirementBucket] = ()
 
 
@@ -3372,75 +3526,76 @@ class ItemRequirements:
 class RequirementBucket:
     """Requirement bucket."""
 
-    # Its first day.
+    # The first day of the bucket.
     start_day: int = 0
-    # What demand and orders that the item goes into need.
+    # The gross requirement, from demand and from orders that use the item.
     gross: Exact = Exact()
-    # What comes in anyway: by work orders, planned purchases, and besides other products.
+    # The scheduled receipts, from work orders, planned purchases and by-products.
     scheduled: Exact = Exact()
-    # Of the safety stock, what is counted here.
+    # The safety stock that counts as a requirement in this bucket.
     safety_stock: Exact = Exact()
-    # What neither stock nor scheduled receipts cover.
+    # The net requirement: the quantity not covered by stock or scheduled receipts.
     net: Exact = Exact()
-    # What is ordered for it, by the day it has to be there and by the day it has to begin.
+    # The quantity of the planned orders that are due in this bucket.
     planned_receipts: Exact = Exact()
+    # The quantity of the planned orders that must start in this bucket.
     planned_releases: Exact = Exact()
-    # What is left at the end.
+    # The projected stock at the end of the bucket.
     projected: Exact = Exact()
-    # What the gross requirement is for, the largest first.
+    # The sources of the gross requirement, largest first.
     pegs: Sequence[RequirementPeg] = ()
-    # How much of it is for causes that are not told apart. With the pegs it adds up to the gross requirement.
+    # The part of the gross requirement that is not listed in `pegs`.
     unpegged: Exact = Exact()
 
 
 @dataclass(frozen=True, kw_only=True)
 class PlannedOrder:
-    """An order that is planned, and not made yet."""
+    """An order proposed by the calculation. It does not exist in the ledger until it is firmed."""
 
     item_id: int = 0
-    # By which version of its bill of materials it is made; without one it is bought.
+    # The bill of materials version for an item that is made. If unset, the item is bought.
     version: int | None = None
     quantity: Exact = Exact()
-    # How much of it is needed. The rest is by the lot rule.
+    # The part of the quantity that covers the net requirement. The rest is due to the lot rule.
     net: Exact = Exact()
-    # When it has to begin. Before the planning day it is too late.
+    # The day on which the order must start. If this is before the planning day, the order is already late.
     release_day: int = 0
-    # When it has to be there.
+    # The day by which the goods must be available.
     due_day: int = 0
-    # When it can be there, with all that goes into it.
+    # The earliest day on which the goods can be available, allowing for the order's materials.
     ready_day: int = 0
-    # Working days that it takes.
+    # The lead time, in working days.
     lead_days: int = 0
-    # What it is for, the largest first; with what is not told apart it adds up to the quantity.
+    # The demand that the order serves, largest first. The pegs and `unpegged` add up to the quantity.
     pegs: Sequence[RequirementPeg] = ()
     unpegged: Exact = Exact()
-    # Of what is bought: the item's first supplier, and the price of one whole unit in an order of this size, where they
-    # are known.
+    # For a purchase: the item's first supplier, if known.
     supplier_account_id: int = 0
+    # For a purchase: the supplier's price of one whole unit at this order quantity, if known.
     unit_price: Exact = Exact()
-    # The location of another plant that it is transferred from instead.
+    # The location in another plant from which the item is transferred instead of being bought.
     from_location_id: int = 0
 
 
 @dataclass(frozen=True, kw_only=True)
 class DemandShortage:
-    """Demand that cannot be met on its day."""
+    """Demand that cannot be met by its due day."""
 
-    # Who asks for it, and for how much.
+    # The source and quantity of the demand.
     demand: RequirementPeg | None = None
     item_id: int = 0
     due_day: int = 0
-    # What is missing on that day.
+    # The quantity missing on the due day.
     short: Exact = Exact()
-    # The earliest day on which all of it can be there.
+    # The earliest day on which the full quantity can be available.
     feasible_day: int = 0
-    # What it waits for: of what it takes the last, of what goes into that the last, and so on.
+    # The critical path of the delay: the supply that arrives last, then its own last material, and so on.
     waits_for_item_ids: Sequence[int] = ()
 
 
 @dataclass(frozen=True, kw_only=True)
 class Promised:
-    """So much can be promised from this day on."""
+    """The total quantity that can be promised from a given day onward."""
 
     from_day: int = 0
     quantity: Exact = Exact()
@@ -3448,25 +3603,28 @@ class Promised:
 
 @dataclass(frozen=True, kw_only=True)
 class StockValue:
-    """What a plant had of an item, what became of it, and what it has: opening and changes add up to the closing."""
+    """The valuation of a plant's stock of one item over a period.
+
+    The opening values plus the changes equal the closing values.
+    """
 
     item_id: int = 0
-    # What one whole unit costs today. Values are rounded down.
+    # The current standard cost of one whole unit. Stock values are rounded down.
     standard_cost: Exact = Exact()
-    # 0 when the item has no cost.
+    # The item's currency; 0 if the item has no cost.
     currency_asset_id: int = 0
     opening_quantity: Exact = Exact()
     opening_value: Exact = Exact()
     changes: Sequence[StockChange] = ()
     closing_quantity: Exact = Exact()
     closing_value: Exact = Exact()
-    # In order, where that was asked for.
+    # The daily closing stock, in chronological order. Returned only if `by_day` is set.
     days: Sequence[DayValue] = ()
 
 
 @dataclass(frozen=True, kw_only=True)
 class DayValue:
-    """What there was at the end of a day, which is midnight UTC."""
+    """The stock at the end of a day, at midnight UTC."""
 
     on_day: int = 0
     quantity: Exact = Exact()
@@ -3492,24 +3650,24 @@ class Plant:
     scrap_account_id: int = 0
     adjustment_account_id: int = 0
     location_ids: Sequence[int] = ()
-    # The days of the week on which it works: bit 0 is Monday.
+    # The working days of the week as a bit mask, with bit 0 for Monday.
     weekdays: int = 0
-    # The days on which it does not work although it is such a day of the week.
+    # The additional non-working days.
     holidays: Sequence[int] = ()
-    # The working time of a day.
+    # The working time per day.
     seconds_per_day: int = 0
-    # Those with a capacity of their own, by name; of GetPlant alone.
+    # The work centres that have their own capacity, ordered by name. Returned only by GetPlant.
     work_centres: Sequence[WorkCentre] = ()
 
 
 @dataclass(frozen=True, kw_only=True)
 class Item:
-    """How an asset is planned; see DefineItem."""
+    """The planning data of an asset. See DefineItem."""
 
     asset_id: int = 0
     source: Source = Source.UNSPECIFIED
     lead_days: int = 0
-    # Left out when what is needed is ordered, no more.
+    # The rule for order quantities; unset for lot-for-lot.
     lot_rule: LotRule | None = None
     safety_stock: Exact = Exact()
     reorder_point: Exact = Exact()
@@ -3517,15 +3675,15 @@ class Item:
     currency_asset_id: int = 0
     lot_tracked: bool = False
     phantom: bool = False
-    # Left out until it is described.
+    # The item's details; unset until DescribeItem is used.
     details: ItemDetails | None = None
-    # The standard cost in millionths of the currency's smallest unit, where `standard_cost` is rounded; otherwise 0.
+    # The exact standard cost in millionths of the currency's smallest unit, if `standard_cost` is rounded; otherwise 0.
     fine_cost: int = 0
 
 
 @dataclass(frozen=True, kw_only=True)
 class Bom:
-    """A version of a bill of materials; see DefineBom."""
+    """A version of a bill of materials. See DefineBom."""
 
     product_id: int = 0
     version: int = 0
@@ -3538,41 +3696,41 @@ class Bom:
 
 @dataclass(frozen=True, kw_only=True)
 class WhereUsed:
-    """A line of a bill of materials that needs an item."""
+    """A bill of materials line that uses an item."""
 
     product_id: int = 0
     version: int = 0
     from_day: int = 0
-    # What one run makes.
+    # The quantity of the product that one run makes.
     output: Exact = Exact()
     line: BomLine | None = None
 
 
 @dataclass(frozen=True, kw_only=True)
 class StockLevel:
-    """What a plant has of an item."""
+    """A plant's stock of an item."""
 
     asset_id: int = 0
     on_hand: Exact = Exact()
-    # Held by orders, pending transfers and work orders.
+    # The quantity reserved by orders, pending transfers and work orders.
     reserved: Exact = Exact()
-    # on_hand - reserved - blocked.
+    # `on_hand` minus `reserved` and `blocked`.
     available: Exact = Exact()
-    # What open work orders still make of it, and what planned purchases still bring.
+    # The quantity still expected from open work orders and planned purchases.
     on_order: Exact = Exact()
-    # By the plant's stock policy, or else the item's.
+    # The safety stock from the plant's stock policy, or from the item if there is no policy.
     safety_stock: Exact = Exact()
     reorder_point: Exact = Exact()
-    # By location, where there is or was any.
+    # The stock in each location that holds or has held the item.
     locations: Sequence[LocationStock] = ()
-    # Of lots that have expired or are in quarantine.
+    # The quantity in expired or quarantined lots.
     blocked: Exact = Exact()
     maximum: Exact = Exact()
 
 
 @dataclass(frozen=True, kw_only=True)
 class LocationStock:
-    """What one location has of an item."""
+    """One location's stock of an item."""
 
     location_id: int = 0
     on_hand: Exact = Exact()
@@ -3583,15 +3741,15 @@ class LocationStock:
 
 @dataclass(frozen=True, kw_only=True)
 class Lot:
-    """The units of one lot that an account has."""
+    """The quantity of one lot that an account holds."""
 
     account_id: int = 0
     asset_id: int = 0
     lot: str = ""
-    # The event that brought it into the books.
+    # The sequence of the event with which the lot entered the ledger.
     since_sequence: int = 0
     quantity: Exact = Exact()
-    # The last day on which it may be used.
+    # The last day on which the lot may be used.
     expires_day: int | None = None
     expired: bool = False
     quarantined: bool = False
@@ -3599,37 +3757,41 @@ class Lot:
 
 @dataclass(frozen=True, kw_only=True)
 class WorkOrderDetail:
-    """A work order with its parts, which it has once it is released."""
+    """A work order with its material requirements, operations and by-products.
+
+    These exist only after the order is released.
+    """
 
     work_order: WorkOrder | None = None
     lines: Sequence[Requirement] = ()
     operations: Sequence[OperationProgress] = ()
     yields: Sequence[OrderYield] = ()
-    # What its units that are good, or can still be, take by its bill of materials; where GetWorkOrder was asked for it.
+    # The standard material usage, according to the bill of materials, for the good units and the units still to be
+    # made. Returned only by GetWorkOrder with `with_standard` set.
     standard: Sequence[StandardMaterial] = ()
 
 
 @dataclass(frozen=True, kw_only=True)
 class OperationProgress:
-    """How far an operation of a work order is."""
+    """The progress of one operation of a work order."""
 
     work_centre: str = ""
-    # Units that went through, on to the next operation.
+    # The units that passed the operation and moved on to the next one.
     good: Exact = Exact()
-    # Units that were spoilt there.
+    # The units scrapped at the operation.
     scrap: Exact = Exact()
-    # Units that reached it and are not reported yet.
+    # The units that have reached the operation but have not been reported yet.
     waiting: Exact = Exact()
 
 
 @dataclass(frozen=True, kw_only=True)
 class WorkInProgress:
-    """What is being made of a product."""
+    """The work in progress for one product."""
 
     product_id: int = 0
-    # Units that orders in progress still make.
+    # The units that work orders in progress have still to make.
     quantity: Exact = Exact()
-    # What the materials of these orders cost so far, in the product's currency.
+    # The material cost of these work orders so far, in the product's currency.
     cost: Exact = Exact()
     currency_asset_id: int = 0
     work_order_count: int = 0
@@ -3639,9 +3801,9 @@ class WorkInProgress:
 class ExplodeBomResponse:
     """Explode bom response."""
 
-    # The product first, then all that goes into it, by level; optional lines are left out.
+    # The product, followed by all its components, level by level. Optional lines are excluded.
     needs: Sequence[GrossNeed] = ()
-    # What is bought, at standard cost, in the product's currency, rounded up.
+    # The standard cost of the purchased materials, in the product's currency, rounded up.
     cost: Exact = Exact()
     currency_asset_id: int = 0
     position: Position | None = None
@@ -3649,13 +3811,13 @@ class ExplodeBomResponse:
 
 @dataclass(frozen=True, kw_only=True)
 class GrossNeed:
-    """What is needed of an item, over all that it goes into."""
+    """The gross requirement for an item, summed over all items that use it."""
 
     asset_id: int = 0
     quantity: Exact = Exact()
-    # Whether it has no bill of materials.
+    # True if the item has no bill of materials.
     leaf: bool = False
-    # What it costs at standard cost, of a leaf alone, rounded up.
+    # The standard cost of the quantity, rounded up. Set only for leaves.
     cost: Exact = Exact()
 
 
@@ -3663,8 +3825,8 @@ class GrossNeed:
 class RollUpCostResponse:
     """Roll up cost response."""
 
-    # The product first, then by level all that the versions in effect that day require: no optional line, and no by-
-    # product, since the product bears all of the cost.
+    # The product, followed by its components, level by level. Optional lines are excluded. So are by-products, because
+    # the product bears the entire cost.
     costs: Sequence[RolledUpCost] = ()
     currency_asset_id: int = 0
     position: Position | None = None
@@ -3672,43 +3834,44 @@ class RollUpCostResponse:
 
 @dataclass(frozen=True, kw_only=True)
 class RolledUpCost:
-    """What one whole unit of an item costs, in its currency, each rounded up."""
+    """The cost of one whole unit of an item, in its currency. Each value is rounded up."""
 
     asset_id: int = 0
-    # How many levels of bills of materials lie between it and the product.
+    # The number of bill of materials levels between the item and the product.
     level: int = 0
-    # The lot that set-up is spread over; of what is bought, what the price is for.
+    # The lot size over which setup is spread. For a bought item, the quantity that the price refers to.
     lot: Exact = Exact()
-    # What goes in; of what is bought, its standard cost.
+    # The material cost. For a bought item, its standard cost.
     materials: Exact = Exact()
-    # What is done.
+    # The cost of the operations.
     operations: Exact = Exact()
-    # Both, rounded up once.
+    # The total of materials and operations, rounded up once.
     total: Exact = Exact()
 
 
 @dataclass(frozen=True, kw_only=True)
 class KeptStock:
-    """A stock policy, and how its stock stands."""
+    """A stock policy and the current stock that it applies to."""
 
     item_id: int = 0
-    # 0 for the plant as a whole.
+    # The location that the policy applies to; 0 for the whole plant.
     location_id: int = 0
     policy: StockPolicy | None = None
     available: Exact = Exact()
     on_order: Exact = Exact()
-    # Nothing until the reorder point is reached or the safety stock is touched; then what fills up to the maximum, and
-    # without one the least that ends this.
+    # The quantity to replenish. It is 0 until the stock reaches the reorder point or falls below the safety stock. It
+    # is then the quantity that fills up to the maximum or, without a maximum, the smallest quantity that ends that
+    # condition.
     to_replenish: Exact = Exact()
 
 
 @dataclass(frozen=True, kw_only=True)
 class StandardMaterial:
-    """What a work order should take of a component."""
+    """A work order's standard usage of one component."""
 
     component_id: int = 0
     quantity: Exact = Exact()
-    # At today's standard cost, in the product's currency, rounded up.
+    # The cost at the current standard cost, in the product's currency, rounded up.
     cost: Exact = Exact()
 
 
@@ -3716,40 +3879,41 @@ class StandardMaterial:
 class TraceLotResponse:
     """Trace lot response."""
 
-    # The lot that was asked for, and those that are found from it, each once, nearest first.
+    # The requested lot and the lots reached from it, nearest first. Each lot appears once.
     lots: Sequence[TracedLot] = ()
-    # Whether there are more than one answer shows.
+    # True if there are more lots than fit in one response.
     truncated: bool = False
     position: Position | None = None
 
 
 @dataclass(frozen=True, kw_only=True)
 class TracedLot:
-    """A lot on the way of a trace."""
+    """A lot reached by a trace."""
 
     asset_id: int = 0
     lot: str = ""
-    # How many work orders lie between it and the lot that was asked for.
+    # The number of work orders between this lot and the requested lot.
     depth: int = 0
-    # The work order by which it was found: it yielded the one and consumed the other. 0 of the first.
+    # The work order that links this lot to an earlier lot in the trace, by consuming one and producing the other. 0 for
+    # the requested lot.
     by_work_order_id: int = 0
-    # Its movements, oldest first.
+    # The lot's movements, oldest first.
     moves: Sequence[TracedMove] = ()
 
 
 @dataclass(frozen=True, kw_only=True)
 class TracedMove:
-    """Units of a lot went from one account to another."""
+    """A movement of units of a lot between two accounts."""
 
     sequence: int = 0
-    # Nanoseconds since the Unix epoch.
+    # The time of the movement, in nanoseconds since the Unix epoch.
     time: int = 0
     from_account_id: int = 0
     to_account_id: int = 0
     quantity: Exact = Exact()
-    # The lot that the receiver counts it to, when it keeps as many lots apart as it may.
+    # The lot into which the units were merged, if the receiving balance already has the maximum number of lots.
     counted_to: str = ""
-    # A receipt, an issue, a count and the like.
+    # A stock movement, such as a receipt, an issue or a count.
     stock_move: StockMoveKind | None = None
     work_order_id: int | None = None
     trade_id: int | None = None
@@ -3758,49 +3922,50 @@ class TracedMove:
 
 @dataclass(frozen=True, kw_only=True)
 class OpenPlan:
-    """A plan that is not closed, and what of it is still under way."""
+    """An open plan and the number of its open orders."""
 
     plan: ProductionPlan | None = None
-    # Its demand, by number.
+    # The plan's demand lines, ordered by `line_id`.
     lines: Sequence[DemandLine] = ()
-    # Whether it has more lines than the answer shows.
+    # True if the plan has more lines than the response includes.
     lines_truncated: bool = False
-    # Its work orders that have not ended, in whatever state.
+    # The number of the plan's work orders that are neither closed nor cancelled.
     work_order_count: int = 0
-    # Its planned purchases of which something is still to come.
+    # The number of the plan's open purchases.
     purchase_count: int = 0
 
 
 @dataclass(frozen=True, kw_only=True)
 class GetProductionStateResponse:
-    """
-    Of every list at most 1,000, of the lines of all plans together as many; its `_truncated` says whether there are
-    more.
+    """A snapshot of a plant's production.
+
+    Each list is limited to 1,000 entries, as are the lines of all plans together. The corresponding `_truncated` field
+    is true if entries were omitted.
     """
 
     plant: Plant | None = None
     planned_count: int = 0
     released_count: int = 0
     in_progress_count: int = 0
-    # Completed, and not closed yet.
+    # The number of work orders that are completed but not yet closed.
     completed_count: int = 0
     held_count: int = 0
-    # Orders that have not ended, oldest first.
+    # The work orders that are neither closed nor cancelled, oldest first.
     work_orders: Sequence[WorkOrderDetail] = ()
     work_orders_truncated: bool = False
-    # What released orders still lack; one that is completed lacks nothing.
+    # The material shortages of released work orders. Completed work orders have no shortages.
     shortages: Sequence[MaterialShortage] = ()
     shortages_truncated: bool = False
     work_in_progress: Sequence[WorkInProgress] = ()
     work_in_progress_truncated: bool = False
-    # Items that the plant has or makes.
+    # The stock of the items that the plant holds or makes.
     stock: Sequence[StockLevel] = ()
     stock_truncated: bool = False
     position: Position | None = None
-    # Plans that are not closed, oldest first.
+    # The open plans, oldest first.
     plans: Sequence[OpenPlan] = ()
     plans_truncated: bool = False
-    # Planned purchases of which something is still to come, oldest first.
+    # The open purchases, oldest first.
     purchases: Sequence[Purchase] = ()
     purchases_truncated: bool = False
 

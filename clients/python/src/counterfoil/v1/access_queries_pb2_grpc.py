@@ -6,7 +6,8 @@ from counterfoil.v1 import access_queries_pb2 as counterfoil_dot_v1_dot_access__
 
 
 class AccessServiceStub(object):
-    """Missing associated documentation comment in .proto file."""
+    """Reads principals, their permissions and the audit trail.
+    """
 
     def __init__(self, channel):
         """Constructor.
@@ -32,26 +33,27 @@ class AccessServiceStub(object):
 
 
 class AccessServiceServicer(object):
-    """Missing associated documentation comment in .proto file."""
+    """Reads principals, their permissions and the audit trail.
+    """
 
     def GetCaller(self, request, context):
-        """Who the node takes the caller for, and what that one may do.
+        """Returns the principal that the caller is authenticated as, and its permissions.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def ListPrincipals(self, request, context):
-        """Every principal, page by page. For administrators.
+        """Lists all principals. Requires the administrator role.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def ListAuditTrail(self, request, context):
-        """The audit trail, page by page: every change of rights and of reference data that somebody known has made, every command
-        that was refused for want of a right, and what nodes have told (AddAuditEntry). Reading it is told, too. For whoever may
-        read everything.
+        """Lists the audit trail: every change to permissions or reference data by an authenticated principal, every command
+        rejected for a missing permission, and the entries that nodes added with AddAuditEntry. Reading the audit trail is
+        itself audited. Requires read access to everything.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
@@ -83,7 +85,8 @@ def add_AccessServiceServicer_to_server(servicer, server):
 
  # This class is part of an EXPERIMENTAL API.
 class AccessService(object):
-    """Missing associated documentation comment in .proto file."""
+    """Reads principals, their permissions and the audit trail.
+    """
 
     @staticmethod
     def GetCaller(request,

@@ -6,7 +6,7 @@ from counterfoil.v1 import backup_pb2 as counterfoil_dot_v1_dot_backup__pb2
 
 
 class BackupServiceStub(object):
-    """Backups of the cluster. Any node answers that has a backup target in its configuration.
+    """Manages backups of the cluster. Available on every node that has a backup target configured.
     """
 
     def __init__(self, channel):
@@ -38,32 +38,32 @@ class BackupServiceStub(object):
 
 
 class BackupServiceServicer(object):
-    """Backups of the cluster. Any node answers that has a backup target in its configuration.
+    """Manages backups of the cluster. Available on every node that has a backup target configured.
     """
 
     def RunBackup(self, request, context):
-        """Begins a backup, on a follower if there is one that can, and does not wait for it.
+        """Starts a backup, on a follower if possible, and returns without waiting for it to finish.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def ListBackups(self, request, context):
-        """The complete backups in the target, oldest first.
+        """Lists the completed backups in the target, oldest first.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def CheckBackup(self, request, context):
-        """Begins a check of a backup, and does not wait for it.
+        """Starts verifying a backup, and returns without waiting for the result.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def GetBackupStatus(self, request, context):
-        """How the backups are doing.
+        """Returns the health and progress of backups.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
@@ -100,7 +100,7 @@ def add_BackupServiceServicer_to_server(servicer, server):
 
  # This class is part of an EXPERIMENTAL API.
 class BackupService(object):
-    """Backups of the cluster. Any node answers that has a backup target in its configuration.
+    """Manages backups of the cluster. Available on every node that has a backup target configured.
     """
 
     @staticmethod

@@ -6,7 +6,8 @@ from counterfoil.v1 import cluster_pb2 as counterfoil_dot_v1_dot_cluster__pb2
 
 
 class ClusterServiceStub(object):
-    """Missing associated documentation comment in .proto file."""
+    """Reports the cluster's status and manages its leadership and membership.
+    """
 
     def __init__(self, channel):
         """Constructor.
@@ -62,67 +63,69 @@ class ClusterServiceStub(object):
 
 
 class ClusterServiceServicer(object):
-    """Missing associated documentation comment in .proto file."""
+    """Reports the cluster's status and manages its leadership and membership.
+    """
 
     def GetStatus(self, request, context):
-        """How the answering node sees the cluster.
+        """Returns the cluster's status as seen by the responding node.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def TransferLeadership(self, request, context):
-        """Moves leadership to another voter.
+        """Transfers leadership to another voter.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def AddMember(self, request, context):
-        """Adds a node that follows without a vote. It runs with an empty data folder, and answers.
+        """Adds a node as a learner (a non-voting member). The node must be running with an empty data directory and be
+        reachable.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def PromoteMember(self, request, context):
-        """Gives a member a vote, when it has nearly all of the log.
+        """Promotes a learner to a voter. The learner must have nearly caught up with the log.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def RemoveMember(self, request, context):
-        """Removes a member. Its id is never used again.
+        """Removes a member. Its node id can never be reused.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def ReplaceMember(self, request, context):
-        """Gives the vote of one member to another, and removes the one, in one change.
+        """Promotes a learner and removes a voter in a single membership change.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def SetMemberAddress(self, request, context):
-        """Changes where a member is reached. It answers there already.
+        """Changes a member's endpoints. The member must already be reachable at the new address.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def UpgradeCluster(self, request, context):
-        """Raises the feature level to the newest that the leader knows, once every member knows it. There is no way back:
-        versions that do not know the level can no longer be members.
+        """Raises the feature level to the newest level that the leader supports, provided that every member supports it. This
+        is irreversible: versions that do not support the level can no longer be members.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def SetLogFilter(self, request, context):
-        """Changes which log lines the answering node writes, until it ends.
+        """Changes the log filter of the responding node. The change lasts until the node exits.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
@@ -184,7 +187,8 @@ def add_ClusterServiceServicer_to_server(servicer, server):
 
  # This class is part of an EXPERIMENTAL API.
 class ClusterService(object):
-    """Missing associated documentation comment in .proto file."""
+    """Reports the cluster's status and manages its leadership and membership.
+    """
 
     @staticmethod
     def GetStatus(request,

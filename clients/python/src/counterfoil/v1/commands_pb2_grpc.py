@@ -6,7 +6,9 @@ from counterfoil.v1 import commands_pb2 as counterfoil_dot_v1_dot_commands__pb2
 
 
 class CommandServiceStub(object):
-    """Missing associated documentation comment in .proto file."""
+    """Applies commands to the ledger. Each command takes effect exactly once, so after a lost response or a retryable error
+    it is safe to retry with the same command ids.
+    """
 
     def __init__(self, channel):
         """Constructor.
@@ -32,24 +34,27 @@ class CommandServiceStub(object):
 
 
 class CommandServiceServicer(object):
-    """Missing associated documentation comment in .proto file."""
+    """Applies commands to the ledger. Each command takes effect exactly once, so after a lost response or a retryable error
+    it is safe to retry with the same command ids.
+    """
 
     def Execute(self, request, context):
-        """Carries out one command.
+        """Executes one command.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def Submit(self, request, context):
-        """Carries out up to 8,190 commands, in order, and answers each.
+        """Executes up to 8,190 commands in order and returns one result for each.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def Session(self, request_iterator, context):
-        """The fast way: requests are answered in their order, without waiting for one another.
+        """Opens a pipelined session, the fastest way to submit commands. The client can send requests without waiting for
+        responses, which arrive in request order.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
@@ -81,7 +86,9 @@ def add_CommandServiceServicer_to_server(servicer, server):
 
  # This class is part of an EXPERIMENTAL API.
 class CommandService(object):
-    """Missing associated documentation comment in .proto file."""
+    """Applies commands to the ledger. Each command takes effect exactly once, so after a lost response or a retryable error
+    it is safe to retry with the same command ids.
+    """
 
     @staticmethod
     def Execute(request,

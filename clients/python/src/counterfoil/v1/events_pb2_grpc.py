@@ -6,7 +6,8 @@ from counterfoil.v1 import events_pb2 as counterfoil_dot_v1_dot_events__pb2
 
 
 class EventServiceStub(object):
-    """Missing associated documentation comment in .proto file."""
+    """Streams the ledger's event history.
+    """
 
     def __init__(self, channel):
         """Constructor.
@@ -22,11 +23,13 @@ class EventServiceStub(object):
 
 
 class EventServiceServicer(object):
-    """Missing associated documentation comment in .proto file."""
+    """Streams the ledger's event history.
+    """
 
     def Watch(self, request, context):
-        """Every record from a sequence on, then live, from any node. This is the change-data feed and the
-        audit log. A reader that is too slow is ended with RESOURCE_EXHAUSTED and resumes where it was.
+        """Streams all records from a given sequence, then follows new records live. Any node can serve the stream, which acts
+        as the change data feed and audit log. If the client reads too slowly, the stream ends with RESOURCE_EXHAUSTED and
+        the client can resume where it stopped.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
@@ -48,7 +51,8 @@ def add_EventServiceServicer_to_server(servicer, server):
 
  # This class is part of an EXPERIMENTAL API.
 class EventService(object):
-    """Missing associated documentation comment in .proto file."""
+    """Streams the ledger's event history.
+    """
 
     @staticmethod
     def Watch(request,

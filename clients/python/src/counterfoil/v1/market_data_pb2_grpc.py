@@ -6,7 +6,8 @@ from counterfoil.v1 import market_data_pb2 as counterfoil_dot_v1_dot_market__dat
 
 
 class MarketDataServiceStub(object):
-    """Missing associated documentation comment in .proto file."""
+    """Provides order books, trades, daily statistics and candles, as snapshots and as streams.
+    """
 
     def __init__(self, channel):
         """Constructor.
@@ -62,66 +63,67 @@ class MarketDataServiceStub(object):
 
 
 class MarketDataServiceServicer(object):
-    """Missing associated documentation comment in .proto file."""
+    """Provides order books, trades, daily statistics and candles, as snapshots and as streams.
+    """
 
     def GetBook(self, request, context):
-        """The book by price: the first `depth` levels of each side.
+        """Returns the order book aggregated by price: the best `depth` levels of each side.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def GetOrderBook(self, request, context):
-        """The book by order, in priority order.
+        """Returns the individual orders in the book, in priority order.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def StreamBook(self, request, context):
-        """The book by price, then every change of a level.
+        """Streams a snapshot of the book aggregated by price, followed by every change to a level.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def StreamOrderBook(self, request, context):
-        """The book by order, then every change of an order.
+        """Streams a snapshot of the individual orders in the book, followed by every change to an order.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def StreamTrades(self, request, context):
-        """Trades of a market as they happen.
+        """Streams a market's trades as they occur.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def GetStatistics(self, request, context):
-        """What a market's trades of the day came to, and its best prices.
+        """Returns a market's trading statistics for the current day and its best prices.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def StreamStatistics(self, request, context):
-        """The same, then again when something has changed, at most four times a second.
+        """Streams a market's statistics: the current values, then an update after each change, at most four times per second.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def ListCandles(self, request, context):
-        """What a market's trades came to, interval by interval.
+        """Lists a market's candles (open, high, low, close and volume per interval).
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def StreamCandles(self, request, context):
-        """Candles from a time on, then each that has changed, at most four times a second.
+        """Streams the candles from a given time, then each candle that changes, at most four times per second.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
@@ -183,7 +185,8 @@ def add_MarketDataServiceServicer_to_server(servicer, server):
 
  # This class is part of an EXPERIMENTAL API.
 class MarketDataService(object):
-    """Missing associated documentation comment in .proto file."""
+    """Provides order books, trades, daily statistics and candles, as snapshots and as streams.
+    """
 
     @staticmethod
     def GetBook(request,

@@ -9,7 +9,9 @@ from counterfoil.v1 import value_queries_pb2 as counterfoil_dot_v1_dot_value__qu
 
 
 class ProductionServiceStub(object):
-    """Missing associated documentation comment in .proto file."""
+    """Reads plants, items, bills of materials, stock, work orders and plans, and calculates material requirements.
+    Quantities are in the asset's smallest unit. Days are counted from 1970-01-01.
+    """
 
     def __init__(self, channel):
         """Constructor.
@@ -150,181 +152,189 @@ class ProductionServiceStub(object):
 
 
 class ProductionServiceServicer(object):
-    """Missing associated documentation comment in .proto file."""
+    """Reads plants, items, bills of materials, stock, work orders and plans, and calculates material requirements.
+    Quantities are in the asset's smallest unit. Days are counted from 1970-01-01.
+    """
 
     def GetPlant(self, request, context):
-        """Missing associated documentation comment in .proto file."""
+        """Returns a plant with its calendar and work centres.
+        """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def ListPlants(self, request, context):
-        """Missing associated documentation comment in .proto file."""
+        """Lists the plants.
+        """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def GetItem(self, request, context):
-        """Missing associated documentation comment in .proto file."""
+        """Returns an item.
+        """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def ListItems(self, request, context):
-        """Missing associated documentation comment in .proto file."""
+        """Lists the items.
+        """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def GetBom(self, request, context):
-        """A version of a bill of materials, or the one in effect on a day.
+        """Returns a bill of materials, either a specific version or the version in effect on a day.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def ListBoms(self, request, context):
-        """Every version of a product's bill of materials.
+        """Lists all versions of a product's bill of materials.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def ListWhereUsed(self, request, context):
-        """The lines of all bills of materials that need an item.
+        """Lists the bill of materials lines that use an item as a component.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def ExplodeBom(self, request, context):
-        """All that goes into a quantity of a product, whatever is in stock, and what it costs.
+        """Returns the gross requirements and the cost for a quantity of a product, through all levels and ignoring stock.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def RollUpCost(self, request, context):
-        """What a product costs by what is bought for it and what is done, rolled up level by level.
+        """Returns a product's cost, rolled up level by level from purchased materials and operations.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def ListStock(self, request, context):
-        """What a plant has of each item, in all and by location.
+        """Lists a plant's stock of each item, in total and by location.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def ListReorder(self, request, context):
-        """The items of which a plant has, available and on order, no more than their reorder point.
+        """Lists the items whose available plus on-order quantity in a plant is at or below the reorder point.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def ListStockPolicies(self, request, context):
-        """What a plant and its locations keep of items, and how much more that takes now.
+        """Lists the stock policies of a plant and its locations, with the quantities that currently need replenishing.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def ListLots(self, request, context):
-        """The lots of an item at a location, oldest first, or wherever a lot's units are.
+        """Lists an account's lots of an item, oldest first, or the accounts that hold a given lot.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def GetWorkOrder(self, request, context):
-        """A work order, open or ended, with what it requires and how far its operations are.
+        """Returns an open or ended work order, with its material requirements and the progress of its operations.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def ListWorkOrders(self, request, context):
-        """A plant's work orders that have not ended, or all that there ever were.
+        """Lists a plant's open work orders, and optionally its ended ones.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def TraceLot(self, request, context):
-        """Where the units of a lot came from and what became of them, through work orders, transfers and trades.
+        """Traces a lot forward or backward through work orders, transfers and trades.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def GetRecall(self, request, context):
-        """Where the units of a lot are, and those of all that was made of it: in stock, thrown away, or with whom.
+        """Returns the whereabouts of a lot and of everything made from it: in stock, scrapped or delivered.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def ListExpiringLots(self, request, context):
-        """The lots of a plant that expire soon, have expired, or are in quarantine.
+        """Lists a plant's lots that expire soon, have expired or are in quarantine.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def ListStockValue(self, request, context):
-        """What a plant's stock is worth, at standard or at moving average cost, and why that changed.
+        """Lists the value of a plant's stock at standard or moving average cost, with the changes by cause.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def GetProductionState(self, request, context):
-        """Plans, orders, planned purchases, shortages, work in progress and stock of a plant, at one sequence.
+        """Returns a consistent snapshot of a plant's plans, work orders, planned purchases, shortages, work in progress and
+        stock.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def GetPlan(self, request, context):
-        """A production plan that is not closed, with all its lines.
+        """Returns an open production plan with all its lines.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def ListPlans(self, request, context):
-        """The production plans that are not closed.
+        """Lists the open production plans.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def GetPurchase(self, request, context):
-        """A planned purchase of which something is still to come.
+        """Returns an open purchase.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def ListPurchases(self, request, context):
-        """The planned purchases of which something is still to come.
+        """Lists the open purchases.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def GetPromise(self, request, context):
-        """What can be promised of an item, and from when on.
+        """Returns the available-to-promise quantities of an item over time.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def GetRequirements(self, request, context):
-        """What has to be made and bought for the plans of a plant, one of its drafts, or a what-if. Changes nothing.
+        """Calculates what must be made and bought (MRP) for a plant's firmed plans, optionally with a draft plan or what-if
+        demand. Does not change the ledger.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
@@ -471,7 +481,9 @@ def add_ProductionServiceServicer_to_server(servicer, server):
 
  # This class is part of an EXPERIMENTAL API.
 class ProductionService(object):
-    """Missing associated documentation comment in .proto file."""
+    """Reads plants, items, bills of materials, stock, work orders and plans, and calculates material requirements.
+    Quantities are in the asset's smallest unit. Days are counted from 1970-01-01.
+    """
 
     @staticmethod
     def GetPlant(request,

@@ -6,7 +6,9 @@ from counterfoil.v1 import queries_pb2 as counterfoil_dot_v1_dot_queries__pb2
 
 
 class QueryServiceStub(object):
-    """Missing associated documentation comment in .proto file."""
+    """Reads the ledger's current state and history. Lists are paginated, and an empty `next_page_token` marks the last
+    page. A page may be shorter than requested, or even empty, and still have a next page.
+    """
 
     def __init__(self, channel):
         """Constructor.
@@ -87,97 +89,104 @@ class QueryServiceStub(object):
 
 
 class QueryServiceServicer(object):
-    """Missing associated documentation comment in .proto file."""
+    """Reads the ledger's current state and history. Lists are paginated, and an empty `next_page_token` marks the last
+    page. A page may be shorter than requested, or even empty, and still have a next page.
+    """
 
     def GetAsset(self, request, context):
-        """Missing associated documentation comment in .proto file."""
+        """Returns an asset by id or code.
+        """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def ListAssets(self, request, context):
-        """Missing associated documentation comment in .proto file."""
+        """Lists the assets.
+        """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def GetMarket(self, request, context):
-        """Missing associated documentation comment in .proto file."""
+        """Returns a market by id or symbol.
+        """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def ListMarkets(self, request, context):
-        """Missing associated documentation comment in .proto file."""
+        """Lists the markets.
+        """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def GetAccount(self, request, context):
-        """An account, its balances, and what holds its reservations, at one sequence.
+        """Returns a consistent snapshot of an account, its balances and its reservations.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def ListAccounts(self, request, context):
-        """Missing associated documentation comment in .proto file."""
+        """Lists the accounts.
+        """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def ListBalances(self, request, context):
-        """Balances of one account, now or as they were after a past sequence.
+        """Lists an account's balances, either current or as of a past sequence or time.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def GetOrder(self, request, context):
-        """An order, open or ended, with its fills.
+        """Returns an open or ended order with its fills.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def ListOrders(self, request, context):
-        """Orders of an account or of a market: open ones, or all of an account that ever were. Of a market with
-        more than 20,000 open orders they are listed for one account alone; StreamOrderBook gives them all.
+        """Lists the open orders of an account or a market, or the full order history of an account. If a market has more than
+        20,000 open orders, an account must be specified; use StreamOrderBook to get all of them.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def ListTrades(self, request, context):
-        """Trades of a market or of an account.
+        """Lists the trades of a market or an account.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def ListPostings(self, request, context):
-        """Postings of an account, in one asset or in all.
+        """Lists an account's postings, for one asset or for all assets.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def GetTransfer(self, request, context):
-        """A transfer, pending or ended.
+        """Returns a transfer in any state.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def ListTransfers(self, request, context):
-        """An account's transfers, given and received.
+        """Lists an account's incoming and outgoing transfers.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def GetCommandResult(self, request, context):
-        """The answer that a command got, by its idempotency key.
+        """Returns the result of a command by its idempotency key.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
@@ -264,7 +273,9 @@ def add_QueryServiceServicer_to_server(servicer, server):
 
  # This class is part of an EXPERIMENTAL API.
 class QueryService(object):
-    """Missing associated documentation comment in .proto file."""
+    """Reads the ledger's current state and history. Lists are paginated, and an empty `next_page_token` marks the last
+    page. A page may be shorter than requested, or even empty, and still have a next page.
+    """
 
     @staticmethod
     def GetAsset(request,
