@@ -66,7 +66,7 @@ pub struct Target {
     /// Directory or URL of the backups, as in `backup.target`
     #[arg(long, value_name = "TARGET")]
     pub from: String,
-    /// Option for the target, as in `backup.options`
+    /// Object store setting, such as region=eu-central-1, as in `backup.options` (repeatable)
     #[arg(long = "option", value_name = "NAME=VALUE")]
     pub options: Vec<String>,
     /// File with the key that the backups are encrypted with

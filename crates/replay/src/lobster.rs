@@ -102,8 +102,8 @@ pub enum LobsterError {
     /// The file could not be read.
     #[error("{0}")]
     Io(#[from] std::io::Error),
-    /// The file is not a valid zip archive.
-    #[error("not a zip file: {0}")]
+    /// The zip archive cannot be read.
+    #[error("failed to read the zip archive: {0}")]
     Zip(#[from] zip::result::ZipError),
     /// One of the CSV files is missing from the archive.
     #[error("the zip holds no file with {0:?} in its name")]

@@ -160,7 +160,7 @@ pub enum StoreError {
         /// The time without progress, in seconds.
         seconds: u64,
     },
-    /// A committed log entry cannot be applied, so the log is not the one that produced this state.
+    /// A committed log entry does not follow the last applied entry, or cannot be decoded.
     #[error("log entry {position} cannot be applied: {reason}")]
     BadEntry {
         /// The entry's position.
