@@ -36,6 +36,7 @@ use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::Duration;
 
+use futures::future::BoxFuture;
 use tokio::net::TcpListener;
 use tokio::sync::mpsc;
 
@@ -97,9 +98,12 @@ impl Node {
     /// # Errors
     /// Returns an error if an address is in use, the directory belongs to another node, or its contents are corrupt and
     /// cannot be repaired.
-    pub async fn start(config: Config) -> Result<Self, NodeError> {
-        let links = Links::configured(&config)?;
-        Self::start_on::<TcpListener>(config, Disk::real(), links).await
+    pub fn start(config: Config) -> BoxFuture<'static, Result<Self, NodeError>> {
+        // Boxed so that the servers are compiled once, in this crate, instead of in every caller.
+        Box::pin(async move {
+            let links = Links::configured(&config)?;
+            Self::start_on::<TcpListener>(config, Disk::real(), links).await
+        })
     }
 
     /// Like [`Self::start`], with a disk and a network supplied by the caller.

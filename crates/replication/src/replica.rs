@@ -129,7 +129,13 @@ impl Replica {
     ///
     /// # Errors
     /// Returns a fault if the data on disk is unreadable or inconsistent.
-    pub async fn open(peers: Peers, log: Log, apply: ApplyHandle, repair: Repair) -> Result<Self, Fault> {
+    pub fn open(peers: Peers, log: Log, apply: ApplyHandle, repair: Repair) -> BoxFuture<'static, Result<Self, Fault>> {
+        // An `async fn` is compiled in the crate that polls it. Boxing it here compiles openraft once, in this crate,
+        // which is optimised even in debug builds.
+        Self::start_raft(peers, log, apply, repair).boxed()
+    }
+
+    async fn start_raft(peers: Peers, log: Log, apply: ApplyHandle, repair: Repair) -> Result<Self, Fault> {
         let stopped = |error: &dyn std::fmt::Display| Fault::Raft(error.to_string());
         let mut config = peers.config().to_raft().map_err(|error| stopped(&error))?;
         config.enable_elect = !repair.is_in_progress();
