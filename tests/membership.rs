@@ -33,6 +33,7 @@ async fn a_node_that_lost_its_disk_is_refused_under_its_old_id() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow: .ci/nightly runs it"]
 async fn node_with_a_rolled_back_disk_stops_and_the_leader_continues() {
     let (mut cluster, channels) = cluster_of(3, "").await;
     let writers = Writers::start(&cluster.endpoints(), 4, 1);

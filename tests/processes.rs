@@ -135,6 +135,7 @@ async fn session_survives_being_idle_for_longer_than_its_deadline() {
 
 /// Idle client connections must not use up the file descriptors that the log and the state store need.
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow: .ci/nightly runs it"]
 async fn idle_connections_do_not_exhaust_file_descriptors() {
     const FILES: usize = 200;
     let (mut cluster, channels) = cluster_of(1, SMALL).await;

@@ -12,6 +12,7 @@ use crate::support::traffic::{
 
 /// Kills the backup worker repeatedly during backups. No incomplete backup may be listed.
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow: .ci/nightly runs it"]
 async fn killed_worker_leaves_no_partial_backup_and_loses_no_complete_one() {
     let dir = tempfile::tempdir().unwrap();
     let (mut cluster, _) = cluster_of(3, &(settings(dir.path()) + "mib_per_second = 1\n")).await;
@@ -80,6 +81,7 @@ async fn every_node_reports_a_failed_backup() {
 
 /// A restore that is killed at any point resumes where it stopped, and no node starts from the partial result.
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow: .ci/nightly runs it"]
 async fn killed_restore_resumes_with_the_same_result() {
     let dir = tempfile::tempdir().unwrap();
     let (cluster, channels) = cluster_of(1, &settings(dir.path())).await;
@@ -220,6 +222,7 @@ fn corrupt_object(target: &Path, name: &str, harm: &str, other: &str) {
 /// Corrupts every object of a backup chain in every way. `verify` and `restore` must name the object and restore
 /// nothing.
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow: .ci/nightly runs it"]
 async fn every_corrupt_object_of_a_chain_is_named() {
     let dir = tempfile::tempdir().unwrap();
     let (cluster, channels) = cluster_of(1, &settings(dir.path())).await;

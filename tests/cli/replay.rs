@@ -198,6 +198,7 @@ fn audit_detects_falsified_events() {
 }
 
 #[test]
+#[ignore = "slow: .ci/nightly runs it"]
 fn a_day_with_random_orders_keeps_every_invariant_while_three_leaders_are_killed() {
     const EVENTS: u64 = 6_000;
     let dir = tempfile::tempdir().expect("a temporary directory");

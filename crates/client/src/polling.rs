@@ -2,8 +2,9 @@
 //! directly, because only the node itself knows its status.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
+use counterfoil_machine::Instant;
 use futures::future::join_all;
 
 use crate::{Client, api};

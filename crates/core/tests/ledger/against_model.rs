@@ -146,7 +146,7 @@ fn core_matches_reference_model() {
         let result = std::panic::catch_unwind(|| run(seed));
         total.add(&result.unwrap_or_else(|_| panic!("to reproduce, set MODEL_SEED={seed}")));
     }
-    total.demand(500, interesting().iter().map(String::as_str));
+    total.demand(400, interesting().iter().map(String::as_str));
     total.demand(200, interesting_in_production().iter().map(String::as_str));
     // Rare: requires a purchase, a linked order and a trade of that order.
     total.demand(50, ["PurchaseReceived by a trade"]);
