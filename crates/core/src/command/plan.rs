@@ -109,7 +109,7 @@ record! {
     /// The part of an order that is pegged to a demand line.
     #[derive(Copy)]
     pub struct DemandPeg {
-        /// The line's plan: either the plan being firmed or another plan that the same calculation covers.
+        /// The plan that contains the demand line: the plan being firmed, or another plan in the same calculation.
         pub plan: PlanId,
         /// The line.
         pub line: PlanLineId,

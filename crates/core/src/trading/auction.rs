@@ -37,7 +37,7 @@ pub struct Clearing {
 /// The open quantity at each price.
 type Levels = [(Price, u64)];
 
-/// Returns the result at each order price, lowest price first. The surplus falls as the price rises.
+/// Returns the result at each order price, lowest price first. The surplus never increases as the price rises.
 fn candidates(bids: &Levels, asks: &Levels) -> Vec<Clearing> {
     let prices: BTreeSet<Price> = bids.iter().chain(asks).map(|(price, _)| *price).collect();
     let mut demand: u64 = bids.iter().map(|(_, open)| open).sum();
