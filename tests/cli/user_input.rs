@@ -38,6 +38,8 @@ fn user_input_is_parsed_or_fails_with_a_clear_error() {
     replace_can_change_only_the_price(&dev);
     currency_without_a_scale_prints_a_warning(&dev);
     events_have_names_and_decimals(&dev);
+    an_unsupported_output_format_fails_before_the_command_is_sent(&dev);
+    a_token_is_revoked_under_either_subcommand_name(&dev);
     watch_ends_even_if_its_filter_matches_nothing(&dev);
     a_statement_shows_a_reversal_between_its_balances(&dev);
     long_lists_are_paginated(&dev, dir.path());
@@ -246,4 +248,23 @@ fn long_lists_are_paginated(dev: &Dev, dir: &Path) {
     let pages = [&first, &next].into_iter().flat_map(|page| page["balances"].as_array().expect("a page"));
     assert!(pages.eq(all["balances"].as_array().expect("a list").iter().take(6)));
     assert_eq!(prints(dev, &format!("balance list --account {location}")).matches("PART-").count(), PARTS);
+}
+
+fn an_unsupported_output_format_fails_before_the_command_is_sent(dev: &Dev) {
+    let balances = || ctl_json(dev, "balance list --account 1002")["balances"].clone();
+    let before = balances();
+    let error = ctl_error(dev, 2, "--output csv transfer create --debit 1001 --credit 1002 --asset USD --amount 1");
+    assert!(error.contains("only for lists"), "{error}");
+    assert_eq!(balances(), before);
+}
+
+fn a_token_is_revoked_under_either_subcommand_name(dev: &Dev) {
+    let tokens = || ctl_json(dev, "access list")["principals"][0]["tokens"].as_array().expect("a list").clone();
+    prints(dev, "access grant ann trader --account 1001");
+    for subcommand in ["revoke-token", "end-token"] {
+        prints(dev, "access token ann");
+        let id = tokens()[0]["token_id"].as_str().expect("an id").to_owned();
+        prints(dev, &format!("access {subcommand} {id}"));
+        assert!(tokens().is_empty(), "{subcommand}");
+    }
 }

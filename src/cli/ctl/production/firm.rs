@@ -39,6 +39,7 @@ pub struct Firm {
 }
 
 pub async fn run(context: &mut Context, firm: Firm) -> Result<(), CliError> {
+    context.require_non_spreadsheet()?;
     if let Some(id) = firm.key.id
         && let Some(result) = firming::earlier_result(&context.client, &firm.plan, id).await?
     {

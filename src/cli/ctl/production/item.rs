@@ -126,6 +126,7 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
             let Some(fine_cost) = fine_cost else {
                 return context.execute(define.key, api::command::Body::DefineItem(item)).await;
             };
+            context.require_non_spreadsheet()?;
             let id = define.key.id.unwrap_or_else(random_id);
             let result = items::define_with_fine_cost(&context.client, id, item, fine_cost).await?;
             context.report(&result, None).await
