@@ -184,8 +184,8 @@ fn node(node: &Node) -> [String; NODES.len()] {
 fn market(market: &Market) -> [String; MARKETS.len()] {
     // Outside continuous trading, the phase is more informative than the price change.
     let change = if market.phase.is_empty() { &market.change } else { &market.phase };
-    let Market { symbol, bid, query, last, low, high, volume, trades, .. } = market;
-    [symbol, bid, query, last, change, low, high, volume, trades].map(String::clone)
+    let Market { symbol, bid, ask, last, low, high, volume, trades, .. } = market;
+    [symbol, bid, ask, last, change, low, high, volume, trades].map(String::clone)
 }
 
 fn head(picture: &Picture, sheet: &mut Sheet) {

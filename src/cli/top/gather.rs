@@ -145,7 +145,7 @@ fn line(market: &names::Market, statistics: &api::MarketStatistics) -> Market {
         symbol: market.market.symbol.clone(),
         phase: if phase == "continuous" { String::new() } else { phase },
         bid: best(&statistics.best_bid),
-        query: best(&statistics.best_ask),
+        ask: best(&statistics.best_ask),
         last: price(statistics.last_price),
         change: if before > 0.0 { format!("{:+.2}%", (last / before - 1.0) * 100.0) } else { String::new() },
         volume: if day.trades == 0 { String::new() } else { market.quantity(day.quantity) },

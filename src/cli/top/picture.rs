@@ -62,7 +62,7 @@ pub struct Market {
     pub symbol: String,
     pub phase: String,
     pub bid: String,
-    pub query: String,
+    pub ask: String,
     pub last: String,
     /// The change from the previous close, in percent.
     pub change: String,

@@ -57,7 +57,7 @@ fn with_markets(picture: Picture, count: usize) -> Picture {
     let market = |number| Market {
         symbol: format!("M{number}/USD"),
         bid: "187.20".to_owned(),
-        query: "187.30".to_owned(),
+        ask: "187.30".to_owned(),
         last: "187.23".to_owned(),
         change: "+0.42%".to_owned(),
         volume: "12000".to_owned(),
