@@ -176,7 +176,8 @@ impl Drill<'_> {
             }
             Fault::RaiseLevel => {
                 let raised = self.client.upgrade_cluster(api::UpgradeClusterRequest {}).await?;
-                return Ok(raised.feature_level > raised.previous_feature_level);
+                // There is nothing to raise if the old binary already supports the newest level.
+                return Ok(raised.feature_level == counterfoil_core::rules::LEVEL_NEWEST);
             }
             _ => {}
         }
