@@ -6,7 +6,7 @@ use std::time::Duration;
 use clap::{Args, ValueEnum};
 
 use super::{CliError, profiles};
-use crate::client::{Client, ClientOptions, DEFAULT_ENDPOINTS};
+use crate::client::{Client, ClientOptions, ConnectionOptions, DEFAULT_ENDPOINTS};
 use crate::config::Config;
 use crate::machine;
 use crate::net::tls::{Credentials, TlsFiles, dial_tls, dial_uncertified};
@@ -51,6 +51,10 @@ pub struct Connection {
     #[arg(long, global = true, help_heading = CONNECTION, default_value_t = 15, value_name = "SECONDS",
           value_parser = clap::value_parser!(u64).range(1..=86_400))]
     pub timeout: u64,
+    /// Timeout for a TCP connection in milliseconds; a TLS handshake has twice this time in addition [default: 500]
+    #[arg(long, global = true, help_heading = CONNECTION, value_name = "MS",
+          value_parser = clap::value_parser!(u64).range(1..=60_000))]
+    pub connect_timeout_ms: Option<u64>,
 }
 
 impl Connection {
@@ -58,6 +62,11 @@ impl Connection {
     pub fn client(&self) -> Result<Client, CliError> {
         let options = ClientOptions { deadline: Duration::from_secs(self.timeout), ..ClientOptions::default() };
         self.client_of(&self.endpoints()?, options)
+    }
+
+    /// Returns the timeout for a TCP connection.
+    pub fn connect_timeout(&self) -> Duration {
+        self.connect_timeout_ms.map_or(ConnectionOptions::default().connect_timeout, Duration::from_millis)
     }
 
     /// Returns the endpoints to connect to.
@@ -78,7 +87,8 @@ impl Connection {
     /// Creates a client for the given endpoints.
     pub fn client_of<S: AsRef<str>>(&self, endpoints: &[S], options: ClientOptions) -> Result<Client, CliError> {
         let connection = self.with_profile()?;
-        let client = Client::over(connection.dial()?, endpoints, options)?;
+        let timeouts = ConnectionOptions { connect_timeout: self.connect_timeout(), ..ConnectionOptions::default() };
+        let client = Client::over_with(connection.dial()?, endpoints, options, timeouts)?;
         Ok(match &connection.token {
             Some(token) if !token.starts_with(TOKEN_PREFIX) => {
                 let reason = format!("invalid token: it must start with {TOKEN_PREFIX}");
@@ -107,6 +117,7 @@ impl Connection {
             token: own.token.or(profile.token),
             profile: None,
             timeout: own.timeout,
+            connect_timeout_ms: own.connect_timeout_ms,
         })
     }
 

@@ -37,6 +37,7 @@ mod commands;
 mod console;
 mod end_reasons;
 mod http;
+mod hung_node;
 mod input;
 mod monitoring;
 mod node;

@@ -1,27 +1,32 @@
-//! A cluster with high latency between its nodes, using the timing of `config/regions.toml`.
+//! High latency between nodes and to clients, up to the round trip that `config/regions.toml` tolerates.
 
 use std::net::SocketAddr;
 use std::path::Path;
 use std::time::Duration;
 
+use counterfoil::client::{Client, ClientError, ClientOptions, ConnectionOptions, api};
 use counterfoil::config::Config;
 use tokio::io::{AsyncRead, AsyncReadExt as _, AsyncWrite, AsyncWriteExt as _};
 use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::mpsc;
-use tokio::time::{Instant, sleep_until};
+use tokio::time::{Instant, sleep, sleep_until};
 
-use super::node::{TestCluster, account, free_address};
+use super::certificates::{TestPki, dial};
+use super::node::{TIMEOUT, TestCluster, account, free_address};
 
 /// The one-way delay between nodes. The round trip is far longer than the default timing tolerates.
 const DELAY: Duration = Duration::from_millis(60);
 
-/// Forwards bytes, each [`DELAY`] after it arrived.
-async fn delay(mut from: impl AsyncRead + Unpin, mut to: impl AsyncWrite + Unpin) {
+/// Half of the longest round trip that `config/regions.toml` tolerates.
+const DELAY_MAX: Duration = Duration::from_millis(150);
+
+/// Forwards bytes, each `one_way` after it arrived.
+async fn delay(mut from: impl AsyncRead + Unpin, mut to: impl AsyncWrite + Unpin, one_way: Duration) {
     let (sender, mut in_flight) = mpsc::channel::<(Instant, Vec<u8>)>(4_096);
     let receive = async move {
         let mut buffer = vec![0; 64 << 10];
         while let Ok(count @ 1..) = from.read(&mut buffer).await {
-            let arrives = Instant::now() + DELAY;
+            let arrives = Instant::now() + one_way;
             if sender.send((arrives, buffer[..count].to_vec())).await.is_err() {
                 break;
             }
@@ -41,13 +46,15 @@ async fn delay(mut from: impl AsyncRead + Unpin, mut to: impl AsyncWrite + Unpin
 }
 
 /// Listens at `at` and proxies each connection to `node` with a delay.
-async fn run_proxy(node: SocketAddr, at: SocketAddr) {
+async fn run_proxy(node: SocketAddr, at: SocketAddr, one_way: Duration) {
     let listener = TcpListener::bind(at).await.expect("a free port");
     while let Ok((near, _)) = listener.accept().await {
         tokio::spawn(async move {
+            // The round trip of the TCP handshake.
+            sleep(one_way * 2).await;
             let Ok(far) = TcpStream::connect(node).await else { return };
             let ((near_in, near_out), (far_in, far_out)) = (near.into_split(), far.into_split());
-            tokio::join!(delay(near_in, far_out), delay(far_in, near_out));
+            tokio::join!(delay(near_in, far_out, one_way), delay(far_in, near_out, one_way));
         });
     }
 }
@@ -63,7 +70,7 @@ async fn nodes_in_several_regions_keep_their_leader() {
     let cluster = TestCluster::start_with(3, |config| {
         // The proxy takes over the address that the peers know.
         let (known, own) = (config.node.raft_listen, free_address());
-        tokio::spawn(run_proxy(own, known));
+        tokio::spawn(run_proxy(own, known, DELAY));
         config.node.raft_listen = own;
         config.raft = timing.clone();
     });
@@ -75,5 +82,36 @@ async fn nodes_in_several_regions_keep_their_leader() {
         leader.accept(account(id, false)).await;
     }
     assert_eq!(leader.status().await.term, term, "there was no election");
+    cluster.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn clients_and_followers_reach_a_distant_node_over_tls() {
+    let pki = TestPki::new();
+    let administrator = dial(pki.client_named("client"));
+    let cluster = pki.with_access_control_and(2, |config| {
+        // Only the client ports are distant, so that the election is quick.
+        let (known, own) = (config.node.client_listen, free_address());
+        tokio::spawn(run_proxy(own, known, DELAY_MAX));
+        config.node.client_listen = own;
+    });
+    let cluster = cluster.await;
+    let follower = &cluster.nodes[1 - cluster.leader().await];
+
+    // The stub does not follow redirects, so only forwarding can succeed.
+    let (request, deadline) = (api::ExecuteRequest { command: Some(account(100, false)) }, Instant::now() + TIMEOUT);
+    while let Err(status) = follower.commands().execute(request.clone()).await {
+        assert!(Instant::now() < deadline, "the follower cannot forward: {status}");
+    }
+
+    let options = ClientOptions { deadline: TIMEOUT, ..ClientOptions::default() };
+    let client = Client::over(administrator.clone(), &[&follower.endpoint], options).expect("a client");
+    client.get_status(api::GetStatusRequest {}).await.expect("the default timeouts tolerate the round trip");
+
+    let options = ClientOptions { deadline: DELAY_MAX * 8, ..options };
+    let short = ConnectionOptions { connect_timeout: DELAY_MAX, ..ConnectionOptions::default() };
+    let client = Client::over_with(administrator, &[&follower.endpoint], options, short).expect("a client");
+    let late = client.get_status(api::GetStatusRequest {}).await;
+    assert!(matches!(late, Err(ClientError::Deadline { .. })), "a shorter timeout applies: {late:?}");
     cluster.stop().await;
 }

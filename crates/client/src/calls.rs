@@ -13,7 +13,7 @@ use crate::api::command_service_client::CommandServiceClient;
 use crate::api::market_data_service_client::MarketDataServiceClient;
 use crate::api::production_service_client::ProductionServiceClient;
 use crate::api::query_service_client::QueryServiceClient;
-use crate::connect::{ClientOptions, MESSAGE_BYTES_MAX, Nodes, retry};
+use crate::connect::{ClientOptions, ConnectionOptions, MESSAGE_BYTES_MAX, Nodes, retry, with_options};
 use crate::error::ClientError;
 use crate::feed::{Feed, Subscription};
 use crate::id::id_to_bytes;
@@ -93,7 +93,21 @@ impl Client {
     /// # Errors
     /// Returns [`ClientError::BadEndpoint`] if an endpoint is invalid or there are none.
     pub fn over<S: AsRef<str>>(dial: Dial, endpoints: &[S], options: ClientOptions) -> Result<Self, ClientError> {
-        Ok(Self { nodes: Arc::new(Nodes::new(endpoints, dial)?), options, metadata: RequestMetadata::default() })
+        Self::over_with(dial, endpoints, options, ConnectionOptions::default())
+    }
+
+    /// Like [`Self::over`], with the given connect and keepalive timeouts.
+    ///
+    /// # Errors
+    /// Returns [`ClientError::BadEndpoint`] if an endpoint is invalid or there are none.
+    pub fn over_with<S: AsRef<str>>(
+        dial: Dial,
+        endpoints: &[S],
+        options: ClientOptions,
+        connection: ConnectionOptions,
+    ) -> Result<Self, ClientError> {
+        let nodes = Nodes::new(endpoints, with_options(dial, connection))?;
+        Ok(Self { nodes: Arc::new(nodes), options, metadata: RequestMetadata::default() })
     }
 
     /// Returns a client that authenticates with a bearer token. Nodes accept tokens only over TLS.
@@ -154,6 +168,13 @@ impl Client {
                 return Ok(record.events);
             }
         }
+    }
+
+    /// Returns the sequence number that the next event will have.
+    pub(crate) async fn next_sequence(&self) -> Result<u64, ClientError> {
+        let page = Some(api::Page { size: 1, ..api::Page::default() });
+        let last = self.list_assets(api::ListAssetsRequest { page, consistency: None }).await?.position;
+        Ok(last.map_or(0, |last| last.sequence) + 1)
     }
 
     fn options_of(&self, call: &str) -> ClientOptions {

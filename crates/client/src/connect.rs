@@ -3,7 +3,7 @@
 use std::future::{Future, poll_fn};
 use std::pin::Pin;
 use std::sync::atomic::{AtomicU32, Ordering};
-use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::task::Poll;
 use std::time::Duration;
 
@@ -17,12 +17,6 @@ use counterfoil_net::Dial;
 /// The client endpoints of the cluster that `counterfoil dev` runs.
 pub const DEFAULT_ENDPOINTS: [&str; 3] = ["http://127.0.0.1:7401", "http://127.0.0.1:7402", "http://127.0.0.1:7403"];
 
-/// The timeout for establishing a connection.
-const CONNECT_TIMEOUT: Duration = Duration::from_millis(500);
-/// The interval between HTTP/2 keepalive pings.
-const KEEPALIVE_INTERVAL: Duration = Duration::from_secs(5);
-/// The timeout for a keepalive ping.
-const KEEPALIVE_TIMEOUT: Duration = Duration::from_secs(2);
 /// The delay after the first failed attempt. It doubles after each failure.
 const BACKOFF_FIRST: Duration = Duration::from_millis(10);
 /// The maximum delay between attempts, about the duration of an election.
@@ -46,6 +40,40 @@ impl Default for ClientOptions {
     fn default() -> Self {
         Self { deadline: Duration::from_secs(15), attempt: Duration::from_secs(3) }
     }
+}
+
+/// Timeouts for connections. The defaults tolerate a round trip of 300 ms, with or without TLS.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct ConnectionOptions {
+    /// The timeout for a TCP connection, after which the next node is tried. It must exceed the round trip. A TLS
+    /// handshake has twice this time in addition.
+    pub connect_timeout: Duration,
+    /// The time without data from a node after which a connection with an open call or stream sends a keepalive ping.
+    pub keepalive_interval: Duration,
+    /// The time to wait for the response to a ping. After it, calls and streams continue on another node.
+    pub keepalive_timeout: Duration,
+}
+
+impl Default for ConnectionOptions {
+    fn default() -> Self {
+        Self {
+            connect_timeout: Duration::from_millis(500),
+            keepalive_interval: Duration::from_secs(5),
+            keepalive_timeout: Duration::from_secs(2),
+        }
+    }
+}
+
+/// Returns a connector that applies `options` to every endpoint.
+pub(crate) fn with_options(dial: Dial, options: ConnectionOptions) -> Dial {
+    Arc::new(move |endpoint: Endpoint| {
+        dial(
+            endpoint
+                .connect_timeout(options.connect_timeout)
+                .http2_keep_alive_interval(options.keepalive_interval)
+                .keep_alive_timeout(options.keepalive_timeout),
+        )
+    })
 }
 
 /// The known nodes, and the one to try first.
@@ -159,12 +187,7 @@ fn node(endpoint: &str, dial: &Dial) -> Result<(String, Channel), ClientError> {
     if built.uri().port_u16().is_none_or(|port| port == 0) || !plain || built.uri().query().is_some() {
         return Err(bad());
     }
-    let built = built
-        .connect_timeout(CONNECT_TIMEOUT)
-        .http2_keep_alive_interval(KEEPALIVE_INTERVAL)
-        .keep_alive_timeout(KEEPALIVE_TIMEOUT)
-        .initial_stream_window_size(1 << 20)
-        .initial_connection_window_size(4 << 20);
+    let built = built.initial_stream_window_size(1 << 20).initial_connection_window_size(4 << 20);
     Ok((url, dial(built)))
 }
 

@@ -6,7 +6,7 @@ use tonic::{Request, Response, Status, Streaming};
 use crate::api;
 use crate::api::market_data_service_client::MarketDataServiceClient;
 use crate::calls::Client;
-use crate::connect::{MESSAGE_BYTES_MAX, retry_at};
+use crate::connect::{Backoff, MESSAGE_BYTES_MAX, retry_at};
 use crate::error::{ClientError, Refusal};
 
 /// A request for a market data stream.
@@ -22,10 +22,15 @@ pub trait Subscription: Clone {
 
     /// Updates the request so that a reopened stream resumes after `message`.
     fn resume_after(&mut self, message: &Self::Message);
+
+    /// Returns the field that holds the sequence at which the stream starts, if the request has one.
+    fn start_sequence(&mut self) -> Option<&mut u64> {
+        None
+    }
 }
 
 macro_rules! subscriptions {
-    ($($call:ident($request:ident) -> $message:ident, $resume:expr;)*) => {$(
+    ($($call:ident($request:ident) -> $message:ident, $resume:expr $(, $start:ident)?;)*) => {$(
         impl Subscription for api::$request {
             type Message = api::$message;
 
@@ -40,6 +45,11 @@ macro_rules! subscriptions {
                 let resume: fn(&mut Self, &Self::Message) = $resume;
                 resume(self, message);
             }
+            $(
+                fn start_sequence(&mut self) -> Option<&mut u64> {
+                    Some(&mut self.$start)
+                }
+            )?
         }
     )*};
 }
@@ -49,7 +59,7 @@ subscriptions! {
     stream_statistics(StreamStatisticsRequest) -> StreamStatisticsResponse, |_, _| {};
     stream_trades(StreamTradesRequest) -> StreamTradesResponse, |request, message| {
         request.from_sequence = message.through_sequence.saturating_add(1);
-    };
+    }, from_sequence;
     stream_candles(StreamCandlesRequest) -> StreamCandlesResponse, |request, message| {
         request.from_time = message.candles.last().map_or(request.from_time, |candle| candle.time);
     };
@@ -74,6 +84,12 @@ impl<S: Subscription> Feed<S> {
     /// # Errors
     /// Returns an error if a node returns a non-retryable error, or no node is reachable before the deadline.
     pub async fn next(&mut self) -> Result<S::Message, ClientError> {
+        if let Some(from_sequence) = self.request.start_sequence().filter(|sequence| **sequence == 0) {
+            // Fix the start position here. If the node chose it, trades would be lost when the stream broke before its
+            // first message.
+            *from_sequence = self.client.next_sequence().await?;
+        }
+        let mut backoff = Backoff::new();
         loop {
             if self.stream.is_none() {
                 self.stream = Some(self.open().await?);
@@ -88,6 +104,8 @@ impl<S: Subscription> Feed<S> {
                 Ok(None) | Err(_) => self.client.nodes.move_on(endpoint),
             }
             self.stream = None;
+            // Every node may accept the stream and end it immediately.
+            backoff.pause().await;
         }
     }
 

@@ -74,7 +74,7 @@ pub mod units;
 mod watch;
 
 pub use calls::Client;
-pub use connect::{ClientOptions, DEFAULT_ENDPOINTS};
+pub use connect::{ClientOptions, ConnectionOptions, DEFAULT_ENDPOINTS};
 pub use counterfoil_proto::v1 as api;
 pub use error::{ClientError, Refusal};
 pub use feed::{Feed, Subscription};

@@ -30,6 +30,8 @@ pub struct StatusPoller {
     learned: BTreeSet<String>,
     clients: BTreeMap<String, Client>,
     began: Instant,
+    /// The timeout for a node that was queried before.
+    repeat_timeout: Duration,
 }
 
 impl StatusPoller {
@@ -37,7 +39,20 @@ impl StatusPoller {
     #[must_use]
     pub fn new<S: AsRef<str>>(endpoints: &[S]) -> Self {
         let given = endpoints.iter().map(|endpoint| plain(endpoint.as_ref())).collect();
-        Self { given, learned: BTreeSet::new(), clients: BTreeMap::new(), began: Instant::now() }
+        Self {
+            given,
+            learned: BTreeSet::new(),
+            clients: BTreeMap::new(),
+            began: Instant::now(),
+            repeat_timeout: Duration::MAX,
+        }
+    }
+
+    /// Limits the wait for a node that was queried before. The first query, which must also connect, still has its
+    /// client's whole deadline.
+    #[must_use]
+    pub fn with_repeat_timeout(self, repeat_timeout: Duration) -> Self {
+        Self { repeat_timeout, ..self }
     }
 
     /// Returns the normalized endpoints that the poller was created with.
@@ -59,13 +74,14 @@ impl StatusPoller {
     /// Returns the error of `connect`.
     pub async fn poll<E>(&mut self, connect: impl Fn(&str) -> Result<Client, E>) -> Result<StatusSamples, E> {
         let endpoints: Vec<String> = self.given.iter().chain(&self.learned).cloned().collect();
+        let timeout = if self.clients.is_empty() { Duration::MAX } else { self.repeat_timeout };
         self.add_clients(&endpoints, &connect)?;
-        let mut now = self.query(&endpoints).await;
+        let mut now = self.query(&endpoints, timeout).await;
         let members = members(&now);
         let silent = members.iter().filter(|(id, _)| !now.contains_key(id)).map(|(_, endpoint)| endpoint.clone());
         let new: Vec<String> = silent.filter(|endpoint| !endpoints.contains(endpoint)).collect();
         self.add_clients(&new, &connect)?;
-        now.extend(self.query(&new).await);
+        now.extend(self.query(&new, Duration::MAX).await);
         self.learned.extend(new);
         if !members.is_empty() {
             self.learned.retain(|endpoint| members.values().any(|member| member == endpoint));
@@ -82,12 +98,17 @@ impl StatusPoller {
         Ok(())
     }
 
-    async fn query(&self, endpoints: &[String]) -> StatusSamples {
-        join_all(endpoints.iter().map(|endpoint| self.query_one(endpoint))).await.into_iter().flatten().collect()
+    async fn query(&self, endpoints: &[String], timeout: Duration) -> StatusSamples {
+        join_all(endpoints.iter().map(|endpoint| self.query_one(endpoint, timeout)))
+            .await
+            .into_iter()
+            .flatten()
+            .collect()
     }
 
-    async fn query_one(&self, endpoint: &str) -> Option<(u64, StatusSample)> {
-        let status = self.clients.get(endpoint)?.get_status(api::GetStatusRequest {}).await.ok()?;
+    async fn query_one(&self, endpoint: &str, timeout: Duration) -> Option<(u64, StatusSample)> {
+        let status = self.clients.get(endpoint)?.get_status(api::GetStatusRequest {});
+        let status = tokio::time::timeout(timeout, status).await.ok()?.ok()?;
         Some((status.node_id, StatusSample { at: self.began.elapsed(), status }))
     }
 }

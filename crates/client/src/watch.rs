@@ -5,7 +5,7 @@ use tonic::{Request, Streaming};
 use crate::api;
 use crate::api::event_service_client::EventServiceClient;
 use crate::calls::Client;
-use crate::connect::{MESSAGE_BYTES_MAX, retry_at};
+use crate::connect::{Backoff, MESSAGE_BYTES_MAX, retry_at};
 use crate::error::{ClientError, Refusal};
 
 /// A stream of records that resumes automatically, without gaps or duplicates.
@@ -31,11 +31,12 @@ impl Watch {
     /// # Errors
     /// Returns an error if a node returns a non-retryable error, or no node is reachable before the deadline.
     pub async fn next(&mut self) -> Result<api::WatchResponse, ClientError> {
+        let mut backoff = Backoff::new();
         loop {
             if self.from_sequence == 0 {
                 // Fix the start position here. If the node chose it, events would be lost when the stream broke before
                 // its first message.
-                self.from_sequence = self.next_sequence().await?;
+                self.from_sequence = self.client.next_sequence().await?;
             }
             if self.stream.is_none() {
                 self.stream = Some(self.open().await?);
@@ -56,14 +57,9 @@ impl Watch {
                 }
             }
             self.stream = None;
+            // Every node may accept the stream and end it immediately.
+            backoff.pause().await;
         }
-    }
-
-    /// Returns the sequence number that the next event will have.
-    async fn next_sequence(&self) -> Result<u64, ClientError> {
-        let page = Some(api::Page { size: 1, ..api::Page::default() });
-        let last = self.client.list_assets(api::ListAssetsRequest { page, consistency: None }).await?.position;
-        Ok(last.map_or(0, |last| last.sequence) + 1)
     }
 
     async fn open(&self) -> Result<(String, Streaming<api::WatchResponse>), ClientError> {

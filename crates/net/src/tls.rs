@@ -36,10 +36,16 @@ pub use self::refusals::OutgoingStream;
 use self::refusals::{HandshakeLog, log_failure};
 use crate::{Coalescing, Dial, Listener, Peer, tcp};
 
-/// Timeout of a TLS handshake.
+/// Timeout of a TLS handshake on an incoming connection, and on an outgoing one without a connect timeout.
 const HANDSHAKE_MAX: Duration = Duration::from_secs(5);
+/// The number of connect timeouts allowed for an outgoing handshake. It takes one round trip, or two through a TCP proxy,
+/// which accepts a connection before it has reached the node.
+const HANDSHAKE_ROUND_TRIPS: u32 = 2;
 
 /// Returns a connector for mutual TLS over TCP. The server's certificate must be valid for the dialled host.
+///
+/// The endpoint's connect timeout limits the TCP handshake alone, so an unreachable address fails as quickly as without
+/// TLS. The TLS handshake then has twice that time.
 #[must_use]
 pub fn dial_tls(credentials: Credentials) -> Dial {
     dial_by(move || credentials.client())
@@ -58,7 +64,14 @@ fn dial_by(client: impl Fn() -> Arc<ClientConfig> + Clone + Send + Sync + 'stati
     let refusals = HandshakeLog::default();
     Arc::new(move |endpoint| {
         let (tcp, client, refusals) = (tcp(&endpoint), client.clone(), refusals.clone());
-        let limit = endpoint.get_connect_timeout().unwrap_or(HANDSHAKE_MAX);
+        let (limit, endpoint) = match endpoint.get_connect_timeout() {
+            // tonic applies the endpoint's timeout to both handshakes together.
+            Some(connect) => {
+                let limit = connect.saturating_mul(HANDSHAKE_ROUND_TRIPS);
+                (limit, endpoint.connect_timeout(connect.saturating_add(limit)))
+            }
+            None => (HANDSHAKE_MAX, endpoint),
+        };
         endpoint.connect_with_connector_lazy(tower::service_fn(move |uri: Uri| {
             let (tcp, client, refusals) = (tcp.clone(), client(), refusals.clone());
             async move {

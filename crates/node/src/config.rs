@@ -113,6 +113,8 @@ pub struct RaftConfig {
     pub election_min_ms: u64,
     /// Maximum election timeout, in milliseconds.
     pub election_max_ms: u64,
+    /// Timeout for a TCP connection to another node, in milliseconds. At least two heartbeat intervals are allowed.
+    pub connect_timeout_ms: u64,
     /// A snapshot is written after this many log entries.
     pub snapshot_entries: u64,
     /// Number of log entries kept before the snapshot, for briefly absent followers.
@@ -183,6 +185,7 @@ impl Default for RaftConfig {
             heartbeat_ms: 50,
             election_min_ms: 150,
             election_max_ms: 300,
+            connect_timeout_ms: 500,
             snapshot_entries: 50_000,
             kept_entries: 10_000,
             level_known: LEVEL_NEWEST,
@@ -200,7 +203,7 @@ impl RaftConfig {
         ReplicationConfig {
             heartbeat,
             // A long heartbeat interval implies distant nodes, so scale the timeouts with it.
-            connect_timeout: defaults.connect_timeout.max(heartbeat * 2),
+            connect_timeout: Duration::from_millis(self.connect_timeout_ms).max(heartbeat * 2),
             call_timeout: defaults.call_timeout.max(heartbeat * 2),
             transfer_timeout: defaults.transfer_timeout.max(election_max),
             election_min: Duration::from_millis(self.election_min_ms),
@@ -434,7 +437,7 @@ impl Config {
 
     /// Returns every numeric key with its value and allowed range. The maximums are far above any useful value; they
     /// only keep a typo from causing an overflow.
-    fn ranges(&self) -> [(&'static str, u64, RangeInclusive<u64>); 31] {
+    fn ranges(&self) -> [(&'static str, u64, RangeInclusive<u64>); 32] {
         let Self { node, raft, store, server, backup, telemetry, .. } = self;
         [
             ("node.id", node.id, 1..=u64::MAX),
@@ -442,6 +445,7 @@ impl Config {
             ("raft.heartbeat_ms", raft.heartbeat_ms, 1..=60_000),
             ("raft.election_min_ms", raft.election_min_ms, 1..=600_000),
             ("raft.election_max_ms", raft.election_max_ms, 1..=600_000),
+            ("raft.connect_timeout_ms", raft.connect_timeout_ms, 1..=60_000),
             ("raft.snapshot_entries", raft.snapshot_entries, 1..=1_000_000_000),
             ("raft.kept_entries", raft.kept_entries, 0..=1_000_000_000),
             ("store.log_segment_mib", store.log_segment_mib, 1..=1_024),

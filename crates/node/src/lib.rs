@@ -190,7 +190,9 @@ impl Node {
         let certificates = links.clients.clone();
         if let Some(listener) = web {
             let (members, stop) = (Arc::downgrade(&members), parts.stop_clients.clone().cancelled_owned());
-            let surveyor = Surveyor::new(cluster, replica.clone(), disk, config.node.data_dir.join(LEADERS_FILE));
+            let (file, connect_timeout) =
+                (config.node.data_dir.join(LEADERS_FILE), config.raft.replication().connect_timeout);
+            let surveyor = Surveyor::new(cluster, replica.clone(), disk, file, connect_timeout);
             let sources = (&service.server, surveyor.surveys());
             let serving = web::service(&config, open_files, &links, sources, members, listener, stop);
             parts.infallible_task(WEB, async move { surveyor.run_while(serving).await });

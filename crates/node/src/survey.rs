@@ -27,8 +27,8 @@ use counterfoil_store::identity::ClusterId;
 /// The history file in the data directory. Each line has a term, its leader, and the first and last time it was seen.
 pub(crate) const LEADERS_FILE: &str = "LEADERS";
 
-/// Timeout of a status request to a member.
-const TIMEOUT: Duration = Duration::from_millis(900);
+/// Minimum timeout of a status request to a member.
+const TIMEOUT_MIN: Duration = Duration::from_millis(900);
 /// Interval between surveys, and between checks of the current leader.
 const PAUSE: Duration = Duration::from_secs(1);
 /// Connections to other members are closed after this long without a survey request.
@@ -42,19 +42,23 @@ pub(crate) struct Surveyor {
     replica: Replica,
     disk: Disk,
     file: PathBuf,
+    /// Timeout of a status request, including the time to connect.
+    timeout: Duration,
     wanted: Arc<Notify>,
     last: watch::Sender<Survey>,
 }
 
 impl Surveyor {
-    pub fn new(cluster: ClusterId, replica: Replica, disk: Disk, file: PathBuf) -> Self {
+    pub fn new(cluster: ClusterId, replica: Replica, disk: Disk, file: PathBuf, connect_timeout: Duration) -> Self {
         let kept = disk.read_file(&file).unwrap_or_else(|error| {
             tracing::warn!(%error, "failed to read the leadership history");
             None
         });
         let terms = read(&String::from_utf8_lossy(&kept.unwrap_or_default()));
         let last = watch::Sender::new(Survey { terms, ..Survey::default() });
-        Self { cluster, replica, disk, file, wanted: Arc::default(), last }
+        // A request on a new TLS connection takes three round trips. The connect timeout covers more than two.
+        let timeout = TIMEOUT_MIN.max(connect_timeout * 3 / 2);
+        Self { cluster, replica, disk, file, timeout, wanted: Arc::default(), last }
     }
 
     /// Returns the handle through which console pages request surveys.
@@ -87,7 +91,7 @@ impl Surveyor {
             channels.retain(|endpoint, _| status.members.values().any(|member| member.node.client == *endpoint));
             for (id, member) in status.members.iter().filter(|(id, _)| **id != status.node) {
                 let Ok(endpoint) = Endpoint::from_shared(format!("http://{}", member.node.client)) else { continue };
-                let dial = || (self.replica.dial())(endpoint.connect_timeout(TIMEOUT));
+                let dial = || (self.replica.dial())(endpoint.connect_timeout(self.timeout));
                 requests.push(
                     self.fetch_status(*id, channels.entry(member.node.client.clone()).or_insert_with(dial).clone()),
                 );
@@ -106,7 +110,7 @@ impl Surveyor {
         mark_forwarded(&mut request);
         Caller::node(self.replica.principals()).pass_on(&mut request);
         let mut client = ClusterServiceClient::new(channel);
-        let status = timeout(TIMEOUT, client.get_status(request)).await.ok()?.ok()?.into_inner();
+        let status = timeout(self.timeout, client.get_status(request)).await.ok()?.ok()?.into_inner();
         (status.node_id == id && status.cluster_id == format!("{:032x}", self.cluster.0)).then_some(status)
     }
 

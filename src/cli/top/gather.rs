@@ -14,8 +14,13 @@ use crate::client::polling::StatusPoller;
 use crate::client::{Client, ClientOptions, api};
 use crate::machine;
 
-/// The request timeout. A slower node is shown as not responding.
+/// The minimum request timeout. A slower node is shown as not responding.
 const TIMEOUT: Duration = Duration::from_millis(900);
+
+/// Returns the timeout of a request that must also connect: one round trip each for TCP, TLS and the request.
+fn first_timeout(connection: &Connection) -> Duration {
+    TIMEOUT.max(connection.connect_timeout() * 3)
+}
 
 /// The maximum number of markets whose statistics are fetched.
 const MARKETS_MAX: usize = 100;
@@ -33,7 +38,8 @@ pub struct Poller {
 
 impl Poller {
     pub fn new(connection: Connection, symbols: Vec<String>) -> Result<Self, CliError> {
-        let nodes = StatusPoller::new(&connection.endpoints()?);
+        let nodes =
+            StatusPoller::new(&connection.endpoints()?).with_repeat_timeout(TIMEOUT.max(connection.connect_timeout()));
         let market_poller = MarketPoller::new(&connection, nodes.given_endpoints(), symbols)?;
         Ok(Self { connection, nodes, market_poller, before: StatusSamples::new() })
     }
@@ -48,7 +54,8 @@ impl Poller {
 
     /// Polls the cluster once. A node that does not respond is marked in the result and is not an error.
     pub async fn poll(&mut self) -> Result<Picture, CliError> {
-        let (connection, options) = (&self.connection, ClientOptions { deadline: TIMEOUT, attempt: TIMEOUT });
+        let (connection, deadline) = (&self.connection, first_timeout(&self.connection));
+        let options = ClientOptions { deadline, attempt: deadline };
         let statuses = self.nodes.poll(move |endpoint| connection.client_of(&[endpoint], options));
         let (now, alarm) = tokio::join!(statuses, self.market_poller.poll());
         let now = now?;
@@ -75,7 +82,8 @@ struct MarketPoller {
 
 impl MarketPoller {
     fn new(connection: &Connection, endpoints: &[String], symbols: Vec<String>) -> Result<Self, CliError> {
-        let client = connection.client_of(endpoints, ClientOptions { deadline: TIMEOUT, attempt: TIMEOUT / 3 })?;
+        let options = ClientOptions { deadline: first_timeout(connection), attempt: TIMEOUT / 3 };
+        let client = connection.client_of(endpoints, options)?;
         let names = Names::new(client.clone());
         let endpoints = endpoints.iter().cloned().collect();
         Ok(Self { client, endpoints, names, symbols, markets: Default::default() })

@@ -36,6 +36,10 @@ pub fn server_config(config: &Config, open_files: usize) -> ServerConfig {
         },
         slow_reader_timeout: Duration::from_millis(server.slow_reader_ms),
         call_timeout: Duration::from_millis(server.request_timeout_ms),
+        forward: server::limits::ForwardConfig {
+            connect_timeout: config.raft.replication().connect_timeout,
+            ..defaults.forward.clone()
+        },
         sequencer: server::limits::SequencerConfig {
             queue_commands_max: server.queued_commands,
             window: server.proposals,

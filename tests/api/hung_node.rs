@@ -1,0 +1,86 @@
+//! The Rust client's streams continue on another node when their node stops responding but closes no connection.
+
+use std::time::Duration;
+
+use counterfoil::client::{Client, ClientOptions, ConnectionOptions, SessionOptions, api};
+use counterfoil::net::dial_tcp;
+use futures::FutureExt as _;
+use tokio::io::copy_bidirectional;
+use tokio::net::{TcpListener, TcpStream};
+use tokio::sync::watch;
+use tokio::time::timeout;
+
+use super::node::{ANN, BOB, MARKET, TIMEOUT, TestCluster, account, buy, sell};
+
+/// Short, so that the test is quick, and so that the node receives many pings.
+const KEEPALIVE_INTERVAL: Duration = Duration::from_millis(20);
+
+/// Starts a proxy to `node` and returns its endpoint. Once `hung` is true, it keeps connections open and relays nothing.
+async fn proxy(node: &str, hung: &watch::Sender<bool>) -> String {
+    let listener = TcpListener::bind("127.0.0.1:0").await.expect("a free port");
+    let endpoint = listener.local_addr().expect("an address").to_string();
+    let (node, hung) = (node.to_owned(), hung.subscribe());
+    tokio::spawn(async move {
+        while let Ok((mut near, _)) = listener.accept().await {
+            let (mut far, mut hung) = (TcpStream::connect(&node).await.expect("a connection"), hung.clone());
+            tokio::spawn(async move {
+                tokio::select! {
+                    biased;
+                    _ = hung.wait_for(|hung| *hung).map(drop) => {}
+                    _ = copy_bidirectional(&mut near, &mut far) => return,
+                }
+                std::future::pending::<()>().await;
+            });
+        }
+    });
+    endpoint
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn quiet_streams_leave_a_hung_node_without_losing_events() {
+    let cluster = TestCluster::exchange().await;
+    let node = cluster.only();
+    let hung = watch::Sender::new(false);
+    let endpoints = [proxy(&node.endpoint, &hung).await, node.endpoint.clone()];
+    let connection = ConnectionOptions {
+        keepalive_interval: KEEPALIVE_INTERVAL,
+        keepalive_timeout: Duration::from_secs(1),
+        ..ConnectionOptions::default()
+    };
+    let client = || Client::over_with(dial_tcp(), &endpoints, ClientOptions::default(), connection).expect("a client");
+
+    // Only keepalive pings can move this session, because it never stalls.
+    let mut session = client().session(SessionOptions { stall: TIMEOUT * 2, ..SessionOptions::default() });
+    session.sender.send(vec![account(99, false)]).await.expect("an open session");
+    session.receiver.next().await.expect("a response");
+    let next = node.accept(account(100, false)).await.position.expect("a position").sequence;
+    let mut records = client().watch(next, None);
+    records.next().await.expect("the last record");
+    let mut book = client().feed(api::StreamBookRequest { market_id: MARKET });
+    book.next().await.expect("a snapshot");
+    // This stream starts "now" and breaks before its first trade.
+    let mut trades = client().feed(api::StreamTradesRequest { market_id: MARKET, from_sequence: 0 });
+    while let Ok(message) = timeout(KEEPALIVE_INTERVAL * 75, trades.next()).await {
+        assert_eq!(message.expect("the node tolerates pings").trades, []);
+    }
+
+    hung.send_replace(true);
+    node.accept(sell(BOB, 1, 100)).await;
+    node.accept(buy(ANN, 1, 100)).await;
+    session.sender.send(vec![account(101, false)]).await.expect("an open session");
+    let resumed = async {
+        let first = loop {
+            if let Some(record) = records.next().await.expect("records").records.into_iter().next() {
+                break record;
+            }
+        };
+        assert_eq!(first.events[0].sequence, next + 1);
+        while trades.next().await.expect("trades").trades.is_empty() {}
+        book.next().await.expect("a new snapshot");
+        let response = session.receiver.next().await.expect("a response").expect("an open session");
+        assert_eq!(response.results.expect("results")[0].rejection, 0);
+    };
+    timeout(TIMEOUT, resumed).await.expect("every stream resumes");
+    drop((records, trades, book, session));
+    cluster.stop().await;
+}
