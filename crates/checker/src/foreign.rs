@@ -1,15 +1,17 @@
 //! Reconstructs other clients' commands from their records. A cluster may have served other clients before the run, and
 //! may do so during it.
 //!
-//! A record that changed the state has enough information to repeat the command. A rejection does not record the
-//! command, but it changed nothing, so a stand-in command that is certain to be rejected replaces it.
+//! A record that changed the state has enough information to repeat the command. A rejection changed nothing, so
+//! the replay only skips its sequences.
 
 use api::command::Body;
 use api::event::Body as Event;
+use counterfoil_core::command::{self, AddAuditEntry, Command};
+use counterfoil_core::types::{AuditAct, CommandId};
 use counterfoil_proto::v1 as api;
 
-/// A transfer id that is never used, because real ids are random.
-const NO_TRANSFER: [u8; 16] = [u8::MAX; 16];
+/// The first of a range of ids that no client uses.
+const FILLER_IDS: u128 = 0xf111_e4f1_11e4_f111 << 64;
 /// A placeholder for a token's BLAKE3 secret hash, which no record reveals. The state stores it, but no event depends
 /// on it.
 const NO_HASH: [u8; 32] = [0; 32];
@@ -17,7 +19,8 @@ const NO_HASH: [u8; 32] = [0; 32];
 /// Nanoseconds per second.
 const NANOSECONDS: u64 = 1_000_000_000;
 
-/// Returns a command that reproduces the record's events, or `None` for a record caused by the passage of time.
+/// Returns a command that reproduces the record's events, or `None` for a rejection or a record caused by the passage
+/// of time.
 pub(crate) fn command_of(record: &api::Record) -> Option<api::Command> {
     if record.command_id.is_empty() {
         return None;
@@ -26,26 +29,23 @@ pub(crate) fn command_of(record: &api::Record) -> Option<api::Command> {
     let timed = bodies.clone().find_map(|event| cancel_all_after(event, record.time));
     let body = timed.or_else(|| bodies.clone().find_map(|last| from_record(last, record)));
     let body = body.or_else(|| bodies.clone().find_map(from_event)).or_else(|| bodies.find_map(cancel));
-    let body = body.or_else(|| record.events.first().map(|_| refused(record)))?;
-    Some(api::Command { id: record.command_id.clone(), linked: false, body: Some(body) })
+    Some(api::Command { id: record.command_id.clone(), linked: false, body: Some(body?) })
 }
 
-/// Returns whether the record is a rejection. Its stand-in is rejected for a different reason.
+/// Returns whether the record is a rejection.
 pub(crate) fn is_rejection(record: &api::Record) -> bool {
     record.events.first().is_some_and(|event| matches!(event.body, Some(Event::Rejected(_))))
 }
 
-/// Returns whether the command was rejected because its sender did not have the required permission.
-pub(crate) fn is_permission_rejection(record: &api::Record) -> bool {
-    record.events.iter().any(|event| matches!(event.body, Some(Event::RightMissing(_))))
-}
-
-/// Returns a stand-in for a rejected command: one that an anonymous caller may not send, or one that always fails.
-fn refused(record: &api::Record) -> Body {
-    if is_permission_rejection(record) {
-        return Body::SetAccess(api::SetAccess { enabled: true });
+/// Returns a command that needs no permission and only takes up this sequence.
+pub(crate) fn filler(sequence: u64) -> Command {
+    let (principal, address, what, why) = Default::default();
+    let entry = AddAuditEntry { act: AuditAct::Refused, principal, address, what, why, count: 1, node: 0 };
+    Command {
+        id: CommandId(FILLER_IDS + u128::from(sequence)),
+        linked: false,
+        body: command::Body::AddAuditEntry(Box::new(entry)),
     }
-    Body::VoidPending(api::VoidPending { transfer_id: NO_TRANSFER.to_vec().into() })
 }
 
 fn cancel_all_after(event: &Event, now: u64) -> Option<Body> {
@@ -167,6 +167,7 @@ fn from_event(event: &Event) -> Option<Body> {
         Event::AuditEntryAdded(it) => Body::AddAuditEntry(it),
         Event::PlanFirmed(_)
         | Event::RightMissing(_)
+        | Event::CommandDenied(_)
         | Event::TransferReversed(_)
         | Event::OrderTermsSet(_)
         | Event::OrderTriggered(_)

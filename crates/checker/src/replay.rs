@@ -63,30 +63,38 @@ impl Replay {
         let position = first.position.unwrap_or_default();
         let time = Timestamp(first.time);
         let stamp = Stamp { term: Term(position.term), index: LogIndex(position.index), time };
+        let is_skipped =
+            |record: &api::Record| foreign::is_rejection(record) && history.find(&record.command_id).is_none();
         let (mut commands, mut callers) = (Vec::new(), Vec::new());
         for record in group {
-            if let Some(command) = command(record, history)? {
-                commands.push(command);
-                callers.push(caller(record, history));
+            let before = commands.len();
+            if is_skipped(record) {
+                commands.extend(record.events.iter().map(|event| foreign::filler(event.sequence)));
+            } else {
+                commands.extend(command(record, history)?);
             }
+            let caller = CallerRun { by: PrincipalId(record.principal_id), commands: 1 };
+            callers.extend(std::iter::repeat_n(caller, commands.len() - before));
         }
         let level = group.iter().flat_map(|record| &record.events).find_map(raised_level);
         let proposal = Proposal { level, callers, ..Proposal::new(time, commands) };
         self.effects.clear();
         self.ledger.apply(stamp, &proposal, &mut self.used, &mut self.effects);
-        if self.effects.record_count() != group.len() {
-            let made = self.effects.record_count();
-            return Err(format!(
-                "log entry {} has {} records, but the replay produced {made}",
-                position.index,
-                group.len()
-            ));
+        let replayed_count = |record: &api::Record| if is_skipped(record) { record.events.len() } else { 1 };
+        let (expected, made) = (group.iter().map(replayed_count).sum::<usize>(), self.effects.record_count());
+        if made != expected {
+            return Err(format!("log entry {} has {expected} records, but the replay produced {made}", position.index));
         }
-        for (replayed, recorded) in self.effects.records().zip(group) {
+        let mut next = 0;
+        for recorded in group {
+            let replayed = self.effects.record(next);
+            next += replayed_count(recorded);
+            if is_skipped(recorded) {
+                continue;
+            }
             let made = convert::event::record(replayed);
             let own = history.find(&recorded.command_id);
-            let is_stand_in = own.is_none() && foreign::is_rejection(recorded) && foreign::is_rejection(&made);
-            if made != *recorded && !is_stand_in {
+            if made != *recorded {
                 return Err(format!("the journal has {recorded:?}, but the replay produced {made:?}"));
             }
             if let Some(operation) = own
@@ -137,13 +145,6 @@ fn raised_level(event: &api::Event) -> Option<u32> {
         Some(api::event::Body::FeatureLevelRaised(raised)) => Some(raised.feature_level),
         _ => None,
     }
-}
-
-/// Returns the command's sender. The stand-in for a command rejected for a missing permission is anonymous.
-fn caller(record: &api::Record, history: &History) -> CallerRun {
-    let is_stand_in = foreign::is_permission_rejection(record) && history.find(&record.command_id).is_none();
-    let by = if is_stand_in { PrincipalId(0) } else { PrincipalId(record.principal_id) };
-    CallerRun { by, commands: 1 }
 }
 
 /// Returns the record's command: the one in the history, or else one reconstructed from the record.

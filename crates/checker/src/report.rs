@@ -86,7 +86,9 @@ pub enum Violation {
         sent: Moment,
     },
     /// A read saw a command that was sent later, or an event that is not in the journal.
-    #[error("a read saw sequence {saw} before the command at {sent_later} was sent")]
+    #[error(
+        "a read saw sequence {saw}, but event {sent_later} is not in the journal or was sent after the read returned"
+    )]
     FutureRead {
         /// The last event that the read saw.
         saw: Sequence,
@@ -314,6 +316,7 @@ fn name(body: &EventBody) -> &'static str {
         EventBody::TokenRemoved(_) => "token_removed",
         EventBody::AccessSet(_) => "access_set",
         EventBody::RightMissing(_) => "right_missing",
+        EventBody::CommandDenied(_) => "command_denied",
         EventBody::AuditEntryAdded(_) => "audit_entry_added",
     }
 }

@@ -102,6 +102,7 @@ fn what(body: &Body) -> Markup {
                 (describe!(pb::Rejection, "REJECTION", * reason))
             }
             Body::RightMissing(missing) => { "Missing role: " (right(Some(missing))) }
+            Body::CommandDenied(it) => { "Command: " (it.kind) }
             Body::RoleSet(it) => {
                 @if it.granted { "Granted to " } @else { "Revoked from " }
                 strong { (it.principal) }

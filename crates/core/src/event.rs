@@ -28,7 +28,7 @@ use crate::types::{
     AccountId, Amount, AssetId, CancelReason, CommandId, MarketId, OrderId, Price, Quantity, Side, Timestamp,
 };
 
-pub use access::{AccessSet, PrincipalSuspended, Right, RoleSet, TokenAdded, TokenRemoved};
+pub use access::{AccessSet, CommandDenied, PrincipalSuspended, Right, RoleSet, TokenAdded, TokenRemoved};
 pub(crate) use effects::EffectsMark;
 pub use effects::{Effects, Outcome};
 pub use execution::{ExecType, Execution};
@@ -207,6 +207,8 @@ tagged! {
         75 => RightMissing(Right),
         /// An action other than a command was recorded in the audit trail.
         76 => AuditEntryAdded(Box<AddAuditEntry>),
+        /// The command that the preceding rejection denied.
+        77 => CommandDenied(Box<CommandDenied>),
         /// A reported completion was reversed.
         80 => CompletionUndone(Box<CompletionUndone>),
         /// A purchase was ordered from a supplier.

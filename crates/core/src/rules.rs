@@ -17,7 +17,7 @@ use crate::types::{Phase, Sequence, Stamp, TimeInForce};
 pub const LEVEL_FIRST: u32 = 1;
 
 /// The newest level that this version supports. New clusters start at this level.
-pub const LEVEL_NEWEST: u32 = 2;
+pub const LEVEL_NEWEST: u32 = 3;
 
 /// The first level at which proposals include the callers of their commands.
 pub const CALLERS_SINCE: u32 = 2;
@@ -47,6 +47,9 @@ pub(crate) enum Rule {
     ReportShortages,
     /// A work order that allows over-issue may also produce more than its quantity.
     OverProduction,
+    /// A denied command does not use its id, is recorded with its content, and reveals nothing about resources that
+    /// its caller may not read (`access/denial.rs`).
+    PrivateDenials,
 }
 
 impl Rule {
@@ -63,6 +66,7 @@ impl Rule {
             | Self::StageFromOtherLocations
             | Self::ReportShortages
             | Self::OverProduction => 2,
+            Self::PrivateDenials => 3,
         }
     }
 }

@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 use crate::codec::numbered;
 use crate::command::CommandKey;
 use crate::event::{Effects, Reversible};
-use crate::types::CommandId;
+use crate::types::{CommandId, PrincipalId, Sequence};
 
 numbered! {
     /// A table of the state. Its number is part of the file format.
@@ -142,6 +142,12 @@ pub trait History {
         None
     }
 
+    /// Returns the caller of the command whose record starts at this sequence, in an earlier proposal. A history that
+    /// stores only ids returns `None`.
+    fn sender(&self, _record: Sequence) -> Option<PrincipalId> {
+        None
+    }
+
     /// Receives the effects of a proposal's commands, for implementations that have no journal to read them from.
     fn applied(&mut self, _effects: &Effects) {}
 }
@@ -151,6 +157,8 @@ pub trait History {
 pub struct MemoryHistory {
     used: BTreeMap<CommandKey, HistoryEntry>,
     transfers: BTreeMap<CommandId, Reversible>,
+    /// The callers of the commands that were not anonymous.
+    senders: BTreeMap<Sequence, PrincipalId>,
 }
 
 impl History for MemoryHistory {
@@ -167,8 +175,14 @@ impl History for MemoryHistory {
         self.transfers.get(&transfer).copied()
     }
 
+    fn sender(&self, record: Sequence) -> Option<PrincipalId> {
+        Some(self.senders.get(&record).copied().unwrap_or_default())
+    }
+
     fn applied(&mut self, effects: &Effects) {
         for record in effects.records() {
+            let sender = record.origin.map(|origin| origin.by).filter(|by| *by != PrincipalId(0));
+            self.senders.extend(sender.map(|by| (record.sequence, by)));
             for (_, body, postings) in record.events() {
                 if let Some(id) = body.settled_transfer() {
                     self.transfers.extend(body.reversible(id, postings).map(|left| (id, left)));
@@ -184,7 +198,7 @@ pub struct HistoryEntry {
     /// The command's fingerprint.
     pub fingerprint: u64,
     /// The first event of the command's record.
-    pub sequence: crate::types::Sequence,
+    pub sequence: Sequence,
 }
 
 /// An error that indicates that stored records do not form a valid state.

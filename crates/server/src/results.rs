@@ -18,7 +18,7 @@ use crate::query::ending;
 use crate::reads::Reads;
 use crate::sequencer::Part;
 use counterfoil_core::command::OrderRef;
-use counterfoil_core::event::{EventBody, Origin, Outcome, RecordView};
+use counterfoil_core::event::{EventBody, Origin, Outcome};
 use counterfoil_core::reply::{OrderSummary, Summary};
 use counterfoil_core::types::Sequence;
 use counterfoil_core::{Effects, Rejection};
@@ -83,7 +83,7 @@ impl ResponseBuilder {
                     Outcome::Applied { record } => {
                         add(Summary::of(effects.record(record as usize)), false);
                     }
-                    Outcome::Duplicate { sequence } => match find(effects, sequence) {
+                    Outcome::Duplicate { sequence } => match effects.record_starting_at(sequence) {
                         Some(record) => add(Summary::of(record), true),
                         None => add(past.get(&sequence).ok_or(ApiError::Faulty)?.clone(), true),
                     },
@@ -100,8 +100,8 @@ impl ResponseBuilder {
     /// Returns a copy of `parts` in which `IdReused` becomes `Duplicate` for commands that the same principal sent
     /// before. Returns `None` if there is no `IdReused` outcome.
     ///
-    /// The ledger does not know who used an id, so it reports `IdReused` to any sender that is not currently permitted
-    /// to send the command. The record does name the sender. The original sender must get the original result, whether
+    /// At feature level 2, the ledger reports `IdReused` to any sender that is not currently permitted to send the
+    /// command. The record does name the sender. The original sender must get the original result, whether
     /// that was a rejection or a success from before the permission was revoked.
     async fn with_original_results(&self, parts: &[Part], meta: &RequestMeta) -> Result<Option<Vec<Part>>, ApiError> {
         let positions = parts
@@ -190,7 +190,7 @@ fn too_late(parts: &[Part], past: &HashMap<Sequence, Summary>, named: &[NamedOrd
     let refused_at = |effects: &Effects, outcome: &Outcome| {
         let record = match *outcome {
             Outcome::Applied { record } => Some(effects.record(record as usize)),
-            Outcome::Duplicate { sequence } => match find(effects, sequence) {
+            Outcome::Duplicate { sequence } => match effects.record_starting_at(sequence) {
                 None => {
                     let is_late = past.get(&sequence).is_some_and(|it| it.rejection == Some(Rejection::OrderNotOpen));
                     return is_late.then_some(sequence);
@@ -224,25 +224,11 @@ fn past_sequences(parts: &[Part]) -> Vec<Sequence> {
     for part in parts {
         for outcome in outcomes(part) {
             if let Outcome::Duplicate { sequence } = *outcome
-                && find(&part.applied.effects, sequence).is_none()
+                && part.applied.effects.record_starting_at(sequence).is_none()
             {
                 past.push(sequence);
             }
         }
     }
     past
-}
-
-/// Returns the record in `effects` that starts at this sequence, if any.
-fn find(effects: &Effects, sequence: Sequence) -> Option<RecordView<'_>> {
-    let (mut low, mut high) = (0, effects.record_count());
-    while low < high {
-        let middle = low.midpoint(high);
-        if effects.record(middle).sequence < sequence {
-            low = middle + 1;
-        } else {
-            high = middle;
-        }
-    }
-    (low < effects.record_count()).then(|| effects.record(low)).filter(|record| record.sequence == sequence)
 }

@@ -4,7 +4,7 @@ use crate::index::{HistoryKey, IndexGuard};
 use crate::journal::Journal;
 use counterfoil_core::command::{CommandKey, Scope};
 use counterfoil_core::event::Reversible;
-use counterfoil_core::types::{AccountId, CommandId};
+use counterfoil_core::types::{AccountId, CommandId, PrincipalId, Sequence};
 use counterfoil_core::{History, HistoryEntry};
 
 /// The index and the journal. Both end at the same record, the last one before the proposal's commands.
@@ -33,5 +33,9 @@ impl History for StoredHistory<'_, '_> {
         let record = self.index.found(self.journal.reader().record_at(last))?;
         let (body, postings) = record.view().event(last)?;
         body.reversible(id, postings)
+    }
+
+    fn sender(&self, record: Sequence) -> Option<PrincipalId> {
+        Some(self.index.found(self.journal.reader().record_at(record))?.origin?.by)
     }
 }

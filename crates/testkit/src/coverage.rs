@@ -109,6 +109,7 @@ impl Coverage {
                 | EventBody::TokenRemoved(_)
                 | EventBody::AccessSet(_)
                 | EventBody::RightMissing(_)
+                | EventBody::CommandDenied(_)
                 | EventBody::AuditEntryAdded(_) => self.see(event.body.name()),
                 EventBody::ReservationLost(_) => self.see("ReservationLost"),
                 EventBody::MaterialsMissing(_) => self.see("MaterialsMissing"),

@@ -180,7 +180,9 @@ impl Fold {
         assert_eq!(record.sequence.0, self.sequence + 1, "the sequence has a gap");
         assert_eq!(record.origin.is_some(), command.is_some());
         if let (Some(origin), Some(command)) = (record.origin, command) {
-            assert_eq!(origin.key, command.key());
+            assert_eq!(origin.key.id, command.id);
+            // A denied command has a private key.
+            assert!(origin.key == command.key() || matches!(record.events[0].body, EventBody::Rejected(_)));
             assert_eq!(origin.fingerprint, command.fingerprint());
         }
         assert!(!record.events.is_empty(), "a record must have an event");
@@ -190,9 +192,13 @@ impl Fold {
             self.sequence = sequence.0;
             self.post(postings);
             if matches!(body, EventBody::Rejected(_)) {
-                let more =
-                    |event: &Event| matches!(event.body, EventBody::MaterialsMissing(_) | EventBody::RightMissing(_));
-                let alone = record.events[1..].iter().all(more) && record.events.len() <= 2;
+                let more = |event: &Event| {
+                    matches!(
+                        event.body,
+                        EventBody::MaterialsMissing(_) | EventBody::RightMissing(_) | EventBody::CommandDenied(_)
+                    )
+                };
+                let alone = record.events[1..].iter().all(more) && record.events.len() <= 3;
                 assert!(alone && record.postings.is_empty(), "a rejection must change nothing: {record:?}");
             }
             self.expect_lots(body, postings);
@@ -366,6 +372,7 @@ impl Fold {
             | EventBody::TokenRemoved(_)
             | EventBody::AccessSet(_)
             | EventBody::RightMissing(_)
+            | EventBody::CommandDenied(_)
             | EventBody::AuditEntryAdded(_) => {
                 assert!(postings.is_empty(), "access and audit events must have no postings")
             }

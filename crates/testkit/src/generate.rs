@@ -1,5 +1,6 @@
 //! Generates commands that are likely to conflict: few accounts, close prices, repeated ids and unknown ids.
 
+mod access;
 mod master_data;
 mod planning;
 mod production;
@@ -18,6 +19,8 @@ use counterfoil_core::types::{
 use crate::fold::Fold;
 use crate::swarm::{AAPL, BANK, BTC, FIRST_TRADER, HOUSE, Kind, RESTRICTED, Swarm, USD};
 use counterfoil_rng::Rng;
+
+pub use access::SentProposal;
 
 /// A generator of proposals for one sequence.
 #[derive(Debug)]

@@ -11,7 +11,7 @@ use counterfoil_core::production::records::{
     ProductionPlan, Progress, Purchase, PurchaseTerms, WorkOrder, WorkOrderPart,
 };
 use counterfoil_core::rules::LEVEL_NEWEST;
-use counterfoil_core::types::{Day, OrderId, Sequence, Timestamp};
+use counterfoil_core::types::{Day, OrderId, PrincipalId, Sequence, Timestamp};
 
 use crate::bench::Bench;
 use crate::coverage::Coverage;
@@ -107,7 +107,12 @@ impl Session {
 
     /// Applies and audits one proposal.
     pub fn propose(&mut self, time: Timestamp, commands: Vec<Command>) {
-        let (outcomes, first) = self.bench.propose(time, commands.clone());
+        self.propose_by(PrincipalId(0), time, commands);
+    }
+
+    /// Like [`Self::propose`], on behalf of the principal `by`.
+    pub fn propose_by(&mut self, by: PrincipalId, time: Timestamp, commands: Vec<Command>) {
+        let (outcomes, first) = self.bench.propose_by(by, time, commands.clone());
         self.time = self.time.max(time);
         let records = self.bench.records[first..].to_vec();
         let mut command_of_record = BTreeMap::new();
@@ -249,7 +254,7 @@ impl Session {
                     }
                 }
                 Table::Header | Table::Asset | Table::Pending => {}
-                // Covered by the golden transcripts and the core's unit tests.
+                // Checked by the access control properties, which restore the ledger from these records.
                 Table::Principal | Table::Grant | Table::Token => {}
                 // Checked at the end of a sequence.
                 Table::Plant | Table::Calendar | Table::Item | Table::Bom | Table::BomPart | Table::Piece => {}

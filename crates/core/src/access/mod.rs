@@ -10,12 +10,14 @@
 //!
 //! [`SetAccess`]: crate::command::SetAccess
 
+mod denial;
 mod permissions;
 mod persist;
 pub mod records;
 mod roles;
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::ops::RangeInclusive;
 
 pub(crate) use persist::Rows;
 use records::{Grant, Principal, Token};
@@ -25,7 +27,7 @@ use crate::injected_bugs::{self, Bug};
 use crate::ledger::Ledger;
 use crate::ledger::slots::{Keyed, KeyedTable, Slab};
 use crate::table::{HashSeed, Slot};
-use crate::types::{CommandId, Over, PlantId, PrincipalId, PrincipalName, Role};
+use crate::types::{AccountId, CommandId, Over, PlantId, PrincipalId, PrincipalName, Role};
 
 /// A principal with its roles and tokens.
 #[derive(Debug, Clone)]
@@ -78,9 +80,23 @@ impl PrincipalEntry {
     /// Returns whether the principal has `role` over at least one plant, directly or through a group. `find` looks up
     /// groups.
     pub fn has_role_in_any_plant<'a>(&'a self, role: Role, find: impl Fn(PrincipalId) -> Option<&'a Self>) -> bool {
-        let plants = |role| (role, Over::Plant(PlantId(0)))..=(role, Over::Plant(PlantId(u32::MAX)));
+        self.has_role_within(role, Over::Plant(PlantId(0))..=Over::Plant(PlantId(u32::MAX)), find)
+    }
+
+    /// Like [`Self::has_role_in_any_plant`], for accounts.
+    fn has_role_in_any_account<'a>(&'a self, role: Role, find: impl Fn(PrincipalId) -> Option<&'a Self>) -> bool {
+        self.has_role_within(role, Over::Account(AccountId(0))..=Over::Account(AccountId(u64::MAX)), find)
+    }
+
+    fn has_role_within<'a>(
+        &'a self,
+        role: Role,
+        scopes: RangeInclusive<Over>,
+        find: impl Fn(PrincipalId) -> Option<&'a Self>,
+    ) -> bool {
         let has = |entry: &Self, role| {
-            entry.roles.contains_key(&(role, Over::Everything)) || entry.roles.range(plants(role)).next().is_some()
+            let mut grants = entry.roles.range((role, *scopes.start())..=(role, *scopes.end()));
+            entry.roles.contains_key(&(role, Over::Everything)) || grants.next().is_some()
         };
         self.has(role, has, find)
     }
@@ -190,11 +206,9 @@ impl Ledger {
 mod tests {
     use super::*;
     use crate::command::{
-        AddToken, Body, CancelOrder, Command, OrderRef, Proposal, RemoveToken, SetAccess, SetMarketPhase, SetRole,
-        SuspendPrincipal,
+        AddToken, Body, CancelOrder, OrderRef, RemoveToken, SetAccess, SetMarketPhase, SetRole, SuspendPrincipal,
     };
     use crate::event::EventBody;
-    use crate::event::Outcome;
     use crate::fixture::{ANN, BOB, BOLT_USD, Exchange, USD, limit, transfer};
     use crate::rejection::Rejection;
     use crate::types::{CancelReason, Phase, Side, Timestamp};
@@ -237,7 +251,8 @@ mod tests {
 
     fn as_principal(exchange: &mut Exchange, id: u32, body: Body) -> Vec<EventBody> {
         exchange.by = PrincipalId(id);
-        exchange.send(body).events.into_iter().map(|event| event.body).collect()
+        let events = exchange.send(body).events.into_iter().map(|event| event.body);
+        events.filter(|body| !matches!(body, EventBody::CommandDenied(_))).collect()
     }
 
     fn denied(role: Role, over: Over) -> Vec<EventBody> {
@@ -303,20 +318,6 @@ mod tests {
         exchange.accept(suspend("ann", false));
         exchange.by = PrincipalId(2);
         exchange.enter(limit(ANN, Side::Buy, 1, 90));
-    }
-
-    #[test]
-    fn duplicate_result_requires_permission() {
-        let mut exchange = with_access_control();
-        let command =
-            Command { id: CommandId(1 << 99), linked: false, body: Body::Transfer(transfer(ANN, BOB, USD, 5)) };
-        let mut give = |by| {
-            let callers = vec![crate::command::CallerRun { by: PrincipalId(by), commands: 1 }];
-            exchange.apply(&Proposal { callers, ..Proposal::new(Timestamp(0), vec![command.clone()]) }).remove(0)
-        };
-        let Outcome::Applied { .. } = give(2) else { panic!("the command is new") };
-        assert!(matches!(give(2), Outcome::Duplicate { .. }));
-        assert!(matches!(give(4), Outcome::IdReused { .. }), "another caller must not get the result");
     }
 
     #[test]

@@ -1,23 +1,35 @@
 //! The table of permissions that each command requires.
 
+use super::PrincipalEntry;
 use crate::command::{Body, BuyPurchase, IssueStock, MoveStock, NewOrder, ReceivePurchase, ReceiveStock, Transfer};
 use crate::event::Right;
 use crate::ledger::Ledger;
+use crate::rules::Rule;
 use crate::types::{AccountId, CommandId, MarketId, Over, PlanId, PlantId, PrincipalId, PurchaseId, Role, WorkOrderId};
 
-/// The permissions that a command requires, all of which the caller must have. A resource that does not exist requires
-/// none, because the command is rejected as unknown anyway.
-type RequiredPermissions = [Option<Right>; 3];
-
-const fn over(role: Role, over: Over) -> Option<Right> {
-    Some(Right { role, over })
+/// A permission that a command requires.
+#[derive(Debug, Clone, Copy)]
+enum Required {
+    /// A role over a scope that the command names.
+    Named(Right),
+    /// The trader role over the debit account of a pending transfer.
+    Payer(CommandId),
+    /// The planner role over the plant that owns a resource. `None` means that the resource does not exist.
+    Planner(Option<PlantId>),
 }
 
-const fn trader(account: AccountId) -> Option<Right> {
+/// The permissions that a command requires, all of which the caller must have.
+type RequiredPermissions = [Option<Required>; 3];
+
+const fn over(role: Role, over: Over) -> Option<Required> {
+    Some(Required::Named(Right { role, over }))
+}
+
+const fn trader(account: AccountId) -> Option<Required> {
     over(Role::Trader, Over::Account(account))
 }
 
-const fn planner(plant: PlantId) -> Option<Right> {
+const fn planner(plant: PlantId) -> Option<Required> {
     over(Role::Planner, Over::Plant(plant))
 }
 
@@ -29,10 +41,38 @@ impl Ledger {
     /// Returns the first permission that the caller is missing for a command, or `None` if the command is allowed.
     pub(crate) fn missing_permission(&self, by: PrincipalId, body: &Body) -> Option<Right> {
         let caller = self.access.principal(by);
-        let may = |right: &Right| caller.is_some_and(|it| it.may(*right, |id| self.access.principal(id)));
-        let mut required = self.required(body).into_iter().flatten();
-        let first = required.next()?;
-        std::iter::once(first).chain(required).find(|right| !may(right))
+        self.required(body).into_iter().flatten().find_map(|required| self.missing(caller, required))
+    }
+
+    /// Returns the permission to report if the caller does not meet a requirement.
+    ///
+    /// A denial must not reveal who owns a resource that the caller may not read, so it then reports the role over
+    /// everything. A resource that does not exist requires the role over any scope of its kind. Otherwise a mere reader
+    /// could use up ids with commands that are rejected as unknown.
+    fn missing(&self, caller: Option<&PrincipalEntry>, required: Required) -> Option<Right> {
+        let group = |id| self.access.principal(id);
+        let may = |role, over| caller.is_some_and(|caller| caller.may(Right { role, over }, group));
+        // The scope that owns the resource, and a second scope whose readers can see the resource.
+        let (role, scopes) = match required {
+            Required::Named(right) => return Some(right).filter(|right| !may(right.role, right.over)),
+            Required::Payer(id) => {
+                (Role::Trader, self.pending(id).map(|pending| [pending.debit, pending.credit].map(Over::Account)))
+            }
+            Required::Planner(plant) => (Role::Planner, plant.map(|plant| [Over::Plant(plant); 2])),
+        };
+        let is_private = self.has(Rule::PrivateDenials);
+        let Some([owner, other]) = scopes else {
+            let has_role = caller.is_some_and(|caller| match role {
+                Role::Trader => caller.has_role_in_any_account(role, group),
+                _ => caller.has_role_in_any_plant(role, group),
+            });
+            return (is_private && !has_role).then_some(Right { role, over: Over::Everything });
+        };
+        if may(role, owner) {
+            return None;
+        }
+        let is_hidden = is_private && !may(Role::Reader, owner) && !may(Role::Reader, other);
+        Some(Right { role, over: if is_hidden { Over::Everything } else { owner } })
     }
 
     fn required(&self, body: &Body) -> RequiredPermissions {
@@ -49,8 +89,8 @@ impl Ledger {
             Body::SetTradingLimits(it) => operator(Over::Account(it.account)),
             Body::Transfer(Transfer { debit, .. }) => one(trader(*debit)),
             Body::ReverseTransfer(it) => one(trader(it.transfer.debit)),
-            Body::PostPending(it) => one(self.debtor(it.transfer).and_then(trader)),
-            Body::VoidPending(it) => one(self.debtor(it.transfer).and_then(trader)),
+            Body::PostPending(it) => one(Some(Required::Payer(it.transfer))),
+            Body::VoidPending(it) => one(Some(Required::Payer(it.transfer))),
             Body::NewOrder(NewOrder { account, market, .. }) => [trader(*account), trades(*market), None],
             Body::EnterOrder(enter) => [trader(enter.order.account), trades(enter.order.market), None],
             Body::BuyPurchase(BuyPurchase { purchase, order: NewOrder { account, market, .. } }) => {
@@ -115,35 +155,30 @@ impl Ledger {
         }
     }
 
-    fn debtor(&self, transfer: CommandId) -> Option<AccountId> {
-        self.pending(transfer).map(|pending| pending.debit)
+    fn location_planner(&self, location: AccountId) -> Option<Required> {
+        Some(Required::Planner(self.plant_of(location).ok().map(|plant| plant.id)))
     }
 
-    /// Returns the planner permission for the plant that owns this location.
-    fn location_planner(&self, location: AccountId) -> Option<Right> {
-        self.plant_of(location).ok().and_then(|plant| planner(plant.id))
+    fn work_order_planner(&self, order: WorkOrderId) -> Option<Required> {
+        Some(Required::Planner(self.plant_of_order(order)))
     }
 
-    fn work_order_planner(&self, order: WorkOrderId) -> Option<Right> {
-        self.plant_of_order(order).and_then(planner)
+    fn planner_of(&self, plan: PlanId) -> Option<Required> {
+        Some(Required::Planner(self.plan(plan).map(|plan| plan.plant)))
     }
 
-    fn planner_of(&self, plan: PlanId) -> Option<Right> {
-        self.plan(plan).and_then(|plan| planner(plan.plant))
-    }
-
-    fn purchase_planner(&self, purchase: PurchaseId) -> Option<Right> {
-        self.purchase(purchase).and_then(|purchase| planner(purchase.plant))
+    fn purchase_planner(&self, purchase: PurchaseId) -> Option<Required> {
+        Some(Required::Planner(self.purchase(purchase).map(|purchase| purchase.plant)))
     }
 }
 
 /// Returns the permission to enter orders in a market. It is required in addition to the permission for the account.
-const fn trades(market: MarketId) -> Option<Right> {
+const fn trades(market: MarketId) -> Option<Required> {
     over(Role::Trader, Over::Market(market))
 }
 
 /// Returns the permission to receive goods from an account. A receipt debits that account, which could hold anyone's
 /// goods or money, so the caller needs the planner role over the supplier's account as well as over the plant.
-const fn supplier(account: AccountId) -> Option<Right> {
+const fn supplier(account: AccountId) -> Option<Required> {
     over(Role::Planner, Over::Account(account))
 }

@@ -61,7 +61,8 @@ impl Ledger {
 
     fn add_principal(&mut self, name: PrincipalName) -> Slot {
         let id = PrincipalId(self.access.principals.len() + 1);
-        let slot = self.access.principals.push(PrincipalEntry::new(Principal { id, name, suspended: false }));
+        let principal = Principal { id, name, suspended: false, has_denials: false };
+        let slot = self.access.principals.push(PrincipalEntry::new(principal));
         self.touch(Table::Principal, slot);
         slot
     }

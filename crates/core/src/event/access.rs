@@ -1,6 +1,7 @@
 //! Access control events.
 
 use crate::codec::record;
+use crate::command::Body;
 use crate::types::{CommandId, Over, PrincipalId, PrincipalName, Role, Timestamp};
 
 record! {
@@ -64,6 +65,27 @@ record! {
     pub struct AccessSet {
         /// Whether access control is now enabled.
         pub enabled: bool,
+    }
+}
+
+record! {
+    /// The command that the preceding rejection denied.
+    pub struct CommandDenied {
+        /// The command's kind, as its [`Body::tag`].
+        pub kind: u8,
+        /// The command, unless its encoding exceeds [`CommandDenied::COMMAND_BYTES_MAX`].
+        pub command: Option<Body>,
+    }
+}
+
+impl CommandDenied {
+    /// The size limit for the recorded command. The journal is permanent, and a denied caller must not fill it quickly.
+    pub const COMMAND_BYTES_MAX: usize = 1_024;
+
+    /// Returns the name of the command's kind, such as `Transfer`.
+    #[must_use]
+    pub fn kind_name(&self) -> &'static str {
+        Body::VARIANTS.iter().find(|(tag, _)| *tag == self.kind).map_or("", |(_, name)| name)
     }
 }
 

@@ -118,6 +118,13 @@ impl Effects {
         (0..self.starts.len()).map(|index| self.record(index))
     }
 
+    /// Returns the record whose first event has this sequence, if any.
+    #[must_use]
+    pub fn record_starting_at(&self, sequence: Sequence) -> Option<RecordView<'_>> {
+        let index = self.starts.binary_search_by_key(&sequence, |record| record.sequence).ok()?;
+        Some(self.record(index))
+    }
+
     /// Starts a record and returns its index. Events pushed from now on belong to it.
     pub(crate) fn begin_record(&mut self, sequence: Sequence, stamp: Stamp, origin: Option<Origin>) -> u32 {
         self.starts.push(RecordStart {

@@ -138,6 +138,7 @@ impl EventBody {
             | Self::TokenRemoved(_)
             | Self::AccessSet(_)
             | Self::RightMissing(_)
+            | Self::CommandDenied(_)
             | Self::AuditEntryAdded(_) => Subjects::default(),
         }
     }

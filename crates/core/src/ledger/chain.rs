@@ -7,8 +7,7 @@ use super::Ledger;
 use super::slots::Neighbours;
 use super::transfers::PendingEntry;
 use crate::command::{Body, Command};
-use crate::event::{Effects, EffectsMark, EventBody, Origin, Outcome, Right};
-use crate::injected_bugs::{self, Bug};
+use crate::event::{Effects, EffectsMark, Origin};
 use crate::production::records::Lot;
 use crate::rejection::Rejection;
 use crate::state::{History, Table};
@@ -43,8 +42,6 @@ struct ChainFailure {
     /// The index of the rejected command.
     index: usize,
     reason: Rejection,
-    /// The permission that the command's caller is missing.
-    right: Option<Right>,
 }
 
 impl Undo {
@@ -106,17 +103,23 @@ impl Ledger {
         history: &mut impl History,
         effects: &mut Effects,
     ) {
-        let missing_permission = |(index, (command, origin)): (usize, (&Command, &Origin))| {
-            self.missing_permission_if_enabled(origin.by, &command.body).map(|right| ChainFailure {
-                index,
-                reason: Rejection::NotAllowed,
-                right: Some(right),
-            })
-        };
-        if let Some(cause) = chain.iter().zip(origins).enumerate().find_map(missing_permission) {
-            return self.reject_chain(stamp, origins, Some(cause), history, effects);
+        let missing_permission =
+            |(command, origin): (&Command, &Origin)| self.missing_permission_if_enabled(origin.by, &command.body);
+        let denied = chain.iter().zip(origins).map(missing_permission).enumerate().find(|(_, right)| right.is_some());
+        if let Some((denied, missing)) = denied {
+            for (index, (command, origin)) in chain.iter().zip(origins).enumerate() {
+                match self.prior_outcome(origin, false, history, effects) {
+                    Some(prior_outcome) => effects.outcomes.push(prior_outcome),
+                    None => {
+                        self.deny(stamp, &command.body, *origin, missing.filter(|_| index == denied), history, effects)
+                    }
+                }
+            }
+            return;
         }
-        if !all_fresh(origins, history) {
+        if !are_distinct(origins)
+            || origins.iter().any(|origin| self.prior_outcome(origin, true, history, effects).is_some())
+        {
             return self.reject_chain(stamp, origins, None, history, effects);
         }
         let mark = effects.mark();
@@ -128,7 +131,7 @@ impl Ledger {
             let done = self.execute_linked(command, history, effects).map(|()| self.consume_delivered_demand(effects));
             let is_bounded = self.undo.steps.len() <= STEPS_MAX;
             let done = done.and(if is_bounded { Ok(()) } else { Err(Rejection::LotsAboveMax) });
-            done.err().map(|reason| ChainFailure { index, reason, right: None })
+            done.err().map(|reason| ChainFailure { index, reason })
         });
         self.undo.active = false;
         if rejected.is_some() {
@@ -160,8 +163,7 @@ impl Ledger {
     }
 
     /// Rejects a chain. Commands that were applied before return their original results. The command identified by
-    /// `cause` is rejected with its own reason, and the others with `LinkedChainFailed`. A caller that is missing a
-    /// permission gets no earlier results.
+    /// `cause` is rejected with its own reason, and the others with `LinkedChainFailed`.
     fn reject_chain(
         &mut self,
         stamp: Stamp,
@@ -170,18 +172,14 @@ impl Ledger {
         history: &mut impl History,
         effects: &mut Effects,
     ) {
-        let is_authorized = cause.is_none_or(|cause| cause.right.is_none());
         for (index, origin) in origins.iter().enumerate() {
-            if let Some(prior_outcome) = Self::prior_outcome(origin, is_authorized, history) {
+            if let Some(prior_outcome) = self.prior_outcome(origin, true, history, effects) {
                 effects.outcomes.push(prior_outcome);
                 continue;
             }
             let own = cause.filter(|cause| cause.index == index);
             let record = self.begin_record(stamp, Some(*origin), effects);
             self.reject(own.map_or(Rejection::LinkedChainFailed, |cause| cause.reason), effects);
-            if let Some(right) = own.and_then(|cause| cause.right) {
-                self.emit(EventBody::RightMissing(right), effects);
-            }
             self.remember(*origin, record, history, effects);
         }
     }
@@ -216,23 +214,11 @@ impl Ledger {
     }
 }
 
-/// Returns whether all of the chain's ids are unused and distinct.
-fn all_fresh(origins: &[Origin], history: &impl History) -> bool {
+/// Returns whether the chain's ids are distinct.
+fn are_distinct(origins: &[Origin]) -> bool {
     let mut keys: Vec<_> = origins.iter().map(|origin| origin.key).collect();
     keys.sort_unstable();
-    keys.is_sorted_by(|one, next| one < next) && keys.iter().all(|key| history.find(key).is_none())
-}
-
-impl Ledger {
-    /// Returns the outcome for a command whose id is already used, or `None` if no earlier command used the id. An
-    /// unauthorized caller (`is_authorized` is false) gets `IdReused` instead of the original result.
-    #[inline]
-    pub(super) fn prior_outcome(origin: &Origin, is_authorized: bool, history: &impl History) -> Option<Outcome> {
-        let used = history.find(&origin.key).filter(|_| !injected_bugs::is_active(Bug::DuplicateUndetected))?;
-        let same = is_authorized && used.fingerprint == origin.fingerprint;
-        let sequence = used.sequence;
-        Some(if same { Outcome::Duplicate { sequence } } else { Outcome::IdReused { sequence } })
-    }
+    keys.is_sorted_by(|one, next| one < next)
 }
 
 #[cfg(test)]

@@ -238,16 +238,14 @@ impl Ledger {
         effects: &mut Effects,
     ) {
         let missing_permission = self.missing_permission_if_enabled(origin.by, &command.body);
-        if let Some(prior_outcome) = Self::prior_outcome(&origin, missing_permission.is_none(), history) {
+        if let Some(prior_outcome) = self.prior_outcome(&origin, missing_permission.is_none(), history, effects) {
             effects.outcomes.push(prior_outcome);
             return;
         }
-        let record = self.begin_record(stamp, Some(origin), effects);
-        if let Some(right) = missing_permission {
-            self.reject(Rejection::NotAllowed, effects);
-            self.emit(EventBody::RightMissing(right), effects);
-            return self.remember(origin, record, history, effects);
+        if missing_permission.is_some() {
+            return self.deny(stamp, &command.body, origin, missing_permission, history, effects);
         }
+        let record = self.begin_record(stamp, Some(origin), effects);
         self.caller = origin.by;
         // Stop orders that an earlier command reached do not belong in this command's record.
         let is_busy = self.has_reached_stops();
@@ -357,7 +355,7 @@ impl Ledger {
         }
     }
 
-    fn reject(&mut self, reason: Rejection, effects: &mut Effects) {
+    pub(crate) fn reject(&mut self, reason: Rejection, effects: &mut Effects) {
         self.emit(EventBody::Rejected(reason), effects);
     }
 
@@ -365,7 +363,7 @@ impl Ledger {
         effects.begin_record(self.next_sequence(), stamp, origin)
     }
 
-    fn remember(&self, origin: Origin, record: u32, history: &mut impl History, effects: &mut Effects) {
+    pub(crate) fn remember(&self, origin: Origin, record: u32, history: &mut impl History, effects: &mut Effects) {
         let sequence = effects.sequence_of(record);
         history.remember(origin.key, HistoryEntry { fingerprint: origin.fingerprint, sequence });
         effects.outcomes.push(Outcome::Applied { record });

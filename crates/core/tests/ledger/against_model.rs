@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 
 use counterfoil_core::command::Command;
 use counterfoil_core::event::{EventBody, Outcome, Record};
-use counterfoil_core::rules::LEVEL_NEWEST;
+use counterfoil_core::rules::{CALLERS_SINCE, LEVEL_NEWEST};
 use counterfoil_core::types::Timestamp;
 
 use crate::model::{Expected, Model};
@@ -18,6 +18,8 @@ use counterfoil_testkit::generate::Generator;
 /// The number of sequences, and of proposals in each. A failure names a seed and a step.
 const SEQUENCES: u64 = 4_000;
 const STEPS: usize = 120;
+/// The number of sequences with access control.
+const ACCESS_SEQUENCES: u64 = 500;
 
 /// A core and a model that receive the same commands.
 struct Pair {
@@ -29,7 +31,7 @@ struct Pair {
 
 impl Pair {
     fn propose(&mut self, time: Timestamp, commands: Vec<Command>) {
-        let (outcomes, first) = self.bench.propose(time, commands.clone());
+        let (outcomes, first) = self.bench.propose_by(self.model.caller, time, commands.clone());
         let records: Vec<Record> = self.bench.records[first..].to_vec();
         let mut records = records.into_iter();
         for events in self.model.pass_time(time) {
@@ -109,43 +111,69 @@ fn bodies(record: &Record) -> Vec<EventBody> {
     record.events.iter().map(|event| event.body.clone()).collect()
 }
 
-fn run(seed: u64) -> Coverage {
+fn run(seed: u64, has_access_control: bool) -> Coverage {
     let mut generator = Generator::new(seed);
     if generator.swarm.huge {
         return Coverage::default(); // The model has no overflow limits; properties.rs covers these.
     }
     let (bench, model, fold, counters) = (Bench::new(), Model::default(), Fold::default(), Coverage::default());
     let mut pair = Pair { bench, model, fold, counters };
-    if generator.swarm.fractions {
-        pair.bench.raise(LEVEL_NEWEST);
-        (pair.model.level, pair.fold.level) = (LEVEL_NEWEST, LEVEL_NEWEST);
+    if generator.swarm.fractions || has_access_control {
+        let level = CALLERS_SINCE + (seed % u64::from(LEVEL_NEWEST - CALLERS_SINCE + 1)) as u32;
+        pair.bench.raise(level);
+        (pair.model.level, pair.fold.level) = (level, level);
     }
     let preamble = generator.preamble();
     pair.propose(generator.now, preamble);
     let mut rng = Rng::new(!seed);
     let upgraded_at = rng.below(2 * STEPS as u64) as usize;
+    if has_access_control {
+        let preamble = generator.access_preamble(&mut rng, &pair.fold);
+        pair.propose(generator.now, preamble);
+    }
     for step in 0..STEPS {
         if step == upgraded_at && pair.fold.level < LEVEL_NEWEST {
             pair.raise();
         }
-        let (time, commands) = generator.proposal(&mut rng, &pair.fold);
-        pair.propose(time, commands);
+        if has_access_control {
+            for sent in generator.access_proposals(&mut rng, &pair.fold) {
+                pair.model.caller = sent.by;
+                pair.propose(sent.time, sent.commands);
+            }
+        } else {
+            let (time, commands) = generator.proposal(&mut rng, &pair.fold);
+            pair.propose(time, commands);
+        }
     }
     pair.counters
 }
 
-#[test]
-fn core_matches_reference_model() {
-    let wanted: Option<u64> = std::env::var("MODEL_SEED").ok().and_then(|text| text.parse().ok());
-    if let Some(seed) = wanted {
-        run(seed);
-        return;
+/// Runs the sequences and returns their coverage. If `MODEL_SEED` is set, runs only that sequence and returns `None`.
+fn run_all(sequences: u64, has_access_control: bool) -> Option<Coverage> {
+    if let Some(seed) = std::env::var("MODEL_SEED").ok().and_then(|text| text.parse().ok()) {
+        run(seed, has_access_control);
+        return None;
     }
     let mut total = Coverage::default();
-    for seed in 0..SEQUENCES {
-        let result = std::panic::catch_unwind(|| run(seed));
+    for seed in 0..sequences {
+        let result = std::panic::catch_unwind(|| run(seed, has_access_control));
         total.add(&result.unwrap_or_else(|_| panic!("to reproduce, set MODEL_SEED={seed}")));
     }
+    Some(total)
+}
+
+#[test]
+fn access_control_matches_reference_model() {
+    let Some(total) = run_all(ACCESS_SEQUENCES, true) else { return };
+    total.demand(1_000, ["CommandDenied", "RoleSet", "PrincipalSuspended", "Duplicate", "IdReused"]);
+    total.demand(50, ["TokenAdded", "TokenRemoved", "OrderCancelled PrincipalSuspended"]);
+    let rejections = ["UNKNOWN_PRINCIPAL", "ROLE_NOT_GRANTED", "NOBODY_ADMINISTERS", "UNKNOWN_TOKEN"];
+    total.demand(50, rejections.map(|reason| format!("Rejected {reason}")).iter().map(String::as_str));
+}
+
+#[test]
+fn core_matches_reference_model() {
+    let Some(total) = run_all(SEQUENCES, false) else { return };
     total.demand(400, interesting().iter().map(String::as_str));
     total.demand(200, interesting_in_production().iter().map(String::as_str));
     // Rare: requires a purchase, a linked order and a trade of that order.

@@ -3,6 +3,7 @@
 // Clippy's exemption for tests does not cover their helper functions.
 #![allow(clippy::unwrap_used)]
 
+mod access;
 mod against_model;
 mod golden;
 mod model;

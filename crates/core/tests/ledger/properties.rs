@@ -50,8 +50,7 @@ fn invariants_hold_after_every_command() {
     total.demand(scaled(200), interesting().iter().map(String::as_str));
     total.demand(scaled(100), interesting_in_production().iter().map(String::as_str));
     // A reused id produces an outcome but no record. Short sequences do not reach the limits on orders, lots, depth or
-    // plans, and rarely combine items of two currencies. Access control is covered elsewhere: by the transcripts, the
-    // simulation and the table in docs/operations/security.md.
+    // plans, and rarely combine items of two currencies. These sequences have no access control; see access.rs.
     let never = [
         Rejection::IdReused,
         Rejection::OpenOrdersAboveMax,

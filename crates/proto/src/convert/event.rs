@@ -5,7 +5,7 @@ use prost::Message;
 
 use super::{
     access, id_bytes, lots, market, master_data, planning, production_event as production, supply, user_data_bytes,
-    wire_number,
+    wire_command, wire_number,
 };
 use crate::v1 as pb;
 use counterfoil_core::command::{
@@ -89,14 +89,8 @@ fn event(sequence: Sequence, time: Timestamp, body: &EventBody, postings: &[Post
         EventBody::AccountAssetSet(it) => Wire::AccountAssetSet(set_account_asset(it)),
         EventBody::MarketCreated(it) => Wire::MarketCreated(create_market(it)),
         EventBody::MarketPhaseSet(it) => Wire::MarketPhaseSet(set_market_phase(it)),
-        EventBody::MarketScheduleSet(it) => {
-            let changes = it.changes.iter().copied().map(market::phase_change).collect();
-            Wire::MarketScheduleSet(pb::SetMarketSchedule { market_id: it.market.0, changes })
-        }
-        EventBody::PriceBandsSet(it) => {
-            let bands = market::price_bands(it.bands);
-            Wire::PriceBandsSet(pb::SetPriceBands { market_id: it.market.0, bands })
-        }
+        EventBody::MarketScheduleSet(it) => Wire::MarketScheduleSet(wire_command::set_market_schedule(it)),
+        EventBody::PriceBandsSet(it) => Wire::PriceBandsSet(wire_command::set_price_bands(it)),
         EventBody::TradingLimitsSet(it) => Wire::TradingLimitsSet(market::trading_limits(it)),
         EventBody::AuctionEnded(it) => {
             let price = it.price.map_or(0, |price| price.0);
@@ -185,6 +179,7 @@ fn event(sequence: Sequence, time: Timestamp, body: &EventBody, postings: &[Post
         EventBody::TokenRemoved(it) => Wire::TokenRemoved(access::token_removed(it)),
         EventBody::AccessSet(it) => Wire::AccessSet(pb::SetAccess { enabled: it.enabled }),
         EventBody::RightMissing(it) => Wire::RightMissing(access::to_right(*it)),
+        EventBody::CommandDenied(it) => Wire::CommandDenied(wire_command::denied(it)),
         EventBody::AuditEntryAdded(it) => Wire::AuditEntryAdded(access::to_audit_entry(it)),
     };
     pb::Event { sequence: sequence.0, body: Some(body), postings: postings.iter().map(posting).collect() }
@@ -245,7 +240,7 @@ pub fn transfer(transfer: &Transfer) -> pb::Transfer {
     }
 }
 
-fn create_asset(it: &CreateAsset) -> pb::CreateAsset {
+pub(super) fn create_asset(it: &CreateAsset) -> pb::CreateAsset {
     pb::CreateAsset {
         asset_id: it.asset.0,
         code: it.code.as_str().to_owned(),
@@ -254,7 +249,7 @@ fn create_asset(it: &CreateAsset) -> pb::CreateAsset {
     }
 }
 
-fn create_account(it: &CreateAccount) -> pb::CreateAccount {
+pub(super) fn create_account(it: &CreateAccount) -> pb::CreateAccount {
     pb::CreateAccount {
         account_id: it.account.0,
         issuer: it.issuer,
@@ -263,11 +258,11 @@ fn create_account(it: &CreateAccount) -> pb::CreateAccount {
     }
 }
 
-fn set_account_state(it: &SetAccountState) -> pb::SetAccountState {
+pub(super) fn set_account_state(it: &SetAccountState) -> pb::SetAccountState {
     pb::SetAccountState { account_id: it.account.0, state: wire_number!(it.state) }
 }
 
-fn set_account_asset(it: &SetAccountAsset) -> pb::SetAccountAsset {
+pub(super) fn set_account_asset(it: &SetAccountAsset) -> pb::SetAccountAsset {
     pb::SetAccountAsset {
         account_id: it.account.0,
         asset_id: it.asset.0,
@@ -276,7 +271,7 @@ fn set_account_asset(it: &SetAccountAsset) -> pb::SetAccountAsset {
     }
 }
 
-fn create_market(it: &CreateMarket) -> pb::CreateMarket {
+pub(super) fn create_market(it: &CreateMarket) -> pb::CreateMarket {
     pb::CreateMarket {
         market_id: it.market.0,
         symbol: it.symbol.as_str().to_owned(),
@@ -293,7 +288,7 @@ fn create_market(it: &CreateMarket) -> pb::CreateMarket {
     }
 }
 
-fn set_market_phase(it: &SetMarketPhase) -> pb::SetMarketPhase {
+pub(super) fn set_market_phase(it: &SetMarketPhase) -> pb::SetMarketPhase {
     pb::SetMarketPhase { market_id: it.market.0, phase: wire_number!(it.phase) }
 }
 

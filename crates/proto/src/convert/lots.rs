@@ -1,7 +1,7 @@
 //! Validation and conversion of lot expiry and quarantine.
 
 use super::shape::{asset, code};
-use super::{Invalid, Reason};
+use super::{Invalid, Reason, wire_command};
 use crate::v1 as pb;
 use counterfoil_core::command::{LotChange, SetLot};
 use counterfoil_core::event::LotSet;
@@ -37,16 +37,8 @@ pub fn terms(terms: &LotTerms) -> pb::LotTerms {
 
 /// Converts a `LotSet` event to protobuf.
 pub(super) fn set(set: &LotSet) -> pb::LotSet {
-    use pb::set_lot::Change;
-    let change = match set.change {
-        LotChange::Expires(None) => Change::NeverExpires(true),
-        LotChange::Expires(Some(day)) => Change::ExpiresDay(day.0),
-        LotChange::Quarantine(reason) => Change::Quarantine(reason.to_string()),
-        LotChange::Release(reason) => Change::Release(reason.to_string()),
-    };
-    let stored_terms = terms(&set.terms);
-    let command = pb::SetLot { asset_id: stored_terms.asset_id, lot: stored_terms.lot.clone(), change: Some(change) };
-    pb::LotSet { terms: Some(stored_terms), set: Some(command) }
+    let command = SetLot { asset: set.terms.asset, lot: set.terms.number, change: set.change };
+    pb::LotSet { terms: Some(terms(&set.terms)), set: Some(wire_command::set_lot(&command)) }
 }
 
 /// Converts a location's holding of a lot to protobuf.

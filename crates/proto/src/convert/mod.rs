@@ -21,6 +21,7 @@ pub mod state;
 mod supply;
 #[cfg(test)]
 mod tests;
+pub mod wire_command;
 
 pub use shape::{Invalid, Reason};
 

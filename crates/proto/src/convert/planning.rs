@@ -163,7 +163,7 @@ pub fn plan_line(row: &PlanLine) -> pb::DemandLine {
     pb::DemandLine { delivered: row.delivered.0, ..line(&row.line) }
 }
 
-fn line(line: &DemandLine) -> pb::DemandLine {
+pub(super) fn line(line: &DemandLine) -> pb::DemandLine {
     let (line_id, product_id, quantity) = (line.line.0, line.product.0, line.quantity.0);
     pb::DemandLine { line_id, product_id, quantity, due_day: line.due.0, delivered: 0 }
 }

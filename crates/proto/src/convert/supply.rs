@@ -4,7 +4,7 @@ use super::planning::purchase;
 use super::production::{list, lot, material, plant, quantity_or_zero, some, work_order};
 use super::production_event::{by_product, order_yield, requirement, text, work_order as to_work_order};
 use super::shape::{account, asset, code, price, quantity};
-use super::{Invalid, Reason};
+use super::{Invalid, Reason, wire_command};
 use crate::v1 as pb;
 use counterfoil_core::command::{
     ChangeMaterials, ConfirmPurchase, Disassemble, MaterialChange, PlacePurchaseOrder, PurchaseOrderLine,
@@ -116,20 +116,11 @@ pub(super) fn change_materials(wire: &pb::ChangeMaterials) -> Validated<ChangeMa
 
 /// Converts a `MaterialsChanged` event to protobuf.
 pub(super) fn materials_changed(changed: &MaterialsChanged) -> pb::MaterialsChanged {
-    use pb::change_materials::Change;
-    let change = Some(match changed.change {
-        MaterialChange::Require(required) => Change::Required(required.0),
-        MaterialChange::Substitute(it) => {
-            Change::Substitution(pb::Substitution { quantity: it.quantity.0, substitute_id: it.by.0 })
-        }
-    });
+    let command =
+        ChangeMaterials { work_order: changed.order.id, component: changed.component, change: changed.change };
     pb::MaterialsChanged {
         work_order: Some(to_work_order(&changed.order)),
-        change: Some(pb::ChangeMaterials {
-            work_order_id: changed.order.id.0,
-            component_id: changed.component.0,
-            change,
-        }),
+        change: Some(wire_command::change_materials(&command)),
         lines: changed.lines.iter().map(requirement).collect(),
     }
 }

@@ -224,7 +224,7 @@ fn redact_event(event: &mut pb::Event, is_own: bool, caller: &Caller) -> bool {
     match event.body.as_mut() {
         None => has_postings,
         // A rejection event names no account or other subject, so only the command's sender sees it.
-        Some(Body::Rejected(_) | Body::RightMissing(_)) => is_own,
+        Some(Body::Rejected(_) | Body::RightMissing(_) | Body::CommandDenied(_)) => is_own,
         Some(Body::AssetCreated(_) | Body::MarketPhaseSet(_) | Body::FeatureLevelRaised(_)) => true,
         Some(Body::MarketCreated(_) | Body::MarketScheduleSet(_) | Body::PriceBandsSet(_)) => true,
         Some(Body::AuctionEnded(_) | Body::AuctionCalled(_)) => true,

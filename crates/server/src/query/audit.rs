@@ -18,7 +18,9 @@ pub fn audit_trail(
 ) -> Result<(Vec<pb::Record>, String), ReadFault> {
     let convert_event = |record: &Record, sequence: Sequence, _: &EventBody| {
         let mut record = event::record(record.view());
-        let is_rejection = |event: &pb::Event| matches!(event.body, Some(pb::event::Body::Rejected(_)));
+        let is_rejection = |event: &pb::Event| {
+            matches!(event.body, Some(pb::event::Body::Rejected(_) | pb::event::Body::CommandDenied(_)))
+        };
         record.events.retain(|event| event.sequence == sequence.0 || is_rejection(event));
         Some(record)
     };

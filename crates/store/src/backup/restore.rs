@@ -25,8 +25,8 @@ use crate::snapshot::{self, file as snapshot_file};
 use crate::{Disk, Position, StoreError};
 use counterfoil_core::codec::{Decode as _, Encode as _};
 use counterfoil_core::command::{Command, Proposal};
-use counterfoil_core::event::{Record, RecordView, Right};
-use counterfoil_core::types::{LogIndex, Over, PrincipalName, Role, Sequence, Timestamp};
+use counterfoil_core::event::{Origin, Record, RecordView, Right};
+use counterfoil_core::types::{LogIndex, Over, PrincipalId, PrincipalName, Role, Sequence, Timestamp};
 use counterfoil_core::{Ledger, StateDigest};
 
 /// The marker file that identifies the restore in progress in a directory.
@@ -473,8 +473,11 @@ pub(super) fn cut<'a>(
         proposal.commands.clear();
         return Ok((Some(proposal.to_bytes()), &group[..ended]));
     };
-    let made = |command: &Command| command.key() == origin.key && command.fingerprint() == origin.fingerprint;
-    let first = proposal.commands.iter().position(made);
+    // Two callers can send the same command in one entry, and each has a record if the first is denied.
+    let callers = proposal.callers.iter().flat_map(|run| std::iter::repeat_n(run.by, run.commands as usize));
+    let callers = callers.chain(std::iter::repeat(PrincipalId(0)));
+    let first =
+        proposal.commands.iter().zip(callers).position(|(command, by)| by == origin.by && is_from(origin, command));
     let first = first.ok_or_else(|| {
         corruption_error(format!("no command in the log entry produced event {}", group[nth].record.sequence))
     })?;
@@ -487,9 +490,12 @@ pub(super) fn cut<'a>(
 
 /// Counts the records produced by the rest of a linked chain. Commands that were duplicates produced none.
 fn records_of_rest(rest: &[Command], following: &[ArchivedRecord]) -> usize {
-    let keys: Vec<_> = rest.iter().map(Command::key).collect();
-    following
-        .iter()
-        .take_while(|archived| archived.record.origin.is_some_and(|origin| keys.contains(&origin.key)))
-        .count()
+    let mut rest = rest.iter();
+    let origins = following.iter().map_while(|archived| archived.record.origin);
+    origins.take_while(|origin| rest.any(|command| is_from(*origin, command))).count()
+}
+
+/// Returns whether `origin` describes this command. The key of a denied command keeps only the command's id.
+fn is_from(origin: Origin, command: &Command) -> bool {
+    command.id == origin.key.id && command.fingerprint() == origin.fingerprint
 }

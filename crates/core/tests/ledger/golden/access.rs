@@ -22,13 +22,13 @@ impl Parser<'_, '_> {
         Some(match verb {
             "grant" => self.role(true),
             "revoke" => self.role(false),
-            "suspend" | "let-in" => self.principal().map(|principal| {
+            "suspend" | "resume" => self.principal().map(|principal| {
                 Body::SuspendPrincipal(Box::new(SuspendPrincipal { principal, suspended: verb == "suspend" }))
             }),
             "token" => self
                 .principal()
                 .map(|principal| Body::AddToken(Box::new(AddToken { principal, hash: [7; 32], expires_at: None }))),
-            "end-token" => self.label().map(|token| Body::RemoveToken(RemoveToken { token })),
+            "revoke-token" => self.label().map(|token| Body::RemoveToken(RemoveToken { token })),
             "access" => Ok(Body::SetAccess(SetAccess { enabled: self.eat("on") || !self.eat("off") })),
             "audit" => self.audit_entry(),
             _ => return None,
@@ -90,18 +90,21 @@ pub fn event(body: &EventBody, names: &Names) -> Option<String> {
     let name = |id| names.principal_name(id);
     Some(match body {
         EventBody::RoleSet(set) => {
-            let is = if set.granted { "is" } else { "is no more" };
+            let is = if set.granted { "is" } else { "is no longer" };
             format!("{} {is} {} over {}", set.name, word(&set.role), over(set.over, names))
         }
         EventBody::PrincipalSuspended(it) if it.suspended => {
             format!("{} is suspended, orders: {}", name(it.principal), it.cancelled)
         }
-        EventBody::PrincipalSuspended(it) => format!("{} is let in", name(it.principal)),
+        EventBody::PrincipalSuspended(it) => format!("{} is resumed", name(it.principal)),
         EventBody::TokenAdded(it) => format!("token of {}", name(it.principal)),
-        EventBody::TokenRemoved(it) => format!("token of {} ended", name(it.principal)),
+        EventBody::TokenRemoved(it) => format!("token of {} revoked", name(it.principal)),
         EventBody::AccessSet(it) => format!("access is {}", if it.enabled { "on" } else { "off" }),
         EventBody::AuditEntryAdded(it) => format!("{} {} {} from {}", it.principal, word(&it.act), it.what, it.address),
-        EventBody::RightMissing(Right { role, over: of }) => format!("needs {} over {}", word(role), over(*of, names)),
+        EventBody::RightMissing(Right { role, over: of }) => {
+            format!("requires {} over {}", word(role), over(*of, names))
+        }
+        EventBody::CommandDenied(it) => format!("attempted {}", it.kind_name()),
         _ => return None,
     })
 }

@@ -15,11 +15,11 @@ mod print_production;
 use std::fmt::Write;
 use std::path::PathBuf;
 
-use counterfoil_core::RecordKey;
 use counterfoil_core::command::Command;
 use counterfoil_core::event::{EventBody, Outcome};
 use counterfoil_core::rules::LEVEL_NEWEST;
 use counterfoil_core::types::{PrincipalId, Timestamp, WorkOrderId};
+use counterfoil_core::{RecordKey, Table};
 
 use counterfoil_testkit::bench::Bench;
 use counterfoil_testkit::fold::Fold;
@@ -118,10 +118,8 @@ impl Transcript {
                     self.show(next_record, Some(command));
                     next_record += 1;
                 }
-                Outcome::Duplicate { sequence } => writeln!(self.out, "  answered before, at #{sequence}").unwrap(),
-                Outcome::IdReused { sequence } => {
-                    writeln!(self.out, "  refused: the id is taken, at #{sequence}").unwrap()
-                }
+                Outcome::Duplicate { sequence } => writeln!(self.out, "  duplicate of #{sequence}").unwrap(),
+                Outcome::IdReused { sequence } => writeln!(self.out, "  id already used at #{sequence}").unwrap(),
             }
         }
         if next_record == first && outcomes.is_empty() {
@@ -171,8 +169,9 @@ impl Transcript {
         let rejected = |position: usize| matches!(self.bench.records[position].events[0].body, EventBody::Rejected(_));
         let nothing_done = (first..self.bench.records.len()).all(rejected);
         if nothing_done && !outcomes.is_empty() {
-            let header = |key: &RecordKey| key.table == counterfoil_core::Table::Header;
-            assert!(self.bench.changed().iter().all(header), "a rejected command must change only the header");
+            // A principal's record notes its first denial.
+            let is_bookkeeping = |key: &RecordKey| matches!(key.table, Table::Header | Table::Principal);
+            assert!(self.bench.changed().iter().all(is_bookkeeping), "a rejected command must change nothing");
         }
     }
 

@@ -4,6 +4,7 @@
 //! The model predicts all valid reasons to reject a command (the core may report any of them), the events of an
 //! accepted command, and every balance afterwards.
 
+mod access;
 mod admin;
 mod auctions;
 mod changes;
@@ -32,7 +33,7 @@ use counterfoil_core::event::EventBody;
 use counterfoil_core::production::records::{LotTerms, Purchase, PurchaseTerms};
 use counterfoil_core::types::{
     AccountId, AccountState, Amount, AssetId, CancelReason, Code, CommandId, MarketId, OrderId, Phase, PlantId, Price,
-    PurchaseId, Quantity, Sequence, Timestamp,
+    PrincipalId, PurchaseId, Quantity, Sequence, Timestamp,
 };
 
 use lots::{Lot, Movement};
@@ -118,8 +119,11 @@ pub struct Model {
     pub named: Vec<(AssetId, Code)>,
     /// The lots being returned from production, each with the event that created it.
     pub coming_back: Vec<(AssetId, Code, u64, i128)>,
-    /// Every command that has a result, with the sequence of its first event.
-    pub results_by_key: BTreeMap<CommandKey, (Command, u64)>,
+    /// Every command that used its id, with the sequence of its first event and its caller.
+    pub results_by_key: BTreeMap<CommandKey, (Command, u64, PrincipalId)>,
+    pub access: access::Access,
+    /// The caller of the current commands.
+    pub caller: PrincipalId,
 }
 
 /// A kind of deadline. Simultaneous deadlines are processed in the order of these variants, then by id.
@@ -142,7 +146,7 @@ pub enum Expected {
     IdReused(u64),
     /// Rejected for one of these reasons. A rejected release also reports the missing materials.
     Rejected(Vec<Rejection>, Option<EventBody>),
-    /// Applied, with these events.
+    /// Recorded with exactly these events.
     Applied(Vec<EventBody>),
 }
 
@@ -200,6 +204,9 @@ impl Model {
 
     /// Applies one unlinked command or one whole chain.
     pub fn apply(&mut self, commands: &[Command]) -> Vec<Expected> {
+        if let Some(results) = self.deny(commands) {
+            return results;
+        }
         let earlier: Vec<Option<Expected>> = commands.iter().map(|command| self.earlier(command)).collect();
         let mut keys: Vec<_> = commands.iter().map(Command::key).collect();
         keys.sort_unstable();
@@ -224,7 +231,10 @@ impl Model {
     }
 
     fn earlier(&self, command: &Command) -> Option<Expected> {
-        let (first, sequence) = self.results_by_key.get(&command.key())?;
+        if let Some(sequence) = self.earlier_denial(command) {
+            return Some(Expected::Duplicate(sequence));
+        }
+        let (first, sequence, _) = self.results_by_key.get(&command.key())?;
         Some(if first == command { Expected::Duplicate(*sequence) } else { Expected::IdReused(*sequence) })
     }
 
@@ -241,7 +251,7 @@ impl Model {
     }
 
     fn store_result(&mut self, command: &Command, events: usize) {
-        self.results_by_key.insert(command.key(), (command.clone(), self.sequence + 1));
+        self.results_by_key.insert(command.key(), (command.clone(), self.sequence + 1, self.caller));
         self.sequence += events as u64;
     }
 
@@ -347,7 +357,7 @@ impl Model {
             | Body::AddToken(_)
             | Body::RemoveToken(_)
             | Body::SetAccess(_)
-            | Body::AddAuditEntry(_) => unreachable!("access commands are not generated: see crates/core/src/access"),
+            | Body::AddAuditEntry(_) => rejections.extend(self.check_access(&command.body)),
         }
         rejections
     }
@@ -423,6 +433,12 @@ impl Model {
                 let event = self.undo(undo);
                 self.emitted(event)
             }
+            Body::SetRole(_)
+            | Body::SuspendPrincipal(_)
+            | Body::AddToken(_)
+            | Body::RemoveToken(_)
+            | Body::SetAccess(_)
+            | Body::AddAuditEntry(_) => self.apply_access(command),
             _ => self.apply_admin(command),
         }
     }

@@ -3,7 +3,7 @@
 use counterfoil_core::Rejection;
 use counterfoil_core::command::{CreateMarket, NewOrder, OrderTerms, Pricing};
 use counterfoil_core::event::{EventBody, OrderAccepted, OrderCancelled, OrderDisplayed, OrderReduced, Trade};
-use counterfoil_core::types::{Phase, Price, PurchaseId, SelfTradePrevention, Side, TimeInForce};
+use counterfoil_core::types::{Phase, Price, PrincipalId, PurchaseId, SelfTradePrevention, Side, TimeInForce};
 
 use super::{AccountId, Amount, AssetId, CancelReason, CommandId, Model, OrderId, OrderRef, Quantity, Sequence};
 
@@ -12,6 +12,7 @@ use super::{AccountId, Amount, AssetId, CancelReason, CommandId, Model, OrderId,
 pub struct Order {
     pub id: OrderId,
     pub client_id: CommandId,
+    pub entered_by: PrincipalId,
     pub new: NewOrder,
     pub filled: i128,
     pub open: i128,
@@ -154,6 +155,7 @@ impl Model {
     /// Builds an incoming order.
     pub(super) fn draft(&self, client_id: CommandId, new: &NewOrder) -> Order {
         Order {
+            entered_by: self.caller,
             id: OrderId(self.sequence + 1),
             client_id,
             new: new.clone(),

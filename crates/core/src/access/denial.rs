@@ -1,0 +1,115 @@
+//! Records denied commands, and recognizes their retries.
+//!
+//! A denied command must not affect anyone else, so it does not use its id. It must still have one final result: if a
+//! delayed copy ran after the caller was granted the role, the caller would have seen a denial for a command that was
+//! executed. The denial is therefore stored under a private key, which only the same command from the same caller maps
+//! to. Before [`Rule::PrivateDenials`], a denied command used its id like any other.
+
+use crate::codec::Encode as _;
+use crate::command::{AddToken, Body, CommandKey, Scope};
+use crate::event::{CommandDenied, Effects, EventBody, Origin, Outcome, Right};
+use crate::injected_bugs::{self, Bug};
+use crate::ledger::Ledger;
+use crate::rejection::Rejection;
+use crate::rules::Rule;
+use crate::state::{History, HistoryEntry, Table};
+use crate::types::{AccountId, Stamp};
+
+/// Returns the private key of a denied command. Other keys in [`Scope::Admin`] have account zero, so the account field
+/// is free to identify the command's content and its caller.
+fn private_key(origin: &Origin) -> CommandKey {
+    let content_and_caller = origin.fingerprint ^ u64::from(origin.by.0);
+    CommandKey { scope: Scope::Admin, account: AccountId(content_and_caller | 1 << 63), id: origin.key.id }
+}
+
+/// Returns the outcome of a command whose key belongs to the earlier command `used`.
+const fn repeated(origin: &Origin, used: HistoryEntry) -> Outcome {
+    let sequence = used.sequence;
+    if used.fingerprint == origin.fingerprint {
+        Outcome::Duplicate { sequence }
+    } else {
+        Outcome::IdReused { sequence }
+    }
+}
+
+impl Ledger {
+    /// Returns the outcome that an earlier command determines for this one, or `None` if the command is new.
+    #[inline]
+    pub(crate) fn prior_outcome(
+        &self,
+        origin: &Origin,
+        is_permitted: bool,
+        history: &impl History,
+        effects: &Effects,
+    ) -> Option<Outcome> {
+        if self.may_have_denials(origin)
+            && let Some(denial) = history.find(&private_key(origin))
+        {
+            return Some(repeated(origin, denial));
+        }
+        let used = history.find(&origin.key).filter(|_| !injected_bugs::is_active(Bug::DuplicateUndetected))?;
+        if is_permitted {
+            return Some(repeated(origin, used));
+        }
+        if !self.has(Rule::PrivateDenials) {
+            return Some(Outcome::IdReused { sequence: used.sequence });
+        }
+        // A caller that has lost its permission still gets its own results. It learns nothing of other callers' ids.
+        let sender = || match effects.record_starting_at(used.sequence) {
+            Some(record) => record.origin.map(|first| first.by),
+            None => history.sender(used.sequence),
+        };
+        (used.fingerprint == origin.fingerprint && sender() == Some(origin.by)).then(|| repeated(origin, used))
+    }
+
+    /// Returns whether the history can contain a denial of this command's caller.
+    #[inline]
+    fn may_have_denials(&self, origin: &Origin) -> bool {
+        match self.access.principal(origin.by) {
+            Some(caller) => caller.principal.has_denials,
+            // Anonymous callers have no record. Without any principal, access control was never enabled.
+            None => self.access.principals.len() > 0,
+        }
+    }
+
+    /// Rejects a new command for the permission that it is `missing`. `None` means that the command is permitted, but
+    /// another command of its chain is not.
+    #[cold]
+    pub(crate) fn deny(
+        &mut self,
+        stamp: Stamp,
+        body: &Body,
+        mut origin: Origin,
+        missing: Option<Right>,
+        history: &mut impl History,
+        effects: &mut Effects,
+    ) {
+        let is_private = self.has(Rule::PrivateDenials);
+        if is_private {
+            origin.key = private_key(&origin);
+            if let Some(slot) = origin.by.0.checked_sub(1).filter(|_| !self.may_have_denials(&origin)) {
+                self.access.principals[slot].principal.has_denials = true;
+                self.touch(Table::Principal, slot);
+            }
+        }
+        let record = self.begin_record(stamp, Some(origin), effects);
+        self.reject(if missing.is_some() { Rejection::NotAllowed } else { Rejection::LinkedChainFailed }, effects);
+        if let Some(right) = missing {
+            self.emit(EventBody::RightMissing(right), effects);
+            if is_private {
+                self.emit(EventBody::CommandDenied(Box::new(attempt(body))), effects);
+            }
+        }
+        self.remember(origin, record, history, effects);
+    }
+}
+
+/// Describes a denied command for the audit trail.
+fn attempt(body: &Body) -> CommandDenied {
+    let command = match body {
+        // Events never contain a token's hash.
+        Body::AddToken(token) => Some(Body::AddToken(Box::new(AddToken { hash: [0; 32], ..(**token).clone() }))),
+        _ => (body.to_bytes().len() <= CommandDenied::COMMAND_BYTES_MAX).then(|| body.clone()),
+    };
+    CommandDenied { kind: body.tag(), command }
+}

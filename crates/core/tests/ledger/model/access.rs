@@ -1,0 +1,323 @@
+//! Models access control as a list of grants. The required permissions follow docs/operations/security.md.
+
+use counterfoil_core::command::{AddToken, Body, Command, SetRole};
+use counterfoil_core::event::{
+    AccessSet, CommandDenied, EventBody, PrincipalSuspended, Right, RoleSet, TokenAdded, TokenRemoved,
+};
+use counterfoil_core::types::{
+    AccountId, CancelReason, CommandId, OrderId, Over, PlanId, PlantId, PrincipalId, PrincipalName, PurchaseId, Role,
+    WorkOrderId,
+};
+use counterfoil_core::{Encode, Rejection};
+
+use super::{Expected, Model};
+
+/// The level from which a denied command does not use its id.
+const PRIVATE_DENIALS: u32 = 3;
+
+#[derive(Debug, Clone, Default)]
+pub struct Access {
+    enabled: bool,
+    /// The principals' names, in the order of their ids.
+    names: Vec<PrincipalName>,
+    grants: Vec<(PrincipalId, Role, Over)>,
+    suspended: Vec<PrincipalId>,
+    tokens: Vec<(CommandId, PrincipalId)>,
+    /// Every command that was denied without using its id, with its caller and the sequence of its first event.
+    denials: Vec<(Command, PrincipalId, u64)>,
+}
+
+impl Access {
+    fn id(&self, name: PrincipalName) -> Option<PrincipalId> {
+        self.names.iter().position(|other| *other == name).map(|index| PrincipalId(index as u32 + 1))
+    }
+
+    /// Returns the scopes in which a principal can act in this role. Groups do not nest.
+    fn scopes(&self, principal: PrincipalId, role: Role) -> Vec<Over> {
+        let mut scopes = Vec::new();
+        let active = self.grants.iter().filter(|(holder, ..)| *holder == principal && !self.suspended.contains(holder));
+        for (_, held, over) in active.filter(|(_, held, _)| role == *held || role == Role::Reader) {
+            match over {
+                Over::SameAs(group) => {
+                    scopes.extend(self.grants.iter().filter(|it| (it.0, it.1) == (*group, *held)).map(|it| it.2));
+                }
+                _ => scopes.push(*over),
+            }
+        }
+        scopes
+    }
+
+    fn may(&self, principal: PrincipalId, role: Role, over: Over) -> bool {
+        self.scopes(principal, role).iter().any(|scope| [over, Over::Everything].contains(scope))
+    }
+
+    fn is_locked_out(&self) -> bool {
+        self.enabled && !self.grants.iter().any(|(holder, ..)| self.may(*holder, Role::Administrator, Over::Everything))
+    }
+
+    /// Applies the part of a command that determines who may do what.
+    fn change(&mut self, body: &Body) {
+        match body {
+            Body::SetRole(set) => {
+                if self.id(set.principal).is_none() {
+                    self.names.push(set.principal);
+                }
+                let grant = (self.id(set.principal).unwrap(), set.role, set.over);
+                self.grants.retain(|other| *other != grant);
+                self.grants.extend(set.granted.then_some(grant));
+            }
+            Body::SuspendPrincipal(suspend) => {
+                let principal = self.id(suspend.principal);
+                self.suspended.retain(|other| Some(*other) != principal);
+                self.suspended.extend(principal.filter(|_| suspend.suspended));
+            }
+            Body::SetAccess(set) => self.enabled = set.enabled,
+            _ => {}
+        }
+    }
+}
+
+impl Model {
+    pub(super) fn earlier_denial(&self, command: &Command) -> Option<u64> {
+        let mut denials = self.access.denials.iter();
+        denials.find(|(denied, by, _)| denied == command && *by == self.caller).map(|(.., sequence)| *sequence)
+    }
+
+    /// Returns the results of a command or chain that the caller may not send, or `None` if the caller may.
+    pub(super) fn deny(&mut self, commands: &[Command]) -> Option<Vec<Expected>> {
+        if !self.access.enabled {
+            return None;
+        }
+        let missing = |(index, command): (usize, &Command)| Some((index, self.missing_permission(&command.body)?));
+        let (denied, right) = commands.iter().enumerate().find_map(missing)?;
+        let deny = |(index, command)| self.deny_one(command, (index == denied).then_some(right));
+        Some(commands.iter().enumerate().map(deny).collect())
+    }
+
+    fn deny_one(&mut self, command: &Command, missing: Option<Right>) -> Expected {
+        if let Some(sequence) = self.earlier_denial(command) {
+            return Expected::Duplicate(sequence);
+        }
+        let is_private = self.level >= PRIVATE_DENIALS;
+        match self.results_by_key.get(&command.key()) {
+            Some((_, sequence, _)) if !is_private => return Expected::IdReused(*sequence),
+            Some((first, sequence, by)) if first == command && *by == self.caller => {
+                return Expected::Duplicate(*sequence);
+            }
+            _ => {}
+        }
+        let mut events = match missing {
+            Some(right) => vec![EventBody::Rejected(Rejection::NotAllowed), EventBody::RightMissing(right)],
+            None => vec![EventBody::Rejected(Rejection::LinkedChainFailed)],
+        };
+        if is_private {
+            let mut body = command.body.clone();
+            if let Body::AddToken(token) = &mut body {
+                token.hash = [0; 32];
+            }
+            let kind = body.tag();
+            let attempt = CommandDenied { kind, command: Some(body).filter(|body| body.to_bytes().len() <= 1_024) };
+            events.extend(missing.map(|_| EventBody::CommandDenied(Box::new(attempt))));
+            self.access.denials.push((command.clone(), self.caller, self.sequence + 1));
+            self.sequence += events.len() as u64;
+        } else {
+            self.store_result(command, events.len());
+        }
+        Expected::Applied(events)
+    }
+
+    fn missing_permission(&self, body: &Body) -> Option<Right> {
+        use Over::{Account, Everything, Market, Plant};
+        let need = |role, over| (!self.access.may(self.caller, role, over)).then_some(Right { role, over });
+        let (trader, planner) = (|over| need(Role::Trader, over), |over| need(Role::Planner, over));
+        let operator = |over| need(Role::Operator, over);
+        let trades = |account, market| trader(Account(account)).or(trader(Market(market)));
+        let plant = |plant: Option<PlantId>| self.missing_for_resource(Role::Planner, plant.map(|id| vec![Plant(id)]));
+        let location =
+            |id: AccountId| plant(self.plants.iter().find(|it| it.locations.contains(&id)).map(|it| it.plant));
+        let work_order =
+            |id: WorkOrderId| plant(self.work_orders.iter().find(|it| it.order.id == id).map(|it| it.order.plant));
+        let plan = |id: PlanId| plant(self.plans.iter().find(|it| it.plan.id == id).map(|it| it.plan.plant));
+        let purchase = |id: PurchaseId| plant(self.purchases.iter().find(|it| it.id == id).map(|it| it.plant));
+        let pending = |id: CommandId| {
+            let transfer = self.pending.iter().find(|it| it.id == id).map(|it| &it.transfer);
+            self.missing_for_resource(Role::Trader, transfer.map(|it| vec![Account(it.debit), Account(it.credit)]))
+        };
+        match body {
+            Body::CreateAsset(_) | Body::CreateAccount(_) | Body::CreateMarket(_) | Body::DefinePlant(_) => {
+                operator(Everything)
+            }
+            Body::SetAccountState(it) => operator(Account(it.account)),
+            Body::SetAccountAsset(it) => operator(Account(it.account)),
+            Body::SetTradingLimits(it) => operator(Account(it.account)),
+            Body::SetMarketPhase(it) => operator(Market(it.market)),
+            Body::SetMarketSchedule(it) => operator(Market(it.market)),
+            Body::SetPriceBands(it) => operator(Market(it.market)),
+            Body::Transfer(it) => trader(Account(it.debit)),
+            Body::ReverseTransfer(it) => trader(Account(it.transfer.debit)),
+            Body::PostPending(it) => pending(it.transfer),
+            Body::VoidPending(it) => pending(it.transfer),
+            Body::NewOrder(it) => trades(it.account, it.market),
+            Body::EnterOrder(it) => trades(it.order.account, it.order.market),
+            Body::BuyPurchase(it) => trades(it.order.account, it.order.market).or(purchase(it.purchase)),
+            Body::ReplaceOrder(it) => trader(Account(it.account)),
+            Body::CancelOrder(it) => trader(Account(it.account)),
+            Body::MassCancel(it) => trader(Account(it.account)),
+            Body::CancelAllAfter(it) => trader(Account(it.account)),
+            Body::DefineItem(_) | Body::DescribeItem(_) | Body::DefineBom(_) | Body::SetLot(_) => planner(Everything),
+            Body::SetCalendar(it) => planner(Plant(it.plant)),
+            Body::SetWorkCentre(it) => planner(Plant(it.key.plant)),
+            Body::SetStockPolicy(it) => {
+                planner(Plant(it.key.plant)).or(it.policy.and_then(|it| it.from).and_then(location))
+            }
+            Body::CreateWorkOrder(it) => planner(Plant(it.plant)),
+            Body::CreatePlan(it) => planner(Plant(it.plant)),
+            Body::PlacePurchaseOrder(it) => planner(Plant(it.plant)),
+            Body::PlaceCustomerOrder(it) => planner(Plant(it.plant)),
+            Body::ReceiveStock(it) => location(it.location).or(planner(Account(it.from))),
+            Body::IssueStock(it) => location(it.location),
+            Body::AdjustStock(it) => location(it.location),
+            Body::CountStock(it) => location(it.location),
+            Body::ScrapStock(it) => location(it.location),
+            Body::Disassemble(it) => location(it.location),
+            Body::MoveStock(it) => location(it.from).or(location(it.to)),
+            Body::ReleaseWorkOrder(it) => work_order(it.work_order),
+            Body::SetWorkOrder(it) => work_order(it.work_order),
+            Body::IssueMaterials(it) => work_order(it.work_order),
+            Body::ReturnMaterials(it) => work_order(it.work_order),
+            Body::ReportOperation(it) => work_order(it.work_order),
+            Body::CompleteWorkOrder(it) => work_order(it.work_order),
+            Body::ReplanWorkOrder(it) => work_order(it.work_order),
+            Body::ChangeMaterials(it) => work_order(it.work_order),
+            Body::UndoCompletion(it) => work_order(it.work_order),
+            Body::SetPlanLines(it) => plan(it.plan),
+            Body::FirmPlan(it) => plan(it.plan),
+            Body::ClosePlan(it) => plan(it.plan),
+            Body::ReceivePurchase(it) => purchase(it.purchase).or(it.receipt.and_then(|it| planner(Account(it.from)))),
+            Body::ClosePurchase(it) => purchase(it.purchase),
+            Body::LinkPurchase(it) => purchase(it.purchase),
+            Body::ConfirmPurchase(it) => purchase(it.purchase),
+            Body::ReturnPurchase(it) => purchase(it.purchase),
+            Body::SetRole(_)
+            | Body::SuspendPrincipal(_)
+            | Body::AddToken(_)
+            | Body::RemoveToken(_)
+            | Body::SetAccess(_) => need(Role::Administrator, Everything),
+            Body::AddAuditEntry(_) => None,
+        }
+    }
+
+    /// Returns the permission that is missing for a resource that a command names by id. `scopes` lists the scopes
+    /// whose readers can see the resource, starting with its owner, and is `None` if the resource does not exist.
+    fn missing_for_resource(&self, role: Role, scopes: Option<Vec<Over>>) -> Option<Right> {
+        let concealed = Right { role, over: Over::Everything };
+        let Some(scopes) = scopes else {
+            let could_own = |scope: &Over| {
+                matches!(
+                    (role, scope),
+                    (_, Over::Everything) | (Role::Trader, Over::Account(_)) | (Role::Planner, Over::Plant(_))
+                )
+            };
+            let is_allowed =
+                self.level < PRIVATE_DENIALS || self.access.scopes(self.caller, role).iter().any(could_own);
+            return (!is_allowed).then_some(concealed);
+        };
+        let is_visible = self.level < PRIVATE_DENIALS
+            || scopes.iter().any(|scope| self.access.may(self.caller, Role::Reader, *scope));
+        let right = if is_visible { Right { role, over: scopes[0] } } else { concealed };
+        (!self.access.may(self.caller, role, scopes[0])).then_some(right)
+    }
+
+    pub(super) fn check_access(&self, body: &Body) -> Vec<Rejection> {
+        let access = &self.access;
+        let unknown = |name| access.id(name).is_none().then_some(Rejection::UnknownPrincipal);
+        let mut rejections = Vec::new();
+        match body {
+            Body::SetRole(set) if set.granted => rejections.extend(self.unknown_scope(set)),
+            Body::SetRole(set) => {
+                let is_held =
+                    access.id(set.principal).is_some_and(|id| access.grants.contains(&(id, set.role, set.over)));
+                rejections.extend((!is_held).then_some(Rejection::RoleNotGranted));
+            }
+            Body::SuspendPrincipal(suspend) => rejections.extend(unknown(suspend.principal)),
+            Body::AddToken(token) => {
+                rejections.extend(unknown(token.principal));
+                rejections.extend(token.expires_at.filter(|at| *at <= self.time).map(|_| Rejection::AlreadyExpired));
+            }
+            Body::RemoveToken(remove) => {
+                rejections
+                    .extend(access.tokens.iter().all(|(id, _)| *id != remove.token).then_some(Rejection::UnknownToken));
+            }
+            _ => {}
+        }
+        let mut after = Access { denials: Vec::new(), ..access.clone() };
+        after.change(body);
+        rejections.extend(after.is_locked_out().then_some(Rejection::NobodyAdministers));
+        rejections
+    }
+
+    fn unknown_scope(&self, set: &SetRole) -> Option<Rejection> {
+        match set.over {
+            Over::Everything => None,
+            Over::Account(id) => (!self.accounts.contains_key(&id)).then_some(Rejection::UnknownAccount),
+            Over::Market(id) => self.market(id).is_none().then_some(Rejection::UnknownMarket),
+            Over::Plant(id) => self.plants.iter().all(|plant| plant.plant != id).then_some(Rejection::UnknownPlant),
+            Over::SameAs(group) => {
+                let is_other =
+                    group.0 as usize <= self.access.names.len() && self.access.id(set.principal) != Some(group);
+                (!is_other).then_some(Rejection::UnknownPrincipal)
+            }
+        }
+    }
+
+    pub(super) fn apply_access(&mut self, command: &Command) -> Vec<EventBody> {
+        self.access.change(&command.body);
+        let mut events = Vec::new();
+        let event = match &command.body {
+            Body::SetRole(set) => {
+                let SetRole { principal: name, role, over, granted } = **set;
+                EventBody::RoleSet(Box::new(RoleSet {
+                    principal: self.access.id(name).unwrap(),
+                    name,
+                    role,
+                    over,
+                    granted,
+                }))
+            }
+            Body::SuspendPrincipal(suspend) => {
+                let (name, suspended) = (suspend.principal, suspend.suspended);
+                let principal = self.access.id(name).unwrap();
+                let own = self.orders.iter().filter(|order| suspended && order.entered_by == principal);
+                let mut own: Vec<OrderId> = own.map(|order| order.id).collect();
+                own.sort_unstable();
+                for id in &own {
+                    self.cancel(*id, CancelReason::PrincipalSuspended, &mut events);
+                }
+                let cancelled = own.len() as u32;
+                EventBody::PrincipalSuspended(Box::new(PrincipalSuspended {
+                    principal,
+                    name,
+                    suspended,
+                    cancelled,
+                    left: 0,
+                }))
+            }
+            Body::AddToken(token) => {
+                let AddToken { principal: name, expires_at, .. } = **token;
+                let principal = self.access.id(name).unwrap();
+                self.access.tokens.push((command.id, principal));
+                EventBody::TokenAdded(Box::new(TokenAdded { token: command.id, principal, name, expires_at }))
+            }
+            Body::RemoveToken(remove) => {
+                let index = self.access.tokens.iter().position(|(id, _)| *id == remove.token).unwrap();
+                let (token, principal) = self.access.tokens.remove(index);
+                EventBody::TokenRemoved(TokenRemoved { token, principal })
+            }
+            Body::SetAccess(set) => EventBody::AccessSet(AccessSet { enabled: set.enabled }),
+            Body::AddAuditEntry(entry) => EventBody::AuditEntryAdded(entry.clone()),
+            other => unreachable!("{other:?} is not an access control command"),
+        };
+        events.push(event);
+        events
+    }
+}

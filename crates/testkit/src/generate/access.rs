@@ -1,0 +1,113 @@
+//! Generates sequences with access control: changes of roles, and proposals from principals that may not send them.
+
+use counterfoil_core::command::{AddToken, Body, Command, RemoveToken, SetAccess, SetRole, SuspendPrincipal};
+use counterfoil_core::types::{Over, PlantId, PrincipalId, PrincipalName, Role, Timestamp};
+
+use super::Generator;
+use crate::fold::Fold;
+use counterfoil_rng::Rng;
+
+/// The principals, in the order of their ids. The first starts with every role over everything.
+const PRINCIPALS: [&str; 4] = ["root", "ann", "bob", "desk"];
+const ROOT: PrincipalId = PrincipalId(1);
+/// The roles that can be granted over any scope.
+const SCOPED_ROLES: [Role; 4] = [Role::Reader, Role::Trader, Role::Planner, Role::Operator];
+
+/// A proposal and its caller.
+#[derive(Debug, Clone)]
+pub struct SentProposal {
+    /// The caller of every command.
+    pub by: PrincipalId,
+    /// The leader's time.
+    pub time: Timestamp,
+    /// The commands.
+    pub commands: Vec<Command>,
+}
+
+fn name(text: &str) -> PrincipalName {
+    PrincipalName::new(text).expect("a valid name")
+}
+
+fn set_role(principal: &str, role: Role, over: Over, granted: bool) -> Body {
+    Body::SetRole(Box::new(SetRole { principal: name(principal), role, over, granted }))
+}
+
+impl Generator {
+    /// Returns the commands that create the principals and enable access control.
+    pub fn access_preamble(&mut self, rng: &mut Rng, fold: &Fold) -> Vec<Command> {
+        let mut bodies: Vec<_> =
+            Role::ALL.iter().map(|role| set_role(PRINCIPALS[0], *role, Over::Everything, true)).collect();
+        for principal in &PRINCIPALS[1..] {
+            bodies.push(set_role(principal, Role::Reader, Over::SameAs(ROOT), true));
+            bodies.push(set_role(principal, Role::Reader, Over::SameAs(ROOT), false));
+        }
+        for _ in 0..rng.below(16) {
+            let (principal, role) = (*rng.pick(&PRINCIPALS[1..]), *rng.pick(&SCOPED_ROLES));
+            bodies.push(set_role(principal, role, self.scope(rng, fold), true));
+        }
+        bodies.push(Body::SetAccess(SetAccess { enabled: true }));
+        bodies.into_iter().map(|body| self.command(body)).collect()
+    }
+
+    /// Returns the next proposals. The same commands often come from two callers, in either order, so that one caller
+    /// may be denied an id that the other needs or has used.
+    pub fn access_proposals(&mut self, rng: &mut Rng, fold: &Fold) -> Vec<SentProposal> {
+        let (time, commands) = if rng.chance(20) {
+            let body = self.access_change(rng, fold);
+            (self.now, vec![self.command(body)])
+        } else {
+            self.proposal(rng, fold)
+        };
+        // Zero is the anonymous caller.
+        let other = PrincipalId(rng.below(PRINCIPALS.len() as u64 + 1) as u32);
+        let callers: &[PrincipalId] = match rng.below(6) {
+            0 => &[ROOT],
+            1 => &[ROOT, other],
+            2 | 3 => &[other, ROOT],
+            4 => &[other, ROOT, other],
+            _ => &[other],
+        };
+        callers.iter().map(|by| SentProposal { by: *by, time, commands: commands.clone() }).collect()
+    }
+
+    fn access_change(&self, rng: &mut Rng, fold: &Fold) -> Body {
+        let principal = if rng.chance(5) { PRINCIPALS[0] } else { *rng.pick(&PRINCIPALS[1..]) };
+        let known_or_not = name(if rng.chance(10) { "stranger" } else { principal });
+        match rng.below(20) {
+            0..7 => set_role(principal, *rng.pick(&SCOPED_ROLES), self.scope(rng, fold), true),
+            7..12 => {
+                let roles = self.sent.iter().filter_map(|command| match &command.body {
+                    Body::SetRole(set) => Some(SetRole::clone(set)),
+                    _ => None,
+                });
+                let earlier = rng.pick(&roles.collect::<Vec<_>>()).clone();
+                let keeps_root_useful = earlier.principal == name(PRINCIPALS[0]) && earlier.role != Role::Administrator;
+                Body::SetRole(Box::new(SetRole { granted: keeps_root_useful, ..earlier }))
+            }
+            12..16 => Body::SuspendPrincipal(Box::new(SuspendPrincipal {
+                principal: known_or_not,
+                suspended: rng.chance(40),
+            })),
+            16 => {
+                let expires_at = rng.chance(50).then(|| self.deadline(rng));
+                Body::AddToken(Box::new(AddToken { principal: known_or_not, hash: [7; 32], expires_at }))
+            }
+            17 | 18 => {
+                let token = self.sent.iter().rfind(|command| matches!(command.body, Body::AddToken(_)));
+                Body::RemoveToken(RemoveToken { token: token.unwrap_or(&self.sent[0]).id })
+            }
+            _ => Body::SetAccess(SetAccess { enabled: rng.chance(80) }),
+        }
+    }
+
+    fn scope(&self, rng: &mut Rng, fold: &Fold) -> Over {
+        let plants: Vec<PlantId> = fold.production.plants.keys().copied().collect();
+        match rng.below(12) {
+            0 => Over::Everything,
+            1 | 2 => Over::SameAs(PrincipalId(rng.between(2, PRINCIPALS.len() as u64 + 1) as u32)),
+            3..6 if !plants.is_empty() => Over::Plant(*rng.pick(&plants)),
+            3..8 => Over::Market(self.market(rng).market),
+            _ => Over::Account(self.account(rng)),
+        }
+    }
+}
