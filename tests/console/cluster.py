@@ -64,6 +64,7 @@ class Cluster:
         for words in (["node", "node", "--host", "127.0.0.1"], ["client", ADMINISTRATOR]):
             subprocess.run([self.binary, "certs", *words, "--dir", self.certificates], check=True, capture_output=True)
         tls = ssl.create_default_context(cafile=self.certificates / "node-ca.pem")
+        tls.verify_flags |= ssl.VERIFY_X509_STRICT  # The default since Python 3.13.
         tls.load_cert_chain(*self.administrator())
         return tls
 

@@ -14,7 +14,7 @@ use chrono::{DateTime, Datelike as _, Days, Utc};
 use counterfoil_core::types::PrincipalName;
 use counterfoil_machine as machine;
 use rcgen::{
-    BasicConstraints, CertificateParams, DistinguishedName, DnType, ExtendedKeyUsagePurpose, IsCa, Issuer, KeyPair,
+    BasicConstraints, CertificateParams, DistinguishedName, DnType, ExtendedKeyUsagePurpose, IsCa, Issuer, KeyIdMethod, KeyPair,
     KeyUsagePurpose, date_time_ymd,
 };
 use serde::{Deserialize, Serialize};
@@ -65,11 +65,12 @@ impl Kind {
         }
     }
 
-    /// Returns the parameters of this kind's CA certificate. The name must not change: it is rebuilt here as the issuer
-    /// name whenever an existing CA signs a certificate.
+    /// Returns the parameters of this kind's CA certificate. The name and the key identifier method must not change:
+    /// the issuer's name and key identifier are rebuilt from them whenever an existing CA signs a certificate.
     fn ca(self) -> CertificateParams {
         let mut params = CertificateParams::default();
         params.distinguished_name = named(&format!("Counterfoil's authority for {}s", self.word()));
+        params.key_identifier_method = KeyIdMethod::Sha256;
         params.is_ca = IsCa::Ca(BasicConstraints::Constrained(0));
         params.key_usages = vec![KeyUsagePurpose::KeyCertSign, KeyUsagePurpose::CrlSign];
         params
@@ -166,6 +167,10 @@ impl CertDir {
         }
         let mut params = until(CertificateParams::new(hosts).map_err(CertError::Generate)?, days);
         params.distinguished_name = named(name);
+        // RFC 5280 requires the authority key identifier (4.2.1.1), and recommends the subject key identifier (4.2.1.2),
+        // which rcgen writes together with the basic constraints.
+        params.use_authority_key_identifier_extension = true;
+        params.is_ca = IsCa::ExplicitNoCa;
         params.key_usages = vec![KeyUsagePurpose::DigitalSignature];
         // Nodes also connect to each other as TLS clients.
         params.extended_key_usages = vec![ExtendedKeyUsagePurpose::ClientAuth];
@@ -260,6 +265,8 @@ fn write_secret(path: &Path, text: &str) -> Result<(), CertError> {
 mod tests {
     use super::*;
     use counterfoil_net::tls::{Credentials, TlsFiles};
+    use rustls::pki_types::CertificateDer;
+    use rustls::pki_types::pem::PemObject as _;
 
     #[test]
     fn renewed_key_stays_group_readable_but_not_world_readable() {
@@ -272,6 +279,33 @@ mod tests {
         assert_eq!(written(), 0o600);
         std::fs::set_permissions(&path, Permissions::from_mode(0o666)).expect("changed");
         assert_eq!(written(), 0o640);
+    }
+
+    /// The encodings of the two key identifier extensions, up to the 20 bytes of the identifier.
+    const SUBJECT_KEY_ID: &[u8] = &[6, 3, 0x55, 0x1d, 14, 4, 22, 4, 20];
+    const AUTHORITY_KEY_ID: &[u8] = &[6, 3, 0x55, 0x1d, 35, 4, 24, 0x30, 22, 0x80, 20];
+
+    fn key_id(files: &Files, extension: &[u8]) -> Vec<u8> {
+        let certificate = CertificateDer::from_pem_file(&files.certificate).expect("a certificate");
+        let found = certificate.windows(extension.len() + 20).find_map(|bytes| bytes.strip_prefix(extension));
+        found.expect("the certificate has the extension").to_vec()
+    }
+
+    #[test]
+    fn certificate_identifies_the_key_of_a_new_or_released_ca() {
+        let dir = tempfile::tempdir().expect("a temporary directory");
+        let certs = CertDir::at(dir.path());
+        // Version 0.1.0 created this CA for nodes. The CA for clients is new.
+        let released = certs.ca_files(Kind::Node);
+        write(&released.certificate, include_str!("../testdata/node-ca.pem")).expect("written");
+        write(&released.key, include_str!("../testdata/node-ca-key.pem")).expect("written");
+        certs.prepare().expect("the other CA is created");
+        for kind in [Kind::Node, Kind::Client] {
+            let files = certs.issue(kind, kind.word(), &[], 1).expect("issued");
+            let ca_key_id = key_id(&certs.ca_files(kind), SUBJECT_KEY_ID);
+            assert_eq!(key_id(&files, AUTHORITY_KEY_ID), ca_key_id);
+            assert_ne!(key_id(&files, SUBJECT_KEY_ID), ca_key_id);
+        }
     }
 
     #[test]
