@@ -1,23 +1,54 @@
-//! Parses the X.509 certificate fields that rustls does not expose: the validity period and the subject's name.
+//! Reads the X.509 certificate fields that rustls does not expose: the validity period and the subject's name.
+//!
+//! The structures of RFC 5280, 4.1 are declared here and decoded by the `der` crate. Fields that are not needed stay
+//! opaque, so every certificate that rustls verifies can be read. The complete types of `x509-cert` would reject some,
+//! such as a certificate with a UUID-based extension or a non-ASCII email address.
 
+use der::asn1::{AnyRef, BitStringRef, GeneralizedTime, UtcTime};
+use der::oid::ObjectIdentifier;
+use der::{Decode as _, Sequence, Tag, TagNumber, Tagged as _};
 use rustls::pki_types::CertificateDer;
 
-/// ASN.1 tags (X.690) used in certificates (RFC 5280, 4.1).
-const SEQUENCE: u8 = 0x30;
-const UTC_TIME: u8 = 0x17;
-const GENERALIZED_TIME: u8 = 0x18;
-const VERSION: u8 = 0xa0;
-const SET: u8 = 0x31;
-const OBJECT_ID: u8 = 0x06;
-const OCTETS: u8 = 0x04;
-const EXTENSIONS: u8 = 0xa3;
+const COMMON_NAME: ObjectIdentifier = ObjectIdentifier::new_unwrap("2.5.4.3");
+const SUBJECT_ALT_NAME: ObjectIdentifier = ObjectIdentifier::new_unwrap("2.5.29.17");
 
-/// The OID of the common name attribute, 2.5.4.3.
-const COMMON_NAME: &[u8] = &[0x55, 0x04, 0x03];
-/// The OID of the subject alternative name extension, 2.5.29.17.
-const SUBJECT_NAMES: &[u8] = &[0x55, 0x1d, 0x11];
-/// The tags of email, DNS and URI alternative names (RFC 5280, 4.2.1.6).
-const TEXTS: [u8; 3] = [0x81, 0x82, 0x86];
+#[derive(Sequence)]
+struct Certificate<'a> {
+    tbs_certificate: TbsCertificate<'a>,
+    signature_algorithm: AnyRef<'a>,
+    signature: AnyRef<'a>,
+}
+
+#[derive(Sequence)]
+struct TbsCertificate<'a> {
+    #[asn1(context_specific = "0", optional = "true")]
+    version: Option<u8>,
+    serial_number: AnyRef<'a>,
+    signature: AnyRef<'a>,
+    issuer: AnyRef<'a>,
+    validity: Period<'a>,
+    subject: AnyRef<'a>,
+    subject_public_key_info: AnyRef<'a>,
+    #[asn1(context_specific = "1", tag_mode = "IMPLICIT", optional = "true")]
+    issuer_unique_id: Option<BitStringRef<'a>>,
+    #[asn1(context_specific = "2", tag_mode = "IMPLICIT", optional = "true")]
+    subject_unique_id: Option<BitStringRef<'a>>,
+    #[asn1(context_specific = "3", optional = "true")]
+    extensions: Option<Vec<Extension<'a>>>,
+}
+
+#[derive(Sequence)]
+struct Period<'a> {
+    not_before: AnyRef<'a>,
+    not_after: AnyRef<'a>,
+}
+
+#[derive(Sequence)]
+struct Extension<'a> {
+    id: AnyRef<'a>,
+    critical: Option<bool>,
+    value: AnyRef<'a>,
+}
 
 /// A validity period, in seconds since the Unix epoch.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -28,146 +59,162 @@ pub struct Validity {
 
 /// Returns a certificate's validity period, or `None` if the certificate is malformed.
 pub fn validity(certificate: &CertificateDer<'_>) -> Option<Validity> {
-    let mut validity = next(&mut from_validity(certificate)?, SEQUENCE)?;
-    Some(Validity { from: time(&mut validity)?, until: time(&mut validity)? })
+    let Period { not_before, not_after } = Certificate::from_der(certificate.as_ref()).ok()?.tbs_certificate.validity;
+    Some(Validity { from: unix_seconds(not_before), until: unix_seconds(not_after) })
 }
 
-/// Returns a certificate's first DNS, email or URI subject alternative name, or else its common name.
+/// Converts a time. A time that is invalid or before 1970 gives 0.
+fn unix_seconds(time: AnyRef<'_>) -> u64 {
+    let since_epoch = match time.tag() {
+        Tag::UtcTime => time.decode_as::<UtcTime>().map(|time| time.to_unix_duration()),
+        _ => time.decode_as::<GeneralizedTime>().map(|time| time.to_unix_duration()),
+    };
+    since_epoch.unwrap_or_default().as_secs()
+}
+
+/// Returns a certificate's first DNS, email or URI subject alternative name, or else its first common name.
+///
+/// The name's bytes are read as UTF-8 whatever their ASN.1 string type, and are never truncated or normalized.
 pub fn name(certificate: &CertificateDer<'_>) -> Option<String> {
-    let mut fields = from_validity(certificate)?;
-    next(&mut fields, SEQUENCE)?;
-    let subject = next(&mut fields, SEQUENCE)?;
-    let extensions = std::iter::from_fn(|| element(&mut fields)).find(|(tag, _)| *tag == EXTENSIONS);
-    let name = extensions.and_then(|(_, extensions)| subject_name(extensions)).or_else(|| common_name(subject))?;
+    let fields = Certificate::from_der(certificate.as_ref()).ok()?.tbs_certificate;
+    let extensions = fields.extensions.unwrap_or_default();
+    let name = alternative_name(&extensions).or_else(|| common_name(fields.subject))?;
     String::from_utf8(name.to_vec()).ok()
 }
 
-fn subject_name(mut extensions: &[u8]) -> Option<&[u8]> {
-    let mut extensions = next(&mut extensions, SEQUENCE)?;
-    let names = std::iter::from_fn(|| next(&mut extensions, SEQUENCE)).find_map(|mut extension| {
-        let is_it = next(&mut extension, OBJECT_ID)? == SUBJECT_NAMES;
-        // The optional `critical` flag may precede the value.
-        let value = || std::iter::from_fn(|| element(&mut extension)).find(|(tag, _)| *tag == OCTETS);
-        is_it.then(value)?.map(|(_, value)| value)
-    });
-    let mut names = next(&mut names?, SEQUENCE)?;
-    std::iter::from_fn(|| element(&mut names)).find(|(tag, _)| TEXTS.contains(tag)).map(|(_, name)| name)
+fn alternative_name<'a>(extensions: &[Extension<'a>]) -> Option<&'a [u8]> {
+    let extension = extensions.iter().find(|extension| is_oid(extension.id, SUBJECT_ALT_NAME))?;
+    let names = elements(extension.value).next().filter(|names| names.tag() == Tag::Sequence)?;
+    // The tags of rfc822Name, dNSName and uniformResourceIdentifier (RFC 5280, 4.2.1.6).
+    let is_text =
+        |name: &AnyRef<'_>| matches!(name.tag(), Tag::ContextSpecific { constructed: false, number: TagNumber(1 | 2 | 6) });
+    elements(names).find(is_text).map(AnyRef::value)
 }
 
-fn common_name(mut subject: &[u8]) -> Option<&[u8]> {
-    std::iter::from_fn(|| next(&mut subject, SET)).find_map(|mut attributes| {
-        std::iter::from_fn(|| next(&mut attributes, SEQUENCE)).find_map(|mut attribute| {
-            let is_it = next(&mut attribute, OBJECT_ID)? == COMMON_NAME;
-            is_it.then(|| element(&mut attribute))?.map(|(_, name)| name)
-        })
+fn common_name(subject: AnyRef<'_>) -> Option<&[u8]> {
+    // A name is a sequence of sets of attributes, and an attribute is a type followed by a value.
+    let is_common_name = |attribute: &AnyRef<'_>| elements(*attribute).next().is_some_and(|id| is_oid(id, COMMON_NAME));
+    let attribute = elements(subject).flat_map(elements).find(is_common_name)?;
+    elements(attribute).nth(1).map(AnyRef::value)
+}
+
+fn is_oid(id: AnyRef<'_>, expected: ObjectIdentifier) -> bool {
+    id.tag() == Tag::ObjectIdentifier && id.value() == expected.as_bytes()
+}
+
+/// Returns the elements inside `container` in their encoded order, up to the first one that cannot be decoded.
+fn elements(container: AnyRef<'_>) -> impl Iterator<Item = AnyRef<'_>> {
+    let mut rest = container.value();
+    std::iter::from_fn(move || {
+        let element;
+        (element, rest) = AnyRef::from_der_partial(rest).ok()?;
+        Some(element)
     })
-}
-
-/// Returns a certificate's fields, starting at the validity.
-fn from_validity<'a>(certificate: &'a CertificateDer<'_>) -> Option<&'a [u8]> {
-    let mut outer = certificate.as_ref();
-    let mut certificate = next(&mut outer, SEQUENCE)?;
-    let mut fields = next(&mut certificate, SEQUENCE)?;
-    if fields.first() == Some(&VERSION) {
-        next(&mut fields, VERSION)?;
-    }
-    // Skip the serial number, the signature algorithm and the issuer.
-    for _ in 0..3 {
-        element(&mut fields)?;
-    }
-    Some(fields)
-}
-
-/// Reads the next DER element, and returns its tag and content.
-fn element<'a>(input: &mut &'a [u8]) -> Option<(u8, &'a [u8])> {
-    let (&tag, rest) = input.split_first()?;
-    let (&first, mut rest) = rest.split_first()?;
-    let mut len = usize::from(first & 0x7f);
-    if first & 0x80 != 0 {
-        let (bytes, remainder) = rest.split_at_checked(len).filter(|(bytes, _)| bytes.len() <= 4)?;
-        len = bytes.iter().fold(0, |len, byte| len << 8 | usize::from(*byte));
-        rest = remainder;
-    }
-    let (content, remainder) = rest.split_at_checked(len)?;
-    *input = remainder;
-    Some((tag, content))
-}
-
-fn next<'a>(input: &mut &'a [u8], tag: u8) -> Option<&'a [u8]> {
-    element(input).filter(|(found, _)| *found == tag).map(|(_, content)| content)
-}
-
-/// Parses `YYMMDDHHMMSSZ` or `YYYYMMDDHHMMSSZ`.
-fn time(input: &mut &[u8]) -> Option<u64> {
-    let (tag, text) = element(input)?;
-    let text = std::str::from_utf8(text).ok()?.strip_suffix('Z')?;
-    let (year, rest) = match tag {
-        UTC_TIME => {
-            let year: i64 = text.get(..2)?.parse().ok()?;
-            (if year < 50 { 2_000 + year } else { 1_900 + year }, text.get(2..)?)
-        }
-        GENERALIZED_TIME => (text.get(..4)?.parse().ok()?, text.get(4..)?),
-        _ => return None,
-    };
-    let part = |at: usize| rest.get(at..at + 2)?.parse::<i64>().ok();
-    let seconds = part(4)? * 3_600 + part(6)? * 60 + part(8)?;
-    // Times before 1970 are clamped to 0.
-    Some(u64::try_from(days(year, part(0)?, part(2)?) * 86_400 + seconds).unwrap_or(0))
-}
-
-/// Returns the days from 1970-01-01 to a Gregorian date. Years start in March here, so that the leap day comes last.
-fn days(year: i64, month: i64, day: i64) -> i64 {
-    let (year, month) = if month > 2 { (year, month - 3) } else { (year - 1, month + 9) };
-    let leap_days = year.div_euclid(4) - year.div_euclid(100) + year.div_euclid(400);
-    year * 365 + leap_days + (month * 153 + 2) / 5 + day - 1 - 719_468
 }
 
 #[cfg(test)]
 mod tests {
-    use rcgen::{CertificateParams, DistinguishedName, DnType, KeyPair, SanType, date_time_ymd};
+    use rcgen::{CertificateParams, CustomExtension, DistinguishedName, DnType, DnValue, KeyPair, date_time_ymd};
 
     use super::*;
 
+    const EMAIL: u8 = 0x81;
+    const DNS: u8 = 0x82;
+    const URI: u8 = 0x86;
+    const IP_ADDRESS: u8 = 0x87;
+
+    fn signed(params: &CertificateParams) -> CertificateDer<'static> {
+        params.self_signed(&KeyPair::generate().expect("a key")).expect("signed").der().clone()
+    }
+
+    /// Returns parameters with these alternative names, which may be invalid, and these common names.
+    fn params(alternative_names: &[(u8, &[u8])], common_names: &[DnValue]) -> CertificateParams {
+        let mut params = CertificateParams::default();
+        params.distinguished_name = DistinguishedName::new();
+        let organization = DnValue::UniversalString("a bank".try_into().expect("valid text"));
+        params.distinguished_name.push(DnType::OrganizationName, organization);
+        // rcgen keeps one value per attribute type, so a second common name needs another spelling of the type.
+        for (kind, name) in [DnType::CommonName, DnType::CustomDnType(vec![2, 5, 4, 3])].into_iter().zip(common_names) {
+            params.distinguished_name.push(kind, name.clone());
+        }
+        let encode = |tag: u8, content: &[u8]| [&[tag, content.len() as u8], content].concat();
+        let names: Vec<u8> = alternative_names.iter().flat_map(|(tag, name)| encode(*tag, name)).collect();
+        if !names.is_empty() {
+            params.custom_extensions.push(CustomExtension::from_oid_content(&[2, 5, 29, 17], encode(0x30, &names)));
+        }
+        params
+    }
+
+    fn name_of(alternative_names: &[(u8, &[u8])], common_names: &[DnValue]) -> Option<String> {
+        name(&signed(&params(alternative_names, common_names)))
+    }
+
     #[test]
-    fn parses_the_validity_period() {
+    fn reads_the_validity_period() {
         for (from, until, expected) in [
             ((1975, 1, 1), (2049, 12, 31), (157_766_400, 2_524_521_600)),
             ((2024, 2, 29), (2050, 3, 1), (1_709_164_800, 2_529_705_600)),
             ((2000, 3, 1), (4096, 1, 1), (951_868_800, 67_090_118_400)),
+            ((1960, 1, 1), (9999, 12, 31), (0, 253_402_214_400)),
         ] {
-            let mut params = CertificateParams::new(vec!["localhost".to_owned()]).expect("a name");
+            let mut params = params(&[], &[]);
             params.not_before = date_time_ymd(from.0, from.1, from.2);
             params.not_after = date_time_ymd(until.0, until.1, until.2);
-            let certificate = params.self_signed(&KeyPair::generate().expect("a key")).expect("signed");
-            let found = validity(certificate.der()).expect("a validity period");
+            let found = validity(&signed(&params)).expect("a validity period");
             assert_eq!((found.from, found.until), expected);
-            for cut in 0..certificate.der().len() {
-                // Truncated input must not panic.
-                let cut = CertificateDer::from(certificate.der()[..cut].to_vec());
-                let _ = (validity(&cut), name(&cut));
-            }
         }
-        assert_eq!(validity(&CertificateDer::from(b"none".to_vec())), None);
     }
 
     #[test]
-    fn parses_the_subject_name() {
-        let signed = |names: Vec<SanType>, common: Option<&str>| {
-            let mut params = CertificateParams::default();
-            params.distinguished_name = DistinguishedName::new();
-            params.distinguished_name.push(DnType::OrganizationName, "a bank");
-            common.iter().for_each(|name| params.distinguished_name.push(DnType::CommonName, *name));
-            params.subject_alt_names = names;
-            let certificate = params.self_signed(&KeyPair::generate().expect("a key")).expect("signed");
-            name(certificate.der())
-        };
-        let text = |text: &str| text.try_into().expect("ASCII");
-        let address = SanType::IpAddress([10, 0, 0, 1].into());
-        assert_eq!(signed(Vec::new(), Some("Ana María")).as_deref(), Some("Ana María"));
-        assert_eq!(signed(vec![address.clone()], Some("ann")).as_deref(), Some("ann"), "an IP address is not a name");
-        let names = vec![address, SanType::Rfc822Name(text("ann@bank")), SanType::DnsName(text("bank"))];
-        assert_eq!(signed(names, Some("ann")).as_deref(), Some("ann@bank"), "the first name is used");
-        assert_eq!(signed(vec![SanType::URI(text("spiffe://bank/ann"))], None).as_deref(), Some("spiffe://bank/ann"));
-        assert_eq!(signed(Vec::new(), None), None);
+    fn first_alternative_name_takes_precedence_over_first_common_name() {
+        let common = ["Ana María".into(), "bob".into()];
+        let address: (u8, &[u8]) = (IP_ADDRESS, &[10, 0, 0, 1]);
+        assert_eq!(name_of(&[], &common).as_deref(), Some("Ana María"));
+        assert_eq!(name_of(&[address], &common).as_deref(), Some("Ana María"), "an IP address is not a name");
+        assert_eq!(name_of(&[address, (EMAIL, b"ann@bank"), (DNS, b"bank")], &common).as_deref(), Some("ann@bank"));
+        assert_eq!(name_of(&[(DNS, b"bank"), (EMAIL, b"ann@bank")], &common).as_deref(), Some("bank"));
+        assert_eq!(name_of(&[(URI, b"spiffe://bank/ann")], &[]).as_deref(), Some("spiffe://bank/ann"));
+        assert_eq!(name_of(&[], &[]), None);
+    }
+
+    #[test]
+    fn names_are_neither_truncated_nor_converted() {
+        // A principal name cannot contain NUL, so the first three identify no principal.
+        assert_eq!(name_of(&[], &["ann\0.evil".into()]).as_deref(), Some("ann\0.evil"));
+        assert_eq!(name_of(&[(DNS, b"ann\0.evil")], &["ann".into()]).as_deref(), Some("ann\0.evil"));
+        let bmp = DnValue::BmpString("ann".try_into().expect("valid text"));
+        assert_eq!(name_of(&[], &[bmp]).as_deref(), Some("\0a\0n\0n"));
+        let teletex = DnValue::TeletexString("ann".try_into().expect("valid text"));
+        assert_eq!(name_of(&[], &[teletex]).as_deref(), Some("ann"));
+        assert_eq!(name_of(&[(EMAIL, "josé@bank".as_bytes())], &[]).as_deref(), Some("josé@bank"));
+    }
+
+    #[test]
+    fn unreadable_name_does_not_fall_back_to_another() {
+        assert_eq!(name_of(&[(EMAIL, b"jos\xe9@bank"), (DNS, b"bank")], &["ann".into()]), None);
+        let universal = DnValue::UniversalString("eve".try_into().expect("valid text"));
+        assert_eq!(name_of(&[], &[universal, "ann".into()]), None);
+    }
+
+    #[test]
+    fn unusual_fields_do_not_hide_the_name() {
+        let mut params = params(&[(DNS, b"ann")], &[]);
+        params.custom_extensions[0].set_criticality(true);
+        params.custom_extensions.insert(0, CustomExtension::from_oid_content(&[2, 25, u64::MAX], vec![5, 0]));
+        params.serial_number = Some(vec![0xff; 32].into());
+        assert_eq!(name(&signed(&params)).as_deref(), Some("ann"));
+    }
+
+    #[test]
+    fn malformed_certificate_gives_nothing_and_never_panics() {
+        let certificate = signed(&params(&[(DNS, b"ann")], &["ann".into()])).to_vec();
+        for index in 0..certificate.len() {
+            let truncated = CertificateDer::from(&certificate[..index]);
+            assert_eq!((validity(&truncated), name(&truncated)), (None, None));
+            let mut corrupt = certificate.clone();
+            corrupt[index] ^= 0x84;
+            let corrupt = CertificateDer::from(corrupt);
+            let _ = (validity(&corrupt), name(&corrupt));
+        }
     }
 }
