@@ -35,6 +35,7 @@ mod certificates;
 mod cluster;
 mod commands;
 mod console;
+mod console_navigation;
 mod end_reasons;
 mod http;
 mod hung_node;

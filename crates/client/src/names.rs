@@ -463,8 +463,8 @@ fn id_list(ids: &[u64]) -> String {
     ids.iter().map(|id| format!("{ID_PREFIX}{id}")).collect::<Vec<_>>().join(", ")
 }
 
-/// Returns the names that equal `key` when case and punctuation are ignored, or else the names that start with it.
-fn similar(key: &str, names: impl Iterator<Item = String>) -> Vec<String> {
+/// Returns up to 3 names that equal `key` when case and punctuation are ignored, or else that start with it.
+pub fn similar(key: &str, names: impl Iterator<Item = String>) -> Vec<String> {
     let letters = |text: &str| -> String {
         let letters = text.chars().filter(char::is_ascii_alphanumeric);
         letters.map(|letter| letter.to_ascii_uppercase()).collect()

@@ -2,13 +2,23 @@
 "use strict";
 
 const SILENCE_MAX_MS = 4000; // The node sends an update every second.
-const RETRY_MS = 1000;
+const CHECK_MS = 1000;
+// Over HTTP/1.1, a browser opens at most 6 connections to a node for all its tabs together, and a stream occupies one.
+// Hidden pages therefore have no stream. The STREAMS_MAX most recently used visible pages have one, and the others poll.
+const STREAMS_MAX = 3;
+const POLL_MS = 5000;
+const PEER_TIMEOUT_MS = 3 * CHECK_MS;
 
 const silent = document.getElementById("silent");
 let heard = Date.now();
 let heardAt = document.getElementById("clock")?.textContent ?? "";
 let source = null;
 let isOver = false; // The user has lost access to the page.
+let usedAt = 0; // When this page last became visible or got the focus.
+let pollAt = 0; // The earliest time for the next poll.
+let channel = null; // Visible pages of this node announce themselves on it.
+const pageId = Math.random();
+const peers = new Map(); // The other visible pages: their last announcement, by page id.
 
 // Patches `old` to match `now`. Unchanged nodes are left alone, which preserves selection, input, open details and
 // focus.
@@ -52,8 +62,29 @@ function hear() {
   say("");
 }
 
-function follow() {
+function mayStream() {
+  if (performance.getEntriesByType("navigation")[0]?.nextHopProtocol === "h2") return true;
+  let ahead = 0;
+  for (const [id, peer] of peers) {
+    if (Date.now() - peer.seenAt > PEER_TIMEOUT_MS) peers.delete(id);
+    else if (peer.usedAt > usedAt || (peer.usedAt === usedAt && id > pageId)) ahead += 1;
+  }
+  return ahead < STREAMS_MAX;
+}
+
+function disconnect() {
   source?.close();
+  source = null;
+}
+
+// Frees the connection until the next poll. The random part keeps the polls of several pages apart.
+function pause() {
+  disconnect();
+  pollAt = Date.now() + POLL_MS * (0.5 + Math.random() / 2);
+}
+
+function follow() {
+  disconnect();
   source = new EventSource(location.href);
   source.addEventListener("part", (event) => {
     const { id, html } = JSON.parse(event.data);
@@ -68,9 +99,12 @@ function follow() {
     heardAt = document.getElementById("clock")?.textContent ?? heardAt;
     hear();
   });
+  source.addEventListener("complete", () => {
+    if (!mayStream()) pause();
+  });
   source.addEventListener("over", (event) => {
     isOver = true;
-    source.close();
+    disconnect();
     say(`${JSON.parse(event.data)} Last updated at ${heardAt} UTC.`);
   });
   source.addEventListener("trouble", (event) => {
@@ -79,8 +113,12 @@ function follow() {
   });
 }
 
-function look() {
+function check() {
   if (document.hidden || isOver) return;
+  channel.postMessage({ id: pageId, usedAt });
+  if (source === null && !mayStream() && Date.now() < pollAt) return;
+  // Silence counts only while the page waits for the node, not while it is hidden or between polls.
+  if (source === null) heard = Date.now();
   if (Date.now() - heard > SILENCE_MAX_MS) {
     say(`This node is not responding. Last updated at ${heardAt} UTC. Try this page on another node.`);
   }
@@ -88,19 +126,19 @@ function look() {
   if (source === null || source.readyState === EventSource.CLOSED) follow();
 }
 
+function activate() {
+  usedAt = Date.now();
+  if (document.hidden) disconnect();
+  else check();
+}
+
 if (document.body.hasAttribute("data-live")) {
-  follow();
-  setInterval(look, RETRY_MS);
-  // Close the stream while the tab is hidden, so that it puts no load on the node.
-  document.addEventListener("visibilitychange", () => {
-    if (document.hidden) {
-      source?.close();
-      source = null;
-    } else if (!isOver) {
-      heard = Date.now();
-      follow();
-    }
-  });
+  channel = new BroadcastChannel("live-pages");
+  channel.addEventListener("message", ({ data }) => peers.set(data.id, { usedAt: data.usedAt, seenAt: Date.now() }));
+  activate();
+  setInterval(check, CHECK_MS);
+  document.addEventListener("visibilitychange", activate);
+  window.addEventListener("focus", activate);
 }
 
 // Shows the values of the chart element under the pointer. Live updates do not overwrite them while the pointer stays.

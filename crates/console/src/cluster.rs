@@ -43,8 +43,8 @@ impl ClusterView<'_> {
 
 /// Renders the cluster page.
 pub async fn page(client: &ApiClient, query: &Query, viewer: &Viewer, survey: Survey) -> Result<Page, PageError> {
-    // If backups are not configured, the page does not mention them.
-    let backup = client.call_cached(pb::GetBackupStatusRequest {}).await.filter(|backup| !backup.target.is_empty());
+    let backup = if viewer.reads_all() { client.call_cached(pb::GetBackupStatusRequest {}).await } else { None };
+    let backup = backup.filter(|backup| !backup.target.is_empty());
     let backups = match &backup {
         Some(_) => client.call_cached(pb::ListBackupsRequest {}).await.map(|list| list.backups).unwrap_or_default(),
         None => Vec::new(),

@@ -165,7 +165,11 @@ impl Console {
     /// Returns a [`PageError`] if the page does not exist, the user may not view it, or the wait or an API call fails.
     pub async fn page(&self, address: &PageRequest, viewer: &Viewer) -> Result<Page, PageError> {
         let _permit = self.render_permit().await?;
-        route::page(address, viewer, &self.surveys).await
+        let mut page = route::page(address, viewer, &self.surveys).await?;
+        for part in &mut page.parts {
+            part.body = viewer.without_forbidden_links(&part.body);
+        }
+        Ok(page)
     }
 
     async fn render_permit(&self) -> Result<OwnedSemaphorePermit, Status> {

@@ -51,14 +51,14 @@ pub fn is_same_origin(headers: &HeaderMap, uri: &Uri) -> bool {
     origin.is_some() && origin == host
 }
 
-/// Returns whether access control is enabled and the user has `role` in any scope.
-fn has_role(viewer: &Viewer, role: pb::Role) -> bool {
-    viewer.caller.enabled && viewer.caller.rights.iter().any(|right| right.role == i32::from(role))
+/// Returns whether access control is enabled and the user has `role` over `scope`.
+fn has_role(viewer: &Viewer, role: pb::Role, scope: pb::right::Over) -> bool {
+    viewer.caller.enabled && viewer.may(role, scope)
 }
 
 /// Renders the order form for a market, if the user is a trader.
 pub fn order(viewer: &Viewer, market: &pb::Market) -> Option<Markup> {
-    has_role(viewer, pb::Role::Trader).then(|| {
+    has_role(viewer, pb::Role::Trader, pb::right::Over::MarketId(market.market_id)).then(|| {
         html! {
             h2 { "Place an order" }
             form.sheet action="/enter/order" {
@@ -90,7 +90,7 @@ pub fn order(viewer: &Viewer, market: &pb::Market) -> Option<Markup> {
 
 /// Renders the form for a transfer from an account, if the user is a trader.
 pub fn transfer(viewer: &Viewer, account: u64) -> Option<Markup> {
-    has_role(viewer, pb::Role::Trader).then(|| {
+    has_role(viewer, pb::Role::Trader, pb::right::Over::AccountId(account)).then(|| {
         html! {
             h2 { "New transfer" }
             form.sheet action="/enter/transfer" {
@@ -115,7 +115,7 @@ pub fn transfer(viewer: &Viewer, account: u64) -> Option<Markup> {
 
 /// Renders the stock movement form for a plant, if the user is a planner.
 pub fn stock(viewer: &Viewer, plant: &pb::Plant) -> Option<Markup> {
-    has_role(viewer, pb::Role::Planner).then(|| {
+    has_role(viewer, pb::Role::Planner, pb::right::Over::PlantId(plant.plant_id)).then(|| {
         html! {
             h2 { "New stock movement" }
             form.sheet action="/enter/stock" {

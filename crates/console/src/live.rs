@@ -90,8 +90,8 @@ pub fn events(console: Arc<Console>, address: PageRequest, permit: OwnedSemaphor
 }
 
 impl UpdateStream {
-    /// Returns the changes since the last poll as server-sent events. The clock in the status line changes every
-    /// second, so a browser that receives nothing knows that the node is unreachable.
+    /// Returns the changes since the last poll as server-sent events. The result is never empty, so a browser that
+    /// receives nothing knows that the node is unreachable.
     async fn poll(&mut self) -> String {
         let mut text = String::new();
         match self.console.viewer(&self.address).await {
@@ -106,8 +106,8 @@ impl UpdateStream {
         if let Some(error) = &self.error {
             text += &event(if self.is_over { "over" } else { "trouble" }, &json!(error));
         }
-        // An empty comment, as a keep-alive.
-        if text.is_empty() { ":\n\n".to_owned() } else { text }
+        // This event is also the keep-alive. A page that polls closes its stream when it receives the first one.
+        text + &event("complete", &json!(null))
     }
 
     async fn render(&mut self, text: &mut String, viewer: &Viewer) {

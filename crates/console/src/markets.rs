@@ -25,14 +25,15 @@ const TRADES_SHOWN: u32 = 20;
 const INTERVALS: [(u32, &str); 5] = [(60, "1 min"), (300, "5 min"), (3_600, "1 h"), (14_400, "4 h"), (86_400, "1 day")];
 
 /// Renders the market list.
-pub async fn list(ask: &ApiClient, query: &Query) -> Result<Page, PageError> {
+pub async fn list(ask: &ApiClient, query: &Query, viewer: &Viewer) -> Result<Page, PageError> {
     let page = Some(pb::Page { size: MARKETS_SHOWN, token: query.get("page").to_owned(), descending: false });
     let response = ask.of(pb::ListMarketsRequest { page, consistency: ask.read_consistency() }).await?;
     let mut rows = Vec::new();
     for market in response.markets {
         let request = pb::GetStatisticsRequest { market_id: market.market_id, consistency: ask.read_consistency() };
         // A market is listed even if the user may not read its statistics.
-        let statistics = ask.call_optional(request).await?.and_then(|response| response.statistics).unwrap_or_default();
+        let response = if viewer.reads_market(market.market_id) { ask.call_optional(request).await? } else { None };
+        let statistics = response.and_then(|response| response.statistics).unwrap_or_default();
         rows.push((market, statistics));
     }
     let assets = ask.assets(rows.iter().flat_map(|(market, _)| [market.base_asset_id, market.quote_asset_id])).await?;

@@ -18,17 +18,19 @@ pub enum Section {
     Accounts,
     Production,
     Backups,
+    Principals,
     Audit,
     /// No section is highlighted.
     Other,
 }
 
-const SECTIONS: [(Section, &str, &str); 6] = [
+const SECTIONS: [(Section, &str, &str); 7] = [
     (Section::Cluster, "/", "Cluster"),
     (Section::Markets, "/markets", "Markets"),
     (Section::Accounts, "/accounts", "Accounts"),
     (Section::Production, "/production", "Production"),
     (Section::Backups, "/backups", "Backups"),
+    (Section::Principals, "/principals", "Principals"),
     (Section::Audit, "/audit", "Audit"),
 ];
 
@@ -225,7 +227,9 @@ pub fn error_page(problem: &PageError, viewer: &Viewer) -> Markup {
 
 /// Renders the document head, the navigation and the status line around `body`.
 pub fn frame(title: &str, nav_section: Section, is_live: bool, viewer: &Viewer, body: &Markup) -> Markup {
-    let has_audit = viewer.caller.enabled;
+    // The node's status is not fetched for a user who must sign in or has no role.
+    let has_status = viewer.status.node_id != 0;
+    let sections = SECTIONS.iter().filter(|(_, path, _)| has_status && viewer.may_open(path));
     html! {
         (DOCTYPE)
         html lang="en" {
@@ -248,22 +252,19 @@ pub fn frame(title: &str, nav_section: Section, is_live: bool, viewer: &Viewer, 
                 header {
                     a.brand href="/" { "Counterfoil" }
                     nav aria-label="Main" {
-                        @for (other, path, name) in {
-                            SECTIONS
-                                .iter()
-                                .filter(|(nav_section, ..)| *nav_section != Section::Audit || has_audit)
-                        } {
+                        @for (other, path, name) in sections {
                             a href=(path) aria-current=[(*other == nav_section).then_some("page")] { (name) }
                         }
                     }
-                    form.search action="/search" role="search" {
-                        input type="search" name="q" aria-label="Search" placeholder="Search ( / )";
+                    @if has_status {
+                        form.search action="/search" role="search" {
+                            input type="search" name="q" aria-label="Search" placeholder="Search ( / )";
+                        }
                     }
                     (who(viewer))
                 }
                 div id=(STATUS_LINE_ID) {
-                    // Omit the status line if the node's status was not fetched, as for an unauthenticated user.
-                    @if viewer.status.node_id != 0 { (status_line(viewer)) }
+                    @if has_status { (status_line(viewer)) }
                 }
                 p #silent.alert role="status" hidden {}
                 main id="main" {

@@ -4,7 +4,7 @@ use crate::console::PageRequest;
 use crate::page::{Page, PageError, Viewer};
 use crate::query::from_path;
 use crate::survey::Surveys;
-use crate::{accounts, audit, backups, cluster, forms, markets, orders, production, search};
+use crate::{accounts, audit, backups, cluster, forms, markets, orders, principals, production, search};
 
 /// Renders the page at `address`.
 ///
@@ -16,7 +16,7 @@ pub async fn page(address: &PageRequest, viewer: &Viewer, surveys: &Surveys) -> 
     let parts: Vec<&str> = parts.iter().map(String::as_str).collect();
     match parts[..] {
         [] => cluster::page(client, query, viewer, surveys.recent().await).await,
-        ["markets"] => markets::list(client, query).await,
+        ["markets"] => markets::list(client, query, viewer).await,
         ["markets", id] => markets::page(client, query, viewer, number(id)?).await,
         ["accounts"] => accounts::list(client, query).await,
         ["accounts", id] => accounts::page(client, query, viewer, number(id)?).await,
@@ -26,9 +26,10 @@ pub async fn page(address: &PageRequest, viewer: &Viewer, surveys: &Surveys) -> 
         ["plants", id] => production::plant(client, viewer, number(id)?).await,
         ["plans", id] => production::plan(client, number(id)?).await,
         ["work-orders", id] => production::work_order(client, number(id)?).await,
-        ["items", id] => production::item(client, number(id)?).await,
+        ["items", id] => production::item(client, viewer, number(id)?).await,
         ["lots", id, lot] => production::lot(client, number(id)?, lot).await,
         ["backups"] => backups::page(client, query).await,
+        ["principals"] => principals::page(client, query, viewer).await,
         ["audit"] => audit::page(client, query, viewer).await,
         ["enter", kind] => forms::confirm(client, viewer, kind, query).await,
         ["search"] => search::page(client, query, viewer).await,

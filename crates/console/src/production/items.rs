@@ -11,7 +11,7 @@ use crate::accounts;
 use crate::api::ApiClient;
 use crate::format::{count, day, describe, today};
 use crate::names::Assets;
-use crate::page::{Page, PageError, Refresh, Section};
+use crate::page::{Page, PageError, Refresh, Section, Viewer};
 use crate::query::in_path;
 use crate::table::head;
 
@@ -23,20 +23,22 @@ const LINES_MAX: usize = 2_000;
 const LOTS_SHOWN: u32 = 50;
 
 /// Renders an item's page.
-pub async fn item(client: &ApiClient, asset_id: u32) -> Result<Page, PageError> {
+pub async fn item(client: &ApiClient, viewer: &Viewer, asset_id: u32) -> Result<Page, PageError> {
     let consistency = client.read_consistency();
     let key = Some(pb::get_asset_request::Key::AssetId(asset_id));
     let asset = client.of(pb::GetAssetRequest { key, consistency }).await?.asset.unwrap_or_default();
     let page = Page::new(Section::Production, asset.code.clone()).at(Refresh::Throttled);
     let kind = describe!(pb::AssetKind, "ASSET_KIND", asset.kind);
-    let Some(item) = client.call_optional(pb::GetItemRequest { asset_id, consistency }).await?.and_then(|it| it.item)
-    else {
+    let request = pb::GetItemRequest { asset_id, consistency };
+    let response = if viewer.reads_any_plant() { client.call_optional(request).await? } else { None };
+    let Some(item) = response.and_then(|it| it.item) else {
         return Ok(page.part(
             "item",
             html! {
                 p {
                     "Type: " (kind) ", " (count(asset.scale as usize, "decimal place"))
-                    ". This asset is not a production item."
+                    "."
+                    @if viewer.reads_any_plant() { " This asset is not a production item." }
                 }
             },
         ));

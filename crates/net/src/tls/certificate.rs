@@ -86,8 +86,9 @@ fn alternative_name<'a>(extensions: &[Extension<'a>]) -> Option<&'a [u8]> {
     let extension = extensions.iter().find(|extension| is_oid(extension.id, SUBJECT_ALT_NAME))?;
     let names = elements(extension.value).next().filter(|names| names.tag() == Tag::Sequence)?;
     // The tags of rfc822Name, dNSName and uniformResourceIdentifier (RFC 5280, 4.2.1.6).
-    let is_text =
-        |name: &AnyRef<'_>| matches!(name.tag(), Tag::ContextSpecific { constructed: false, number: TagNumber(1 | 2 | 6) });
+    let is_text = |name: &AnyRef<'_>| {
+        matches!(name.tag(), Tag::ContextSpecific { constructed: false, number: TagNumber(1 | 2 | 6) })
+    };
     elements(names).find(is_text).map(AnyRef::value)
 }
 

@@ -8,9 +8,12 @@ use crate::history::{History, HistoryReader};
 use crate::query::{PageQuery, audit_trail};
 use crate::reads::Reads;
 use counterfoil_core::Ledger;
+use counterfoil_core::access::PrincipalEntry;
+use counterfoil_core::types::Over;
 use counterfoil_proto::convert::access::{to_principal, to_right};
 use counterfoil_proto::convert::request::Consistency;
 use counterfoil_proto::v1 as pb;
+use counterfoil_replication::Principals;
 
 /// The access service of one node. Cheap to clone.
 #[derive(Debug, Clone)]
@@ -46,6 +49,19 @@ impl Access {
     }
 }
 
+/// Returns the permissions that a principal has through its groups.
+fn inherited_rights(entry: &PrincipalEntry, principals: &Principals) -> Vec<pb::Right> {
+    let mut inherited = Vec::new();
+    for membership in entry.roles() {
+        let Over::SameAs(group) = membership.over else { continue };
+        let Some(group) = principals.get(group) else { continue };
+        // Groups do not nest.
+        let rights = group.roles().filter(|it| it.role == membership.role && !matches!(it.over, Over::SameAs(_)));
+        inherited.extend(rights.filter(|right| principals.may(entry.principal.name, *right)).map(to_right));
+    }
+    inherited
+}
+
 #[tonic::async_trait]
 impl pb::access_service_server::AccessService for Access {
     async fn get_caller(
@@ -59,6 +75,7 @@ impl pb::access_service_server::AccessService for Access {
             principal_id: caller.id().0,
             enabled: caller.access_policy().enforced,
             rights: entry.iter().flat_map(|entry| entry.roles()).map(to_right).collect(),
+            inherited_rights: entry.iter().flat_map(|entry| inherited_rights(entry, caller.principals())).collect(),
             suspended: entry.is_some_and(|entry| entry.principal.suspended),
         }))
     }

@@ -1,0 +1,107 @@
+//! The user's permissions, derived from `GetCaller`.
+//!
+//! Pages use them to omit tabs, links and optional requests that the API would deny, because each denial adds an entry
+//! to the audit trail. They never grant anything: the API authorizes every request.
+
+use counterfoil_proto::v1 as pb;
+use maud::{Markup, PreEscaped};
+use pb::Role;
+use pb::right::Over;
+
+use crate::page::Viewer;
+
+/// The start of a link in rendered HTML. User-supplied text cannot contain it, because `<` and `"` are escaped.
+const LINK_START: &str = "<a href=\"";
+
+impl Viewer {
+    /// Returns whether the user has `role` in a scope that satisfies `in_scope`. Every role implies `Reader`.
+    fn has_role_where(&self, role: Role, in_scope: impl Fn(Over) -> bool) -> bool {
+        let caller = &self.caller;
+        let permits = |right: &pb::Right| {
+            (role == Role::Reader || right.role() == role)
+                && right.over.is_some_and(|over| matches!(over, Over::Everything(_)) || in_scope(over))
+        };
+        !caller.enabled || (!caller.suspended && caller.rights.iter().chain(&caller.inherited_rights).any(permits))
+    }
+
+    /// Returns whether the user has `role` over `scope`.
+    pub fn may(&self, role: Role, scope: Over) -> bool {
+        self.has_role_where(role, |over| over == scope)
+    }
+
+    /// Returns whether the user may read everything.
+    pub fn reads_all(&self) -> bool {
+        self.may(Role::Reader, Over::Everything(true))
+    }
+
+    /// Returns whether the user may read an account.
+    pub fn reads_account(&self, id: u64) -> bool {
+        self.may(Role::Reader, Over::AccountId(id))
+    }
+
+    /// Returns whether the user may read a market's book, trades and statistics.
+    pub fn reads_market(&self, id: u32) -> bool {
+        self.may(Role::Reader, Over::MarketId(id))
+    }
+
+    /// Returns whether the user may read at least one plant, and therefore the data that all plants share.
+    pub fn reads_any_plant(&self) -> bool {
+        self.has_role_where(Role::Reader, |over| matches!(over, Over::PlantId(_)))
+    }
+
+    /// Returns whether access control is enabled and the user may manage it.
+    pub fn administers(&self) -> bool {
+        self.caller.enabled && self.may(Role::Administrator, Over::Everything(true))
+    }
+
+    /// Returns whether the user may open the page at a local URL.
+    pub fn may_open(&self, url: &str) -> bool {
+        let path = url.split(['?', '#']).next().unwrap_or_default();
+        let parts: Vec<&str> = path.split('/').filter(|part| !part.is_empty()).collect();
+        match parts[..] {
+            ["accounts", id] => id.parse().is_ok_and(|id| self.reads_account(id)),
+            ["markets", id] => id.parse().is_ok_and(|id| self.reads_market(id)),
+            ["plants", id] => id.parse().is_ok_and(|id| self.may(Role::Reader, Over::PlantId(id))),
+            ["production" | "plans" | "work-orders", ..] => self.reads_any_plant(),
+            ["lots" | "backups", ..] => self.reads_all(),
+            ["audit"] => self.caller.enabled && self.reads_all(),
+            ["principals"] => self.administers(),
+            _ => true,
+        }
+    }
+
+    /// Removes the `href` of each link that the user may not open, which leaves the link's text.
+    pub fn without_forbidden_links(&self, body: &Markup) -> Markup {
+        let mut pieces = body.0.split(LINK_START);
+        let mut html = pieces.next().unwrap_or_default().to_owned();
+        for piece in pieces {
+            match piece.split_once('"') {
+                Some((url, rest)) if !self.may_open(url) => html.extend(["<a", rest]),
+                _ => html.extend([LINK_START, piece]),
+            }
+        }
+        PreEscaped(html)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use maud::html;
+
+    use super::*;
+
+    #[test]
+    fn forbidden_link_becomes_text() {
+        let rights = vec![pb::Right { role: Role::Trader.into(), over: Some(Over::AccountId(7)) }];
+        let caller = pb::GetCallerResponse { enabled: true, rights, ..Default::default() };
+        let viewer = Viewer { caller, ..Viewer::default() };
+        let body = html! {
+            a href="/accounts/7?orders=all#orders" { "<a href=\"/audit\">" }
+            a href="/accounts/8" title="other" { "8" }
+        };
+        assert_eq!(
+            viewer.without_forbidden_links(&body).into_string(),
+            "<a href=\"/accounts/7?orders=all#orders\">&lt;a href=&quot;/audit&quot;&gt;</a><a title=\"other\">8</a>"
+        );
+    }
+}
