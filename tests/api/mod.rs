@@ -42,6 +42,7 @@ mod hung_node;
 mod input;
 mod monitoring;
 mod node;
+mod partition;
 mod planning;
 mod pods;
 mod production;

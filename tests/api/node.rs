@@ -161,7 +161,8 @@ impl TestNode {
                 Ok(response) => return response.into_inner(),
                 // A node that has just started may not have applied the caller's roles yet.
                 Err(status) => {
-                    assert!(status.code() == Code::PermissionDenied && Instant::now() < deadline, "{status}")
+                    let is_starting = matches!(status.code(), Code::PermissionDenied | Code::Unavailable);
+                    assert!(is_starting && Instant::now() < deadline, "{status}");
                 }
             }
             tokio::time::sleep(Duration::from_millis(20)).await;

@@ -6,7 +6,8 @@ use std::time::Duration;
 use tonic::{Request, Response, Status, Streaming};
 
 use crate::admission::{Deadline, StreamPermit};
-use crate::auth::authenticate::Caller;
+use crate::auth::authenticate::{Caller, Permission};
+use crate::auth::freshness::{CatchUp, Freshness};
 use crate::batch::{RequestMeta, batch, single};
 use crate::cancel_on_disconnect;
 use crate::errors::ApiError;
@@ -26,6 +27,8 @@ use counterfoil_proto::{Encoded, v1 as pb};
 pub struct Commands {
     /// The leader's queue.
     pub sequencer: Sequencer,
+    /// Authenticates callers against current state.
+    pub freshness: Freshness,
     /// Forwards requests to the leader.
     pub forwarder: Forwarder,
     /// Traces session requests.
@@ -50,10 +53,20 @@ impl Commands {
         Ok(Response::new(self.responses.answer(M::default(), &parts, meta, caller).await?))
     }
 
-    // Check leadership before validating: a follower may not know the current feature level yet.
-    async fn execute_here(&self, message: pb::ExecuteRequest, caller: &Caller) -> RpcResult<pb::ExecuteResponse> {
+    /// Checks that this node is the leader, and authenticates the caller against the leader's state. This precedes
+    /// validation, because a follower may not know the current feature level yet.
+    async fn admit(&self, commands: &[pb::Command], caller: &Caller) -> Result<(), ApiError> {
         self.sequencer.check_serving()?;
-        check_no_cancel_on_disconnect(message.command.as_slice())?;
+        check_no_cancel_on_disconnect(commands)?;
+        if caller.is_subject_to_access_changes() && commands.iter().any(enables_access_control) {
+            // The leader denies this command by itself, without the log, and a deposed leader must not do that.
+            self.freshness.authorize(CatchUp::Always, caller, Permission::AnyRole).await?;
+        }
+        self.freshness.admit_commands(caller).await
+    }
+
+    async fn execute_here(&self, message: pb::ExecuteRequest, caller: &Caller) -> RpcResult<pb::ExecuteResponse> {
+        self.admit(message.command.as_slice(), caller).await?;
         self.propose(single(message.command, caller)?, caller).await
     }
 
@@ -87,8 +100,7 @@ impl Commands {
     }
 
     async fn submit_here(&self, message: pb::SubmitRequest, caller: &Caller) -> RpcResult<pb::SubmitResponse> {
-        self.sequencer.check_serving()?;
-        check_no_cancel_on_disconnect(&message.commands)?;
+        self.admit(&message.commands, caller).await?;
         self.propose(batch(message.commands, self.config.batch_commands_max, caller)?, caller).await
     }
 
@@ -100,6 +112,10 @@ impl Commands {
     fn time_left<T>(&self, request: &Request<T>) -> Duration {
         Deadline::of(request).map_or(self.config.call_timeout, Deadline::left)
     }
+}
+
+fn enables_access_control(command: &pb::Command) -> bool {
+    matches!(command.body, Some(pb::command::Body::SetAccess(pb::SetAccess { enabled: true })))
 }
 
 /// Refuses cancel-on-disconnect commands outside a session.
@@ -154,6 +170,8 @@ impl pb::command_service_server::CommandService for Commands {
         if self.forwards(&request) {
             return self.pass_on(request.into_inner(), &caller, permit).await;
         }
+        // A session is valid for one term, so its later requests need no barrier.
+        self.freshness.admit_commands(&caller).await?;
         let session = Session::new(request.into_inner(), self.clone(), caller);
         Ok(Response::new(ResponseStream::new(session.responses(), permit)))
     }

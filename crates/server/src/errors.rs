@@ -110,6 +110,10 @@ pub enum ApiError {
         /// The missing permission.
         missing: String,
     },
+    /// This node's state denies the request, but the node cannot confirm that the state is current. Retry on another
+    /// node.
+    #[error("this node may be missing a change of access, so it cannot confirm this denial: {0}")]
+    AccessUnconfirmed(String),
     /// The cluster's feature level is too low for the command.
     #[error(
         "the command requires feature level {needed}, but the cluster is at level {level}: run `ctl cluster upgrade`"
@@ -156,6 +160,7 @@ impl ApiError {
             | Self::NoMajority
             | Self::LeaderUnreachable(_)
             | Self::ShuttingDown
+            | Self::AccessUnconfirmed(_)
             | Self::WrongLedger => Code::Unavailable,
             Self::SessionClosed => Code::Aborted,
             Self::Overloaded(_) | Self::SlowReader { .. } => Code::ResourceExhausted,
@@ -196,6 +201,7 @@ impl ApiError {
             Self::Unauthenticated(_) => "UNAUTHENTICATED",
             Self::RightMissing { .. } => "RIGHT_MISSING",
             Self::Suspended(_) => "SUSPENDED",
+            Self::AccessUnconfirmed(_) => "ACCESS_UNCONFIRMED",
             Self::LevelTooLow { .. } => "LEVEL_TOO_LOW",
             Self::NotAllowed(_) => "NOT_ALLOWED",
             Self::SlowReader { .. } => "SLOW_READER",

@@ -6,7 +6,7 @@
 
 use std::sync::Arc;
 
-use tokio::sync::Semaphore;
+use tokio::sync::{Semaphore, watch};
 use tokio_util::sync::CancellationToken;
 
 use crate::errors::ApiError;
@@ -14,7 +14,7 @@ use counterfoil_core::Record;
 use counterfoil_core::event::{EventBody, Posting};
 use counterfoil_core::types::{Sequence, Timestamp};
 use counterfoil_machine as machine;
-use counterfoil_replication::FaultCell;
+use counterfoil_replication::{AppliedPosition, FaultCell};
 use counterfoil_store::StoreError;
 use counterfoil_store::candles::RecentCandles;
 use counterfoil_store::engine::Readers;
@@ -26,13 +26,25 @@ pub struct History {
     readers: Readers,
     permits: Arc<Semaphore>,
     faults: FaultCell,
+    /// The applied position that reads wait for, if an apply thread writes the history.
+    published: Option<watch::Receiver<AppliedPosition>>,
 }
 
 impl History {
     /// Creates a handle that allows at most `reads_max` concurrent reads.
     #[must_use]
     pub fn new(readers: Readers, reads_max: usize, faults: FaultCell) -> Self {
-        Self { readers, permits: Arc::new(Semaphore::new(reads_max)), faults }
+        Self { readers, permits: Arc::new(Semaphore::new(reads_max)), faults, published: None }
+    }
+
+    /// Makes each read wait until `published` covers every event that the read could see.
+    ///
+    /// Events enter the journal before the principals reflect them: briefly for a log entry, and for much longer while
+    /// a snapshot is installed. Without this wait, a response could contain events that follow a revocation, and still
+    /// be authorized by the revoked permission.
+    #[must_use]
+    pub fn following(self, published: watch::Receiver<AppliedPosition>) -> Self {
+        Self { published: Some(published), ..self }
     }
 
     /// Returns a handle to the same history with its own permits, so its reads never wait for those of other handles.
@@ -55,19 +67,23 @@ impl History {
         let slot = self.permits.clone().acquire_owned().await.map_err(|_| ApiError::ShuttingDown)?;
         let read_task = machine::blocking(move || {
             let _permit = slot;
-            reading.check()?;
-            inspect(&reading)
+            let outcome = reading.check().and_then(|()| inspect(&reading));
+            (outcome, reading.readers.journal.last().unwrap_or(Sequence(0)))
         });
-        match read_task.await {
-            Ok(Ok(found)) => Ok(found),
-            Ok(Err(ReadFault::Refused(api_error))) => Err(api_error),
-            Ok(Err(ReadFault::Abandoned)) => Err(ApiError::DeadlineExceeded),
-            Ok(Err(ReadFault::Store(fault))) => {
+        let (outcome, last) = read_task.await.map_err(|_| ApiError::ShuttingDown)?;
+        let outcome = match outcome {
+            Ok(found) => Ok(found),
+            Err(ReadFault::Refused(api_error)) => Err(api_error),
+            Err(ReadFault::Abandoned) => return Err(ApiError::DeadlineExceeded),
+            Err(ReadFault::Store(fault)) => {
                 self.faults.report_read_error(fault);
-                Err(ApiError::Faulty)
+                return Err(ApiError::Faulty);
             }
-            Err(_) => Err(ApiError::ShuttingDown),
+        };
+        if let Some(mut published) = self.published.clone() {
+            published.wait_for(|now| now.sequence >= last).await.map(drop).map_err(|_| ApiError::ShuttingDown)?;
         }
+        outcome
     }
 }
 
@@ -219,11 +235,30 @@ mod tests {
 
     use super::*;
     use counterfoil_store::engine::{Engine, EngineOptions};
+    use counterfoil_store::testing::workload::Workload;
 
     fn history(reads_max: usize) -> (tempfile::TempDir, History) {
         let dir = tempfile::tempdir().expect("create a temporary directory");
         let (engine, _) = Engine::open(dir.path(), EngineOptions::default()).expect("open a new store");
         (dir, History::new(engine.readers(), reads_max, FaultCell::default()))
+    }
+
+    #[tokio::test]
+    async fn events_are_withheld_until_they_are_published() {
+        let dir = tempfile::tempdir().expect("create a temporary directory");
+        let (mut engine, _persister) = Engine::open(dir.path(), EngineOptions::default()).expect("open a new store");
+        let mut index = 0;
+        while engine.ledger().sequence() == Sequence(0) {
+            index += 1;
+            let entry = Workload(1).entry(index);
+            engine.apply(entry.position, entry.payload()).expect("applied");
+        }
+        let (publish, published) = watch::channel(AppliedPosition::default());
+        let history = History::new(engine.readers(), 1, FaultCell::default()).following(published);
+        let mut read = std::pin::pin!(history.read(|reading| reading.records(Sequence(1), 1, 1 << 20)));
+        assert!(tokio::time::timeout(Duration::from_millis(100), &mut read).await.is_err());
+        publish.send_modify(|now| now.sequence = engine.ledger().sequence());
+        assert_eq!(read.await.expect("the first record").len(), 1);
     }
 
     #[tokio::test]

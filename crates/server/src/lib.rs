@@ -62,6 +62,7 @@ use tower::Layer as _;
 
 use self::admission::AccessLayer;
 use self::auth::audit::{Audit, AuditTask};
+use self::auth::freshness::Freshness;
 use self::auth::service::Access;
 use self::backup::Backups;
 use self::cluster::Cluster;
@@ -180,8 +181,9 @@ impl Service {
         let config = Arc::new(config);
         let (ledger, journal) = (LedgerId::default(), readers.journal.clone());
         let (handle, task) = sequencer::sequencer(&replica, &config.sequencer, &load);
-        let history = History::new(readers, config.query_reads_max, faults);
+        let history = History::new(readers, config.query_reads_max, faults).following(replica.published());
         let reads = Reads::new(&replica, config.read_timeout, config.leader_wait);
+        let freshness = Freshness::new(&replica, reads.clone());
         let commands = Commands {
             responses: ResponseBuilder::new(
                 history.with_own_permits(config.result_reads_max),
@@ -190,6 +192,7 @@ impl Service {
                 load.request_counters.clone(),
             ),
             sequencer: handle,
+            freshness: freshness.clone(),
             forwarder: Forwarder::new(&replica, config.clone()),
             tracer: tracer.clone(),
             config: config.clone(),
@@ -215,9 +218,9 @@ impl Service {
             me: replica.status().node,
         };
         let streamed = history.with_own_permits(config.stream_reads_max);
-        let access = Access::new(reads.clone(), history.clone());
-        let queries = Queries::new(reads.clone(), history);
-        let market = MarketData::new(reads.clone(), streamed.clone(), config.clone());
+        let access = Access::new(reads.clone(), history.clone(), freshness.clone());
+        let queries = Queries::new(reads.clone(), history, freshness.clone());
+        let market = MarketData::new(reads.clone(), streamed.clone(), freshness.clone(), config.clone());
         let events = Events::new(reads.clone(), streamed, config.clone());
         add!(pb::command_service_server::CommandServiceServer<_>, commands);
         add!(pb::query_service_server::QueryServiceServer<_>, queries.clone());
@@ -230,7 +233,7 @@ impl Service {
         add!(pb::access_service_server::AccessServiceServer<_>, access);
         add!(pb::backup_service_server::BackupServiceServer<_>, Backups::new(backup_manager));
         let (stopping, watchdog) = (CancellationToken::new(), SlowReaderWatchdog::default());
-        let (this, auth_parts) = ((cluster, ledger.clone()), (replica.principals(), audit.audit.clone()));
+        let (this, auth_parts) = ((cluster, ledger.clone()), (replica.principals(), freshness, audit.audit.clone()));
         let access =
             AccessLayer::new(this, auth_parts, (&config, load.clone(), tracer), stopping.clone(), watchdog.clone());
         let server =

@@ -169,6 +169,8 @@ pub const LIST_EVENTS_MAX: usize = 400_000;
 pub const SCAN_ORDERS_MAX: usize = 20_000;
 /// The maximum number of items scanned in one read of the live state.
 pub const SCAN_ITEMS_MAX: usize = 20_000;
+/// The maximum number of denied requests that wait for this node to catch up. Further ones get a retryable error.
+pub const UNCONFIRMED_DENIALS_MAX: usize = 1_024;
 /// The default page size of a list.
 pub const PAGE_SIZE_DEFAULT: usize = 100;
 /// The maximum page size of a list.

@@ -241,7 +241,10 @@ impl Session {
         let span = self.commands.tracer.request(REQUEST, Some(Code::Cancelled));
         let span = span.map(|span| span.with_commands(request.commands.len()));
         self.calls.note(&request.commands);
-        let (meta, answer) = match batch(request.commands, self.commands.config.batch_commands_max, &self.caller) {
+        // The ledger checks the principal's roles, but does not know which token the session uses.
+        let commands_max = self.commands.config.batch_commands_max;
+        let validated = self.caller.check_token().and_then(|()| batch(request.commands, commands_max, &self.caller));
+        let (meta, answer) = match validated {
             Ok((batch, meta)) => {
                 self.coalesced.batch.append(batch);
                 self.coalesced.requests += 1;

@@ -1,6 +1,7 @@
 //! The table of RPCs: the purpose of each, which sets the permission that it requires, and whether it is a stream.
 
-use crate::auth::authenticate::Permission;
+use crate::auth::authenticate::{Caller, Permission};
+use crate::auth::freshness::CatchUp;
 
 /// The purpose of an RPC. It sets the permission that every request to the RPC requires, whatever its content.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -46,6 +47,22 @@ pub enum Kind {
 
 /// An RPC's path, purpose and kind.
 pub type Rpc = (&'static str, Purpose, Kind);
+
+/// Returns whether a node catches up before it starts this RPC for this caller.
+pub(super) fn catch_up(&(path, purpose, kind): &Rpc, caller: &Caller) -> CatchUp {
+    let is_needed_in_outage = || path.starts_with("/counterfoil.v1.BackupService/") || path.ends_with("/SetLogFilter");
+    match (purpose, kind) {
+        (Purpose::Read, Kind::Stream) => CatchUp::Always,
+        _ if !caller.is_subject_to_access_changes() => CatchUp::Never,
+        // The console identifies its user with this call before each page and each live update.
+        (Purpose::Probe, _) if path.ends_with("/GetCaller") => CatchUp::IfConnected,
+        (Purpose::Probe | Purpose::ReadStatus, _) => CatchUp::Never,
+        // Reads are authorized again after their own barrier, and commands by the leader.
+        (Purpose::Read | Purpose::Administer | Purpose::Audit | Purpose::Command, Kind::Call) => CatchUp::Never,
+        _ if is_needed_in_outage() => CatchUp::IfConnected,
+        _ => CatchUp::Always,
+    }
+}
 
 /// Every RPC of the client port, with the most frequent first.
 pub const RPCS: &[Rpc] = &[

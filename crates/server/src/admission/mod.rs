@@ -3,7 +3,8 @@
 //! The layer looks the RPC up in [`RPCS`] (`methods`) and refuses unlisted ones. It authenticates the caller, checks
 //! the permission that the RPC requires, applies concurrency and rate limits, enforces the [`Deadline`] (`deadline`)
 //! and attaches the [`Caller`] to the request. A stream also gets a [`StreamPermit`] (`stream_permit`). Permissions
-//! that depend on a request's content are checked by its handler: see [`crate::auth`].
+//! that depend on a request's content are checked by its handler: see [`crate::auth`]. The node catches up before it
+//! denies a request, and before it starts some RPCs: see [`crate::auth::freshness`].
 
 mod deadline;
 mod methods;
@@ -25,9 +26,11 @@ use tonic::codegen::http;
 use tonic::{Code, Status};
 
 use self::deadline::requested_timeout;
+use self::methods::catch_up;
 use self::stream_permit::Permits;
 use crate::auth::audit::{Audit, CallAudit};
-use crate::auth::authenticate::Caller;
+use crate::auth::authenticate::{Caller, Permission};
+use crate::auth::freshness::{CatchUp, Freshness};
 use crate::auth::quota::Quotas;
 use crate::connection::Link;
 use crate::errors::{ApiError, of_transport};
@@ -58,6 +61,7 @@ struct Gate {
     cluster: String,
     ledger: LedgerId,
     principals: Principals,
+    freshness: Freshness,
     quotas: Quotas,
     audit: Audit,
     load: Load,
@@ -78,7 +82,7 @@ impl AccessLayer {
     #[must_use]
     pub fn new(
         (cluster, ledger): (ClusterId, LedgerId),
-        (principals, audit): (Principals, Audit),
+        (principals, freshness, audit): (Principals, Freshness, Audit),
         (config, load, tracer): (&ServerConfig, Load, Tracer),
         stopping: CancellationToken,
         watchdog: SlowReaderWatchdog,
@@ -87,6 +91,7 @@ impl AccessLayer {
             cluster: format!("{:032x}", cluster.0),
             ledger,
             principals,
+            freshness,
             quotas: Quotas::new(config.quota),
             audit,
             load,
@@ -116,7 +121,7 @@ pub struct Access<S> {
 
 impl<S> tower::Service<http::Request<Body>> for Access<S>
 where
-    S: tower::Service<http::Request<Body>, Response = http::Response<Body>>,
+    S: tower::Service<http::Request<Body>, Response = http::Response<Body>> + Clone + Send + 'static,
     S::Future: Send + 'static,
     S::Error: Send + 'static,
 {
@@ -129,10 +134,29 @@ where
     }
 
     fn call(&mut self, mut request: http::Request<Body>) -> Self::Future {
-        // A client that sends the ledger id does not need it in the response.
-        let id = if request.headers().contains_key(LEDGER_METADATA) { None } else { self.gate.ledger.header() };
-        let AdmissionOutcome { admission, counted, audited, span, pause } = self.gate.admit(&mut request);
-        let ended = move |mut response: http::Response<Body>| {
+        // The request takes the service that `poll_ready` has prepared, and leaves a clone.
+        let clone = self.inner.clone();
+        let (mut inner, gate) = (std::mem::replace(&mut self.inner, clone), self.gate.clone());
+        Box::pin(async move {
+            // A client that sends the ledger id does not need it in the response.
+            let id = if request.headers().contains_key(LEDGER_METADATA) { None } else { gate.ledger.header() };
+            let AdmissionOutcome { admission, counted, audited, span, pause } = gate.admit(&mut request).await;
+            let mut response = match admission {
+                Err(status) => status.into_http(),
+                Ok(Admission { permits, timeout, pending_check }) => {
+                    let _permits = permits;
+                    let freshness = &gate.freshness;
+                    let serve = async move {
+                        if let Some((catch_up, caller, permission)) = pending_check
+                            && let Err(api_error) = freshness.authorize(catch_up, &caller, permission).await
+                        {
+                            return Ok(Status::from(api_error).into_http());
+                        }
+                        inner.call(request).await.map(with_reason)
+                    };
+                    within(timeout, serve).await.unwrap_or_else(|late| Ok(Status::from(late).into_http()))?
+                }
+            };
             let code = code_of(&response);
             if let Some(counted) = counted {
                 counted.end(code);
@@ -146,30 +170,8 @@ where
             if let Some(id) = id {
                 response.headers_mut().insert(LEDGER_METADATA, id);
             }
-            response
-        };
-        let pending: Self::Future = match admission {
-            Err(status) => Box::pin(std::future::ready(Ok(ended(status.into_http())))),
-            Ok(None) => {
-                let pending = self.inner.call(request);
-                Box::pin(async move { pending.await.map(ended) })
-            }
-            Ok(Some((permit, deadline))) => {
-                let pending = tokio::time::timeout(deadline, self.inner.call(request));
-                Box::pin(async move {
-                    let _permit = permit;
-                    match pending.await {
-                        Ok(pending) => pending.map(with_reason).map(ended),
-                        Err(_) => Ok(ended(Status::from(ApiError::DeadlineExceeded).into_http())),
-                    }
-                })
-            }
-        };
-        let Some(pause) = pause else { return pending };
-        Box::pin(async move {
             // The call has released its permits by the time the pause starts.
-            let response = pending.await?;
-            if code_of(&response) == Code::ResourceExhausted {
+            if let Some(pause) = pause.filter(|_| code == Code::ResourceExhausted) {
                 tokio::time::sleep(pause).await;
             }
             Ok(response)
@@ -177,12 +179,26 @@ where
     }
 }
 
-/// The permits and timeout of a unary call. For a stream, only the timeout for opening it, if the client set one.
-type Admission = Result<Option<(CallPermits, Duration)>, Status>;
+/// Runs `future` for at most `timeout`, if there is one.
+async fn within<T>(timeout: Option<Duration>, future: impl Future<Output = T>) -> Result<T, ApiError> {
+    match timeout {
+        Some(timeout) => tokio::time::timeout(timeout, future).await.map_err(|_| ApiError::DeadlineExceeded),
+        None => Ok(future.await),
+    }
+}
+
+/// The conditions under which an admitted request runs.
+struct Admission {
+    permits: CallPermits,
+    /// The timeout of a unary call. For a stream, only the timeout for opening it, if the client set one.
+    timeout: Option<Duration>,
+    /// The permission check to repeat once the node has caught up, if the RPC requires that.
+    pending_check: Option<(CatchUp, Caller, Permission)>,
+}
 
 /// The outcome of the admission check.
 struct AdmissionOutcome {
-    admission: Admission,
+    admission: Result<Admission, Status>,
     /// Counts the call when it ends.
     counted: Option<CallGuard>,
     /// Records the call in the audit trail.
@@ -202,7 +218,7 @@ impl AdmissionOutcome {
 
 impl Gate {
     /// Authenticates a request, authorizes it and applies the limits.
-    fn admit(&self, request: &mut http::Request<Body>) -> AdmissionOutcome {
+    async fn admit(&self, request: &mut http::Request<Body>) -> AdmissionOutcome {
         let path = request.uri().path();
         let Some((method, rpc)) = RPCS.iter().enumerate().find(|(_, (rpc, ..))| *rpc == path) else {
             return AdmissionOutcome::refused(Status::unimplemented(format!("no such method: {path}")));
@@ -211,48 +227,81 @@ impl Gate {
             return AdmissionOutcome::refused(api_error.into());
         }
         let link = request.extensions().get::<Link>().cloned().unwrap_or_default();
-        let caller = Caller::identify(request.headers(), &link.peer, &self.principals);
+        let mut counted = self.load.request_counters.call(method);
+        let span = self.tracer.call(request.headers(), rpc.0);
+        let mut client_timeout = requested_timeout(request);
+        let (mut caller, mut verdict) = self.authorize(rpc, request.headers(), &link);
+        if let Err(denial) = verdict {
+            let began = Instant::now();
+            verdict = within(client_timeout, self.freshness.confirm(denial)).await.and_then(|confirmed| confirmed);
+            client_timeout = client_timeout.map(|time| time.saturating_sub(began.elapsed()));
+            if verdict.is_ok() {
+                (caller, verdict) = self.authorize(rpc, request.headers(), &link);
+            }
+        }
         // Any client can set this header, so it is trusted only from cluster members.
         let is_forwarded = is_member(&link) && request.headers().contains_key(FORWARDED_METADATA);
         let is_audited = self.principals.access_policy().enforced && !is_forwarded;
         let audited = is_audited.then(|| self.audit.call(rpc, &link.peer, caller.as_ref().ok()));
-        let span = self.tracer.call(request.headers(), rpc.0);
         let caller = caller.map(|caller| caller.within(span.as_ref().map(OpenSpan::within)));
         // The node that the client called applies the delay. At the leader it would occupy a stream of the shared
         // forwarding connection.
         let pauses = self.quotas.has_limits() && !is_forwarded && caller.as_ref().is_ok_and(|it| it.name().is_some());
-        let pause = pauses.then(|| requested_timeout(request).map_or(QUOTA_PAUSE, |time| QUOTA_PAUSE.min(time / 2)));
-        let admission = caller.map_err(Status::from).and_then(|caller| self.admission(method, request, caller, link));
-        let mut counted = self.load.request_counters.call(method);
+        let pause = pauses.then(|| client_timeout.map_or(QUOTA_PAUSE, |time| QUOTA_PAUSE.min(time / 2)));
+        let admission =
+            verdict.and(caller).and_then(|caller| self.admission(method, request, caller, link, client_timeout));
+        let admission = admission.map_err(Status::from);
         if admission.is_err() {
             counted.skip_latency();
         }
         AdmissionOutcome { admission, counted: Some(counted), audited, span, pause }
     }
 
-    /// Authorizes the request and acquires its permits. Probes need no permit, so that a busy node is not mistaken for
-    /// a dead one.
-    fn admission(&self, method: usize, request: &mut http::Request<Body>, caller: Caller, link: Link) -> Admission {
+    /// Authenticates the caller and checks the RPC's permission, against this node's state. Returns the caller, who is
+    /// known even if the permission is missing, and the verdict of both steps.
+    fn authorize(
+        &self,
+        &(_, purpose, _): &Rpc,
+        headers: &http::HeaderMap,
+        link: &Link,
+    ) -> (Result<Caller, ApiError>, Result<(), ApiError>) {
+        let caller = Caller::identify(headers, &link.peer, &self.principals);
+        let verdict = match &caller {
+            Err(api_error) => Err(api_error.clone()),
+            Ok(_) if purpose == Purpose::ReadStatus && is_member(link) => Ok(()),
+            Ok(caller) => caller.check(purpose.permission()),
+        };
+        (caller, verdict)
+    }
+
+    /// Acquires the permits of an authorized request. Probes need no permit, so that a busy node is not mistaken for a
+    /// dead one.
+    fn admission(
+        &self,
+        method: usize,
+        request: &mut http::Request<Body>,
+        caller: Caller,
+        link: Link,
+        client_timeout: Option<Duration>,
+    ) -> Result<Admission, ApiError> {
         let (_, purpose, kind) = &RPCS[method];
         let quota = caller.name().and_then(|name| self.quotas.of(name));
         let caller = caller.with_quota(quota.clone());
-        if *purpose != Purpose::ReadStatus || !is_member(&link) {
-            caller.check(purpose.permission())?;
-        }
+        let catch_up = catch_up(&RPCS[method], &caller);
+        let pending_check = (catch_up != CatchUp::Never).then(|| (catch_up, caller.clone(), purpose.permission()));
         let counts = *purpose != Purpose::Probe;
         if let Some(quota) = quota.as_ref().filter(|_| counts && *purpose != Purpose::Command) {
             quota.read()?;
         }
-        let client_timeout = requested_timeout(request);
         if *kind == Kind::Call {
             let full = || ApiError::Overloaded("calls");
             let own = quota.filter(|_| counts).map(|quota| quota.call()).transpose()?;
             let permit = counts.then(|| self.load.calls.take(1).ok_or_else(full)).transpose()?;
-            let permit = permit.map(|permit| (permit, own));
+            let permits = permit.map(|permit| (permit, own));
             let time = client_timeout.unwrap_or(Duration::MAX).min(self.call_timeout);
             request.extensions_mut().insert(Deadline(Instant::now() + time));
             request.extensions_mut().insert(caller);
-            return Ok(Some((permit, time)));
+            return Ok(Admission { permits, timeout: Some(time), pending_check });
         }
         if counts {
             let own = quota.map(|quota| quota.stream()).transpose()?;
@@ -271,7 +320,7 @@ impl Gate {
         }
         request.extensions_mut().insert(caller);
         // The timeout only covers opening the stream. An open stream has no deadline.
-        Ok(client_timeout.map(|time| (None, time)))
+        Ok(Admission { permits: None, timeout: client_timeout, pending_check })
     }
 
     /// Refuses requests that are addressed to another cluster or ledger.

@@ -3,6 +3,7 @@
 //!
 //! The ledger authorizes commands itself when it applies them. All other requests are authorized here, against a copy
 //! of the ledger's principals ([`Principals`]) that is as fresh as the state that this node serves.
+//! [`super::freshness`] decides when that is fresh enough.
 
 use std::sync::Arc;
 use std::time::{Duration, UNIX_EPOCH};
@@ -26,6 +27,10 @@ use counterfoil_replication::{AccessPolicy, Principals};
 /// requests.
 const CALLER_METADATA: &str = "counterfoil-caller-bin";
 
+/// The metadata key in which a forwarding node gives the id of the original caller's token, without its secret. The
+/// leader checks that the token is still valid, because the forwarding node may not have applied its revocation yet.
+const TOKEN_ID_METADATA: &str = "counterfoil-token-id-bin";
+
 /// The sender of a request.
 #[derive(Debug, Clone)]
 pub struct Caller {
@@ -33,6 +38,8 @@ pub struct Caller {
     identity_claim: Option<Identity>,
     /// The caller connected over TLS but presented neither a certificate nor a token.
     is_anonymous_tls: bool,
+    /// The caller presented a certificate, with or without a name, or a token.
+    has_credential: bool,
     /// The caller is a cluster node acting on its own behalf.
     is_node: bool,
     quota: Option<Arc<Quota>>,
@@ -52,7 +59,7 @@ enum Credential {
     /// A certificate, with its expiry time in seconds since the Unix epoch.
     Certificate(u64),
     Token(CommandId),
-    /// The assertion of a forwarding node, which has verified a certificate or token.
+    /// The assertion of a forwarding node, which has verified a certificate. Older releases also assert tokens.
     ForwardedByNode,
 }
 
@@ -93,16 +100,23 @@ impl Caller {
         let identity = peer.identity();
         let identity_claim = if let Some(token) = bearer(headers) {
             if identity.is_none() {
-                return Err(ApiError::Unauthenticated("tokens are accepted only over TLS"));
+                return Err(ApiError::Unauthenticated(TLS_REQUIRED));
             }
             Some(by_token(token, principals)?)
         } else if identity.is_some_and(|identity| identity.is_member) && headers.contains_key(FORWARDED_METADATA) {
-            let forwarded_name = forwarded_caller(headers);
+            let forwarded_name = forwarded_value(headers, CALLER_METADATA);
             if forwarded_name.as_ref().is_some_and(Bytes::is_empty) {
                 return Ok(Self::node(principals.clone()));
             }
             let name = forwarded_name.and_then(|name| PrincipalName::new(std::str::from_utf8(&name).ok()?));
-            name.map(|name| Identity { name, credential: Credential::ForwardedByNode })
+            let credential = match forwarded_value(headers, TOKEN_ID_METADATA) {
+                None => Credential::ForwardedByNode,
+                Some(id) => {
+                    let id = <[u8; 16]>::try_from(&id[..]).map_err(|_| ApiError::Unauthenticated(TOKEN_INVALID))?;
+                    Credential::Token(CommandId(u128::from_be_bytes(id)))
+                }
+            };
+            name.map(|name| Identity { name, credential })
         } else {
             identity.and_then(|identity| {
                 let name = PrincipalName::new(identity.name.as_deref()?)?;
@@ -114,6 +128,7 @@ impl Caller {
             principals: principals.clone(),
             identity_claim,
             is_anonymous_tls,
+            has_credential: identity.is_some() && !is_anonymous_tls,
             is_node: false,
             quota: None,
             within: None,
@@ -123,13 +138,28 @@ impl Caller {
     /// Returns the caller for a cluster node that acts on its own behalf.
     #[must_use]
     pub const fn node(principals: Principals) -> Self {
-        Self { principals, identity_claim: None, is_anonymous_tls: false, is_node: true, quota: None, within: None }
+        Self {
+            principals,
+            identity_claim: None,
+            is_anonymous_tls: false,
+            has_credential: false,
+            is_node: true,
+            quota: None,
+            within: None,
+        }
     }
 
     /// Returns whether the caller is a node acting on its own behalf.
     #[must_use]
     pub const fn is_node(&self) -> bool {
         self.is_node
+    }
+
+    /// Returns whether a change of access can affect the caller. Without TLS, no caller can enable access control or
+    /// present a token. With TLS, a caller without a credential is always denied, and a node is always allowed.
+    #[must_use]
+    pub const fn is_subject_to_access_changes(&self) -> bool {
+        self.has_credential
     }
 
     /// Returns the caller that the admission layer authenticated.
@@ -214,6 +244,23 @@ impl Caller {
             let value = BinaryMetadataValue::from_bytes(name.as_ref().map_or("", PrincipalName::as_str).as_bytes());
             request.metadata_mut().insert_bin(CALLER_METADATA, value);
         }
+        if let Some(Identity { credential: Credential::Token(id), .. }) = self.identity_claim {
+            request.metadata_mut().insert_bin(TOKEN_ID_METADATA, BinaryMetadataValue::from_bytes(&id.0.to_be_bytes()));
+        }
+    }
+
+    /// Checks that the caller's token, if it presented one, is still valid. This applies even while access control is
+    /// disabled.
+    ///
+    /// # Errors
+    /// Returns [`ApiError::Unauthenticated`] if the token has expired or was revoked.
+    pub fn check_token(&self) -> Result<(), ApiError> {
+        match self.identity_claim {
+            Some(identity @ Identity { credential: Credential::Token(_), .. }) => {
+                identity.check_credential(&self.principals)
+            }
+            _ => Ok(()),
+        }
     }
 
     /// Checks that the caller has the required permission. While access control is disabled, no permissions are
@@ -223,13 +270,13 @@ impl Caller {
     /// Returns an error if the caller is unauthenticated, is suspended or does not have the permission.
     pub fn check(&self, permission: Permission) -> Result<(), ApiError> {
         if permission == Permission::Nothing || self.is_node {
-            return Ok(());
+            return self.check_token();
         }
         if self.is_anonymous_tls {
-            return Err(ApiError::Unauthenticated("authentication required: present a certificate or a token"));
+            return Err(ApiError::Unauthenticated(CREDENTIAL_REQUIRED));
         }
         if !self.access_policy().enforced {
-            return Ok(());
+            return self.check_token();
         }
         let unnamed = "access control is enabled: present a certificate with a principal name, or a token";
         let identity_claim = self.identity_claim.ok_or(ApiError::Unauthenticated(unnamed))?;
@@ -281,13 +328,15 @@ impl Caller {
         let mut changes = self.principals.changes();
         loop {
             changes.mark_unchanged();
+            // An expired certificate passes the check while access control is disabled, and needs no timer then.
+            let left = self.identity_claim.and_then(|it| it.left(&self.principals)).filter(|left| !left.is_zero());
             if let Err(api_error) = self.check(permission) {
                 return api_error;
             }
             let ends = async {
-                match self.identity_claim.map(|identity_claim| identity_claim.left(&self.principals)) {
-                    Some(Some(left)) => tokio::time::sleep(left).await,
-                    _ => std::future::pending().await,
+                match left {
+                    Some(left) => tokio::time::sleep(left).await,
+                    None => std::future::pending().await,
                 }
             };
             tokio::select! {
@@ -330,6 +379,17 @@ impl Identity {
 }
 
 const TOKEN_INVALID: &str = "the token is unknown, expired or revoked";
+const TLS_REQUIRED: &str = "tokens are accepted only over TLS";
+const CREDENTIAL_REQUIRED: &str = "authentication required: present a certificate or a token";
+
+/// Returns whether an error is a denial that a change of access could reverse.
+pub(super) fn depends_on_access_state(api_error: &ApiError) -> bool {
+    match api_error {
+        ApiError::Unauthenticated(reason) => ![TLS_REQUIRED, CREDENTIAL_REQUIRED].contains(reason),
+        ApiError::Suspended(_) | ApiError::RightMissing { .. } => true,
+        _ => false,
+    }
+}
 
 fn now() -> Timestamp {
     let since = machine::time_of_day().duration_since(UNIX_EPOCH).unwrap_or_default();
@@ -356,7 +416,8 @@ fn by_token(token: &str, principals: &Principals) -> Result<Identity, ApiError> 
     if is_match { identity_claim.check_credential(principals).map(|()| identity_claim) } else { Err(ended()) }
 }
 
-fn forwarded_caller(headers: &http::HeaderMap) -> Option<Bytes> {
-    let metadata = MetadataMap::from_headers(headers.clone());
-    metadata.get_bin(CALLER_METADATA)?.to_bytes().ok()
+fn forwarded_value(headers: &http::HeaderMap, key: &'static str) -> Option<Bytes> {
+    let header = (http::HeaderName::from_static(key), headers.get(key)?.clone());
+    let metadata = MetadataMap::from_headers([header].into_iter().collect());
+    metadata.get_bin(key)?.to_bytes().ok()
 }

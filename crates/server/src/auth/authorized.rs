@@ -1,16 +1,32 @@
-//! Authorized requests, and redacted response streams for them.
+//! Authorized requests: unary reads, and streams with their redacted responses.
 
 use futures::{Stream, StreamExt as _};
-use tonic::{Request, Status};
+use tonic::{Request, Response, Status};
 
 use crate::admission::StreamPermit;
 use crate::auth::authenticate::Caller;
+use crate::auth::freshness::Freshness;
 use crate::auth::permissions::Authorize;
 use crate::auth::redact::{Redact, redacted};
 use crate::errors::ApiError;
 use crate::stream::ResponseStream;
 
-/// A request that has passed authorization.
+/// Serves a unary read. `read` computes the response and redacts it.
+///
+/// # Errors
+/// Same as [`Freshness::serve_read`].
+pub async fn authorized_read<T: Authorize, M, F: Future<Output = Result<M, ApiError>>>(
+    freshness: &Freshness,
+    request: Request<T>,
+    read: impl FnOnce(T, Caller) -> F,
+) -> Result<Response<M>, Status> {
+    let (caller, req) = (Caller::of(&request)?, request.into_inner());
+    let permission = req.required_permission();
+    let read = read(req, caller.clone());
+    Ok(Response::new(freshness.serve_read(&caller, permission, read).await?))
+}
+
+/// A request that has passed authorization. The admission layer must have caught up for it, as it does for streams.
 #[derive(Debug)]
 pub struct Authorized<T> {
     /// The request message.
@@ -39,8 +55,15 @@ impl<T: Authorize> Authorized<T> {
         self,
         responses: impl Stream<Item = Result<M, Status>> + Send + 'static,
     ) -> ResponseStream<M> {
-        let Self { caller, permit, .. } = self;
-        let responses = responses.map(move |answer| Ok(redacted(answer?, &caller)?));
+        let Self { req, caller, permit } = self;
+        let permission = req.required_permission();
+        let responses = responses.map(move |answer| {
+            let response = redacted(answer?, &caller);
+            // The permit ends the stream only between messages. This check follows the read and the redaction, so it
+            // sees every change of access up to the message's last event.
+            caller.check(permission)?;
+            Ok(response?)
+        });
         ResponseStream::new(responses, permit)
     }
 }

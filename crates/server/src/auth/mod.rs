@@ -3,10 +3,12 @@
 //! [`authenticate`] identifies the caller. `permissions` lists the permission that each request requires, and
 //! `authorized` checks it. `redact` removes what the caller may not read from responses. [`quota`] limits each
 //! principal's load. `audit` records actions that are not commands. `service` implements `AccessService`.
+//! [`freshness`] makes these decisions hold on a node that lags.
 
 pub(crate) mod audit;
 pub mod authenticate;
 pub(crate) mod authorized;
+pub mod freshness;
 pub(crate) mod permissions;
 pub mod quota;
 pub(crate) mod redact;

@@ -2,7 +2,8 @@
 
 use tonic::{Request, Response, Status};
 
-use crate::auth::authorized::Authorized;
+use crate::auth::authorized::{Authorized, authorized_read};
+use crate::auth::freshness::Freshness;
 use crate::errors::ApiError;
 use crate::history::{History, HistoryReader};
 use crate::query::{PageQuery, audit_trail};
@@ -20,13 +21,14 @@ use counterfoil_replication::Principals;
 pub struct Access {
     reads: Reads,
     history: History,
+    freshness: Freshness,
 }
 
 impl Access {
     /// Creates the service. It reads principals from `reads` and the audit trail from `history`.
     #[must_use]
-    pub const fn new(reads: Reads, history: History) -> Self {
-        Self { reads, history }
+    pub const fn new(reads: Reads, history: History, freshness: Freshness) -> Self {
+        Self { reads, history, freshness }
     }
 
     async fn audit(&self, req: pb::ListAuditTrailRequest) -> Result<pb::ListAuditTrailResponse, ApiError> {
@@ -84,15 +86,13 @@ impl pb::access_service_server::AccessService for Access {
         &self,
         request: Request<pb::ListPrincipalsRequest>,
     ) -> Result<Response<pb::ListPrincipalsResponse>, Status> {
-        let Authorized { req, .. } = Authorized::of(request)?;
-        Ok(Response::new(self.list(req).await?))
+        authorized_read(&self.freshness, request, |req, _| self.list(req)).await
     }
 
     async fn list_audit_trail(
         &self,
         request: Request<pb::ListAuditTrailRequest>,
     ) -> Result<Response<pb::ListAuditTrailResponse>, Status> {
-        let Authorized { req, .. } = Authorized::of(request)?;
-        Ok(Response::new(self.audit(req).await?))
+        authorized_read(&self.freshness, request, |req, _| self.audit(req)).await
     }
 }

@@ -14,7 +14,9 @@ use std::sync::Arc;
 use tonic::{Request, Response, Status};
 
 use self::candles::Candles;
-use crate::auth::authorized::Authorized;
+use crate::auth::authenticate::Caller;
+use crate::auth::authorized::{Authorized, authorized_read};
+use crate::auth::freshness::Freshness;
 use crate::auth::redact::redacted;
 use crate::errors::ApiError;
 use crate::history::History;
@@ -33,6 +35,7 @@ use counterfoil_proto::v1 as pb;
 pub struct MarketData {
     reads: Reads,
     history: History,
+    freshness: Freshness,
     candles: Candles,
     config: Arc<ServerConfig>,
 }
@@ -40,8 +43,8 @@ pub struct MarketData {
 impl MarketData {
     /// Creates the service on top of the live state and the history.
     #[must_use]
-    pub fn new(reads: Reads, history: History, config: Arc<ServerConfig>) -> Self {
-        Self { reads, history, candles: Candles::default(), config }
+    pub fn new(reads: Reads, history: History, freshness: Freshness, config: Arc<ServerConfig>) -> Self {
+        Self { reads, history, freshness, candles: Candles::default(), config }
     }
 
     async fn book(&self, req: pb::GetBookRequest) -> Result<pb::GetBookResponse, ApiError> {
@@ -107,16 +110,16 @@ impl pb::market_data_service_server::MarketDataService for MarketData {
     type StreamCandlesStream = ResponseStream<pb::StreamCandlesResponse>;
 
     async fn get_book(&self, request: Request<pb::GetBookRequest>) -> Result<Response<pb::GetBookResponse>, Status> {
-        let Authorized { req, caller, .. } = Authorized::of(request)?;
-        Ok(Response::new(redacted(self.book(req).await?, &caller)?))
+        let read = |req, caller: Caller| async move { redacted(self.book(req).await?, &caller) };
+        authorized_read(&self.freshness, request, read).await
     }
 
     async fn get_order_book(
         &self,
         request: Request<pb::GetOrderBookRequest>,
     ) -> Result<Response<pb::GetOrderBookResponse>, Status> {
-        let Authorized { req, caller, .. } = Authorized::of(request)?;
-        Ok(Response::new(redacted(self.order_book(req).await?, &caller)?))
+        let read = |req, caller: Caller| async move { redacted(self.order_book(req).await?, &caller) };
+        authorized_read(&self.freshness, request, read).await
     }
 
     async fn stream_book(
@@ -144,8 +147,8 @@ impl pb::market_data_service_server::MarketDataService for MarketData {
         &self,
         request: Request<pb::GetStatisticsRequest>,
     ) -> Result<Response<pb::GetStatisticsResponse>, Status> {
-        let Authorized { req, caller, .. } = Authorized::of(request)?;
-        Ok(Response::new(redacted(self.statistics(req).await?, &caller)?))
+        let read = |req, caller: Caller| async move { redacted(self.statistics(req).await?, &caller) };
+        authorized_read(&self.freshness, request, read).await
     }
 
     async fn stream_statistics(
@@ -159,8 +162,8 @@ impl pb::market_data_service_server::MarketDataService for MarketData {
         &self,
         request: Request<pb::ListCandlesRequest>,
     ) -> Result<Response<pb::ListCandlesResponse>, Status> {
-        let Authorized { req, caller, .. } = Authorized::of(request)?;
-        Ok(Response::new(redacted(self.candle_page(req).await?, &caller)?))
+        let read = |req, caller: Caller| async move { redacted(self.candle_page(req).await?, &caller) };
+        authorized_read(&self.freshness, request, read).await
     }
 
     async fn stream_candles(

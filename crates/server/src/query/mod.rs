@@ -27,6 +27,7 @@ use tokio::sync::Semaphore;
 use tonic::{Request, Response, Status};
 
 use crate::auth::authenticate::{Caller, Permission};
+use crate::auth::freshness::Freshness;
 use crate::auth::permissions::Authorize;
 use crate::auth::redact::redacted;
 use crate::errors::ApiError;
@@ -34,6 +35,7 @@ use crate::history::History;
 use crate::limits::CALCULATIONS_MAX;
 use crate::reads::Reads;
 use counterfoil_core::Ledger;
+use counterfoil_core::types::Over;
 use counterfoil_proto::convert::request;
 use counterfoil_proto::v1 as pb;
 
@@ -42,6 +44,7 @@ use counterfoil_proto::v1 as pb;
 pub struct Queries {
     reads: Reads,
     history: History,
+    freshness: Freshness,
     /// Permits for requirements and cost calculations.
     calculations: Arc<Semaphore>,
 }
@@ -49,22 +52,34 @@ pub struct Queries {
 impl Queries {
     /// Creates the services on top of the live state and the history.
     #[must_use]
-    pub fn new(reads: Reads, history: History) -> Self {
-        Self { reads, history, calculations: Arc::new(Semaphore::new(CALCULATIONS_MAX)) }
+    pub fn new(reads: Reads, history: History, freshness: Freshness) -> Self {
+        Self { reads, history, freshness, calculations: Arc::new(Semaphore::new(CALCULATIONS_MAX)) }
     }
 
-    /// Returns whether a request concerns a location of a plant that the caller may read. Only the ledger knows which
-    /// plant a location belongs to.
-    async fn is_of_own_plant(&self, req: &(impl Authorize + Sync), caller: &Caller) -> Result<bool, ApiError> {
+    /// Returns the permission through which the caller may make a request: the request's own or, for a plant's
+    /// location, the permission to read that plant. Only the ledger knows which plant a location belongs to.
+    async fn held_permission(&self, req: &(impl Authorize + Sync), caller: &Caller) -> Result<Permission, ApiError> {
+        let permission = req.required_permission();
+        let Err(denial) = caller.check(permission) else { return Ok(permission) };
         let Some((location, consistency)) = req.location().filter(|_| caller.check(Permission::AnyPlant).is_ok())
         else {
-            return Ok(false);
+            return Err(denial);
         };
         let find = move |ledger: &Ledger| {
             ledger.plants().find(|plant| plant.locations.contains(&location)).map(|plant| plant.id)
         };
         let plant = self.reads.inspect(request::consistency(consistency)?, find).await?.value;
-        Ok(plant.is_some_and(|plant| caller.reads_plant(plant)))
+        let plant = plant.filter(|plant| caller.reads_plant(*plant)).ok_or(denial)?;
+        Ok(Permission::to_read(Over::Plant(plant)))
+    }
+
+    /// Like [`Self::held_permission`], but confirms a denial.
+    async fn authorize(&self, req: &(impl Authorize + Sync), caller: &Caller) -> Result<Permission, ApiError> {
+        match self.held_permission(req, caller).await {
+            Ok(permission) => return Ok(permission),
+            Err(denial) => self.freshness.confirm(denial).await?,
+        }
+        self.held_permission(req, caller).await
     }
 }
 
@@ -76,12 +91,9 @@ macro_rules! implement_service {
             async fn $rpc(&self, request: Request<pb::$request>) -> Result<Response<pb::$response>, Status> {
                 let caller = Caller::of(&request)?;
                 let req = request.into_inner();
-                if let Err(api_error) = caller.check(req.required_permission())
-                    && !self.is_of_own_plant(&req, &caller).await?
-                {
-                    return Err(api_error.into());
-                }
-                Ok(Response::new(redacted(Queries::$rpc(self, req).await?, &caller)?))
+                let permission = self.authorize(&req, &caller).await?;
+                let read = async { redacted(Queries::$rpc(self, req).await?, &caller) };
+                Ok(Response::new(self.freshness.serve_read(&caller, permission, read).await?))
             }
         )*}
     };

@@ -1,0 +1,157 @@
+//! Keeps access decisions from relying on an outdated copy of the principals.
+//!
+//! A node authorizes requests against the state that it has applied, which may lag. These rules make an acknowledged
+//! change of access hold on every node:
+//!
+//! - **A read is authorized again after it has run** ([`Freshness::serve_read`]). By then the principals are at least
+//!   as new as the read's own barrier and as its data, so a permitted read needs no further ReadIndex round.
+//! - **Streams and cluster operations catch up before they start** ([`CatchUp`]). A stream is authorized again for each
+//!   message.
+//! - **Commands are authenticated by the leader**, which catches up once per term ([`Freshness::admit_commands`]).
+//! - **A denial is final only after the node has caught up** ([`Freshness::confirm`]).
+
+use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
+
+use futures::FutureExt as _;
+use futures::future::BoxFuture;
+use tokio::sync::watch;
+
+use crate::auth::authenticate::{Caller, Permission, depends_on_access_state};
+use crate::errors::ApiError;
+use crate::limits::UNCONFIRMED_DENIALS_MAX;
+use crate::load::Pool;
+use crate::reads::Reads;
+use counterfoil_proto::convert::request::Consistency;
+use counterfoil_replication::{Leadership, Replica};
+
+/// Whether a node applies every acknowledged change before it starts a request.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum CatchUp {
+    /// The request starts at once: it is authorized again later, or it only reports this node's status.
+    Never,
+    /// The node catches up unless it has no contact with a quorum, because operators need the request during an outage.
+    IfConnected,
+    /// The node catches up, or the request fails with a retryable error.
+    Always,
+}
+
+/// Brings this node's access control state up to date when a decision requires it. Cheap to clone.
+#[derive(Debug, Clone)]
+pub struct Freshness(Arc<FreshnessInner>);
+
+#[derive(Debug)]
+struct FreshnessInner {
+    replica: Replica,
+    reads: Reads,
+    leadership: watch::Receiver<Leadership>,
+    /// Permits for denials that await confirmation, so that they cannot crowd out linearizable reads.
+    denials: Pool,
+    /// The last term in which this node caught up before it admitted commands.
+    caught_up_term: AtomicU64,
+}
+
+impl Freshness {
+    /// Creates the handle for this replica.
+    #[must_use]
+    pub fn new(replica: &Replica, reads: Reads) -> Self {
+        Self(Arc::new(FreshnessInner {
+            replica: replica.clone(),
+            reads,
+            leadership: replica.leadership(),
+            denials: Pool::new(UNCONFIRMED_DENIALS_MAX),
+            caught_up_term: AtomicU64::new(0),
+        }))
+    }
+
+    /// Waits until this node has applied everything acknowledged so far. The future is boxed to keep the futures of
+    /// requests small, because few of them wait here.
+    fn barrier(&self) -> BoxFuture<'_, Result<(), ApiError>> {
+        self.0.reads.wait_for_consistency(Consistency::Linearizable).boxed()
+    }
+
+    /// Catches up as far as `catch_up` requires, then checks the caller's permission.
+    ///
+    /// # Errors
+    /// Returns the denial, or a retryable error if the node cannot catch up.
+    pub async fn authorize(&self, catch_up: CatchUp, caller: &Caller, permission: Permission) -> Result<(), ApiError> {
+        let is_required = || match catch_up {
+            CatchUp::Never => false,
+            CatchUp::IfConnected => self.0.replica.can_serve(),
+            CatchUp::Always => true,
+        };
+        if is_required() {
+            match self.barrier().await {
+                Ok(()) => return caller.check(permission),
+                Err(api_error) if is_required() => return Err(api_error),
+                // The node lost its quorum while it waited.
+                Err(_) => {}
+            }
+        }
+        if let Err(denial) = caller.check(permission) {
+            self.confirm(denial).await?;
+            caller.check(permission)?;
+        }
+        Ok(())
+    }
+
+    /// Catches up after a denial, so that the caller of this function can decide again. That decision is final.
+    /// Concurrent denials share one ReadIndex round, with each other and with reads.
+    ///
+    /// # Errors
+    /// Returns `denial` itself if no change of access could reverse it, or a retryable error if the node cannot catch
+    /// up.
+    pub async fn confirm(&self, denial: ApiError) -> Result<(), ApiError> {
+        if !depends_on_access_state(&denial) {
+            return Err(denial);
+        }
+        let _permit = self.0.denials.take(1).ok_or(ApiError::Overloaded("denied requests that await confirmation"))?;
+        self.barrier().await.map_err(|_| unconfirmed(&denial))
+    }
+
+    /// Runs `read` if the caller has `permission`, and returns its outcome if the caller still has it afterwards.
+    /// `read` must include the redaction of its response. Its errors are withheld too, because they reveal state.
+    ///
+    /// # Errors
+    /// Returns the error of `read`, a denial, or a retryable error if the node cannot confirm a denial.
+    pub async fn serve_read<M>(
+        &self,
+        caller: &Caller,
+        permission: Permission,
+        read: impl Future<Output = Result<M, ApiError>>,
+    ) -> Result<M, ApiError> {
+        self.authorize(CatchUp::Never, caller, permission).await?;
+        let outcome = read.await;
+        let Err(denial) = caller.check(permission) else { return outcome };
+        self.confirm(denial.clone()).await?;
+        caller.check(permission)?;
+        // The permission was restored meanwhile, but the response may have been redacted without it.
+        Err(unconfirmed(&denial))
+    }
+
+    /// Authorizes a caller to submit commands to this node as the leader.
+    ///
+    /// A leader applies a change before it acknowledges it, so it can only miss changes from before its term or its
+    /// last restart. One barrier per term covers those. A deposed leader misses later changes too, but its proposals
+    /// cannot commit.
+    ///
+    /// # Errors
+    /// Same as [`Self::authorize`].
+    pub async fn admit_commands(&self, caller: &Caller) -> Result<(), ApiError> {
+        if !caller.is_subject_to_access_changes() {
+            return Ok(());
+        }
+        loop {
+            let term = self.0.leadership.borrow().term.0;
+            if self.0.caught_up_term.load(Ordering::Acquire) == term {
+                return self.authorize(CatchUp::Never, caller, Permission::AnyRole).await;
+            }
+            self.barrier().await?;
+            self.0.caught_up_term.store(term, Ordering::Release);
+        }
+    }
+}
+
+fn unconfirmed(denial: &ApiError) -> ApiError {
+    ApiError::AccessUnconfirmed(denial.to_string())
+}
