@@ -1,14 +1,20 @@
-//! Network partitions between in-process nodes.
+//! Network partitions between in-process nodes, and their effect on streams.
 
 use std::net::SocketAddr;
 use std::sync::Mutex;
 
 use counterfoil::config::Config;
+use counterfoil::proto::v1 as pb;
+use futures::FutureExt as _;
+use futures::future::{BoxFuture, join_all};
 use tokio::io::{AsyncRead, AsyncReadExt as _, AsyncWrite, AsyncWriteExt as _};
 use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::watch;
+use tokio::time::timeout;
+use tonic::{Code, Response, Status, Streaming};
 
-use super::node::free_address;
+use super::http::client::{Events, HttpClient};
+use super::node::{MARKET, TIMEOUT, TestCluster, TestNode, account, free_address, set_up};
 
 /// A proxy in front of each node's Raft port, which can hold traffic back. Clients are not affected.
 #[derive(Default)]
@@ -57,4 +63,83 @@ async fn relay(mut from: impl AsyncRead + Unpin, mut to: impl AsyncWrite + Unpin
 /// Sets election timeouts that neither a short partition nor a busy machine reaches.
 pub fn slow_elections(config: &mut Config) {
     (config.raft.heartbeat_ms, config.raft.election_min_ms, config.raft.election_max_ms) = (100, 1_500, 2_000);
+}
+
+const NEW_EVENTS: pb::WatchRequest = pb::WatchRequest { from_sequence: 0, filter: None };
+
+/// Returns a future that reads an opened stream to its end, and yields the final status code.
+fn end_of<T: Send + 'static>(opened: Result<Response<Streaming<T>>, Status>) -> BoxFuture<'static, Code> {
+    let mut stream = opened.expect("the stream opens").into_inner();
+    let read = async move {
+        loop {
+            match stream.message().await {
+                Ok(Some(_)) => {}
+                Ok(None) => return Code::Ok,
+                Err(status) => return status.code(),
+            }
+        }
+    };
+    read.boxed()
+}
+
+async fn open_every_stream(node: &TestNode) -> [BoxFuture<'static, Code>; 7] {
+    let (mut market, market_id) = (node.market(), MARKET);
+    [
+        end_of(node.events().watch(NEW_EVENTS).await),
+        end_of(market.stream_book(pb::StreamBookRequest { market_id }).await),
+        end_of(market.stream_order_book(pb::StreamOrderBookRequest { market_id }).await),
+        end_of(market.stream_trades(pb::StreamTradesRequest { market_id, from_sequence: 0 }).await),
+        end_of(market.stream_statistics(pb::StreamStatisticsRequest { market_id }).await),
+        end_of(market.stream_candles(pb::StreamCandlesRequest { market_id, interval_seconds: 60, from_time: 0 }).await),
+        end_of(node.commands().session(futures::stream::pending()).await),
+    ]
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn streams_end_on_nodes_without_a_quorum() {
+    let proxies = RaftProxies::default();
+    let (cluster, web) = HttpClient::start_with(3, |config| {
+        proxies.intercept(config);
+        // Sessions open only while there is a leader, so avoid elections on a busy machine.
+        (config.raft.election_min_ms, config.raft.election_max_ms) = (500, 600);
+    })
+    .await;
+    set_up(&cluster.nodes[cluster.leader().await]).await;
+    let (mut streams, mut http_streams) = (Vec::new(), Vec::new());
+    for (index, node) in cluster.nodes.iter().enumerate() {
+        streams.extend(open_every_stream(node).await);
+        http_streams.push(Events::get(&web, index, "/v1/EventService/Watch", None).await);
+    }
+    (0..3).for_each(|node| proxies.hold(node, true));
+    let reopen = async { cluster.nodes[0].events().watch(NEW_EVENTS).await.expect_err("no stream opens").code() };
+    let ended = async { tokio::join!(join_all(streams), reopen) };
+    let (codes, reopened) = timeout(TIMEOUT, ended).await.expect("the streams end");
+    assert_eq!(codes, [Code::Unavailable; 21]);
+    assert!(matches!(reopened, Code::Unavailable | Code::DeadlineExceeded), "{reopened}");
+    for mut events in http_streams {
+        let mut last = None;
+        while let Some((_, data)) = events.next().await {
+            last = Some(data);
+        }
+        assert_eq!(last.expect("a final event")["reason"], "NO_MAJORITY");
+    }
+    (0..3).for_each(|node| proxies.hold(node, false));
+    cluster.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn watch_survives_a_change_of_leader() {
+    let mut cluster = TestCluster::start_with(3, slow_elections).await;
+    let leader = cluster.leader().await;
+    set_up(&cluster.nodes[leader]).await;
+    let follower = (leader + 1) % 3;
+    let mut watch = cluster.nodes[follower].events().watch(NEW_EVENTS).await.expect("a stream").into_inner();
+    cluster.nodes[leader].node.take().expect("the node is running").shutdown().await;
+    let request = pb::ExecuteRequest { command: Some(account(100, false)) };
+    let delivered = async {
+        while cluster.nodes[follower].commands().execute(request.clone()).await.is_err() {}
+        while watch.message().await.expect("the stream stays open").expect("a message").records.is_empty() {}
+    };
+    timeout(TIMEOUT, delivered).await.expect("the new leader's record arrives");
+    cluster.stop().await;
 }

@@ -349,9 +349,29 @@ impl Replica {
     /// during a normal election.
     #[must_use]
     pub fn can_serve(&self) -> bool {
-        let peers = &self.shared.peers;
         !self.shared.stopping.load(Ordering::Relaxed)
-            && peers.cluster_metrics().led_within(peers.config().quorum_loss * 2)
+            && self.shared.peers.cluster_metrics().led_within(self.leader_silence_max())
+    }
+
+    /// Returns how long a node may be without a leader that has a quorum, and still count as serving.
+    fn leader_silence_max(&self) -> Duration {
+        self.shared.peers.config().quorum_loss * 2
+    }
+
+    /// Waits until this node has been without a leader that has a quorum for longer than a normal election lasts.
+    pub async fn quorum_lost(&self) {
+        let peers = &self.shared.peers;
+        let left = || self.leader_silence_max().saturating_sub(peers.cluster_metrics().leader_silence());
+        loop {
+            sleep(left()).await;
+            if left().is_zero() {
+                // A process that was paused may not have handled its pending heartbeats yet.
+                sleep(peers.config().election_max).await;
+                if left().is_zero() {
+                    return;
+                }
+            }
+        }
     }
 
     /// Subscribes to leadership changes.

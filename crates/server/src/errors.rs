@@ -41,7 +41,7 @@ pub enum ApiError {
         /// The leader's client endpoint, if this node knows it.
         leader: Option<String>,
     },
-    /// The leader cannot reach a majority (quorum). The commands may still be applied. Retry with the same ids.
+    /// The leader, or a stream's node, cannot reach a majority (quorum). The commands may still be applied. Retry with the same ids.
     #[error("no majority of the cluster can be reached")]
     NoMajority,
     /// The leader could not be reached, or the connection to it was lost. Retry with the same ids.

@@ -63,8 +63,7 @@ impl<T> std::fmt::Debug for ResponseStream<T> {
 }
 
 impl<T> ResponseStream<T> {
-    /// Creates a stream without a slow-reader timeout. It ends when the service stops or the caller loses the required
-    /// permission.
+    /// Creates a stream without a slow-reader timeout. It ends when [`StreamPermit::ended`] completes.
     pub fn new(responses: impl Stream<Item = Result<T, Status>> + Send + 'static, permit: Option<StreamPermit>) -> Self
     where
         T: Send + 'static,

@@ -202,6 +202,11 @@ impl ClusterMetrics {
         inner.leader.is_some() && inner.led.elapsed() <= time
     }
 
+    /// Returns the time since a leader was last known to be active, or since the node started.
+    pub fn leader_silence(&self) -> Duration {
+        self.lock().led.elapsed()
+    }
+
     /// Records the leader's view of its followers. `followers` is `None` if this node is not the leader.
     pub fn sample(&self, followers: Option<&BTreeMap<NodeId, Sample>>, members: usize) {
         self.sample_at(followers, members, Instant::now());

@@ -313,6 +313,7 @@ impl Gate {
                 _permit: permit,
                 caller,
                 permission,
+                freshness: self.freshness.clone(),
                 stopping,
                 watchdog,
                 disconnect,

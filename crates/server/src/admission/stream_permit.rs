@@ -7,6 +7,7 @@ use tokio::sync::OwnedSemaphorePermit;
 use tokio_util::sync::CancellationToken;
 
 use crate::auth::authenticate::{Caller, Permission};
+use crate::auth::freshness::Freshness;
 use crate::connection::CloseHandle;
 use crate::errors::ApiError;
 use crate::metrics::counters::StreamGuard;
@@ -21,6 +22,7 @@ pub struct StreamPermit {
     pub(super) _permit: Arc<(Permits, StreamGuard)>,
     pub(super) caller: Caller,
     pub(super) permission: Permission,
+    pub(super) freshness: Freshness,
     pub(super) stopping: CancellationToken,
     pub(super) watchdog: SlowReaderWatchdog,
     pub(super) disconnect: CloseHandle,
@@ -39,13 +41,15 @@ impl StreamPermit {
         Self { permission, ..self }
     }
 
-    /// Waits until the stream must end: the service is stopping, or the caller has lost the required permission.
+    /// Waits until the stream must end: the service is stopping, the caller has lost the required permission, or the
+    /// node has lost its quorum. Without a quorum, the stream would stay silent while the rest of the cluster continues.
     pub async fn ended(self) -> ApiError {
-        let Self { caller, permission, stopping, .. } = self;
+        let Self { caller, permission, freshness, stopping, .. } = self;
         tokio::select! {
             biased;
             () = stopping.cancelled() => ApiError::ShuttingDown,
             api_error = caller.loses(permission) => api_error,
+            () = freshness.lost() => ApiError::NoMajority,
         }
     }
 

@@ -64,6 +64,11 @@ impl Freshness {
         }))
     }
 
+    /// Waits until this node has lost its quorum, after which its state no longer advances.
+    pub async fn lost(&self) {
+        self.0.replica.quorum_lost().await;
+    }
+
     /// Waits until this node has applied everything acknowledged so far. The future is boxed to keep the futures of
     /// requests small, because few of them wait here.
     fn barrier(&self) -> BoxFuture<'_, Result<(), ApiError>> {
