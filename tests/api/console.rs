@@ -47,6 +47,7 @@ async fn console_is_read_only_without_access_control() {
     node.accept(cancel(ANN, order)).await;
     for (path, shown) in [
         ("/", "Members"),
+        ("/", "Backups are not configured"),
         ("/markets", "AAPL/USD"),
         (&format!("/markets/{MARKET}"), "The order book is empty"),
         (&format!("/accounts/{ANN}"), "Open orders"),

@@ -1,5 +1,5 @@
-"""Tests the console in a real browser: every page of a three-node cluster before, during and after a leader failure, and then
-the pages of a cluster with access control.
+"""Tests the console in a real browser: every page of a three-node cluster before, during and after a leader failure, many open
+tabs, and the pages of a cluster with access control.
 
     python tests/console/browser.py [--binary target/debug/counterfoil] [--port 27100] [--pictures docs/console]
 
@@ -28,13 +28,16 @@ if TYPE_CHECKING:
 
 ROOT = Path(__file__).parents[2]
 # Pages without live updates.
-STATIC_PAGES = ("search", "lot")
+STATIC_PAGES = ("search", "search-for-a-lot", "lot")
+
+# The number of HTTP/1.1 connections that a browser opens to one server.
+CONNECTIONS_MAX = 6
 
 
 def pages(ids: Json) -> dict[str, tuple[str, list[str]]]:
     """Returns the path and the expected texts of every page, by name."""
     return {
-        "cluster": ("/", ["Members", "became leader in term"]),
+        "cluster": ("/", ["Members", "became leader in term", "commands/s", "Replication lag"]),
         "markets": ("/markets", ["AAPL/USD", f"{SCRIPT}/USD"]),
         "market": ("/markets/1", ["187.28", "Spread 0.15", "continuous"]),
         "market-of-a-script": ("/markets/2", [f"{SCRIPT}/USD", "No trades yet"]),
@@ -51,7 +54,8 @@ def pages(ids: Json) -> dict[str, tuple[str, list[str]]]:
         "item-with-lots": (f"/items/{WHEEL}", [FORMULA]),
         "lot": (f"/lots/{WHEEL}/{quote(FORMULA, safe='')}", [FORMULA, "receipt"]),
         "backups": ("/backups", ["Point-in-time restore", "(start of the ledger)"]),
-        "search": (f"/search?q={quote(FORMULA, safe='')}", [f"Lot {FORMULA} of WHEEL"]),
+        "search": ("/search?q=aapl", ["Similar names Market AAPL/USD Asset AAPL"]),
+        "search-for-a-lot": (f"/search?q={quote(FORMULA, safe='')}", [f"Lot {FORMULA} of WHEEL"]),
     }
 
 
@@ -108,6 +112,24 @@ def check_failover(cluster: Cluster, tabs: Tabs, pictures: Pictures) -> None:
     print(f"node {old} restarted, its page reconnected, and its leadership history is intact")
 
 
+def check_many_tabs(cluster: Cluster, tabs: Tabs, _: Pictures) -> None:
+    """Opens more live pages in one browser than it has connections to a node."""
+    fill(cluster)
+    url = cluster.url(1) + "/markets/1"
+    first = tabs.open(url)
+    hidden = [tabs.open_beside(first, url, is_hidden=True) for _tab in range(CONNECTIONS_MAX)]
+    assert all(page.evaluate("source === null") for page in hidden), "a hidden tab opened a stream"
+    visible = [first] + [tabs.open_beside(first, url) for _window in range(CONNECTIONS_MAX + 1)]
+    cluster.trade(1, 18_729)
+    for page in visible:
+        shows(page, ["187.29"], "#trades")
+        assert page.locator("#silent").is_hidden(), page.inner_text("#silent")
+    assert "187.29" not in hidden[0].inner_text("#trades")
+    hidden[0].evaluate("window.isHidden = false; document.dispatchEvent(new Event('visibilitychange'))")
+    shows(hidden[0], ["187.29"], "#trades")
+    print(f"{len(hidden)} hidden tabs opened no stream, and {len(visible)} visible pages all kept updating")
+
+
 def enter(page: "Page", fields: dict[str, str], prompt: str) -> None:
     """Fills in and submits a page's form, then waits for the confirmation prompt."""
     for label, text in fields.items():
@@ -142,6 +164,7 @@ def check_access_control(cluster: Cluster, tabs: Tabs, pictures: Pictures) -> No
     page.goto(f"{url}/accounts/{ANN}")
     enter(page, {"To account": str(BOB), "Asset": SCRIPT, "Amount": "5"}, f"5 {SCRIPT} will be transferred")
     confirm(page, f"5 {SCRIPT}: posted")
+    assert page.locator("nav a").all_inner_texts() == ["Cluster", "Markets", "Accounts"]
     tabs.visit(page, f"{url}/audit", status=403)
     page.get_by_role("button", name="Sign out").click()
     page.get_by_label("Token").fill(administrator)
@@ -160,6 +183,14 @@ def check_access_control(cluster: Cluster, tabs: Tabs, pictures: Pictures) -> No
     tabs.visit(page, f"{url}/items/{WHEEL}")
     shows(page, [SCRIPT])
 
+    cluster.ctl("access", "grant", "planners", "planner", "--plant", "WORKS")
+    cluster.ctl("access", "grant", "bob", "planner", "--same-as", "planners")
+    cluster.ctl("access", "token", "bob", "--expires-in", "30")
+    cluster.ctl("access", "suspend", "bob")
+    tabs.visit(page, f"{url}/principals")
+    shows(page, ["trader on market AAPL/USD", "planner on plant WORKS", "bob Suspended", "planners (planner)", "expires 20"])
+    pictures.check_layout("principals", page)
+
     audit = tabs.open(f"{url}/audit", certificate=cluster.administrator())
     shows(audit, [f"{ADMINISTRATOR} Created a token for ann", f"Created asset {SCRIPT}"])
     pictures.check_layout("audit", audit)
@@ -168,7 +199,7 @@ def check_access_control(cluster: Cluster, tabs: Tabs, pictures: Pictures) -> No
 
 def run(arguments: argparse.Namespace, browser: "Browser") -> None:
     pictures = Pictures(arguments.pictures)
-    for check, is_secure in ((check_failover, False), (check_access_control, True)):
+    for check, is_secure in ((check_failover, False), (check_many_tabs, False), (check_access_control, True)):
         with (
             tempfile.TemporaryDirectory() as directory,
             Cluster(arguments.binary, Path(directory), arguments.port, is_secure) as cluster,

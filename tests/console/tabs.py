@@ -12,7 +12,7 @@ TIMEOUT_MS = 30_000
 DESKTOP: "ViewportSize" = {"width": 1200, "height": 800}
 PHONE: "ViewportSize" = {"width": 375, "height": 760}
 # Pages whose screenshot would duplicate another one.
-UNPICTURED = ("market-of-a-script", "plant-by-its-number", "cluster", "account")
+UNPICTURED = ("market-of-a-script", "plant-by-its-number", "search-for-a-lot", "cluster", "account")
 # Pages that appear side by side in the phone screenshot.
 ON_PHONES = ("failover", "market", "account", "production")
 # The maximum height of a screenshot, in pixels.
@@ -52,6 +52,15 @@ class Tabs:
             page.on("console", lambda message: self.errors.append(f"{page.url}: {message.text}"))
             page.on("pageerror", lambda error: self.errors.append(f"{page.url}: {error}"))
         self.visit(page, url, status)
+        return page
+
+    def open_beside(self, other: "Page", url: str, is_hidden: bool = False) -> "Page":
+        """Opens a page that shares its connections with `other`. Playwright has no background tabs, so they are simulated."""
+        page = other.context.new_page()
+        page.on("pageerror", lambda error: self.errors.append(f"{page.url}: {error}"))
+        if is_hidden:
+            page.add_init_script("window.isHidden = true; Object.defineProperty(document, 'hidden', { get: () => isHidden })")
+        self.visit(page, url)
         return page
 
     def visit(self, page: "Page", url: str, status: int = 200) -> None:

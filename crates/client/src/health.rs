@@ -14,6 +14,8 @@ pub const SILENCE_MAX_MS: u64 = 2_000;
 pub const DISK_FREE_MIN: u64 = 5 << 30;
 /// The number of log entries that a follower may lag behind the leader before it is reported.
 const LAG_MAX: u64 = 1_000;
+/// The number of leaderless periods in an hour above which they are reported. The alerting rules use the same threshold.
+const LEADERLESS_PER_HOUR_MAX: u64 = 5;
 /// The fill ratio of the command queue above which it is reported.
 const QUEUE_USAGE_MAX: f64 = 0.8;
 /// The fraction of calls that may fail with a server-side error before the node is reported.
@@ -51,6 +53,8 @@ pub struct Observation<'a> {
     pub previous: Vec<&'a Status>,
     /// The `alarm` field of the backup status; empty if there is no alarm or it is unknown.
     pub backup_alarm: &'a str,
+    /// Whether the backup status shows that no backup target is configured.
+    pub backups_unconfigured: bool,
 }
 
 impl<'a> Observation<'a> {
@@ -61,7 +65,20 @@ impl<'a> Observation<'a> {
         let mut statuses: Vec<&Status> = others.into_iter().filter(|it| it.node_id != reference.node_id).collect();
         statuses.push(reference);
         statuses.sort_by_key(|status| status.node_id);
-        Self { reference, statuses, all_queried: false, previous: Vec::new(), backup_alarm: "" }
+        Self {
+            reference,
+            statuses,
+            all_queried: false,
+            previous: Vec::new(),
+            backup_alarm: "",
+            backups_unconfigured: false,
+        }
+    }
+
+    /// Sets the backup status; `None` if it is unknown, for example without the permission to read it.
+    pub fn set_backup_status(&mut self, status: Option<&'a api::GetBackupStatusResponse>) {
+        self.backup_alarm = status.map_or("", |status| status.alarm.as_str());
+        self.backups_unconfigured = status.is_some_and(|status| status.target.is_empty());
     }
 
     /// Returns the status of a node, if it responded.
@@ -103,7 +120,10 @@ impl<'a> Observation<'a> {
             self.check_load(status, &mut findings);
         }
         self.check_versions(&mut findings);
-        if !self.backup_alarm.is_empty() {
+        self.check_leaderless_periods(&mut findings);
+        if self.backups_unconfigured {
+            findings.warning("backups are not configured: set `backup.target` on every node".to_owned());
+        } else if !self.backup_alarm.is_empty() {
             findings.warning(format!("backups: {}", self.backup_alarm.trim_end_matches('.')));
         }
         findings.0.sort_by_key(|finding| finding.severity);
@@ -186,6 +206,17 @@ impl<'a> Observation<'a> {
         }
     }
 
+    /// Checks for unstable leadership. Reports only the node that lost its leader most often.
+    fn check_leaderless_periods(&self, findings: &mut Findings) {
+        let counts = self.statuses.iter().filter_map(|it| Some((it.figures?.leaderless_last_hour, it.node_id)));
+        if let Some((count, id)) = counts.max().filter(|(count, _)| *count > LEADERLESS_PER_HOUR_MAX) {
+            findings.warning(format!(
+                "node {id} was without a leader {count} times in the last hour: check for overload, a slow disk or \
+                 short Raft timeouts"
+            ));
+        }
+    }
+
     /// Checks for an unfinished upgrade.
     fn check_versions(&self, findings: &mut Findings) {
         let versions: BTreeSet<&str> = self.statuses.iter().map(|status| status.version.as_str()).collect();
@@ -256,6 +287,31 @@ mod tests {
         status.load.get_or_insert_default()
     }
 
+    fn leaderless(status: &mut Status, last_hour: u64) {
+        let metrics = status.figures.get_or_insert_default();
+        (metrics.leaderless_count, metrics.leaderless_last_hour) = (48, last_hour);
+    }
+
+    #[test]
+    fn old_or_few_leaderless_periods_are_not_reported() {
+        let mut nodes = cluster();
+        leaderless(&mut nodes[0], LEADERLESS_PER_HOUR_MAX);
+        assert!(Observation::new(&nodes[0], &nodes).findings().is_empty());
+    }
+
+    #[test]
+    fn unconfigured_backups_are_reported_if_the_backup_status_is_known() {
+        let nodes = cluster();
+        let unconfigured = api::GetBackupStatusResponse::default();
+        let configured = api::GetBackupStatusResponse { target: "/backups".to_owned(), ..unconfigured.clone() };
+        for (status, expected) in [(None, 0), (Some(&configured), 0), (Some(&unconfigured), 1)] {
+            let mut observation = Observation::new(&nodes[0], &nodes);
+            observation.set_backup_status(status);
+            let found = messages(&observation);
+            assert!(found.len() == expected && found.iter().all(|it| it.contains("not configured")), "{found:?}");
+        }
+    }
+
     #[test]
     fn a_healthy_cluster_has_no_findings() {
         let nodes = cluster();
@@ -283,6 +339,7 @@ mod tests {
         check(|nodes| load(&mut nodes[1]).disk_free_bytes = Some(3 << 30), "node 2 has only 3.0 GiB");
         check(|nodes| load(&mut nodes[0]).queued_commands = 90, "90% full");
         check(|nodes| load(&mut nodes[2]).failed_calls = 1, "calls to node 3 fail");
+        check(|nodes| nodes.iter_mut().for_each(|node| leaderless(node, 48)), "without a leader 48 times");
         check(|nodes| nodes[2].version = "0.2.0".to_owned(), "0.1.0 and 0.2.0");
         check(|nodes| nodes[0].feature_level_known = 1, "cluster upgrade");
     }

@@ -18,6 +18,7 @@
 //! | [`rejections`] | names a rejection and describes the limit or balance that caused it |
 //! | [`tokens`] | generates access tokens |
 //! | [`membership`], [`backups`] | wait for a new node to catch up; wait for a backup to be verified |
+//! | [`load`] | computes throughput, latency and replication lag, and keeps their history |
 //! | [`polling`], [`health`], [`mod@format`] | poll all members; evaluate cluster health; format durations and sizes |
 //!
 //! This example buys four shares on the cluster that `counterfoil dev` runs:
@@ -62,6 +63,7 @@ pub mod format;
 pub mod health;
 mod id;
 pub mod items;
+pub mod load;
 pub mod membership;
 mod metadata;
 pub mod names;

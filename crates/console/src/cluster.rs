@@ -1,4 +1,4 @@
-//! The cluster page: health findings, members, leadership history and recent events.
+//! The cluster page: health findings, members, load, leadership history and recent events.
 
 use counterfoil_client::health::{DISK_FREE_MIN, Observation, SILENCE_MAX_MS};
 use counterfoil_machine as machine;
@@ -7,11 +7,11 @@ use maud::{Markup, html};
 
 use crate::api::ApiClient;
 use crate::format::{PLACEHOLDER, bytes, count, describe, span, time, time_ms};
-use crate::leaders;
 use crate::page::{Page, PageError, Refresh, Section, Viewer};
 use crate::query::Query;
 use crate::survey::{Survey, merge_terms};
 use crate::table::head;
+use crate::{leaders, load};
 
 /// The maximum number of recent events listed.
 const EVENTS_MAX: usize = 30;
@@ -36,7 +36,7 @@ impl ClusterView<'_> {
     /// Returns the input for the health rules. A survey is best effort, so a missing status is not reported.
     fn observation(&self) -> Observation<'_> {
         let mut observation = Observation::new(self.status, &self.others);
-        observation.backup_alarm = self.backup.as_ref().map_or("", |backup| backup.alarm.as_str());
+        observation.set_backup_status(self.backup.as_ref());
         observation
     }
 }
@@ -44,8 +44,7 @@ impl ClusterView<'_> {
 /// Renders the cluster page.
 pub async fn page(client: &ApiClient, query: &Query, viewer: &Viewer, survey: Survey) -> Result<Page, PageError> {
     let backup = if viewer.reads_all() { client.call_cached(pb::GetBackupStatusRequest {}).await } else { None };
-    let backup = backup.filter(|backup| !backup.target.is_empty());
-    let backups = match &backup {
+    let backups = match backup.as_ref().filter(|backup| !backup.target.is_empty()) {
         Some(_) => client.call_cached(pb::ListBackupsRequest {}).await.map(|list| list.backups).unwrap_or_default(),
         None => Vec::new(),
     };
@@ -57,6 +56,7 @@ pub async fn page(client: &ApiClient, query: &Query, viewer: &Viewer, survey: Su
         .at(Refresh::Time)
         .part("attention", attention(&worries(&view)))
         .part("members", members(&view))
+        .part("load", load::charts(&survey.load))
         .part("led", leaders::led(&view.terms, query.get("at")))
         .part("happened", event_list(&happenings(&view)))
         .part("node", node(view.status)))
@@ -81,7 +81,12 @@ fn attention(worries: &[String]) -> Markup {
             h2 { "Needs attention" }
             ul.worries {
                 @for warning in worries {
-                    li { (warning) }
+                    li {
+                        // Findings enclose commands and configuration keys in backticks.
+                        @for (index, text) in warning.split('`').enumerate() {
+                            @if index % 2 == 0 { (text) } @else { code { (text) } }
+                        }
+                    }
                 }
             }
         }

@@ -21,6 +21,7 @@ mod format;
 mod forms;
 mod leaders;
 mod live;
+mod load;
 mod markets;
 mod names;
 mod orders;
@@ -41,6 +42,7 @@ use std::sync::Arc;
 use tower::util::BoxCloneSyncService;
 
 use self::console::Console;
+pub use self::load::CHART_COLUMNS;
 pub use self::survey::{Survey, Surveys, merge_terms};
 use counterfoil_http::{Api, Pages};
 

@@ -1,4 +1,5 @@
-//! Cluster information beyond a node's own status: the other members' status, and the leaders from before it started.
+//! Cluster information beyond a node's own status: the other members' status, the leaders from before it started, and
+//! the recent load.
 //!
 //! The node collects this information once for all users. Any user who may call `GetStatus` can see it, because that
 //! user could query each node directly.
@@ -7,6 +8,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
+use counterfoil_client::load::LoadChart;
 use counterfoil_proto::v1 as pb;
 use tokio::sync::{Notify, watch};
 use tokio::time::{Instant, timeout};
@@ -27,6 +29,8 @@ pub struct Survey {
     pub others: Vec<pb::GetStatusResponse>,
     /// The leadership history, oldest first.
     pub terms: Vec<pb::TermLeader>,
+    /// The load during the last hour. Its times are relative to the Unix epoch.
+    pub load: LoadChart,
 }
 
 impl Survey {

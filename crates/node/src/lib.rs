@@ -15,7 +15,8 @@
 //! | `web`, `survey` | the HTTP API, the console, and the console's view of the cluster |
 //! | [`telemetry`], `otlp` | logging and trace export |
 //!
-//! Depends on the `console`, `core`, `http`, `machine`, `net`, `proto`, `replication`, `server` and `store` crates.
+//! Depends on the `client`, `console`, `core`, `http`, `machine`, `net`, `proto`, `replication`, `server` and `store`
+//! crates.
 
 mod check;
 mod cluster_id;
@@ -192,7 +193,8 @@ impl Node {
             let (members, stop) = (Arc::downgrade(&members), parts.stop_clients.clone().cancelled_owned());
             let (file, connect_timeout) =
                 (config.node.data_dir.join(LEADERS_FILE), config.raft.replication().connect_timeout);
-            let surveyor = Surveyor::new(cluster, replica.clone(), disk, file, connect_timeout);
+            let surveyor =
+                Surveyor::new(cluster, replica.clone(), service.cluster.clone(), disk, file, connect_timeout);
             let sources = (&service.server, surveyor.surveys());
             let serving = web::service(&config, open_files, &links, sources, members, listener, stop);
             parts.infallible_task(WEB, async move { surveyor.run_while(serving).await });

@@ -1,4 +1,5 @@
-//! The console's view of the whole cluster: polls the other members' status, and persists the leadership history.
+//! The console's view of the whole cluster: polls the other members' status, samples the cluster's load, and
+//! persists the leadership history.
 //!
 //! A node's own status lists only the leaders since it started. The history is kept in a file so that it survives
 //! restarts: operators usually investigate the node that crashed, and an upgrade restarts every node. Only a console
@@ -14,12 +15,15 @@ use tokio::sync::{Notify, watch};
 use tokio::time::{Instant, sleep, timeout};
 use tonic::transport::{Channel, Endpoint};
 
-use counterfoil_console::{Survey, Surveys, merge_terms};
+use counterfoil_client::load::LoadHistory;
+use counterfoil_client::polling::{StatusSample, StatusSamples};
+use counterfoil_console::{CHART_COLUMNS, Survey, Surveys, merge_terms};
 use counterfoil_machine as machine;
 use counterfoil_proto::v1 as pb;
 use counterfoil_proto::v1::cluster_service_client::ClusterServiceClient;
 use counterfoil_replication::{NodeId, Replica};
 use counterfoil_server::auth::authenticate::Caller;
+use counterfoil_server::cluster::Cluster;
 use counterfoil_server::mark_forwarded;
 use counterfoil_store::Disk;
 use counterfoil_store::identity::ClusterId;
@@ -31,8 +35,8 @@ pub(crate) const LEADERS_FILE: &str = "LEADERS";
 const TIMEOUT_MIN: Duration = Duration::from_millis(900);
 /// Interval between surveys, and between checks of the current leader.
 const PAUSE: Duration = Duration::from_secs(1);
-/// Connections to other members are closed after this long without a survey request.
-const IDLE_MAX: Duration = Duration::from_secs(5);
+/// Interval between samples of the load. Surveys run at least this often, even if no page is open.
+const SAMPLE_INTERVAL: Duration = Duration::from_secs(10);
 /// Write interval while the leader is unchanged. If all nodes crash at once, up to this much of a term's end is lost.
 const WRITE_EVERY: Duration = Duration::from_secs(15);
 
@@ -40,6 +44,8 @@ const WRITE_EVERY: Duration = Duration::from_secs(15);
 pub(crate) struct Surveyor {
     cluster: ClusterId,
     replica: Replica,
+    /// The source of this node's own status.
+    service: Cluster,
     disk: Disk,
     file: PathBuf,
     /// Timeout of a status request, including the time to connect.
@@ -49,7 +55,14 @@ pub(crate) struct Surveyor {
 }
 
 impl Surveyor {
-    pub fn new(cluster: ClusterId, replica: Replica, disk: Disk, file: PathBuf, connect_timeout: Duration) -> Self {
+    pub fn new(
+        cluster: ClusterId,
+        replica: Replica,
+        service: Cluster,
+        disk: Disk,
+        file: PathBuf,
+        connect_timeout: Duration,
+    ) -> Self {
         let kept = disk.read_file(&file).unwrap_or_else(|error| {
             tracing::warn!(%error, "failed to read the leadership history");
             None
@@ -58,7 +71,7 @@ impl Surveyor {
         let last = watch::Sender::new(Survey { terms, ..Survey::default() });
         // A request on a new TLS connection takes three round trips. The connect timeout covers more than two.
         let timeout = TIMEOUT_MIN.max(connect_timeout * 3 / 2);
-        Self { cluster, replica, disk, file, timeout, wanted: Arc::default(), last }
+        Self { cluster, replica, service, disk, file, timeout, wanted: Arc::default(), last }
     }
 
     /// Returns the handle through which console pages request surveys.
@@ -78,14 +91,15 @@ impl Surveyor {
         let _ = self.write(&self.terms()).await;
     }
 
-    /// Polls the other members whenever a survey is requested. Never returns.
+    /// Polls the other members whenever a survey is requested or a sample of the load is due. Never returns.
     async fn survey(&self) {
         let mut channels = BTreeMap::new();
+        let mut history = LoadHistory::new(SAMPLE_INTERVAL);
+        // Sample times are Unix times, but do not follow later steps of the clock.
+        let (started, started_unix) = (Instant::now(), Duration::from_millis(machine::unix_ms()));
         loop {
-            if timeout(IDLE_MAX, self.wanted.notified()).await.is_err() {
-                channels.clear();
-                continue;
-            }
+            let _ = timeout(SAMPLE_INTERVAL - PAUSE, self.wanted.notified()).await;
+            let at = started_unix + started.elapsed();
             let status = self.replica.status();
             let mut requests = Vec::new();
             channels.retain(|endpoint, _| status.members.values().any(|member| member.node.client == *endpoint));
@@ -96,10 +110,15 @@ impl Surveyor {
                     self.fetch_status(*id, channels.entry(member.node.client.clone()).or_insert_with(dial).clone()),
                 );
             }
-            let others: Vec<_> = join_all(requests).await.into_iter().flatten().collect();
+            let (others, own) = tokio::join!(join_all(requests), timeout(self.timeout, self.service.status()));
+            let others: Vec<_> = others.into_iter().flatten().collect();
+            let statuses = others.iter().cloned().chain(own.ok().and_then(Result::ok));
+            let samples: StatusSamples = statuses.map(|status| (status.node_id, StatusSample { at, status })).collect();
+            history.observe(at, &samples);
             let theirs = others.iter().flat_map(|other| other.terms.iter().copied());
             let terms = merge_terms(self.terms().into_iter().chain(theirs));
-            self.last.send_replace(Survey { at: Some(Instant::now()), others, terms });
+            let load = history.chart(CHART_COLUMNS);
+            self.last.send_replace(Survey { at: Some(Instant::now()), others, terms, load });
             sleep(PAUSE).await;
         }
     }

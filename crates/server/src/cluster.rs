@@ -49,7 +49,11 @@ impl Cluster {
         Self { id, ledger, replica, reads, load, log_filter }
     }
 
-    async fn status(&self) -> Result<pb::GetStatusResponse, ApiError> {
+    /// Returns this node's status. Does not check permissions.
+    ///
+    /// # Errors
+    /// Returns an error if the node is overloaded or stopping.
+    pub async fn status(&self) -> Result<pb::GetStatusResponse, ApiError> {
         let inspect = |ledger: &Ledger| (ledger.time(), ledger.feature_level());
         let (time, feature_level) = self.reads.inspect(Consistency::Stale, inspect).await?.value;
         let (applied, digest) = self.replica.digest().await?;
@@ -123,6 +127,7 @@ fn figures(measured: &ReplicaMetrics) -> pb::Figures {
     let ReplicaMetrics { leaderless, resyncs, log_syncs, .. } = measured;
     pb::Figures {
         leaderless_count: leaderless.count,
+        leaderless_last_hour: measured.leaderless_last_hour as u64,
         leaderless_last_ms: millis(leaderless.last),
         leaderless_total_ms: millis(leaderless.total),
         leaderless_now_ms: measured.leaderless_now.map_or(0, millis),

@@ -20,7 +20,7 @@ mod backup;
 mod batch;
 pub mod build_info;
 mod cancel_on_disconnect;
-mod cluster;
+pub mod cluster;
 mod commands;
 pub mod connection;
 mod endings;
@@ -127,6 +127,8 @@ pub struct Service {
     pub server: Server,
     /// The server's load counters and permit pools.
     pub load: Load,
+    /// The cluster service, for the node's own use.
+    pub cluster: Cluster,
 }
 
 /// The task that keeps the reported health current and determines the ledger id.
@@ -229,7 +231,7 @@ impl Service {
         add!(pb::event_service_server::EventServiceServer<_>, events);
         let cluster_service =
             Cluster::new((cluster, ledger.clone()), replica.clone(), reads.clone(), (load.clone(), log_filter));
-        add!(pb::cluster_service_server::ClusterServiceServer<_>, cluster_service);
+        add!(pb::cluster_service_server::ClusterServiceServer<_>, cluster_service.clone());
         add!(pb::access_service_server::AccessServiceServer<_>, access);
         add!(pb::backup_service_server::BackupServiceServer<_>, Backups::new(backup_manager));
         let (stopping, watchdog) = (CancellationToken::new(), SlowReaderWatchdog::default());
@@ -239,7 +241,7 @@ impl Service {
         let server =
             Server { routes, access, watchdog, reporter: reporter.clone(), config, load: load.clone(), stopping };
         let health = HealthTask { reporter, replica, cluster, ledger, journal };
-        Ok(Self { sequencer: task, health, audit, server, load })
+        Ok(Self { sequencer: task, health, audit, server, load, cluster: cluster_service })
     }
 }
 

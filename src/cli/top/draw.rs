@@ -1,4 +1,4 @@
-//! Renders the dashboard: health findings first, then nodes, then markets.
+//! Renders the dashboard: health findings first, then nodes, charts and markets.
 
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
@@ -10,6 +10,7 @@ use super::picture::{Market, Node, Picture};
 use crate::cli::table::time;
 use crate::client::format::{bytes, duration, grouped};
 use crate::client::health::{Finding, Severity};
+use crate::client::load::LoadSample;
 
 /// The minimum terminal width at which the optional columns are shown.
 const WIDE: u16 = 116;
@@ -25,6 +26,15 @@ const CELL_MAX: u16 = 40;
 
 /// The maximum number of lines for health findings. If there are more findings, the last line counts the rest.
 const FINDINGS_MAX: usize = 6;
+
+/// The lines that the charts occupy, and the lines that must remain for markets and key bindings.
+const CHARTS_HEIGHT: u16 = 5;
+const BELOW_CHARTS_MIN: u16 = 5;
+
+/// The width of the label to the left of a chart, and of the peak value to its right.
+const CHART_MARGIN: u16 = 11;
+
+const BARS: [char; 8] = ['▁', '▂', '▃', '▄', '▅', '▆', '▇', '█'];
 
 const DIM: Style = Style::new().add_modifier(Modifier::DIM);
 const BOLD: Style = Style::new().add_modifier(Modifier::BOLD);
@@ -226,7 +236,33 @@ fn health_findings(picture: &Picture, sheet: &mut Sheet) {
     }
 }
 
-/// Returns the number of lines needed to draw the whole dashboard.
+/// Draws one line each for the history of throughput, latency and replication lag, if there is room.
+fn charts(picture: &Picture, sheet: &mut Sheet) {
+    let width = sheet.left.width.saturating_sub(2 * CHART_MARGIN);
+    if picture.history.sample_count() < 2 || width == 0 || sheet.left.height < CHARTS_HEIGHT + BELOW_CHARTS_MIN {
+        return;
+    }
+    let chart = picture.history.chart(width);
+    let (peak, margin, width) = (chart.peak(), usize::from(CHART_MARGIN), usize::from(width));
+    let since = format!("last {}", duration(chart.span));
+    sheet.line(Line::default());
+    sheet.line(Line::styled(format!("{since:<0$}{1:>margin$}", margin + width, "peak"), DIM));
+    let mut row = |label: &str, value: fn(&LoadSample) -> Option<f64>, peak_text: Option<String>| {
+        let top = value(&peak).filter(|top| *top > 0.0).unwrap_or(1.0);
+        let bar = |value: f64| BARS[((value / top * 7.0).ceil() as usize).min(BARS.len() - 1)];
+        let bars: String = chart.columns.iter().map(|column| value(column).map_or(' ', bar)).collect();
+        sheet.line(Line::from(vec![
+            Span::raw(format!("{label:<margin$}")),
+            Span::styled(bars, Style::new().fg(Color::Cyan)),
+            Span::raw(format!("{:>margin$}", peak_text.unwrap_or_default())),
+        ]));
+    };
+    row("commands/s", |sample| sample.commands, peak.commands.map(thousands));
+    row("p99", |sample| sample.p99.map(|p99| p99.as_secs_f64()), peak.p99.map(duration));
+    row("lag", |sample| sample.lag.map(|lag| lag as f64), peak.lag.map(|lag| thousands(lag as f64)));
+}
+
+/// Returns the number of lines needed to draw the dashboard without its charts.
 pub fn height(picture: &Picture) -> usize {
     8 + picture.health_findings.len().clamp(1, FINDINGS_MAX) + picture.nodes.len() + picture.markets.len()
 }
@@ -248,6 +284,7 @@ pub fn draw(picture: &Picture, first: usize, keys: &str, area: Rect, buffer: &mu
         };
         sheet.row(&NODES, style, &node(it));
     }
+    charts(picture, &mut sheet);
     // The last line is reserved for the key bindings.
     let room = usize::from(sheet.left.height).saturating_sub(3);
     let all = picture.markets.len();

@@ -1,4 +1,4 @@
-//! Polls the node statuses, markets and backup alarm that the dashboard shows.
+//! Polls the node statuses, markets and backup status that the dashboard shows.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -9,6 +9,7 @@ use super::picture::{Market, Picture, StatusSamples};
 use crate::cli::CliError;
 use crate::cli::args::Connection;
 use crate::cli::table::word;
+use crate::client::load::LoadHistory;
 use crate::client::names::{self, Names};
 use crate::client::polling::StatusPoller;
 use crate::client::{Client, ClientOptions, api};
@@ -34,14 +35,17 @@ pub struct Poller {
     nodes: StatusPoller,
     market_poller: MarketPoller,
     before: StatusSamples,
+    history: LoadHistory,
+    started: machine::Instant,
 }
 
 impl Poller {
-    pub fn new(connection: Connection, symbols: Vec<String>) -> Result<Self, CliError> {
+    pub fn new(connection: Connection, symbols: Vec<String>, interval: Duration) -> Result<Self, CliError> {
         let nodes =
             StatusPoller::new(&connection.endpoints()?).with_repeat_timeout(TIMEOUT.max(connection.connect_timeout()));
         let market_poller = MarketPoller::new(&connection, nodes.given_endpoints(), symbols)?;
-        Ok(Self { connection, nodes, market_poller, before: StatusSamples::new() })
+        let (history, started) = (LoadHistory::new(interval), machine::Instant::now());
+        Ok(Self { connection, nodes, market_poller, before: StatusSamples::new(), history, started })
     }
 
     /// Returns an error if a requested market does not exist.
@@ -57,9 +61,11 @@ impl Poller {
         let (connection, deadline) = (&self.connection, first_timeout(&self.connection));
         let options = ClientOptions { deadline, attempt: deadline };
         let statuses = self.nodes.poll(move |endpoint| connection.client_of(&[endpoint], options));
-        let (now, alarm) = tokio::join!(statuses, self.market_poller.poll());
+        let (now, backup) = tokio::join!(statuses, self.market_poller.poll());
         let now = now?;
-        let mut picture = Picture::of(&now, &self.before, &alarm.unwrap_or_default());
+        let mut picture = Picture::of(&now, &self.before, backup.as_ref());
+        self.history.observe(self.started.elapsed(), &now);
+        picture.history = self.history.clone();
         picture.time = machine::unix_ms() * 1_000_000;
         (picture.markets, picture.markets_more) = self.market_poller.markets.clone();
         self.market_poller.add_members(connection, &self.nodes, &now)?;
@@ -106,16 +112,16 @@ impl MarketPoller {
         Ok(())
     }
 
-    /// Refreshes the markets and returns the backup alarm. Returns `None` if the backup status cannot be read, for
-    /// example without permission.
-    async fn poll(&mut self) -> Option<String> {
+    /// Refreshes the markets and returns the backup status. Returns `None` if that cannot be read, for example
+    /// without permission.
+    async fn poll(&mut self) -> Option<api::GetBackupStatusResponse> {
         let client = self.client.clone();
         let (markets, status) =
             tokio::join!(self.poll_markets(), client.get_backup_status(api::GetBackupStatusRequest {}));
         if let Ok(markets) = markets {
             self.markets = markets;
         }
-        status.ok().map(|status| status.alarm)
+        status.ok()
     }
 
     async fn poll_markets(&mut self) -> Result<(Vec<Market>, usize), CliError> {

@@ -52,7 +52,7 @@ fn seconds(text: &str) -> Result<f64, String> {
 pub fn run(args: Args) -> Result<(), CliError> {
     let every = Duration::from_secs_f64(args.every);
     block_on(async {
-        let mut poller = Poller::new(args.connection, args.market)?;
+        let mut poller = Poller::new(args.connection, args.market, every)?;
         poller.check_symbols().await?;
         if std::io::stdout().is_terminal() { watch(poller, every).await } else { print(poller, every).await }
     })

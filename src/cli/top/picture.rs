@@ -1,10 +1,10 @@
 //! Computes the dashboard's contents from the nodes' status responses, without I/O or a clock.
 
-use std::collections::BTreeMap;
 use std::time::Duration;
 
 use crate::client::api;
-use crate::client::health::{self, Finding, Observation, Severity};
+use crate::client::health::{Finding, Observation, Severity};
+use crate::client::load::{LoadHistory, Throughput, rate, throughput};
 pub use crate::client::polling::{StatusSample, StatusSamples};
 
 /// A row of the node table.
@@ -43,19 +43,6 @@ pub struct NodeMetrics {
     pub sync: Option<Duration>,
 }
 
-/// The cluster's throughput and latency.
-#[derive(Debug, Clone, Default, PartialEq)]
-pub struct Throughput {
-    /// Commands per second. The next field is the fraction that the ledger rejected.
-    pub commands: f64,
-    pub rejected: f64,
-    /// The p50 command latency. The next field is the p99.
-    pub p50: Option<Duration>,
-    pub p99: Option<Duration>,
-    /// The fraction of the leader's command queue that is in use.
-    pub queue: f64,
-}
-
 /// A formatted row of the market table.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Market {
@@ -83,65 +70,12 @@ pub struct Picture {
     pub health_findings: Vec<Finding>,
     /// `None` until there have been two polls.
     pub throughput: Option<Throughput>,
+    /// The load since the dashboard started.
+    pub history: LoadHistory,
     pub nodes: Vec<Node>,
     pub markets: Vec<Market>,
     /// The number of markets omitted because of the limit on markets.
     pub markets_more: usize,
-}
-
-/// Returns a counter's increase per second between two responses. A counter that was reset by a restart gives 0.
-fn rate(now: &StatusSample, before: &StatusSample, count: impl Fn(&api::Load) -> u64) -> Option<f64> {
-    let seconds = now.at.checked_sub(before.at)?.as_secs_f64();
-    let (new, old) = (count(now.status.load.as_ref()?), count(before.status.load.as_ref()?));
-    (seconds > 0.0).then(|| new.saturating_sub(old) as f64 / seconds)
-}
-
-/// Returns the quantile `part` of a latency histogram, interpolating linearly within a bucket.
-fn within(times: &[api::TimesWithin], part: f64) -> Option<Duration> {
-    let all: u64 = times.iter().map(|within| within.count).sum();
-    let wanted = all as f64 * part;
-    let (mut before, mut lower) = (0.0, 0);
-    for bucket in times {
-        let count = bucket.count as f64;
-        if bucket.count > 0 && before + count >= wanted {
-            // The overflow bucket has no upper bound, so use its lower bound.
-            let upper = if bucket.up_to_us == 0 { lower } else { bucket.up_to_us };
-            let into = (wanted - before) / count;
-            return Some(Duration::from_secs_f64((lower as f64 + (upper - lower) as f64 * into) / 1e6));
-        }
-        (before, lower) = (before + count, bucket.up_to_us);
-    }
-    None
-}
-
-fn throughput(now: &StatusSamples, before: &StatusSamples) -> Option<Throughput> {
-    let pairs = || now.iter().filter_map(|(id, sample)| Some((sample, before.get(id)?)));
-    // Sum over all nodes: after a leader change, two nodes may have executed commands in the interval.
-    let all = |count: fn(&api::Load) -> u64| pairs().filter_map(|(now, before)| rate(now, before, count)).sum::<f64>();
-    let mut times: BTreeMap<u64, u64> = BTreeMap::new();
-    let of =
-        |sample: &StatusSample| sample.status.load.as_ref().map(|load| load.command_times.clone()).unwrap_or_default();
-    for (new, old) in pairs() {
-        for (new, old) in of(new).iter().zip(of(old)) {
-            // Sort the overflow bucket last.
-            let bound = if new.up_to_us == 0 { u64::MAX } else { new.up_to_us };
-            *times.entry(bound).or_default() += new.count.saturating_sub(old.count);
-        }
-    }
-    let bound = |bound| if bound == u64::MAX { 0 } else { bound };
-    let times: Vec<_> =
-        times.into_iter().map(|(up_to, count)| api::TimesWithin { up_to_us: bound(up_to), count }).collect();
-    let loads = now.values().filter_map(|sample| sample.status.load.as_ref());
-    let queue = loads.map(health::queue_usage);
-    let commands = all(|load| load.commands);
-    pairs().next()?;
-    Some(Throughput {
-        commands,
-        rejected: if commands > 0.0 { all(|load| load.rejections) / commands } else { 0.0 },
-        p50: within(&times, 0.5),
-        p99: within(&times, 0.99),
-        queue: queue.fold(0.0, f64::max),
-    })
 }
 
 fn role(status: &api::GetStatusResponse) -> &'static str {
@@ -166,7 +100,7 @@ fn most_reliable(now: &StatusSamples) -> Option<&api::GetStatusResponse> {
 
 impl Picture {
     /// Builds the node rows, rates and findings from the current and previous responses.
-    pub fn of(now: &StatusSamples, before: &StatusSamples, backup_alarm: &str) -> Self {
+    pub fn of(now: &StatusSamples, before: &StatusSamples, backup: Option<&api::GetBackupStatusResponse>) -> Self {
         let Some(most_reliable) = most_reliable(now) else {
             let finding = Finding { severity: Severity::Critical, message: "no node is responding".to_owned() };
             return Self { health_findings: vec![finding], ..Self::default() };
@@ -212,7 +146,7 @@ impl Picture {
         let mut observation = Observation::new(most_reliable, now.values().map(|sample| &sample.status));
         observation.all_queried = true;
         observation.previous = before.values().map(|sample| &sample.status).collect();
-        observation.backup_alarm = backup_alarm;
+        observation.set_backup_status(backup);
         Self {
             leader: (most_reliable.leader_id != 0).then_some((most_reliable.leader_id, most_reliable.term)),
             health_findings: observation.findings(),

@@ -81,7 +81,7 @@ fn screen(picture: &Picture, first: usize, (width, height): (u16, u16)) -> Vec<S
 
 #[test]
 fn a_healthy_cluster_fits_a_small_terminal() {
-    let picture = Picture { time: 9_000 * 1_000_000_000, ..Picture::of(&samples(12), &samples(10), "") };
+    let picture = Picture { time: 9_000 * 1_000_000_000, ..Picture::of(&samples(12), &samples(10), None) };
     let picture = with_markets(picture, 20);
     let lines = screen(&picture, 0, (80, 24));
     let expected = [
@@ -114,7 +114,7 @@ fn findings_come_first_in_order_of_severity() {
         sample.status.absent =
             vec![api::AbsentNode { node_id: 4, raft_endpoint: "d:1".to_owned(), reason: "timed out".to_owned() }];
     }
-    let lines = screen(&Picture::of(&now, &samples(10), ""), 0, (80, 24));
+    let lines = screen(&Picture::of(&now, &samples(10), None), 0, (80, 24));
     let expected = [
         "✖ node 1 knows of no leader: commands cannot be processed",
         "✖ node 3 is not responding, last contact 12 s ago",
@@ -130,15 +130,15 @@ fn findings_come_first_in_order_of_severity() {
 fn diverged_states_are_reported() {
     let mut now = samples(12);
     now.get_mut(&3).expect("node 3 responded").status.applied_index = 99;
-    let picture = Picture::of(&now, &StatusSamples::new(), "");
+    let picture = Picture::of(&now, &StatusSamples::new(), None);
     let message = "the states of nodes 2 and 3 have diverged at log index 99".to_owned();
     assert_eq!(picture.health_findings, [Finding { severity: Severity::Critical, message }]);
-    assert_eq!(Picture::of(&StatusSamples::new(), &now, "").health_findings[0].message, "no node is responding");
+    assert_eq!(Picture::of(&StatusSamples::new(), &now, None).health_findings[0].message, "no node is responding");
 }
 
 #[test]
 fn any_size_can_be_drawn_and_a_wide_one_shows_more() {
-    let picture = with_markets(Picture::of(&samples(12), &samples(10), ""), 5);
+    let picture = with_markets(Picture::of(&samples(12), &samples(10), None), 5);
     for width in [0, 1, 7, 79, 200] {
         for height in [0, 1, 2, 5, 9, 12, 60] {
             assert_eq!(screen(&picture, 3, (width.max(1), height)).len(), usize::from(height));
@@ -152,7 +152,7 @@ fn any_size_can_be_drawn_and_a_wide_one_shows_more() {
 
 #[test]
 fn long_cells_are_complete_or_have_an_ellipsis() {
-    let mut picture = with_markets(Picture::of(&samples(12), &samples(10), ""), 1);
+    let mut picture = with_markets(Picture::of(&samples(12), &samples(10), None), 1);
     picture.markets[0].symbol = "STEEL-PLATE-10MM/USD".to_owned();
     picture.markets[0].bid = "104250.12345678".to_owned();
     picture.markets[0].trades = "7654321".to_owned();
@@ -160,4 +160,37 @@ fn long_cells_are_complete_or_have_an_ellipsis() {
     assert!(wide.starts_with("STEEL-PLATE-10MM/USD 104250.12345678") && wide.ends_with("7654321"), "{wide}");
     let narrow = screen(&picture, 0, (80, 24)).swap_remove(10);
     assert!(narrow.starts_with("STEEL-PLATE-… 104250.12345678") && narrow.ends_with(" …"), "{narrow}");
+}
+
+#[test]
+fn charts_show_the_history_if_there_is_room() {
+    let mut picture = with_markets(Picture::of(&samples(12), &samples(10), None), 5);
+    for (seconds, commands) in [(0, 0), (1, 1_000), (2, 1_000), (3, 1_500)] {
+        let mut now = samples(seconds);
+        let leader = &mut now.get_mut(&1).expect("node 1 responded").status;
+        leader.load.get_or_insert_default().commands = commands;
+        leader.members.iter_mut().for_each(|member| member.matched_index = 100 - seconds);
+        picture.history.observe(Duration::from_secs(seconds), &now);
+    }
+    let lines = screen(&picture, 0, (32, 24));
+    let expected = [
+        "last 10 s                   peak",
+        "commands/s        █▁▅      1,000",
+        "p99               ███     2.0 ms",
+        "lag               ▄▆█          3",
+    ];
+    assert_eq!(lines[9..13], expected, "{lines:#?}");
+    for size in [(80, 16), (22, 24)] {
+        assert!(!screen(&picture, 0, size).iter().any(|line| line.contains("peak")), "{size:?}");
+    }
+}
+
+#[test]
+fn unconfigured_backups_and_unstable_leadership_are_reported() {
+    let mut now = samples(12);
+    now.get_mut(&2).expect("node 2 responded").status.figures.get_or_insert_default().leaderless_last_hour = 48;
+    let picture = Picture::of(&now, &samples(10), Some(&api::GetBackupStatusResponse::default()));
+    let lines = screen(&picture, 0, (80, 24));
+    assert!(lines[2].starts_with("▲ node 2 was without a leader 48 times in the last hour"), "{lines:#?}");
+    assert!(lines[3].starts_with("▲ backups are not configured"), "{lines:#?}");
 }

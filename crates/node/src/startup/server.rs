@@ -10,7 +10,7 @@ use counterfoil_server::auth::quota::QuotaConfig;
 use counterfoil_server::{self as server, ServerConfig, Service};
 
 pub fn spawn_service<L: Listener>(parts: &Tasks, service: Service, listener: L) {
-    let Service { sequencer, health, audit, server, load: _ } = service;
+    let Service { sequencer, health, audit, server, load: _, cluster: _ } = service;
     parts.infallible_task("sequencer", sequencer.run());
     parts.infallible_task("health report", health.run());
     parts.infallible_task("audit trail", audit.run());

@@ -1,7 +1,7 @@
 //! Cluster metrics that a node measures: peer liveness, time without a leader, catch-up time of returning peers, and
 //! the number of in-sync replicas.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, VecDeque};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
@@ -16,6 +16,10 @@ use counterfoil_store::log::SyncTimes;
 
 /// Maximum lag behind the leader's log, in entries, at which a replica counts as in sync.
 pub const IN_SYNC_LAG_MAX: u64 = 100;
+
+/// The window in which recent leaderless periods are counted, and the highest count.
+const LEADERLESS_WINDOW: Duration = Duration::from_secs(60 * 60);
+const LEADERLESS_RECENT_MAX: usize = 1_000;
 
 /// How long a new leader waits for a follower's first response before it counts the follower as down.
 const FIRST_RESPONSE_TIMEOUT: Duration = Duration::from_secs(1);
@@ -54,6 +58,8 @@ pub struct PeerLiveness {
 pub struct ReplicaMetrics {
     /// Periods without a leader: leader changes, and gaps between heartbeats longer than the leader lease.
     pub leaderless: DurationStats,
+    /// Number of those periods that ended in the last hour.
+    pub leaderless_last_hour: usize,
     /// Time since the last contact with a leader, if that exceeds the leader lease.
     pub leaderless_now: Option<Duration>,
     /// Catch-up times of peers that were down, from their return until they were in sync. Measured by the leader.
@@ -116,6 +122,8 @@ struct ClusterMetricsState {
     /// When that leader was last known to be active. Before the first leader, the node's start time.
     led: Instant,
     leaderless: DurationStats,
+    /// When the latest leaderless periods ended, oldest first.
+    leaderless_ends: VecDeque<Instant>,
     terms: Terms,
     catch_up: BTreeMap<NodeId, CatchUpState>,
     resyncs: DurationStats,
@@ -145,6 +153,7 @@ impl ClusterMetrics {
             leader: None,
             led: Instant::now(),
             leaderless: DurationStats::default(),
+            leaderless_ends: VecDeque::new(),
             terms: Terms::default(),
             catch_up: BTreeMap::new(),
             resyncs: DurationStats::default(),
@@ -193,6 +202,10 @@ impl ClusterMetrics {
         let before = inner.leader.replace(leader);
         if before.is_some_and(|before| before != leader || silence > self.lease) {
             inner.leaderless.add(silence);
+            if inner.leaderless_ends.len() == LEADERLESS_RECENT_MAX {
+                inner.leaderless_ends.pop_front();
+            }
+            inner.leaderless_ends.push_back(now);
         }
     }
 
@@ -241,8 +254,10 @@ impl ClusterMetrics {
     fn measured_at(&self, now: Instant) -> ReplicaMetrics {
         let inner = self.lock();
         let silence = now.saturating_duration_since(inner.led);
+        let old = inner.leaderless_ends.partition_point(|end| now.saturating_duration_since(*end) > LEADERLESS_WINDOW);
         ReplicaMetrics {
             leaderless: inner.leaderless,
+            leaderless_last_hour: inner.leaderless_ends.len() - old,
             leaderless_now: (silence > self.lease).then_some(silence),
             resyncs: inner.resyncs,
             copies_in_sync: inner.copies_in_sync,
@@ -285,6 +300,8 @@ mod tests {
         assert_eq!((gone(1_530), gone(1_531)), (None, Some(301)), "a leader counts until its lease expires");
         let leaderless = cluster_metrics.measured().leaderless;
         assert_eq!((leaderless.count, leaderless.last.as_millis(), leaderless.total.as_millis()), (2, 1_000, 1_080));
+        let recent = |millis| cluster_metrics.measured_at(at(millis)).leaderless_last_hour;
+        assert_eq!([2_000, 3_601_000, 3_602_000].map(recent), [2, 1, 0], "periods count for an hour after they end");
     }
 
     #[test]
