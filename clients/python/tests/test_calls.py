@@ -9,10 +9,10 @@ from typing import Any
 
 import grpc
 import pytest
-from fake_node import LEDGER, FakeNode, NodeError, accept
+from fake_node import LEDGER, FakeNode, NodeError, accept, free_ports
 
-from counterfoil import Client, Command, CommandRejected, NoAnswer, Options, RequestRefused, Tls
-from counterfoil.messages import Rejection, Transfer
+from counterfoil import Client, Command, CommandRejected, NoAnswer, Options, RequestRefused, ResultsUndecodable, Tls
+from counterfoil.messages import CancelOrder, OrderReference, Rejection, Transfer
 from counterfoil.v1 import commands_pb2, types_pb2
 
 Start = Callable[[], FakeNode]
@@ -107,6 +107,33 @@ def test_a_timeout_reports_the_last_error_and_the_commands(fake_node: Start) -> 
         client.execute(command := Command(TRANSFER))
     assert list(missing.value.commands) == [command]
     assert "no majority can be reached [NO_MAJORITY]" in str(missing.value)
+
+
+def test_a_failed_lookup_before_sending_reports_the_commands() -> None:
+    command = Command(TRANSFER)
+    with Client(f"127.0.0.1:{next(free_ports)}", options=Options(deadline=0.2)) as client:
+        with pytest.raises(NoAnswer) as missing:
+            client.submit([command])
+        assert list(missing.value.commands) == [command]
+        with client.session() as session, pytest.raises(NoAnswer) as missing:
+            session.send(command)
+        assert list(missing.value.commands) == [command]
+
+
+def test_a_failed_lookup_after_execution_is_not_a_refusal(fake_node: Start) -> None:
+    node = fake_node()
+    # Decoding this result requires GetOrder, which the fake node refuses.
+    result = commands_pb2.CommandResult(order=commands_pb2.OrderResult(order_id=5, cancelled=1))
+    node.submit = lambda _: [result]
+    node.session = lambda requests: (
+        commands_pb2.SessionResponse(request_number=request.request_number, results=[result]) for request in requests
+    )
+    command = Command(CancelOrder(account_id=1, order=OrderReference(order_id=5)))
+    with Client(node.endpoint) as client, client.session() as session:
+        for send in (client.execute, lambda command: session.send(command).result()):
+            with pytest.raises(ResultsUndecodable) as error:
+                send(command)
+            assert (list(error.value.commands), error.value.results) == ([command], [result])
 
 
 @pytest.mark.parametrize("bad", ["", "localhost", "a:0", "a:70000", "a:1/x", "a b:1", "127.0.0.1:7401,"])

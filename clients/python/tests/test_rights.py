@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 import subprocess
 import time
 from collections.abc import Callable, Iterator
@@ -209,3 +210,33 @@ def test_a_session_through_a_follower_keeps_its_permissions_during_failover(secu
         assert other.result().rejection is Rejection.NOT_ALLOWED
         assert other.result().right_missing == Right(role=Role.TRADER, account_id=OTHER)
     expect_open_orders(secured, own=1 + pairs)
+
+
+def test_a_token_authenticates_calls_sessions_and_streams(secured: Secured, binary: str) -> None:
+    directory, endpoints = secured.certificates, secured.cluster.endpoints.split(",")[secured.leader() - 1]
+    files = ["--ca-file", "node-ca.pem", "--certificate-file", "admin.pem", "--key-file", "admin-key.pem"]
+    command = [binary, "ctl", "--endpoint", endpoints, *files, "access", "token", "tom"]
+    (token,) = set(
+        re.findall(r"cf_\w+", subprocess.run(command, cwd=directory, check=True, capture_output=True, text=True).stdout)
+    )
+    tls = Tls(ca=directory / "node-ca.pem")
+    with Client(endpoints, tls=tls, token=token) as tom:
+        places_reads_and_cancels(tom)
+        with tom.session() as session:
+            assert not session.send(MassCancel(account_id=OWN)).result().rejection
+        assert next(tom.watch_statistics(market_id=MARKET)).market_id == MARKET
+        assert token not in repr((tom, vars(tom), vars(tom._core)))
+    wrong = token[:-1] + ("1" if token.endswith("0") else "0")
+    with Client(endpoints, tls=tls, token=wrong) as stranger, pytest.raises(RequestRefused) as refused:
+        stranger.get_account(account_id=OWN)
+    assert refused.value.status is grpc.StatusCode.UNAUTHENTICATED
+    assert wrong not in repr(refused.value)
+
+
+def test_a_token_requires_tls_and_is_not_echoed(secured: Secured) -> None:
+    with pytest.raises(ValueError, match="requires TLS"):
+        Client(secured.cluster.endpoints, token="cf_secret")
+    for bad in ("cf_secret\n", "cf_secret é", ""):
+        with pytest.raises(ValueError, match="invalid token") as error:
+            Client(secured.cluster.endpoints, tls=Tls(ca=secured.certificates / "node-ca.pem"), token=bad)
+        assert "secret" not in str(error.value)

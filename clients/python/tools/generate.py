@@ -5,21 +5,18 @@ Run it through `./generate`, which installs the required protoc version.
 
 from __future__ import annotations
 
-import importlib.util
 import sys
 import tempfile
 from pathlib import Path
-from types import ModuleType
 
 from grpc_tools import protoc
 
 import write_calls
 import write_messages
-from schema import Schema, type_name
+from schema import PACKAGE, SCALES, Schema, type_name
 
 HERE = Path(__file__).resolve().parent
 PROTO = HERE.parents[2] / "proto"
-PACKAGE = HERE.parent / "src" / "counterfoil"
 
 # Messages that the streaming methods use.
 STREAMED = ["Record", "EventFilter", "BookLevel", "BookOrder"]
@@ -30,16 +27,6 @@ def run_protoc(includes: list[Path], files: list[str], *arguments: str) -> None:
     command = ["protoc", *(f"-I{path}" for path in (*includes, well_known)), *arguments, *files]
     if protoc.main(command):
         sys.exit(f"protoc failed: {' '.join(command)}")
-
-
-def import_standalone(path: Path) -> ModuleType:
-    """Imports one module without importing the package, whose generated files may not exist yet."""
-    spec = importlib.util.spec_from_file_location(path.stem, path)
-    assert spec is not None
-    assert spec.loader is not None
-    module = importlib.util.module_from_spec(spec)
-    spec.loader.exec_module(module)
-    return module
 
 
 def write_all(out: Path) -> None:
@@ -60,7 +47,7 @@ def write_all(out: Path) -> None:
         described = Path(directory) / "api"
         run_protoc([PROTO], names, "--include_source_info", f"--descriptor_set_out={described}")
         schema = Schema.read(described)
-    amounts = import_standalone(PACKAGE / "scales.py").AMOUNTS
+    amounts = SCALES.AMOUNTS
     calls = write_calls.Writer(schema, amounts)
     messages = write_messages.Writer(schema, amounts)
     roots = [

@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+import importlib.util
 import re
 from dataclasses import dataclass
 from pathlib import Path
+from types import ModuleType
 
 from google.protobuf.descriptor_pb2 import (
     DescriptorProto,
@@ -17,6 +19,21 @@ from google.protobuf.descriptor_pb2 import (
 )
 
 Proto = FieldDescriptorProto
+
+PACKAGE = Path(__file__).resolve().parents[1] / "src" / "counterfoil"
+
+
+def import_standalone(path: Path) -> ModuleType:
+    """Imports one module without importing the package, whose generated files may not exist yet."""
+    spec = importlib.util.spec_from_file_location(path.stem, path)
+    assert spec is not None
+    assert spec.loader is not None
+    module = importlib.util.module_from_spec(spec)
+    spec.loader.exec_module(module)
+    return module
+
+
+SCALES = import_standalone(PACKAGE / "scales.py")
 
 # The Python type and default value of each scalar type.
 SCALARS = {
@@ -109,6 +126,10 @@ def is_repeated(field: FieldDescriptorProto) -> bool:
 def is_optional(field: FieldDescriptorProto) -> bool:
     """Returns whether the field has explicit presence, so that unset differs from zero."""
     return field.type == Proto.TYPE_MESSAGE or field.HasField("oneof_index")
+
+
+def is_time(field: FieldDescriptorProto) -> bool:
+    return field.type == Proto.TYPE_UINT64 and SCALES.is_time(field.name)
 
 
 def snake_case(name: str) -> str:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from schema import SCALARS, WHOLE_NUMBER, Method, Proto, Schema, is_optional, is_repeated, snake_case, type_name
+from schema import SCALARS, WHOLE_NUMBER, Method, Proto, Schema, is_optional, is_repeated, is_time, snake_case, type_name
 from write_messages import WIDTH, docstring, in_words
 
 # Commands are sent through the hand-written `execute`, `submit` and `session`.
@@ -25,6 +25,7 @@ from typing import Any
 
 from . import messages as m
 from .amounts import Amount
+from .fields import Id, Time
 from .stubs import Stubs
 '''
 
@@ -96,6 +97,10 @@ class Writer:
         if field.type in (Proto.TYPE_MESSAGE, Proto.TYPE_ENUM):
             kind = f"m.{type_name(field)}"
             default = "None" if field.type == Proto.TYPE_MESSAGE else f"{kind}.UNSPECIFIED"
+        elif field.type == Proto.TYPE_BYTES:
+            kind, default = "Id", 'b""'
+        elif is_time(field):
+            kind, default = "Time", "0"
         else:
             kind, default = SCALARS.get(field.type, WHOLE_NUMBER)
         if is_repeated(field):

@@ -5,14 +5,15 @@ from __future__ import annotations
 import textwrap
 from collections.abc import Iterator
 
-from schema import SCALARS, WHOLE_NUMBER, Proto, Schema, is_optional, is_repeated, snake_case, type_name
+from schema import SCALARS, SCALES, WHOLE_NUMBER, Proto, Schema, is_optional, is_repeated, is_time, snake_case, type_name
 
 WIDTH = 120
 
 HEAD = '''"""The API's messages: commands, responses and events.
 
 Written by `generate` from proto/; do not edit. Amounts are decimals in whole units of their asset. Amount fields
-accept Decimal, int and str, but not float. An optional field is None when it is unset.
+accept Decimal, int and str, but not float. Id fields also accept a UUID, and time fields a timezone-aware datetime; they
+return bytes and nanoseconds since the Unix epoch. An optional field is None when it is unset.
 """
 
 from __future__ import annotations
@@ -21,8 +22,8 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import Literal, TypeAlias
 
-from .amounts import Exact, ExactOrNone
 from .enums import OpenEnum
+from .fields import Bytes, BytesOrNone, Copyable, Exact, ExactOrNone, NonZero, Timestamp
 '''
 
 
@@ -44,6 +45,15 @@ class Writer:
 
     def field_type(self, message: str, field: Proto) -> tuple[str, str]:
         """Returns a field's type annotation and default value."""
+        if meaning := SCALES.ZERO_MEANS.get(message, {}).get(field.name):
+            return "NonZero", f'NonZero("{meaning}")'
+        if field.name in SCALES.COPYABLE.get(message, ()):
+            return "Copyable", "Copyable()"
+        if is_time(field) and not is_repeated(field) and not is_optional(field):
+            return "Timestamp", "Timestamp()"
+        if field.type == Proto.TYPE_BYTES and not is_repeated(field):
+            kind = "BytesOrNone" if is_optional(field) else "Bytes"
+            return kind, f"{kind}()"
         if field.name in self.amounts.get(message, {}):
             kind = "ExactOrNone" if is_optional(field) else "Exact"
             return kind, f"{kind}()"

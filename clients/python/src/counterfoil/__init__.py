@@ -10,7 +10,15 @@ from .amounts import Amount
 from .books import Book, OrderBook
 from .client import Client, Session, Stream
 from .commands import Command, chain
-from .errors import CommandRejected, CounterfoilError, NoAnswer, ProtocolBroken, RequestRefused
+from .errors import (
+    CommandRejected,
+    CounterfoilError,
+    NoAnswer,
+    ProtocolBroken,
+    RequestRefused,
+    ResultsUndecodable,
+    UsedAfterFork,
+)
 from .ids import new_id
 from .nodes import DEFAULT_ENDPOINTS
 from .options import Options, Tls
@@ -31,9 +39,11 @@ __all__ = [
     "OrderBook",
     "ProtocolBroken",
     "RequestRefused",
+    "ResultsUndecodable",
     "Session",
     "Stream",
     "Tls",
+    "UsedAfterFork",
     "chain",
     "messages",
     "new_id",

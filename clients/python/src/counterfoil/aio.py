@@ -6,12 +6,13 @@ import asyncio
 from collections.abc import AsyncIterator, Iterable, Sequence
 from typing import Any, Generic, TypeVar
 
-from . import books, streams
+from . import books, fork, streams
 from .calls import AsyncCalls
 from .commands import Command
 from .core import Core
 from .errors import CommandRejected
-from .messages import CommandBody, CommandResult, EventFilter, Record, Trade
+from .fields import Time
+from .messages import Candle, CommandBody, CommandResult, EventFilter, MarketStatistics, Record, Trade
 from .nodes import DEFAULT_ENDPOINTS, Nodes
 from .options import Options, Tls
 from .session import Session, Submission
@@ -22,7 +23,7 @@ T = TypeVar("T", Record, Trade)
 class AsyncClient(AsyncCalls):
     """An asyncio client for one cluster. Many tasks can share it cheaply, so a program needs only one.
 
-    The client connects on first use. One endpoint is enough to discover the other nodes.
+    The client connects on first use. One endpoint is enough to discover the other nodes. `token` requires `tls`.
     """
 
     def __init__(
@@ -31,9 +32,13 @@ class AsyncClient(AsyncCalls):
         *,
         tls: Tls | None = None,
         options: Options | None = None,
+        token: str | None = None,
     ) -> None:
+        fork.check()
+        if token is not None and tls is None:
+            raise ValueError("a token requires TLS, because it would be sent in clear text: pass tls=Tls(ca=...)")
         options = options or Options()
-        self._core = Core(Nodes(endpoints, options, tls), options)
+        self._core = Core(Nodes(endpoints, options, tls), options, token)
         self.stubs = self._core.stubs
 
     async def __aenter__(self) -> AsyncClient:
@@ -80,6 +85,14 @@ class AsyncClient(AsyncCalls):
         """Yields the book with its individual orders, initially and after every change."""
         return books.follow(self._core, market_id, books.OrderBook)
 
+    def watch_statistics(self, *, market_id: int) -> AsyncIterator[MarketStatistics]:
+        """Yields a market's statistics for the day, initially and after changes, at most four times per second."""
+        return streams.statistics(self._core, market_id)
+
+    def watch_candles(self, *, market_id: int, interval_seconds: int = 60, from_time: Time = 0) -> AsyncIterator[Candle]:
+        """Yields the candles from `from_time` (by default, now), then live. A candle replaces any with the same `time`."""
+        return streams.candles(self._core, market_id, interval_seconds, from_time)
+
     async def _ask(self, _method: Any, _part: str, **request: object) -> Any:
         return await self._core.query(_method, _part, request)
 
@@ -107,7 +120,8 @@ class AsyncSession:
         return self
 
     async def __aexit__(self, kind: object, *_: object) -> None:
-        await self._session.close(at_once=kind is not None)
+        if not fork.is_child():
+            await self._session.close(at_once=kind is not None)
 
     async def send(self, command: Command | CommandBody) -> asyncio.Future[CommandResult]:
         """Sends a command and returns a future of its result, which may be a rejection. Waits only if the session is full."""
@@ -118,7 +132,8 @@ class AsyncSession:
         return await self._send([Command.of(command) for command in commands], False)
 
     async def _send(self, commands: list[Command], is_one: bool) -> asyncio.Future[Any]:
-        encoded = await self._core.with_facts(lambda: [self._core.codec.encode_command(command) for command in commands])
+        fork.check()
+        encoded = await self._core.encode(commands)
         await self._permits.acquire()
         future: asyncio.Future[Any] = asyncio.get_running_loop().create_future()
         self._session.put(Submission(commands, encoded, future, is_one))

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from decimal import Context, Decimal, DivisionByZero, Inexact, InvalidOperation, Overflow
 from typing import TypeAlias
 
@@ -12,6 +13,9 @@ ZERO = Decimal(0)
 
 # A number with more digits exceeds 64 bits at any scale.
 _DIGITS_MAX = 20
+
+# `Decimal` itself would also accept spaces, underscores and the digits of other scripts.
+_NUMBER = re.compile(r"[+-]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([eE][+-]?[0-9]+)?")
 
 # A private context, because the caller's context may have a low precision and would round silently.
 _EXACT = Context(prec=60, traps=[Inexact, InvalidOperation, Overflow, DivisionByZero])
@@ -25,6 +29,8 @@ def exact(value: Amount, name: str = "the amount") -> Decimal:
         raise TypeError(f"{name} cannot be the float {value!r}, because floats are inexact: use Decimal({str(value)!r})")
     elif isinstance(value, bool) or not isinstance(value, (int, str, Decimal)):
         raise TypeError(f"{name} must be a Decimal, int or str, not {value!r}")
+    elif isinstance(value, str) and not _NUMBER.fullmatch(value):
+        raise ValueError(f"{name} must be a number, not {value!r}")
     else:
         try:
             number = Decimal(value)
@@ -49,40 +55,3 @@ def to_units(value: Decimal, scale: int, name: str = "the amount") -> int:
 def from_units(units: int, scale: int) -> Decimal:
     """Converts smallest units to a decimal amount of an asset with `scale` decimal places."""
     return _EXACT.scaleb(Decimal(units), -scale) if units else ZERO
-
-
-class Exact:
-    """A descriptor for an amount field. It accepts Decimal, int and str, and returns a Decimal.
-
-    The value is validated on assignment, so that the traceback points to the line that passed a float.
-    """
-
-    def __set_name__(self, owner: type, name: str) -> None:
-        self._name = name
-        self._full_name = f"{owner.__name__}.{name}"
-
-    def __get__(self, instance: object | None, owner: type) -> Decimal:
-        if instance is None:
-            return ZERO
-        value: Decimal = instance.__dict__[self._name]
-        return value
-
-    def __set__(self, instance: object, value: Amount) -> None:
-        instance.__dict__[self._name] = exact(value, self._full_name)
-
-
-class ExactOrNone:
-    """Like `Exact`, for an optional amount."""
-
-    def __set_name__(self, owner: type, name: str) -> None:
-        self._name = name
-        self._full_name = f"{owner.__name__}.{name}"
-
-    def __get__(self, instance: object | None, owner: type) -> Decimal | None:
-        if instance is None:
-            return None
-        value: Decimal | None = instance.__dict__[self._name]
-        return value
-
-    def __set__(self, instance: object, value: Amount | None) -> None:
-        instance.__dict__[self._name] = None if value is None else exact(value, self._full_name)

@@ -11,6 +11,7 @@ from typing import Any, TypeVar
 from .amounts import ZERO
 from .codec import Codec, Scope
 from .core import Core
+from .fields import integer
 from .messages import BookLevel, BookOrder, Phase, Side
 from .streams import responses
 from .v1 import market_data_pb2, market_data_pb2_grpc
@@ -104,7 +105,7 @@ AnyBook = TypeVar("AnyBook", Book, OrderBook)
 
 async def follow(core: Core, market_id: int, kind: type[AnyBook]) -> AsyncGenerator[AnyBook, None]:
     """Yields the book after every change. The same object is updated in place until a new snapshot replaces it."""
-    scope = Scope(SimpleNamespace(market_id=market_id))
+    scope = Scope(SimpleNamespace(market_id=integer(market_id, "market_id")))
     # Cache the scales of both assets, so that decoding an update never needs a lookup.
     await core.with_facts(lambda: core.codec.decode(market_data_pb2.BookLevel(price=1, quantity=1), scope))
     while True:

@@ -11,6 +11,7 @@ from typing import Any
 
 from . import messages as m
 from .amounts import Amount
+from .fields import Id, Time
 from .stubs import Stubs
 
 
@@ -102,7 +103,7 @@ class AsyncCalls:
         account_id: int = 0,
         at_sequence: int = 0,
         consistency: m.Consistency | None = None,
-        at_time: int = 0,
+        at_time: Time = 0,
         page_size: int = 0,
         descending: bool = False,
     ) -> AsyncIterator[m.Balance]:
@@ -188,8 +189,8 @@ class AsyncCalls:
         account_id: int = 0,
         asset_id: int = 0,
         consistency: m.Consistency | None = None,
-        from_time: int = 0,
-        until_time: int = 0,
+        from_time: Time = 0,
+        until_time: Time = 0,
         page_size: int = 1000,
         descending: bool = False,
     ) -> AsyncIterator[m.PostingEntry]:
@@ -209,7 +210,7 @@ class AsyncCalls:
     async def get_transfer(
         self,
         *,
-        transfer_id: bytes = b"",
+        transfer_id: Id = b"",
         consistency: m.Consistency | None = None,
     ) -> m.GetTransferResponse:
         """Returns a transfer in any state."""
@@ -221,10 +222,10 @@ class AsyncCalls:
         account_id: int = 0,
         asset_id: int = 0,
         consistency: m.Consistency | None = None,
-        from_time: int = 0,
-        until_time: int = 0,
+        from_time: Time = 0,
+        until_time: Time = 0,
         code: int = 0,
-        user_data: bytes = b"",
+        user_data: Id = b"",
         page_size: int = 1000,
         descending: bool = False,
     ) -> AsyncIterator[m.GetTransferResponse]:
@@ -248,7 +249,7 @@ class AsyncCalls:
         *,
         scope: m.CommandScope = m.CommandScope.UNSPECIFIED,
         account_id: int = 0,
-        id: bytes = b"",
+        id: Id = b"",
         consistency: m.Consistency | None = None,
     ) -> m.GetCommandResultResponse:
         """Returns the result of a command by its idempotency key."""
@@ -415,8 +416,8 @@ class AsyncCalls:
         *,
         market_id: int = 0,
         interval_seconds: int = 0,
-        from_time: int = 0,
-        until_time: int = 0,
+        from_time: Time = 0,
+        until_time: Time = 0,
         consistency: m.Consistency | None = None,
         page_size: int = 1000,
         descending: bool = False,
@@ -728,8 +729,8 @@ class AsyncCalls:
         self,
         *,
         plant_id: int = 0,
-        from_time: int = 0,
-        until_time: int = 0,
+        from_time: Time = 0,
+        until_time: Time = 0,
         consistency: m.Consistency | None = None,
         moving_average: bool = False,
         by_day: bool = False,
@@ -952,7 +953,7 @@ class Calls:
         account_id: int = 0,
         at_sequence: int = 0,
         consistency: m.Consistency | None = None,
-        at_time: int = 0,
+        at_time: Time = 0,
         page_size: int = 0,
         descending: bool = False,
     ) -> Iterator[m.Balance]:
@@ -1032,8 +1033,8 @@ class Calls:
         account_id: int = 0,
         asset_id: int = 0,
         consistency: m.Consistency | None = None,
-        from_time: int = 0,
-        until_time: int = 0,
+        from_time: Time = 0,
+        until_time: Time = 0,
         page_size: int = 1000,
         descending: bool = False,
     ) -> Iterator[m.PostingEntry]:
@@ -1050,12 +1051,7 @@ class Calls:
             until_time=until_time,
         )
 
-    def get_transfer(
-        self,
-        *,
-        transfer_id: bytes = b"",
-        consistency: m.Consistency | None = None,
-    ) -> m.GetTransferResponse:
+    def get_transfer(self, *, transfer_id: Id = b"", consistency: m.Consistency | None = None) -> m.GetTransferResponse:
         """Returns a transfer in any state."""
         return self._ask(self.stubs.query.GetTransfer, "", transfer_id=transfer_id, consistency=consistency)
 
@@ -1065,10 +1061,10 @@ class Calls:
         account_id: int = 0,
         asset_id: int = 0,
         consistency: m.Consistency | None = None,
-        from_time: int = 0,
-        until_time: int = 0,
+        from_time: Time = 0,
+        until_time: Time = 0,
         code: int = 0,
-        user_data: bytes = b"",
+        user_data: Id = b"",
         page_size: int = 1000,
         descending: bool = False,
     ) -> Iterator[m.GetTransferResponse]:
@@ -1092,7 +1088,7 @@ class Calls:
         *,
         scope: m.CommandScope = m.CommandScope.UNSPECIFIED,
         account_id: int = 0,
-        id: bytes = b"",
+        id: Id = b"",
         consistency: m.Consistency | None = None,
     ) -> m.GetCommandResultResponse:
         """Returns the result of a command by its idempotency key."""
@@ -1237,8 +1233,8 @@ class Calls:
         *,
         market_id: int = 0,
         interval_seconds: int = 0,
-        from_time: int = 0,
-        until_time: int = 0,
+        from_time: Time = 0,
+        until_time: Time = 0,
         consistency: m.Consistency | None = None,
         page_size: int = 1000,
         descending: bool = False,
@@ -1550,8 +1546,8 @@ class Calls:
         self,
         *,
         plant_id: int = 0,
-        from_time: int = 0,
-        until_time: int = 0,
+        from_time: Time = 0,
+        until_time: Time = 0,
         consistency: m.Consistency | None = None,
         moving_average: bool = False,
         by_day: bool = False,

@@ -11,13 +11,14 @@ from collections.abc import Iterable, Iterator, Sequence
 from concurrent.futures import Future
 from typing import Any, Generic, TypeVar
 
-from . import background, books, streams
+from . import background, books, fork, streams
 from .aio import AsyncClient
 from .calls import Calls
 from .commands import Command
 from .core import Core
 from .facts import MissingFact
-from .messages import CommandBody, CommandResult, EventFilter, Record, Trade
+from .fields import Time
+from .messages import Candle, CommandBody, CommandResult, EventFilter, MarketStatistics, Record, Trade
 from .nodes import DEFAULT_ENDPOINTS
 from .options import Options, Tls
 from .session import Session as Pipeline
@@ -30,7 +31,7 @@ T = TypeVar("T", Record, Trade)
 class Client(Calls):
     """A blocking client for one cluster. It is thread-safe, so a program needs only one.
 
-    The client connects on first use. One endpoint is enough to discover the other nodes. Create it after a fork, not before.
+    The client connects on first use. One endpoint is enough to discover the other nodes. `token` requires `tls`.
     """
 
     def __init__(
@@ -39,8 +40,9 @@ class Client(Calls):
         *,
         tls: Tls | None = None,
         options: Options | None = None,
+        token: str | None = None,
     ) -> None:
-        self._client = AsyncClient(endpoints, tls=tls, options=options)
+        self._client = AsyncClient(endpoints, tls=tls, options=options, token=token)
         self._core = self._client._core
         self.stubs = Stubs(lambda method, request: background.run(self._core.call(method, request)))
 
@@ -52,7 +54,8 @@ class Client(Calls):
 
     def close(self) -> None:
         """Closes the connections."""
-        background.run(self._client.close())
+        if not fork.is_child():
+            background.run(self._client.close())
 
     def execute(self, command: Command | CommandBody) -> CommandResult:
         """Executes one command exactly once.
@@ -63,7 +66,8 @@ class Client(Calls):
 
     def submit(self, commands: Iterable[Command | CommandBody]) -> list[CommandResult]:
         """Executes up to 8,190 commands in order, each exactly once. Rejections are returned as results, not raised."""
-        return background.run(self._client.submit(commands))
+        # A generator must run on this thread, because it may call the client.
+        return background.run(self._client.submit(list(commands)))
 
     def session(self) -> Session:
         """Opens a pipelined session, which is the fastest way to send many commands."""
@@ -84,6 +88,14 @@ class Client(Calls):
     def watch_order_book(self, *, market_id: int) -> Iterator[books.OrderBook]:
         """Yields the book with its individual orders, initially and after every change."""
         return background.iterate(self._client.watch_order_book(market_id=market_id))
+
+    def watch_statistics(self, *, market_id: int) -> Iterator[MarketStatistics]:
+        """Yields a market's statistics for the day, initially and after changes, at most four times per second."""
+        return background.iterate(streams.statistics(self._core, market_id))
+
+    def watch_candles(self, *, market_id: int, interval_seconds: int = 60, from_time: Time = 0) -> Iterator[Candle]:
+        """Yields the candles from `from_time` (by default, now), then live. A candle replaces any with the same `time`."""
+        return background.iterate(streams.candles(self._core, market_id, interval_seconds, from_time))
 
     def _ask(self, _method: Any, _part: str, **request: object) -> Any:
         return background.run(self._core.query(_method, _part, request))
@@ -116,7 +128,8 @@ class Session:
         return self
 
     def __exit__(self, kind: object, *_: object) -> None:
-        background.run(self._close(at_once=kind is not None))
+        if not fork.is_child():
+            background.run(self._close(at_once=kind is not None))
 
     async def _close(self, *, at_once: bool) -> None:
         self._drain_queue()
@@ -131,13 +144,11 @@ class Session:
         return self._send([Command.of(command) for command in commands], False)
 
     def _send(self, commands: list[Command], is_one: bool) -> Future[Any]:
-        def encode() -> list[Any]:
-            return [self._core.codec.encode_command(command) for command in commands]
-
+        fork.check()
         try:
-            encoded = encode()
+            encoded = [self._core.codec.encode_command(command) for command in commands]
         except MissingFact:
-            encoded = background.run(self._core.with_facts(encode))
+            encoded = background.run(self._core.encode(commands))
         self._permits.acquire()
         future: Future[Any] = Future()
         self._queue.append(Submission(commands, encoded, future, is_one))

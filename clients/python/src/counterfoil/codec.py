@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from functools import cache
 from importlib import import_module
 from typing import Any
@@ -12,8 +13,10 @@ from google.protobuf.message import Message
 from . import messages
 from .amounts import ZERO, exact, from_units, to_units
 from .commands import Command
+from .enums import OpenEnum
 from .facts import Facts, asset_of
-from .scales import AMOUNTS
+from .fields import id_bytes, integer, nanoseconds
+from .scales import AMOUNTS, is_time
 from .v1 import commands_pb2
 
 
@@ -62,7 +65,50 @@ class Plan:
             path = AMOUNTS.get(descriptor.name, {}).get(field.name)
             if path or field.message_type or field.enum_type or _is_repeated(field):
                 self.fields[field.name] = Field(field, path)
+        # The check of each field that is neither an amount nor a message.
+        self.checks = {field.name: _check(field) for field in descriptor.fields if not field.message_type}
         self.defaults: dict[str, Any] = {} if self.type is None else dict(vars(self.type()))
+
+
+def _check(field: FieldDescriptor) -> Callable[[Any], Any]:
+    """Returns a function that validates and converts a value for a field.
+
+    Protobuf's own checks are too lenient: they accept True as account 1, and a string as a list of characters.
+    """
+    message: Any = field.containing_type
+    name = f"{message.name}.{field.name}"
+    enum = None if field.enum_type is None else getattr(messages, field.enum_type.name)
+
+    def one(value: Any) -> Any:
+        if field.type == FieldDescriptor.TYPE_BYTES:
+            return id_bytes(value, name)
+        if field.type == FieldDescriptor.TYPE_BOOL:
+            return _boolean(value, name)
+        if field.type == FieldDescriptor.TYPE_STRING:
+            if not isinstance(value, (str, bytes)):
+                raise TypeError(f"{name} cannot be {value}: expected a str, got {type(value).__name__}")
+            return value
+        if enum is not None and (type(value) is enum or (isinstance(value, str) and value)):
+            # Protobuf resolves the full name of a value, such as SIDE_BUY.
+            return value
+        if enum is not None and isinstance(value, OpenEnum):
+            raise TypeError(f"{name} cannot be {value}: expected a {enum.__name__}, got {type(value).__name__}")
+        if field.type == FieldDescriptor.TYPE_UINT64 and is_time(field.name):
+            return nanoseconds(value, name)
+        return value if field.type == FieldDescriptor.TYPE_DOUBLE else integer(value, name)
+
+    def many(values: Any) -> list[Any]:
+        if isinstance(values, (str, bytes)) or not hasattr(values, "__iter__"):
+            raise TypeError(f"{name} cannot be {values!r}: expected a list, got {type(values).__name__}")
+        return [one(value) for value in values]
+
+    return many if _is_repeated(field) else one
+
+
+def _boolean(value: Any, name: str) -> bool:
+    if isinstance(value, float) or value not in (False, True):
+        raise TypeError(f"{name} cannot be {value!r}: expected a bool")
+    return bool(value)
 
 
 def _is_repeated(field: FieldDescriptor) -> bool:
@@ -111,15 +157,16 @@ class Codec:
             raise TypeError(f"expected {descriptor.name}, got {value!r}")
         fields: dict[str, Any] = {}
         for name, given in vars(value).items():
-            if not given and (given is None or name not in plan.optional):
+            # Other false values, such as "" for a market, must not select the default, which often means "all".
+            if given is None or given is plan.defaults.get(name):
                 continue
             field = plan.fields.get(name)
-            if field is None or field.enum:
-                fields[name] = given
-            elif field.path:
-                fields[name] = to_units(exact(given, field.name), self._scale(field.path, scope), field.name)
-            elif field.inner is None:
-                fields[name] = given
+            if field is not None and field.path:
+                amount = exact(given, field.name)
+                if amount or name in plan.optional:
+                    fields[name] = to_units(amount, self._scale(field.path, scope), field.name)
+            elif field is None or field.inner is None:
+                fields[name] = plan.checks[name](given)
             elif field.many:
                 fields[name] = [self.encode(each, field.inner, scope) for each in given]
             else:
@@ -180,7 +227,8 @@ class Codec:
         if field is None:
             raise TypeError(f"{command.body!r} is not a command")
         body = self.encode(command.body, field.message_type)
-        encoded = commands_pb2.Command(id=command.id, linked=command.linked, **{field.name: body})
+        linked = command.linked is not None and _boolean(command.linked, "Command.linked")
+        encoded = commands_pb2.Command(id=command.id, linked=linked, **{field.name: body})
         order = _order_of(encoded)
         if order is not None:
             self.facts.note("market", (order.account_id, command.id), order.market_id)

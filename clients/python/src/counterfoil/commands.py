@@ -3,13 +3,18 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
-from dataclasses import dataclass, field
+from dataclasses import dataclass
+from typing import Any
 
+from .fields import Id, id_bytes
 from .ids import new_id
 from .messages import CommandBody
 
+# The default id. It is not None, because a missing stored id must not silently become a new one.
+_NEW: Any = object()
 
-@dataclass(frozen=True)
+
+@dataclass(frozen=True, init=False)
 class Command:
     """An operation with an id. It takes effect at most once, however often it is sent.
 
@@ -17,9 +22,13 @@ class Command:
     """
 
     body: CommandBody
-    id: bytes = field(default_factory=new_id)
+    id: bytes
     # Links this command to the next one in the request. A chain is atomic. Only for transfers, posts and voids.
-    linked: bool = False
+    linked: bool
+
+    def __init__(self, body: CommandBody, id: Id = _NEW, linked: bool = False) -> None:  # noqa: A002
+        """Creates a command with the given id, which is 16 bytes or a UUID, or with a new id."""
+        vars(self).update(body=body, id=new_id() if id is _NEW else id_bytes(id, "Command.id"), linked=linked)
 
     @classmethod
     def of(cls, what: Command | CommandBody) -> Command:
@@ -27,7 +36,22 @@ class Command:
         return what if isinstance(what, Command) else cls(what)
 
 
-def chain(bodies: Iterable[CommandBody]) -> list[Command]:
-    """Links transfers, posts and voids into a chain in which either all commands succeed or none does."""
-    commands = [Command(body, linked=True) for body in bodies]
-    return [*commands[:-1], *(Command(last.body, last.id) for last in commands[-1:])]
+def chain(bodies: Iterable[Command | CommandBody], *, ids: Iterable[Id] | None = None) -> list[Command]:
+    """Links transfers, posts and voids into a chain in which either all commands succeed or none does.
+
+    To make a repeated call safe, pass commands with your own ids, or one id per body in `ids`. Other bodies get new ids.
+    """
+    links = list(bodies)
+    if ids is None:
+        commands = [Command.of(link) for link in links]
+    else:
+        chosen = list(ids)
+        plain = [link for link in links if not isinstance(link, Command)]
+        if len(plain) != len(links):
+            raise ValueError("a chain accepts either commands, which have their own ids, or `ids`, but not both")
+        if len(chosen) != len(plain):
+            raise ValueError(f"the chain has {len(plain)} commands, but {len(chosen)} ids")
+        commands = [Command(body, command_id) for body, command_id in zip(plain, chosen, strict=True)]
+    if len({command.id for command in commands}) != len(commands):
+        raise ValueError("each command of a chain needs its own id")
+    return [Command(command.body, command.id, linked=command is not commands[-1]) for command in commands]

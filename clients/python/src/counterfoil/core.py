@@ -2,13 +2,14 @@
 
 from __future__ import annotations
 
-from collections.abc import AsyncIterator, Callable, Sequence
+from collections.abc import AsyncIterator, Callable, Iterator, Sequence
+from contextlib import contextmanager
 from types import SimpleNamespace
 from typing import Any, TypeVar
 
 from .codec import Codec, Scope
 from .commands import Command
-from .errors import NoAnswer, ProtocolBroken
+from .errors import CounterfoilError, NoAnswer, ProtocolBroken, RequestRefused, ResultsUndecodable
 from .facts import Facts, MissingFact
 from .ledger import Ledger
 from .lookup import look_up
@@ -25,12 +26,22 @@ T = TypeVar("T")
 _LONG = {"/counterfoil.v1.ProductionService/GetRequirements"}
 
 
+@contextmanager
+def _attaching(commands: Sequence[Command]) -> Iterator[None]:
+    """Adds the commands to an error, so that the caller can retry them with the same ids."""
+    try:
+        yield
+    except (NoAnswer, RequestRefused) as error:
+        error.commands = commands
+        raise
+
+
 class Core:
     """Makes calls, and converts between decimal amounts and the wire format."""
 
-    def __init__(self, nodes: Nodes, options: Options) -> None:
+    def __init__(self, nodes: Nodes, options: Options, token: str | None = None) -> None:
         self.nodes, self.options = nodes, options
-        self.ledger, self.facts = Ledger(), Facts()
+        self.ledger, self.facts = Ledger(token), Facts()
         self.codec = Codec(self.facts)
         self.stubs = Stubs(self.call)
 
@@ -58,6 +69,10 @@ class Core:
                 unknown = missing
             await look_up(unknown, self.stubs, self.facts, self._event_at)
 
+    async def decode(self, message: Any, scope: Scope | None = None) -> Any:
+        """Converts a protobuf message to a message of this package."""
+        return await self.with_facts(lambda: self.codec.decode(message, scope))
+
     async def _event_at(self, sequence: int) -> Any:
         async def one(node: Node, timeout: float) -> Any:
             request = events_pb2.WatchRequest(from_sequence=sequence)
@@ -80,10 +95,10 @@ class Core:
 
     async def _part(self, response: Any, part: str, request: Scope) -> Any:
         if not part:
-            return await self.with_facts(lambda: self.codec.decode(response, request))
+            return await self.decode(response, request)
         value, scope = getattr(response, part), Scope(response, request)
         if hasattr(value, "DESCRIPTOR"):
-            return await self.with_facts(lambda: self.codec.decode(value, scope))
+            return await self.decode(value, scope)
         if isinstance(value, (int, str)):
             return value
         return await self.with_facts(lambda: [self.codec.decode(each, scope) for each in value])
@@ -103,22 +118,29 @@ class Core:
                 return
             encoded.page.CopyFrom(queries_pb2.Page(size=page_size, descending=descending, token=response.next_page_token))
 
+    async def encode(self, commands: Sequence[Command]) -> list[Any]:
+        """Converts commands to protobuf messages."""
+        with _attaching(commands):
+            return await self.with_facts(lambda: [self.codec.encode_command(command) for command in commands])
+
     async def submit(self, commands: Sequence[Command]) -> list[CommandResult]:
         """Executes commands, each exactly once."""
-        encoded = await self.with_facts(lambda: [self.codec.encode_command(command) for command in commands])
-        try:
+        encoded = await self.encode(commands)
+        with _attaching(commands):
             response = await self.stubs.command.Submit(commands_pb2.SubmitRequest(commands=encoded))
-        except NoAnswer as error:
-            error.commands = commands
-            raise
-        return await self.results(encoded, response.results)
+        return await self.results(commands, encoded, response.results)
 
-    async def results(self, commands: Sequence[Any], results: Sequence[Any]) -> list[CommandResult]:
-        """Decodes the results of `commands`, which are the protobuf messages that were sent."""
-        if len(commands) != len(results):
-            raise ProtocolBroken(f"received {len(results)} results for {len(commands)} commands")
-        pairs = list(zip(commands, results, strict=True))
-        return await self.with_facts(lambda: [self.codec.decode_result(*pair) for pair in pairs])
+    async def results(self, commands: Sequence[Command], encoded: Sequence[Any], results: Sequence[Any]) -> list[CommandResult]:
+        """Decodes the results of `commands`, which were sent as `encoded`."""
+        if len(encoded) != len(results):
+            raise ProtocolBroken(f"received {len(results)} results for {len(encoded)} commands")
+        pairs = list(zip(encoded, results, strict=True))
+        try:
+            return await self.with_facts(lambda: [self.codec.decode_result(*pair) for pair in pairs])
+        except (CounterfoilError, ValueError) as error:
+            # The lookup's own error would suggest that the commands were not executed.
+            message = f"the ledger processed the commands, but decoding their results failed: {error}"
+            raise ResultsUndecodable(message, commands, list(results)) from error
 
     async def close(self) -> None:
         await self.nodes.close()

@@ -85,10 +85,15 @@ class CounterfoilError(Exception):
 
 
 class RequestRefused(CounterfoilError):
-    """The whole request failed with a non-retryable error. None of its commands was executed."""
+    """The whole request failed with a non-retryable error.
 
-    def __init__(self, refusal: Refusal) -> None:
+    An invalid request executes none of its commands. But if the caller loses access during a retry or a session, an earlier
+    attempt may have executed `commands`. They keep their ids, so they are safe to send again once access is restored.
+    """
+
+    def __init__(self, refusal: Refusal, commands: Sequence[Command] = ()) -> None:
         super().__init__(str(refusal))
+        self.refusal, self.commands = refusal, commands
         self.status, self.reason, self.field = refusal.status, refusal.reason, refusal.field
 
 
@@ -132,6 +137,21 @@ class NoAnswer(CounterfoilError):
     def within(cls, seconds: float, last: str) -> NoAnswer:
         """Creates the error for a timeout after `seconds`. `last` describes the last failed attempt."""
         return cls(f"no response within {seconds:g} seconds; last error: {last}")
+
+
+class ResultsUndecodable(NoAnswer):
+    """The ledger processed the commands, but the client failed to look up the scale of an amount in their results.
+
+    `results` holds the protobuf results, with amounts in smallest units. Retrying `commands` is safe.
+    """
+
+    def __init__(self, message: str, commands: Sequence[Command] = (), results: Sequence[Any] = ()) -> None:
+        super().__init__(message, commands)
+        self.results = results
+
+
+class UsedAfterFork(CounterfoilError, RuntimeError):
+    """The process was forked after its parent had used a client."""
 
 
 class ProtocolBroken(CounterfoilError):

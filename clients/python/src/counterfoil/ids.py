@@ -16,6 +16,16 @@ _last_ms = 0
 _counter = 0
 
 
+def _reset_lock() -> None:
+    """Replaces the lock in a forked child, where the thread that may hold it does not exist."""
+    global _lock
+    _lock = threading.Lock()
+
+
+if hasattr(os, "register_at_fork"):
+    os.register_at_fork(after_in_child=_reset_lock)
+
+
 def new_id() -> bytes:
     """Returns a unique UUIDv7 that is greater than every id that this process has generated.
 

@@ -1,4 +1,4 @@
-"""Pins a client to one ledger.
+"""The metadata of every request: the bearer token, and the id that pins a client to one ledger.
 
 Separately created clusters can have the same name, and a client may be given endpoints of several by mistake. The first
 response carries the ledger id. Every later request includes that id, and nodes of another ledger return an error.
@@ -6,20 +6,26 @@ response carries the ledger id. Every later request includes that id, and nodes 
 
 from __future__ import annotations
 
+import re
 from typing import Any
 
 _METADATA = "counterfoil-ledger-id"
+# RFC 6750, section 2.1.
+_TOKEN = re.compile(r"[A-Za-z0-9._~+/-]+=*")
 
 
 class Ledger:
-    """The ledger id, which is empty until a node has reported it."""
+    """The ledger id, which is empty until a node has reported it, and the token."""
 
-    def __init__(self) -> None:
+    def __init__(self, token: str | None = None) -> None:
+        if token is not None and not (isinstance(token, str) and _TOKEN.fullmatch(token)):
+            raise ValueError("invalid token: it is empty or contains characters that are not allowed, such as a line break")
         self.id = ""
+        self._authorization = () if token is None else (("authorization", f"Bearer {token}"),)
 
     def metadata(self) -> tuple[tuple[str, str], ...]:
-        """Returns the request metadata that identifies the ledger."""
-        return ((_METADATA, self.id),) if self.id else ()
+        """Returns the request metadata that identifies the caller and the ledger."""
+        return (*self._authorization, (_METADATA, self.id)) if self.id else self._authorization
 
     async def read_id(self, call: Any) -> None:
         """Reads the ledger id from a response's metadata, unless the id is already known."""

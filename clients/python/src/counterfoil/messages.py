@@ -1,7 +1,8 @@
 """The API's messages: commands, responses and events.
 
 Written by `generate` from proto/; do not edit. Amounts are decimals in whole units of their asset. Amount fields
-accept Decimal, int and str, but not float. An optional field is None when it is unset.
+accept Decimal, int and str, but not float. Id fields also accept a UUID, and time fields a timezone-aware datetime; they
+return bytes and nanoseconds since the Unix epoch. An optional field is None when it is unset.
 """
 
 from __future__ import annotations
@@ -10,8 +11,8 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import Literal, TypeAlias
 
-from .amounts import Exact, ExactOrNone
 from .enums import OpenEnum
+from .fields import Bytes, BytesOrNone, Copyable, Exact, ExactOrNone, NonZero, Timestamp
 
 
 class Role(OpenEnum):
@@ -599,16 +600,16 @@ class AddToken:
 
     principal: str = ""
     # The BLAKE3 hash of the token's secret, 32 bytes. This command never carries the secret itself.
-    secret_hash: bytes = b""
+    secret_hash: Bytes = Bytes()
     # The expiry time, in nanoseconds since the Unix epoch. 0 means that the token never expires.
-    expires_at: int = 0
+    expires_at: Timestamp = Timestamp()
 
 
 @dataclass(frozen=True, kw_only=True)
 class RemoveToken:
     """Revokes a token."""
 
-    token_id: bytes = b""
+    token_id: Bytes = Bytes()
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -668,9 +669,9 @@ class PrincipalSuspended:
 class TokenAdded:
     """A token was added."""
 
-    token_id: bytes = b""
+    token_id: Bytes = Bytes()
     principal_id: int = 0
-    expires_at: int = 0
+    expires_at: Timestamp = Timestamp()
     principal: str = ""
 
 
@@ -678,7 +679,7 @@ class TokenAdded:
 class TokenRemoved:
     """A token was revoked."""
 
-    token_id: bytes = b""
+    token_id: Bytes = Bytes()
     principal_id: int = 0
 
 
@@ -1226,7 +1227,7 @@ class WorkOrder:
     # The work order id, which is the sequence of the event that created it.
     work_order_id: int = 0
     # The id of the command that created the work order.
-    command_id: bytes = b""
+    command_id: Bytes = Bytes()
     plant_id: int = 0
     product_id: int = 0
     version: int = 0
@@ -1592,7 +1593,7 @@ class LinkPurchase:
 
     purchase_id: int = 0
     # The client order id of the order to link. Empty removes the link.
-    client_order_id: bytes = b""
+    client_order_id: Bytes = Bytes()
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -1642,7 +1643,7 @@ class Purchase:
     # The day by which the goods must arrive.
     due_day: int = 0
     # The client order id of the linked order on a market; empty if there is none.
-    client_order_id: bytes = b""
+    client_order_id: Bytes = Bytes()
     # The terms agreed with the supplier; set once the purchase has been ordered.
     terms: PurchaseTerms | None = None
 
@@ -1655,7 +1656,7 @@ class PurchaseTerms:
     # The number of the purchase order that this purchase is a line of.
     order_number: str = ""
     # The price of one whole unit, in the item's currency; 0 if unknown.
-    price: Exact = Exact()
+    price: Copyable = Copyable()
     # The quantity originally ordered.
     asked: Exact = Exact()
     # The delivery day originally requested.
@@ -1789,7 +1790,7 @@ class PurchaseOrderLine:
     # The requested delivery day.
     due_day: int = 0
     # The price of one whole unit, in the item's currency. 0 uses the supplier's list price, if known.
-    price: Exact = Exact()
+    price: NonZero = NonZero("the supplier's list price")
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -2011,6 +2012,81 @@ class Consistency:
 
 
 @dataclass(frozen=True, kw_only=True)
+class Command:
+    """A command and its idempotency key."""
+
+    # The idempotency key: 16 bytes chosen by the client, not all zero. It must be permanently unique within its scope.
+    # The scopes are transfers, administrative commands, production commands, and the trading commands of each account.
+    # The key is also the transfer id of a transfer and the client order id (FIX tag 11) of an order. Repeating an id
+    # with the same content returns the original result. Repeating it with different content is rejected with ID_REUSED.
+    id: Bytes = Bytes()
+    # Links this command to the next one in the request. A linked chain is applied atomically. Allowed only for
+    # transfers, posts, voids and reversals, and never on the last command of a request.
+    linked: bool = False
+    create_asset: CreateAsset | None = None
+    create_account: CreateAccount | None = None
+    set_account_state: SetAccountState | None = None
+    set_account_asset: SetAccountAsset | None = None
+    create_market: CreateMarket | None = None
+    set_market_phase: SetMarketPhase | None = None
+    set_market_schedule: SetMarketSchedule | None = None
+    set_price_bands: SetPriceBands | None = None
+    set_trading_limits: SetTradingLimits | None = None
+    transfer: Transfer | None = None
+    post_pending: PostPending | None = None
+    void_pending: VoidPending | None = None
+    reverse_transfer: ReverseTransfer | None = None
+    new_order: NewOrder | None = None
+    replace_order: ReplaceOrder | None = None
+    cancel_order: CancelOrder | None = None
+    mass_cancel: MassCancel | None = None
+    buy_purchase: BuyPurchase | None = None
+    cancel_all_after: CancelAllAfter | None = None
+    define_plant: DefinePlant | None = None
+    set_calendar: SetCalendar | None = None
+    define_item: DefineItem | None = None
+    define_bom: DefineBom | None = None
+    describe_item: DescribeItem | None = None
+    set_stock_policy: SetStockPolicy | None = None
+    set_work_centre: SetWorkCentre | None = None
+    receive_stock: ReceiveStock | None = None
+    issue_stock: IssueStock | None = None
+    adjust_stock: AdjustStock | None = None
+    count_stock: CountStock | None = None
+    scrap_stock: ScrapStock | None = None
+    move_stock: MoveStock | None = None
+    set_lot: SetLot | None = None
+    disassemble: Disassemble | None = None
+    create_work_order: CreateWorkOrder | None = None
+    release_work_order: ReleaseWorkOrder | None = None
+    set_work_order: SetWorkOrder | None = None
+    issue_materials: IssueMaterials | None = None
+    return_materials: ReturnMaterials | None = None
+    report_operation: ReportOperation | None = None
+    complete_work_order: CompleteWorkOrder | None = None
+    replan_work_order: ReplanWorkOrder | None = None
+    undo_completion: UndoCompletion | None = None
+    change_materials: ChangeMaterials | None = None
+    create_plan: CreatePlan | None = None
+    set_plan_lines: SetPlanLines | None = None
+    firm_plan: FirmPlan | None = None
+    close_plan: ClosePlan | None = None
+    receive_purchase: ReceivePurchase | None = None
+    close_purchase: ClosePurchase | None = None
+    link_purchase: LinkPurchase | None = None
+    place_purchase_order: PlacePurchaseOrder | None = None
+    confirm_purchase: ConfirmPurchase | None = None
+    return_purchase: ReturnPurchase | None = None
+    set_role: SetRole | None = None
+    suspend_principal: SuspendPrincipal | None = None
+    add_token: AddToken | None = None
+    remove_token: RemoveToken | None = None
+    set_access: SetAccess | None = None
+    add_audit_entry: AddAuditEntry | None = None
+    place_customer_order: PlaceCustomerOrder | None = None
+
+
+@dataclass(frozen=True, kw_only=True)
 class CreateAsset:
     """Creates an asset."""
 
@@ -2032,7 +2108,7 @@ class CreateAccount:
     # Whether the account may hold only the assets allowed by SetAccountAsset.
     restricted: bool = False
     # Application-defined data: empty or 16 bytes.
-    user_data: bytes = b""
+    user_data: Bytes = Bytes()
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -2107,7 +2183,7 @@ class PhaseChange:
     """Phase change."""
 
     # The time of the change, in nanoseconds since the Unix epoch.
-    time: int = 0
+    time: Timestamp = Timestamp()
     phase: Phase = Phase.UNSPECIFIED
 
 
@@ -2154,11 +2230,11 @@ class TradingLimits:
     """
 
     # The maximum amount of the asset that one order may reserve. A buy reserves the quote asset, a sell the base asset.
-    order_max: Exact = Exact()
+    order_max: NonZero = NonZero("no limit")
     # The maximum total amount of the asset that may be reserved, including the new order.
-    open_max: Exact = Exact()
+    open_max: NonZero = NonZero("no limit")
     # The maximum position in the asset: the account's balance plus everything that its open orders would buy.
-    position_max: Exact = Exact()
+    position_max: NonZero = NonZero("no limit")
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -2174,9 +2250,9 @@ class Transfer:
     # is voided or expires.
     pending: bool = False
     # The time at which a pending transfer expires, in nanoseconds since the Unix epoch. 0 means never.
-    expires_at: int = 0
+    expires_at: Timestamp = Timestamp()
     # Application-defined data: empty or 16 bytes.
-    user_data: bytes = b""
+    user_data: Bytes = Bytes()
     # An application-defined reason code.
     code: int = 0
 
@@ -2186,9 +2262,9 @@ class PostPending:
     """Settles a pending transfer."""
 
     # The pending transfer's id.
-    transfer_id: bytes = b""
+    transfer_id: Bytes = Bytes()
     # The amount to settle; 0 settles the full amount. The rest of the reservation is released.
-    amount: Exact = Exact()
+    amount: NonZero = NonZero("the full amount")
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -2196,7 +2272,7 @@ class VoidPending:
     """Voids a pending transfer and releases its reservation."""
 
     # The pending transfer's id.
-    transfer_id: bytes = b""
+    transfer_id: Bytes = Bytes()
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -2207,7 +2283,7 @@ class ReverseTransfer:
     """
 
     # The id of the transfer to reverse. It must have settled, either immediately or by being posted.
-    original_id: bytes = b""
+    original_id: Bytes = Bytes()
     # The reversing transfer: the same asset, with the debit and credit accounts swapped. It must not be pending.
     transfer: Transfer | None = None
 
@@ -2231,7 +2307,7 @@ class NewOrder:
     # Defaults to good-till-cancel for limit orders and immediate-or-cancel for market orders.
     time_in_force: TimeInForce = TimeInForce.UNSPECIFIED
     # The expiry time of a good-till-date order, in nanoseconds since the Unix epoch. Must be 0 for other orders.
-    expires_at: int = 0
+    expires_at: Timestamp = Timestamp()
     # Whether to reject the order if it would trade on entry.
     post_only: bool = False
     self_trade_prevention: SelfTradePrevention = SelfTradePrevention.UNSPECIFIED
@@ -2239,21 +2315,21 @@ class NewOrder:
     # until a trade occurs at or above this price (buy), or at or below it (sell). If the market is already past this
     # price, the order triggers immediately. Only a good-till-date order expires while it waits; any other
     # `time_in_force` applies once the order is triggered.
-    stop_price: Exact = Exact()
+    stop_price: NonZero = NonZero("that the order has no such condition")
     # Makes this an iceberg order (FIX tag 1138) that displays this quantity at a time, at least 1% of the order's
     # quantity. When a slice is filled, the next slice joins the back of the queue at its price. 0 displays the whole
     # order.
-    display_quantity: Exact = Exact()
+    display_quantity: NonZero = NonZero("that the whole order is displayed")
     # Makes this a trailing stop order, as an alternative to `stop_price`; 0 for none. A sell triggers on a trade this
     # far below the highest price since entry, a buy on a trade this far above the lowest. The last trade before entry
     # counts. The order's limit or worst price does not move.
-    trail: Exact = Exact()
+    trail: NonZero = NonZero("that the order has no such condition")
     # Makes this a one-cancels-the-other order; 0 for none. Requires `limit_price` and either `stop_price` or `trail`.
     # The order rests in the book at `limit_price` while it waits. When the stop triggers, the order leaves the book and
     # its open quantity is re-entered with this limit price.
-    stop_limit_price: Exact = Exact()
+    stop_limit_price: NonZero = NonZero("that the order has no such condition")
     # Like `stop_limit_price`, but the open quantity is re-entered as a market order with this worst price.
-    stop_worst_price: Exact = Exact()
+    stop_worst_price: NonZero = NonZero("that the order has no such condition")
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -2293,7 +2369,7 @@ class OrderReference:
     # The order id assigned by the ledger (FIX tag 37).
     order_id: int | None = None
     # The client order id that the order was entered with, 16 bytes (FIX tag 41).
-    client_order_id: bytes | None = None
+    client_order_id: BytesOrNone = BytesOrNone()
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -2309,7 +2385,7 @@ class ReplaceOrder:
     # The new total quantity, including the quantity already filled.
     quantity: Exact = Exact()
     # The new limit price; 0 keeps the current price.
-    limit_price: Exact = Exact()
+    limit_price: NonZero = NonZero("the current price")
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -2336,7 +2412,7 @@ class CommandResult:
     """The result of one command."""
 
     # The command id.
-    id: bytes = b""
+    id: Bytes = Bytes()
     # The reason why the command was rejected; unspecified if it succeeded.
     rejection: Rejection = Rejection.UNSPECIFIED
     # True if the command had already been applied. This is then the original result.
@@ -2344,7 +2420,7 @@ class CommandResult:
     # The position at which the command was first applied. Unset for ID_REUSED.
     position: Position | None = None
     # The leader's time when the command was applied, in nanoseconds since the Unix epoch.
-    time: int = 0
+    time: Timestamp = Timestamp()
     # For a trading command on a single order: the order's state after the command. For ORDER_NOT_OPEN: the order's
     # final state. GetCommandResult omits the latter, because it does not know which order the command referred to.
     order: OrderResult | None = None
@@ -2362,7 +2438,8 @@ class CommandResult:
     # affected work order's total shortage of that material. If a release was rejected, this lists the materials that
     # are missing across the whole plant.
     lacking: Sequence[MaterialShortage] = ()
-    # For NOT_ALLOWED: the permission that the caller is missing.
+    # For NOT_ALLOWED: the permission that the caller is missing. If its scope is the owner of a transfer, location,
+    # work order, plan or purchase that the caller may not read, the scope is reported as everything.
     right_missing: Right | None = None
 
 
@@ -2419,9 +2496,9 @@ class Record:
     # The position of the record's first event.
     position: Position | None = None
     # The leader's time, in nanoseconds since the Unix epoch.
-    time: int = 0
+    time: Timestamp = Timestamp()
     # The command id; empty for expiries.
-    command_id: bytes = b""
+    command_id: Bytes = Bytes()
     events: Sequence[Event] = ()
     # True if more events of this record follow in the next message, in a record with the same position. A record that
     # is too large for one message is split into parts.
@@ -2455,7 +2532,7 @@ class Event:
 class Transferred:
     """A transfer settled or, if it is pending, reserved its amount."""
 
-    transfer_id: bytes = b""
+    transfer_id: Bytes = Bytes()
     transfer: Transfer | None = None
 
 
@@ -2463,7 +2540,7 @@ class Transferred:
 class PendingPosted:
     """A pending transfer settled, fully or partly."""
 
-    transfer_id: bytes = b""
+    transfer_id: Bytes = Bytes()
     amount: Exact = Exact()
 
 
@@ -2471,7 +2548,7 @@ class PendingPosted:
 class PendingEnded:
     """A pending transfer ended without settling."""
 
-    transfer_id: bytes = b""
+    transfer_id: Bytes = Bytes()
     amount: Exact = Exact()
 
 
@@ -2479,7 +2556,7 @@ class PendingEnded:
 class TransferReversed:
     """The transfer in this record reversed an earlier transfer. The fields describe the earlier transfer."""
 
-    original_id: bytes = b""
+    original_id: Bytes = Bytes()
     debit_account_id: int = 0
     credit_account_id: int = 0
     asset_id: int = 0
@@ -2491,7 +2568,7 @@ class TransferReversed:
 class OrderAccepted:
     """An order was accepted. Its order id is the event's sequence."""
 
-    client_order_id: bytes = b""
+    client_order_id: Bytes = Bytes()
     order: NewOrder | None = None
 
 
@@ -2506,11 +2583,11 @@ class OrderTermsSet:
     order_id: int = 0
     account_id: int = 0
     market_id: int = 0
-    stop_price: Exact = Exact()
-    display_quantity: Exact = Exact()
-    trail: Exact = Exact()
-    stop_limit_price: Exact = Exact()
-    stop_worst_price: Exact = Exact()
+    stop_price: Copyable = Copyable()
+    display_quantity: Copyable = Copyable()
+    trail: Copyable = Copyable()
+    stop_limit_price: Copyable = Copyable()
+    stop_worst_price: Copyable = Copyable()
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -2571,7 +2648,7 @@ class Trade:
     # The taker's open quantity after the trade.
     taker_open: Exact = Exact()
     # The time of the trade, in nanoseconds since the Unix epoch.
-    time: int = 0
+    time: Timestamp = Timestamp()
     # The amount that the buyer pays before fees: price × quantity, in the quote asset. See docs/guides/trading.md for
     # rounding.
     notional: Exact = Exact()
@@ -2626,7 +2703,7 @@ class CancelAllSet:
 
     account_id: int = 0
     # The cancellation time, in nanoseconds since the Unix epoch; 0 if the switch was disabled.
-    cancel_all_at: int = 0
+    cancel_all_at: Timestamp = Timestamp()
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -2650,7 +2727,7 @@ class AuctionCalled:
 
     market_id: int = 0
     # The time at which trading resumes unless the phase is changed earlier, in nanoseconds since the Unix epoch.
-    until_time: int = 0
+    until_time: Timestamp = Timestamp()
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -2661,6 +2738,17 @@ class MassCancelled:
     market_id: int = 0
     side: Side = Side.UNSPECIFIED
     count: int = 0
+
+
+@dataclass(frozen=True, kw_only=True)
+class CommandDenied:
+    """A command that was denied for a missing permission."""
+
+    # The kind of command: the name of its message, such as "Transfer".
+    kind: str = ""
+    # The command, without its id and `linked` flag. Unset if the command is larger than about 1 KiB. The hash in an
+    # AddToken command is replaced by zeros.
+    command: Command | None = None
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -2697,7 +2785,7 @@ class Market:
     # auction. 0 until there is one.
     auction_price: Exact = Exact()
     # The end of the current auction if a price band triggered it, in nanoseconds since the Unix epoch; otherwise 0.
-    reopens_at: int = 0
+    reopens_at: Timestamp = Timestamp()
     # The scheduled phase changes. Omitted by ListMarkets.
     schedule: Sequence[PhaseChange] = ()
 
@@ -2710,7 +2798,7 @@ class Account:
     state: AccountState = AccountState.UNSPECIFIED
     issuer: bool = False
     restricted: bool = False
-    user_data: bytes = b""
+    user_data: Bytes = Bytes()
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -2718,7 +2806,7 @@ class Order:
     """Order."""
 
     order_id: int = 0
-    client_order_id: bytes = b""
+    client_order_id: Bytes = Bytes()
     account_id: int = 0
     market_id: int = 0
     side: Side = Side.UNSPECIFIED
@@ -2731,7 +2819,7 @@ class Order:
     worst_price: ExactOrNone = ExactOrNone()
     quote_budget: ExactOrNone = ExactOrNone()
     time_in_force: TimeInForce = TimeInForce.UNSPECIFIED
-    expires_at: int = 0
+    expires_at: Timestamp = Timestamp()
     post_only: bool = False
     self_trade_prevention: SelfTradePrevention = SelfTradePrevention.UNSPECIFIED
     # The total notional (price × quantity) of the order's fills, in the quote asset.
@@ -2741,23 +2829,23 @@ class Order:
     # The amount that the order reserves: of the quote asset for a buy, and of the base asset for a sell.
     reserved: Exact = Exact()
     # The time at which the order was accepted, in nanoseconds since the Unix epoch.
-    accepted_at: int = 0
+    accepted_at: Timestamp = Timestamp()
     # The reason why the order ended before it was completely filled; unspecified while it is open.
     end_reason: CancelReason = CancelReason.UNSPECIFIED
     # The principal that entered the order; 0 if unknown.
     principal_id: int = 0
     # For a stop order: the stop price. It remains set after the order is triggered.
-    stop_price: Exact = Exact()
+    stop_price: Copyable = Copyable()
     # True if the order is waiting for its stop price and is not in the book.
     waiting: bool = False
     # For an iceberg order: the quantity displayed at a time.
-    display_quantity: Exact = Exact()
+    display_quantity: Copyable = Copyable()
     # For a trailing stop order: the trailing distance. GetOrder returns the current stop price in `stop_price`.
-    trail: Exact = Exact()
+    trail: Copyable = Copyable()
     # For a one-cancels-the-other order: the limit price after the stop triggers, as in NewOrder.
-    stop_limit_price: Exact = Exact()
+    stop_limit_price: Copyable = Copyable()
     # For a one-cancels-the-other order: the worst price after the stop triggers, as in NewOrder.
-    stop_worst_price: Exact = Exact()
+    stop_worst_price: Copyable = Copyable()
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -2767,7 +2855,7 @@ class Hold:
     asset_id: int = 0
     amount: Exact = Exact()
     order_id: int | None = None
-    transfer_id: bytes | None = None
+    transfer_id: BytesOrNone = BytesOrNone()
     work_order_id: int | None = None
 
 
@@ -2801,10 +2889,10 @@ class PostingEntry:
 
     sequence: int = 0
     # The time of the event, in nanoseconds since the Unix epoch.
-    time: int = 0
+    time: Timestamp = Timestamp()
     posting: Posting | None = None
     # The command that caused the posting; empty for expiries.
-    command_id: bytes = b""
+    command_id: Bytes = Bytes()
     # The principal that submitted the command; 0 if unknown.
     principal_id: int = 0
     # The accounts on the other side of the posting, including fee accounts. Empty if no amount moved.
@@ -2815,14 +2903,14 @@ class PostingEntry:
 class GetTransferResponse:
     """Get transfer response."""
 
-    transfer_id: bytes = b""
+    transfer_id: Bytes = Bytes()
     # The transfer; empty if it was rejected.
     transfer: Transfer | None = None
     state: TransferState = TransferState.UNSPECIFIED
     rejection: Rejection = Rejection.UNSPECIFIED
     # The sequence of the transfer's event.
     sequence: int = 0
-    time: int = 0
+    time: Timestamp = Timestamp()
     position: Position | None = None
     # The settled amount: the full amount of an immediate transfer, or the posted amount of a pending transfer.
     # Otherwise 0.
@@ -2830,9 +2918,9 @@ class GetTransferResponse:
     # For a pending transfer that has ended: the sequence of the event that ended it.
     ended_sequence: int = 0
     # For a pending transfer that has ended: the time at which it ended, in nanoseconds since the Unix epoch.
-    ended_at: int = 0
+    ended_at: Timestamp = Timestamp()
     # For a reversal: the id of the transfer that it reverses.
-    original_id: bytes = b""
+    original_id: Bytes = Bytes()
     # The part of `posted_amount` that has been reversed.
     reversed_amount: Exact = Exact()
 
@@ -2859,6 +2947,9 @@ class GetCallerResponse:
     enabled: bool = False
     rights: Sequence[Right] = ()
     suspended: bool = False
+    # The permissions that the caller has through groups: the current meaning of each `same_as_principal_id` in
+    # `rights`.
+    inherited_rights: Sequence[Right] = ()
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -2876,8 +2967,8 @@ class Principal:
 class Token:
     """An access token, without its secret."""
 
-    token_id: bytes = b""
-    expires_at: int = 0
+    token_id: Bytes = Bytes()
+    expires_at: Timestamp = Timestamp()
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -2919,7 +3010,7 @@ class Backup:
     # The sequence of the last event in the backup.
     last_sequence: int = 0
     # The time of the last event, in nanoseconds since the Unix epoch.
-    last_time: int = 0
+    last_time: Timestamp = Timestamp()
     # The index of the last log entry in the backup.
     last_index: int = 0
     # The state digest at `last_index`, in hexadecimal.
@@ -3068,6 +3159,9 @@ class Figures:
     log_sync_max_us: int = 0
     # The total duration of all fsyncs, in microseconds.
     log_sync_total_us: int = 0
+    # The number of periods without a leader that ended in the last hour, up to 1,000. Always 0 from nodes of version
+    # 0.1.0.
+    leaderless_last_hour: int = 0
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -3136,7 +3230,7 @@ class GetStatusResponse:
     members: Sequence[Member] = ()
     version: str = ""
     # The timestamp of the last applied log entry, in nanoseconds since the Unix epoch.
-    time: int = 0
+    time: Timestamp = Timestamp()
     figures: Figures | None = None
     # The current or last repair; unset if the node has never been repaired.
     repair: Repair | None = None
@@ -3245,7 +3339,7 @@ class LotWhereabouts:
     plant_id: int = 0
     quantity: Exact = Exact()
     # The last time that the account received units of the lot, in nanoseconds since the Unix epoch.
-    last_time: int = 0
+    last_time: Timestamp = Timestamp()
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -3330,7 +3424,7 @@ class Candle:
     """A summary of a market's trades in one interval. An interval without trades has no candle."""
 
     # The start of the interval, in nanoseconds since the Unix epoch. Days start at midnight UTC.
-    time: int = 0
+    time: Timestamp = Timestamp()
     # The price of the first trade.
     open: Exact = Exact()
     # The highest trade price.
@@ -3572,7 +3666,7 @@ class PlannedOrder:
     # For a purchase: the item's first supplier, if known.
     supplier_account_id: int = 0
     # For a purchase: the supplier's price of one whole unit at this order quantity, if known.
-    unit_price: Exact = Exact()
+    unit_price: Copyable = Copyable()
     # The location in another plant from which the item is transferred instead of being bought.
     from_location_id: int = 0
 
@@ -3907,7 +4001,7 @@ class TracedMove:
 
     sequence: int = 0
     # The time of the movement, in nanoseconds since the Unix epoch.
-    time: int = 0
+    time: Timestamp = Timestamp()
     from_account_id: int = 0
     to_account_id: int = 0
     quantity: Exact = Exact()
@@ -3917,7 +4011,7 @@ class TracedMove:
     stock_move: StockMoveKind | None = None
     work_order_id: int | None = None
     trade_id: int | None = None
-    transfer_id: bytes | None = None
+    transfer_id: BytesOrNone = BytesOrNone()
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -4036,6 +4130,7 @@ EventKind: TypeAlias = Literal[
     "access_set",
     "right_missing",
     "audit_entry_added",
+    "command_denied",
     "completion_undone",
     "purchase_ordered",
     "purchase_confirmed",
@@ -4108,6 +4203,7 @@ EventBody: TypeAlias = (
     | SetAccess
     | Right
     | AddAuditEntry
+    | CommandDenied
     | CompletionUndone
     | PurchaseOrdered
     | PurchaseConfirmed

@@ -2,11 +2,16 @@
 
 from __future__ import annotations
 
+import asyncio
+import contextlib
 import re
-from collections.abc import Callable, Collection, Iterable
+import time
+from collections.abc import Callable, Collection, Iterable, Mapping
+from typing import Any
 
 import grpc.aio
 
+from . import fork
 from .errors import Refusal
 from .options import Options, Tls
 
@@ -20,12 +25,9 @@ _CHANNEL_OPTIONS: dict[str, object] = {
     # Large enough for a market's order book or the requirements of a large plan.
     "grpc.max_receive_message_length": 128 << 20,
     "grpc.max_send_message_length": 128 << 20,
-    # The keepalive ping interval, and the timeout for its acknowledgement.
-    "grpc.keepalive_time_ms": 5_000,
-    "grpc.keepalive_timeout_ms": 2_000,
-    # The connect timeout and the reconnect backoff. By default, gRPC backs off for up to minutes before it retries a
-    # node.
-    "grpc.min_reconnect_backoff_ms": 500,
+    # By default, gRPC stops pinging a quiet stream after two pings.
+    "grpc.http2.max_pings_without_data": 0,
+    # By default, gRPC backs off for up to minutes before it retries a node.
     "grpc.initial_reconnect_backoff_ms": 100,
     "grpc.max_reconnect_backoff_ms": 500,
     # Connect to the nodes directly, ignoring any HTTP proxy.
@@ -33,6 +35,8 @@ _CHANNEL_OPTIONS: dict[str, object] = {
     # Do not share connections between channels, so that a slow reader cannot block another client.
     "grpc.use_local_subchannel_pool": 1,
 }
+
+_CONNECTING = (grpc.ChannelConnectivity.IDLE, grpc.ChannelConnectivity.CONNECTING)
 
 _ENDPOINT = re.compile(r"(?:[A-Za-z0-9._-]+|\[[0-9A-Fa-f:.]+\]):([0-9]{1,5})")
 
@@ -46,6 +50,29 @@ def endpoint_of(text: str) -> str:
     return endpoint
 
 
+def _channel_options(options: Options, tls: Tls | None) -> tuple[tuple[str, object], ...]:
+    chosen = _CHANNEL_OPTIONS | {
+        # Despite its name, this option is the connect timeout.
+        "grpc.min_reconnect_backoff_ms": round(options.connect_timeout * 1000),
+        "grpc.keepalive_time_ms": round(options.keepalive_interval * 1000),
+        "grpc.keepalive_timeout_ms": round(options.keepalive_timeout * 1000),
+    }
+    if tls and tls.server_name:
+        chosen["grpc.ssl_target_name_override"] = tls.server_name
+    chosen.update(options.channel)
+    # gRPC waits this long for the response to a ping, one minute by default, whatever the keepalive timeout is.
+    chosen.setdefault("grpc.http2.ping_timeout_ms", chosen["grpc.keepalive_timeout_ms"])
+    return tuple(chosen.items())
+
+
+async def _connect(channel: grpc.aio.Channel) -> None:
+    """Waits until a channel has connected or failed to."""
+    # gRPC raises UsageError once the channel is closed.
+    with contextlib.suppress(grpc.aio.UsageError):
+        while (state := channel.get_state(try_to_connect=True)) in _CONNECTING:
+            await channel.wait_for_state_change(state)
+
+
 class Node:
     """A node with a channel that is opened on first use."""
 
@@ -56,6 +83,7 @@ class Node:
 
     @property
     def channel(self) -> grpc.aio.Channel:
+        fork.check()
         if self._channel is None:
             self._channel = self._open(self.endpoint)
         return self._channel
@@ -75,15 +103,18 @@ class Nodes:
     def __init__(self, endpoints: str | Iterable[str], options: Options, tls: Tls | None) -> None:
         texts = endpoints.split(",") if isinstance(endpoints, str) else list(endpoints)
         self._credentials = tls.credentials() if tls else None
-        name = {"grpc.ssl_target_name_override": tls.server_name} if tls and tls.server_name else {}
-        self._options = tuple((_CHANNEL_OPTIONS | name | dict(options.channel)).items())
+        self._options, self._connect_delay = _channel_options(options, tls), options.connect_delay
         self._nodes = [Node(endpoint, self._open) for endpoint in dict.fromkeys(map(endpoint_of, texts))]
         if not self._nodes:
             raise ValueError("a client needs at least one endpoint")
         self._given = len(self._nodes)
         self._current = 0
+        # The waits for connections. They are never cancelled, because gRPC would still report to this event loop, possibly
+        # after it has closed. Each ends with its connection attempt or its channel.
+        self._waits: set[asyncio.Future[None]] = set()
 
     def _open(self, endpoint: str) -> grpc.aio.Channel:
+        fork.claim()
         if self._credentials is None:
             return grpc.aio.insecure_channel(endpoint, options=self._options)
         return grpc.aio.secure_channel(endpoint, self._credentials, options=self._options)
@@ -92,14 +123,42 @@ class Nodes:
         """Returns the node that receives the next request."""
         return self._nodes[self._current]
 
-    def next_untried(self, tried: Collection[Node]) -> Node | None:
-        """Advances to the first node that is not in `tried` and returns it, or returns None if there is none."""
-        for step in range(len(self._nodes)):
-            index = (self._current + step) % len(self._nodes)
-            if self._nodes[index] not in tried:
-                self._current = index
-                return self._nodes[index]
-        return None
+    async def choose(
+        self,
+        timeout: float,
+        busy: Mapping[asyncio.Future[Any], Node] | None = None,
+        channel_of: Callable[[Node], grpc.aio.Channel] = lambda node: node.channel,
+    ) -> Node | None:
+        """Returns the node for the next attempt, and makes it the current node.
+
+        That is the current node if it is connected. Otherwise connections to it and the following nodes are started
+        `connect_delay` apart (RFC 8305), so that an unreachable node costs little and a distant one has enough time. The first
+        connection to succeed or fail decides. `busy` holds the attempts in flight. Their nodes are skipped, and the result is
+        None if no other node exists or one of them completes first.
+        """
+        busy = busy or {}
+        ordered = self._nodes[self._current :] + self._nodes[: self._current]
+        candidates = [node for node in ordered if node not in busy.values()]
+        if not candidates:
+            return None
+        chosen, until = candidates[0], time.monotonic() + timeout
+        if len(candidates) > 1 and channel_of(chosen).get_state() in _CONNECTING:
+            connecting: dict[asyncio.Future[Any], Node] = {}
+            for node in candidates:
+                wait = asyncio.ensure_future(_connect(channel_of(node)))
+                self._waits.add(wait)
+                wait.add_done_callback(self._waits.discard)
+                connecting[wait] = node
+                delay = min(self._connect_delay, until - time.monotonic())
+                done, _ = await asyncio.wait([*connecting, *busy], timeout=delay, return_when=asyncio.FIRST_COMPLETED)
+                if not done.isdisjoint(busy):
+                    return None
+                if done:
+                    chosen = connecting[done.pop()]
+                    break
+        # `follow` may have removed a discovered node in the meantime.
+        self._current = self._nodes.index(chosen) if chosen in self._nodes else self._current
+        return chosen
 
     def fail_over(self, failed: Node) -> None:
         """Switches to the next node, unless another call has already switched away from `failed`."""
@@ -137,5 +196,10 @@ class Nodes:
         return False
 
     async def close(self) -> None:
+        if fork.is_child():
+            # The connections belong to the parent.
+            return
         for node in self._nodes:
             await node.close()
+        if self._waits:
+            await asyncio.wait(self._waits, timeout=self._connect_delay)

@@ -59,7 +59,8 @@ async def call_with_retries(
             left = started + deadline - time.monotonic()
             if left <= 0:
                 raise NoAnswer.within(deadline, last.text)
-            node = nodes.next_untried(in_flight.values())
+            node = await nodes.choose(left, in_flight)
+            left = max(started + deadline - time.monotonic(), 0)
             if node is not None:
                 in_flight[asyncio.ensure_future(call(node, left))] = node
             timeout = min(attempt, left)

@@ -1,4 +1,4 @@
-"""The table of amount fields and their assets.
+"""The units of the API's fields: amounts and their assets, amounts with a special zero, and times.
 
 On the wire, an amount is an integer in the smallest unit of an asset, so converting it to a decimal such as 187.23 requires
 the asset's scale. This table gives the path from each amount field to its asset. For example, `"market_id.quote"` is the quote
@@ -171,3 +171,27 @@ def _split(paths: dict[str, str]) -> list[tuple[tuple[str, ...], list[str]]]:
 
 # Maps each message name to its amount fields, and each field to the path to its asset.
 AMOUNTS = _by_field()
+
+_NO_STOP = dict.fromkeys(_STOP.split(), "that the order has no such condition")
+
+# Amounts whose 0 does not mean "nothing", with its meaning. A calculated zero in one of them raises an error.
+ZERO_MEANS: dict[str, dict[str, str]] = {
+    "PostPending": {"amount": "the full amount"},
+    "TradingLimits": dict.fromkeys(("order_max", "open_max", "position_max"), "no limit"),
+    "NewOrder": {**_NO_STOP, "display_quantity": "that the whole order is displayed"},
+    "ReplaceOrder": {"limit_price": "the current price"},
+    "PurchaseOrderLine": {"price": "the supplier's list price"},
+}
+
+# Amounts in responses that programs copy to those fields, and whose 0 also means "not set".
+COPYABLE: dict[str, tuple[str, ...]] = {
+    "Order": (*_NO_STOP, "display_quantity"),
+    "OrderTermsSet": (*_NO_STOP, "display_quantity"),
+    "PlannedOrder": ("unit_price",),
+    "PurchaseTerms": ("price",),
+}
+
+
+def is_time(field: str) -> bool:
+    """Returns whether a 64-bit field with this name holds nanoseconds since the Unix epoch. `computed_at` is a sequence."""
+    return (field == "time" or field.endswith(("_time", "_at"))) and not field.endswith("computed_at")

@@ -16,6 +16,7 @@ from typing import Any, Protocol
 
 import grpc
 
+from . import fork
 from .commands import Command
 from .core import Core
 from .errors import NoAnswer, ProtocolBroken, Refusal, RequestRefused
@@ -25,8 +26,6 @@ from .nodes import Node
 from .retry import Backoff
 from .v1 import cluster_pb2, cluster_pb2_grpc, commands_pb2, commands_pb2_grpc
 
-# The timeout, in seconds, for querying a node for the leader.
-_LEADER_TIMEOUT = 0.5
 # Coalescing starts at this many queued submissions. A coalesced request holds at most this many commands.
 _COALESCE_MIN, _COALESCE_MAX = 8, 1024
 
@@ -85,6 +84,7 @@ class Session:
     """
 
     def __init__(self, core: Core, release_permit: Callable[[], None]) -> None:
+        fork.claim()
         self._core = core
         # Called whenever a submission completes.
         self._release_permit = release_permit
@@ -141,9 +141,11 @@ class Session:
         return left
 
     def _failure_of(self, submission: Submission) -> Exception:
-        """Returns the session's error. A `NoAnswer` includes the submission's commands, so that the caller can retry."""
+        """Returns the session's error. It includes the submission's commands, so that the caller can retry."""
         if isinstance(self.failure, NoAnswer):
             return NoAnswer(str(self.failure), submission.commands)
+        if isinstance(self.failure, RequestRefused):
+            return RequestRefused(self.failure.refusal, submission.commands)
         assert self.failure is not None
         return self.failure
 
@@ -203,18 +205,18 @@ class Session:
 
     async def _node(self) -> Node:
         """Returns the leader, if the current node reports one. The leader needs no forwarding and detects failover first."""
-        nodes = self._core.nodes
-        node = nodes.current()
+        nodes, options = self._core.nodes, self._core.options
+        node = await nodes.choose(options.session_deadline) or nodes.current()
         # The leader's advertised address may be unreachable from this client, so try it only a few times.
         if self._reopened < 3:
             stub: Any = cluster_pb2_grpc.ClusterServiceStub(node.channel)
             request, metadata = cluster_pb2.GetStatusRequest(), self._core.ledger.metadata()
             try:
-                status = await stub.GetStatus(request, timeout=_LEADER_TIMEOUT, metadata=metadata)
+                status = await stub.GetStatus(request, timeout=options.connect_delay, metadata=metadata)
+                nodes.follow(status.leader_endpoint)
             except grpc.RpcError:
                 nodes.fail_over(node)
-                return nodes.current()
-            return nodes.follow(status.leader_endpoint) or node
+            return await nodes.choose(options.session_deadline) or nodes.current()
         return node
 
     async def _stream(self, node: Node) -> Refusal:
@@ -313,7 +315,7 @@ class Session:
         if refusal is None:
             self._deliver_results(request, results)
         elif not request.is_coalesced:
-            self._settle(request.parts[0], RequestRefused(refusal))
+            self._settle(request.parts[0], RequestRefused(refusal, request.parts[0].commands))
         if not self._in_flight and not self._waiting:
             self._idle.set()
 
@@ -324,8 +326,9 @@ class Session:
             index += len(part.encoded)
             try:
                 self._settle(part, [decode(*pair) for pair in zip(part.encoded, own, strict=True)])
-            except MissingFact:
-                # The result refers to an order that another client placed. Look it up without delaying other results.
+            except (MissingFact, ValueError):
+                # The result refers to an order that another client placed. Look it up, or report the failure, without
+                # delaying other results.
                 task = asyncio.ensure_future(self._deliver_late(part, own))
                 self._late.add(task)
                 task.add_done_callback(self._late.discard)
@@ -334,6 +337,6 @@ class Session:
 
     async def _deliver_late(self, submission: Submission, results: Any) -> None:
         try:
-            self._settle(submission, await self._core.results(submission.encoded, results))
+            self._settle(submission, await self._core.results(submission.commands, submission.encoded, results))
         except Exception as error:
             self._settle(submission, error)

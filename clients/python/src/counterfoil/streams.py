@@ -4,15 +4,42 @@ from __future__ import annotations
 
 import time
 from collections.abc import AsyncGenerator, Callable, Sequence
+from contextlib import aclosing
+from types import SimpleNamespace
 from typing import Any
 
 import grpc
 
+from . import fork
+from .codec import Scope
 from .core import Core
 from .errors import NoAnswer, Refusal, RequestRefused
-from .messages import EventFilter, Record, Trade
+from .fields import Time, integer
+from .messages import Candle, EventFilter, MarketStatistics, Record, Trade
+from .nodes import Node
 from .retry import Backoff
 from .v1 import events_pb2, events_pb2_grpc, market_data_pb2, market_data_pb2_grpc, queries_pb2
+
+# A stream that stayed open for this many seconds was healthy, even if it was quiet.
+_HEALTHY_AFTER = 1.0
+
+
+async def _connect(core: Core) -> tuple[Node, Any]:
+    """Returns a node and a dedicated channel to it. A slowly read stream would block other calls on a shared channel."""
+    channels: dict[Node, Any] = {}
+
+    def channel_of(node: Node) -> Any:
+        if node not in channels:
+            channels[node] = node.open_channel()
+        return channels[node]
+
+    try:
+        node = await core.nodes.choose(core.options.deadline, channel_of=channel_of) or core.nodes.current()
+        channel_of(node)
+        return node, channels.pop(node)
+    finally:
+        for channel in channels.values():
+            await channel.close()
 
 
 async def responses(core: Core, start: Callable[[Any, Any], Any]) -> AsyncGenerator[Any, None]:
@@ -23,23 +50,28 @@ async def responses(core: Core, start: Callable[[Any, Any], Any]) -> AsyncGenera
     backoff = Backoff()
     failing_since: float | None = None
     while True:
-        node = core.nodes.current()
-        # Use a dedicated connection, because a slowly read stream would block other calls on the same connection.
-        channel = node.open_channel()
+        node, channel = await _connect(core)
+        opened: float | None = None
         try:
             call = start(channel, core.ledger.metadata())
+            await call.initial_metadata()
+            opened = time.monotonic()
             await core.ledger.read_id(call)
             async for response in call:
                 failing_since, backoff = None, Backoff()
                 yield response
+                fork.check()
             refusal = Refusal(grpc.StatusCode.UNAVAILABLE, "the node ended the stream")
         except grpc.RpcError as error:
             refusal = Refusal.of_call(error)
         finally:
-            await channel.close()
+            if not fork.is_child():
+                await channel.close()
         if not refusal.is_retryable:
             raise RequestRefused(refusal)
         now = time.monotonic()
+        if opened is not None and now - opened > _HEALTHY_AFTER:
+            failing_since, backoff = None, Backoff()
         failing_since = failing_since or now
         if now - failing_since > core.options.deadline:
             raise NoAnswer.within(core.options.deadline, f"{node.endpoint}: {refusal}")
@@ -63,8 +95,8 @@ async def records(
 ) -> AsyncGenerator[tuple[Sequence[Record], int], None]:
     """Yields batches of records from `from_sequence`, each with the sequence from which to resume after the batch."""
     # Resolve "from now" once. Requesting it again after a failure would skip the events in between.
-    resume = from_sequence or await next_sequence(core)
-    chosen = core.codec.encode(event_filter, events_pb2.EventFilter.DESCRIPTOR) if event_filter else None
+    resume = integer(0 if from_sequence is None else from_sequence, "from_sequence") or await next_sequence(core)
+    chosen = core.codec.encode(event_filter, events_pb2.EventFilter.DESCRIPTOR) if event_filter is not None else None
     begun: Any = None
 
     def start(channel: Any, metadata: Any) -> Any:
@@ -84,12 +116,13 @@ async def records(
             begun = whole.pop()
         # A partly received record has not been yielded yet, so a new stream must resume at its first event.
         after = begun.events[0].sequence if begun is not None else resume
-        yield [await core.with_facts(lambda record=record: core.codec.decode(record)) for record in whole], after  # type: ignore[misc]
+        yield [await core.decode(record) for record in whole], after
 
 
 async def trades(core: Core, market_id: int, from_sequence: int) -> AsyncGenerator[tuple[Sequence[Trade], int], None]:
     """Yields batches of a market's trades from `from_sequence`, in the same form as `records`."""
-    resume = from_sequence or await next_sequence(core)
+    market_id = integer(market_id, "market_id")
+    resume = integer(0 if from_sequence is None else from_sequence, "from_sequence") or await next_sequence(core)
 
     def start(channel: Any, metadata: Any) -> Any:
         request = market_data_pb2.StreamTradesRequest(market_id=market_id, from_sequence=resume)
@@ -98,4 +131,40 @@ async def trades(core: Core, market_id: int, from_sequence: int) -> AsyncGenerat
 
     async for response in responses(core, start):
         resume = response.through_sequence + 1
-        yield [await core.with_facts(lambda trade=trade: core.codec.decode(trade)) for trade in response.trades], resume  # type: ignore[misc]
+        yield [await core.decode(trade) for trade in response.trades], resume
+
+
+async def statistics(core: Core, market_id: int) -> AsyncGenerator[MarketStatistics, None]:
+    """Yields a market's statistics, initially and after each change."""
+    request = market_data_pb2.StreamStatisticsRequest(market_id=integer(market_id, "market_id"))
+    last, through = None, 0
+
+    def start(channel: Any, metadata: Any) -> Any:
+        stub: Any = market_data_pb2_grpc.MarketDataServiceStub(channel)
+        return stub.StreamStatistics(request, metadata=metadata)
+
+    async with aclosing(responses(core, start)) as updates:
+        async for response in updates:
+            # A new stream repeats the current values, or older ones if its node lags.
+            if response.through_sequence >= through and response.statistics != last:
+                last, through = response.statistics, response.through_sequence
+                yield await core.decode(last, Scope(request))
+
+
+async def candles(core: Core, market_id: int, interval_seconds: int, from_time: Time) -> AsyncGenerator[Candle, None]:
+    """Yields a market's candles from `from_time`, then each candle that changes."""
+    given = SimpleNamespace(market_id=market_id, interval_seconds=interval_seconds, from_time=from_time)
+    request = core.codec.encode(given, market_data_pb2.StreamCandlesRequest.DESCRIPTOR)
+    last = (0, 0)
+
+    def start(channel: Any, metadata: Any) -> Any:
+        stub: Any = market_data_pb2_grpc.MarketDataServiceStub(channel)
+        return stub.StreamCandles(request, metadata=metadata)
+
+    async with aclosing(responses(core, start)) as updates:
+        async for response in updates:
+            for candle in response.candles:
+                # A new stream starts with the last candle, which may be unchanged, or older if its node lags.
+                if (candle.time, candle.trades) > last:
+                    last, request.from_time = (candle.time, candle.trades), candle.time
+                    yield await core.decode(candle, Scope(request))

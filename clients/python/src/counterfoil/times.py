@@ -20,9 +20,10 @@ def from_day(day: int) -> date:
 
 def to_nanoseconds(when: datetime) -> int:
     """Converts a timezone-aware datetime, such as an order's expiry, to nanoseconds since the Unix epoch."""
-    if when.tzinfo is None:
+    if when.utcoffset() is None:
         raise ValueError(f"{when} has no time zone")
-    return (when - _FIRST_MOMENT) // timedelta(microseconds=1) * 1000
+    # A pandas Timestamp is a datetime with nanoseconds.
+    return (when - _FIRST_MOMENT) // timedelta(microseconds=1) * 1000 + getattr(when, "nanosecond", 0)
 
 
 def from_nanoseconds(nanoseconds: int) -> datetime:

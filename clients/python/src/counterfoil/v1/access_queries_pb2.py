@@ -18,7 +18,7 @@ from counterfoil.v1 import queries_pb2 as counterfoil_dot_v1_dot_queries__pb2
 from counterfoil.v1 import types_pb2 as counterfoil_dot_v1_dot_types__pb2
 
 
-DESCRIPTOR = _descriptor_pool.Default().AddSerializedFile(b'\n#counterfoil/v1/access_queries.proto\x12\x0e\x63ounterfoil.v1\x1a\x1b\x63ounterfoil/v1/access.proto\x1a\x1b\x63ounterfoil/v1/events.proto\x1a\x1c\x63ounterfoil/v1/queries.proto\x1a\x1a\x63ounterfoil/v1/types.proto\"\x12\n\x10GetCallerRequest\"\x87\x01\n\x11GetCallerResponse\x12\x11\n\tprincipal\x18\x01 \x01(\t\x12\x14\n\x0cprincipal_id\x18\x02 \x01(\r\x12\x0f\n\x07\x65nabled\x18\x03 \x01(\x08\x12%\n\x06rights\x18\x04 \x03(\x0b\x32\x15.counterfoil.v1.Right\x12\x11\n\tsuspended\x18\x05 \x01(\x08\";\n\x15ListPrincipalsRequest\x12\"\n\x04page\x18\x01 \x01(\x0b\x32\x14.counterfoil.v1.Page\"\x8c\x01\n\x16ListPrincipalsResponse\x12-\n\nprincipals\x18\x01 \x03(\x0b\x32\x19.counterfoil.v1.Principal\x12\x17\n\x0fnext_page_token\x18\x02 \x01(\t\x12*\n\x08position\x18\x03 \x01(\x0b\x32\x18.counterfoil.v1.Position\"\x90\x01\n\tPrincipal\x12\x14\n\x0cprincipal_id\x18\x01 \x01(\r\x12\x0c\n\x04name\x18\x02 \x01(\t\x12\x11\n\tsuspended\x18\x03 \x01(\x08\x12%\n\x06rights\x18\x04 \x03(\x0b\x32\x15.counterfoil.v1.Right\x12%\n\x06tokens\x18\x05 \x03(\x0b\x32\x15.counterfoil.v1.Token\"-\n\x05Token\x12\x10\n\x08token_id\x18\x01 \x01(\x0c\x12\x12\n\nexpires_at\x18\x02 \x01(\x04\";\n\x15ListAuditTrailRequest\x12\"\n\x04page\x18\x01 \x01(\x0b\x32\x14.counterfoil.v1.Page\"\x86\x01\n\x16ListAuditTrailResponse\x12\'\n\x07records\x18\x01 \x03(\x0b\x32\x16.counterfoil.v1.Record\x12\x17\n\x0fnext_page_token\x18\x02 \x01(\t\x12*\n\x08position\x18\x03 \x01(\x0b\x32\x18.counterfoil.v1.Position2\xa3\x02\n\rAccessService\x12P\n\tGetCaller\x12 .counterfoil.v1.GetCallerRequest\x1a!.counterfoil.v1.GetCallerResponse\x12_\n\x0eListPrincipals\x12%.counterfoil.v1.ListPrincipalsRequest\x1a&.counterfoil.v1.ListPrincipalsResponse\x12_\n\x0eListAuditTrail\x12%.counterfoil.v1.ListAuditTrailRequest\x1a&.counterfoil.v1.ListAuditTrailResponseb\x06proto3')
+DESCRIPTOR = _descriptor_pool.Default().AddSerializedFile(b'\n#counterfoil/v1/access_queries.proto\x12\x0e\x63ounterfoil.v1\x1a\x1b\x63ounterfoil/v1/access.proto\x1a\x1b\x63ounterfoil/v1/events.proto\x1a\x1c\x63ounterfoil/v1/queries.proto\x1a\x1a\x63ounterfoil/v1/types.proto\"\x12\n\x10GetCallerRequest\"\xb8\x01\n\x11GetCallerResponse\x12\x11\n\tprincipal\x18\x01 \x01(\t\x12\x14\n\x0cprincipal_id\x18\x02 \x01(\r\x12\x0f\n\x07\x65nabled\x18\x03 \x01(\x08\x12%\n\x06rights\x18\x04 \x03(\x0b\x32\x15.counterfoil.v1.Right\x12\x11\n\tsuspended\x18\x05 \x01(\x08\x12/\n\x10inherited_rights\x18\x06 \x03(\x0b\x32\x15.counterfoil.v1.Right\";\n\x15ListPrincipalsRequest\x12\"\n\x04page\x18\x01 \x01(\x0b\x32\x14.counterfoil.v1.Page\"\x8c\x01\n\x16ListPrincipalsResponse\x12-\n\nprincipals\x18\x01 \x03(\x0b\x32\x19.counterfoil.v1.Principal\x12\x17\n\x0fnext_page_token\x18\x02 \x01(\t\x12*\n\x08position\x18\x03 \x01(\x0b\x32\x18.counterfoil.v1.Position\"\x90\x01\n\tPrincipal\x12\x14\n\x0cprincipal_id\x18\x01 \x01(\r\x12\x0c\n\x04name\x18\x02 \x01(\t\x12\x11\n\tsuspended\x18\x03 \x01(\x08\x12%\n\x06rights\x18\x04 \x03(\x0b\x32\x15.counterfoil.v1.Right\x12%\n\x06tokens\x18\x05 \x03(\x0b\x32\x15.counterfoil.v1.Token\"-\n\x05Token\x12\x10\n\x08token_id\x18\x01 \x01(\x0c\x12\x12\n\nexpires_at\x18\x02 \x01(\x04\";\n\x15ListAuditTrailRequest\x12\"\n\x04page\x18\x01 \x01(\x0b\x32\x14.counterfoil.v1.Page\"\x86\x01\n\x16ListAuditTrailResponse\x12\'\n\x07records\x18\x01 \x03(\x0b\x32\x16.counterfoil.v1.Record\x12\x17\n\x0fnext_page_token\x18\x02 \x01(\t\x12*\n\x08position\x18\x03 \x01(\x0b\x32\x18.counterfoil.v1.Position2\xa3\x02\n\rAccessService\x12P\n\tGetCaller\x12 .counterfoil.v1.GetCallerRequest\x1a!.counterfoil.v1.GetCallerResponse\x12_\n\x0eListPrincipals\x12%.counterfoil.v1.ListPrincipalsRequest\x1a&.counterfoil.v1.ListPrincipalsResponse\x12_\n\x0eListAuditTrail\x12%.counterfoil.v1.ListAuditTrailRequest\x1a&.counterfoil.v1.ListAuditTrailResponseb\x06proto3')
 
 _globals = globals()
 _builder.BuildMessageAndEnumDescriptors(DESCRIPTOR, _globals)
@@ -28,19 +28,19 @@ if _descriptor._USE_C_DESCRIPTORS == False:
   _globals['_GETCALLERREQUEST']._serialized_start=171
   _globals['_GETCALLERREQUEST']._serialized_end=189
   _globals['_GETCALLERRESPONSE']._serialized_start=192
-  _globals['_GETCALLERRESPONSE']._serialized_end=327
-  _globals['_LISTPRINCIPALSREQUEST']._serialized_start=329
-  _globals['_LISTPRINCIPALSREQUEST']._serialized_end=388
-  _globals['_LISTPRINCIPALSRESPONSE']._serialized_start=391
-  _globals['_LISTPRINCIPALSRESPONSE']._serialized_end=531
-  _globals['_PRINCIPAL']._serialized_start=534
-  _globals['_PRINCIPAL']._serialized_end=678
-  _globals['_TOKEN']._serialized_start=680
-  _globals['_TOKEN']._serialized_end=725
-  _globals['_LISTAUDITTRAILREQUEST']._serialized_start=727
-  _globals['_LISTAUDITTRAILREQUEST']._serialized_end=786
-  _globals['_LISTAUDITTRAILRESPONSE']._serialized_start=789
-  _globals['_LISTAUDITTRAILRESPONSE']._serialized_end=923
-  _globals['_ACCESSSERVICE']._serialized_start=926
-  _globals['_ACCESSSERVICE']._serialized_end=1217
+  _globals['_GETCALLERRESPONSE']._serialized_end=376
+  _globals['_LISTPRINCIPALSREQUEST']._serialized_start=378
+  _globals['_LISTPRINCIPALSREQUEST']._serialized_end=437
+  _globals['_LISTPRINCIPALSRESPONSE']._serialized_start=440
+  _globals['_LISTPRINCIPALSRESPONSE']._serialized_end=580
+  _globals['_PRINCIPAL']._serialized_start=583
+  _globals['_PRINCIPAL']._serialized_end=727
+  _globals['_TOKEN']._serialized_start=729
+  _globals['_TOKEN']._serialized_end=774
+  _globals['_LISTAUDITTRAILREQUEST']._serialized_start=776
+  _globals['_LISTAUDITTRAILREQUEST']._serialized_end=835
+  _globals['_LISTAUDITTRAILRESPONSE']._serialized_start=838
+  _globals['_LISTAUDITTRAILRESPONSE']._serialized_end=972
+  _globals['_ACCESSSERVICE']._serialized_start=975
+  _globals['_ACCESSSERVICE']._serialized_end=1266
 # @@protoc_insertion_point(module_scope)

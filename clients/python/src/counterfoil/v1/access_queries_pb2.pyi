@@ -14,18 +14,20 @@ class GetCallerRequest(_message.Message):
     def __init__(self) -> None: ...
 
 class GetCallerResponse(_message.Message):
-    __slots__ = ("principal", "principal_id", "enabled", "rights", "suspended")
+    __slots__ = ("principal", "principal_id", "enabled", "rights", "suspended", "inherited_rights")
     PRINCIPAL_FIELD_NUMBER: _ClassVar[int]
     PRINCIPAL_ID_FIELD_NUMBER: _ClassVar[int]
     ENABLED_FIELD_NUMBER: _ClassVar[int]
     RIGHTS_FIELD_NUMBER: _ClassVar[int]
     SUSPENDED_FIELD_NUMBER: _ClassVar[int]
+    INHERITED_RIGHTS_FIELD_NUMBER: _ClassVar[int]
     principal: str
     principal_id: int
     enabled: bool
     rights: _containers.RepeatedCompositeFieldContainer[_access_pb2.Right]
     suspended: bool
-    def __init__(self, principal: _Optional[str] = ..., principal_id: _Optional[int] = ..., enabled: bool = ..., rights: _Optional[_Iterable[_Union[_access_pb2.Right, _Mapping]]] = ..., suspended: bool = ...) -> None: ...
+    inherited_rights: _containers.RepeatedCompositeFieldContainer[_access_pb2.Right]
+    def __init__(self, principal: _Optional[str] = ..., principal_id: _Optional[int] = ..., enabled: bool = ..., rights: _Optional[_Iterable[_Union[_access_pb2.Right, _Mapping]]] = ..., suspended: bool = ..., inherited_rights: _Optional[_Iterable[_Union[_access_pb2.Right, _Mapping]]] = ...) -> None: ...
 
 class ListPrincipalsRequest(_message.Message):
     __slots__ = ("page",)

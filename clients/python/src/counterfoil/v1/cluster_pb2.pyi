@@ -72,7 +72,7 @@ class Repair(_message.Message):
     def __init__(self, count: _Optional[int] = ..., under_way: bool = ..., damage: _Optional[str] = ..., aside: _Optional[str] = ..., begun_ms: _Optional[int] = ..., ended_ms: _Optional[int] = ..., goal_index: _Optional[int] = ..., matched_index: _Optional[int] = ..., from_node_id: _Optional[int] = ..., entries: _Optional[int] = ..., bytes: _Optional[int] = ...) -> None: ...
 
 class Figures(_message.Message):
-    __slots__ = ("leaderless_count", "leaderless_last_ms", "leaderless_total_ms", "leaderless_now_ms", "resync_count", "resync_last_ms", "resync_total_ms", "copies_in_sync", "copies_wanted", "log_syncs", "log_sync_max_us", "log_sync_total_us")
+    __slots__ = ("leaderless_count", "leaderless_last_ms", "leaderless_total_ms", "leaderless_now_ms", "resync_count", "resync_last_ms", "resync_total_ms", "copies_in_sync", "copies_wanted", "log_syncs", "log_sync_max_us", "log_sync_total_us", "leaderless_last_hour")
     LEADERLESS_COUNT_FIELD_NUMBER: _ClassVar[int]
     LEADERLESS_LAST_MS_FIELD_NUMBER: _ClassVar[int]
     LEADERLESS_TOTAL_MS_FIELD_NUMBER: _ClassVar[int]
@@ -85,6 +85,7 @@ class Figures(_message.Message):
     LOG_SYNCS_FIELD_NUMBER: _ClassVar[int]
     LOG_SYNC_MAX_US_FIELD_NUMBER: _ClassVar[int]
     LOG_SYNC_TOTAL_US_FIELD_NUMBER: _ClassVar[int]
+    LEADERLESS_LAST_HOUR_FIELD_NUMBER: _ClassVar[int]
     leaderless_count: int
     leaderless_last_ms: int
     leaderless_total_ms: int
@@ -97,7 +98,8 @@ class Figures(_message.Message):
     log_syncs: int
     log_sync_max_us: int
     log_sync_total_us: int
-    def __init__(self, leaderless_count: _Optional[int] = ..., leaderless_last_ms: _Optional[int] = ..., leaderless_total_ms: _Optional[int] = ..., leaderless_now_ms: _Optional[int] = ..., resync_count: _Optional[int] = ..., resync_last_ms: _Optional[int] = ..., resync_total_ms: _Optional[int] = ..., copies_in_sync: _Optional[int] = ..., copies_wanted: _Optional[int] = ..., log_syncs: _Optional[int] = ..., log_sync_max_us: _Optional[int] = ..., log_sync_total_us: _Optional[int] = ...) -> None: ...
+    leaderless_last_hour: int
+    def __init__(self, leaderless_count: _Optional[int] = ..., leaderless_last_ms: _Optional[int] = ..., leaderless_total_ms: _Optional[int] = ..., leaderless_now_ms: _Optional[int] = ..., resync_count: _Optional[int] = ..., resync_last_ms: _Optional[int] = ..., resync_total_ms: _Optional[int] = ..., copies_in_sync: _Optional[int] = ..., copies_wanted: _Optional[int] = ..., log_syncs: _Optional[int] = ..., log_sync_max_us: _Optional[int] = ..., log_sync_total_us: _Optional[int] = ..., leaderless_last_hour: _Optional[int] = ...) -> None: ...
 
 class Load(_message.Message):
     __slots__ = ("commands", "rejections", "command_times", "calls", "failed_calls", "connections", "open_calls", "sessions", "streams", "queued_commands", "queued_commands_max", "disk_free_bytes")

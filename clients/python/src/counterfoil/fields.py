@@ -1,0 +1,153 @@
+"""Descriptors for message fields that accept several types and store one.
+
+A value is validated on assignment, so that the traceback points to the line that passed it.
+"""
+
+from __future__ import annotations
+
+import operator
+from datetime import datetime
+from decimal import Decimal
+from typing import Any, Generic, TypeAlias, TypeVar
+from uuid import UUID
+
+from .amounts import ZERO, Amount, exact
+from .times import to_nanoseconds
+
+# The types accepted as an id or as user data.
+Id: TypeAlias = bytes | UUID
+# The types accepted as a time: nanoseconds since the Unix epoch, or a timezone-aware datetime.
+Time: TypeAlias = int | datetime
+
+Given = TypeVar("Given")
+Stored = TypeVar("Stored")
+
+# The value of an omitted `NonZero` field. Its identity distinguishes it from every calculated or received zero.
+OMITTED = Decimal(0)
+
+
+def integer(value: Any, name: str) -> int:
+    """Returns `value` as an int. Raises TypeError for a bool, a float or any other type that is not an integer."""
+    if isinstance(value, bool) or not hasattr(value, "__index__"):
+        raise TypeError(f"{name} cannot be {value}: expected an int, got {type(value).__name__}")
+    return operator.index(value)
+
+
+def id_bytes(value: Any, name: str) -> bytes:
+    """Returns the bytes of an id. Text and numbers are refused, because they have more than one plausible encoding."""
+    if isinstance(value, UUID):
+        return value.bytes
+    if not isinstance(value, (bytes, bytearray, memoryview)):
+        raise TypeError(f"{name} cannot be {value!r}: expected bytes or a uuid.UUID, got {type(value).__name__}")
+    return bytes(value)
+
+
+def nanoseconds(value: Any, name: str) -> int:
+    """Returns a time in nanoseconds since the Unix epoch."""
+    if not isinstance(value, datetime):
+        return integer(value, name)
+    try:
+        converted = to_nanoseconds(value)
+    except ValueError as error:
+        raise ValueError(f"{name}: {error}") from None
+    if converted <= 0:
+        # The epoch itself would be sent as 0, which means "never", "now" or "no limit".
+        raise ValueError(f"{name} must be after 1970-01-01T00:00:00Z, not {value}")
+    return converted
+
+
+def _without_omitted(message: object) -> dict[str, Any]:
+    """Returns a message's state for pickling, which would not preserve the identity of `OMITTED`."""
+    return {name: value for name, value in vars(message).items() if value is not OMITTED}
+
+
+class _Field(Generic[Given, Stored]):
+    """A field that converts `Given` to `Stored`."""
+
+    _default: Stored
+
+    def __set_name__(self, owner: type, name: str) -> None:
+        self._name = name
+        self._full_name = f"{owner.__name__}.{name}"
+        if self._default is OMITTED:
+            setattr(owner, "__getstate__", _without_omitted)  # noqa: B010
+
+    def __get__(self, instance: object | None, owner: type) -> Stored:
+        if instance is None:
+            return self._default
+        value: Stored = instance.__dict__.get(self._name, self._default)
+        return value
+
+    def __set__(self, instance: object, value: Given) -> None:
+        instance.__dict__[self._name] = value if value is self._default else self._convert(value)
+
+    def _convert(self, value: Given) -> Stored:
+        raise NotImplementedError
+
+
+class Exact(_Field[Amount, Decimal]):
+    """An amount. It accepts Decimal, int and str, and returns a Decimal."""
+
+    _default = ZERO
+
+    def _convert(self, value: Amount) -> Decimal:
+        return exact(value, self._full_name)
+
+
+class ExactOrNone(_Field[Amount | None, Decimal | None]):
+    """Like `Exact`, for an optional amount."""
+
+    _default = None
+
+    def _convert(self, value: Amount | None) -> Decimal | None:
+        return None if value is None else exact(value, self._full_name)
+
+
+class NonZero(_Field[Amount, Decimal]):
+    """Like `Exact`, for an amount whose 0 has a special meaning. Only omitting it or the int 0 selects that meaning."""
+
+    _default = OMITTED
+
+    def __init__(self, meaning: str) -> None:
+        self._meaning = meaning
+
+    def _convert(self, value: Amount) -> Decimal:
+        number = exact(value, self._full_name)
+        if not number and not isinstance(value, int):
+            raise ValueError(
+                f"{self._full_name} cannot be {value!r}, because zero means {self._meaning}: omit the field if you intend that"
+            )
+        return number or OMITTED
+
+
+class Copyable(Exact):
+    """Like `Exact`, for an amount in a response that can be copied to a `NonZero` field even if it is not set."""
+
+    _default = OMITTED
+
+
+class Bytes(_Field[Id, bytes]):
+    """An id or user data. It accepts bytes and UUID, and returns bytes."""
+
+    _default = b""
+
+    def _convert(self, value: Id | None) -> bytes:
+        return b"" if value is None else id_bytes(value, self._full_name)
+
+
+class BytesOrNone(_Field[Id | None, bytes | None]):
+    """Like `Bytes`, for an optional id."""
+
+    _default = None
+
+    def _convert(self, value: Id | None) -> bytes | None:
+        return None if value is None else id_bytes(value, self._full_name)
+
+
+class Timestamp(_Field[Time, int]):
+    """A time. It accepts a datetime or nanoseconds since the Unix epoch, and returns nanoseconds."""
+
+    _default = 0
+
+    def _convert(self, value: Time | None) -> int:
+        return 0 if value is None else nanoseconds(value, self._full_name)
