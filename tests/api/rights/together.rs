@@ -7,7 +7,7 @@ use pb::command::Body;
 use pb::right::Over;
 
 use super::samples::{Objects, every_command};
-use super::{OTHER_MARKET, channel, grant, kind, set_role};
+use super::{channel, grant, kind, set_role};
 use crate::api::certificates::TestPki;
 use crate::api::node::{TestNode, command};
 use crate::api::production::SUPPLIER;
@@ -33,8 +33,8 @@ pub async fn together(node: &TestNode, pki: &TestPki, objects: &Objects) -> Comp
 /// Returns the permissions that a command requires. Grants each permission that a rejection names until none is
 /// missing, then checks that each one is necessary.
 async fn required_permissions(node: &TestNode, pki: &TestPki, principal: &str, body: &Body) -> Vec<pb::Right> {
-    // A principal without any role is denied before its command reaches the ledger.
-    grant(node, principal, pb::Role::Reader, Over::MarketId(OTHER_MARKET)).await;
+    // A denial names the owner of a resource only to a caller that may read it.
+    grant(node, principal, pb::Role::Reader, Over::Everything(true)).await;
     let commands = pb::command_service_client::CommandServiceClient::new(channel(pki, principal, node));
     let missing = async || {
         let response = commands.clone().execute(pb::ExecuteRequest { command: Some(command(body.clone())) }).await;

@@ -41,6 +41,10 @@ impl Generator {
             bodies.push(set_role(principal, Role::Reader, Over::SameAs(ROOT), true));
             bodies.push(set_role(principal, Role::Reader, Over::SameAs(ROOT), false));
         }
+        if rng.chance(50) {
+            // This principal has enough open orders for a suspension to cancel.
+            bodies.push(set_role(PRINCIPALS[1], Role::Trader, Over::Everything, true));
+        }
         for _ in 0..rng.below(16) {
             let (principal, role) = (*rng.pick(&PRINCIPALS[1..]), *rng.pick(&SCOPED_ROLES));
             bodies.push(set_role(principal, role, self.scope(rng, fold), true));

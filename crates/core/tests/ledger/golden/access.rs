@@ -22,7 +22,7 @@ impl Parser<'_, '_> {
         Some(match verb {
             "grant" => self.role(true),
             "revoke" => self.role(false),
-            "suspend" | "resume" => self.principal().map(|principal| {
+            "suspend" | "reinstate" => self.principal().map(|principal| {
                 Body::SuspendPrincipal(Box::new(SuspendPrincipal { principal, suspended: verb == "suspend" }))
             }),
             "token" => self
@@ -96,7 +96,7 @@ pub fn event(body: &EventBody, names: &Names) -> Option<String> {
         EventBody::PrincipalSuspended(it) if it.suspended => {
             format!("{} is suspended, orders: {}", name(it.principal), it.cancelled)
         }
-        EventBody::PrincipalSuspended(it) => format!("{} is resumed", name(it.principal)),
+        EventBody::PrincipalSuspended(it) => format!("{} is reinstated", name(it.principal)),
         EventBody::TokenAdded(it) => format!("token of {}", name(it.principal)),
         EventBody::TokenRemoved(it) => format!("token of {} revoked", name(it.principal)),
         EventBody::AccessSet(it) => format!("access is {}", if it.enabled { "on" } else { "off" }),
