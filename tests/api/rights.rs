@@ -1,8 +1,8 @@
 //! Authorization by certificate. Tries every RPC and every kind of command with every role on every kind of scope, and
 //! compares the result with the table in docs/operations/security.md.
 
-mod lagging;
 mod denials;
+mod lagging;
 mod limits;
 mod samples;
 mod together;

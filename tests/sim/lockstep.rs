@@ -18,6 +18,8 @@ use counterfoil_machine::{self as machine, Body, Machine, Turns};
 use counterfoil_rng::Rng;
 use tokio::runtime::{Handle, Id};
 
+use crate::interpose;
+
 /// The start time of every simulation: 2027-01-01 00:00:00 UTC, in Unix seconds.
 const EPOCH_SECONDS: u64 = 1_798_761_600;
 
@@ -243,7 +245,11 @@ impl Machine for SimulatedMachine {
     fn spawn(&self, name: &'static str, body: Body) -> io::Result<()> {
         let baton = Baton::new();
         let (theirs, runtime) = (Arc::clone(&baton), Handle::current());
-        std::thread::Builder::new().name(name.to_owned()).spawn(move || run(&theirs, &runtime, body))?;
+        let seed = self.random();
+        std::thread::Builder::new().name(name.to_owned()).spawn(move || {
+            interpose::seed_thread(seed);
+            run(&theirs, &runtime, body);
+        })?;
         Handle::current().spawn(Driver { baton, ended: false }.drive());
         Ok(())
     }

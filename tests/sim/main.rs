@@ -10,6 +10,7 @@ mod disk;
 mod faults;
 mod host;
 mod inject;
+mod interpose;
 mod lockstep;
 mod lull;
 mod network;
@@ -29,6 +30,9 @@ use tracing::Level;
 use crate::lockstep::Lockstep;
 use crate::trace::Trace;
 use crate::world::Options;
+
+/// The stack size of the simulation thread, which runs the tasks of every node.
+const STACK_BYTES: usize = 16 << 20;
 
 /// Run Counterfoil nodes in a deterministic simulation.
 #[derive(Debug, Clone, Parser)]
@@ -55,6 +59,9 @@ pub struct Arguments {
     /// Name of a bug to inject, or `all` to try each bug in docs/internals/injected-bugs.md.
     #[arg(long)]
     inject: Option<String>,
+    /// Run every seed twice, and require identical traces.
+    #[arg(long, conflicts_with_all = ["seed", "inject"])]
+    twice: bool,
     /// With --seed, also print debug logs.
     #[arg(long)]
     verbose: bool,
@@ -104,6 +111,11 @@ fn exit_on_panic() {
     }));
 }
 
+/// Creates a temporary directory, on `/dev/shm` if possible.
+fn state_dir() -> std::io::Result<tempfile::TempDir> {
+    tempfile::tempdir_in("/dev/shm").or_else(|_| tempfile::tempdir())
+}
+
 /// Runs one seed.
 fn one(arguments: &Arguments, seed: u64) -> ExitCode {
     if let Some(name) = &arguments.inject
@@ -112,19 +124,29 @@ fn one(arguments: &Arguments, seed: u64) -> ExitCode {
         eprintln!("unknown bug {name:?}: docs/internals/injected-bugs.md lists the names");
         return ExitCode::from(2);
     }
+    let dir = state_dir().expect("failed to create a directory for sled's files");
+    trace::mask(dir.path());
     let print = match (arguments.quiet, arguments.verbose) {
         (true, _) => None,
         (false, false) => Some(Level::INFO),
         (false, true) => Some(Level::DEBUG),
     };
     let trace = Trace::begin(print, arguments.messages);
-    exit_on_panic();
     if let Some(core) = arguments.core {
         pin_to_cpu(core);
     }
     let began = std::time::Instant::now();
     let lockstep = Lockstep::install(seed);
     let options = Options { seed, seconds: arguments.seconds };
-    let outcome = world::run(options, &lockstep);
+    // A new thread has not yet drawn the keys of its hash maps.
+    let simulate = || {
+        interpose::seed_thread(seed);
+        exit_on_panic();
+        interpose::with_simulated_clock(|| world::run(options, &lockstep, dir.path()))
+    };
+    let thread = std::thread::Builder::new().name("simulation".to_owned()).stack_size(STACK_BYTES);
+    let outcome = std::thread::scope(|scope| {
+        thread.spawn_scoped(scope, simulate).expect("failed to start a thread").join().expect("a panic exits")
+    });
     suite::print_result(seed, &outcome, trace.number(), began.elapsed())
 }

@@ -9,16 +9,16 @@ use counterfoil_checker::Verdict;
 use serde_json::{Value, json};
 
 use crate::Arguments;
-use crate::world::{Outcome, describe};
+use crate::world::{ACCESS_CONTROL_EVERY, Outcome, describe};
 
-/// The number of seeds that the determinism check runs twice.
-const DETERMINISM_SEEDS: u64 = 3;
-/// The duration of those runs, in simulated seconds.
+/// The duration of the runs of the determinism check, in simulated seconds.
 const DETERMINISM_SECONDS: u64 = 15;
 /// The real time allowed per simulated second before a process is considered hung, in milliseconds.
 const TIMEOUT_PER_SECOND_MS: u64 = 3_000;
 /// The real time allowed in addition, in milliseconds.
 const TIMEOUT_BASE_MS: u64 = 60_000;
+/// The failure of a process that exceeded that time. It does not count as detecting an injected bug.
+const TIMED_OUT: &str = "timed out";
 /// The maximum length of a failure description in the table of injected bugs.
 const REASON_CHARS_MAX: usize = 160;
 /// The interval for polling the child processes.
@@ -72,7 +72,7 @@ struct SeedResult {
 
 impl SeedResult {
     fn verdict(&self) -> &str {
-        self.line["verdict"].as_str().unwrap_or("died")
+        self.line["verdict"].as_str().unwrap_or(if self.failure == TIMED_OUT { "hung" } else { "died" })
     }
 
     fn is_ok(&self) -> bool {
@@ -167,8 +167,7 @@ fn run_all(
                 let _ = running[at].child.wait();
                 let hung = running.swap_remove(at);
                 if !stop {
-                    stop =
-                        on_result(SeedResult { seed: hung.seed, line: Value::Null, failure: "timed out".to_owned() });
+                    stop = on_result(SeedResult { seed: hung.seed, line: Value::Null, failure: TIMED_OUT.to_owned() });
                 }
             } else if ended {
                 stop |= on_result(finish(running.swap_remove(at)));
@@ -187,7 +186,17 @@ fn jobs(arguments: &Arguments) -> usize {
 
 /// Runs the seeds that the arguments select.
 pub fn run(arguments: &Arguments) -> ExitCode {
-    if !is_deterministic(arguments) {
+    if arguments.twice {
+        let seeds: Vec<u64> = (arguments.first..arguments.first + arguments.seeds).collect();
+        return if is_deterministic(arguments, &seeds, arguments.seconds) {
+            ExitCode::SUCCESS
+        } else {
+            ExitCode::FAILURE
+        };
+    }
+    // Only some seeds enable access control, so one of those is always checked.
+    let with_access_control = (arguments.first + 2).next_multiple_of(ACCESS_CONTROL_EVERY);
+    if !is_deterministic(arguments, &[arguments.first, arguments.first + 1, with_access_control], DETERMINISM_SECONDS) {
         return ExitCode::FAILURE;
     }
     match arguments.inject.as_deref() {
@@ -196,15 +205,15 @@ pub fn run(arguments: &Arguments) -> ExitCode {
     }
 }
 
-/// Runs a few seeds twice and compares their traces. Without determinism, failures cannot be reproduced.
-fn is_deterministic(arguments: &Arguments) -> bool {
+/// Runs the seeds twice and compares their traces. Without determinism, failures cannot be reproduced.
+fn is_deterministic(arguments: &Arguments, seeds: &[u64], seconds: u64) -> bool {
     let mut traces: Vec<(u64, String)> = Vec::new();
     let mut died = None;
-    let twice = (0..DETERMINISM_SEEDS).flat_map(|seed| [arguments.first + seed; 2]);
+    let twice = seeds.iter().flat_map(|seed| [*seed; 2]);
     run_all(
         twice,
         jobs(arguments),
-        |seed, core| start(seed, core, DETERMINISM_SECONDS, None, true),
+        |seed, core| start(seed, core, seconds, None, true),
         |done| {
             match done.line["trace"].as_str() {
                 Some(trace) => traces.push((done.seed, trace.to_owned())),
@@ -220,9 +229,7 @@ fn is_deterministic(arguments: &Arguments) -> bool {
     traces.sort();
     let differ: Vec<u64> = traces.chunks(2).filter(|pair| pair[0] != pair[1]).map(|pair| pair[0].0).collect();
     if differ.is_empty() {
-        println!(
-            "deterministic: {DETERMINISM_SEEDS} seeds of {DETERMINISM_SECONDS} s each ran twice with identical traces"
-        );
+        println!("deterministic: {} seeds of {seconds} s each ran twice with identical traces", seeds.len());
     } else {
         println!("FAILED  non-deterministic: two runs differ for the seeds {differ:?}");
     }

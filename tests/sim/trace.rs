@@ -1,7 +1,7 @@
 //! Hashes the events of a run, so that identical runs have the same hash, and optionally prints them.
 //!
 //! The hash covers every log line and the sender, receiver and time of each message. It excludes message payloads,
-//! because they contain the real time (hyper's `date` header).
+//! which would be slow to format.
 
 use std::fmt::{Debug, Write as _};
 use std::hash::{DefaultHasher, Hash as _, Hasher as _};

@@ -1,6 +1,7 @@
 //! Runs one seed: nodes, clients and faults in simulated time, followed by the verdict.
 
 use std::collections::BTreeMap;
+use std::path::Path;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
@@ -18,7 +19,6 @@ use crate::host::{Host, Tuning, name};
 use crate::lockstep::{self, Lockstep};
 use crate::network_faults::{LATENCY_MS, Links};
 use crate::operator::{Membership, operate};
-use crate::trace;
 use crate::upgrade::raise_level;
 use crate::workload::{SharedState, Trader, WorkloadMix};
 
@@ -51,7 +51,7 @@ const REPAIR_RATE: f64 = 0.02;
 const UPGRADES: u64 = 0x9E37_79B9_7F4A_7C15;
 
 /// Access control is enabled for seeds that are multiples of this number. Other seeds are unaffected.
-const ACCESS_CONTROL_EVERY: u64 = 5;
+pub const ACCESS_CONTROL_EVERY: u64 = 5;
 
 /// The result of a run.
 #[derive(Debug)]
@@ -152,11 +152,9 @@ pub struct World<'a> {
     found: Arc<Mutex<Option<Audit>>>,
 }
 
-/// Runs a seed.
-pub fn run(options: Options, lockstep: &Arc<Lockstep>) -> Outcome {
+/// Runs a seed. sled's files go in `dir`.
+pub fn run(options: Options, lockstep: &Arc<Lockstep>, dir: &Path) -> Outcome {
     let mut random = Rng::new(options.seed);
-    let dir = dir().expect("failed to create a directory for sled's files");
-    trace::mask(dir.path());
     let nodes = if random.below(4) == 0 { 5 } else { 3 };
     let tuning = Tuning {
         snapshot_entries: [100, 400, 3_000][random.below(3) as usize],
@@ -191,7 +189,7 @@ pub fn run(options: Options, lockstep: &Arc<Lockstep>) -> Outcome {
     let notes = Arc::new(SharedState::default());
     let changes = mix.iter().any(|kind| matches!(kind, Kind::Membership | Kind::LostDisk));
     let all = if changes { nodes + SPARES } else { nodes };
-    let host = |id| Host::new(id, nodes, options.seed, &tuning, dir.path(), lockstep).expect("failed to create a disk");
+    let host = |id| Host::new(id, nodes, options.seed, &tuning, dir, lockstep).expect("failed to create a disk");
     let hosts: Vec<Host> = (1..=all).map(host).collect();
     for host in &hosts {
         let host = host.clone();
@@ -258,11 +256,6 @@ pub fn run(options: Options, lockstep: &Arc<Lockstep>) -> Outcome {
         found: Arc::default(),
     };
     world.run(options, planned, &mix)
-}
-
-/// Creates a temporary directory, on `/dev/shm` if possible.
-fn dir() -> std::io::Result<tempfile::TempDir> {
-    tempfile::tempdir_in("/dev/shm").or_else(|_| tempfile::tempdir())
 }
 
 impl World<'_> {

@@ -30,7 +30,8 @@ async fn denied_command_does_not_use_its_id_and_retries_keep_their_results() {
         assert_eq!(as_ann(&bobs).await, pb::CommandResult { duplicate: true, ..denied.clone() });
 
         let mut access = pb::access_service_client::AccessServiceClient::new(channel(&pki, "client", node));
-        let trail = access.list_audit_trail(pb::ListAuditTrailRequest::default()).await.expect("the trail").into_inner();
+        let trail =
+            access.list_audit_trail(pb::ListAuditTrailRequest::default()).await.expect("the trail").into_inner();
         let record = trail.records.iter().find(|record| record.position == denied.position).expect("the denial");
         let attempt = record.events.iter().find_map(|event| match &event.body {
             Some(pb::event::Body::CommandDenied(attempt)) => Some(attempt),
