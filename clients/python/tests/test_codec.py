@@ -52,7 +52,7 @@ MODULES = [
 # 64-bit integer fields that are not amounts. `fine_cost` keeps its wire unit, millionths.
 NO_AMOUNT = re.compile(
     r"(_ids?|sequence|_at|time|_ms|_us|_seconds|_count|_index|index|term|bytes|number"
-    r"|^copies_.*|^log_syncs|fine_cost)$"
+    r"|^copies_.*|^log_syncs|_last_hour|fine_cost)$"
 )
 COUNTS = {"Repair.count", "Repair.entries", "GetBackupStatusResponse.backups", "Candle.trades", "TimesWithin.count"}
 # The load metrics of a node are not amounts either.

@@ -175,7 +175,7 @@ def test_a_retry_returns_the_original_result_after_a_role_is_revoked(secured: Se
         *again, not_his, other_content = tom.submit([own, refused, foreign, Command(bid(OWN, OTHER_MARKET), id=own.id)])
         grant(True)
     assert again == [replace(result, duplicate=True) for result in first]
-    assert (not_his.rejection, other_content.rejection) == (Rejection.ID_REUSED, Rejection.ID_REUSED)
+    assert (not_his.rejection, other_content.rejection) == (Rejection.NOT_ALLOWED, Rejection.NOT_ALLOWED)
     expect_open_orders(secured, own=2)
 
 
