@@ -2,12 +2,14 @@
 //!
 //! The API represents a date as days since 1970-01-01, and a timestamp as nanoseconds since the Unix epoch.
 
-use chrono::{DateTime, Datelike as _, NaiveDate};
+use chrono::{DateTime, Datelike as _, NaiveDate, Timelike as _};
 
 /// The day number of 1970-01-01, where 0001-01-01 is day 1.
 const EPOCH: i32 = 719_163;
 /// The length of `YYYY-MM-DD`.
 const DATE_LENGTH: usize = 10;
+/// The number of decimal places of a second that a timestamp has.
+const NANOSECOND_PLACES: u32 = 9;
 
 /// The reason why text is not a valid date or timestamp.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -22,6 +24,9 @@ pub enum DateError {
     /// A timestamp was expected, but the text is only this date.
     #[error("{0} has no time of day: write a timestamp such as {0}T17:00:00Z")]
     MissingTime(String),
+    /// The timestamp is finer than a nanosecond or in a leap second, so it has no exact representation.
+    #[error("a timestamp cannot have more than 9 decimal places or a leap second")]
+    Inexact,
 }
 
 /// Formats days since 1970-01-01 as a date. A day outside the calendar's range is formatted as a number.
@@ -63,12 +68,21 @@ pub fn parse_time(text: &str) -> Result<u64, DateError> {
         return Err(DateError::MissingTime(date.to_owned()));
     }
     let clock = rest.strip_prefix(['T', 't', ' ']).ok_or(DateError::InvalidTime)?;
-    let clock = clock.strip_suffix("UTC").map_or(clock, str::trim_end);
-    let (clock, zone) = clock.split_at(clock.find(['Z', 'z', '+', '-']).unwrap_or(clock.len()));
+    let (clock, zone) = match clock.strip_suffix("UTC") {
+        // An offset before this suffix would contradict it, and fails to parse below.
+        Some(clock) => (clock.trim_end(), "Z"),
+        None => clock.split_at(clock.find(['Z', 'z', '+', '-']).unwrap_or(clock.len())),
+    };
     let seconds = if clock.matches(':').count() == 1 { ":00" } else { "" };
     let zone = if zone.is_empty() { "Z" } else { zone };
-    let time = DateTime::parse_from_rfc3339(&format!("{date}T{clock}{seconds}{zone}")).ok();
-    time.and_then(|time| u64::try_from(time.timestamp_nanos_opt()?).ok()).ok_or(DateError::InvalidTime)
+    let time = DateTime::parse_from_rfc3339(&format!("{date}T{clock}{seconds}{zone}"));
+    let time = time.map_err(|_| DateError::InvalidTime)?;
+    // chrono drops excess digits, and would give a leap second the same number as the second after it.
+    let places = clock.split_once('.').map_or(0, |(_, fraction)| fraction.trim_end_matches('0').len());
+    if places > NANOSECOND_PLACES as usize || time.nanosecond() >= 10_u32.pow(NANOSECOND_PLACES) {
+        return Err(DateError::Inexact);
+    }
+    time.timestamp_nanos_opt().and_then(|nanoseconds| u64::try_from(nanoseconds).ok()).ok_or(DateError::InvalidTime)
 }
 
 #[cfg(test)]
@@ -123,6 +137,9 @@ mod tests {
             ("2027-01-32T12:00:00Z", "expected a date"),
             ("2027-01-31T25:00:00Z", "expected a timestamp"),
             ("2027-01-31T12:00:00 CET", "expected a timestamp"),
+            ("2027-01-31T12:00:00+01:00 UTC", "expected a timestamp"),
+            ("2027-01-31T12:00:00.0000000001Z", "more than 9 decimal places"),
+            ("2016-12-31T23:59:60Z", "leap second"),
             ("12:00", "expected a timestamp"),
             ("tomorrow", "expected a timestamp"),
         ] {

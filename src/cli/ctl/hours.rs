@@ -11,6 +11,7 @@ use crate::cli::CliError;
 use crate::cli::table::{Column, time};
 use crate::client::api;
 use crate::client::calendar::{CalendarError, TradingHours};
+use crate::client::dates::{self, DateError};
 
 #[derive(Debug, clap::Args)]
 pub struct Args {
@@ -35,10 +36,10 @@ pub struct Args {
     #[arg(long, value_delimiter = ',', default_value = "mon,tue,wed,thu,fri", requires = "open")]
     days: Vec<Weekday>,
     /// Date on which the market stays closed, such as 2027-01-01 (repeatable)
-    #[arg(long, value_name = "DATE", value_delimiter = ',', requires = "open")]
+    #[arg(long, value_name = "DATE", value_delimiter = ',', value_parser = date, requires = "open")]
     holiday: Vec<NaiveDate>,
     /// Last day of the schedule [default: one year from now]
-    #[arg(long, value_name = "DATE", requires = "open")]
+    #[arg(long, value_name = "DATE", value_parser = date, requires = "open")]
     until: Option<NaiveDate>,
     /// Remove the schedule, so that the phase changes only manually
     #[arg(long, conflicts_with_all = ["open", "until"])]
@@ -51,6 +52,12 @@ pub struct Args {
 
 fn zone(text: &str) -> Result<Tz, String> {
     text.parse().map_err(|_| "expected a time zone name such as Europe/Berlin".to_owned())
+}
+
+fn date(text: &str) -> Result<NaiveDate, DateError> {
+    // By itself, chrono would read 27-01-06 as a date in the year 27.
+    dates::parse(text)?;
+    text.trim().parse().map_err(|_| DateError::InvalidDate)
 }
 
 fn clock(text: &str) -> Result<NaiveTime, String> {

@@ -178,6 +178,15 @@ impl Expiry {
 
     /// Returns the expiry in nanoseconds since the Unix epoch, or 0 for none.
     pub fn nanoseconds(&self) -> Result<u64, CliError> {
+        match self.parse()? {
+            0 if self.is_given() => {
+                Err(CliError::Usage { option: EXPIRES_AT, reason: "must be after the start of 1970".to_owned() })
+            }
+            nanoseconds => Ok(nanoseconds),
+        }
+    }
+
+    fn parse(&self) -> Result<u64, CliError> {
         match (&self.expires_at, self.expires_in) {
             (Some(text), _) if text.contains(DATE_SIGNS) => dates::parse_time(text)
                 .map_err(|error| CliError::Usage { option: EXPIRES_AT, reason: error.to_string() }),
@@ -196,7 +205,8 @@ impl Expiry {
             (None, Some(seconds)) => {
                 let now = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
                 let then = now.saturating_add(Duration::from_secs(seconds));
-                Ok(u64::try_from(then.as_nanos()).unwrap_or(u64::MAX))
+                let too_late = |_| CliError::Usage { option: "--expires-in", reason: "is too large".to_owned() };
+                u64::try_from(then.as_nanos()).map_err(too_late)
             }
             (None, None) => Ok(0),
         }

@@ -51,10 +51,12 @@ impl Period {
 
 /// Parses a time. A date without a time means midnight UTC at the start of that day.
 pub fn moment(text: &str) -> Result<u64, dates::DateError> {
-    match dates::parse(text) {
+    let time = match dates::parse(text) {
         Ok(_) => dates::parse_time(&format!("{}T00:00:00Z", text.trim())),
         Err(_) => dates::parse_time(text),
-    }
+    };
+    // The API reads 0 as "no time given". The ledger has no events in the first nanosecond of 1970.
+    time.map(|nanoseconds| nanoseconds.max(1))
 }
 
 pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {

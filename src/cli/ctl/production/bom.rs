@@ -110,6 +110,8 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
             if context.printed_json(&response)? { Ok(()) } else { print_boms(context, response.bom.as_slice()).await }
         }
         Verb::List { product, page, fresh } => {
+            // Each version is printed as several tables.
+            context.require_non_spreadsheet()?;
             let product_id = context.names.asset(&product).await?.asset_id;
             let (client, consistency) = (context.client.clone(), fresh.consistency());
             let fetch =
@@ -195,8 +197,9 @@ fn line(
     for &(name, value) in settings {
         match name {
             "loss" => {
-                let loss = parse("--line", value.trim_end_matches('%'), PERCENT_SCALE)?;
-                line.attrition = u32::try_from(loss).unwrap_or(u32::MAX);
+                let loss = parse("--line", value.strip_suffix('%').unwrap_or(value), PERCENT_SCALE)?;
+                let too_large = |_| CliError::Usage { option: "--line", reason: format!("loss={value} is too large") };
+                line.attrition = u32::try_from(loss).map_err(too_large)?;
             }
             "setup" => line.setup = positive(value)?,
             "multiple" => line.multiple = positive(value)?,
@@ -210,7 +213,7 @@ fn line(
 fn operation(text: &str, currency_scale: u32) -> Result<api::Operation, CliError> {
     let (work_centre, rest) = text.split_once(',').map_or((text, None), |(head, rest)| (head, Some(rest)));
     let mut operation = api::Operation { work_centre: work_centre.to_owned(), ..api::Operation::default() };
-    for (name, value) in settings(rest) {
+    for (name, value) in settings("--operation", rest)? {
         match name {
             "setup" => operation.setup_seconds = number("--operation", value)?,
             "run" => operation.run_seconds = number("--operation", value)?,

@@ -3,7 +3,7 @@
 use super::super::values::positive;
 use super::super::{ConsistencyArgs, Context, Key, print};
 use super::day;
-use super::demand::demand_lines;
+use super::demand::{demand_lines, number_lines};
 use crate::cli::CliError;
 use crate::cli::table::{Column, amount, table};
 use crate::client::{api, dates};
@@ -50,10 +50,7 @@ pub struct Promise {
 pub async fn place(context: &mut Context, order: CustomerOrder) -> Result<(), CliError> {
     let plant_id = context.names.plant(&order.plant).await?.plant_id;
     let mut lines = demand_lines(context, "--line", &order.lines).await?;
-    let last = lines.iter().map(|line| line.line_id).max().unwrap_or_default();
-    for (line, after) in lines.iter_mut().filter(|line| line.line_id == 0).zip(1..) {
-        line.line_id = last.saturating_add(after);
-    }
+    number_lines("--line", &mut lines, &[])?;
     let (customer_account_id, number) = (order.customer, order.number);
     let place = api::PlaceCustomerOrder { plant_id, customer_account_id, number, lines };
     context.execute(order.key, Body::PlaceCustomerOrder(place)).await

@@ -102,7 +102,7 @@ async fn substitute(
     let (name, quantity) = head.rsplit_once('=').unwrap_or((head, "1"));
     let item = context.names.asset(name).await?;
     let mut per = "1";
-    for (name, value) in settings(rest) {
+    for (name, value) in settings(OPTION, rest)? {
         per = if name == "per" { value } else { return Err(unknown(OPTION, name)) };
     }
     let per = above_zero(OPTION, in_units(OPTION, per, of, units)?)?;
@@ -115,7 +115,7 @@ fn supplier(text: &str, of: &api::Asset, units: &api::Units, currency: &api::Ass
     let wrong = |_| CliError::Usage { option: OPTION, reason: format!("{account:?} is not an account id") };
     let mut supplier = api::Supplier { account_id: account.trim().parse().map_err(wrong)?, ..api::Supplier::default() };
     let quantity = |text| in_units(OPTION, text, of, units);
-    for (name, value) in settings(rest) {
+    for (name, value) in settings(OPTION, rest)? {
         match name {
             "code" => value.clone_into(&mut supplier.code),
             "lead-days" => supplier.lead_days = Some(number(OPTION, value)?),

@@ -3,7 +3,7 @@
 use super::super::pages::PageArgs;
 use super::super::words;
 use super::super::{ConsistencyArgs, Context, Key, print};
-use super::demand::demand_lines;
+use super::demand::{demand_lines, number_lines};
 use super::firm::{self, Firm};
 use super::requirements::{self, RequirementsArgs};
 use crate::cli::CliError;
@@ -139,10 +139,7 @@ async fn add(context: &mut Context, plan: &str, demand: &[String], key: Key) -> 
             return Err(CliError::Usage { option: "--demand", reason });
         }
         let lines = context.client.get_plan(api::GetPlanRequest { plan_id, consistency: None }).await?.lines;
-        let last = lines.iter().chain(&set).map(|line| line.line_id).max().unwrap_or_default();
-        for (line, after) in set.iter_mut().filter(|line| line.line_id == 0).zip(1..) {
-            line.line_id = last.saturating_add(after);
-        }
+        number_lines("--demand", &mut set, &lines)?;
     }
     let add = api::SetPlanLines { plan_id, set, remove_line_ids: Vec::new() };
     context.execute(key, Body::SetPlanLines(add)).await

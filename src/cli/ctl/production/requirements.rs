@@ -5,7 +5,7 @@ use std::collections::btree_map::Entry;
 
 use super::super::{ConsistencyArgs, Context, print};
 use super::day;
-use super::demand::demand_lines;
+use super::demand::{demand_lines, number_lines};
 use super::settings::{number, split};
 use crate::cli::CliError;
 use crate::cli::table::{Column, amount, table};
@@ -171,10 +171,7 @@ pub async fn calculate(
         None => 0,
     };
     let mut what_if = demand_lines(context, "--what-if", &query.what_if).await?;
-    let last = what_if.iter().map(|line| line.line_id).max().unwrap_or_default();
-    for (line, after) in what_if.iter_mut().filter(|line| line.line_id == 0).zip(1..) {
-        line.line_id = last.saturating_add(after);
-    }
+    number_lines("--what-if", &mut what_if, &[])?;
     let mut item_ids = Vec::new();
     for item in &query.items {
         item_ids.push(context.names.asset(item).await?.asset_id);

@@ -12,13 +12,22 @@ pub fn split<'a>(option: &'static str, text: &'a str) -> Result<(&'a str, &'a st
     let (name, quantity) = head
         .rsplit_once('=')
         .ok_or_else(|| CliError::Usage { option, reason: format!("{text:?} is not in the form ITEM=QUANTITY") })?;
-    Ok((name, quantity, settings(rest)))
+    Ok((name, quantity, settings(option, rest)?))
 }
 
-/// Splits `key=value,flag` into settings.
-pub fn settings(rest: Option<&str>) -> Settings<'_> {
-    let parts = rest.into_iter().flat_map(|rest| rest.split(','));
-    parts.map(|part| part.split_once('=').unwrap_or((part, ""))).map(|(name, value)| (name.trim(), value)).collect()
+/// Splits `key=value,flag` into settings. A repeated setting is an error, because one of its values would be ignored.
+pub fn settings<'a>(option: &'static str, rest: Option<&'a str>) -> Result<Settings<'a>, CliError> {
+    let mut settings = Settings::new();
+    for part in rest.into_iter().flat_map(|rest| rest.split(',')) {
+        let (name, value) = part.split_once('=').map_or((part.trim(), ""), |(name, value)| (name.trim(), value));
+        // A supplier has a price for each of several quantities.
+        let is_repeatable = (option, name) == ("--supplier", "price");
+        if !is_repeatable && settings.iter().any(|(other, _)| *other == name) {
+            return Err(CliError::Usage { option, reason: format!("the setting {name:?} is given more than once") });
+        }
+        settings.push((name, value));
+    }
+    Ok(settings)
 }
 
 /// Returns the usage error for an unknown setting.
