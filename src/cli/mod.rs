@@ -31,6 +31,7 @@ use clap::{CommandFactory as _, Parser, Subcommand};
 
 pub use error::CliError;
 
+use crate::client::format::escape_hidden;
 use crate::core::rules::LEVEL_NEWEST;
 use crate::server::build_info;
 
@@ -103,10 +104,15 @@ pub fn run(cli: Cli) -> ExitCode {
         // It is not an error when a reader such as `head` closes the pipe.
         Err(CliError::Output(error)) if error.kind() == std::io::ErrorKind::BrokenPipe => ExitCode::SUCCESS,
         Err(error) => {
-            eprintln!("counterfoil: {error}");
+            warn(&error);
             ExitCode::from(error.exit_code())
         }
     }
+}
+
+/// Prints an error or a warning to standard error, with hidden characters escaped.
+fn warn(message: &dyn std::fmt::Display) {
+    eprintln!("counterfoil: {}", escape_hidden(&message.to_string()));
 }
 
 /// Returns the `-h` text of a subcommand.

@@ -1,10 +1,11 @@
-//! Formats tables as text or CSV.
+//! Formats tables as text or CSV. Text tables escape hidden characters; CSV keeps them, because programs read it.
 
 use comfy_table::{Cell, CellAlignment, ColumnConstraint, LineStyle, Table, TableStyle, Width, presets};
 
 pub use crate::client::amounts::{FINE_PLACES, format as amount, format_fine as fine_amount};
 use crate::client::dates;
 pub use crate::client::format::enum_name as word;
+use crate::client::format::escape_hidden;
 
 /// A rule below the headings, and no other borders.
 const STYLE: TableStyle = TableStyle::new().header_separator(LineStyle::none().fill('─').junction('─'));
@@ -46,8 +47,8 @@ impl Sheet {
         }
         for row in rows {
             table.add_row(row.into_iter().zip(columns).map(|(text, column)| match column {
-                Column::Text(_) => Cell::new(text),
-                Column::Number(_) => Cell::new(text).set_alignment(CellAlignment::Right),
+                Column::Text(_) => Cell::new(escape_hidden(&text)),
+                Column::Number(_) => Cell::new(escape_hidden(&text)).set_alignment(CellAlignment::Right),
             }));
         }
         for (column, width) in table.column_iter_mut().zip(&self.widths) {
@@ -99,7 +100,7 @@ pub fn list(rows: impl IntoIterator<Item = (&'static str, String)>) -> String {
     let mut table = Table::new();
     table.load_style(presets::NOTHING);
     for (name, value) in rows {
-        table.add_row([name.to_owned(), value]);
+        table.add_row([name.to_owned(), escape_hidden(&value).into_owned()]);
     }
     table.trim_fmt()
 }

@@ -470,7 +470,8 @@ async fn audit_trail_records_actions_and_denials() {
     };
     let mut waited = 0;
     loop {
-        let asked = pb::ListAuditTrailRequest { page: Some(pb::Page { size: 1_000, ..Default::default() }) };
+        let page = Some(pb::Page { size: 1_000, ..Default::default() });
+        let asked = pb::ListAuditTrailRequest { page, ..Default::default() };
         let records = match trail.list_audit_trail(asked).await {
             Ok(reply) => reply.into_inner().records,
             // The request can fail during the leadership transfer.

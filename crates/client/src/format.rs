@@ -3,6 +3,8 @@
 
 use std::time::Duration;
 
+pub use counterfoil_proto::text::escape_hidden;
+
 /// Formats a duration with 2 or 3 significant digits, such as `1.5 ms`, `12 s` or `3 days`.
 #[must_use]
 pub fn duration(duration: Duration) -> String {

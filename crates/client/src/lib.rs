@@ -16,7 +16,7 @@
 //! | [`items`], [`stock`] | define and describe items; quarantine lots and value stock |
 //! | [`amendments`] | replaces orders and reverses transfers idempotently |
 //! | [`rejections`] | names a rejection and describes the limit or balance that caused it |
-//! | [`tokens`] | generates access tokens |
+//! | [`tokens`], [`audit`] | generate access tokens; describe the audit trail |
 //! | [`membership`], [`backups`] | wait for a new node to catch up; wait for a backup to be verified |
 //! | [`load`] | computes throughput, latency and replication lag, and keeps their history |
 //! | [`polling`], [`health`], [`mod@format`] | poll all members; evaluate cluster health; format durations and sizes |
@@ -50,6 +50,7 @@
 
 pub mod amendments;
 pub mod amounts;
+pub mod audit;
 pub mod backups;
 pub mod bom;
 pub mod calendar;

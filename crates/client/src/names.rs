@@ -8,6 +8,7 @@ use std::collections::HashMap;
 
 use tonic::Code;
 
+use crate::api::right::Over;
 use crate::{Client, ClientError, amounts, api, units};
 
 /// The prefix that marks a key as an id.
@@ -110,6 +111,8 @@ pub struct Names {
     plants: Vec<api::Plant>,
     /// All principals, once loaded.
     principals: Option<Vec<api::Principal>>,
+    /// The caller's identity and roles, once loaded.
+    caller: Option<api::GetCallerResponse>,
 }
 
 /// A stale read is sufficient for immutable data that is looked up by id: every node that has it returns the same
@@ -120,10 +123,28 @@ fn is_not_found(error: &ClientError) -> bool {
     matches!(error, ClientError::Refused(refusal) if refusal.code == Code::NotFound)
 }
 
+fn is_unimplemented(error: &ClientError) -> bool {
+    matches!(error, ClientError::Refused(refusal) if refusal.code == Code::Unimplemented)
+}
+
 impl Names {
     /// Creates a resolver with an empty cache.
     pub fn new(client: Client) -> Self {
-        Self { client, assets: Cache::new(), markets: Cache::new(), plants: Vec::new(), principals: None }
+        Self { client, assets: Cache::new(), markets: Cache::new(), plants: Vec::new(), principals: None, caller: None }
+    }
+
+    /// Returns the caller's identity and roles as of the first call. Check them before an optional lookup, because a
+    /// denied request is recorded in the audit trail.
+    pub async fn caller(&mut self) -> Result<&api::GetCallerResponse, LookupError> {
+        let caller = match self.caller.take() {
+            Some(caller) => caller,
+            None => match self.client.get_caller(api::GetCallerRequest {}).await {
+                // Nodes of the first release have no access control.
+                Err(error) if is_unimplemented(&error) => api::GetCallerResponse::default(),
+                response => response?,
+            },
+        };
+        Ok(self.caller.insert(caller))
     }
 
     /// Returns the asset with this code or id.
@@ -228,6 +249,11 @@ impl Names {
 
     /// Returns every principal that has ever had a role. A caller without permission to list them gets only itself.
     pub async fn principals(&mut self) -> Result<&[api::Principal], LookupError> {
+        if self.principals.is_none() && !self.caller().await?.may(api::Role::Administrator, Over::Everything(true)) {
+            let caller = self.caller().await?;
+            let (principal_id, name) = (caller.principal_id, caller.principal.clone());
+            self.principals = Some(vec![api::Principal { principal_id, name, ..api::Principal::default() }]);
+        }
         let mut token = self.principals.is_none().then(String::new);
         while let Some(next) = token.take() {
             let page = Some(api::Page { size: PAGE_SIZE, token: next, descending: false });
@@ -238,16 +264,7 @@ impl Names {
                     token = Some(response.next_page_token).filter(|token| !token.is_empty());
                 }
                 // Nodes of the first release do not implement principals.
-                Err(ClientError::Refused(refusal))
-                    if [Code::PermissionDenied, Code::Unimplemented].contains(&refusal.code) =>
-                {
-                    // Every caller may query its own identity.
-                    if let Ok(api::GetCallerResponse { principal: name, principal_id, .. }) =
-                        self.client.get_caller(api::GetCallerRequest {}).await
-                    {
-                        known.push(api::Principal { principal_id, name, ..api::Principal::default() });
-                    }
-                }
+                Err(error) if is_unimplemented(&error) => {}
                 Err(error) => return Err(error.into()),
             }
         }
@@ -340,6 +357,14 @@ impl Names {
         }
         let found = self.plants.iter().find(|plant| plant.plant_id == id).cloned();
         found.ok_or_else(|| LookupError::NotFound { message: format!("no such plant: {id}"), suggestions: Vec::new() })
+    }
+
+    /// Returns a plant's name, or `None` if the caller may not read the plant or the lookup fails.
+    pub async fn plant_name(&mut self, id: u32) -> Option<String> {
+        if !self.caller().await.ok()?.reads(Over::PlantId(id)) {
+            return None;
+        }
+        self.plant_by_id(id).await.ok().map(|plant| plant.name)
     }
 
     async fn all_plants(&self) -> Result<Vec<api::Plant>, LookupError> {

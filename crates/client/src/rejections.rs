@@ -46,7 +46,7 @@ async fn look_up_numbers(client: &Client, names: &mut Names, body: &Body, reject
         }
         let asset = names.asset_by_id(asset_id).await.ok()?;
         let required = format!("The command requires {}.", with_code(required, &asset));
-        return Some(join(required, get_account(client, account_id).await.map(|account| available(&account, &asset))));
+        return Some(join(required, get_account(client, names, account_id).await.map(|account| available(&account, &asset))));
     }
     let order = rejected_order(client, body).await?;
     // Bypass the cache, because the phase and the reference prices change.
@@ -55,7 +55,7 @@ async fn look_up_numbers(client: &Client, names: &mut Names, body: &Body, reject
     if !matches!(rejection, Rejection::InsufficientAvailable | Rejection::AboveTradingLimit) {
         return market_rule(rejection, &market, &order.terms);
     }
-    let account = get_account(client, order.terms.account_id).await;
+    let account = get_account(client, names, order.terms.account_id).await;
     let current = account.and_then(|account| match rejection {
         Rejection::AboveTradingLimit => trading_limits(&account, &market, order.terms.side()),
         _ => Some(available(&account, reserved_asset(&market, order.terms.side()))),
@@ -63,7 +63,11 @@ async fn look_up_numbers(client: &Client, names: &mut Names, body: &Body, reject
     Some(join(requirement(&market, &order)?, current))
 }
 
-async fn get_account(client: &Client, account_id: u64) -> Option<api::GetAccountResponse> {
+/// Fetches an account, if the caller may read it. A planner may move the stock of a location without that permission.
+async fn get_account(client: &Client, names: &mut Names, account_id: u64) -> Option<api::GetAccountResponse> {
+    if !names.caller().await.ok()?.reads(api::right::Over::AccountId(account_id)) {
+        return None;
+    }
     client.get_account(api::GetAccountRequest { account_id, consistency: None }).await.ok()
 }
 

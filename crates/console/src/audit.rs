@@ -1,49 +1,50 @@
 //! The audit trail page, available when access control is enabled.
 
+use counterfoil_client::audit::{Entry, Labels, Reference, entries, kind_name};
 use counterfoil_proto::v1 as pb;
 use maud::{Markup, html};
-use pb::event::Body;
+use tonic::Status;
 
 use crate::api::ApiClient;
-use crate::format::{count, describe, time};
-use crate::page::{Page, PageError, Refresh, Section, Viewer};
-use crate::principals::Principals;
+use crate::format::{INVALID_TIME_MESSAGE, NANOS_PER_MS, TIME_EXAMPLE, parse_time, time};
+use crate::page::{Page, PageError, Refresh, Section};
 use crate::query::Query;
 use crate::table::head;
 
 /// Records per page.
 const RECORDS_SHOWN: u32 = 50;
+/// The maximum number of plant names fetched.
+const PLANTS_MAX: u32 = 1_000;
+
+/// The kinds that the filter offers, with their labels.
+const KINDS: [(pb::AuditKind, &str); 5] = [
+    (pb::AuditKind::AccessChange, "Access changes"),
+    (pb::AuditKind::ReferenceData, "Reference data"),
+    (pb::AuditKind::Denial, "Denials"),
+    (pb::AuditKind::ClusterOperation, "Cluster operations"),
+    (pb::AuditKind::TrailRead, "Reads of the trail"),
+];
 
 /// Renders the audit trail. The page has no live updates, because every read of the trail is itself audited.
-pub async fn page(client: &ApiClient, query: &Query, viewer: &Viewer) -> Result<Page, PageError> {
-    let page = Some(pb::Page { size: RECORDS_SHOWN, token: query.get("page").to_owned(), descending: true });
-    let response = client.of(pb::ListAuditTrailRequest { page }).await?;
-    let principals = Principals::visible_to(client, viewer).await?;
+pub async fn page(client: &ApiClient, query: &Query) -> Result<Page, PageError> {
+    let page = Page::new(Section::Audit, "Audit trail").at(Refresh::Never).part("filter", filter_form(query));
+    let request = match request(query) {
+        Ok(request) => request,
+        Err(message) => return Ok(page.part("trail", html! { p.alert { (message) } })),
+    };
+    let response = client.of(request).await?;
+    let labels = labels(client, &response).await?;
     let next = &response.next_page_token;
     let body = html! {
-        p {
-            "Changes to permissions and reference data, denied requests, cluster operations and reads of the audit \
-             trail. Newest first."
-        }
         @if response.records.is_empty() {
-            p.quiet { "No audit records." }
+            p.quiet { @if next.is_empty() { "No audit records." } @else { "No matches in this part of the trail." } }
         } @else {
             div.table {
                 table {
                     (head("Time (UTC) | Principal | Action"))
                     tbody {
                         @for record in &response.records {
-                            @for event in &record.events {
-                                @if let Some(body) = &event.body {
-                                    tr {
-                                        td {
-                                            time { (time(record.time)) }
-                                        }
-                                        td { (audited_caller(body).unwrap_or_else(|| principals.name(record.principal_id))) }
-                                        td.wraps { (what(body)) }
-                                    }
-                                }
-                            }
+                            @for entry in entries(record, &labels) { (row(record.time, &entry)) }
                         }
                     }
                 }
@@ -55,106 +56,97 @@ pub async fn page(client: &ApiClient, query: &Query, viewer: &Viewer) -> Result<
             }
         }
     };
-    Ok(Page::new(Section::Audit, "Audit trail").at(Refresh::Never).part("trail", body))
+    Ok(page.part("trail", body))
 }
 
-/// Returns the caller named in an audit entry that a node recorded, or `None` for any other event.
-fn audited_caller(body: &Body) -> Option<String> {
-    match body {
-        Body::AuditEntryAdded(it) if it.principal.is_empty() => Some(format!("anonymous ({})", it.address)),
-        Body::AuditEntryAdded(it) => Some(it.principal.clone()),
-        _ => None,
+/// Builds the request from the filter's fields, or returns a message for the user.
+fn request(query: &Query) -> Result<pb::ListAuditTrailRequest, &'static str> {
+    let bound = |name| match query.get(name) {
+        "" => Ok(0),
+        // In the API, 0 means unbounded.
+        text => parse_time(text).map(|ms| ms.saturating_mul(NANOS_PER_MS).max(1)).ok_or(INVALID_TIME_MESSAGE),
+    };
+    let kind = match query.get("kind") {
+        "" => pb::AuditKind::Unspecified,
+        name => KINDS.iter().find(|(kind, _)| kind_name(*kind) == name).ok_or("Unknown kind of action.")?.0,
+    };
+    Ok(pb::ListAuditTrailRequest {
+        page: Some(pb::Page { size: RECORDS_SHOWN, token: query.get("page").to_owned(), descending: true }),
+        principal: query.get("principal").to_owned(),
+        from_time: bound("from")?,
+        until_time: bound("to")?,
+        kind: kind.into(),
+    })
+}
+
+/// Looks up the names that the records refer to.
+async fn labels(client: &ApiClient, response: &pb::ListAuditTrailResponse) -> Result<Labels, Status> {
+    let (mut labels, consistency) = (Labels::default(), client.read_consistency());
+    labels.add_principals(response);
+    loop {
+        let missing = labels.missing(&response.records);
+        if missing.is_empty() {
+            return Ok(labels);
+        }
+        for reference in missing {
+            match reference {
+                Reference::Asset(id) => {
+                    let key = Some(pb::get_asset_request::Key::AssetId(id));
+                    let found = client.call_optional(pb::GetAssetRequest { key, consistency }).await?;
+                    labels.assets.extend(found.and_then(|it| it.asset).map(|asset| (id, asset)));
+                }
+                Reference::Market(id) => {
+                    let key = Some(pb::get_market_request::Key::MarketId(id));
+                    let found = client.call_optional(pb::GetMarketRequest { key, consistency }).await?;
+                    labels.markets.extend(found.and_then(|it| it.market).map(|market| (id, market)));
+                }
+                Reference::Plant(_) if labels.plants.is_empty() => {
+                    let page = Some(pb::Page { size: PLANTS_MAX, ..pb::Page::default() });
+                    let found = client.call_optional(pb::ListPlantsRequest { page, consistency }).await?;
+                    labels.plants.extend(found.unwrap_or_default().plants.into_iter().map(|it| (it.plant_id, it.name)));
+                }
+                // The response names every principal that exists.
+                Reference::Plant(_) | Reference::Principal(_) => {}
+            }
+        }
     }
 }
 
-fn right(right: Option<&pb::Right>) -> String {
-    use pb::right::Over;
-    let Some(right) = right else { return "(unknown)".to_owned() };
-    let over = match right.over {
-        Some(Over::Everything(_)) | None => "all resources".to_owned(),
-        Some(Over::AccountId(id)) => format!("account {id}"),
-        Some(Over::MarketId(id)) => format!("market {id}"),
-        Some(Over::PlantId(id)) => format!("plant {id}"),
-        Some(Over::SameAsPrincipalId(id)) => format!("the same resources as principal {id}"),
-    };
-    format!("{} on {over}", describe!(pb::Role, "ROLE", right.role))
+fn filter_form(query: &Query) -> Markup {
+    html! {
+        p {
+            "Changes to permissions and reference data, denied requests, cluster operations and reads of the audit \
+             trail. Newest first."
+        }
+        form.line {
+            label { "Principal " input name="principal" value=(query.get("principal")) size="12"; }
+            label { "From (UTC) " input name="from" value=(query.get("from")) placeholder=(TIME_EXAMPLE) size="16"; }
+            label { "To " input name="to" value=(query.get("to")) placeholder=(TIME_EXAMPLE) size="16"; }
+            label {
+                "Kind "
+                select name="kind" {
+                    option value="" { "All" }
+                    @for (kind, label) in KINDS {
+                        @let name = kind_name(kind);
+                        option value=(name) selected[name == query.get("kind")] { (label) }
+                    }
+                }
+            }
+            button { "Filter" }
+        }
+    }
 }
 
-fn what(body: &Body) -> Markup {
+fn row(nanoseconds: u64, entry: &Entry) -> Markup {
+    let mut action = entry.action.clone();
+    if let Some(first) = action.get_mut(..1) {
+        first.make_ascii_uppercase();
+    }
     html! {
-        @match body {
-            Body::AuditEntryAdded(it) => {
-                @match pb::AuditAct::try_from(it.act) {
-                    Ok(pb::AuditAct::Refused) => span.bad { "Access denied" },
-                    Ok(pb::AuditAct::Audited) => "Read the audit trail",
-                    _ => "Cluster operation",
-                }
-                ": "
-                (it.what)
-                @if !it.why.is_empty() { " (" (it.why) ")" }
-                @if it.count > 1 { ", " (count(it.count as usize, "time")) }
-                ", on node "
-                (it.node_id)
-            }
-            Body::Rejected(reason) => {
-                span.bad { "Command rejected" }
-                ": "
-                (describe!(pb::Rejection, "REJECTION", * reason))
-            }
-            Body::RightMissing(missing) => { "Missing role: " (right(Some(missing))) }
-            Body::CommandDenied(it) => { "Command: " (it.kind) }
-            Body::RoleSet(it) => {
-                @if it.granted { "Granted to " } @else { "Revoked from " }
-                strong { (it.principal) }
-                ": role "
-                (right(it.right.as_ref()))
-            }
-            Body::PrincipalSuspended(it) => {
-                @if it.suspended { "Suspended " } @else { "Reinstated " }
-                strong { (it.principal) }
-            }
-            Body::TokenAdded(it) => {
-                "Created a token for "
-                strong { (it.principal) }
-            }
-            Body::TokenRemoved(it) => { "Revoked a token of principal " (it.principal_id) }
-            Body::AccessSet(it) => {
-                "Access control "
-                @if it.enabled { "enabled" } @else { "disabled" }
-            }
-            Body::AssetCreated(it) => {
-                "Created asset "
-                strong { (it.code) }
-            }
-            Body::AccountCreated(it) => { "Created account " (it.account_id) }
-            Body::AccountStateSet(it) => {
-                "Set account "
-                (it.account_id)
-                " to "
-                (describe!(pb::AccountState, "ACCOUNT_STATE", it.state))
-            }
-            Body::AccountAssetSet(it) => { "Set the terms of account " (it.account_id) " for asset " (it.asset_id) }
-            Body::MarketCreated(it) => {
-                "Created market "
-                strong { (it.symbol) }
-            }
-            Body::MarketPhaseSet(it) => {
-                "Set the phase of market " (it.market_id) " to " (describe!(pb::Phase, "PHASE", it.phase))
-            }
-            Body::PlantDefined(it) => {
-                "Defined plant "
-                strong { (it.name) }
-            }
-            Body::CalendarSet(it) => { "Set the calendar of plant " (it.plant_id) }
-            Body::ItemDefined(it) => { "Defined asset " (it.asset_id) " as a production item" }
-            Body::BomDefined(it) => {
-                "Defined version "
-                (it.version)
-                " of the bill of materials of asset "
-                (it.product_id)
-            }
-            Body::FeatureLevelRaised(it) => { "Raised the feature level to " (it.feature_level) }
-            other => (format!("{other:?}").split(['(', ' ']).next().unwrap_or_default()),
+        tr {
+            td { time { (time(nanoseconds)) } }
+            td { (entry.principal) }
+            td.wraps { span.bad[entry.kind == pb::AuditKind::Denial] { (action) } }
         }
     }
 }
@@ -169,19 +161,19 @@ mod tests {
             act: pb::AuditAct::Refused.into(),
             principal: "<b>eve</b>".to_owned(),
             what: "<script>alert(1)</script>".to_owned(),
-            count: 3,
             ..pb::AddAuditEntry::default()
         };
-        let body = Body::AuditEntryAdded(entry);
-        let text = what(&body).into_string();
-        assert!(text.contains("&lt;script&gt;") && text.contains("3 times") && !text.contains("<script>"), "{text}");
-        assert_eq!(audited_caller(&body).as_deref(), Some("<b>eve</b>"));
+        let event = pb::Event { body: Some(pb::event::Body::AuditEntryAdded(entry)), ..pb::Event::default() };
+        let record = pb::Record { events: vec![event], ..pb::Record::default() };
+        let text = row(1, &entries(&record, &Labels::default())[0]).into_string();
+        assert!(text.contains("Denied: &lt;script&gt;") && text.contains("&lt;b&gt;eve"), "{text}");
     }
 
     #[test]
-    fn role_is_formatted_with_its_scope() {
-        let over = |over| right(Some(&pb::Right { role: pb::Role::Trader.into(), over: Some(over) }));
-        assert_eq!(over(pb::right::Over::AccountId(7)), "trader on account 7");
-        assert_eq!(over(pb::right::Over::Everything(true)), "trader on all resources");
+    fn an_invalid_filter_is_reported_and_not_ignored() {
+        let valid = request(&Query::read(b"principal=ann&kind=denial&to=1970-01-02")).expect("a valid filter");
+        assert_eq!((valid.principal.as_str(), valid.kind()), ("ann", pb::AuditKind::Denial));
+        assert_eq!((valid.from_time, valid.until_time), (0, 86_400_000 * NANOS_PER_MS));
+        assert!(request(&Query::read(b"from=soon")).is_err() && request(&Query::read(b"kind=other")).is_err());
     }
 }

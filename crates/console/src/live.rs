@@ -96,7 +96,7 @@ impl UpdateStream {
         let mut text = String::new();
         match self.console.viewer(&self.address).await {
             Ok(viewer) => {
-                self.send(&mut text, STATUS_LINE_ID, status_line(&viewer).into_string());
+                self.send(&mut text, STATUS_LINE_ID, respond::to_html(&status_line(&viewer)));
                 if self.last_render.as_mut().is_none_or(|last_render| last_render.is_due(viewer.status.sequence)) {
                     self.render(&mut text, &viewer).await;
                 }
@@ -157,7 +157,7 @@ impl LastRender {
 }
 
 fn parts(page: Page) -> impl Iterator<Item = (&'static str, String)> {
-    page.parts.into_iter().map(|page::Part { id, body }| (id, body.into_string()))
+    page.parts.into_iter().map(|page::Part { id, body }| (id, respond::to_html(&body)))
 }
 
 /// Encodes a server-sent event. The data fits on one line, because compact JSON has no unescaped line breaks.

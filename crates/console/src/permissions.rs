@@ -14,19 +14,9 @@ use crate::page::Viewer;
 const LINK_START: &str = "<a href=\"";
 
 impl Viewer {
-    /// Returns whether the user has `role` in a scope that satisfies `in_scope`. Every role implies `Reader`.
-    fn has_role_where(&self, role: Role, in_scope: impl Fn(Over) -> bool) -> bool {
-        let caller = &self.caller;
-        let permits = |right: &pb::Right| {
-            (role == Role::Reader || right.role() == role)
-                && right.over.is_some_and(|over| matches!(over, Over::Everything(_)) || in_scope(over))
-        };
-        !caller.enabled || (!caller.suspended && caller.rights.iter().chain(&caller.inherited_rights).any(permits))
-    }
-
     /// Returns whether the user has `role` over `scope`.
     pub fn may(&self, role: Role, scope: Over) -> bool {
-        self.has_role_where(role, |over| over == scope)
+        self.caller.may(role, scope)
     }
 
     /// Returns whether the user may read everything.
@@ -46,7 +36,7 @@ impl Viewer {
 
     /// Returns whether the user may read at least one plant, and therefore the data that all plants share.
     pub fn reads_any_plant(&self) -> bool {
-        self.has_role_where(Role::Reader, |over| matches!(over, Over::PlantId(_)))
+        self.caller.reads_any_plant()
     }
 
     /// Returns whether access control is enabled and the user may manage it.

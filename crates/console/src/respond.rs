@@ -4,6 +4,7 @@ use std::hash::{DefaultHasher, Hash as _, Hasher as _};
 use std::sync::LazyLock;
 
 use bytes::Bytes;
+use counterfoil_client::format::escape_hidden;
 use counterfoil_http::Body;
 use http_body_util::{BodyExt as _, Full};
 use hyper::header::{
@@ -81,7 +82,20 @@ pub fn with_headers(status: StatusCode, kind: &'static str, body: Body) -> Respo
 
 /// Builds an HTML response.
 pub fn page(status: StatusCode, page: Markup) -> Response<Body> {
-    response(status, "text/html; charset=utf-8", page.into_string().into())
+    response(status, "text/html; charset=utf-8", to_html(&page).into())
+}
+
+/// Returns the HTML of `markup`, with the hidden characters in its text escaped. Attributes are left unchanged, because
+/// a form must submit the values that the user entered.
+pub fn to_html(markup: &Markup) -> String {
+    let mut html = String::with_capacity(markup.0.len());
+    // The templates escape angle brackets in text and attributes, so each one here delimits a tag.
+    for part in markup.0.split_inclusive('>') {
+        let (text, tag) = part.split_at(part.find('<').unwrap_or(part.len()));
+        html += &escape_hidden(text);
+        html += tag;
+    }
+    html
 }
 
 /// Redirects the browser with 303 See Other, which it follows with a GET.
@@ -97,4 +111,16 @@ pub fn redirect(address: &str) -> Response<Body> {
 pub fn with_allow(mut response: Response<Body>, methods: &'static str) -> Response<Body> {
     response.headers_mut().insert(ALLOW, HeaderValue::from_static(methods));
     response
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn hidden_characters_are_escaped_in_text_but_not_in_form_values() {
+        let lot = "L>\u{202e}1";
+        let html = to_html(&maud::html! { p { (lot) } input value=(lot); });
+        assert_eq!(html, "<p>L&gt;\\u202e1</p><input value=\"L&gt;\u{202e}1\">");
+    }
 }

@@ -30,7 +30,7 @@ pub async fn page(address: &PageRequest, viewer: &Viewer, surveys: &Surveys) -> 
         ["lots", id, lot] => production::lot(client, number(id)?, lot).await,
         ["backups"] => backups::page(client, query).await,
         ["principals"] => principals::page(client, query, viewer).await,
-        ["audit"] => audit::page(client, query, viewer).await,
+        ["audit"] => audit::page(client, query).await,
         ["enter", kind] => forms::confirm(client, viewer, kind, query).await,
         ["search"] => search::page(client, query, viewer).await,
         _ => Err(PageError::Missing("Page not found.".to_owned())),

@@ -1,7 +1,9 @@
 //! Structured logging to standard error. The log filter can be changed at run time.
 
+use std::io::Write;
 use std::sync::{Mutex, OnceLock, PoisonError};
 
+use counterfoil_proto::text::escape_hidden;
 use tracing_subscriber::EnvFilter;
 use tracing_subscriber::filter::LevelFilter;
 
@@ -64,6 +66,31 @@ pub fn change_filter(text: &str) -> Result<(String, String), String> {
     Ok((text, before))
 }
 
+/// Escapes the hidden characters in log lines, which may contain user-supplied text. Each write is one whole line.
+struct EscapingWriter<W> {
+    inner: W,
+    /// Whether lines contain the escape sequences that select colours.
+    has_colours: bool,
+}
+
+impl<W: Write> Write for EscapingWriter<W> {
+    fn write(&mut self, bytes: &[u8]) -> std::io::Result<usize> {
+        const COLOUR_PREFIX: &str = "\u{1b}[";
+        let line = String::from_utf8_lossy(bytes);
+        let escaped = if self.has_colours {
+            line.split(COLOUR_PREFIX).map(escape_hidden).collect::<Vec<_>>().join(COLOUR_PREFIX).into()
+        } else {
+            escape_hidden(&line)
+        };
+        self.inner.write_all(escaped.as_bytes())?;
+        Ok(bytes.len())
+    }
+
+    fn flush(&mut self) -> std::io::Result<()> {
+        self.inner.flush()
+    }
+}
+
 /// Starts logging, once per process.
 ///
 /// # Errors
@@ -71,7 +98,8 @@ pub fn change_filter(text: &str) -> Result<(String, String), String> {
 pub fn start(config: &TelemetryConfig) -> Result<(), ConfigError> {
     let filter = filter(&config.log_filter)?;
     let is_terminal = std::io::IsTerminal::is_terminal(&std::io::stderr());
-    let lines = tracing_subscriber::fmt().with_env_filter(filter).with_writer(std::io::stderr).with_ansi(is_terminal);
+    let writer = move || EscapingWriter { inner: std::io::stderr(), has_colours: is_terminal };
+    let lines = tracing_subscriber::fmt().with_env_filter(filter).with_writer(writer).with_ansi(is_terminal);
     // A failure to write a log line cannot be logged either: the attempt would abort the process.
     let lines = lines.log_internal_errors(false);
     macro_rules! start {
@@ -104,6 +132,15 @@ fn by_crate(filter: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn hidden_characters_in_log_lines_are_escaped() {
+        for (has_colours, expected) in [(true, "\u{1b}[2mbob\\u202e\n"), (false, "\\u001b[2mbob\\u202e\n")] {
+            let mut writer = EscapingWriter { inner: Vec::new(), has_colours };
+            writer.write_all("\u{1b}[2mbob\u{202e}\n".as_bytes()).expect("memory is writable");
+            assert_eq!(String::from_utf8_lossy(&writer.inner), expected);
+        }
+    }
 
     #[test]
     fn filter_accepts_old_module_paths() {

@@ -4,9 +4,12 @@
 //! Only the conversion, the gRPC services and the clients use the generated types; lower layers do not. This crate
 //! depends on the core crate for its types.
 
+pub mod audit;
 mod codec;
 pub mod convert;
 mod encoded;
+mod permissions;
+pub mod text;
 mod weight;
 
 pub use codec::{Codec, EncodedCodec, RequestCodec};

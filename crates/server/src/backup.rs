@@ -146,8 +146,8 @@ impl pb::backup_service_server::BackupService for Backups {
             return Err(ApiError::NotFound { what: "backup", key: backup_id }.into());
         }
         let depth = if trial { Depth::Trial } else { Depth::Parts };
-        let (node_id, _) = backup_manager.run(Work::Check(backup_id, depth)).await.map_err(ApiError::from)?;
-        Ok(Response::new(pb::CheckBackupResponse { node_id }))
+        let (node_id, _) = backup_manager.run(Work::Check(backup_id.clone(), depth)).await.map_err(ApiError::from)?;
+        Ok(with_audit_subject(pb::CheckBackupResponse { node_id }, format!("{backup_id} on node {node_id}")))
     }
 
     async fn get_backup_status(

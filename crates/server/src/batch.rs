@@ -11,6 +11,7 @@ use counterfoil_core::digest::hash64;
 use counterfoil_core::types::{AccountId, PrincipalId};
 use counterfoil_proto::convert::command::command;
 use counterfoil_proto::convert::{Invalid, Reason};
+use counterfoil_proto::text::hidden_characters;
 use counterfoil_proto::v1 as pb;
 
 /// The request data that is needed to build a response and is not in the commands' records.
@@ -87,6 +88,7 @@ pub fn batch(wire: Vec<pb::Command>, commands_max: usize, caller: &Caller) -> Re
     for (command_index, item) in wire.into_iter().enumerate() {
         let in_list = |invalid: Invalid| invalid.within_item("commands", command_index);
         let command = command(&item).map_err(in_list)?;
+        check_new_name(&command, caller).map_err(in_list)?;
         if chained && command.key().scope != Scope::Transfer {
             let message = "cannot be part of a linked chain: only transfers, posts and voids can";
             return Err(in_list(Invalid::not_allowed("body", message)).into());
@@ -109,6 +111,7 @@ pub fn batch(wire: Vec<pb::Command>, commands_max: usize, caller: &Caller) -> Re
 pub fn single(wire: Option<pb::Command>, caller: &Caller) -> Result<(Batch, RequestMeta), ApiError> {
     let wire = wire.ok_or_else(|| Invalid::missing("command"))?;
     let command = command(&wire).map_err(|invalid| invalid.within("command"))?;
+    check_new_name(&command, caller).map_err(|invalid| invalid.within("command"))?;
     if command.linked {
         return Err(Invalid::not_allowed("command.linked", "must not be set: there is no next command").into());
     }
@@ -118,6 +121,20 @@ pub fn single(wire: Option<pb::Command>, caller: &Caller) -> Result<(Batch, Requ
     let mut batch = Batch::of(meta.by, 1);
     meta.push(wire.id, &command, &mut batch);
     Ok((batch, meta))
+}
+
+/// Refuses to create a principal whose name has hidden characters, because it could pose as another principal. Existing
+/// principals with such names can still be managed.
+fn check_new_name(command: &Command, caller: &Caller) -> Result<(), Invalid> {
+    let Body::SetRole(set) = &command.body else { return Ok(()) };
+    let Some((_, hidden)) = hidden_characters(set.principal.as_str()).next() else { return Ok(()) };
+    // Only an administrator may learn from the response whether the name exists.
+    let is_visible = caller.administers() || !caller.access_policy().enforced;
+    if !set.granted || (is_visible && caller.principals().named(set.principal).is_some()) {
+        return Ok(());
+    }
+    let message = format!("contains the invisible or direction-changing character U+{:04X}", u32::from(hidden));
+    Err(Invalid::new("set_role.principal", Reason::Malformed, message))
 }
 
 /// Refuses commands that must not enter the log. The ledger checks all other permissions when it applies the command.

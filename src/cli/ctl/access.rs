@@ -2,13 +2,12 @@
 
 use std::time::Duration;
 
-use super::event::EventFormatter;
 use super::pages::PageArgs;
-use super::watch::print_record;
-use super::{Context, Key, print, words};
+use super::{Context, Key, audit, print, words};
 use crate::cli::CliError;
 use crate::cli::table::{Column, list, time, word};
 use crate::client::api::command::Body;
+use crate::client::format::escape_hidden;
 use crate::client::tokens::NewToken;
 use crate::client::{api, id_from_hex, id_to_bytes, id_to_hex};
 
@@ -22,10 +21,7 @@ pub enum Verb {
         page: PageArgs,
     },
     /// Show the audit trail: changes to permissions and reference data, cluster operations, and denied requests
-    Audit {
-        #[command(flatten)]
-        page: PageArgs,
-    },
+    Audit(audit::Args),
     /// Grant a role to a principal
     Grant {
         #[command(flatten)]
@@ -145,19 +141,7 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
                 .print_pages(&page, fetch, async |context, response| print_all(context, &response.principals).await)
                 .await
         }
-        Verb::Audit { page } => {
-            let client = context.client.clone();
-            let fetch = async |page| client.list_audit_trail(api::ListAuditTrailRequest { page: Some(page) }).await;
-            let mut formatter = EventFormatter::default();
-            context
-                .print_pages(&page, fetch, async |context, response| {
-                    for record in &response.records {
-                        print_record(context, &mut formatter, record).await?;
-                    }
-                    Ok(())
-                })
-                .await
-        }
+        Verb::Audit(args) => audit::run(context, args).await,
         Verb::Grant { right, key } => set(context, right, key, true).await,
         Verb::Revoke { right, key } => set(context, right, key, false).await,
         Verb::Suspend { name, key } => {
@@ -205,12 +189,18 @@ async fn report_suspension(context: &Context, name: &str, result: &api::CommandR
 }
 
 async fn token(context: &mut Context, principal: String, expires_in: Option<u64>) -> Result<(), CliError> {
+    context.require_non_spreadsheet()?;
     let token = NewToken::generate(principal, expires_in.map(|days| Duration::from_secs(days * 24 * 60 * 60)));
     let result = context.client.execute(token.command).await?;
     if result.rejection != 0 {
         return Err(super::rejection::error(&context.rejection_summary(&result).await, result.rejection, None));
     }
-    print(&token.text)
+    if !context.prints_json() {
+        return print(&token.text);
+    }
+    let mut json = context.to_json(&result);
+    json["token"] = token.text.into();
+    print(&format!("{json:#}"))
 }
 
 async fn whoami(context: &mut Context) -> Result<(), CliError> {
@@ -238,7 +228,7 @@ async fn print_all(context: &mut Context, principals: &[api::Principal]) -> Resu
         };
         let tokens: Vec<String> = it.tokens.iter().map(token).collect();
         let (rights, suspended) = (context.format_rights(&it.rights).await, words::yes(it.suspended));
-        rows.push(vec![it.principal_id.to_string(), it.name.clone(), suspended, rights, tokens.join("\n")]);
+        rows.push(vec![it.principal_id.to_string(), escape_hidden(&it.name).into(), suspended, rights, tokens.join("\n")]);
     }
     let columns = [
         Column::Number("id"),
@@ -269,10 +259,9 @@ impl Context {
                 Ok(market) => format!("market {}", market.market.symbol),
                 Err(_) => format!("market {id}"),
             },
-            Some(Over::PlantId(id)) => match self.names.plant_by_id(id).await {
-                Ok(plant) => format!("plant {}", plant.name),
-                Err(_) => format!("plant {id}"),
-            },
+            Some(Over::PlantId(id)) => {
+                format!("plant {}", self.names.plant_name(id).await.unwrap_or_else(|| id.to_string()))
+            }
             Some(Over::SameAsPrincipalId(id)) => format!("what {} has", self.names.principal_name(id).await),
             Some(Over::Everything(_)) | None => "everything".to_owned(),
         };

@@ -3,8 +3,8 @@
 use std::time::Duration;
 
 use super::{Context, print};
-use crate::cli::CliError;
-use crate::cli::table::{Column, list, table, time};
+use crate::cli::{CliError, warn};
+use crate::cli::table::{Column, list, time};
 use crate::client::api;
 use crate::client::backups::{PendingVerification, WaitError};
 
@@ -60,6 +60,9 @@ pub enum Verb {
 }
 
 pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
+    if !matches!(verb, Verb::List) {
+        context.require_non_spreadsheet()?;
+    }
     let client = context.client.clone();
     match verb {
         Verb::Status => {
@@ -68,7 +71,7 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
         }
         Verb::List => {
             let response = client.list_backups(api::ListBackupsRequest {}).await?;
-            if context.printed_json(&response)? { Ok(()) } else { print_list(&response) }
+            if context.printed_list_json(&response)? { Ok(()) } else { print_list(context, &response) }
         }
         Verb::Run { kind, wait } => {
             let response = client.run_backup(api::RunBackupRequest { kind: kind.to_wire() }).await?;
@@ -110,20 +113,27 @@ impl From<WaitError> for CliError {
 }
 
 /// Prints a verified backup, and returns an error if verification found a problem.
-fn finish(context: &Context, backup: api::Backup) -> Result<(), CliError> {
+fn finish(context: &mut Context, backup: api::Backup) -> Result<(), CliError> {
     let problem = backup.check.as_ref().map(|check| check.problem.clone()).unwrap_or_default();
     if !context.printed_json(&backup)? {
-        print(&backups(std::slice::from_ref(&backup)))?;
+        print_backups(context, std::slice::from_ref(&backup))?;
     }
     if problem.is_empty() { Ok(()) } else { Err(CliError::Check(format!("{}: {problem}", backup.backup_id))) }
 }
 
-fn print_list(response: &api::ListBackupsResponse) -> Result<(), CliError> {
-    print(&backups(&response.backups))?;
-    response.problems.iter().try_for_each(|problem| print(problem))
+fn print_list(context: &mut Context, response: &api::ListBackupsResponse) -> Result<(), CliError> {
+    print_backups(context, &response.backups)?;
+    for problem in &response.problems {
+        if context.is_for_spreadsheet() {
+            warn(problem);
+        } else {
+            print(problem)?;
+        }
+    }
+    Ok(())
 }
 
-fn backups(backups: &[api::Backup]) -> String {
+fn print_backups(context: &mut Context, backups: &[api::Backup]) -> Result<(), CliError> {
     let columns = [
         Column::Text("backup"),
         Column::Number("node"),
@@ -155,7 +165,7 @@ fn backups(backups: &[api::Backup]) -> String {
             checked(backup.check.as_ref()),
         ]
     });
-    table(&columns, rows)
+    context.print_table(&columns, rows)
 }
 
 fn print_status(response: &api::GetBackupStatusResponse) -> Result<(), CliError> {

@@ -111,6 +111,7 @@ pub enum Verb {
 }
 
 pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
+    context.require_non_spreadsheet()?;
     let client = context.client.clone();
     match verb {
         Verb::Status { alive } => {

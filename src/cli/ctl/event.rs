@@ -9,9 +9,12 @@ use serde_json::{Map, Value};
 
 use super::Context;
 use super::production::weekdays;
+use crate::cli::json::to_json;
 use crate::cli::table::{amount, fine_amount, time};
+use crate::client::audit::{self, Labels};
 use crate::client::names::Market;
 use crate::client::{api, dates};
+use crate::proto::audit::kind_of;
 
 type Fields = Map<String, Value>;
 
@@ -24,6 +27,32 @@ const SUBJECTS: [&str; 4] = ["asset_id", "product_id", "component_id", "item_id"
 const NEIGHBOURS: [&str; 3] = ["line", "work_order", "purchase"];
 /// Events that create an entity. Its id is printed as a number, because the event also contains its name.
 const CREATIONS: [&str; 3] = ["asset_created", "market_created", "plant_defined"];
+
+/// Fields that are printed even if they are zero or false. Elsewhere, such a value means that the field does not apply.
+const ALWAYS_PRINTED: [&str; 19] = [
+    "allowed",
+    "amount",
+    "count",
+    "credit_limit",
+    "expires_day",
+    "fine_cost",
+    "lead_days",
+    "open",
+    "operation",
+    "priority_kept",
+    "quantity",
+    "quarantined",
+    "required",
+    "reversible",
+    "scale",
+    "seconds_per_day",
+    "standard_cost",
+    "version",
+    "working_seconds",
+];
+/// Fields that are printed as `none` if they are empty, because the event then removes a setting.
+const REMOVABLE: [&str; 8] =
+    ["bands", "cancel_all_at", "capacity", "changes", "description", "limits", "name", "policy"];
 
 /// The unit of a numeric field.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -98,6 +127,8 @@ pub struct EventFormatter {
     plants: HashMap<u32, String>,
     /// The currency asset id of each item.
     currencies: HashMap<u32, u32>,
+    /// The names used in access control events.
+    labels: Labels,
 }
 
 fn id(value: Option<&Value>) -> Option<u32> {
@@ -106,7 +137,25 @@ fn id(value: Option<&Value>) -> Option<u32> {
 
 impl EventFormatter {
     /// Returns an event's name and its formatted fields.
-    pub async fn describe(&mut self, context: &mut Context, event: &Value) -> (String, String) {
+    pub async fn describe(
+        &mut self,
+        context: &mut Context,
+        record: &api::Record,
+        event: &api::Event,
+    ) -> (String, String) {
+        // Access control events read as they do in the audit trail.
+        if let Some(body) = event.body.as_ref().filter(|body| !matches!(body, api::event::Body::Rejected(_)))
+            && kind_of(body) != api::AuditKind::ReferenceData
+        {
+            self.labels.fetch(&mut context.names, std::slice::from_ref(record)).await;
+            let caller = match body {
+                api::event::Body::AuditEntryAdded(it) if !it.principal.is_empty() => format!("{}: ", it.principal),
+                _ => String::new(),
+            };
+            let sentence = audit::sentence(body, &self.labels).unwrap_or_default();
+            return (audit::kind_name(kind_of(body)).replace('-', " "), caller + &sentence);
+        }
+        let event = &to_json(event);
         let fields = event.as_object().into_iter().flatten();
         let body = fields.clone().find(|(key, _)| !["sequence", "postings"].contains(&key.as_str()));
         let Some((name, body)) = body else { return Default::default() };
@@ -139,12 +188,15 @@ impl EventFormatter {
                         self.markets.extend(context.names.market_by_id(id).await.map(|market| (id, market)));
                     }
                     Some(Unit::Plant) if !self.plants.contains_key(&id) => {
-                        self.plants.extend(context.names.plant_by_id(id).await.map(|plant| (id, plant.name)));
+                        self.plants.extend(context.names.plant_name(id).await.map(|name| (id, name)));
                     }
                     _ => {}
                 }
                 let is_described = field == "asset_id" && event.get("item_described").is_some();
-                if (field == "product_id" || is_described) && !self.currencies.contains_key(&id) {
+                if (field == "product_id" || is_described)
+                    && !self.currencies.contains_key(&id)
+                    && context.names.caller().await.is_ok_and(|caller| caller.reads_any_plant())
+                {
                     let request = api::GetItemRequest { asset_id: id, consistency: None };
                     let item = context.client.get_item(request).await.ok().and_then(|response| response.item);
                     let currency = item.map_or(0, |item| item.currency_asset_id);
@@ -155,7 +207,7 @@ impl EventFormatter {
         }
     }
 
-    /// Formats an object as `key value` pairs, omitting empty and zero values.
+    /// Formats an object as `key value` pairs, omitting the empty and zero values that do not apply.
     fn object(&self, above: FormatContext, fields: &Fields, is_new: bool) -> String {
         let about = self.about(above, fields);
         let is_set = |value: &Value| match value {
@@ -165,7 +217,11 @@ impl EventFormatter {
             Value::Number(number) => number.as_u64() != Some(0),
             _ => true,
         };
-        let rendered = fields.iter().filter(|(_, value)| is_set(value)).map(|(field, value)| {
+        let is_printed = |(field, value): &(&String, &Value)| {
+            let is_count = *field == "counted" && fields.get("kind").is_some_and(|kind| kind == "COUNT");
+            is_set(value) || is_count || ALWAYS_PRINTED.contains(&field.as_str()) || REMOVABLE.contains(&field.as_str())
+        };
+        let rendered = fields.iter().filter(is_printed).map(|(field, value)| {
             let is_own_id = is_new && ["asset_id", "market_id", "plant_id"].contains(&field.as_str());
             // These fields are rates in a market definition, but amounts in a trade.
             let is_rate = is_new && ["maker_fee", "taker_fee"].contains(&field.as_str());
@@ -174,6 +230,10 @@ impl EventFormatter {
             let field = if is_named { field.trim_end_matches("_id").trim_end_matches("_asset") } else { field };
             match value {
                 Value::Bool(true) => field.replace('_', " "),
+                Value::Bool(false) => format!("{} no", field.replace('_', " ")),
+                _ if text.is_empty() || (!is_set(value) && REMOVABLE.contains(&field)) => {
+                    format!("{} none", field.replace('_', " "))
+                }
                 Value::Object(_) => format!("{} ({text})", field.replace('_', " ")),
                 _ => format!("{} {text}", field.replace('_', " ")),
             }
@@ -257,7 +317,7 @@ mod tests {
     use prost_reflect::{Kind, MessageDescriptor};
 
     use super::*;
-    use crate::cli::json::{descriptor, to_json};
+    use crate::cli::json::descriptor;
 
     fn formatter() -> EventFormatter {
         let asset = |asset_id, code: &str, scale| api::Asset { asset_id, code: code.to_owned(), scale, kind: 0 };
@@ -269,6 +329,7 @@ mod tests {
             markets: [(5, Market { market, base: aapl, quote: usd })].into(),
             plants: [(3, "WORKS".to_owned())].into(),
             currencies: [(2, 1)].into(),
+            labels: Labels::default(),
         }
     }
 
@@ -299,9 +360,23 @@ mod tests {
             }),
             materials: vec![api::MaterialMoved { component_id: 7, quantity: 15, cost: 950, ..Default::default() }],
         };
-        let order = "cost 9.50 USD, plant WORKS, product AAPL, quantity 10";
+        let order = "cost 9.50 USD, plant WORKS, product AAPL, quantity 10, version 0";
         let materials = "[component GLUE, cost 9.50 USD, quantity 1.5]";
         assert_eq!(rendered(&issued), format!("materials {materials}, work order ({order})"));
+    }
+
+    #[test]
+    fn a_zero_or_false_value_that_states_a_fact_is_printed() {
+        let terms = api::SetAccountAsset { account_id: 7, asset_id: 1, allowed: false, credit_limit: 0 };
+        assert_eq!(rendered(&terms), "account id 7, allowed no, asset USD, credit limit 0.00");
+        let limits = |limits| api::SetTradingLimits { account_id: 7, asset_id: 1, limits };
+        for removed in [None, Some(api::TradingLimits::default())] {
+            assert_eq!(rendered(&limits(removed)), "account id 7, asset USD, limits none");
+        }
+        let switch = api::CancelAllSet { account_id: 7, cancel_all_at: 0 };
+        assert_eq!(rendered(&switch), "account id 7, cancel all at none");
+        let released = api::LotTerms { asset_id: 7, lot: "L1".to_owned(), ..api::LotTerms::default() };
+        assert_eq!(rendered(&released), "asset GLUE, lot L1, quarantined no");
     }
 
     #[test]
@@ -312,7 +387,7 @@ mod tests {
             lost: 15,
         };
         let line = "component GLUE, cost 9.50 USD, required 4.0";
-        assert_eq!(rendered(&lost), format!("line ({line}), lost 1.5, work order (product AAPL, quantity 10)"));
+        assert_eq!(rendered(&lost), format!("line ({line}), lost 1.5, work order (product AAPL, quantity 10, version 0)"));
     }
 
     /// Every numeric event field must have a unit, so that a newly added field is not printed as a raw integer.

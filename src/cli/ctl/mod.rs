@@ -7,6 +7,7 @@
 mod access;
 mod account;
 mod asset;
+mod audit;
 mod backup;
 mod balance;
 mod book;
@@ -44,6 +45,7 @@ use super::args::Connection;
 use super::json::to_json;
 use super::table::Sheet;
 use super::{CliError, block_on, workbook};
+use crate::client::format::escape_hidden;
 use crate::client::names::Names;
 use crate::client::{Client, api, id_from_hex};
 use crate::core::types::CommandId;
@@ -227,7 +229,7 @@ impl Context {
     /// Returns a usage error if the output format is CSV or XLSX. Called for output that is not a list.
     fn require_non_spreadsheet(&self) -> Result<(), CliError> {
         if self.is_for_spreadsheet() {
-            let reason = "csv and xlsx are supported only for lists; use json instead".to_owned();
+            let reason = "csv and xlsx are supported only for lists that form one table; use json instead".to_owned();
             return Err(CliError::Usage { option: "--output", reason });
         }
         Ok(())
@@ -237,15 +239,16 @@ impl Context {
     fn printed_json<M: Message>(&self, message: &M) -> Result<bool, CliError> {
         self.require_non_spreadsheet()?;
         if self.prints_json() {
-            writeln!(std::io::stdout().lock(), "{:#}", self.to_json(message))?;
+            print(&format!("{:#}", self.to_json(message)))?;
         }
         Ok(self.prints_json())
     }
 }
 
+/// Prints a line of text or JSON, with hidden characters escaped.
 fn print(text: &str) -> Result<(), CliError> {
     let mut out = std::io::stdout().lock();
-    writeln!(out, "{text}")?;
+    writeln!(out, "{}", escape_hidden(text))?;
     out.flush()?;
     Ok(())
 }

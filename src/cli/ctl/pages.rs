@@ -8,6 +8,7 @@ use serde_json::Value;
 use super::{Context, Output, print};
 use crate::cli::CliError;
 use crate::cli::table::{Column, Sheet, table};
+use crate::client::format::escape_hidden;
 use crate::client::{ClientError, Subscription, api};
 
 /// The number of entries per page: the maximum that the API allows.
@@ -128,6 +129,10 @@ impl Context {
         request: S,
         mut show: impl AsyncFnMut(&mut Self, S::Message) -> Result<(), CliError>,
     ) -> Result<(), CliError> {
+        if self.output == Output::Xlsx {
+            let reason = "cannot write a stream as a workbook, because it never ends; use csv instead".to_owned();
+            return Err(CliError::Usage { option: "--output", reason });
+        }
         let mut feed = self.client.feed(request);
         self.sheet = Some(Sheet::default());
         loop {
@@ -180,12 +185,11 @@ fn print_raw(text: &[u8]) -> Result<(), CliError> {
 /// Prints one page so that all pages together form one JSON object: the entries as they arrive, followed by the other
 /// fields of the last page.
 fn print_json(mut json: Value, name: &str, is_first: bool, is_empty: bool, is_last: bool) -> Result<(), CliError> {
-    let mut out = std::io::stdout().lock();
     if is_first && is_last {
-        writeln!(out, "{json:#}")?;
-        return Ok(());
+        return print(&format!("{json:#}"));
     }
-    let indented = |value: &Value, by: &str| format!("{value:#}").replace('\n', &format!("\n{by}"));
+    let mut out = std::io::stdout().lock();
+    let indented = |value: &Value, by: &str| escape_hidden(&format!("{value:#}")).replace('\n', &format!("\n{by}"));
     let entries = json.as_object_mut().and_then(|fields| fields.remove(name));
     if is_first {
         write!(out, "{{\n  \"{name}\": [")?;

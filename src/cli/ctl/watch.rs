@@ -5,7 +5,6 @@ use std::fmt::Write as _;
 use super::event::EventFormatter;
 use super::{Context, print};
 use crate::cli::CliError;
-use crate::cli::json::to_json;
 use crate::cli::table::time;
 use crate::client::{api, id_to_hex};
 
@@ -29,6 +28,7 @@ pub struct Args {
 }
 
 pub async fn run(context: &mut Context, args: Args) -> Result<(), CliError> {
+    context.require_non_spreadsheet()?;
     let mut filter = api::EventFilter { account_ids: args.account, ..api::EventFilter::default() };
     for market in &args.market {
         filter.market_ids.push(context.names.market(market).await?.market.market_id);
@@ -58,7 +58,7 @@ pub async fn run(context: &mut Context, args: Args) -> Result<(), CliError> {
     }
 }
 
-pub async fn print_record(
+async fn print_record(
     context: &mut Context,
     formatter: &mut EventFormatter,
     record: &api::Record,
@@ -68,7 +68,7 @@ pub async fn print_record(
     let by = if by.is_empty() { by } else { format!("  by {by}") };
     let mut text = format!("{}  {command}{by}", time(record.time));
     for event in &record.events {
-        let (name, details) = formatter.describe(context, &to_json(event)).await;
+        let (name, details) = formatter.describe(context, record, event).await;
         // Writing to a string cannot fail.
         let _ = write!(text, "\n  {:>8}  {name:<18} {details}", event.sequence);
     }

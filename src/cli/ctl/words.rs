@@ -112,6 +112,20 @@ words! {
         Administrator => Administrator,
     }
 
+    /// The kind of an action in the audit trail.
+    AuditKind {
+        /// Changes to roles, tokens and suspensions, and enabling or disabling access control
+        AccessChange => AccessChange,
+        /// Changes to assets, accounts, markets, plants, items and bills of materials
+        ReferenceData => ReferenceData,
+        /// Denied commands and requests
+        Denial => Denial,
+        /// Membership changes, upgrades, backups and other cluster operations
+        ClusterOperation => ClusterOperation,
+        /// Reads of the audit trail
+        TrailRead => TrailRead,
+    }
+
     /// How an item is procured.
     Source {
         /// Made by work orders

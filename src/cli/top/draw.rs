@@ -8,7 +8,7 @@ use ratatui::widgets::Widget as _;
 
 use super::picture::{Market, Node, Picture};
 use crate::cli::table::time;
-use crate::client::format::{bytes, duration, grouped};
+use crate::client::format::{bytes, duration, escape_hidden, grouped};
 use crate::client::health::{Finding, Severity};
 use crate::client::load::LoadSample;
 
@@ -155,7 +155,7 @@ impl Sheet<'_> {
         let mut x = area.x;
         for (column, cell) in columns.iter().zip(cells).filter(|(column, _)| area.width >= column.shown_from) {
             let width = column.width.min(area.right().saturating_sub(x));
-            let line = Line::styled(cut(cell, width, column.is_number), style);
+            let line = Line::styled(cut(&escape_hidden(cell), width, column.is_number), style);
             let line = if column.is_number { line.right_aligned() } else { line };
             line.render(Rect { x, width, ..area }, self.buffer);
             x = (x + column.width + 1).min(area.right());
@@ -229,7 +229,7 @@ fn health_findings(picture: &Picture, sheet: &mut Sheet) {
     let shown = if all > FINDINGS_MAX { FINDINGS_MAX - 1 } else { all };
     for Finding { severity, message } in &picture.health_findings[..shown] {
         let symbol = if *severity == Severity::Critical { "✖" } else { "▲" };
-        sheet.line(Line::styled(format!("{symbol} {message}"), color(*severity)));
+        sheet.line(Line::styled(format!("{symbol} {}", escape_hidden(message)), color(*severity)));
     }
     if shown < all {
         sheet.line(Line::styled(format!("  … and {} more", all - shown), DIM));

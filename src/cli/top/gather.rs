@@ -9,6 +9,7 @@ use super::picture::{Market, Picture, StatusSamples};
 use crate::cli::CliError;
 use crate::cli::args::Connection;
 use crate::cli::table::word;
+use crate::client::api::right::Over;
 use crate::client::load::LoadHistory;
 use crate::client::names::{self, Names};
 use crate::client::polling::StatusPoller;
@@ -116,20 +117,29 @@ impl MarketPoller {
     /// without permission.
     async fn poll(&mut self) -> Option<api::GetBackupStatusResponse> {
         let client = self.client.clone();
-        let (markets, status) =
-            tokio::join!(self.poll_markets(), client.get_backup_status(api::GetBackupStatusRequest {}));
+        // Request only what is permitted, because each denial is recorded in the audit trail. Roles can change, so
+        // they are not cached.
+        let caller = Names::new(client.clone()).caller().await.ok()?.clone();
+        let status = async {
+            if !caller.reads(Over::Everything(true)) {
+                return None;
+            }
+            client.get_backup_status(api::GetBackupStatusRequest {}).await.ok()
+        };
+        let (markets, status) = tokio::join!(self.poll_markets(&caller), status);
         if let Ok(markets) = markets {
             self.markets = markets;
         }
-        status.ok()
+        status
     }
 
-    async fn poll_markets(&mut self) -> Result<(Vec<Market>, usize), CliError> {
+    async fn poll_markets(&mut self, caller: &api::GetCallerResponse) -> Result<(Vec<Market>, usize), CliError> {
         let mut markets = Vec::new();
         let mut more = 0;
         if self.symbols.is_empty() {
             let page = Some(api::Page { size: 1_000, token: String::new(), descending: false });
-            let listed = self.client.list_markets(api::ListMarketsRequest { page, consistency: STALE }).await?.markets;
+            let mut listed = self.client.list_markets(api::ListMarketsRequest { page, consistency: STALE }).await?.markets;
+            listed.retain(|market| caller.reads(Over::MarketId(market.market_id)));
             more = listed.len().saturating_sub(MARKETS_MAX);
             for market in listed.into_iter().take(MARKETS_MAX) {
                 markets.push(self.names.with_assets(market).await?);

@@ -6,7 +6,7 @@ use crate::auth::authorized::{Authorized, authorized_read};
 use crate::auth::freshness::Freshness;
 use crate::errors::ApiError;
 use crate::history::{History, HistoryReader};
-use crate::query::{PageQuery, audit_trail};
+use crate::query::{AuditQuery, PageQuery, principal_labels};
 use crate::reads::Reads;
 use counterfoil_core::Ledger;
 use counterfoil_core::access::PrincipalEntry;
@@ -31,12 +31,18 @@ impl Access {
         Self { reads, history, freshness }
     }
 
-    async fn audit(&self, req: pb::ListAuditTrailRequest) -> Result<pb::ListAuditTrailResponse, ApiError> {
-        let page = PageQuery::of(req.page.as_ref(), "audit trail", &[])?;
+    async fn audit(
+        &self,
+        req: pb::ListAuditTrailRequest,
+        principals: Principals,
+    ) -> Result<pb::ListAuditTrailResponse, ApiError> {
+        let query = AuditQuery::of(req)?;
         let state_read = self.reads.inspect(Consistency::Linearizable, |_| ()).await?;
-        let read = move |reading: &HistoryReader| audit_trail(reading, &page, state_read.sequence);
+        let (names, last) = (principals.clone(), state_read.sequence);
+        let read = move |reading: &HistoryReader| query.read(reading, &names, last);
         let (records, next_page_token) = self.history.read(read).await?;
-        Ok(pb::ListAuditTrailResponse { records, next_page_token, position: Some(state_read.position) })
+        let (principals, position) = (principal_labels(&records, &principals), Some(state_read.position));
+        Ok(pb::ListAuditTrailResponse { records, next_page_token, position, principals, filters_supported: true })
     }
 
     async fn list(&self, req: pb::ListPrincipalsRequest) -> Result<pb::ListPrincipalsResponse, ApiError> {
@@ -93,6 +99,6 @@ impl pb::access_service_server::AccessService for Access {
         &self,
         request: Request<pb::ListAuditTrailRequest>,
     ) -> Result<Response<pb::ListAuditTrailResponse>, Status> {
-        authorized_read(&self.freshness, request, |req, _| self.audit(req)).await
+        authorized_read(&self.freshness, request, |req, caller| self.audit(req, caller.principals().clone())).await
     }
 }

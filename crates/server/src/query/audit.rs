@@ -1,28 +1,105 @@
 //! Reads the audit trail from the journal.
 
+use std::collections::BTreeSet;
+
 use super::paging::PageQuery;
-use super::trades::page_of;
+use super::trades::page_within;
 use crate::history::{HistoryReader, ReadFault};
 use counterfoil_core::Record;
+use counterfoil_core::digest::hash64;
 use counterfoil_core::event::EventBody;
-use counterfoil_core::types::Sequence;
-use counterfoil_proto::convert::event;
+use counterfoil_core::types::{PrincipalId, PrincipalName, Sequence, Timestamp};
+use counterfoil_proto::audit::kind_of;
+use counterfoil_proto::convert::{Invalid, Reason, event};
 use counterfoil_proto::v1 as pb;
+use counterfoil_replication::Principals;
 use counterfoil_store::index::HistoryKey;
 
-/// Returns a page of the audit trail up to event `last`. Each record keeps only the audited event and any rejection.
-pub fn audit_trail(
-    reading: &HistoryReader,
-    page: &PageQuery,
-    last: Sequence,
-) -> Result<(Vec<pb::Record>, String), ReadFault> {
-    let convert_event = |record: &Record, sequence: Sequence, _: &EventBody| {
-        let mut record = event::record(record.view());
-        let is_rejection = |event: &pb::Event| {
-            matches!(event.body, Some(pb::event::Body::Rejected(_) | pb::event::Body::CommandDenied(_)))
+/// A validated request for a page of the audit trail.
+#[derive(Debug)]
+pub struct AuditQuery {
+    page: PageQuery,
+    /// The name of the principal that acted; empty for all.
+    principal: String,
+    kind: pb::AuditKind,
+    from: Timestamp,
+    until: Option<Timestamp>,
+}
+
+impl AuditQuery {
+    /// Validates a request.
+    ///
+    /// # Errors
+    /// Returns [`Invalid`] if the kind is unknown, the period ends before it starts, or the page is invalid.
+    pub fn of(request: pb::ListAuditTrailRequest) -> Result<Self, Invalid> {
+        let pb::ListAuditTrailRequest { page, principal, from_time, until_time, kind } = request;
+        let unknown = |_| Invalid::new("kind", Reason::OutOfRange, format!("has the unknown value {kind}"));
+        let kind = pb::AuditKind::try_from(kind).map_err(unknown)?;
+        if until_time != 0 && until_time < from_time {
+            return Err(Invalid::new("until_time", Reason::OutOfRange, "must not be before from_time"));
+        }
+        let filters = [hash64(principal.as_bytes()), from_time, until_time, kind as u64];
+        let is_filtered = !principal.is_empty() || filters[1..] != [0; 3];
+        // The page tokens of an unfiltered list are also valid on nodes that have no filters.
+        let page = PageQuery::of(page.as_ref(), "audit trail", if is_filtered { &filters } else { &[] })?;
+        let until = (until_time != 0).then_some(Timestamp(until_time));
+        Ok(Self { page, principal, kind, from: Timestamp(from_time), until })
+    }
+
+    /// Returns a page of the audit trail up to event `last`. Each record keeps only the audited event and the events of
+    /// a denial. The journal is searched for the period, but scanned for the other filters, so a page may be short.
+    ///
+    /// # Errors
+    /// Returns an error if the journal cannot be read, or the page token is out of range.
+    pub fn read(
+        &self,
+        reading: &HistoryReader,
+        principals: &Principals,
+        last: Sequence,
+    ) -> Result<(Vec<pb::Record>, String), ReadFault> {
+        let first = reading.last_before(self.from, last)?.plus(1);
+        let last = self.until.map_or(Ok(last), |until| reading.last_before(until, last))?;
+        let id = PrincipalName::new(&self.principal).map(|name| principals.id_of(name));
+        let id = id.filter(|id| *id != PrincipalId::default());
+        let convert_event = |record: &Record, sequence: Sequence, body: &EventBody| {
+            let is_by_principal = match body {
+                _ if self.principal.is_empty() => true,
+                // A node submitted this entry on behalf of the caller that it names.
+                EventBody::AuditEntryAdded(entry) => entry.principal.as_str() == self.principal,
+                _ => record.view().origin.is_some_and(|origin| Some(origin.by) == id),
+            };
+            let mut record = is_by_principal.then(|| event::record(record.view()))?;
+            let kind = |event: &pb::Event| event.body.as_ref().map(kind_of).unwrap_or_default();
+            record.events.retain(|event| event.sequence == sequence.0 || kind(event) == pb::AuditKind::Denial);
+            let is_wanted = |event| self.kind == pb::AuditKind::Unspecified || kind(event) == self.kind;
+            let is_wanted = record.events.iter().any(is_wanted);
+            is_wanted.then_some(record)
         };
-        record.events.retain(|event| event.sequence == sequence.0 || is_rejection(event));
-        Some(record)
+        page_within(reading, HistoryKey::AuditTrail, &self.page, first..=last, convert_event)
+    }
+}
+
+/// Returns the names of the principals that these records refer to by id.
+pub fn principal_labels(records: &[pb::Record], principals: &Principals) -> Vec<pb::PrincipalLabel> {
+    use pb::event::Body;
+    let group = |right: Option<pb::Right>| match right?.over? {
+        pb::right::Over::SameAsPrincipalId(id) => Some(id),
+        _ => None,
     };
-    page_of(reading, HistoryKey::AuditTrail, page, last, convert_event)
+    let subject = |event: &pb::Event| match event.body.as_ref()? {
+        Body::TokenRemoved(it) => Some(it.principal_id),
+        Body::RoleSet(it) => group(it.right),
+        Body::CommandDenied(it) => match it.command.as_ref()?.body.as_ref()? {
+            pb::command::Body::SetRole(it) => group(it.right),
+            _ => None,
+        },
+        _ => None,
+    };
+    let subjects = records.iter().flat_map(|record| &record.events).filter_map(subject);
+    let ids: BTreeSet<u32> = records.iter().map(|record| record.principal_id).chain(subjects).collect();
+    let label = |principal_id| {
+        let name = principals.get(PrincipalId(principal_id))?.principal.name.as_str().to_owned();
+        Some(pb::PrincipalLabel { principal_id, name })
+    };
+    ids.into_iter().filter_map(label).collect()
 }

@@ -17,7 +17,7 @@ mod trades;
 mod trail;
 mod transfers;
 
-pub use audit::audit_trail;
+pub use audit::{AuditQuery, principal_labels};
 pub use ending::ending;
 pub use paging::{Cursor, PageQuery};
 

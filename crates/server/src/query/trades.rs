@@ -1,5 +1,7 @@
 //! Trades of a market or of an account.
 
+use std::ops::RangeInclusive;
+
 use super::Queries;
 use super::paging::{Cursor, PageQuery};
 use crate::errors::ApiError;
@@ -66,12 +68,29 @@ pub(in crate::query) fn page_of<T>(
     last: Sequence,
     convert_event: impl Fn(&Record, Sequence, &EventBody) -> Option<T>,
 ) -> Result<(Vec<T>, String), ReadFault> {
+    page_within(reading, key, page, Sequence(0)..=last, convert_event)
+}
+
+/// Like [`page_of`], for the events in `range`.
+pub(in crate::query) fn page_within<T>(
+    reading: &HistoryReader,
+    key: HistoryKey,
+    page: &PageQuery,
+    range: RangeInclusive<Sequence>,
+    convert_event: impl Fn(&Record, Sequence, &EventBody) -> Option<T>,
+) -> Result<(Vec<T>, String), ReadFault> {
     let mut events = EventReader::new(reading);
     let mut found = Vec::new();
-    let mut walk = Walk::new(page, last)?;
+    let mut walk = Walk::new(page, *range.end())?;
+    if !page.descending {
+        walk.from = walk.from.map(|from| from.max(*range.start()));
+    }
     let items = |found: Vec<(Sequence, T)>| found.into_iter().map(|(_, item)| item).collect();
     while let Some(sequences) = walk.next(reading, key, page.size + 1)? {
         for sequence in sequences {
+            if sequence < *range.start() {
+                return Ok((items(found), String::new()));
+            }
             let (record, body, _) = events.event(sequence)?;
             found.extend(convert_event(record, sequence, body).map(|item| (sequence, item)));
             if found.len() > page.size {

@@ -104,6 +104,7 @@ impl From<ImportError> for CliError {
 }
 
 pub async fn run(context: &mut Context, import: Import) -> Result<(), CliError> {
+    context.require_non_spreadsheet()?;
     if import.boms.is_empty() && import.stocks.is_empty() {
         let reason = "specify at least one file with --bom or --stock".to_owned();
         return Err(CliError::Usage { option: "--bom", reason });
@@ -134,7 +135,7 @@ pub async fn run(context: &mut Context, import: Import) -> Result<(), CliError> 
     };
     let prepared = PreparedImport::new(&context.client, &options).await?;
     for note in prepared.notes() {
-        eprintln!("counterfoil: note: {note}");
+        crate::cli::warn(&format!("note: {note}"));
     }
     if import.dry_run {
         let (counts, entries) = prepared.dry_run(&context.client).await?;

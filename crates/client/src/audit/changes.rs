@@ -1,0 +1,280 @@
+//! Describes changes to permissions and reference data, both as completed and as attempted actions.
+
+use super::{Labels, plural};
+use crate::format::enum_name;
+use crate::{amounts, api, dates, id_to_hex};
+
+/// The scale that converts the API's millionths to percent.
+const PERCENT_SCALE: u32 = 4;
+const WEEKDAYS: [&str; 7] = ["Mon", "Tue", "Wed", "Thu", "Fri", "Sat", "Sun"];
+
+/// A verb's past tense and its noun.
+type Verb = (&'static str, &'static str);
+
+const CREATE: Verb = ("created", "creation");
+const DEFINE: Verb = ("defined", "definition");
+const SET: Verb = ("set", "setting");
+const REMOVE: Verb = ("removed", "removal");
+const REVOKE: Verb = ("revoked", "revocation");
+
+/// A verb and its object.
+pub struct Change(Verb, String);
+
+impl Change {
+    /// Returns the sentence for a change that happened: `created account 7`.
+    pub fn completed(&self) -> String {
+        format!("{} {}", self.0.0, self.1)
+    }
+
+    /// Returns the phrase for a change that was attempted: `creation of account 7`.
+    pub fn attempted(&self) -> String {
+        format!("{} of {}", self.0.1, self.1)
+    }
+}
+
+/// Returns the change that an event reports, if the audit trail has such events.
+pub fn of_event(body: &api::event::Body, labels: &Labels) -> Option<Change> {
+    use api::event::Body;
+    Some(match body {
+        Body::RoleSet(it) => role(&it.principal, it.right.as_ref(), it.granted, labels),
+        Body::PrincipalSuspended(it) if it.suspended => {
+            let left = if it.left == 0 { String::new() } else { format!(", {} still open", it.left) };
+            let cancelled = plural(it.cancelled as usize, "open order");
+            suspension(format!("{} ({cancelled} cancelled{left})", it.principal), true)
+        }
+        Body::PrincipalSuspended(it) => suspension(it.principal.clone(), false),
+        Body::TokenAdded(it) => {
+            let (id, expiry) = (id_to_hex(&it.token_id), expiry(it.expires_at));
+            Change(CREATE, format!("a token for {} (id {id}, {expiry})", it.principal))
+        }
+        Body::TokenRemoved(it) => {
+            Change(REVOKE, format!("token {} of {}", id_to_hex(&it.token_id), labels.principal(it.principal_id)))
+        }
+        Body::AccessSet(it) => access(it.enabled),
+        Body::AssetCreated(it) => asset(it),
+        Body::AccountCreated(it) => account(it),
+        Body::AccountStateSet(it) => account_state(it),
+        Body::AccountAssetSet(it) => account_asset(it, labels),
+        Body::MarketCreated(it) => market(it, labels),
+        Body::MarketPhaseSet(it) => phase(it, labels),
+        Body::MarketScheduleSet(it) => schedule(it, labels),
+        Body::PriceBandsSet(it) => bands(it, labels),
+        Body::TradingLimitsSet(it) => limits(it, labels),
+        Body::AuctionCalled(it) => {
+            let object = format!("an auction in {} until {}", labels.market(it.market_id), time(it.until_time));
+            Change(("triggered", "triggering"), object)
+        }
+        Body::AuctionEnded(it) => {
+            let outcome = match it.quantity {
+                0 => "no orders crossed".to_owned(),
+                _ => format!("{} at {}", labels.quantity(it.market_id, it.quantity), labels.price(it.market_id, it.price)),
+            };
+            Change(("ended", "ending"), format!("the auction in {} ({outcome})", labels.market(it.market_id)))
+        }
+        Body::PlantDefined(it) => plant(it),
+        Body::CalendarSet(it) => calendar(it, labels),
+        Body::ItemDefined(it) => item(it, labels),
+        Body::ItemDescribed(it) => item_details(it, labels),
+        Body::StockPolicySet(it) => stock_policy(it, labels),
+        Body::WorkCentreSet(it) => work_centre(it, labels),
+        Body::BomDefined(it) => bom(it, labels),
+        _ => return None,
+    })
+}
+
+/// Returns the change that a command requests, if it changes permissions or reference data.
+pub fn of_command(body: &api::command::Body, labels: &Labels) -> Option<Change> {
+    use api::command::Body;
+    Some(match body {
+        Body::SetRole(it) => role(&it.principal, it.right.as_ref(), it.granted, labels),
+        Body::SuspendPrincipal(it) => suspension(it.principal.clone(), it.suspended),
+        Body::AddToken(it) => Change(CREATE, format!("a token for {} ({})", it.principal, expiry(it.expires_at))),
+        Body::RemoveToken(it) => Change(REVOKE, format!("token {}", id_to_hex(&it.token_id))),
+        Body::SetAccess(it) => access(it.enabled),
+        Body::CreateAsset(it) => asset(it),
+        Body::CreateAccount(it) => account(it),
+        Body::SetAccountState(it) => account_state(it),
+        Body::SetAccountAsset(it) => account_asset(it, labels),
+        Body::CreateMarket(it) => market(it, labels),
+        Body::SetMarketPhase(it) => phase(it, labels),
+        Body::SetMarketSchedule(it) => schedule(it, labels),
+        Body::SetPriceBands(it) => bands(it, labels),
+        Body::SetTradingLimits(it) => limits(it, labels),
+        Body::DefinePlant(it) => plant(it),
+        Body::SetCalendar(it) => calendar(it, labels),
+        Body::DefineItem(it) => item(it, labels),
+        Body::DescribeItem(it) => item_details(it, labels),
+        Body::SetStockPolicy(it) => stock_policy(it, labels),
+        Body::SetWorkCentre(it) => work_centre(it, labels),
+        Body::DefineBom(it) => bom(it, labels),
+        _ => return None,
+    })
+}
+
+fn time(nanoseconds: u64) -> String {
+    format!("{} UTC", dates::format_time_ms(nanoseconds / 1_000_000))
+}
+
+fn expiry(expires_at: u64) -> String {
+    if expires_at == 0 { "never expires".to_owned() } else { format!("expires {}", time(expires_at)) }
+}
+
+fn percent(millionths: impl Into<i128>) -> String {
+    format!("{}%", amounts::format(millionths, PERCENT_SCALE).trim_end_matches('0').trim_end_matches('.'))
+}
+
+/// Formats an amount for which 0 means that there is no threshold.
+fn threshold(asset_id: u32, amount: u64, labels: &Labels) -> String {
+    if amount == 0 { "none".to_owned() } else { labels.amount(asset_id, amount) }
+}
+
+fn role(principal: &str, right: Option<&api::Right>, granted: bool, labels: &Labels) -> Change {
+    let (verb, preposition) = if granted { (("granted", "grant"), "to") } else { (REVOKE, "from") };
+    Change(verb, format!("{} {preposition} {principal}", labels.role(right)))
+}
+
+fn suspension(principal: String, suspended: bool) -> Change {
+    Change(if suspended { ("suspended", "suspension") } else { ("resumed", "resumption") }, principal)
+}
+
+fn access(enabled: bool) -> Change {
+    Change(if enabled { ("enabled", "enabling") } else { ("disabled", "disabling") }, "access control".to_owned())
+}
+
+fn asset(it: &api::CreateAsset) -> Change {
+    let (kind, places) = (enum_name(it.kind().as_str_name(), "ASSET_KIND"), plural(it.scale as usize, "decimal place"));
+    Change(CREATE, format!("asset {} (id {}, {kind}, {places})", it.code, it.asset_id))
+}
+
+fn account(it: &api::CreateAccount) -> Change {
+    let restricted = if it.restricted { "restricted " } else { "" };
+    let issuer = if it.issuer { "issuer " } else { "" };
+    Change(CREATE, format!("{restricted}{issuer}account {}", it.account_id))
+}
+
+fn account_state(it: &api::SetAccountState) -> Change {
+    let state = enum_name(it.state().as_str_name(), "ACCOUNT_STATE");
+    Change(SET, format!("the state of account {} to {state}", it.account_id))
+}
+
+fn account_asset(it: &api::SetAccountAsset, labels: &Labels) -> Change {
+    let (asset, limit) = (labels.asset(it.asset_id), labels.amount(it.asset_id, it.credit_limit));
+    let allowed = if it.allowed { "allowed" } else { "not allowed" };
+    let terms = format!("credit limit {limit}, {allowed} if the account is restricted");
+    Change(SET, format!("the terms of account {} for {asset} ({terms})", it.account_id))
+}
+
+fn market(it: &api::CreateMarket, labels: &Labels) -> Change {
+    let terms = format!(
+        "id {}, tick {}, lot {}, maker fee {}, taker fee {}, fee account {}",
+        it.market_id,
+        labels.amount(it.quote_asset_id, it.tick),
+        labels.amount(it.base_asset_id, it.lot),
+        percent(it.maker_fee),
+        percent(it.taker_fee),
+        it.fee_account_id,
+    );
+    Change(CREATE, format!("market {} ({terms})", it.symbol))
+}
+
+fn phase(it: &api::SetMarketPhase, labels: &Labels) -> Change {
+    let phase = enum_name(it.phase().as_str_name(), "PHASE");
+    Change(SET, format!("the phase of {} to {phase}", labels.market(it.market_id)))
+}
+
+fn schedule(it: &api::SetMarketSchedule, labels: &Labels) -> Change {
+    let object = format!("the schedule of {}", labels.market(it.market_id));
+    let Some(last) = it.changes.last() else { return Change(REMOVE, object) };
+    Change(SET, format!("{object} ({} until {})", plural(it.changes.len(), "phase change"), time(last.time)))
+}
+
+fn bands(it: &api::SetPriceBands, labels: &Labels) -> Change {
+    let object = format!("the price bands of {}", labels.market(it.market_id));
+    let Some(bands) = it.bands.filter(|bands| bands.static_band > 0 || bands.dynamic_band > 0) else {
+        return Change(REMOVE, object);
+    };
+    let [fixed, dynamic] =
+        [bands.static_band, bands.dynamic_band].map(|band| if band == 0 { "none".to_owned() } else { percent(band) });
+    let breach = match bands.auction_seconds {
+        0 => "cancels the order".to_owned(),
+        seconds => format!("starts an auction of {seconds} s"),
+    };
+    Change(SET, format!("{object} (static {fixed}, dynamic {dynamic}; a breach {breach})"))
+}
+
+fn limits(it: &api::SetTradingLimits, labels: &Labels) -> Change {
+    let object = format!("the {} trading limits of account {}", labels.asset(it.asset_id), it.account_id);
+    let Some(limits) = it.limits.filter(|limits| *limits != api::TradingLimits::default()) else {
+        return Change(REMOVE, object);
+    };
+    let [order, open, position] =
+        [limits.order_max, limits.open_max, limits.position_max].map(|limit| threshold(it.asset_id, limit, labels));
+    Change(SET, format!("{object} (per order {order}, open orders {open}, position {position})"))
+}
+
+fn plant(it: &api::DefinePlant) -> Change {
+    Change(DEFINE, format!("plant {} (id {}, {})", it.name, it.plant_id, plural(it.location_ids.len(), "location")))
+}
+
+fn calendar(it: &api::SetCalendar, labels: &Labels) -> Change {
+    let days = WEEKDAYS.iter().enumerate().filter(|(bit, _)| (it.weekdays >> bit) & 1 == 1);
+    let days = days.map(|(_, day)| *day).collect::<Vec<_>>().join(" ");
+    let terms = format!("{days}, {} s per day, {}", it.seconds_per_day, plural(it.holidays.len(), "holiday"));
+    Change(SET, format!("the calendar of {} ({terms})", labels.plant(it.plant_id)))
+}
+
+fn item(it: &api::DefineItem, labels: &Labels) -> Change {
+    let terms = format!(
+        "{}, standard cost {}, lead time {} days, safety stock {}, reorder point {}, {}lot-tracked{}",
+        enum_name(it.source().as_str_name(), "SOURCE"),
+        labels.amount(it.currency_asset_id, it.standard_cost),
+        it.lead_days,
+        threshold(it.asset_id, it.safety_stock, labels),
+        threshold(it.asset_id, it.reorder_point, labels),
+        if it.lot_tracked { "" } else { "not " },
+        if it.phantom { ", phantom" } else { "" },
+    );
+    Change(DEFINE, format!("item {} ({terms})", labels.asset(it.asset_id)))
+}
+
+fn item_details(it: &api::DescribeItem, labels: &Labels) -> Change {
+    let text = |field: &str, text: &str| if text.is_empty() { format!("no {field}") } else { format!("{field} \"{text}\"") };
+    let units = |it: &api::Units| format!("{}, {}", text("unit", &it.stock_unit), plural(it.conversions.len(), "conversion"));
+    let details = [
+        it.name.as_ref().map(|name| text("name", name)),
+        it.description.as_ref().map(|description| text("description", description)),
+        it.units.as_ref().map(units),
+        it.substitutes.as_ref().map(|it| plural(it.substitutes.len(), "substitute")),
+        it.suppliers.as_ref().map(|it| plural(it.suppliers.len(), "supplier")),
+        it.fine_cost.map(|cost| format!("standard cost {} smallest currency units", amounts::format_fine(cost, 0))),
+    ];
+    let details = details.into_iter().flatten().collect::<Vec<_>>().join(", ");
+    Change(SET, format!("details of item {} ({details})", labels.asset(it.asset_id)))
+}
+
+fn stock_policy(it: &api::SetStockPolicy, labels: &Labels) -> Change {
+    let location = if it.location_id == 0 { String::new() } else { format!("location {} of ", it.location_id) };
+    let object = format!("the stock policy for {} in {location}{}", labels.asset(it.item_id), labels.plant(it.plant_id));
+    let Some(policy) = it.policy else { return Change(REMOVE, object) };
+    let [safety, reorder, maximum] =
+        [policy.safety_stock, policy.reorder_point, policy.maximum].map(|level| threshold(it.item_id, level, labels));
+    let source = match policy.from_location_id {
+        0 => String::new(),
+        id => format!(", supplied from location {id}"),
+    };
+    Change(SET, format!("{object} (safety stock {safety}, reorder point {reorder}, maximum {maximum}{source})"))
+}
+
+fn work_centre(it: &api::SetWorkCentre, labels: &Labels) -> Change {
+    let object = format!("the capacity of work centre {} in {}", it.work_centre, labels.plant(it.plant_id));
+    let Some(capacity) = &it.capacity else { return Change(("reset", "reset"), object) };
+    let exceptions = plural(capacity.days.len(), "exception");
+    Change(SET, format!("{object} ({} s per day, {exceptions})", capacity.seconds_per_day))
+}
+
+fn bom(it: &api::DefineBom, labels: &Labels) -> Change {
+    let (lines, operations) = (plural(it.lines.len(), "component"), plural(it.operations.len(), "operation"));
+    let terms = format!("from {}, {lines}, {operations}", dates::format(it.from_day));
+    let product = labels.asset(it.product_id);
+    Change(DEFINE, format!("version {} of the bill of materials of {product} ({terms})", it.version))
+}

@@ -1,0 +1,132 @@
+//! Describes the audit trail in sentences, such as `revoked the role trader on account 7 from bob`.
+//!
+//! Events refer to assets, markets, plants and principals by id. Fill a [`Labels`] with their names, then call
+//! [`entries`]. Anything that is not in it is described by its id.
+
+mod attempts;
+mod changes;
+mod labels;
+#[cfg(test)]
+mod tests;
+
+use counterfoil_proto::audit::kind_of;
+
+pub use self::labels::{Labels, Reference};
+use crate::api::event::Body;
+use crate::api::{self, AuditAct, AuditKind};
+use crate::format::{enum_name, escape_hidden};
+use crate::rejections;
+
+/// One action in the audit trail. Hidden characters in its text are escaped.
+#[derive(Debug, Clone, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Entry {
+    /// The sequence of the action's first event.
+    pub sequence: u64,
+    /// The principal that acted: its name, `principal ID` if the name is not known, or `anonymous`.
+    pub principal: String,
+    /// The kind of action.
+    pub kind: AuditKind,
+    /// What the principal did, or attempted.
+    pub action: String,
+}
+
+/// Returns the display name of a kind of action, such as `access-change`.
+#[must_use]
+pub fn kind_name(kind: AuditKind) -> String {
+    enum_name(kind.as_str_name(), "AUDIT_KIND")
+}
+
+/// Describes a record of `ListAuditTrail`. The events of a denied command form one entry.
+#[must_use]
+pub fn entries(record: &api::Record, labels: &Labels) -> Vec<Entry> {
+    let bodies = || record.events.iter().filter_map(|event| Some((event.sequence, event.body.as_ref()?)));
+    let entry = |sequence, body: &Body, action: String| {
+        let principal = match body {
+            Body::AuditEntryAdded(it) => it.principal.clone(),
+            _ if record.principal_id == 0 => String::new(),
+            _ => labels.principal(record.principal_id),
+        };
+        let principal = if principal.is_empty() { "anonymous".to_owned() } else { escape_hidden(&principal).into() };
+        Entry { sequence, principal, kind: kind_of(body), action: escape_hidden(&action).into() }
+    };
+    if let Some((sequence, body)) = bodies().next()
+        && let Body::Rejected(reason) = body
+    {
+        let (mut attempt, mut cause) = ("a command".to_owned(), rejections::name(*reason));
+        for (_, body) in bodies() {
+            match body {
+                Body::RightMissing(right) => cause = format!("requires {}", labels.role(Some(right))),
+                Body::CommandDenied(denied) => attempt = attempts::describe(denied, labels),
+                _ => {}
+            }
+        }
+        return vec![entry(sequence, body, format!("denied: {attempt} ({cause})"))];
+    }
+    let unknown = || "caused an event that this version cannot describe".to_owned();
+    bodies().map(|(sequence, body)| entry(sequence, body, sentence(body, labels).unwrap_or_else(unknown))).collect()
+}
+
+/// Describes one event, with its hidden characters unescaped. Returns `None` if the audit trail has no such events.
+#[must_use]
+pub fn sentence(body: &Body, labels: &Labels) -> Option<String> {
+    Some(match body {
+        Body::AuditEntryAdded(entry) => request(entry),
+        Body::RightMissing(right) => format!("the command requires {}", labels.role(Some(right))),
+        Body::CommandDenied(denied) => format!("denied: {}", attempts::describe(denied, labels)),
+        body => changes::of_event(body, labels)?.completed(),
+    })
+}
+
+/// Describes a request that was not a command.
+fn request(entry: &api::AddAuditEntry) -> String {
+    let api::AddAuditEntry { address, what, why, count, node_id, .. } = entry;
+    // A node only counts the requests that do not fit in its buffer.
+    if address.is_empty() && what == "others" {
+        let requests = match entry.act() {
+            AuditAct::Refused => "denied request",
+            AuditAct::Audited => "audit trail read",
+            AuditAct::Operated | AuditAct::Unspecified => "cluster operation",
+        };
+        return format!("node {node_id} counted {} without details", plural(*count as usize, requests));
+    }
+    let action = match entry.act() {
+        AuditAct::Refused => format!("denied: {what} request ({why})"),
+        AuditAct::Audited => "read the audit trail".to_owned(),
+        AuditAct::Operated | AuditAct::Unspecified => operation(what),
+    };
+    let times = if *count > 1 { format!(", {count} times") } else { String::new() };
+    let from = if address.is_empty() { String::new() } else { format!(" from {address}") };
+    format!("{action}{times}; received{from} by node {node_id}")
+}
+
+/// Describes a cluster operation, which a node records as `METHOD: SUBJECT`.
+fn operation(what: &str) -> String {
+    let (method, subject) = what.split_once(": ").unwrap_or((what, ""));
+    let verb = match method {
+        "TransferLeadership" => "transferred leadership",
+        "AddMember" => "added",
+        "PromoteMember" => "promoted",
+        "RemoveMember" => "removed",
+        "ReplaceMember" => "replaced",
+        "SetMemberAddress" => "changed the address of",
+        "UpgradeCluster" => "upgraded the cluster from",
+        "RunBackup" => "started backup",
+        "CheckBackup" => "started a verification of backup",
+        _ => "",
+    };
+    match method {
+        "SetLogFilter" => format!("changed the log filter: {subject}"),
+        _ if verb.is_empty() || subject.is_empty() => format!("called {what}"),
+        _ => format!("{verb} {subject}"),
+    }
+}
+
+/// Formats a count with its noun: `no orders`, `1 order`, `2 orders`.
+fn plural(count: usize, noun: &str) -> String {
+    match count {
+        0 => format!("no {noun}s"),
+        1 => format!("1 {noun}"),
+        _ => format!("{count} {noun}s"),
+    }
+}

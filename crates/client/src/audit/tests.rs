@@ -1,0 +1,96 @@
+//! Tests the sentences of the audit trail.
+
+use super::*;
+
+fn record(bodies: impl IntoIterator<Item = Body>) -> api::Record {
+    let event = |body| api::Event { body: Some(body), ..api::Event::default() };
+    api::Record { principal_id: 3, events: bodies.into_iter().map(event).collect(), ..api::Record::default() }
+}
+
+fn labels() -> Labels {
+    let mut labels = Labels::default();
+    labels.assets.insert(1, api::Asset { asset_id: 1, code: "USD".to_owned(), scale: 2, kind: 0 });
+    labels.principals.insert(3, "ann".to_owned());
+    labels
+}
+
+fn action(bodies: impl IntoIterator<Item = Body>) -> String {
+    let [entry] = <[Entry; 1]>::try_from(entries(&record(bodies), &labels())).expect("one entry");
+    entry.action
+}
+
+fn trader(account_id: u64) -> api::Right {
+    api::Right { role: api::Role::Trader.into(), over: Some(api::right::Over::AccountId(account_id)) }
+}
+
+#[test]
+fn false_and_zero_values_change_the_sentence() {
+    let principal = || "bob".to_owned();
+    let role = |granted| api::RoleSet { principal: principal(), right: Some(trader(7)), granted, principal_id: 4 };
+    let suspension = |suspended| api::PrincipalSuspended { principal: principal(), suspended, ..Default::default() };
+    let terms = api::SetAccountAsset { account_id: 7, asset_id: 1, allowed: false, credit_limit: 0 };
+    let limits = api::SetTradingLimits { account_id: 7, asset_id: 1, limits: None };
+    for (body, expected) in [
+        (Body::RoleSet(role(true)), "granted the role trader on account 7 to bob"),
+        (Body::RoleSet(role(false)), "revoked the role trader on account 7 from bob"),
+        (Body::PrincipalSuspended(suspension(true)), "suspended bob (no open orders cancelled)"),
+        (Body::PrincipalSuspended(suspension(false)), "resumed bob"),
+        (Body::AccessSet(api::SetAccess { enabled: false }), "disabled access control"),
+        (Body::TradingLimitsSet(limits), "removed the USD trading limits of account 7"),
+        (Body::PriceBandsSet(api::SetPriceBands { market_id: 5, bands: None }), "removed the price bands of market 5"),
+        (
+            Body::AccountAssetSet(terms),
+            "set the terms of account 7 for USD (credit limit 0.00 USD, not allowed if the account is restricted)",
+        ),
+    ] {
+        assert_eq!(action([body]), expected);
+    }
+}
+
+#[test]
+fn a_denied_command_is_one_entry_that_states_the_attempt() {
+    let denial = || [Body::Rejected(api::Rejection::NotAllowed.into()), Body::RightMissing(trader(1_002))];
+    let attempt = |body: Option<api::command::Body>| {
+        let command = body.map(|body| api::Command { body: Some(body), ..api::Command::default() });
+        let denied = api::CommandDenied { kind: "Transfer".to_owned(), command };
+        action(denial().into_iter().chain([Body::CommandDenied(denied)]))
+    };
+    let (debit_account_id, credit_account_id) = (1_002, 1_001);
+    let transfer =
+        api::Transfer { debit_account_id, credit_account_id, asset_id: 1, amount: 90_000_000, ..Default::default() };
+    let cause = "(requires the role trader on account 1002)";
+    assert_eq!(
+        attempt(Some(api::command::Body::Transfer(transfer))),
+        format!("denied: transfer of 900,000.00 USD from account 1002 to 1001 {cause}")
+    );
+    let disable = api::command::Body::SetAccess(api::SetAccess { enabled: false });
+    assert_eq!(attempt(Some(disable)), format!("denied: disabling of access control {cause}"));
+    assert_eq!(attempt(None), format!("denied: Transfer command {cause}"));
+    assert_eq!(action(denial()), format!("denied: a command {cause}"), "before feature level 3");
+}
+
+#[test]
+fn a_request_is_attributed_to_its_caller_with_hidden_characters_escaped() {
+    let denied = api::AddAuditEntry {
+        act: AuditAct::Refused.into(),
+        principal: "ev\u{200b}e".to_owned(),
+        address: "10.0.0.9".to_owned(),
+        what: "GetAccount".to_owned(),
+        why: "no\u{202e}".to_owned(),
+        count: 3,
+        node_id: 2,
+    };
+    let entry = entries(&record([Body::AuditEntryAdded(denied)]), &labels()).remove(0);
+    assert_eq!((entry.principal.as_str(), entry.kind), (r"ev\u200be", AuditKind::Denial));
+    assert_eq!(entry.action, r"denied: GetAccount request (no\u202e), 3 times; received from 10.0.0.9 by node 2");
+}
+
+#[test]
+fn a_missing_entity_is_reported_once() {
+    let records = [record([Body::AuctionEnded(api::AuctionEnded { market_id: 5, price: 100, quantity: 1 })])];
+    let mut labels = labels();
+    assert_eq!(labels.missing(&records), [Reference::Market(5)]);
+    labels.markets.insert(5, api::Market { base_asset_id: 2, quote_asset_id: 1, ..api::Market::default() });
+    assert_eq!(labels.missing(&records), [Reference::Asset(2)]);
+    assert_eq!(labels.missing(&records), []);
+}

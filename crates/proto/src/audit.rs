@@ -1,0 +1,24 @@
+//! Classifies the events of the audit trail, for the server's filter and for clients that display them.
+
+use crate::v1::event::Body;
+use crate::v1::{AuditAct, AuditKind};
+
+/// Returns the kind of an event in the audit trail.
+#[must_use]
+pub fn kind_of(body: &Body) -> AuditKind {
+    match body {
+        Body::RoleSet(_)
+        | Body::PrincipalSuspended(_)
+        | Body::TokenAdded(_)
+        | Body::TokenRemoved(_)
+        | Body::AccessSet(_) => AuditKind::AccessChange,
+        Body::Rejected(_) | Body::RightMissing(_) | Body::CommandDenied(_) => AuditKind::Denial,
+        Body::AuditEntryAdded(entry) => match entry.act() {
+            AuditAct::Refused => AuditKind::Denial,
+            AuditAct::Operated => AuditKind::ClusterOperation,
+            AuditAct::Audited => AuditKind::TrailRead,
+            AuditAct::Unspecified => AuditKind::Unspecified,
+        },
+        _ => AuditKind::ReferenceData,
+    }
+}

@@ -1,0 +1,36 @@
+//! Predicts from a `GetCaller` response whether the caller may make a request.
+//!
+//! Every denied request is recorded in the audit trail. A tool must therefore check here before a lookup that only
+//! improves its output, such as that of a name, so that a permitted action does not look like an attempted intrusion.
+
+use crate::v1::right::Over;
+use crate::v1::{GetCallerResponse, Right, Role};
+
+impl GetCallerResponse {
+    /// Returns whether the caller has `role` in a scope that satisfies `in_scope`. Every role implies `Reader`.
+    fn has_role_where(&self, role: Role, in_scope: impl Fn(Over) -> bool) -> bool {
+        let permits = |right: &Right| {
+            (role == Role::Reader || right.role() == role)
+                && right.over.is_some_and(|over| matches!(over, Over::Everything(_)) || in_scope(over))
+        };
+        !self.enabled || (!self.suspended && self.rights.iter().chain(&self.inherited_rights).any(permits))
+    }
+
+    /// Returns whether the caller has `role` over `scope`, or access control is disabled.
+    #[must_use]
+    pub fn may(&self, role: Role, scope: Over) -> bool {
+        self.has_role_where(role, |over| over == scope)
+    }
+
+    /// Returns whether the caller may read `scope`.
+    #[must_use]
+    pub fn reads(&self, scope: Over) -> bool {
+        self.may(Role::Reader, scope)
+    }
+
+    /// Returns whether the caller may read at least one plant, and therefore the data that all plants share.
+    #[must_use]
+    pub fn reads_any_plant(&self) -> bool {
+        self.has_role_where(Role::Reader, |over| matches!(over, Over::PlantId(_)))
+    }
+}
