@@ -66,7 +66,9 @@ impl SecureCluster {
 
     fn add_plant(&self) {
         self.ctl("account create --account-id 20");
-        self.ctl("production plant define --plant-id 1 --name WORKS --production 1 --scrap 1 --adjustment 1 --locations 20");
+        self.ctl(
+            "production plant define --plant-id 1 --name WORKS --production 1 --scrap 1 --adjustment 1 --locations 20",
+        );
         self.ctl("asset create --asset-id 900 --code GOLD --kind material");
         self.ctl("production item define --asset GOLD --source buy --currency USD");
     }
@@ -75,7 +77,8 @@ impl SecureCluster {
 #[test]
 fn entries_state_what_happened_and_can_be_filtered() {
     let cluster = SecureCluster::start();
-    let (formula, auditor) = (cluster.principal("=1+1", "trader --account 1001"), cluster.principal("rex", "reader --everything"));
+    let (formula, auditor) =
+        (cluster.principal("=1+1", "trader --account 1001"), cluster.principal("rex", "reader --everything"));
     let start = cluster.json("access grant bob trader --market AAPL/USD")["time"].as_i64().expect("a time");
     for change in ["suspend bob", "resume bob", "revoke bob trader --market AAPL/USD"] {
         cluster.ctl(&format!("access {change}"));

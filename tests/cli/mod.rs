@@ -3,6 +3,7 @@
 mod arguments;
 mod audit;
 mod dev;
+mod every_subcommand;
 mod imports;
 mod market_data;
 mod planner;

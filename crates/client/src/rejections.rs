@@ -46,7 +46,10 @@ async fn look_up_numbers(client: &Client, names: &mut Names, body: &Body, reject
         }
         let asset = names.asset_by_id(asset_id).await.ok()?;
         let required = format!("The command requires {}.", with_code(required, &asset));
-        return Some(join(required, get_account(client, names, account_id).await.map(|account| available(&account, &asset))));
+        return Some(join(
+            required,
+            get_account(client, names, account_id).await.map(|account| available(&account, &asset)),
+        ));
     }
     let order = rejected_order(client, body).await?;
     // Bypass the cache, because the phase and the reference prices change.

@@ -228,7 +228,13 @@ async fn print_all(context: &mut Context, principals: &[api::Principal]) -> Resu
         };
         let tokens: Vec<String> = it.tokens.iter().map(token).collect();
         let (rights, suspended) = (context.format_rights(&it.rights).await, words::yes(it.suspended));
-        rows.push(vec![it.principal_id.to_string(), escape_hidden(&it.name).into(), suspended, rights, tokens.join("\n")]);
+        rows.push(vec![
+            it.principal_id.to_string(),
+            escape_hidden(&it.name).into(),
+            suspended,
+            rights,
+            tokens.join("\n"),
+        ]);
     }
     let columns = [
         Column::Number("id"),

@@ -3,8 +3,8 @@
 use std::time::Duration;
 
 use super::{Context, print};
-use crate::cli::{CliError, warn};
 use crate::cli::table::{Column, list, time};
+use crate::cli::{CliError, warn};
 use crate::client::api;
 use crate::client::backups::{PendingVerification, WaitError};
 

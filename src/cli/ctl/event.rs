@@ -387,7 +387,10 @@ mod tests {
             lost: 15,
         };
         let line = "component GLUE, cost 9.50 USD, required 4.0";
-        assert_eq!(rendered(&lost), format!("line ({line}), lost 1.5, work order (product AAPL, quantity 10, version 0)"));
+        assert_eq!(
+            rendered(&lost),
+            format!("line ({line}), lost 1.5, work order (product AAPL, quantity 10, version 0)")
+        );
     }
 
     /// Every numeric event field must have a unit, so that a newly added field is not printed as a raw integer.

@@ -138,7 +138,8 @@ impl MarketPoller {
         let mut more = 0;
         if self.symbols.is_empty() {
             let page = Some(api::Page { size: 1_000, token: String::new(), descending: false });
-            let mut listed = self.client.list_markets(api::ListMarketsRequest { page, consistency: STALE }).await?.markets;
+            let mut listed =
+                self.client.list_markets(api::ListMarketsRequest { page, consistency: STALE }).await?.markets;
             listed.retain(|market| caller.reads(Over::MarketId(market.market_id)));
             more = listed.len().saturating_sub(MARKETS_MAX);
             for market in listed.into_iter().take(MARKETS_MAX) {

@@ -52,7 +52,9 @@ fn trading(body: &Body, labels: &Labels) -> Option<String> {
             format!("{} to reverse transfer {}", transfer(it.transfer.as_ref()?, labels), id_to_hex(&it.original_id))
         }
         Body::NewOrder(it) => new_order(it, labels),
-        Body::BuyPurchase(it) => format!("{}, to fill purchase {}", new_order(it.order.as_ref()?, labels), it.purchase_id),
+        Body::BuyPurchase(it) => {
+            format!("{}, to fill purchase {}", new_order(it.order.as_ref()?, labels), it.purchase_id)
+        }
         Body::ReplaceOrder(it) => format!("replacement of {}", order(it.account_id, it.order.as_ref())),
         Body::CancelOrder(it) => format!("cancellation of {}", order(it.account_id, it.order.as_ref())),
         Body::MassCancel(it) => {
@@ -92,7 +94,11 @@ fn stock(body: &Body, labels: &Labels) -> Option<String> {
             format!("move of {goods} from location {} to {}", it.from_location_id, it.to_location_id)
         }
         Body::AdjustStock(it) => {
-            format!("adjustment of location {} by {}", it.location_id, goods(it.asset_id, it.difference.into(), &it.lot))
+            format!(
+                "adjustment of location {} by {}",
+                it.location_id,
+                goods(it.asset_id, it.difference.into(), &it.lot)
+            )
         }
         Body::CountStock(it) => {
             format!("count of {} in location {}", goods(it.asset_id, it.counted.into(), &it.lot), it.location_id)
@@ -105,7 +111,9 @@ fn stock(body: &Body, labels: &Labels) -> Option<String> {
             let goods = goods(product.component_id, product.quantity.into(), &product.lot);
             format!("disassembly of {goods} in location {}", it.location_id)
         }
-        Body::SetLot(it) => format!("change of the expiry or quarantine of lot {} of {}", it.lot, labels.asset(it.asset_id)),
+        Body::SetLot(it) => {
+            format!("change of the expiry or quarantine of lot {} of {}", it.lot, labels.asset(it.asset_id))
+        }
         _ => return None,
     })
 }
@@ -135,10 +143,20 @@ fn production(body: &Body, labels: &Labels) -> Option<String> {
         Body::FirmPlan(it) => format!("firming of plan {}", it.plan_id),
         Body::ClosePlan(it) => format!("closing of plan {}", it.plan_id),
         Body::PlaceCustomerOrder(it) => {
-            format!("customer order {} of account {} in {}", it.number, it.customer_account_id, labels.plant(it.plant_id))
+            format!(
+                "customer order {} of account {} in {}",
+                it.number,
+                it.customer_account_id,
+                labels.plant(it.plant_id)
+            )
         }
         Body::PlacePurchaseOrder(it) => {
-            format!("purchase order {} with account {} in {}", it.number, it.supplier_account_id, labels.plant(it.plant_id))
+            format!(
+                "purchase order {} with account {} in {}",
+                it.number,
+                it.supplier_account_id,
+                labels.plant(it.plant_id)
+            )
         }
         Body::ConfirmPurchase(it) => format!("confirmation of purchase {}", it.purchase_id),
         Body::ReceivePurchase(it) => format!("receipt of goods for purchase {}", it.purchase_id),

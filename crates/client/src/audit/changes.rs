@@ -67,7 +67,11 @@ pub fn of_event(body: &api::event::Body, labels: &Labels) -> Option<Change> {
         Body::AuctionEnded(it) => {
             let outcome = match it.quantity {
                 0 => "no orders crossed".to_owned(),
-                _ => format!("{} at {}", labels.quantity(it.market_id, it.quantity), labels.price(it.market_id, it.price)),
+                _ => format!(
+                    "{} at {}",
+                    labels.quantity(it.market_id, it.quantity),
+                    labels.price(it.market_id, it.price)
+                ),
             };
             Change(("ended", "ending"), format!("the auction in {} ({outcome})", labels.market(it.market_id)))
         }
@@ -238,8 +242,10 @@ fn item(it: &api::DefineItem, labels: &Labels) -> Change {
 }
 
 fn item_details(it: &api::DescribeItem, labels: &Labels) -> Change {
-    let text = |field: &str, text: &str| if text.is_empty() { format!("no {field}") } else { format!("{field} \"{text}\"") };
-    let units = |it: &api::Units| format!("{}, {}", text("unit", &it.stock_unit), plural(it.conversions.len(), "conversion"));
+    let text =
+        |field: &str, text: &str| if text.is_empty() { format!("no {field}") } else { format!("{field} \"{text}\"") };
+    let units =
+        |it: &api::Units| format!("{}, {}", text("unit", &it.stock_unit), plural(it.conversions.len(), "conversion"));
     let details = [
         it.name.as_ref().map(|name| text("name", name)),
         it.description.as_ref().map(|description| text("description", description)),
@@ -254,7 +260,8 @@ fn item_details(it: &api::DescribeItem, labels: &Labels) -> Change {
 
 fn stock_policy(it: &api::SetStockPolicy, labels: &Labels) -> Change {
     let location = if it.location_id == 0 { String::new() } else { format!("location {} of ", it.location_id) };
-    let object = format!("the stock policy for {} in {location}{}", labels.asset(it.item_id), labels.plant(it.plant_id));
+    let object =
+        format!("the stock policy for {} in {location}{}", labels.asset(it.item_id), labels.plant(it.plant_id));
     let Some(policy) = it.policy else { return Change(REMOVE, object) };
     let [safety, reorder, maximum] =
         [policy.safety_stock, policy.reorder_point, policy.maximum].map(|level| threshold(it.item_id, level, labels));

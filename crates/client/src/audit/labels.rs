@@ -64,7 +64,9 @@ impl Labels {
             for reference in missing {
                 match reference {
                     Reference::Asset(id) => self.assets.extend(names.asset_by_id(id).await.map(|it| (id, it))),
-                    Reference::Market(id) => self.markets.extend(names.market_by_id(id).await.map(|it| (id, it.market))),
+                    Reference::Market(id) => {
+                        self.markets.extend(names.market_by_id(id).await.map(|it| (id, it.market)))
+                    }
                     Reference::Plant(id) => self.plants.extend(names.plant_name(id).await.map(|it| (id, it))),
                     Reference::Principal(id) => drop(self.principals.insert(id, names.principal_name(id).await)),
                 }
