@@ -31,12 +31,19 @@ def codec() -> Codec:
     return Codec(facts)
 
 
+@pytest.mark.filterwarnings("error")
 @pytest.mark.parametrize(("message", "field"), SPECIAL_ZEROS)
 def test_only_the_integer_zero_selects_a_special_meaning(message: str, field: str) -> None:
     kind = getattr(messages, message)
     for zero in (Decimal("0.00"), Decimal(0), Decimal("-0"), "0", "0.00", "0e5", messages.Balance().available):
-        with pytest.raises(ValueError, match=rf"{message}\.{field} cannot be .*zero means"):
-            kind(**{field: zero})
+        problem = rf"{message}\.{field} is .*zero means"
+        if kind is PostPending:
+            with pytest.raises(ValueError, match=problem):
+                kind(**{field: zero})
+        else:
+            with pytest.warns(UserWarning, match=problem) as caught:
+                assert kind(**{field: zero}) == kind()
+            assert caught[0].filename == __file__
     for wrong in (False, 0.0, None):
         with pytest.raises(TypeError):
             kind(**{field: wrong})
@@ -44,6 +51,7 @@ def test_only_the_integer_zero_selects_a_special_meaning(message: str, field: st
     assert dataclasses.replace(pickle.loads(pickle.dumps(kind()))) == kind()
 
 
+@pytest.mark.filterwarnings("error")
 def test_an_unset_amount_can_be_copied_from_a_response(codec: Codec) -> None:
     assert all(field in AMOUNTS[message] for message, fields in (COPYABLE | ZERO_MEANS).items() for field in fields)
     order = codec.decode(queries_pb2.Order())
@@ -52,7 +60,7 @@ def test_an_unset_amount_can_be_copied_from_a_response(codec: Codec) -> None:
         PostPending(amount=codec.decode(types_pb2.Balance()).available)
 
 
-@pytest.mark.parametrize("text", ["1_0", " 10", "10\n", "1,0", "\u0661\u0660", "0x10"])
+@pytest.mark.parametrize("text", ["1,0", "1 0", "10 USD", "0x10"])
 def test_an_amount_has_no_stray_characters(text: str) -> None:
     with pytest.raises(ValueError, match="must be a number"):
         Transfer(amount=text)

@@ -46,7 +46,8 @@ class Writer:
     def field_type(self, message: str, field: Proto) -> tuple[str, str]:
         """Returns a field's type annotation and default value."""
         if meaning := SCALES.ZERO_MEANS.get(message, {}).get(field.name):
-            return "NonZero", f'NonZero("{meaning}")'
+            strict = ", strict=True" if message in SCALES.ZERO_IS_ERROR else ""
+            return "NonZero", f'NonZero("{meaning}"{strict})'
         if field.name in SCALES.COPYABLE.get(message, ()):
             return "Copyable", "Copyable()"
         if is_time(field) and not is_repeated(field) and not is_optional(field):

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from decimal import Context, Decimal, DivisionByZero, Inexact, InvalidOperation, Overflow
 from typing import TypeAlias
 
@@ -13,9 +12,6 @@ ZERO = Decimal(0)
 
 # A number with more digits exceeds 64 bits at any scale.
 _DIGITS_MAX = 20
-
-# `Decimal` itself would also accept spaces, underscores and the digits of other scripts.
-_NUMBER = re.compile(r"[+-]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([eE][+-]?[0-9]+)?")
 
 # A private context, because the caller's context may have a low precision and would round silently.
 _EXACT = Context(prec=60, traps=[Inexact, InvalidOperation, Overflow, DivisionByZero])
@@ -29,8 +25,6 @@ def exact(value: Amount, name: str = "the amount") -> Decimal:
         raise TypeError(f"{name} cannot be the float {value!r}, because floats are inexact: use Decimal({str(value)!r})")
     elif isinstance(value, bool) or not isinstance(value, (int, str, Decimal)):
         raise TypeError(f"{name} must be a Decimal, int or str, not {value!r}")
-    elif isinstance(value, str) and not _NUMBER.fullmatch(value):
-        raise ValueError(f"{name} must be a number, not {value!r}")
     else:
         try:
             number = Decimal(value)

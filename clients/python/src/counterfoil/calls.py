@@ -270,13 +270,31 @@ class AsyncCalls:
         """Lists all principals. Requires the administrator role."""
         return self._list(self.stubs.access.ListPrincipals, "principals", page_size, descending)
 
-    def list_audit_trail(self, *, page_size: int = 1000, descending: bool = False) -> AsyncIterator[m.Record]:
+    def list_audit_trail(
+        self,
+        *,
+        principal: str = "",
+        from_time: Time = 0,
+        until_time: Time = 0,
+        kind: m.AuditKind = m.AuditKind.UNSPECIFIED,
+        page_size: int = 1000,
+        descending: bool = False,
+    ) -> AsyncIterator[m.ListAuditTrailResponse]:
         """
         Lists the audit trail: every change to permissions or reference data by an authenticated principal, every
         command rejected for a missing permission, and the entries that nodes added with AddAuditEntry. Reading the
         audit trail is itself audited. Requires read access to everything.
         """
-        return self._list(self.stubs.access.ListAuditTrail, "records", page_size, descending)
+        return self._list(
+            self.stubs.access.ListAuditTrail,
+            "",
+            page_size,
+            descending,
+            principal=principal,
+            from_time=from_time,
+            until_time=until_time,
+            kind=kind,
+        )
 
     async def run_backup(self, *, kind: m.BackupKind = m.BackupKind.UNSPECIFIED) -> m.RunBackupResponse:
         """Starts a backup, on a follower if possible, and returns without waiting for it to finish."""
@@ -1109,13 +1127,31 @@ class Calls:
         """Lists all principals. Requires the administrator role."""
         return self._list(self.stubs.access.ListPrincipals, "principals", page_size, descending)
 
-    def list_audit_trail(self, *, page_size: int = 1000, descending: bool = False) -> Iterator[m.Record]:
+    def list_audit_trail(
+        self,
+        *,
+        principal: str = "",
+        from_time: Time = 0,
+        until_time: Time = 0,
+        kind: m.AuditKind = m.AuditKind.UNSPECIFIED,
+        page_size: int = 1000,
+        descending: bool = False,
+    ) -> Iterator[m.ListAuditTrailResponse]:
         """
         Lists the audit trail: every change to permissions or reference data by an authenticated principal, every
         command rejected for a missing permission, and the entries that nodes added with AddAuditEntry. Reading the
         audit trail is itself audited. Requires read access to everything.
         """
-        return self._list(self.stubs.access.ListAuditTrail, "records", page_size, descending)
+        return self._list(
+            self.stubs.access.ListAuditTrail,
+            "",
+            page_size,
+            descending,
+            principal=principal,
+            from_time=from_time,
+            until_time=until_time,
+            kind=kind,
+        )
 
     def run_backup(self, *, kind: m.BackupKind = m.BackupKind.UNSPECIFIED) -> m.RunBackupResponse:
         """Starts a backup, on a follower if possible, and returns without waiting for it to finish."""

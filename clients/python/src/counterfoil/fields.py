@@ -6,6 +6,7 @@ A value is validated on assignment, so that the traceback points to the line tha
 from __future__ import annotations
 
 import operator
+import warnings
 from datetime import datetime
 from decimal import Decimal
 from typing import Any, Generic, TypeAlias, TypeVar
@@ -104,19 +105,25 @@ class ExactOrNone(_Field[Amount | None, Decimal | None]):
 
 
 class NonZero(_Field[Amount, Decimal]):
-    """Like `Exact`, for an amount whose 0 has a special meaning. Only omitting it or the int 0 selects that meaning."""
+    """Like `Exact`, for an amount whose 0 has a special meaning. Omitting it or passing the int 0 selects that meaning.
+
+    Any other zero was probably calculated. It is an error if `strict`, and otherwise a warning, because programs for
+    earlier releases may rely on it.
+    """
 
     _default = OMITTED
 
-    def __init__(self, meaning: str) -> None:
+    def __init__(self, meaning: str, strict: bool = False) -> None:
         self._meaning = meaning
+        self._strict = strict
 
     def _convert(self, value: Amount) -> Decimal:
         number = exact(value, self._full_name)
         if not number and not isinstance(value, int):
-            raise ValueError(
-                f"{self._full_name} cannot be {value!r}, because zero means {self._meaning}: omit the field if you intend that"
-            )
+            problem = f"{self._full_name} is {value!r}, but zero means {self._meaning}: omit the field if you intend that"
+            if self._strict:
+                raise ValueError(problem)
+            warnings.warn(problem, stacklevel=4)
         return number or OMITTED
 
 

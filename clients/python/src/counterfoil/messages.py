@@ -466,6 +466,22 @@ class CommandScope(OpenEnum):
     PRODUCTION = 4
 
 
+class AuditKind(OpenEnum):
+    """The kind of an action in the audit trail."""
+
+    UNSPECIFIED = 0
+    # A change to roles, tokens or suspensions, or to whether access control is enabled.
+    ACCESS_CHANGE = 1
+    # A change to assets, accounts, markets, plants, items or bills of materials.
+    REFERENCE_DATA = 2
+    # A denied command or request.
+    DENIAL = 3
+    # A cluster operation, such as a membership change or a backup.
+    CLUSTER_OPERATION = 4
+    # A read of the audit trail.
+    TRAIL_READ = 5
+
+
 class BackupKind(OpenEnum):
     """Backup kind."""
 
@@ -575,7 +591,8 @@ class SetRole:
     """Grants a role to a principal, or revokes it."""
 
     # The principal's name, as presented by its certificate or token: 1 to 64 bytes, no control characters. Granting a
-    # role to an unknown name creates the principal.
+    # role to an unknown name creates the principal; such a name must not contain invisible or direction-changing
+    # characters.
     principal: str = ""
     right: Right | None = None
     # True grants the role; false revokes it.
@@ -2264,7 +2281,7 @@ class PostPending:
     # The pending transfer's id.
     transfer_id: Bytes = Bytes()
     # The amount to settle; 0 settles the full amount. The rest of the reservation is released.
-    amount: NonZero = NonZero("the full amount")
+    amount: NonZero = NonZero("the full amount", strict=True)
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -2969,6 +2986,28 @@ class Token:
 
     token_id: Bytes = Bytes()
     expires_at: Timestamp = Timestamp()
+
+
+@dataclass(frozen=True, kw_only=True)
+class ListAuditTrailResponse:
+    """List audit trail response."""
+
+    # The audited records, each reduced to the events that belong to the audit trail.
+    records: Sequence[Record] = ()
+    next_page_token: str = ""
+    position: Position | None = None
+    # The names of the principals that the records refer to by id.
+    principals: Sequence[PrincipalLabel] = ()
+    # False if the node runs an older version, which ignores the request's filters.
+    filters_supported: bool = False
+
+
+@dataclass(frozen=True, kw_only=True)
+class PrincipalLabel:
+    """A principal's id and name."""
+
+    principal_id: int = 0
+    name: str = ""
 
 
 @dataclass(frozen=True, kw_only=True)

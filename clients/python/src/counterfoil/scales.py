@@ -174,7 +174,7 @@ AMOUNTS = _by_field()
 
 _NO_STOP = dict.fromkeys(_STOP.split(), "that the order has no such condition")
 
-# Amounts whose 0 does not mean "nothing", with its meaning. A calculated zero in one of them raises an error.
+# Amounts whose 0 does not mean "nothing", with its meaning. A calculated zero in one of them causes a warning.
 ZERO_MEANS: dict[str, dict[str, str]] = {
     "PostPending": {"amount": "the full amount"},
     "TradingLimits": dict.fromkeys(("order_max", "open_max", "position_max"), "no limit"),
@@ -182,6 +182,9 @@ ZERO_MEANS: dict[str, dict[str, str]] = {
     "ReplaceOrder": {"limit_price": "the current price"},
     "PurchaseOrderLine": {"price": "the supplier's list price"},
 }
+
+# The messages in which a calculated zero is an error instead, because it would move money.
+ZERO_IS_ERROR: tuple[str, ...] = ("PostPending",)
 
 # Amounts in responses that programs copy to those fields, and whose 0 also means "not set".
 COPYABLE: dict[str, tuple[str, ...]] = {

@@ -3,11 +3,27 @@ from counterfoil.v1 import events_pb2 as _events_pb2
 from counterfoil.v1 import queries_pb2 as _queries_pb2
 from counterfoil.v1 import types_pb2 as _types_pb2
 from google.protobuf.internal import containers as _containers
+from google.protobuf.internal import enum_type_wrapper as _enum_type_wrapper
 from google.protobuf import descriptor as _descriptor
 from google.protobuf import message as _message
 from typing import ClassVar as _ClassVar, Iterable as _Iterable, Mapping as _Mapping, Optional as _Optional, Union as _Union
 
 DESCRIPTOR: _descriptor.FileDescriptor
+
+class AuditKind(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
+    __slots__ = ()
+    AUDIT_KIND_UNSPECIFIED: _ClassVar[AuditKind]
+    AUDIT_KIND_ACCESS_CHANGE: _ClassVar[AuditKind]
+    AUDIT_KIND_REFERENCE_DATA: _ClassVar[AuditKind]
+    AUDIT_KIND_DENIAL: _ClassVar[AuditKind]
+    AUDIT_KIND_CLUSTER_OPERATION: _ClassVar[AuditKind]
+    AUDIT_KIND_TRAIL_READ: _ClassVar[AuditKind]
+AUDIT_KIND_UNSPECIFIED: AuditKind
+AUDIT_KIND_ACCESS_CHANGE: AuditKind
+AUDIT_KIND_REFERENCE_DATA: AuditKind
+AUDIT_KIND_DENIAL: AuditKind
+AUDIT_KIND_CLUSTER_OPERATION: AuditKind
+AUDIT_KIND_TRAIL_READ: AuditKind
 
 class GetCallerRequest(_message.Message):
     __slots__ = ()
@@ -68,17 +84,37 @@ class Token(_message.Message):
     def __init__(self, token_id: _Optional[bytes] = ..., expires_at: _Optional[int] = ...) -> None: ...
 
 class ListAuditTrailRequest(_message.Message):
-    __slots__ = ("page",)
+    __slots__ = ("page", "principal", "from_time", "until_time", "kind")
     PAGE_FIELD_NUMBER: _ClassVar[int]
+    PRINCIPAL_FIELD_NUMBER: _ClassVar[int]
+    FROM_TIME_FIELD_NUMBER: _ClassVar[int]
+    UNTIL_TIME_FIELD_NUMBER: _ClassVar[int]
+    KIND_FIELD_NUMBER: _ClassVar[int]
     page: _queries_pb2.Page
-    def __init__(self, page: _Optional[_Union[_queries_pb2.Page, _Mapping]] = ...) -> None: ...
+    principal: str
+    from_time: int
+    until_time: int
+    kind: AuditKind
+    def __init__(self, page: _Optional[_Union[_queries_pb2.Page, _Mapping]] = ..., principal: _Optional[str] = ..., from_time: _Optional[int] = ..., until_time: _Optional[int] = ..., kind: _Optional[_Union[AuditKind, str]] = ...) -> None: ...
 
 class ListAuditTrailResponse(_message.Message):
-    __slots__ = ("records", "next_page_token", "position")
+    __slots__ = ("records", "next_page_token", "position", "principals", "filters_supported")
     RECORDS_FIELD_NUMBER: _ClassVar[int]
     NEXT_PAGE_TOKEN_FIELD_NUMBER: _ClassVar[int]
     POSITION_FIELD_NUMBER: _ClassVar[int]
+    PRINCIPALS_FIELD_NUMBER: _ClassVar[int]
+    FILTERS_SUPPORTED_FIELD_NUMBER: _ClassVar[int]
     records: _containers.RepeatedCompositeFieldContainer[_events_pb2.Record]
     next_page_token: str
     position: _types_pb2.Position
-    def __init__(self, records: _Optional[_Iterable[_Union[_events_pb2.Record, _Mapping]]] = ..., next_page_token: _Optional[str] = ..., position: _Optional[_Union[_types_pb2.Position, _Mapping]] = ...) -> None: ...
+    principals: _containers.RepeatedCompositeFieldContainer[PrincipalLabel]
+    filters_supported: bool
+    def __init__(self, records: _Optional[_Iterable[_Union[_events_pb2.Record, _Mapping]]] = ..., next_page_token: _Optional[str] = ..., position: _Optional[_Union[_types_pb2.Position, _Mapping]] = ..., principals: _Optional[_Iterable[_Union[PrincipalLabel, _Mapping]]] = ..., filters_supported: bool = ...) -> None: ...
+
+class PrincipalLabel(_message.Message):
+    __slots__ = ("principal_id", "name")
+    PRINCIPAL_ID_FIELD_NUMBER: _ClassVar[int]
+    NAME_FIELD_NUMBER: _ClassVar[int]
+    principal_id: int
+    name: str
+    def __init__(self, principal_id: _Optional[int] = ..., name: _Optional[str] = ...) -> None: ...
