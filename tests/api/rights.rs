@@ -4,7 +4,9 @@
 mod denials;
 mod lagging;
 mod limits;
+mod random_history;
 mod samples;
+mod stream_equals_queries;
 mod together;
 mod visibility;
 
@@ -352,7 +354,10 @@ async fn trader_uses_any_node_and_sees_only_own_data_until_suspended() {
         let mut books = pb::market_data_service_client::MarketDataServiceClient::new(channel.clone());
         let book = books.get_order_book(pb::GetOrderBookRequest { market_id: MARKET, limit: 0, consistency }).await;
         let book = book.expect("a book").into_inner();
-        assert!(book.asks.iter().all(|order| order.account_id == 0 && order.open > 0), "{book:?}");
+        assert!(
+            book.asks.iter().all(|order| order.account_hidden && order.account_id == 0 && order.open > 0),
+            "{book:?}"
+        );
         let mut queries = pb::query_service_client::QueryServiceClient::new(channel.clone());
         let asked = pb::ListTradesRequest { market_id: MARKET, ..Default::default() };
         let trades = queries.list_trades(asked).await.expect("trades").into_inner().trades;

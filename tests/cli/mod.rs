@@ -10,5 +10,6 @@ mod planner;
 mod planning;
 mod production;
 mod recording;
+mod redaction;
 mod replay;
 mod user_input;

@@ -191,6 +191,7 @@ fn from_event(event: &Event) -> Option<Body> {
         | Event::Trade(_)
         | Event::OrderReduced(_)
         | Event::OrderCancelled(_)
+        | Event::Hidden(_)
         | Event::FeatureLevelRaised(_) => return None,
     })
 }

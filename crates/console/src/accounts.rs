@@ -63,11 +63,18 @@ pub async fn list(client: &ApiClient, query: &Query) -> Result<Page, PageError> 
     Ok(Page::new(Section::Accounts, "Accounts").part("accounts", table))
 }
 
-/// Renders a link to an account, or a placeholder if the id is 0 (redacted or unknown).
+/// Renders the placeholder for a value that the user may not read.
+fn hidden() -> Markup {
+    html! {
+        span.quiet title="You do not have permission to view this." { "hidden" }
+    }
+}
+
+/// Renders a link to an account, or a placeholder if the id is 0 (hidden).
 pub fn link(id: u64) -> Markup {
     html! {
         @if id == 0 {
-            span.quiet { "undisclosed" }
+            (hidden())
         } @else {
             a href=(format!("/accounts/{id}")) { (id) }
         }
@@ -279,13 +286,18 @@ pub fn transfer(id: &[u8]) -> Markup {
 
 fn history(list: &pb::ListPostingsResponse, assets: &Assets, query: &Query, account_id: u64) -> Markup {
     let path = format!("/accounts/{account_id}");
-    let parties = |ids: &[u64]| {
+    let parties = |entry: &pb::PostingEntry| {
+        let ids = &entry.counterparty_ids;
         html! {
             @for (index, id) in ids.iter().take(COUNTERPARTIES_SHOWN).enumerate() {
                 @if index > 0 { ", " }
                 (link(*id))
             }
             @if ids.len() > COUNTERPARTIES_SHOWN { " and " (ids.len() - COUNTERPARTIES_SHOWN) " more" }
+            @if entry.counterparties_hidden {
+                @if !ids.is_empty() { ", " }
+                (hidden())
+            }
         }
     };
     let asset = query.number::<u32>("asset").filter(|id| *id != 0);
@@ -304,7 +316,7 @@ fn history(list: &pb::ListPostingsResponse, assets: &Assets, query: &Query, acco
         } @else {
             div.table {
                 table {
-                    (head("Time (UTC) | Asset | Amount: | Reserved: | Settled balance: | Counterparty | Command"))
+                    (head("Time (UTC) | Asset | Amount: | Reserved: | Settled balance: | Counterparty | Transfer | Command"))
                     tbody {
                         @for entry in &list.postings {
                             @let posting = entry.posting.unwrap_or_default();
@@ -320,8 +332,11 @@ fn history(list: &pb::ListPostingsResponse, assets: &Assets, query: &Query, acco
                                     @if posting.hold != 0 { (assets.amount(posting.asset_id, posting.hold)) }
                                 }
                                 td.number { (assets.amount(posting.asset_id, posting.posted)) }
-                                td { (parties(&entry.counterparty_ids)) }
-                                td { (command(&entry.command_id, account_id)) }
+                                td { (parties(entry)) }
+                                td {
+                                    @if !entry.transfer_id.is_empty() { (transfer(&entry.transfer_id)) }
+                                }
+                                td { (command(entry, account_id)) }
                             }
                         }
                     }
@@ -336,11 +351,13 @@ fn history(list: &pb::ListPostingsResponse, assets: &Assets, query: &Query, acco
     }
 }
 
-/// Renders a link to a command's result. A posting without a command id was caused by an expiry.
-fn command(id: &[u8], account_id: u64) -> Markup {
-    let id = hex(id);
+/// Renders a link to a command's result. A posting without a command was caused by an expiry.
+fn command(entry: &pb::PostingEntry, account_id: u64) -> Markup {
+    let id = hex(&entry.command_id);
     html! {
-        @if id.is_empty() {
+        @if entry.command_id_hidden {
+            (hidden())
+        } @else if id.is_empty() {
             span.quiet { "expiry" }
         } @else {
             a href=(format!("/search?q={id}&account={account_id}")) title=(id) {
@@ -353,6 +370,19 @@ fn command(id: &[u8], account_id: u64) -> Markup {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn statement_links_to_the_transfer_and_marks_hidden_values() {
+        let render = |entry| {
+            let list = pb::ListPostingsResponse { postings: vec![entry], ..Default::default() };
+            history(&list, &Assets::of(&[(1, "USD", 2)]), &Query::default(), 10).into_string()
+        };
+        let expiry = pb::PostingEntry { transfer_id: vec![7; 16].into(), ..Default::default() };
+        let text = render(expiry.clone());
+        assert!(text.contains("/transfers/0707") && text.contains("expiry") && !text.contains(">hidden<"), "{text}");
+        let text = render(pb::PostingEntry { command_id_hidden: true, counterparties_hidden: true, ..expiry });
+        assert_eq!((text.matches(">hidden<").count(), text.contains("expiry")), (2, false), "{text}");
+    }
 
     #[test]
     fn reservations_link_to_their_holder() {

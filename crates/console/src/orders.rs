@@ -454,6 +454,14 @@ pub async fn transfer(client: &ApiClient, id: &str) -> Result<Page, PageError> {
                 dd { (link(transfer.credit_account_id)) }
                 dt { "Settled" }
                 dd { (assets.sum(transfer.asset_id, answer.posted_amount)) }
+                @if !answer.original_id.is_empty() {
+                    dt { "Reverses" }
+                    dd { (transfer_link(&answer.original_id)) }
+                }
+                @if answer.reversed_amount != 0 {
+                    dt { "Reversed" }
+                    dd { (assets.sum(transfer.asset_id, answer.reversed_amount)) }
+                }
                 dt { "Created" }
                 dd { (time(answer.time)) " UTC" }
                 @if answer.ended_at != 0 {
@@ -512,8 +520,8 @@ pub fn result(scope: &str, answer: &pb::GetCommandResultResponse, principals: &P
         @if result.cancelled_count > 0 {
             p { (count(result.cancelled_count as usize, "order")) " cancelled." }
         }
-        @if scope == "transfers" {
-            p { "Transfer " (transfer_link(&result.id)) }
+        @if !answer.transfer_id.is_empty() {
+            p { "Transfer " (transfer_link(&answer.transfer_id)) }
         }
     }
 }

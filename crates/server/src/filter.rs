@@ -1,7 +1,7 @@
 //! Record filters for `Watch` streams.
 
 use crate::limits::FILTER_IDS_MAX;
-use counterfoil_core::event::Record;
+use counterfoil_core::event::{EventBody, Origin, Posting, Record};
 use counterfoil_core::types::{AccountId, AssetId, MarketId};
 use counterfoil_proto::convert::{Invalid, Reason};
 use counterfoil_proto::v1 as pb;
@@ -46,20 +46,30 @@ impl Filter {
     /// Returns whether the record matches every non-empty list.
     #[must_use]
     pub fn passes(&self, record: &Record) -> bool {
+        self.matches(record.origin, record.postings.iter(), record.events.iter().map(|event| &event.body))
+    }
+
+    /// Returns whether these parts of a record match every non-empty list.
+    pub fn matches<'a, 'b>(
+        &self,
+        origin: Option<Origin>,
+        postings: impl Iterator<Item = &'a Posting>,
+        bodies: impl Iterator<Item = &'b EventBody>,
+    ) -> bool {
         if self.accounts.is_empty() && self.markets.is_empty() && self.assets.is_empty() {
             return true;
         }
         let (mut account, mut market, mut asset) =
             (self.accounts.is_empty(), self.markets.is_empty(), self.assets.is_empty());
-        if let Some(origin) = record.origin {
+        if let Some(origin) = origin {
             account |= self.accounts.binary_search(&origin.key.account).is_ok();
         }
-        for posting in &record.postings {
+        for posting in postings {
             account |= self.accounts.binary_search(&posting.account).is_ok();
             asset |= self.assets.binary_search(&posting.asset).is_ok();
         }
-        for event in &record.events {
-            let subjects = event.body.subjects();
+        for body in bodies {
+            let subjects = body.subjects();
             account |= subjects.accounts.iter().flatten().any(|id| self.accounts.binary_search(id).is_ok());
             market |= subjects.market.is_some_and(|id| self.markets.binary_search(&id).is_ok());
             asset |= subjects.assets.iter().flatten().any(|id| self.assets.binary_search(id).is_ok());

@@ -31,6 +31,25 @@ pub struct Item<T> {
     pub through: Sequence,
 }
 
+/// Selects a stream's items from records.
+pub trait Pick<T>: Send + 'static {
+    /// Appends the items of `records` to `items`. An error ends the stream.
+    fn pick(
+        &mut self,
+        records: Vec<Record>,
+        items: &mut VecDeque<Item<T>>,
+    ) -> impl Future<Output = Result<(), ApiError>> + Send;
+}
+
+impl<T: Send, F: FnMut(&Record, &mut VecDeque<Item<T>>) + Send + 'static> Pick<T> for F {
+    async fn pick(&mut self, records: Vec<Record>, items: &mut VecDeque<Item<T>>) -> Result<(), ApiError> {
+        for record in &records {
+            self(record, items);
+        }
+        Ok(())
+    }
+}
+
 /// Selects items from the journal's records and tracks the scan position.
 pub struct Progress<T, P> {
     feed: Feed,
@@ -44,7 +63,7 @@ pub struct Progress<T, P> {
 impl<T, P> Progress<T, P>
 where
     T: Send + 'static,
-    P: FnMut(&Record, &mut VecDeque<Item<T>>) + Send + 'static,
+    P: Pick<T>,
 {
     /// Creates a stream of the items that `pick` selects from the records of `feed`.
     pub fn new(feed: Feed, pick: P) -> Self {
@@ -86,9 +105,7 @@ where
                     Err(_) => break,
                 }
             };
-            for record in records {
-                (self.pick)(&record, &mut self.picked);
-            }
+            self.pick.pick(records, &mut self.picked).await?;
             if self.last_sent.elapsed() >= PROGRESS_INTERVAL {
                 break;
             }

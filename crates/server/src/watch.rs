@@ -5,18 +5,19 @@ use std::sync::Arc;
 
 use tonic::{Request, Response, Status};
 
-use crate::auth::authenticate::Permission;
+use crate::auth::authenticate::{Caller, Permission};
 use crate::auth::authorized::Authorized;
+use crate::auth::redact::{RedactedRecord, Viewer};
 use crate::errors::ApiError;
 use crate::feed::Feed;
-use crate::filter::filter;
+use crate::filter::{Filter, filter};
 use crate::history::History;
 use crate::limits::{STREAM_MESSAGE_BYTES_MAX, ServerConfig};
-use crate::progress::{Item, Progress, first_event};
+use crate::progress::{Item, Pick, Progress, first_event};
 use crate::reads::Reads;
 use crate::stream::ResponseStream;
 use counterfoil_core::Record;
-use counterfoil_core::types::{Over, Sequence};
+use counterfoil_core::types::{AccountId, Over, Sequence};
 use counterfoil_proto::convert::event;
 use counterfoil_proto::v1 as pb;
 
@@ -42,16 +43,9 @@ impl Events {
         let filter = filter(call.req.filter.take())?;
         let from = first_event(&self.reads, Sequence(call.req.from_sequence), "from_sequence").await?;
         let feed = Feed::new(self.history.clone(), self.reads.published(), from, self.config.stream_step_bytes);
-        // Filtering by an account requires permission to read it. Otherwise the filter would reveal counterparties.
-        for account in &filter.accounts {
-            call.caller.check(Permission::to_read(Over::Account(*account)))?;
-        }
-        let caller = call.caller.clone();
-        let pick = move |record: &Record, items: &mut VecDeque<Item<pb::Record>>| {
-            if filter.passes(record) && filter.accounts.iter().all(|account| caller.reads(*account)) {
-                items.extend(parts(record, from));
-            }
-        };
+        let (reads, history, caller) = (self.reads.clone(), self.history.clone(), call.caller.clone());
+        let pick = Selection { reads, history, caller, filter, from };
+        pick.check_filter()?;
         let (responses, resume) = Progress::new(feed, pick)
             .responses(|records, through| pb::WatchResponse { records, through_sequence: through.0 });
         Ok(call.answer(responses).with_read_timeout(self.config.slow_reader_timeout, resume))
@@ -67,9 +61,46 @@ impl pb::event_service_server::EventService for Events {
     }
 }
 
-/// Splits a record, from event `from` onwards, into parts that each fit in a message.
-fn parts(record: &Record, from: Sequence) -> impl Iterator<Item = Item<pb::Record>> {
-    let parts = event::record_parts(record.view(), from, STREAM_MESSAGE_BYTES_MAX - FRAME_BYTES);
+/// Selects the records of one stream, and redacts them before they are filtered and split into messages.
+struct Selection {
+    reads: Reads,
+    history: History,
+    caller: Caller,
+    filter: Filter,
+    from: Sequence,
+}
+
+impl Selection {
+    /// Checks that the caller may read the filter's accounts. Otherwise the filter would reveal counterparties.
+    fn check_filter(&self) -> Result<(), ApiError> {
+        let check = |account: &AccountId| self.caller.check(Permission::to_read(Over::Account(*account)));
+        self.filter.accounts.iter().try_for_each(check)
+    }
+}
+
+impl Pick<pb::Record> for Selection {
+    async fn pick(&mut self, records: Vec<Record>, items: &mut VecDeque<Item<pb::Record>>) -> Result<(), ApiError> {
+        let viewer = Viewer::of(&self.caller)?.prepared_for(&records, &self.reads, &self.history).await?;
+        if viewer.reads_everything() {
+            for record in records.iter().filter(|record| self.filter.passes(record)) {
+                items.extend(parts(event::record_head(record.view()), event::events(record.view(), self.from)));
+            }
+            return Ok(());
+        }
+        self.check_filter()?;
+        for record in &records {
+            let redacted = RedactedRecord::new(&viewer, record);
+            if redacted.passes(&self.filter) {
+                items.extend(parts(redacted.head(), redacted.events(self.from)));
+            }
+        }
+        Ok(())
+    }
+}
+
+/// Splits a record into parts that each fit in a message.
+fn parts(head: pb::Record, events: impl Iterator<Item = pb::Event>) -> impl Iterator<Item = Item<pb::Record>> {
+    let parts = event::record_parts(&head, events, STREAM_MESSAGE_BYTES_MAX - FRAME_BYTES);
     parts.into_iter().map(|(part, bytes)| {
         let through = part.events.last().map_or(Sequence(0), |event| Sequence(event.sequence));
         Item { value: part, bytes: bytes + FRAME_BYTES, through }

@@ -1,5 +1,6 @@
 //! `ctl book`: shows a market's order book.
 
+use super::hidden::HIDDEN;
 use super::{ConsistencyArgs, Context, print};
 use crate::cli::CliError;
 use crate::cli::table::{Column, table};
@@ -127,7 +128,7 @@ fn by_order(market: &Market, book: &api::GetOrderBookResponse) -> String {
             market.price(order.price),
             market.quantity(order.open),
             order.order_id.to_string(),
-            order.account_id.to_string(),
+            if order.account_hidden { HIDDEN.to_owned() } else { order.account_id.to_string() },
         ]
     };
     let asks = book.asks.iter().rev().map(|order| row("ask", order));

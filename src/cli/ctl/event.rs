@@ -90,6 +90,7 @@ fn unit(field: &str) -> Option<Unit> {
         | "required" | "reserved" | "issued" | "good" | "scrap" | "loss" | "completed" | "scrapped" | "lost"
         | "received" | "delivered" | "safety_stock" | "reorder_point" | "fixed" | "minimum" | "multiple" | "setup"
         | "output" | "maximum" | "asked" | "returned" | "reversible" => Unit::Quantity,
+        "hold" | "posted" => Unit::Quantity,
         "per" => Unit::QuantityAbove,
         "price" | "limit_price" | "worst_price" | "stop_price" | "trail" | "stop_limit_price" | "stop_worst_price"
         | "tick" | "quote_budget" | "notional" | "notional_max" | "maker_fee" | "taker_fee" => Unit::Price,
@@ -165,6 +166,7 @@ impl EventFormatter {
         let asset = posting.and_then(|posting| id(posting.get("asset_id")));
         let about = FormatContext { asset: asset.and_then(|id| self.assets.get(&id)), ..FormatContext::default() };
         let rendered = match body {
+            _ if name == "hidden" => self.value(about, "postings", &event["postings"]),
             Value::Object(fields) => self.object(about, fields, CREATIONS.contains(&name.as_str())),
             body => self.value(about, name, body),
         };

@@ -16,6 +16,7 @@ mod cluster;
 mod command;
 mod disassembly;
 mod event;
+mod hidden;
 mod hours;
 mod inventory;
 mod lots;

@@ -2,6 +2,7 @@
 
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
+use super::hidden::{self, HIDDEN, HiddenCells};
 use super::pages::PageArgs;
 use super::{ConsistencyArgs, Context};
 use crate::cli::CliError;
@@ -121,7 +122,8 @@ async fn balance_rows(
     for balance in balances.iter().filter(|balance| asset_id == 0 || balance.asset_id == asset_id) {
         let asset = context.names.asset_by_id(balance.asset_id).await?;
         let [posted, reserved] = [balance.posted, balance.reserved].map(|number| amount(number, asset.scale));
-        rows.push(["", name, &asset.code, "", "", &posted, &reserved, "", "", ""].map(str::to_owned).to_vec());
+        let row = ["", name, &asset.code, "", "", &posted, &reserved, "", "", "", ""].map(str::to_owned);
+        rows.push(HiddenCells::new(context).finish(row.to_vec()));
     }
     Ok(rows)
 }
@@ -131,7 +133,15 @@ async fn posting_rows(context: &mut Context, entries: &[api::PostingEntry]) -> R
     for (entry, posting) in entries.iter().filter_map(|entry| Some((entry, entry.posting?))) {
         let asset = context.names.asset_by_id(posting.asset_id).await?;
         let number = |number: i64| amount(number, asset.scale);
-        rows.push(vec![
+        let mut cells = HiddenCells::new(context);
+        let known = with(&entry.counterparty_ids);
+        let counterparties = match cells.cell("with", entry.counterparties_hidden, known.clone()) {
+            cell if cell == HIDDEN && !known.is_empty() => format!("{known}, {HIDDEN}"),
+            cell => cell,
+        };
+        let command = cells.cell("command", entry.command_id_hidden, id_to_hex(&entry.command_id));
+        let by = cells.cell("by", entry.principal_hidden, context.names.principal_name(entry.principal_id).await);
+        rows.push(cells.finish(vec![
             entry.sequence.to_string(),
             time(entry.time),
             asset.code.clone(),
@@ -139,16 +149,17 @@ async fn posting_rows(context: &mut Context, entries: &[api::PostingEntry]) -> R
             number(posting.hold),
             number(posting.posted),
             number(posting.reserved),
-            with(&entry.counterparty_ids),
-            id_to_hex(&entry.command_id),
-            context.names.principal_name(entry.principal_id).await,
-        ]);
+            counterparties,
+            command,
+            by,
+            id_to_hex(&entry.transfer_id),
+        ]));
     }
     Ok(rows)
 }
 
 fn print_rows(context: &mut Context, rows: Vec<Vec<String>>) -> Result<(), CliError> {
-    let columns = [
+    let columns = vec![
         Column::Number("sequence"),
         Column::Text("time"),
         Column::Text("asset"),
@@ -159,6 +170,7 @@ fn print_rows(context: &mut Context, rows: Vec<Vec<String>>) -> Result<(), CliEr
         Column::Text("with"),
         Column::Text("command"),
         Column::Text("by"),
+        Column::Text("transfer"),
     ];
-    context.print_table(&columns, rows)
+    hidden::print_rows(context, columns, rows)
 }

@@ -1,5 +1,6 @@
 //! `ctl trade`: lists and streams trades.
 
+use super::hidden::{self, HiddenCells};
 use super::pages::PageArgs;
 use super::{ConsistencyArgs, Context, words};
 use crate::cli::CliError;
@@ -72,19 +73,30 @@ pub async fn print_trades(context: &mut Context, trades: &[api::Trade]) -> Resul
     let mut rows = Vec::new();
     for trade in trades {
         let market = context.names.market_by_id(trade.market_id).await?;
-        rows.push(vec![
+        let mut cells = HiddenCells::new(context);
+        let mut side = |name, is_hidden, order: u64, account: u64, fee: i64| {
+            (
+                cells.cell(name, is_hidden, format!("{order} ({account})")),
+                cells.cell(name, is_hidden, market.money(fee)),
+            )
+        };
+        let (maker, maker_fee) =
+            side("maker", trade.maker_hidden, trade.maker_order_id, trade.maker_account_id, trade.maker_fee);
+        let (taker, taker_fee) =
+            side("taker", trade.taker_hidden, trade.taker_order_id, trade.taker_account_id, trade.taker_fee);
+        rows.push(cells.finish(vec![
             trade.trade_id.to_string(),
             time(trade.time),
             market.market.symbol.clone(),
             words::side(trade.taker_side),
             market.price(trade.price),
             market.quantity(trade.quantity),
-            format!("{} ({})", trade.maker_order_id, trade.maker_account_id),
-            format!("{} ({})", trade.taker_order_id, trade.taker_account_id),
-            format!("{} / {}", market.money(trade.maker_fee), market.money(trade.taker_fee)),
-        ]);
+            maker,
+            taker,
+            format!("{maker_fee} / {taker_fee}"),
+        ]));
     }
-    let columns = [
+    let columns = vec![
         Column::Number("trade"),
         Column::Text("time"),
         Column::Text("market"),
@@ -95,5 +107,5 @@ pub async fn print_trades(context: &mut Context, trades: &[api::Trade]) -> Resul
         Column::Text("taker order (account)"),
         Column::Text("maker / taker fee"),
     ];
-    context.print_table(&columns, rows)
+    hidden::print_rows(context, columns, rows)
 }

@@ -64,6 +64,7 @@ async fn print_record(
     record: &api::Record,
 ) -> Result<(), CliError> {
     let command = if record.command_id.is_empty() { "time".to_owned() } else { id_to_hex(&record.command_id) };
+    let command = if record.command_id_hidden { super::hidden::HIDDEN.to_owned() } else { command };
     let by = context.names.principal_name(record.principal_id).await;
     let by = if by.is_empty() { by } else { format!("  by {by}") };
     let mut text = format!("{}  {command}{by}", time(record.time));

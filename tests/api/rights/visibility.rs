@@ -7,9 +7,10 @@ use pb::right::Over;
 use tonic::transport::Endpoint;
 use tonic::{Code, Request};
 
+use super::stream_equals_queries::watch;
 use super::{channel, grant, grant_all_roles, next, set_role};
 use crate::api::certificates::{TestPki, dial};
-use crate::api::node::{ANN, BOB, MARKET, TIMEOUT, buy, sell, set_up};
+use crate::api::node::{ANN, BOB, ISSUER, MARKET, TIMEOUT, USD, account, buy, command, sell, set_up, transfer};
 use crate::api::production::{GLUE, PLANT, SHELF, SUPPLIER, act, stock};
 
 #[tokio::test(flavor = "multi_thread")]
@@ -45,18 +46,74 @@ async fn watch_filter_does_not_reveal_counterparties() {
     });
     assert_eq!(sides.collect::<Vec<_>>(), [(ANN, 0, 0)]);
 
-    // A stream that Ann opened while she could read Bob's account reveals nothing after the role is revoked.
+    // A stream that Ann opened while she could read Bob's account ends when the role is revoked.
     let over_bob = pb::Right { role: pb::Role::Reader.into(), over: Some(Over::AccountId(BOB)) };
     set_role(node, "ann", over_bob, true).await;
-    let mut stream = watch(&[BOB], node.status().await.sequence + 1).await.expect("a stream");
+    let mut stream = watch(&[ANN, BOB], node.status().await.sequence + 1).await.expect("a stream");
     set_role(node, "ann", over_bob, false).await;
-    let bought = trade().await;
-    let mut through = 0;
-    while through < bought {
-        let response = tokio::time::timeout(TIMEOUT, stream.message()).await.expect("the stream reports its progress");
-        let response = response.expect("no error").expect("the stream continues");
-        assert_eq!(response.records, []);
-        through = response.through_sequence;
+    trade().await;
+    let ended = tokio::time::timeout(TIMEOUT, next(&mut stream)).await.expect("the stream ends");
+    assert_eq!(ended.map_err(|failure| failure.code()), Err(Code::PermissionDenied));
+    cluster.stop().await;
+}
+
+/// Clients hold back a record until its last part arrives, so the last visible part must not announce another.
+#[tokio::test(flavor = "multi_thread")]
+async fn large_record_is_complete_although_its_end_is_hidden() {
+    const CAT: u64 = 12;
+    const BATCH: u64 = 8_000;
+    let pki = TestPki::new();
+    let cluster = pki.with_access_control(1).await;
+    let node = cluster.only();
+    grant_all_roles(node).await;
+    set_up(node).await;
+    grant(node, "ann", pb::Role::Reader, Over::AccountId(ANN)).await;
+    node.accept(account(CAT, false)).await;
+    act(node, Body::Transfer(transfer(ISSUER, CAT, USD, 100_000_000))).await;
+    node.accept(sell(ANN, 1, 1_000)).await;
+    for _ in 0..3 {
+        node.submit((0..BATCH).map(|_| sell(BOB, 1, 1_000)).collect()).await;
+    }
+    node.accept(buy(CAT, 3 * BATCH + 1, 1_000)).await;
+    let records = watch(&channel(&pki, "ann", node), None, node.status().await.sequence).await;
+    let sweep = records.last().expect("Ann's trade");
+    assert_eq!((sweep.events.len(), sweep.continues, sweep.command_id_hidden), (1, false, true), "{sweep:?}");
+    cluster.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn page_token_does_not_reveal_other_accounts_orders() {
+    let pki = TestPki::new();
+    let cluster = pki.with_access_control(1).await;
+    let node = cluster.only();
+    grant_all_roles(node).await;
+    set_up(node).await;
+    grant(node, "ann", pb::Role::Reader, Over::AccountId(ANN)).await;
+    node.submit(vec![sell(BOB, 1, 100), sell(ANN, 1, 100), sell(BOB, 1, 100)]).await;
+    let mut queries = pb::query_service_client::QueryServiceClient::new(channel(&pki, "ann", node));
+    let page = Some(pb::Page { size: 1, ..Default::default() });
+    let request = pb::ListOrdersRequest { market_id: MARKET, page, ..Default::default() };
+    let listed = queries.list_orders(request).await.expect("a page").into_inner();
+    assert_eq!(listed.orders.iter().map(|order| order.account_id).collect::<Vec<_>>(), [ANN]);
+    assert_eq!(listed.next_page_token, "");
+    cluster.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn result_of_a_post_or_void_names_the_pending_transfer() {
+    let cluster = crate::api::node::TestCluster::exchange().await;
+    let node = cluster.only();
+    let ends: [fn(bytes::Bytes) -> Body; 2] = [
+        |transfer_id| Body::PostPending(pb::PostPending { transfer_id, amount: 0 }),
+        |transfer_id| Body::VoidPending(pb::VoidPending { transfer_id }),
+    ];
+    for end in ends {
+        let hold = pb::Transfer { pending: true, ..transfer(ANN, BOB, USD, 5) };
+        let hold = node.accept(command(Body::Transfer(hold))).await.id;
+        let id = node.accept(command(end(hold.clone()))).await.id;
+        let request =
+            pb::GetCommandResultRequest { scope: pb::CommandScope::Transfer.into(), id, ..Default::default() };
+        assert_eq!(node.queries().get_command_result(request).await.expect("a result").into_inner().transfer_id, hold);
     }
     cluster.stop().await;
 }

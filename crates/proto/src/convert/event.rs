@@ -33,12 +33,18 @@ pub fn position(stamp: Stamp, sequence: Sequence) -> pb::Position {
 /// Converts a record with all its events and postings.
 #[must_use]
 pub fn record(record: RecordView<'_>) -> pb::Record {
-    let events = record.events().map(|(sequence, body, postings)| event(sequence, record.stamp.time, body, postings));
-    pb::Record { events: events.collect(), ..record_head(record) }
+    pb::Record { events: events(record, record.sequence).collect(), ..record_head(record) }
+}
+
+/// Converts a record's events from the sequence `from` onward, with their postings.
+pub fn events(record: RecordView<'_>, from: Sequence) -> impl Iterator<Item = pb::Event> {
+    let events = record.events().filter(move |(sequence, ..)| *sequence >= from);
+    events.map(move |(sequence, body, postings)| event(sequence, record.stamp.time, body, postings))
 }
 
 /// Converts a record without its events.
-fn record_head(record: RecordView<'_>) -> pb::Record {
+#[must_use]
+pub fn record_head(record: RecordView<'_>) -> pb::Record {
     pb::Record {
         position: Some(position(record.stamp, record.sequence)),
         time: record.stamp.time.0,
@@ -46,19 +52,23 @@ fn record_head(record: RecordView<'_>) -> pb::Record {
         events: Vec::new(),
         continues: false,
         principal_id: record.origin.map_or(0, |origin| origin.by.0),
+        command_id_hidden: false,
+        principal_hidden: false,
     }
 }
 
-/// Converts a record's events from the sequence `from` onward, with their postings. The record is split into parts of
-/// at most `bytes_max` bytes, unless a single event is larger. Returns each part with its encoded size.
+/// Splits a record, given as its head and its events, into parts of at most `bytes_max` bytes, unless a single event is
+/// larger. Returns each part with its encoded size.
 #[must_use]
-pub fn record_parts(record: RecordView<'_>, from: Sequence, bytes_max: usize) -> Vec<(pb::Record, usize)> {
-    let head = record_head(record);
+pub fn record_parts(
+    head: &pb::Record,
+    events: impl Iterator<Item = pb::Event>,
+    bytes_max: usize,
+) -> Vec<(pb::Record, usize)> {
     let head_bytes = head.encoded_len() + FLAG_BYTES;
     let (mut part, mut bytes) = (head.clone(), head_bytes);
     let mut parts = Vec::with_capacity(1);
-    for (sequence, body, postings) in record.events().filter(|(sequence, ..)| *sequence >= from) {
-        let event = event(sequence, record.stamp.time, body, postings);
+    for event in events {
         let event_bytes = prost::encoding::message::encoded_len(EVENTS_TAG, &event);
         if bytes + event_bytes > bytes_max && !part.events.is_empty() {
             let full = pb::Record { continues: true, ..std::mem::replace(&mut part, head.clone()) };
@@ -79,7 +89,9 @@ const FLAG_BYTES: usize = 2;
 /// The field number of a record's events.
 const EVENTS_TAG: u32 = 4;
 
-fn event(sequence: Sequence, time: Timestamp, body: &EventBody, postings: &[Posting]) -> pb::Event {
+/// Converts an event and its postings.
+#[must_use]
+pub fn event(sequence: Sequence, time: Timestamp, body: &EventBody, postings: &[Posting]) -> pb::Event {
     use pb::event::Body as Wire;
     let body = match body {
         EventBody::Rejected(rejection) => Wire::Rejected(wire_number!(rejection)),
@@ -218,6 +230,8 @@ pub fn trade(sequence: Sequence, time: Timestamp, trade: &Trade) -> pb::Trade {
         maker_open: trade.maker_open.0,
         taker_open: trade.taker_open.0,
         time: time.0,
+        maker_hidden: false,
+        taker_hidden: false,
     }
 }
 

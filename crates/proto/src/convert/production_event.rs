@@ -137,6 +137,8 @@ fn lot_move(moved: &LotMove) -> pb::LotMove {
         to_account_id: moved.to.0,
         quantity: moved.quantity.0,
         counted_to: text(moved.counted_to),
+        from_hidden: false,
+        to_hidden: false,
     }
 }
 

@@ -121,6 +121,7 @@ pub fn book_order(order: &Order) -> pb::BookOrder {
             Pricing::MarketForBudget(_) => 0,
         },
         open: order.shown().0,
+        account_hidden: false,
     }
 }
 

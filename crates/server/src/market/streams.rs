@@ -299,6 +299,7 @@ fn book_order(id: OrderId, resting: &RestingOrder) -> pb::BookOrder {
         side: state::side(resting.side),
         price: resting.price.0,
         open: resting.open.0,
+        account_hidden: false,
     }
 }
 
@@ -310,8 +311,14 @@ mod tests {
 
     #[test]
     fn large_updates_are_split_within_the_message_limit() {
-        let order =
-            |order_id| pb::BookOrder { order_id, account_id: u64::MAX, side: 2, price: u64::MAX, open: u64::MAX };
+        let order = |order_id| pb::BookOrder {
+            order_id,
+            account_id: u64::MAX,
+            side: 2,
+            price: u64::MAX,
+            open: u64::MAX,
+            account_hidden: false,
+        };
         let change = |part_index| pb::OrderChange { order: Some(order(u64::MAX - part_index)), requeued: true };
         let level = pb::BookLevel { price: u64::MAX, quantity: u64::MAX, order_count: u32::MAX };
         let items = STREAM_MESSAGE_ITEMS_MAX as u64;

@@ -83,6 +83,16 @@ impl Queries {
     }
 }
 
+/// Calls a query. Those that redact their response while they build it also get the caller.
+macro_rules! run_query {
+    (get_transfer, $($arguments:expr),*) => { Queries::get_transfer($($arguments),*) };
+    (list_orders, $($arguments:expr),*) => { Queries::list_orders($($arguments),*) };
+    (list_plans, $($arguments:expr),*) => { Queries::list_plans($($arguments),*) };
+    (list_postings, $($arguments:expr),*) => { Queries::list_postings($($arguments),*) };
+    (list_transfers, $($arguments:expr),*) => { Queries::list_transfers($($arguments),*) };
+    ($rpc:ident, $queries:expr, $req:expr, $caller:expr) => { Queries::$rpc($queries, $req) };
+}
+
 /// Implements a service. Each RPC authorizes the request, calls the method of the same name and redacts the response.
 macro_rules! implement_service {
     ($service:path; $($(#[$doc:meta])* $rpc:ident($request:ident) -> $response:ident;)*) => {
@@ -92,7 +102,7 @@ macro_rules! implement_service {
                 let caller = Caller::of(&request)?;
                 let req = request.into_inner();
                 let permission = self.authorize(&req, &caller).await?;
-                let read = async { redacted(Queries::$rpc(self, req).await?, &caller) };
+                let read = async { redacted(run_query!($rpc, self, req, caller.clone()).await?, &caller) };
                 Ok(Response::new(self.freshness.serve_read(&caller, permission, read).await?))
             }
         )*}

@@ -7,6 +7,8 @@ use super::fold::PastOrder;
 use super::paging::{Cursor, PageQuery};
 use super::trades::{Walk, check_exists};
 use super::transfers::command_record;
+use crate::auth::authenticate::Caller;
+use crate::auth::redact::Viewer;
 use crate::errors::ApiError;
 use crate::history::{EventReader, HistoryReader, ReadFault};
 use crate::limits::{FILLS_MAX, LIST_EVENTS_MAX, SCAN_ORDERS_MAX};
@@ -95,7 +97,11 @@ impl Queries {
         Ok(pb::GetOrderResponse { order: Some(order), fills, position: Some(state_read.position) })
     }
 
-    pub(super) async fn list_orders(&self, req: pb::ListOrdersRequest) -> Result<pb::ListOrdersResponse, ApiError> {
+    pub(super) async fn list_orders(
+        &self,
+        req: pb::ListOrdersRequest,
+        caller: Caller,
+    ) -> Result<pb::ListOrdersResponse, ApiError> {
         let consistency = request::consistency(req.consistency.as_ref())?;
         let wanted = OrderFilter {
             account: request::account_id_or_all(req.account_id),
@@ -116,7 +122,7 @@ impl Queries {
         }
         let find = move |ledger: &Ledger| {
             check_exists(ledger, wanted.account, wanted.market)?;
-            open_orders(ledger, wanted, &page)
+            open_orders(ledger, wanted, &page, &Viewer::of(&caller)?)
         };
         let state_read = self.reads.inspect(consistency, find).await?;
         let (orders, next) = match (state_read.value?, wanted.account) {
@@ -191,7 +197,12 @@ enum LiveResult {
 }
 
 /// Returns a page of open orders by id, if one short read of the state can produce it.
-fn open_orders(ledger: &Ledger, wanted: OrderFilter, page: &PageQuery) -> Result<LiveResult, ApiError> {
+fn open_orders(
+    ledger: &Ledger,
+    wanted: OrderFilter,
+    page: &PageQuery,
+    viewer: &Viewer,
+) -> Result<LiveResult, ApiError> {
     let count = match (wanted.account, wanted.market.and_then(|market| ledger.book(market))) {
         (Some(account), _) => ledger.order_count(account),
         (None, Some(book)) => book.order_count(Side::Buy) + book.order_count(Side::Sell),
@@ -211,7 +222,9 @@ fn open_orders(ledger: &Ledger, wanted: OrderFilter, page: &PageQuery) -> Result
             ledger.orders(account).filter(|order| wanted.shows(order)).filter(is_after_cursor).collect()
         }
         (None, Some(market)) => {
-            ledger.market_orders(market).filter(|order| wanted.shows(order)).filter(is_after_cursor).collect()
+            // Omit other accounts' orders before the page is cut. Otherwise the page token would reveal their ids.
+            let visible = ledger.market_orders(market).filter(|order| viewer.reads_account(order.account.0));
+            visible.filter(|order| wanted.shows(order)).filter(is_after_cursor).collect()
         }
         (None, None) => Vec::new(),
     };

@@ -11,10 +11,13 @@ use super::Queries;
 use super::paging::{Cursor, PageQuery};
 use super::reference::no_account;
 use super::trail::PostingChain;
+use super::transfers::transfer_id;
+use crate::auth::authenticate::Caller;
+use crate::auth::redact::Viewer;
 use crate::errors::ApiError;
 use crate::history::{EventReader, HistoryReader, ReadFault};
 use crate::limits::LIST_EVENTS_MAX;
-use counterfoil_core::event::Posting;
+use counterfoil_core::event::{EventBody, Posting};
 use counterfoil_core::ledger::records::Balance;
 use counterfoil_core::types::{AccountId, AssetId, Sequence, Timestamp};
 use counterfoil_core::{Ledger, Record};
@@ -33,13 +36,14 @@ impl Queries {
     pub(super) async fn list_postings(
         &self,
         req: pb::ListPostingsRequest,
+        caller: Caller,
     ) -> Result<pb::ListPostingsResponse, ApiError> {
         let (from_time, until_time) = (req.from_time, req.until_time);
         let filters = [req.account_id, u64::from(req.asset_id), from_time, until_time];
         // Omit unset times from the digest, so that tokens from before the time filters existed stay valid.
         let filters = if (from_time, until_time) == (0, 0) { &filters[..2] } else { &filters[..] };
         let page = PageQuery::of(req.page.as_ref(), "postings", filters)?;
-        let (listed, position) = self.read_postings(&req, page, |_, _, listed| Ok(listed)).await?;
+        let (listed, position) = self.read_postings(&req, page, caller, |_, _, listed| Ok(listed)).await?;
         let (postings, next_page_token) = listed;
         Ok(pb::ListPostingsResponse { postings, next_page_token, position: Some(position) })
     }
@@ -50,27 +54,31 @@ impl Queries {
         &self,
         req: &pb::ListPostingsRequest,
         page: PageQuery,
+        caller: Caller,
         make: impl FnOnce(&HistoryReader, Sequence, PostingPage) -> Result<T, ReadFault> + Send + 'static,
     ) -> Result<(T, pb::Position), ApiError> {
         let consistency = request::consistency(req.consistency.as_ref())?;
         let account = request::account_id(req.account_id, "account_id")?;
         let asset = request::asset_id_or_all(req.asset_id);
         let (from_time, until_time) = (req.from_time, req.until_time);
-        let find = move |ledger: &Ledger| {
-            ledger.account(account)?;
-            Some(match asset {
+        let find = move |ledger: &Ledger| -> Result<_, ApiError> {
+            ledger.account(account).ok_or_else(|| no_account(account))?;
+            let mut viewer = Viewer::of(&caller)?;
+            viewer.find_locations(ledger);
+            let balances = match asset {
                 Some(asset) => ledger.balance(account, asset).copied().into_iter().collect::<Vec<_>>(),
                 None => ledger.balances(account).copied().collect(),
-            })
+            };
+            Ok((balances, viewer))
         };
         let state_read = self.reads.inspect(consistency, find).await?;
-        let balances = state_read.value.ok_or_else(|| no_account(account))?;
+        let (balances, viewer) = state_read.value?;
         let last = state_read.sequence;
         let read = move |reading: &HistoryReader| {
             let before = |time| reading.last_before(Timestamp(time), last);
             let first = if from_time == 0 { Sequence(1) } else { before(from_time)?.plus(1) };
             let end = if until_time == 0 { last } else { before(until_time)? };
-            let listed = postings(reading, (account, asset), &balances, &page, (first, end))?;
+            let listed = postings(reading, (account, asset), &balances, &page, &viewer, (first, end))?;
             make(reading, last, listed)
         };
         Ok((self.history.read(read).await?, state_read.position))
@@ -86,6 +94,7 @@ fn postings(
     (account, asset): (AccountId, Option<AssetId>),
     balances: &[Balance],
     page: &PageQuery,
+    viewer: &Viewer,
     (first, last): (Sequence, Sequence),
 ) -> Result<PostingPage, ReadFault> {
     if first > last {
@@ -95,31 +104,45 @@ fn postings(
     let from = page.after_within(last)?.map_or(begin, |after| Sequence(after.key));
     let to_seek = balances.iter().filter(|balance| !PostingChain::needs_no_seek(balance, from, page.descending));
     if to_seek.take(CHAIN_SEEKS_MAX + 1).count() <= CHAIN_SEEKS_MAX {
-        return by_trails(reading, balances, page, (from, first, last));
+        return by_trails(reading, balances, page, viewer, (from, first, last));
     }
     let is_wanted = |posting: &Posting| posting.account == account && asset.is_none_or(|asset| asset == posting.asset);
-    by_journal(reading, is_wanted, page, (from, first, last))
+    by_journal(reading, is_wanted, page, viewer, (from, first, last))
 }
 
-/// Returns the entries of one event, skipping those that the previous page returned.
+/// Returns the redacted entries of one event, skipping those that the previous page returned.
 fn entries(
     page: &PageQuery,
+    viewer: &Viewer,
     sequence: Sequence,
-    (record, all): (&Record, &[Posting]),
+    (record, body, all): (&Record, &EventBody, &[Posting]),
     mut postings: Vec<&Posting>,
 ) -> Vec<(Cursor, pb::PostingEntry)> {
     let listed = page.after.filter(|after| after.key == sequence.0).map_or(0, |after| after.offset as usize);
     if page.descending {
         postings.reverse();
     }
+    let hidden = viewer.hidden_origin(record);
+    let knows_counterparties = viewer.knows_counterparties(record, body, all);
     let entry = |(offset, posting): (u32, &Posting)| {
+        let mut counterparty_ids = counterparties(posting, all);
+        let count = counterparty_ids.len();
+        counterparty_ids.retain(|id| knows_counterparties || viewer.reads_account(*id));
         let entry = pb::PostingEntry {
             sequence: sequence.0,
             time: record.stamp.time.0,
             posting: Some(event::posting(posting)),
-            command_id: record.origin.map(|origin| id_bytes(origin.key.id)).unwrap_or_default(),
-            principal_id: record.origin.map_or(0, |origin| origin.by.0),
-            counterparty_ids: counterparties(posting, all),
+            command_id: record
+                .origin
+                .filter(|_| !hidden.command_id)
+                .map(|origin| id_bytes(origin.key.id))
+                .unwrap_or_default(),
+            principal_id: record.origin.filter(|_| !hidden.principal).map_or(0, |origin| origin.by.0),
+            transfer_id: transfer_id(body).map(id_bytes).unwrap_or_default(),
+            command_id_hidden: hidden.command_id,
+            principal_hidden: hidden.principal,
+            counterparties_hidden: counterparty_ids.len() < count,
+            counterparty_ids,
         };
         (Cursor { key: sequence.0, offset }, entry)
     };
@@ -143,6 +166,7 @@ fn by_trails(
     reading: &HistoryReader,
     balances: &[Balance],
     page: &PageQuery,
+    viewer: &Viewer,
     (from, first, last): (Sequence, Sequence, Sequence),
 ) -> Result<PostingPage, ReadFault> {
     let mut events = EventReader::new(reading);
@@ -164,10 +188,10 @@ fn by_trails(
     let mut listed: Vec<(Cursor, pb::PostingEntry)> = Vec::new();
     while let Some(sequence) = next(&heads).filter(|next| (first..=last).contains(next)) {
         let here: Vec<usize> = heads.range((sequence, 0)..=(sequence, usize::MAX)).map(|(_, offset)| *offset).collect();
-        let (record, _, postings) = events.event(sequence)?;
+        let (record, body, postings) = events.event(sequence)?;
         let matching =
             postings.iter().filter(|posting| here.iter().any(|offset| trails[*offset].contains_posting(posting)));
-        listed.append(&mut entries(page, sequence, (record, postings), matching.collect()));
+        listed.append(&mut entries(page, viewer, sequence, (record, body, postings), matching.collect()));
         if listed.len() > page.size {
             break;
         }
@@ -191,6 +215,7 @@ fn by_journal(
     reading: &HistoryReader,
     is_wanted: impl Fn(&Posting) -> bool,
     page: &PageQuery,
+    viewer: &Viewer,
     (from, least, last): (Sequence, Sequence, Sequence),
 ) -> Result<PostingPage, ReadFault> {
     let mut listed: Vec<(Cursor, pb::PostingEntry)> = Vec::new();
@@ -206,7 +231,7 @@ fn by_journal(
             true => (Sequence(at.0.saturating_sub(STEP_EVENTS - 1).max(least.0)), at),
             false => (at, Sequence(at.0.saturating_add(STEP_EVENTS - 1).min(last.0))),
         };
-        let mut step = found(reading, &is_wanted, page, (first, end))?;
+        let mut step = found(reading, &is_wanted, page, viewer, (first, end))?;
         listed.append(&mut step);
         read += end.0 - first.0 + 1;
         at = if page.descending { Sequence(first.0 - 1) } else { end.plus(1) };
@@ -220,6 +245,7 @@ fn found(
     reading: &HistoryReader,
     is_wanted: &impl Fn(&Posting) -> bool,
     page: &PageQuery,
+    viewer: &Viewer,
     (first, end): (Sequence, Sequence),
 ) -> Result<Vec<(Cursor, pb::PostingEntry)>, ReadFault> {
     let (mut events, mut next) = (Vec::new(), first);
@@ -230,10 +256,10 @@ fn found(
         next = records.last().map(|record| record.view().last_sequence().plus(1)).ok_or(ApiError::Faulty)?;
         for record in &records {
             let inside = record.view().events().filter(|(sequence, ..)| (first..=end).contains(sequence));
-            for (sequence, _, postings) in inside {
+            for (sequence, body, postings) in inside {
                 let matching: Vec<&Posting> = postings.iter().filter(|posting| is_wanted(posting)).collect();
                 if !matching.is_empty() {
-                    events.push(entries(page, sequence, (record, postings), matching));
+                    events.push(entries(page, viewer, sequence, (record, body, postings), matching));
                 }
             }
         }

@@ -3,6 +3,8 @@
 use super::Queries;
 use super::paging::{Cursor, PageQuery};
 use super::postings::PostingPage;
+use crate::auth::authenticate::Caller;
+use crate::auth::redact::Viewer;
 use crate::errors::ApiError;
 use crate::history::{EventReader, HistoryReader, ReadFault};
 use crate::limits::PAGE_SIZE_MAX;
@@ -16,12 +18,20 @@ use counterfoil_proto::v1 as pb;
 use counterfoil_store::index::{Direction, HistoryKey};
 
 impl Queries {
-    pub(super) async fn get_transfer(&self, req: pb::GetTransferRequest) -> Result<pb::GetTransferResponse, ApiError> {
+    pub(super) async fn get_transfer(
+        &self,
+        req: pb::GetTransferRequest,
+        caller: Caller,
+    ) -> Result<pb::GetTransferResponse, ApiError> {
         let consistency = request::consistency(req.consistency.as_ref())?;
         let id = request::client_id(&req.transfer_id, "transfer_id")?;
         let state_read = self.reads.inspect(consistency, move |ledger: &Ledger| ledger.pending(id).is_some()).await?;
         let (pending, last) = (state_read.value, state_read.sequence);
-        let read = move |reading: &HistoryReader| transfer(reading, id, pending, last);
+        let viewer = Viewer::of(&caller)?;
+        let read = move |reading: &HistoryReader| match transfer_record(reading, id, last)? {
+            Some(record) if is_visible(&record, &viewer) => transfer(reading, id, &record, pending, last),
+            _ => Ok(None),
+        };
         let answer = self.history.read(read).await?.ok_or_else(|| no_transfer(id))?;
         Ok(pb::GetTransferResponse { position: Some(state_read.position), ..answer })
     }
@@ -30,6 +40,7 @@ impl Queries {
     pub(super) async fn list_transfers(
         &self,
         req: pb::ListTransfersRequest,
+        caller: Caller,
     ) -> Result<pb::ListTransfersResponse, ApiError> {
         let pb::ListTransfersRequest { account_id, asset_id, from_time, until_time, code, consistency, .. } = req;
         let user_data = request::user_data(&req.user_data, "user_data")?;
@@ -48,7 +59,8 @@ impl Queries {
                 let Some(id) = transferred(&mut events, entry)? else { continue };
                 let pending = reading.index().scan(HistoryKey::EndOf(id), Sequence(0), Direction::Forward, 1)?;
                 let is_pending = pending.first().is_none_or(|end| *end > last);
-                let Some(transfer) = transfer(reading, id, is_pending, last)? else { continue };
+                let Some(record) = transfer_record(reading, id, last)? else { continue };
+                let Some(transfer) = transfer(reading, id, &record, is_pending, last)? else { continue };
                 if transfer.transfer.as_ref().is_some_and(&is_selected) {
                     found.push((entry.sequence, transfer));
                 }
@@ -62,7 +74,7 @@ impl Queries {
             let token = if cut.is_empty() { token } else { cut };
             Ok((found.into_iter().map(|(_, transfer)| transfer).collect(), token))
         };
-        let ((transfers, next_page_token), position) = self.read_postings(&postings, scan_page, make).await?;
+        let ((transfers, next_page_token), position) = self.read_postings(&postings, scan_page, caller, make).await?;
         Ok(pb::ListTransfersResponse { transfers, next_page_token, position: Some(position) })
     }
 
@@ -78,7 +90,25 @@ impl Queries {
         let record = record.ok_or_else(|| ApiError::NotFound { what: "command", key: format!("{:032x}", key.id.0) })?;
         let result = result::result(req.id, &Summary::of(record.view()), false);
         let principal_id = record.origin.map_or(0, |origin| origin.by.0);
-        Ok(pb::GetCommandResultResponse { result: Some(result), position: Some(state_read.position), principal_id })
+        // A write-off may void pending transfers, but is not a command on a transfer.
+        let first = record.events.first().filter(|_| key.scope == Scope::Transfer);
+        let transfer_id = first.and_then(|event| transfer_id(&event.body)).map(id_bytes).unwrap_or_default();
+        Ok(pb::GetCommandResultResponse {
+            result: Some(result),
+            position: Some(state_read.position),
+            principal_id,
+            transfer_id,
+        })
+    }
+}
+
+/// Returns the transfer that an event created or ended.
+pub(super) fn transfer_id(body: &EventBody) -> Option<CommandId> {
+    match body {
+        EventBody::Transferred(it) => Some(it.id),
+        EventBody::PendingPosted(it) => Some(it.transfer),
+        EventBody::PendingVoided(it) | EventBody::PendingExpired(it) => Some(it.transfer),
+        _ => None,
     }
 }
 
@@ -106,17 +136,26 @@ pub(super) fn command_record(
     }
 }
 
-/// Returns a transfer's state as of event `last`, or `None` if the id is not that of a transfer. `pending` is whether
-/// the transfer is still pending.
+/// Returns the record of the transfer, post or void with this id, if it is at or before event `last`.
+fn transfer_record(reading: &HistoryReader, id: CommandId, last: Sequence) -> Result<Option<Record>, ReadFault> {
+    command_record(reading, &CommandKey { scope: Scope::Transfer, account: AccountId(0), id }, last)
+}
+
+/// Returns whether the caller may read a transfer: a party may, and so may the sender of a rejected one.
+fn is_visible(record: &Record, viewer: &Viewer) -> bool {
+    record.view().events().next().is_some_and(|(_, body, postings)| viewer.reads_event(record, body, postings))
+}
+
+/// Returns a transfer's state as of event `last`, or `None` if the record is not that of a transfer. `pending` is
+/// whether the transfer is still pending.
 fn transfer(
     reading: &HistoryReader,
     id: CommandId,
+    record: &Record,
     pending: bool,
     last: Sequence,
 ) -> Result<Option<pb::GetTransferResponse>, ReadFault> {
     use pb::TransferState as State;
-    let key = CommandKey { scope: Scope::Transfer, account: AccountId(0), id };
-    let Some(record) = command_record(reading, &key, last)? else { return Ok(None) };
     let Some((sequence, body, _)) = record.view().events().next() else { return Ok(None) };
     let answer = pb::GetTransferResponse {
         transfer_id: id_bytes(id),

@@ -3,6 +3,8 @@
 use std::ops::Bound;
 
 use super::known_plant;
+use crate::auth::authenticate::Caller;
+use crate::auth::redact::Viewer;
 use crate::errors::ApiError;
 use crate::query::Queries;
 use crate::query::paging::PageQuery;
@@ -31,6 +33,7 @@ impl Queries {
     pub(in crate::query) async fn list_plans(
         &self,
         req: pb::ListPlansRequest,
+        caller: Caller,
     ) -> Result<pb::ListPlansResponse, ApiError> {
         let consistency = request::consistency(req.consistency.as_ref())?;
         let plant = if req.plant_id == 0 { None } else { Some(request::plant_id(req.plant_id)?) };
@@ -45,7 +48,10 @@ impl Queries {
                     Box::new(ledger.plans_in((after, Bound::Unbounded)))
                 }
             };
-            let shows = |plan: &&ProductionPlan| plant.is_none_or(|plant| plant == plan.plant);
+            let viewer = Viewer::of(&caller)?;
+            let shows = |plan: &&ProductionPlan| {
+                plant.is_none_or(|plant| plant == plan.plant) && viewer.reads_plant(plan.plant.0)
+            };
             let (plans, token) = page.scan_by_id(ledger.sequence(), from, |plan| plan.id.0, shows)?;
             Ok((
                 plans.into_iter().map(|plan| planning::production_plan(plan, ledger.customer_of(plan.id))).collect(),

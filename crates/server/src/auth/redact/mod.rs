@@ -1,0 +1,178 @@
+//! Response redaction. Every response type must implement [`Redact`], or its handler does not compile.
+//!
+//! **The rule: all data has owners, and a caller sees exactly the data for which it may read at least one owner, through
+//! every interface.** A posting, a balance, an order and a side of a trade belong to their account. A transfer and a
+//! stock movement belong to both accounts, a work order, a plan and a purchase to their plant, and the result of a
+//! command to its sender. The `owners` module has the table for events.
+//!
+//! Lists and streams omit an item that is wholly invisible, and a lookup of it returns `NOT_FOUND`. In an item that is
+//! partly visible, each hidden value is cleared and marked as hidden. Filters and page tokens depend only on visible data.
+
+mod owners;
+mod records;
+mod viewer;
+
+pub use records::RedactedRecord;
+pub use viewer::Viewer;
+
+use crate::auth::authenticate::Caller;
+use crate::errors::ApiError;
+use counterfoil_core::types::PrincipalId;
+use counterfoil_proto::v1 as pb;
+use viewer::Owner;
+
+/// A response that can be redacted.
+pub trait Redact: Sized {
+    /// Removes what the caller may not read. Called only for callers that may not read everything.
+    ///
+    /// # Errors
+    /// Returns [`ApiError::NotFound`] if the caller may not read any of the response, and the error of [`Viewer::of`]
+    /// if it has lost its access.
+    fn redact_for(self, caller: &Caller) -> Result<Self, ApiError>;
+}
+
+/// Returns the response, redacted for the caller if necessary.
+///
+/// # Errors
+/// Same as [`Redact::redact_for`].
+pub fn redacted<T: Redact>(response: T, caller: &Caller) -> Result<T, ApiError> {
+    if caller.needs_redaction() { response.redact_for(caller) } else { Ok(response) }
+}
+
+/// Declares responses that need no further redaction.
+macro_rules! no_redaction {
+    ($($response:ident)*) => {$(
+        impl Redact for pb::$response {
+            fn redact_for(self, _: &Caller) -> Result<Self, ApiError> {
+                Ok(self)
+            }
+        }
+    )*};
+}
+
+// Authorizing the request covers everything in these responses.
+no_redaction! {
+    GetAssetResponse ListAssetsResponse GetMarketResponse ListMarketsResponse GetAccountResponse ListBalancesResponse
+    GetPlantResponse GetItemResponse ListItemsResponse GetBomResponse ListBomsResponse
+    ListWhereUsedResponse ExplodeBomResponse RollUpCostResponse ListStockResponse ListReorderResponse ListStockPoliciesResponse ListLotsResponse
+    ListWorkOrdersResponse TraceLotResponse GetPromiseResponse GetRecallResponse ListExpiringLotsResponse ListStockValueResponse
+    GetProductionStateResponse ListPurchasesResponse GetBookResponse
+    StreamBookResponse GetStatisticsResponse StreamStatisticsResponse ListCandlesResponse StreamCandlesResponse
+    GetCallerResponse ListPrincipalsResponse ListTransfersResponse
+}
+
+// These responses are built with a `Viewer`, because their redaction depends on data that they do not contain, or must
+// precede filtering and pagination.
+no_redaction! {
+    GetTransferResponse ListPostingsResponse ListOrdersResponse ListPlansResponse WatchResponse
+}
+
+macro_rules! redact_with {
+    ($($response:ident { $show:expr })*) => {$(
+        impl Redact for pb::$response {
+            fn redact_for(self, caller: &Caller) -> Result<Self, ApiError> {
+                let show: fn(Self, &Viewer) -> Result<Self, ApiError> = $show;
+                show(self, &Viewer::of(caller)?)
+            }
+        }
+    )*};
+}
+
+redact_with! {
+    ListAccountsResponse { |mut it, viewer| {
+        it.accounts.retain(|account| viewer.reads_account(account.account_id));
+        Ok(it)
+    } }
+    GetOrderResponse { |mut it, viewer| {
+        let order = it.order.unwrap_or_default();
+        if !viewer.reads_account(order.account_id) {
+            return Err(ApiError::NotFound { what: "order", key: order.order_id.to_string() });
+        }
+        it.order = Some(order);
+        it.fills.iter_mut().for_each(|fill| hide_others(fill, viewer));
+        Ok(it)
+    } }
+    ListTradesResponse { |mut it, viewer| {
+        it.trades.iter_mut().for_each(|trade| hide_others(trade, viewer));
+        Ok(it)
+    } }
+    GetCommandResultResponse { |mut it, viewer| {
+        // Knowing another principal's command id must not reveal anything.
+        let id = it.result.as_ref().map(|result| hex(&result.id)).unwrap_or_default();
+        if !viewer.reads(Owner::Principal(PrincipalId(it.principal_id))) {
+            return Err(ApiError::NotFound { what: "command", key: id });
+        }
+        if let Some(result) = &mut it.result {
+            result.balances.retain(|balance| viewer.reads_account(balance.account_id));
+        }
+        Ok(it)
+    } }
+    ListPlantsResponse { |mut it, viewer| {
+        it.plants.retain(|plant| viewer.reads_plant(plant.plant_id));
+        Ok(it)
+    } }
+    GetWorkOrderResponse { |it, viewer| {
+        let order = it.work_order.as_ref().and_then(|it| it.work_order.as_ref());
+        let (plant, id) = order.map(|order| (order.plant_id, order.work_order_id)).unwrap_or_default();
+        of_plant(it, plant, ("work order", id), viewer)
+    } }
+    GetPlanResponse { |it, viewer| {
+        let (plant, id) = it.plan.as_ref().map(|plan| (plan.plant_id, plan.plan_id)).unwrap_or_default();
+        of_plant(it, plant, ("plan", id), viewer)
+    } }
+    GetPurchaseResponse { |it, viewer| {
+        let (plant, id) = it.purchase.as_ref().map(|it| (it.plant_id, it.purchase_id)).unwrap_or_default();
+        of_plant(it, plant, ("purchase", id), viewer)
+    } }
+    GetRequirementsResponse { |it, viewer| {
+        let plant = it.plant_id;
+        of_plant(it, plant, ("plan", 0), viewer)
+    } }
+    GetOrderBookResponse { |mut it, viewer| {
+        it.bids.iter_mut().chain(&mut it.asks).for_each(|order| hide_owner(order, viewer));
+        Ok(it)
+    } }
+    StreamOrderBookResponse { |mut it, viewer| {
+        use pb::stream_order_book_response::Update;
+        match &mut it.update {
+            Some(Update::Snapshot(book)) => {
+                book.bids.iter_mut().chain(&mut book.asks).for_each(|order| hide_owner(order, viewer));
+            }
+            Some(Update::Change(change)) => {
+                change.orders.iter_mut().filter_map(|it| it.order.as_mut()).for_each(|order| hide_owner(order, viewer));
+            }
+            None => {}
+        }
+        Ok(it)
+    } }
+    StreamTradesResponse { |mut it, viewer| {
+        it.trades.iter_mut().for_each(|trade| hide_others(trade, viewer));
+        Ok(it)
+    } }
+}
+
+fn hex(id: &[u8]) -> String {
+    id.iter().map(|byte| format!("{byte:02x}")).collect()
+}
+
+fn of_plant<T>(response: T, plant: u32, (what, id): (&'static str, u64), viewer: &Viewer) -> Result<T, ApiError> {
+    if viewer.reads_plant(plant) { Ok(response) } else { Err(ApiError::NotFound { what, key: id.to_string() }) }
+}
+
+fn hide_owner(order: &mut pb::BookOrder, viewer: &Viewer) {
+    if !viewer.reads_account(order.account_id) {
+        (order.account_id, order.account_hidden) = (0, true);
+    }
+}
+
+/// Hides each side of a trade that the caller may not read. The order id is hidden too, because it would link trades.
+fn hide_others(trade: &mut pb::Trade, viewer: &Viewer) {
+    if !viewer.reads_account(trade.maker_account_id) {
+        (trade.maker_account_id, trade.maker_order_id, trade.maker_fee, trade.maker_open) = (0, 0, 0, 0);
+        trade.maker_hidden = true;
+    }
+    if !viewer.reads_account(trade.taker_account_id) {
+        (trade.taker_account_id, trade.taker_order_id, trade.taker_fee, trade.taker_open) = (0, 0, 0, 0);
+        trade.taker_hidden = true;
+    }
+}

@@ -1,0 +1,153 @@
+//! The owners of each kind of event and of a record's origin. `Watch`, `ListPostings` and `GetTransfer` share these
+//! tables, so they cannot disagree.
+
+use super::viewer::{Owner, Viewer};
+use counterfoil_core::Record;
+use counterfoil_core::command::Scope;
+use counterfoil_core::event::{EventBody, Posting};
+
+/// The parts of a record's origin that the caller may not read.
+#[derive(Debug, Clone, Copy, Default)]
+pub struct HiddenOrigin {
+    pub command_id: bool,
+    pub principal: bool,
+}
+
+impl Viewer {
+    /// Returns whether the caller may read the body of an event of this record.
+    pub fn reads_event(&self, record: &Record, body: &EventBody, postings: &[Posting]) -> bool {
+        self.reads_everything() || self.reads_any(owners(record, body, postings))
+    }
+
+    /// Returns whether the caller may know every account that an event posts to. The parties to a transfer or a stock
+    /// movement know each other; the parties to a trade do not.
+    pub fn knows_counterparties(&self, record: &Record, body: &EventBody, postings: &[Posting]) -> bool {
+        !matches!(body, EventBody::Trade(_)) && self.reads_event(record, body, postings)
+    }
+
+    /// Returns the parts of a record's origin that the caller may not read.
+    pub fn hidden_origin(&self, record: &Record) -> HiddenOrigin {
+        let Some(origin) = record.origin else { return HiddenOrigin::default() };
+        if self.reads(Owner::Principal(origin.by)) || self.reads_any(acted_for(record)) {
+            return HiddenOrigin::default();
+        }
+        // A transfer's command id is its transfer id, which both parties know.
+        let is_party = record.view().events().next().is_some_and(|(_, body, postings)| {
+            matches!(body, EventBody::Transferred(_)) && self.reads_event(record, body, postings)
+        });
+        HiddenOrigin { command_id: !is_party, principal: true }
+    }
+
+    fn reads_any(&self, owners: impl IntoIterator<Item = Owner>) -> bool {
+        owners.into_iter().any(|owner| self.reads(owner))
+    }
+}
+
+/// Returns the account or plant for which a record's command was sent. Administrative commands have none: only the
+/// audit trail names their senders.
+fn acted_for(record: &Record) -> Option<Owner> {
+    let key = record.origin?.key;
+    match key.scope {
+        Scope::Admin => None,
+        Scope::Trading => Some(Owner::Account(key.account)),
+        // The debit account's posting is always the first.
+        Scope::Transfer => record.postings.first().map(|debit| Owner::Account(debit.account)),
+        Scope::Production => {
+            let location = record.events.iter().find_map(|event| match &event.body {
+                EventBody::StockMoved(it) => Some(Owner::Location(it.location)),
+                _ => None,
+            });
+            location.or_else(|| {
+                let mut all = record.view().events().flat_map(|(_, body, postings)| owners(record, body, postings));
+                all.find(|owner| matches!(owner, Owner::Plant(_) | Owner::Plan(_)))
+            })
+        }
+    }
+}
+
+/// Returns the owners of an event's body. An event without owners is visible only to readers of everything.
+pub(super) fn owners(record: &Record, body: &EventBody, postings: &[Posting]) -> Vec<Owner> {
+    use EventBody as Event;
+    use Owner::{Account, Location, Plant};
+    let posted_to = || postings.iter().map(|posting| Account(posting.account));
+    match body {
+        // A rejected command changed nothing, so it is no part of the history of the account that it named.
+        Event::Rejected(_) | Event::RightMissing(_) | Event::CommandDenied(_) | Event::MaterialsMissing(_) => {
+            record.origin.iter().map(|origin| Owner::Principal(origin.by)).collect()
+        }
+
+        Event::AssetCreated(_)
+        | Event::MarketCreated(_)
+        | Event::MarketPhaseSet(_)
+        | Event::MarketScheduleSet(_)
+        | Event::PriceBandsSet(_)
+        | Event::AuctionCalled(_)
+        | Event::FeatureLevelRaised(_) => vec![Owner::AnyRole],
+        Event::AuctionEnded(it) => vec![Owner::Market(it.market)],
+
+        Event::AccountCreated(_)
+        | Event::AccountStateSet(_)
+        | Event::AccountAssetSet(_)
+        | Event::TradingLimitsSet(_)
+        | Event::Transferred(_)
+        | Event::TransferReversed(_)
+        | Event::OrderAccepted(_)
+        | Event::OrderTermsSet(_)
+        | Event::OrderTriggered(_)
+        | Event::OrderDisplayed(_)
+        | Event::OrderReplaced(_)
+        | Event::OrderReduced(_)
+        | Event::OrderCancelled(_)
+        | Event::CancelAllSet(_)
+        | Event::MassCancelled(_)
+        | Event::Trade(_) => body.subjects().accounts.into_iter().flatten().map(Account).collect(),
+        Event::PendingPosted(_) => posted_to().collect(),
+        Event::PendingVoided(it) | Event::PendingExpired(it) => {
+            posted_to().chain([Owner::Payee(it.transfer)]).collect()
+        }
+
+        Event::ItemDefined(_) | Event::ItemDescribed(_) | Event::BomDefined(_) => vec![Owner::AnyPlant],
+        Event::PlantDefined(it) => vec![Plant(it.plant)],
+        Event::CalendarSet(it) => vec![Plant(it.plant)],
+        Event::StockPolicySet(it) => vec![Plant(it.key.plant)],
+        Event::WorkCentreSet(it) => vec![Plant(it.key.plant)],
+        // A count states the location's balance, which the issuer that takes the difference must not learn.
+        Event::StockMoved(it) if it.counted.is_some() => vec![Location(it.location)],
+        Event::StockMoved(it) => vec![Location(it.from), Location(it.to)],
+        Event::LotsMoved(it) => it.moves.iter().flat_map(|it| [Location(it.from), Location(it.to)]).collect(),
+        Event::WorkOrderCreated(_)
+        | Event::WorkOrderReleased(_)
+        | Event::WorkOrderChanged(_)
+        | Event::WorkOrderReplanned(_)
+        | Event::WorkOrderCompleted(_)
+        | Event::CompletionUndone(_)
+        | Event::MaterialsIssued(_)
+        | Event::MaterialsReturned(_)
+        | Event::MaterialsChanged(_)
+        | Event::OperationReported(_)
+        | Event::ReservationLost(_) => body.work_order().into_iter().map(|order| Plant(order.plant)).collect(),
+        Event::PlanCreated(it) => vec![Plant(it.plan.plant)],
+        Event::PlanFirmed(it) => vec![Plant(it.plan.plant)],
+        Event::PlanClosed(it) => vec![Plant(it.plan.plant)],
+        Event::CustomerOrderPlaced(it) => vec![Plant(it.plan.plant)],
+        Event::PlanLinesSet(it) => vec![Owner::Plan(it.plan)],
+        Event::DemandDelivered(it) => it.lines.iter().map(|line| Owner::Plan(line.plan)).collect(),
+        Event::PurchasePlanned(it) => vec![Plant(it.purchase.plant)],
+        Event::PurchaseOrdered(it) => vec![Plant(it.purchase.plant)],
+        Event::PurchaseConfirmed(it) => vec![Plant(it.purchase.plant)],
+        Event::PurchaseLinked(it) => vec![Plant(it.purchase.plant)],
+        Event::PurchaseReceived(it) => vec![Plant(it.purchase.plant)],
+        Event::PurchaseReturned(it) => vec![Plant(it.purchase.plant)],
+        Event::PurchaseClosed(it) => vec![Plant(it.purchase.plant)],
+
+        // A lot can pass through any account, and the history of access control is the audit trail.
+        Event::LotSet(_)
+        | Event::LotExpired(_)
+        | Event::RoleSet(_)
+        | Event::PrincipalSuspended(_)
+        | Event::TokenAdded(_)
+        | Event::TokenRemoved(_)
+        | Event::AccessSet(_)
+        | Event::AuditEntryAdded(_) => Vec::new(),
+    }
+}

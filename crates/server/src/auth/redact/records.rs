@@ -1,0 +1,181 @@
+//! Redaction of journal records for `Watch`.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use super::hide_others;
+use super::owners::owners;
+use super::viewer::{Owner, Viewer};
+use crate::errors::ApiError;
+use crate::filter::Filter;
+use crate::history::{EventReader, History, HistoryReader};
+use crate::reads::Reads;
+use counterfoil_core::command::{CommandKey, Scope};
+use counterfoil_core::event::{EventBody, Posting};
+use counterfoil_core::types::{AccountId, CommandId, PlanId, Sequence};
+use counterfoil_core::{Ledger, Record};
+use counterfoil_proto::convert::event;
+use counterfoil_proto::convert::request::Consistency;
+use counterfoil_proto::v1 as pb;
+
+impl Viewer {
+    /// Looks up the owners that these records do not name: the plants of locations and plans, and the credit accounts
+    /// of pending transfers that ended.
+    ///
+    /// # Errors
+    /// Returns an error if the state or the history cannot be read.
+    pub async fn prepared_for(
+        mut self,
+        records: &[Record],
+        reads: &Reads,
+        history: &History,
+    ) -> Result<Self, ApiError> {
+        if self.reads_everything() {
+            return Ok(self);
+        }
+        let (mut has_locations, mut plans, mut transfers) =
+            (false, BTreeSet::<PlanId>::new(), BTreeSet::<CommandId>::new());
+        let reads_any_plant = self.reads(Owner::AnyPlant);
+        for record in records {
+            for owner in record.view().events().flat_map(|(_, body, postings)| owners(record, body, postings)) {
+                match owner {
+                    Owner::Location(_) if reads_any_plant => has_locations = true,
+                    Owner::Plan(id) if reads_any_plant => plans.extend([id]),
+                    Owner::Payee(id) => transfers.extend([id]),
+                    _ => {}
+                }
+            }
+        }
+        if !plans.is_empty() || !transfers.is_empty() {
+            let find = move |reading: &HistoryReader| {
+                let mut events = EventReader::new(reading);
+                let (mut plants, mut payees) = (BTreeMap::new(), BTreeMap::new());
+                // A plan's id is the sequence of the event that created it.
+                for id in plans {
+                    plants.extend(match events.event(Sequence(id.0))?.1 {
+                        EventBody::PlanCreated(it) => Some((id, it.plan.plant)),
+                        EventBody::CustomerOrderPlaced(it) => Some((id, it.plan.plant)),
+                        _ => None,
+                    });
+                }
+                for id in transfers {
+                    let key = CommandKey { scope: Scope::Transfer, account: AccountId(0), id };
+                    if let Some(used) = reading.index().find(&key)?
+                        && let EventBody::Transferred(it) = events.event(used.sequence)?.1
+                    {
+                        payees.insert(id, it.transfer.credit);
+                    }
+                }
+                Ok((plants, payees))
+            };
+            (self.plans, self.payees) = history.read(find).await?;
+        }
+        if !has_locations {
+            return Ok(self);
+        }
+        let find = move |ledger: &Ledger| {
+            self.find_locations(ledger);
+            self
+        };
+        Ok(reads.inspect(Consistency::Stale, find).await?.value)
+    }
+}
+
+/// The part of a record that a caller may read.
+pub struct RedactedRecord<'a> {
+    viewer: &'a Viewer,
+    record: &'a Record,
+    events: Vec<RedactedEvent<'a>>,
+}
+
+struct RedactedEvent<'a> {
+    sequence: Sequence,
+    /// `None` if the caller may read only the postings.
+    body: Option<&'a EventBody>,
+    postings: Vec<Posting>,
+    /// Whether the caller may know both accounts of each lot that the event lists.
+    knows_counterparties: bool,
+}
+
+impl<'a> RedactedRecord<'a> {
+    /// Selects the events and postings that the caller may read. The viewer must be [prepared](Viewer::prepared_for).
+    pub fn new(viewer: &'a Viewer, record: &'a Record) -> Self {
+        let (mut events, mut knows_counterparties) = (Vec::new(), false);
+        for (sequence, body, all) in record.view().events() {
+            // `LotsMoved` describes the postings of the event before it.
+            if !matches!(body, EventBody::LotsMoved(_)) {
+                knows_counterparties = viewer.knows_counterparties(record, body, all);
+            }
+            let postings: Vec<Posting> = all.iter().filter(|it| viewer.reads_account(it.account.0)).copied().collect();
+            let is_visible = viewer.reads_event(record, body, all);
+            if is_visible || !postings.is_empty() {
+                // A market's readers see other accounts' trades in its market data. Here they get only those that
+                // explain a posting, such as a fee.
+                let is_market_data = matches!(body, EventBody::Trade(it) if viewer.reads(Owner::Market(it.market)));
+                let body = (is_visible || is_market_data).then_some(body);
+                events.push(RedactedEvent { sequence, body, postings, knows_counterparties });
+            }
+        }
+        Self { viewer, record, events }
+    }
+
+    /// Returns whether the visible part of the record matches the filter. Hidden parts never match, because the match
+    /// would reveal them. The caller must be allowed to read the filter's accounts.
+    pub fn passes(&self, filter: &Filter) -> bool {
+        let postings = self.events.iter().flat_map(|event| &event.postings);
+        let bodies = self.events.iter().filter_map(|event| event.body);
+        !self.events.is_empty() && filter.matches(self.record.origin, postings, bodies)
+    }
+
+    /// Converts the record without its events.
+    pub fn head(&self) -> pb::Record {
+        let (mut head, hidden) = (event::record_head(self.record.view()), self.viewer.hidden_origin(self.record));
+        if hidden.command_id {
+            head.command_id.clear();
+        }
+        if hidden.principal {
+            head.principal_id = 0;
+        }
+        pb::Record { command_id_hidden: hidden.command_id, principal_hidden: hidden.principal, ..head }
+    }
+
+    /// Converts the visible events from the sequence `from` onward.
+    pub fn events(&self, from: Sequence) -> impl Iterator<Item = pb::Event> {
+        self.events.iter().filter(move |event| event.sequence >= from).map(|event| self.convert(event))
+    }
+
+    fn convert(&self, visible: &RedactedEvent<'_>) -> pb::Event {
+        use pb::event::Body;
+        let Some(body) = visible.body else {
+            let postings = visible.postings.iter().map(event::posting).collect();
+            return pb::Event { sequence: visible.sequence.0, body: Some(Body::Hidden(pb::HiddenEvent {})), postings };
+        };
+        let viewer = self.viewer;
+        let mut event = event::event(visible.sequence, self.record.stamp.time, body, &visible.postings);
+        match &mut event.body {
+            Some(Body::Trade(trade)) => hide_others(trade, viewer),
+            Some(Body::DemandDelivered(it)) => it.lines.retain(|line| viewer.reads(Owner::Plan(PlanId(line.plan_id)))),
+            Some(Body::LotsMoved(it)) => {
+                it.moves.retain_mut(|moved| redact_lot_move(moved, visible.knows_counterparties, viewer));
+            }
+            _ => {}
+        }
+        event
+    }
+}
+
+/// Hides what the caller may not read of a lot movement. Returns whether the caller may read either account.
+fn redact_lot_move(moved: &mut pb::LotMove, knows_counterparties: bool, viewer: &Viewer) -> bool {
+    let reads = |account| viewer.reads(Owner::Location(AccountId(account)));
+    let (reads_from, reads_to) = (reads(moved.from_account_id), reads(moved.to_account_id));
+    if !reads_to {
+        // This lot is part of the receiver's stock.
+        moved.counted_to.clear();
+    }
+    if !reads_from && !knows_counterparties {
+        (moved.from_account_id, moved.from_hidden) = (0, true);
+    }
+    if !reads_to && !knows_counterparties {
+        (moved.to_account_id, moved.to_hidden) = (0, true);
+    }
+    reads_from || reads_to
+}

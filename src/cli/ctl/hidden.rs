@@ -1,0 +1,45 @@
+//! Displays values that the caller may not read.
+//!
+//! A table shows `hidden` in the value's cell. CSV and XLSX output keep the API's empty value, so that a column has one
+//! format, and name the hidden values in a last column.
+
+use super::Context;
+use crate::cli::CliError;
+use crate::cli::table::Column;
+
+/// The text of a hidden value.
+pub const HIDDEN: &str = "hidden";
+
+/// The hidden values of one row.
+#[derive(Debug)]
+pub struct HiddenCells {
+    is_for_spreadsheet: bool,
+    names: Vec<&'static str>,
+}
+
+impl HiddenCells {
+    /// Starts a row for the context's output format.
+    pub fn new(context: &Context) -> Self {
+        Self { is_for_spreadsheet: context.is_for_spreadsheet(), names: Vec::new() }
+    }
+
+    /// Returns the cell for the value `name`.
+    pub fn cell(&mut self, name: &'static str, is_hidden: bool, value: String) -> String {
+        if is_hidden && !self.names.contains(&name) {
+            self.names.push(name);
+        }
+        if is_hidden && !self.is_for_spreadsheet { HIDDEN.to_owned() } else { value }
+    }
+
+    /// Completes the row.
+    pub fn finish(self, mut row: Vec<String>) -> Vec<String> {
+        row.extend(self.is_for_spreadsheet.then(|| self.names.join(" ")));
+        row
+    }
+}
+
+/// Prints rows that were completed by [`HiddenCells::finish`].
+pub fn print_rows(context: &mut Context, mut columns: Vec<Column>, rows: Vec<Vec<String>>) -> Result<(), CliError> {
+    columns.extend(context.is_for_spreadsheet().then_some(Column::Text(HIDDEN)));
+    context.print_table(&columns, rows)
+}
