@@ -1,8 +1,12 @@
 //! A test cluster of real processes. Each node has its own ports and data directory, and can be killed.
+//!
+//! A wait fails as soon as a node that it depends on has exited. A failed test prints and keeps the nodes' logs.
 
 use std::collections::BTreeSet;
+use std::os::unix::process::ExitStatusExt as _;
 use std::path::{Path, PathBuf};
-use std::process::{Child, Command, Stdio};
+use std::process::{Child, Command, ExitStatus, Stdio};
+use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
 use counterfoil::proto::v1::cluster_service_client::ClusterServiceClient;
@@ -34,7 +38,7 @@ pub struct Member {
     /// Additional environment variables for the process.
     environment: Vec<(&'static str, PathBuf)>,
     join_mode: JoinMode,
-    process: Option<Child>,
+    process: Option<Mutex<Child>>,
 }
 
 impl Member {
@@ -45,9 +49,25 @@ impl Member {
         Self { id, dir, client_endpoint, raft_endpoint, environment: Vec::new(), join_mode, process: None }
     }
 
+    fn child(&self) -> MutexGuard<'_, Child> {
+        self.process.as_ref().expect("the node is running").lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
     /// Returns the process id.
     pub fn process_id(&self) -> u32 {
-        self.process.as_ref().expect("the node is running").id()
+        self.child().id()
+    }
+
+    /// Returns the exit status if the process has exited on its own.
+    fn exit_status(&self) -> Option<ExitStatus> {
+        self.is_running().then(|| self.child().try_wait().expect("a child")).flatten()
+    }
+
+    /// Waits for the process to exit, and marks the node as stopped.
+    fn reap(&mut self) -> ExitStatus {
+        let status = self.child().wait().expect("the process exits");
+        self.process = None;
+        status
     }
 
     /// Returns whether the process has been started and not yet reaped.
@@ -183,10 +203,19 @@ impl Cluster {
         self.start_by(index, shell);
     }
 
-    fn start_by(&mut self, index: usize, mut command: Command) {
+    /// Starts a stopped node that logs to `log` instead of its log file.
+    pub fn start_node_logging_to(&mut self, index: usize, log: Stdio) {
+        self.spawn(index, Command::new(env!("CARGO_BIN_EXE_counterfoil")), log);
+    }
+
+    fn start_by(&mut self, index: usize, command: Command) {
+        let log = std::fs::OpenOptions::new().create(true).append(true).open(self.log_file(index)).expect("a log file");
+        self.spawn(index, command, log.into());
+    }
+
+    fn spawn(&mut self, index: usize, mut command: Command, log: Stdio) {
         assert!(self.members[index].process.is_none(), "the node is already running");
         self.write_config(index);
-        let log = std::fs::OpenOptions::new().create(true).append(true).open(self.log_file(index)).expect("a log file");
         let child = command
             .args(["serve", "--config"])
             .arg(self.config(index))
@@ -196,44 +225,52 @@ impl Cluster {
             .stderr(log)
             .spawn()
             .expect("the daemon starts");
-        self.members[index].process = Some(child);
+        self.members[index].process = Some(Mutex::new(child));
     }
 
     /// Returns the process id of a running node.
     pub fn process_id(&self, index: usize) -> u32 {
-        self.members[index].process.as_ref().expect("the node is running").id()
-    }
-
-    fn pid(&self, index: usize) -> Pid {
-        Pid::from_raw(self.process_id(index) as i32)
+        self.members[index].process_id()
     }
 
     /// Kills these nodes with SIGKILL, as nearly simultaneously as possible.
     pub fn kill(&mut self, indexes: &[usize]) {
         for &index in indexes {
-            kill(self.pid(index), Signal::SIGKILL).expect("the signal is sent");
+            self.members[index].child().kill().expect("the signal is sent");
         }
         for &index in indexes {
-            self.members[index].process.take().expect("the node is running").wait().expect("the process exits");
+            self.members[index].reap();
         }
     }
 
     /// Sends SIGTERM to a node and waits for it to exit. Returns whether it exited successfully.
     pub fn terminate(&mut self, index: usize) -> bool {
-        kill(self.pid(index), Signal::SIGTERM).expect("the signal is sent");
-        self.members[index].process.take().expect("the node is running").wait().expect("the process exits").success()
+        if self.members[index].exit_status().is_none() {
+            kill(Pid::from_raw(self.process_id(index) as i32), Signal::SIGTERM).expect("the signal is sent");
+        }
+        self.members[index].reap().success()
     }
 
     /// Waits until a node exits on its own, and returns its log.
     pub async fn wait_for_exit(&mut self, index: usize) -> String {
         let deadline = Instant::now() + TIMEOUT;
-        while self.members[index].process.as_mut().expect("the node was started").try_wait().expect("a child").is_none()
-        {
+        while self.members[index].exit_status().is_none() {
             assert!(Instant::now() < deadline, "the node did not exit");
             tokio::time::sleep(Duration::from_millis(20)).await;
         }
-        self.members[index].process = None;
-        std::fs::read_to_string(self.log_file(index)).expect("a log")
+        self.members[index].reap();
+        std::fs::read_to_string(self.log_file(index)).unwrap_or_default()
+    }
+
+    /// Returns the id and the exit status of each node that has exited on its own.
+    fn exits(&self) -> Vec<(u64, ExitStatus)> {
+        self.members.iter().filter_map(|member| Some((member.id, member.exit_status()?))).collect()
+    }
+
+    /// Panics if more than `tolerated` nodes have exited on their own.
+    fn check_exits(&self, tolerated: usize) {
+        let exits: Vec<_> = self.exits().iter().map(|(id, status)| format!("node {id} exited ({status})")).collect();
+        assert!(exits.len() <= tolerated, "{}", exits.join(", "));
     }
 
     pub fn endpoints(&self) -> Vec<String> {
@@ -262,7 +299,9 @@ impl Cluster {
                     return index;
                 }
             }
-            assert!(Instant::now() < deadline, "no leader in time\n{}", self.logs());
+            let started = self.members.iter().filter(|member| member.is_running()).count();
+            self.check_exits(started.saturating_sub(1) / 2);
+            assert!(Instant::now() < deadline, "no leader in time");
             tokio::time::sleep(Duration::from_millis(20)).await;
         }
     }
@@ -283,7 +322,8 @@ impl Cluster {
             {
                 return status;
             }
-            assert!(Instant::now() < deadline, "the nodes differ: {seen:?}\n{}", self.logs());
+            self.check_exits(0);
+            assert!(Instant::now() < deadline, "the nodes differ: {seen:?}");
             tokio::time::sleep(Duration::from_millis(100)).await;
         }
     }
@@ -301,7 +341,8 @@ impl Cluster {
             if !behind {
                 return;
             }
-            assert!(Instant::now() < deadline, "a node did not catch up\n{}", self.logs());
+            self.check_exits(0);
+            assert!(Instant::now() < deadline, "a node did not catch up");
             tokio::time::sleep(Duration::from_millis(50)).await;
         }
     }
@@ -311,9 +352,23 @@ impl Cluster {
         let tail = |index: usize| {
             let text = std::fs::read_to_string(self.log_file(index)).unwrap_or_default();
             let lines: Vec<&str> = text.lines().collect();
-            format!("--- node {}\n{}\n", self.members[index].id, lines[lines.len().saturating_sub(30)..].join("\n"))
+            let member = &self.members[index];
+            let exit = member.exit_status().map(|status| format!(", exited ({status})")).unwrap_or_default();
+            format!("--- node {}{exit}\n{}\n", member.id, lines[lines.len().saturating_sub(30)..].join("\n"))
         };
         (0..self.members.len()).map(tail).collect()
+    }
+
+    /// Copies the nodes' logs to a directory that outlives the test, and returns its path.
+    fn keep_logs(&self) -> std::io::Result<PathBuf> {
+        let kept = tempfile::Builder::new().prefix("counterfoil-test-logs-").tempdir()?.keep();
+        for entry in std::fs::read_dir(self.root())? {
+            let entry = entry?;
+            if entry.path().extension().is_some_and(|extension| extension == "log") {
+                std::fs::copy(entry.path(), kept.join(entry.file_name()))?;
+            }
+        }
+        Ok(kept)
     }
 
     pub fn root(&self) -> &Path {
@@ -323,9 +378,15 @@ impl Cluster {
 
 impl Drop for Cluster {
     fn drop(&mut self) {
+        // A node aborts when it panics. That fails the test, even if the other nodes kept serving.
+        let aborted = self.exits().into_iter().find(|(_, status)| status.signal() == Some(Signal::SIGABRT as i32));
+        if std::thread::panicking() || aborted.is_some() {
+            eprintln!("{}complete logs: {:?}", self.logs(), self.keep_logs());
+        }
         let running: Vec<usize> =
             (0..self.members.len()).filter(|&index| self.members[index].process.is_some()).collect();
         self.kill(&running);
+        assert!(std::thread::panicking() || aborted.is_none(), "a node aborted: {aborted:?}");
     }
 }
 
