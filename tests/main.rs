@@ -7,6 +7,7 @@
 
 mod api;
 mod backup;
+mod blocked_log;
 mod chaos;
 mod cli;
 mod dependencies;

@@ -34,6 +34,7 @@ pub use error::CliError;
 use crate::client::format::escape_hidden;
 use crate::core::rules::LEVEL_NEWEST;
 use crate::server::build_info;
+use crate::telemetry;
 
 /// The commit that build.rs recorded.
 const COMMIT: &str = env!("COUNTERFOIL_BUILD_COMMIT");
@@ -99,7 +100,7 @@ pub fn run(cli: Cli) -> ExitCode {
         Command::Recover(args) => recover::run(&args),
         Command::Completions(args) => completions::run(&args),
     };
-    match done {
+    let exit_code = match done {
         Ok(()) => ExitCode::SUCCESS,
         // It is not an error when a reader such as `head` closes the pipe.
         Err(CliError::Output(error)) if error.kind() == std::io::ErrorKind::BrokenPipe => ExitCode::SUCCESS,
@@ -107,12 +108,14 @@ pub fn run(cli: Cli) -> ExitCode {
             warn(&error);
             ExitCode::from(error.exit_code())
         }
-    }
+    };
+    telemetry::flush();
+    exit_code
 }
 
 /// Prints an error or a warning to standard error, with hidden characters escaped.
 fn warn(message: &dyn std::fmt::Display) {
-    eprintln!("counterfoil: {}", escape_hidden(&message.to_string()));
+    telemetry::print(&format!("counterfoil: {}", escape_hidden(&message.to_string())));
 }
 
 /// Returns the `-h` text of a subcommand.

@@ -1,5 +1,6 @@
 //! `counterfoil serve`: runs one node until it receives a shutdown signal or hits a fatal fault.
 
+use std::backtrace::{Backtrace, BacktraceStatus};
 use std::time::Duration;
 
 use sd_notify::NotifyState;
@@ -22,7 +23,7 @@ pub struct Args {
 
 pub fn run(args: &Args) -> Result<(), CliError> {
     let config = args.source.load()?;
-    telemetry::start(&config.telemetry)?;
+    telemetry::start(&config.telemetry).map_err(|error| CliError::Node(error.to_string()))?;
     end_on_panic();
     let runtime = tokio::runtime::Builder::new_multi_thread()
         .worker_threads(config.node.runtime_threads)
@@ -38,10 +39,15 @@ pub fn run(args: &Args) -> Result<(), CliError> {
 /// enough. The exception is sled, which panics on some corrupt files: those panics are caught where the database is
 /// opened and reported as corruption.
 fn end_on_panic() {
-    let report = std::panic::take_hook();
-    std::panic::set_hook(Box::new(move |panic| {
-        report(panic);
+    std::panic::set_hook(Box::new(|panic| {
+        // The default hook writes to standard error directly, and would never return if that is blocked.
+        telemetry::print(&format!("thread '{}' {panic}", std::thread::current().name().unwrap_or("<unnamed>")));
+        let backtrace = Backtrace::capture();
+        if backtrace.status() == BacktraceStatus::Captured {
+            telemetry::print(&backtrace.to_string());
+        }
         if !panic.location().is_some_and(|place| place.file().contains("/sled-")) {
+            telemetry::flush();
             std::process::abort();
         }
     }));

@@ -13,7 +13,7 @@
 //! | `links` | TLS credentials and their reloading |
 //! | `startup`, `tasks` | starting and supervising the subsystems |
 //! | `web`, `survey` | the HTTP API, the console, and the console's view of the cluster |
-//! | [`telemetry`], `otlp` | logging and trace export |
+//! | [`telemetry`], `log_queue`, `otlp` | logging and trace export |
 //!
 //! Depends on the `client`, `console`, `core`, `http`, `machine`, `net`, `proto`, `replication`, `server` and `store`
 //! crates.
@@ -23,6 +23,7 @@ mod cluster_id;
 pub mod config;
 mod error;
 mod links;
+mod log_queue;
 mod opening;
 mod otlp;
 mod own_id;
@@ -204,7 +205,8 @@ impl Node {
         }
         if let Some(listener) = metrics {
             let (load, backup_manager) = (service.load.clone(), backup_manager.clone());
-            let sources = Sources { replica: replica.clone(), load, backup_manager, certificates };
+            let dropped_log_lines = telemetry::dropped_lines;
+            let sources = Sources { replica: replica.clone(), load, backup_manager, certificates, dropped_log_lines };
             parts.infallible_task("metrics server", server::metrics::serve(listener, sources));
         }
         spawn_service(

@@ -1,13 +1,25 @@
 //! Structured logging to standard error. The log filter can be changed at run time.
+//!
+//! Lines pass through a queue to a thread that writes them, so a process must call [`flush`] before it exits.
 
 use std::io::Write;
-use std::sync::{Mutex, OnceLock, PoisonError};
+use std::sync::{Arc, Mutex, OnceLock, PoisonError};
+use std::time::Duration;
 
 use counterfoil_proto::text::escape_hidden;
 use tracing_subscriber::EnvFilter;
 use tracing_subscriber::filter::LevelFilter;
 
 use crate::config::{ConfigError, LogFormat, TelemetryConfig};
+use crate::error::NodeError;
+use crate::log_queue::LogQueue;
+use counterfoil_machine as machine;
+
+/// How long an exiting process waits for standard error to accept the queued lines.
+const FLUSH_TIMEOUT: Duration = Duration::from_secs(2);
+
+/// The queue of this process, set when logging starts.
+static QUEUE: OnceLock<Arc<LogQueue>> = OnceLock::new();
 
 /// Crates that used to be modules of one crate. Older filters still name them as modules.
 const LAYERS: [&str; 11] =
@@ -94,11 +106,17 @@ impl<W: Write> Write for EscapingWriter<W> {
 /// Starts logging, once per process.
 ///
 /// # Errors
-/// Returns an error if the filter is invalid.
-pub fn start(config: &TelemetryConfig) -> Result<(), ConfigError> {
+/// Returns an error if the filter is invalid, or if the writer thread cannot be started.
+pub fn start(config: &TelemetryConfig) -> Result<(), NodeError> {
     let filter = filter(&config.log_filter)?;
+    let queue = Arc::new(LogQueue::default());
+    let writer = Arc::clone(&queue);
+    let report = |lines: u64| tracing::warn!(lines, "dropped log lines because standard error did not accept them");
+    machine::spawn("logging", move || writer.write_to(std::io::stderr(), report))
+        .map_err(|source| NodeError::Thread { name: "logging", source })?;
+    let queue: &LogQueue = QUEUE.get_or_init(|| queue);
     let is_terminal = std::io::IsTerminal::is_terminal(&std::io::stderr());
-    let writer = move || EscapingWriter { inner: std::io::stderr(), has_colours: is_terminal };
+    let writer = move || EscapingWriter { inner: queue, has_colours: is_terminal };
     let lines = tracing_subscriber::fmt().with_env_filter(filter).with_writer(writer).with_ansi(is_terminal);
     // A failure to write a log line cannot be logged either: the attempt would abort the process.
     let lines = lines.log_internal_errors(false);
@@ -120,6 +138,26 @@ pub fn start(config: &TelemetryConfig) -> Result<(), ConfigError> {
         LogFormat::Json => start!(lines.json()),
     }
     Ok(())
+}
+
+/// Writes a line to standard error, whatever the filter. Once logging has started, the line is queued like a log line.
+pub fn print(line: &str) {
+    match QUEUE.get() {
+        Some(queue) => queue.push(format!("{line}\n").as_bytes()),
+        None => eprintln!("{line}"),
+    }
+}
+
+/// Waits until the queued lines are written. Gives up after two seconds if standard error is blocked.
+pub fn flush() {
+    if let Some(queue) = QUEUE.get() {
+        queue.wait_until_written(FLUSH_TIMEOUT);
+    }
+}
+
+/// Returns the number of log lines that this process has dropped.
+pub(crate) fn dropped_lines() -> u64 {
+    QUEUE.get().map_or(0, |queue| queue.dropped())
 }
 
 /// Rewrites old module paths in a filter to crate names: `counterfoil::store` becomes `counterfoil_store`.

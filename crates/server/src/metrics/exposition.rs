@@ -28,12 +28,14 @@ pub struct Scrape<'a> {
     pub backups: Option<&'a BackupStatus>,
     /// The expiry time of each certificate file, in seconds since the Unix epoch.
     pub certificates: &'a [(PathBuf, u64)],
+    /// The number of log lines that this process has dropped.
+    pub dropped_log_lines: u64,
 }
 
 /// Renders every metric of a node in the OpenMetrics text format.
 #[must_use]
 pub fn render(scrape: &Scrape) -> String {
-    let Scrape { status, load, principals, backups, certificates } = *scrape;
+    let Scrape { status, load, principals, backups, certificates, dropped_log_lines } = *scrape;
     let mut page = Page::new("counterfoil");
     let build = vec![
         ("version", build_info::VERSION.to_owned()),
@@ -56,6 +58,7 @@ pub fn render(scrape: &Scrape) -> String {
         page.seconds_total("cpu", "CPU time used by this process", cpu);
         page.bytes("memory_max", "Peak memory use of this process", memory_max);
     }
+    page.count("dropped_log_lines", "Log lines that standard error did not accept in time", dropped_log_lines);
     if let Some(status) = backups {
         self::backups(&mut page, status);
     }

@@ -52,17 +52,20 @@ pub struct Sources {
     pub backup_manager: Option<BackupManager>,
     /// The node's certificates, if TLS is enabled.
     pub certificates: Option<Credentials>,
+    /// Returns the number of log lines that this process has dropped.
+    pub dropped_log_lines: fn() -> u64,
 }
 
 impl Sources {
     fn render_metrics(&self) -> String {
-        let Self { replica, load, backup_manager, certificates } = self;
+        let Self { replica, load, backup_manager, certificates, dropped_log_lines } = self;
         render(&Scrape {
             status: &replica.status(),
             load,
             principals: &replica.principals(),
             backups: backup_manager.as_ref().map(BackupManager::status).as_ref(),
             certificates: &certificates.as_ref().map(Credentials::expiries).unwrap_or_default(),
+            dropped_log_lines: dropped_log_lines(),
         })
     }
 }

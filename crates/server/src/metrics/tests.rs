@@ -69,6 +69,7 @@ fn page() -> String {
         principals: &Principals::default(),
         backups: Some(&backups),
         certificates: &[("/etc/node.pem".into(), 1_800_000_000)],
+        dropped_log_lines: 5,
     });
     drop((permit, stream));
     text
@@ -92,6 +93,7 @@ fn every_metric_is_exported() {
         "# HELP counterfoil_peer_phi ",
         "counterfoil_repairs_total 2",
         "counterfoil_under_repair 1",
+        "counterfoil_dropped_log_lines_total 5",
         "counterfoil_backups 3",
         "counterfoil_backup_age_seconds 90.0",
         "counterfoil_backup_recovery_rate 1.0",
@@ -143,7 +145,7 @@ fn unknown_metrics_are_omitted() {
     let load =
         Load::new(&ServerConfig::default(), DiskSpace { disk: Disk::real(), directory: "/nowhere/at/all".into() });
     let principals = &Principals::default();
-    let scrape = Scrape { status: &status, load: &load, principals, backups: None, certificates: &[] };
+    let scrape = Scrape { status: &status, load: &load, principals, backups: None, certificates: &[], dropped_log_lines: 0 };
     let text = render(&scrape);
     for known_elsewhere in ["copies_in_sync", "backup", "certificate", "disk_free", "principal"] {
         assert!(!text.contains(known_elsewhere), "{known_elsewhere}\n{text}");
