@@ -11,6 +11,7 @@ mod blocked_log;
 mod chaos;
 mod cli;
 mod dependencies;
+mod idle_connections;
 mod manual;
 mod membership;
 mod operation;

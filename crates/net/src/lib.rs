@@ -13,7 +13,6 @@ use std::io;
 use std::net::SocketAddr;
 use std::sync::Arc;
 
-use futures::Stream;
 use hyper_util::client::legacy::connect::HttpConnector;
 use hyper_util::rt::TokioIo;
 use tokio::io::{AsyncRead, AsyncWrite};
@@ -118,11 +117,6 @@ impl Listener for TcpListener {
     fn without_coalescing(stream: Self::Stream) -> Self::Stream {
         stream.disabled()
     }
-}
-
-/// Returns the stream of incoming connections.
-pub fn incoming<L: Listener>(listener: L) -> impl Stream<Item = io::Result<L::Stream>> + Send {
-    futures::stream::unfold(listener, async |listener| Some((listener.accept().await, listener)))
 }
 
 #[cfg(test)]

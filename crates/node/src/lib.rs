@@ -214,7 +214,7 @@ impl Node {
             service,
             TlsListener::new(clients, links.clients).with_member_detection(links.nodes.clone()),
         );
-        spawn_replication(&parts, &replica, &config, TlsListener::new(peers, links.nodes));
+        spawn_replication(&parts, &replica, &config, open_files, TlsListener::new(peers, links.nodes));
         if let Some(backup_manager) = &backup_manager {
             spawn_backup_manager(&parts, backup_manager);
         }

@@ -7,13 +7,14 @@ use counterfoil_http as http;
 use counterfoil_net::Listener;
 use counterfoil_net::tls::TlsListener;
 use counterfoil_replication::Replica;
+use counterfoil_server::load::Pool;
 use counterfoil_server::{Server, connection};
 use tower::util::BoxCloneSyncService;
 
 use crate::config::Config;
 use crate::links::{Links, member_hosts};
 
-/// Maximum number of concurrent connections; further ones wait. Each browser tab uses several.
+/// Maximum number of concurrent connections. Each browser tab uses several.
 const CONNECTIONS_MAX: usize = 512;
 
 /// Returns a future that serves HTTP until `stopping` completes. Authentication is the same as on the gRPC port.
@@ -36,6 +37,6 @@ pub(crate) fn service<L: Listener, F: Future<Output = ()> + Send + 'static>(
         names: links.clients.is_none().then_some(names),
     };
     let listener = TlsListener::new(listener, links.clients.clone()).for_web();
-    let incoming = connection::incoming(listener, CONNECTIONS_MAX.min(open_files / 8));
+    let incoming = connection::incoming("HTTP", listener, Pool::new(CONNECTIONS_MAX.min(open_files / 8)), None);
     http::serve(http, incoming, stopping)
 }

@@ -274,7 +274,7 @@ impl Server {
     /// Returns [`ServeError::Transport`] if the transport fails.
     pub async fn serve<L: Listener>(self, listener: L, shutdown: impl Future<Output = ()>) -> Result<(), ServeError> {
         let Self { routes, access, watchdog, reporter, config, load, stopping } = self;
-        let incoming = connection::incoming_to(listener, load.connections);
+        let incoming = connection::incoming("client", listener, load.connections, Some(config.first_request_timeout));
         let stop_streams = stopping.clone();
         let signal = async move {
             shutdown.await;

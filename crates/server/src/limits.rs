@@ -13,8 +13,10 @@ pub struct ServerConfig {
     pub response_bytes_max: usize,
     /// The maximum number of commands in one request.
     pub batch_commands_max: usize,
-    /// The maximum number of open connections. Further connections wait to be accepted.
+    /// The maximum number of open connections. Further connections replace idle ones, or wait.
     pub connections_max: usize,
+    /// How long a connection may stay open without sending a request.
+    pub first_request_timeout: Duration,
     /// The maximum number of concurrent streams and calls on one connection.
     pub streams_per_connection_max: u32,
     /// The maximum number of concurrent unary calls. Further calls are refused. Health checks are exempt, so that a
@@ -112,6 +114,7 @@ impl Default for ServerConfig {
             response_bytes_max: 64 << 20,
             batch_commands_max: 8_190,
             connections_max: 1_024,
+            first_request_timeout: Duration::from_secs(60),
             streams_per_connection_max: 1_024,
             calls_max: 16_384,
             streams_max: 4_096,

@@ -1,16 +1,27 @@
 //! Starts the replication tasks and bootstraps a new cluster.
 
 use std::collections::BTreeMap;
+use std::time::Duration;
 
 use crate::config::Config;
 use crate::tasks::Tasks;
 use crate::{NodeError, PEERS, cluster_id_of};
 use counterfoil_core::command::{Body, Command, SetAccess, SetRole};
 use counterfoil_core::types::{CommandId, Over, Role};
-use counterfoil_net::{self as net, Listener};
+use counterfoil_net::Listener;
 use counterfoil_replication::{self as replication, Replica};
+use counterfoil_server::connection::{self, Link};
+use counterfoil_server::load::Pool;
 
-pub fn spawn_replication<L: Listener>(parts: &Tasks, replica: &Replica, config: &Config, listener: L) {
+/// The bounds of the Raft port's connection limit, which is 1/16 of the open file limit. Each peer uses three
+/// connections.
+const CONNECTIONS_MIN: usize = 32;
+const CONNECTIONS_MAX: usize = 1_024;
+
+/// How long a connection to the Raft port may stay open without calling the Raft service.
+const FIRST_REQUEST_TIMEOUT: Duration = Duration::from_secs(10);
+
+pub fn spawn_replication<L: Listener>(parts: &Tasks, replica: &Replica, config: &Config, open_files: usize, listener: L) {
     // A node that is waiting to be added never bootstraps a cluster.
     let founders = if config.cluster.join || config.is_successor() { &[][..] } else { &config.cluster.members };
     let members: BTreeMap<u64, replication::Node> = founders
@@ -19,9 +30,17 @@ pub fn spawn_replication<L: Listener>(parts: &Tasks, replica: &Replica, config: 
         .collect();
     let (watching, configured) = (replica.clone(), members.clone());
     parts.task("member presence monitor", async move { watching.watch_presence(&configured).await });
-    let router = replica.service().router();
+    // A peer's connections are never evicted. Keepalive pings close them if the peer is lost.
+    let router = replica.service().router(|request| {
+        if let Some(link) = request.extensions().get::<Link>() {
+            link.activity.keep();
+        }
+        Ok(request)
+    });
+    let permits = Pool::new((open_files / 16).clamp(CONNECTIONS_MIN, CONNECTIONS_MAX));
+    let incoming = connection::incoming("Raft", listener, permits, Some(FIRST_REQUEST_TIMEOUT));
     let stop = parts.stop_peers.clone().cancelled_owned();
-    parts.task(PEERS, async move { router.serve_with_incoming_shutdown(net::incoming(listener), stop).await });
+    parts.task(PEERS, async move { router.serve_with_incoming_shutdown(incoming, stop).await });
     let (replica, first, is_by_certificate) = (replica.clone(), first_commands(config), config.tls.is_on());
     let watching = replica.clone();
     parts.task("Raft supervisor", async move { watching.supervise().await });

@@ -12,6 +12,7 @@ use openraft::vote::RaftVote;
 use tokio::sync::watch;
 use tokio::time::{sleep, timeout};
 use tonic::metadata::MetadataValue;
+use tonic::service::interceptor::InterceptedService;
 use tonic::transport::Server;
 use tonic::transport::server::Router;
 use tonic::{Request, Response, Status, Streaming};
@@ -65,9 +66,9 @@ impl std::fmt::Debug for Service {
 const RESET_STREAMS_MAX: usize = 1_024;
 
 impl Service {
-    /// Returns a server with this service and its limits, for the node to run.
+    /// Returns a server with this service and its limits, for the node to run. `interceptor` sees every call.
     #[must_use]
-    pub fn router(&self) -> Router {
+    pub fn router(&self, interceptor: fn(Request<()>) -> Result<Request<()>, Status>) -> Router {
         let alive = self.config.append_timeout;
         Server::builder()
             .tcp_nodelay(true)
@@ -78,11 +79,12 @@ impl Service {
             .http2_max_pending_accept_reset_streams(Some(RESET_STREAMS_MAX))
             .initial_stream_window_size(STREAM_WINDOW_BYTES)
             .initial_connection_window_size(CONNECTION_WINDOW_BYTES)
-            .add_service(
+            .add_service(InterceptedService::new(
                 RaftServiceServer::new(self.clone())
                     .max_decoding_message_size(MESSAGE_BYTES_MAX)
                     .max_encoding_message_size(MESSAGE_BYTES_MAX),
-            )
+                interceptor,
+            ))
     }
 
     /// Refuses a request that is addressed to another node, or whose sender fails the identity check. Stops this node

@@ -138,6 +138,7 @@ where
         let clone = self.inner.clone();
         let (mut inner, gate) = (std::mem::replace(&mut self.inner, clone), self.gate.clone());
         Box::pin(async move {
+            let _in_use = request.extensions().get::<Link>().map(|link| link.activity.begin());
             // A client that sends the ledger id does not need it in the response.
             let id = if request.headers().contains_key(LEDGER_METADATA) { None } else { gate.ledger.header() };
             let AdmissionOutcome { admission, counted, audited, span, pause } = gate.admit(&mut request).await;
@@ -306,7 +307,7 @@ impl Gate {
         if counts {
             let own = quota.map(|quota| quota.stream()).transpose()?;
             let admission = self.load.streams.take(1).ok_or(ApiError::Overloaded("streams"))?;
-            let permit = Arc::new(((admission, own), self.load.request_counters.stream(method)));
+            let permit = Arc::new(((admission, own), self.load.request_counters.stream(method), link.activity.begin()));
             let (caller, permission) = (caller.clone(), purpose.permission());
             let (stopping, watchdog, disconnect) = (self.stopping.clone(), self.watchdog.clone(), link.disconnect);
             request.extensions_mut().insert(StreamPermit {

@@ -8,7 +8,7 @@ use tokio_util::sync::CancellationToken;
 
 use crate::auth::authenticate::{Caller, Permission};
 use crate::auth::freshness::Freshness;
-use crate::connection::CloseHandle;
+use crate::connection::{CloseHandle, RequestGuard};
 use crate::errors::ApiError;
 use crate::metrics::counters::StreamGuard;
 use crate::slow_reader::{SlowReaderWatchdog, WatchdogGuard};
@@ -19,7 +19,7 @@ pub(super) type Permits = (OwnedSemaphorePermit, Option<OwnedSemaphorePermit>);
 /// A permit for one open stream. The stream holds it and releases it when it ends.
 #[derive(Debug, Clone)]
 pub struct StreamPermit {
-    pub(super) _permit: Arc<(Permits, StreamGuard)>,
+    pub(super) _permit: Arc<(Permits, StreamGuard, RequestGuard)>,
     pub(super) caller: Caller,
     pub(super) permission: Permission,
     pub(super) freshness: Freshness,

@@ -17,23 +17,22 @@ use hyper::header::{ALLOW, CONTENT_TYPE, HeaderValue};
 use hyper::service::service_fn;
 use hyper::{Method, Request, Response, StatusCode};
 use hyper_util::rt::TokioIo;
-use tokio::net::TcpListener;
-use tokio::time::{sleep, timeout};
+use tokio::net::{TcpListener, TcpStream};
+use tokio::time::timeout;
 
 pub use self::exposition::{Scrape, render};
-use crate::load::Load;
+use crate::connection::{self, Connection};
+use crate::load::{Load, Pool};
+use counterfoil_net::Coalescing;
 use counterfoil_net::tls::Credentials;
 use counterfoil_replication::Replica;
 use counterfoil_replication::backup::BackupManager;
 
-/// The maximum number of concurrent connections. Further connections wait.
-const CONNECTIONS_MAX: usize = 8;
+/// The maximum number of concurrent connections. Further connections replace those that are a second old.
+const CONNECTIONS_MAX: usize = 16;
 
 /// The maximum lifetime of a connection.
 const CONNECTION_TIMEOUT: Duration = Duration::from_secs(10);
-
-/// The backoff after a failed accept, for example when file descriptors are exhausted.
-const ACCEPT_PAUSE: Duration = Duration::from_millis(50);
 
 /// The media type of the metrics.
 const OPENMETRICS: &str = "application/openmetrics-text; version=1.0.0; charset=utf-8";
@@ -95,9 +94,9 @@ fn respond(method: &Method, path: &str, sources: &Sources) -> Response<Full<Byte
 
 /// Serves a node's metrics and probes until the future is dropped.
 pub async fn serve(listener: TcpListener, sources: Sources) {
-    let accepted = futures::stream::unfold(listener, async |listener| Some((listener.accept().await, listener)));
-    let serve_one = async |accepted: std::io::Result<(tokio::net::TcpStream, std::net::SocketAddr)>| {
-        let Ok((stream, _)) = accepted else { return sleep(ACCEPT_PAUSE).await };
+    let accepted = connection::incoming("metrics", listener, Pool::new(CONNECTIONS_MAX), None);
+    let serve_one = async |accepted: std::io::Result<Connection<Coalescing<TcpStream>>>| {
+        let Ok(stream) = accepted else { return };
         let service = service_fn(async |request: Request<Incoming>| {
             Ok::<_, Infallible>(respond(request.method(), request.uri().path(), &sources))
         });
@@ -107,5 +106,5 @@ pub async fn serve(listener: TcpListener, sources: Sources) {
         // Disconnects and timeouts of a scraper are not errors of this node.
         let _ = timeout(CONNECTION_TIMEOUT, connection).await;
     };
-    accepted.for_each_concurrent(CONNECTIONS_MAX, serve_one).await;
+    accepted.for_each_concurrent(None, serve_one).await;
 }
