@@ -273,14 +273,14 @@ async fn a_node_that_cannot_be_repaired_stops_and_keeps_its_files() {
 /// Flips one bit in an old journal block. Only that block is fetched from a peer, before startup continues.
 #[tokio::test(flavor = "multi_thread")]
 async fn corrupt_journal_block_is_repaired_in_place() {
-    let (mut cluster, channels) = cluster_of(3, SMALL).await;
+    let (mut cluster, channels) = cluster_of(3, "[store]\nstate_sync_ms = 50\n").await;
     let writers = Writers::start(&cluster.endpoints(), 8, 1);
     writers.more(2_000).await;
     cluster.wait_until_caught_up().await;
     let segment = cluster.members[0].dir.join("journal/00000000.journal");
     cluster.kill(&[0]);
     let good = std::fs::read(&segment).expect("a segment");
-    // The index is recent, so startup rebuilds it from the journal and finds the corruption.
+    // No index file covers the block yet, so startup reads it and finds the corruption.
     corrupt_first_block(&cluster.members[0].dir);
     cluster.start_node(0);
     writers.more(100).await;
@@ -307,7 +307,17 @@ async fn corrupt_journal_block_is_repaired_in_place() {
 async fn single_node_keeps_running_with_a_corrupt_journal_block() {
     let (mut cluster, channels) = cluster_of(1, SMALL).await;
     fill_journal(&channels[0]).await;
+    // Store a state that references the index file of the first block.
+    let (index, deadline) = (cluster.members[0].dir.join("index"), Instant::now() + TIMEOUT);
+    while !files(&index).iter().any(|file| file.extension().is_some_and(|extension| extension == "run")) {
+        assert!(Instant::now() < deadline, "no index file was written");
+        tokio::time::sleep(Duration::from_millis(20)).await;
+    }
+    execute(&channels, transfer(9)).await;
+    assert!(cluster.terminate(0), "the node did not shut down cleanly");
     corrupt_first_block(&cluster.members[0].dir);
+    cluster.start_node(0);
+    cluster.leader().await;
     let first_record = async || {
         let mut client = EventServiceClient::new(channels[0].clone());
         client.watch(WatchRequest { from_sequence: 1, filter: None }).await?.into_inner().message().await
@@ -323,4 +333,24 @@ async fn single_node_keeps_running_with_a_corrupt_journal_block() {
         assert_eq!(execute(&channels, transfer(number)).await.rejection, 0);
     }
     assert!(cluster.terminate(0), "the node did not shut down cleanly\n{}", cluster.logs());
+}
+
+/// Startup needs a block that no index file covers. A single node regenerates that block from its log.
+#[tokio::test(flavor = "multi_thread")]
+async fn single_node_regenerates_a_corrupt_journal_block_that_is_not_indexed() {
+    let (mut cluster, channels) = cluster_of(1, "").await;
+    let writers = Writers::start(&cluster.endpoints(), 8, 1);
+    writers.more(2_000).await;
+    let acked = writers.stop().await;
+    assert!(cluster.terminate(0), "the node did not shut down cleanly");
+    let segment = cluster.members[0].dir.join("journal/00000000.journal");
+    let good = std::fs::read(&segment).expect("a segment");
+    corrupt_first_block(&cluster.members[0].dir);
+    cluster.start_node(0);
+    cluster.leader().await;
+    assert_eq!(execute(&channels, transfer(10)).await.rejection, 0);
+    assert_results_stored(&channels[0], &acked).await;
+    assert_balance(&cluster, &channels[0], acked.len() + 1).await;
+    assert!(cluster.terminate(0), "the node did not shut down cleanly");
+    assert!(std::fs::read(&segment).expect("a segment").starts_with(&good), "the segment is restored byte for byte");
 }

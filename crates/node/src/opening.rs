@@ -4,7 +4,8 @@
 //! repair here, during the same startup. See [`counterfoil_store::repair`] for the procedure, and
 //! [`counterfoil_replication::repair::log_repair`] for the safety argument. A repair starts only if two conditions
 //! certainly hold: the node's vote is known, and there are other voters. Otherwise startup fails with an error that
-//! names the file and the offset.
+//! names the file and the offset. The exception is a corrupt journal block: a node without peers continues without the
+//! block if it is indexed, and otherwise regenerates it from the log.
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -29,6 +30,10 @@ use counterfoil_store::{self as store, Disk, Position, StoreError, backup};
 /// failures.
 const ROUNDS_MAX: usize = 3;
 
+/// How often, and at what interval, opening is retried while sled's threads still hold the lock of an earlier attempt.
+const LOCK_RETRIES: usize = 100;
+const LOCK_RETRY_INTERVAL: Duration = Duration::from_millis(20);
+
 /// The opened and recovered contents of the data directory.
 pub(crate) struct Store {
     pub directory: DataDir,
@@ -48,6 +53,8 @@ struct Opening<'a> {
     cluster: ClusterId,
     /// Whether a journal block that the previous run found corrupt makes opening fail.
     fail_on_corruption: bool,
+    /// Whether the journal has corrupt blocks and there is no node to repair them from.
+    corrupt_history: bool,
 }
 
 /// The part of the data directory that failed to open.
@@ -140,26 +147,32 @@ fn open_store(
     store::remove_unfinished(&disk, dir)?;
     // Do not discard an intact log and state because no peer could supply old blocks. The next startup retries.
     let fail_on_corruption = block_repair != BlockRepair::Failed;
-    let mut opening = Opening { config, disk: disk.clone(), cluster, fail_on_corruption };
+    let mut opening = Opening { config, disk: disk.clone(), cluster, fail_on_corruption, corrupt_history: false };
     let mut history = repair::resume_repair(&disk, dir, repair::read(&disk, dir)?, opening.segment_bytes())?;
-    let mut rounds = 0;
+    let (mut rounds, mut lock_retries) = (0, 0);
     loop {
         let broken = match opening.open(&mut directory, &history) {
             Ok((log, log_writer, engine, persister)) => {
                 let repair = Repair::new(disk, dir, history);
                 // After a failed block repair, the corruption is not tolerated, because peers may still have the
                 // blocks: reading a corrupt block stops the node, and the next startup retries the repair.
-                let corrupt_history = !opening.fail_on_corruption && block_repair != BlockRepair::Failed;
+                let corrupt_history = opening.corrupt_history;
                 let store = Store { directory, log, log_writer, engine, persister, repair, corrupt_history };
                 return Ok(OpenOutcome::Ready(Box::new(store)));
             }
             Err(broken) => broken,
         };
+        if matches!(broken.error, StoreError::Locked { .. }) && lock_retries < LOCK_RETRIES {
+            lock_retries += 1;
+            machine::sleep(LOCK_RETRY_INTERVAL);
+            continue;
+        }
         rounds += 1;
         if rounds > ROUNDS_MAX || directory.identity.is_none() || !is_lost(&broken.error) {
             return Err(broken.error.into());
         }
         let (error, suspected) = (broken.error.clone(), broken.suspected);
+        let is_in_journal = matches!(&error, StoreError::Corrupt { path, .. } if path.starts_with(dir.join("journal")));
         match opening.remedy(&history, broken, block_repair == BlockRepair::Possible)? {
             Some(Remedy::RepairBlocks(blocks, others)) => return Ok(OpenOutcome::BlocksRepairable(blocks, others)),
             Some(Remedy::Repair(damage)) => {
@@ -172,8 +185,10 @@ fn open_store(
                      leader until it has caught up from the other nodes"
                 );
             }
-            // Only reads of that part of the history will fail.
-            None if suspected => opening.fail_on_corruption = false,
+            // The block is regenerated from the log, or else only reads of that part of the history will fail.
+            None if (suspected || is_in_journal) && opening.fail_on_corruption => {
+                (opening.fail_on_corruption, opening.corrupt_history) = (false, true);
+            }
             None => return Err(error.into()),
         }
     }
@@ -218,6 +233,7 @@ impl Opening<'_> {
             cluster: self.cluster,
             log_purged: if empty { Some(Position::default()) } else { bounds.purged },
             sync_interval: Duration::from_millis(self.config.store.state_sync_ms),
+            replay_corrupt_journal: self.corrupt_history,
             ..EngineOptions::default()
         };
         let suspicion = match self.fail_on_corruption {

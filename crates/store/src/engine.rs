@@ -351,6 +351,8 @@ impl Engine {
             self.requested_snapshots.pop_front_if(|(position, _)| *position <= self.last_state_write.1)
         {
             self.writer.push(state_writer::Job::Copy(copy));
+            // The log is purged up to the snapshot, after which it cannot regenerate a corrupt journal block.
+            self.index.freeze().into_iter().for_each(|table| self.persister.push(Job::Table(table)));
         }
     }
 

@@ -34,6 +34,9 @@ pub struct EngineOptions {
     pub index_table_entries: usize,
     /// The size of the journal's read cache.
     pub journal_cache_bytes: usize,
+    /// Whether a corrupt journal block that the index needs is regenerated from the log, starting at an older state.
+    /// Fetching the block from another node is cheaper.
+    pub replay_corrupt_journal: bool,
 }
 
 impl Default for EngineOptions {
@@ -49,6 +52,7 @@ impl Default for EngineOptions {
             persister_stall_timeout: Duration::from_secs(60),
             index_table_entries: MEMTABLE_ENTRIES,
             journal_cache_bytes: 8 << 20,
+            replay_corrupt_journal: false,
         }
     }
 }

@@ -5,6 +5,10 @@
 //! snapshot, recovery starts from an empty state, provided that the log has never been purged. The journal is then
 //! truncated to the state's sequence, and the index is brought up to that sequence. Replaying the log brings all three
 //! up to date.
+//!
+//! A corrupt journal block that is not indexed yet cannot be skipped, because the ids of its commands would be lost and
+//! retries would execute them again. Recovery can instead start from a state before that block, so that replaying the
+//! log rewrites it.
 
 use std::path::{Path, PathBuf};
 
@@ -70,6 +74,7 @@ pub(crate) struct RecoveredStore {
 }
 
 /// A candidate state to recover from.
+#[derive(Default)]
 struct Base {
     /// Built only after this base is chosen, unless verifying the base already required it.
     ledger: Option<Ledger>,
@@ -87,22 +92,58 @@ pub(crate) fn recover(dirs: &DataDirs, options: &EngineOptions) -> Result<Recove
     // Lock before any verification, so that a database in use by another process is not mistaken for a corrupt one.
     let lock = disk.lock_dir(&dirs.state)?;
     let snapshots = Snapshots::open(disk, &dirs.snapshots, options.cluster)?;
-    let (base, journal) = choose(dirs, options, &snapshots)?;
-    let Base { ledger, image, checkpoint, stored } = base;
-    let ledger = ledger.map_or_else(|| restore(&image, &dirs.snapshots), Ok)?;
-    if ledger.sequence() != checkpoint.sequence {
-        let reason = format!(
-            "the ledger is at sequence {}, but its checkpoint is at {}",
-            ledger.sequence(),
-            checkpoint.sequence
-        );
-        return Err(StoreError::corrupt(&dirs.state, 0, reason));
+    let (mut base, mut journal) = choose(dirs, options, &snapshots)?;
+    // Each round starts at an older state.
+    loop {
+        let Base { ledger, image, checkpoint, stored } = base;
+        let ledger = ledger.map_or_else(|| restore(&image, &dirs.snapshots), Ok)?;
+        if ledger.sequence() != checkpoint.sequence {
+            let reason = format!(
+                "the ledger is at sequence {}, but its checkpoint is at {}",
+                ledger.sequence(),
+                checkpoint.sequence
+            );
+            return Err(StoreError::corrupt(&dirs.state, 0, reason));
+        }
+        let (store, names) = stored.map_or((None, None), |(store, names)| (Some(store), Some(names)));
+        // Free the pages before rebuilding the index, which can be slow and needs memory too.
+        let tracker = image.into_tracker();
+        let (mut index, mut files, is_rebuilt) = open_index(dirs, options, names.as_deref(), checkpoint.sequence)?;
+        let error = match index_journal(dirs, &mut index, &mut files, is_rebuilt, &journal, checkpoint.sequence) {
+            Ok(()) => {
+                return Ok(RecoveredStore {
+                    ledger,
+                    tracker,
+                    checkpoint,
+                    store,
+                    journal,
+                    index,
+                    files,
+                    snapshots,
+                    lock,
+                });
+            }
+            Err(error) => error,
+        };
+        let is_in_journal = matches!(&error, StoreError::Corrupt { path, .. } if path.starts_with(&dirs.journal));
+        if !(is_in_journal && options.replay_corrupt_journal) {
+            return Err(error);
+        }
+        let intact = journal.reader().chain_before(index.last())?.map_or(Sequence(0), |(last, _)| last);
+        let Some(older) = replayable_base(options, &snapshots, intact)? else { return Err(error) };
+        tracing::warn!(%error, after = %older.checkpoint.sequence, "regenerating the journal from the Raft log");
+        drop((store, journal));
+        abandon_state(dirs, options)?;
+        journal = open_journal(dirs, options, older.checkpoint.sequence)?;
+        base = older;
     }
-    let (store, names) = stored.map_or((None, None), |(store, names)| (Some(store), Some(names)));
-    // Free the pages before rebuilding the index, which can be slow and needs memory too.
-    let tracker = image.into_tracker();
-    let (index, files) = recover_index(dirs, options, names.as_deref(), &journal, checkpoint.sequence)?;
-    Ok(RecoveredStore { ledger, tracker, checkpoint, store, journal, index, files, snapshots, lock })
+}
+
+/// Returns the newest state up to the event `upto` from which the log can be replayed: a snapshot, or the empty state.
+fn replayable_base(options: &EngineOptions, snapshots: &Snapshots, upto: Sequence) -> Result<Option<Base>, StoreError> {
+    let fits =
+        |checkpoint: &Checkpoint| checkpoint.sequence <= upto && within_log(checkpoint.position, options.log_purged);
+    Ok(from_snapshot(snapshots, fits)?.or_else(|| options.log_purged.is_none().then(Base::default)))
 }
 
 /// Returns the newest intact state that the journal reaches, and the journal truncated to that state.
@@ -168,8 +209,7 @@ fn start_older(
             shortage.map_or_else(|| "there is no intact state or snapshot".to_owned(), |error| error.to_string());
         return Err(StoreError::Unrecoverable { path: dirs.state.clone(), reason });
     }
-    let base = Base { ledger: None, image: Image::default(), checkpoint: Checkpoint::default(), stored: None };
-    Ok((base, open_journal(dirs, options, Sequence(0))?))
+    Ok((Base::default(), open_journal(dirs, options, Sequence(0))?))
 }
 
 /// Returns whether the log still has every entry after `position`.
@@ -214,14 +254,13 @@ fn open_journal(dirs: &DataDirs, options: &EngineOptions, keep: Sequence) -> Res
     Journal::open(&dirs.journal, journal, keep)
 }
 
-/// Opens the index and brings it up to `sequence` by indexing the journal records after the last run on disk.
-fn recover_index(
+/// Opens the index runs on disk, up to `sequence`. Also returns whether they differ from the runs in `names`.
+fn open_index(
     dirs: &DataDirs,
     options: &EngineOptions,
     names: Option<&[RunName]>,
-    journal: &Journal,
     sequence: Sequence,
-) -> Result<(IndexWriter, IndexFiles), StoreError> {
+) -> Result<(IndexWriter, IndexFiles, bool), StoreError> {
     let disk = &options.disk;
     let fits = |names: &&[RunName]| names.last().is_none_or(|last| last.last <= sequence);
     let stored = match names.filter(fits).map(|names| open_runs(disk, &dirs.index, names)) {
@@ -234,11 +273,32 @@ fn recover_index(
     };
     let is_rebuilt = stored.is_none();
     let runs = stored.map_or_else(|| salvage(disk, &dirs.index, sequence), Ok)?;
-    let mut index = IndexWriter::new(runs, options.index_table_entries);
-    let mut files = IndexFiles::new(disk, &dirs.index, &index);
+    let index = IndexWriter::new(runs, options.index_table_entries);
+    let files = IndexFiles::new(disk, &dirs.index, &index);
+    Ok((index, files, is_rebuilt))
+}
+
+/// Indexes the journal's records up to `sequence`. If a block is corrupt, that block holds the first event that
+/// is not indexed.
+fn index_journal(
+    dirs: &DataDirs,
+    index: &mut IndexWriter,
+    files: &mut IndexFiles,
+    is_rebuilt: bool,
+    journal: &Journal,
+    sequence: Sequence,
+) -> Result<(), StoreError> {
     let reader = journal.reader();
+    let mut records_max = REBUILD_RECORDS;
     while index.last() < sequence {
-        let records = reader.read(index.last().plus(1), REBUILD_RECORDS, REBUILD_BYTES)?;
+        let records = match reader.read(index.last().plus(1), records_max, REBUILD_BYTES) {
+            // A read spans several blocks. Approach the corrupt one record by record.
+            Err(StoreError::Corrupt { .. }) if records_max > 1 => {
+                records_max = 1;
+                continue;
+            }
+            records => records?,
+        };
         if records.is_empty() {
             return Err(StoreError::JournalShort { path: dirs.journal.clone(), have: index.last(), need: sequence });
         }
@@ -251,5 +311,5 @@ fn recover_index(
             }
         }
     }
-    Ok((index, files))
+    Ok(())
 }

@@ -282,6 +282,11 @@ impl IndexWriter {
         parts.active.note(std::iter::once(record));
         parts.freeze_at(self.table_entries)
     }
+
+    /// Freezes the memtable unless it is empty, and returns it for [`IndexFiles::write_table`].
+    pub fn freeze(&mut self) -> Option<Arc<Memtable>> {
+        write(&self.shared).freeze_at(1)
+    }
 }
 
 impl Parts {

@@ -4,6 +4,7 @@ mod backup;
 mod damage;
 mod expiry;
 mod faults;
+mod journal_replay;
 mod kill;
 mod power;
 mod restart;
