@@ -12,16 +12,20 @@ groups:
           summary: "{{ $labels.job }} has no leader and cannot accept commands"
           description: "Run `counterfoil ctl cluster status` on any node to see which nodes are missing."
       - alert: NoMajority
-        # If all nodes are down, the number of members has to come from earlier samples.
+        # If nodes are down, their roles and the number of voters have to come from earlier samples. Version 0.1.0 does
+        # not export either, so its members all count as voters.
         expr: |
-          sum by (job) (up) <= on (job) (
-            max by (job) (counterfoil_copies_wanted) or max by (job) (last_over_time(counterfoil_copies_wanted[1d]))
+          sum by (job) (up unless on (job, instance) last_over_time(counterfoil_is_voter[1d]) == 0) <= on (job) (
+            max by (job) (counterfoil_voters > 0)
+              or max by (job) (counterfoil_copies_wanted > 0)
+              or max by (job) (last_over_time(counterfoil_voters[1d]))
+              or max by (job) (last_over_time(counterfoil_copies_wanted[1d]))
           ) / 2
         for: 30s
         labels:
           severity: page
         annotations:
-          summary: "{{ $labels.job }} has no majority (quorum); nodes up: {{ $value }}"
+          summary: "{{ $labels.job }} has no majority (quorum); voters up: {{ $value }}"
           description: Start the other nodes. Only if they are permanently lost, recover from one node (docs/operations/cluster.md).
       - alert: NodeWithoutLeader
         # Fires only if another node has a leader. Otherwise NoLeader fires.

@@ -49,14 +49,14 @@ tests:
           - exp_labels: {job: "counterfoil", severity: "page"}
             exp_annotations:
               description: "Start the other nodes. Only if they are permanently lost, recover from one node (docs/operations/cluster.md)."
-              summary: "counterfoil has no majority (quorum); nodes up: 1"
+              summary: "counterfoil has no majority (quorum); voters up: 1"
       - eval_time: 7m
         alertname: NoMajority
         exp_alerts:
           - exp_labels: {job: "counterfoil", severity: "page"}
             exp_annotations:
               description: "Start the other nodes. Only if they are permanently lost, recover from one node (docs/operations/cluster.md)."
-              summary: "counterfoil has no majority (quorum); nodes up: 0"
+              summary: "counterfoil has no majority (quorum); voters up: 0"
   - name: "All nodes are down for hours; the alert keeps firing."
     interval: 5m
     input_series:
@@ -69,7 +69,7 @@ tests:
           - exp_labels: {job: "counterfoil", severity: "page"}
             exp_annotations:
               description: "Start the other nodes. Only if they are permanently lost, recover from one node (docs/operations/cluster.md)."
-              summary: "counterfoil has no majority (quorum); nodes up: 0"
+              summary: "counterfoil has no majority (quorum); voters up: 0"
   - name: "The cluster shrinks from five members to three, and one stops; two are a majority."
     interval: 1m
     input_series:
@@ -88,6 +88,46 @@ tests:
       - {series: 'counterfoil_copies_wanted{job="counterfoil", instance="node1:7600"}', values: "3+0x9"}
     alert_rule_test:
       - {eval_time: 2m, alertname: NoMajority, exp_alerts: []}
+  - name: "Both learners and one of three voters stop; two voters are a majority."
+    interval: 15s
+    input_series:
+      - {series: 'up{job="counterfoil", instance="node1:7600"}', values: "1+0x9"}
+      - {series: 'counterfoil_is_voter{job="counterfoil", instance="node1:7600"}', values: "1+0x9"}
+      - {series: 'up{job="counterfoil", instance="node2:7600"}', values: "1+0x9"}
+      - {series: 'counterfoil_is_voter{job="counterfoil", instance="node2:7600"}', values: "1+0x9"}
+      - {series: 'up{job="counterfoil", instance="node3:7600"}', values: "1 0+0x8"}
+      - {series: 'counterfoil_is_voter{job="counterfoil", instance="node3:7600"}', values: "1 stale"}
+      - {series: 'up{job="counterfoil", instance="node4:7600"}', values: "1 0+0x8"}
+      - {series: 'counterfoil_is_voter{job="counterfoil", instance="node4:7600"}', values: "0 stale"}
+      - {series: 'up{job="counterfoil", instance="node5:7600"}', values: "1 0+0x8"}
+      - {series: 'counterfoil_is_voter{job="counterfoil", instance="node5:7600"}', values: "0 stale"}
+      - {series: 'counterfoil_voters{job="counterfoil", instance="node1:7600"}', values: "3+0x9"}
+      - {series: 'counterfoil_copies_wanted{job="counterfoil", instance="node1:7600"}', values: "5+0x9"}
+    alert_rule_test:
+      - {eval_time: 2m, alertname: NoMajority, exp_alerts: []}
+  - name: "Two of three voters stop; the learners do not make up a majority."
+    interval: 15s
+    input_series:
+      - {series: 'up{job="counterfoil", instance="node1:7600"}', values: "1+0x9"}
+      - {series: 'counterfoil_is_voter{job="counterfoil", instance="node1:7600"}', values: "1+0x9"}
+      - {series: 'up{job="counterfoil", instance="node2:7600"}', values: "1 0+0x8"}
+      - {series: 'counterfoil_is_voter{job="counterfoil", instance="node2:7600"}', values: "1 stale"}
+      - {series: 'up{job="counterfoil", instance="node3:7600"}', values: "1 0+0x8"}
+      - {series: 'counterfoil_is_voter{job="counterfoil", instance="node3:7600"}', values: "1 stale"}
+      - {series: 'up{job="counterfoil", instance="node4:7600"}', values: "1+0x9"}
+      - {series: 'counterfoil_is_voter{job="counterfoil", instance="node4:7600"}', values: "0+0x9"}
+      - {series: 'up{job="counterfoil", instance="node5:7600"}', values: "1+0x9"}
+      - {series: 'counterfoil_is_voter{job="counterfoil", instance="node5:7600"}', values: "0+0x9"}
+      - {series: 'counterfoil_voters{job="counterfoil", instance="node1:7600"}', values: "3+0x9"}
+      - {series: 'counterfoil_copies_wanted{job="counterfoil", instance="node1:7600"}', values: "5+0x9"}
+    alert_rule_test:
+      - eval_time: 2m
+        alertname: NoMajority
+        exp_alerts:
+          - exp_labels: {job: "counterfoil", severity: "page"}
+            exp_annotations:
+              description: "Start the other nodes. Only if they are permanently lost, recover from one node (docs/operations/cluster.md)."
+              summary: "counterfoil has no majority (quorum); voters up: 1"
   - name: "The leader has no contact with node 3; node 3's own view is ignored."
     interval: 10s
     input_series:

@@ -96,6 +96,10 @@ fn cluster(page: &mut Page, status: &Status) {
         measured.leaderless_now.unwrap_or_default(),
     );
     page.gauge("copies_wanted", "Number of cluster members", measured.copies_wanted as u64);
+    let voters = status.members.values().filter(|member| member.voter).count();
+    page.gauge("voters", "Number of voting members", voters as u64);
+    let is_voter = status.members.get(&status.node).is_some_and(|member| member.voter);
+    page.gauge("is_voter", "1 if this node is a voter; 0 if it is a learner or not a member", u64::from(is_voter));
     page.gauge("absent_nodes", "Members and configured nodes that are missing", status.absent.len() as u64);
     if let Some(copies) = measured.copies_in_sync {
         page.gauge("copies_in_sync", "Replicas whose log is in sync (leader only)", copies as u64);

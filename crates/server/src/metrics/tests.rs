@@ -83,6 +83,8 @@ fn every_metric_is_exported() {
         "counterfoil_is_leader 1",
         "counterfoil_copies_in_sync 2",
         "counterfoil_copies_wanted 3",
+        "counterfoil_voters 1",
+        "counterfoil_is_voter 0",
         "counterfoil_absent_nodes 1",
         "counterfoil_leaderless_total 2",
         "counterfoil_leaderless_seconds_total 0.3",
@@ -145,7 +147,8 @@ fn unknown_metrics_are_omitted() {
     let load =
         Load::new(&ServerConfig::default(), DiskSpace { disk: Disk::real(), directory: "/nowhere/at/all".into() });
     let principals = &Principals::default();
-    let scrape = Scrape { status: &status, load: &load, principals, backups: None, certificates: &[], dropped_log_lines: 0 };
+    let scrape =
+        Scrape { status: &status, load: &load, principals, backups: None, certificates: &[], dropped_log_lines: 0 };
     let text = render(&scrape);
     for known_elsewhere in ["copies_in_sync", "backup", "certificate", "disk_free", "principal"] {
         assert!(!text.contains(known_elsewhere), "{known_elsewhere}\n{text}");
