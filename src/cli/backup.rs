@@ -11,15 +11,14 @@ use super::CliError;
 use super::args::Output;
 use super::table::{Column, table, time};
 use crate::machine;
-use crate::node::cluster_id_of;
-use crate::node::restore::check_single_cluster;
+use crate::node::restore::catalogue_of;
 use crate::store::backup::check::survey;
 use crate::store::backup::encryption::EncryptionKey;
 use crate::store::backup::objects::{Options, open_vault};
 use crate::store::backup::plan::Catalogue;
 use crate::store::backup::vault::Vault;
 use crate::store::backup::verify::{Verification, verify_backups};
-use crate::store::backup::{BackupError, Control, Manifest, mark_text, read_catalogue};
+use crate::store::backup::{BackupError, Control, Manifest, mark_text};
 
 /// List and verify backups offline, or generate a key; for a running cluster, see `ctl backup`
 #[derive(Debug, clap::Args)]
@@ -72,7 +71,7 @@ pub struct Target {
     /// File with the key that the backups are encrypted with
     #[arg(long, value_name = "FILE")]
     pub key_file: Option<PathBuf>,
-    /// Name of the cluster that made the backups; required if several clusters share the target
+    /// Name or id of the cluster that made the backups; required if several clusters share the target
     #[arg(long, value_name = "NAME")]
     pub of_cluster: Option<String>,
 }
@@ -108,10 +107,7 @@ impl Target {
     /// Reads the catalogue of the selected cluster, and returns it with the errors from unreadable manifests. Fails if
     /// several clusters share the target and none is selected.
     pub(super) fn catalogue(&self, vault: &dyn Vault) -> Result<(Catalogue, Vec<BackupError>), CliError> {
-        let cluster = self.of_cluster.as_deref().map(cluster_id_of);
-        let (catalogue, problems) = read_catalogue(vault, cluster, &Catalogue::default()).map_err(failed)?;
-        check_single_cluster(&catalogue)?;
-        Ok((catalogue, problems))
+        Ok(catalogue_of(vault, self.of_cluster.as_deref())?)
     }
 }
 

@@ -241,3 +241,25 @@ async fn backup_and_restore_work_with_an_object_store() {
     new.leader().await;
     assert_balance(&new, &channel(&new.endpoints()[0]), acked.len()).await;
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn clusters_that_share_a_target_are_listed_and_selected_by_name_or_id() {
+    let dir = tempfile::tempdir().unwrap();
+    let mut clusters = Vec::new();
+    for name in ["north", "south"] {
+        let mut cluster = Cluster::prepare(name, 1, &settings(dir.path()));
+        cluster.start_node(0);
+        cluster.leader().await;
+        cluster.first_backup().await;
+        clusters.push((name, cluster.status(0).await.expect("the node is running").cluster_id));
+    }
+    let list = ["backup", "list", "--from", dir.path().to_str().unwrap()];
+    let (succeeded, _, error) = run(&list);
+    for (name, id) in &clusters {
+        assert!(!succeeded && error.contains(id), "{error}");
+        for selector in [*name, id.as_str()] {
+            let listed = json(&[&list[..], &["--of-cluster", selector]].concat());
+            assert_eq!(listed["backups"][0]["cluster"], **id, "{listed}");
+        }
+    }
+}

@@ -1,23 +1,24 @@
 //! Creates the first node of a new cluster offline: from a backup ([`Restore`]), or from the data directory of a
 //! surviving node after a quorum was lost ([`Recovery`]).
 
-use std::collections::BTreeSet;
+use std::collections::BTreeMap;
 
 use counterfoil_replication::backup::restore::create_cluster;
 use counterfoil_replication::membership::recover::Survivor;
 use counterfoil_replication::{Fault, Node};
 use counterfoil_store::backup::check::survey;
 use counterfoil_store::backup::fallback::{restore_with_fallback, without_known_corrupt};
+use counterfoil_store::backup::manifest::Mark;
 use counterfoil_store::backup::plan::{Catalogue, Goal, Plan};
 use counterfoil_store::backup::point::{self, Point};
 use counterfoil_store::backup::restore::{RestoreOptions, Restored};
 use counterfoil_store::backup::vault::Vault;
-use counterfoil_store::backup::{BackupError, Control, Manifest, mark_text};
+use counterfoil_store::backup::{BackupError, Control, Manifest, mark_text, read_catalogue};
 use counterfoil_store::identity::{ClusterId, NodeId};
 use counterfoil_store::{Disk, StoreError};
 
 use crate::config::Config;
-use crate::{adopt_stored_id, cluster_id};
+use crate::{adopt_stored_id, cluster_id, cluster_id_of};
 
 /// An error from a restore or a recovery.
 #[derive(Debug, thiserror::Error)]
@@ -30,9 +31,9 @@ pub enum RestoreError {
         /// Why its value is not suitable.
         reason: String,
     },
-    /// The catalogue contains backups of this many clusters.
-    #[error("the target holds backups of {0} clusters; specify one")]
-    SeveralClusters(usize),
+    /// The catalogue contains backups of several clusters, each described by one line.
+    #[error("the target holds backups of {} clusters; specify one by its name or id:\n  {}", .0.len(), .0.join("\n  "))]
+    SeveralClusters(Vec<String>),
     /// A manifest is unreadable, so the newest point is unknown.
     #[error(
         "{problem}; nothing was restored; the newest restorable point is {newest}: select it with --to-sequence or --backup"
@@ -103,13 +104,35 @@ impl RestoreReport {
     }
 }
 
-/// Checks that all backups in `catalogue` were made by the same cluster.
+/// Reads the catalogue of the cluster with this name or id, or of the only cluster in the vault. Returns it with the
+/// errors from unreadable manifests.
 ///
 /// # Errors
-/// Returns [`RestoreError::SeveralClusters`] otherwise.
-pub fn check_single_cluster(catalogue: &Catalogue) -> Result<(), RestoreError> {
-    let clusters: BTreeSet<&str> = catalogue.backups.iter().map(|manifest| manifest.cluster.as_str()).collect();
-    if clusters.len() > 1 { Err(RestoreError::SeveralClusters(clusters.len())) } else { Ok(()) }
+/// Returns an error if the vault cannot be read, or if several clusters share it and none is selected.
+pub fn catalogue_of(vault: &dyn Vault, cluster: Option<&str>) -> Result<(Catalogue, Vec<BackupError>), RestoreError> {
+    let (all, problems) = read_catalogue(vault, None, &Catalogue::default())?;
+    let Some(cluster) = cluster else { return check_single_cluster(&all).map(|()| (all, problems)) };
+    let by_id = all.backups.iter().find(|manifest| manifest.cluster.eq_ignore_ascii_case(cluster));
+    let id = by_id.and_then(Manifest::cluster).unwrap_or_else(|| cluster_id_of(cluster));
+    Ok(read_catalogue(vault, Some(id), &all)?)
+}
+
+/// Checks that all backups in `catalogue` were made by the same cluster. Manifests record only a cluster's id, not its
+/// name, so the error also describes each cluster's backups.
+fn check_single_cluster(catalogue: &Catalogue) -> Result<(), RestoreError> {
+    let mut clusters: BTreeMap<&str, (usize, Mark)> = BTreeMap::new();
+    for manifest in &catalogue.backups {
+        let (count, newest) = clusters.entry(&manifest.cluster).or_default();
+        *count += 1;
+        *newest = std::cmp::max_by_key(*newest, manifest.end, |mark| mark.sequence);
+    }
+    if clusters.len() <= 1 {
+        return Ok(());
+    }
+    let describe = |(id, (count, newest)): (&str, (usize, Mark))| {
+        format!("{id}  backups: {count}, up to {}", mark_text(Some(&newest)))
+    };
+    Err(RestoreError::SeveralClusters(clusters.into_iter().map(describe).collect()))
 }
 
 impl<'a> Restore<'a> {
