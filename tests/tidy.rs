@@ -144,6 +144,7 @@ fn only_the_store_touches_files() {
         "crates/devcluster/src/",
         "crates/replay/src/",
         "crates/import/src/",
+        "crates/client/src/time_zones.rs",
         "crates/node/src/config",
         "crates/net/src/tls",
         "src/main.rs",

@@ -1,22 +1,24 @@
 //! Market calendars: converts local trading hours into the phase changes that the ledger stores.
 
-use chrono::{DateTime, Datelike as _, Days, NaiveDate, NaiveDateTime, NaiveTime, TimeDelta, TimeZone, Utc, Weekday};
 use counterfoil_core::command::SetMarketSchedule;
+use jiff::civil::{Date, DateTime, Time, Weekday};
+use jiff::tz::{AmbiguousOffset, TimeZone};
+use jiff::{SignedDuration, Timestamp, ToSpan as _};
 
 use crate::api::{self, Phase};
 
 /// The number of days to schedule when no last day is given.
-const DEFAULT_DAYS: u64 = 366;
+const DEFAULT_DAYS: i32 = 366;
 
-/// A market's recurring trading hours in the time zone `Z`, such as a `chrono_tz::Tz`.
+/// A market's recurring trading hours.
 #[derive(Debug, Clone)]
-pub struct TradingHours<Z> {
+pub struct TradingHours {
     /// The local time at which continuous trading starts.
-    pub open: NaiveTime,
+    pub open: Time,
     /// The local time at which the market closes, on the same day.
-    pub close: NaiveTime,
+    pub close: Time,
     /// The time zone of `open` and `close`. A local time that occurs twice resolves to its first occurrence.
-    pub zone: Z,
+    pub zone: TimeZone,
     /// The length of the auction that ends at `open`; 0 for none.
     pub opening_auction_minutes: u16,
     /// The length of the auction that ends at `close`; 0 for none.
@@ -24,9 +26,9 @@ pub struct TradingHours<Z> {
     /// The days of the week on which the market opens.
     pub weekdays: Vec<Weekday>,
     /// The dates on which the market stays closed.
-    pub holidays: Vec<NaiveDate>,
+    pub holidays: Vec<Date>,
     /// The last day to schedule. Defaults to one year from now.
-    pub last_day: Option<NaiveDate>,
+    pub last_day: Option<Date>,
 }
 
 /// The reason why trading hours cannot be converted into a schedule.
@@ -38,7 +40,7 @@ pub enum CalendarError {
     ClosesTooEarly,
     /// A phase change falls into a daylight saving gap.
     #[error("{0} does not exist in this time zone: clocks skip it")]
-    SkippedTime(NaiveDateTime),
+    SkippedTime(DateTime),
     /// An opening auction overlaps the previous trading day.
     #[error("the opening auction starts before the market has closed on the day before")]
     AuctionOverlaps,
@@ -53,25 +55,25 @@ pub enum CalendarError {
     NeverOpens,
 }
 
-impl<Z: TimeZone> TradingHours<Z> {
+impl TradingHours {
     /// Returns the phase changes after `now`, in order, for a `SetMarketSchedule` command.
     ///
     /// # Errors
     /// Returns a [`CalendarError`] if the hours are inconsistent, or if the schedule would be empty or too long.
-    pub fn phase_changes(&self, now: DateTime<Utc>) -> Result<Vec<api::PhaseChange>, CalendarError> {
+    pub fn phase_changes(&self, now: Timestamp) -> Result<Vec<api::PhaseChange>, CalendarError> {
         let [opening_auction, closing_auction] =
-            [self.opening_auction_minutes, self.closing_auction_minutes].map(|it| TimeDelta::minutes(it.into()));
-        if self.close - self.open <= closing_auction {
+            [self.opening_auction_minutes, self.closing_auction_minutes].map(|it| SignedDuration::from_mins(it.into()));
+        if self.close.duration_since(self.open) <= closing_auction {
             return Err(CalendarError::ClosesTooEarly);
         }
-        let today = now.with_timezone(&self.zone).date_naive();
-        let last = self.last_day.unwrap_or(today + Days::new(DEFAULT_DAYS));
+        let today = self.zone.to_datetime(now).date();
+        let last = self.last_day.unwrap_or(today.saturating_add(DEFAULT_DAYS.days()));
         let mut changes = Vec::new();
-        for day in today.iter_days().take_while(|day| *day <= last) {
+        for day in today.series(1.day()).take_while(|day| *day <= last) {
             if !self.weekdays.contains(&day.weekday()) || self.holidays.contains(&day) {
                 continue;
             }
-            let (opens, closes) = (day.and_time(self.open), day.and_time(self.close));
+            let (opens, closes) = (day.to_datetime(self.open), day.to_datetime(self.close));
             let phases = [
                 (self.opening_auction_minutes > 0).then(|| (opens - opening_auction, Phase::Auction)),
                 Some((opens, Phase::Continuous)),
@@ -79,9 +81,13 @@ impl<Z: TimeZone> TradingHours<Z> {
                 Some((closes, Phase::Closed)),
             ];
             for (local, phase) in phases.into_iter().flatten() {
-                let at = self.zone.from_local_datetime(&local).earliest().ok_or(CalendarError::SkippedTime(local))?;
+                let offset = match self.zone.to_ambiguous_timestamp(local).offset() {
+                    AmbiguousOffset::Unambiguous { offset } | AmbiguousOffset::Fold { before: offset, .. } => offset,
+                    AmbiguousOffset::Gap { .. } => return Err(CalendarError::SkippedTime(local)),
+                };
+                let at = offset.to_timestamp(local).map_err(|_| CalendarError::OutOfRange)?;
                 if at > now {
-                    let time = at.timestamp_nanos_opt().and_then(|time| u64::try_from(time).ok());
+                    let time = i64::try_from(at.as_nanosecond()).ok().and_then(|time| u64::try_from(time).ok());
                     changes
                         .push(api::PhaseChange { time: time.ok_or(CalendarError::OutOfRange)?, phase: phase.into() });
                 }

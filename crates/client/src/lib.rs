@@ -11,7 +11,7 @@
 //! | --- | --- |
 //! | [`names`] | resolves assets, markets, plants and plans by name or id |
 //! | [`amounts`], [`units`], [`dates`] | parse and format decimal amounts, quantities with units, dates and timestamps |
-//! | [`calendar`] | converts trading hours into a market schedule |
+//! | [`calendar`], [`time_zones`] | convert trading hours into a market schedule; look up time zones |
 //! | [`firming`], [`bom`] | firm a production plan; expand a bill of materials |
 //! | [`items`], [`stock`] | define and describe items; quarantine lots and value stock |
 //! | [`amendments`] | replaces orders and reverses transfers idempotently |
@@ -72,6 +72,7 @@ pub mod polling;
 pub mod rejections;
 mod session;
 pub mod stock;
+pub mod time_zones;
 pub mod tokens;
 pub mod units;
 mod watch;

@@ -1,17 +1,16 @@
 //! `ctl market hours`: converts a market's local trading hours into the schedule of phase changes that the ledger
 //! stores.
 
-use std::time::{SystemTime, UNIX_EPOCH};
-
-use chrono::{DateTime, NaiveDate, NaiveTime, Utc, Weekday};
-use chrono_tz::Tz;
+use jiff::Timestamp;
+use jiff::civil::{Date, Time, Weekday};
+use jiff::tz::TimeZone;
 
 use super::{ConsistencyArgs, Context, Key, print, words};
 use crate::cli::CliError;
 use crate::cli::table::{Column, time};
-use crate::client::api;
 use crate::client::calendar::{CalendarError, TradingHours};
 use crate::client::dates::{self, DateError};
+use crate::client::{api, time_zones};
 
 #[derive(Debug, clap::Args)]
 pub struct Args {
@@ -19,13 +18,13 @@ pub struct Args {
     market: String,
     /// Opening time, such as 09:00
     #[arg(long, value_name = "HH:MM", value_parser = clock, requires = "close")]
-    open: Option<NaiveTime>,
+    open: Option<Time>,
     /// Closing time, on the same day
     #[arg(long, value_name = "HH:MM", value_parser = clock, requires = "open")]
-    close: Option<NaiveTime>,
+    close: Option<Time>,
     /// Time zone of --open and --close, such as Europe/Berlin
-    #[arg(long, default_value_t = Tz::UTC, value_parser = zone, requires = "open")]
-    zone: Tz,
+    #[arg(long, default_value = "UTC", value_parser = zone, requires = "open")]
+    zone: TimeZone,
     /// Duration of the auction before the opening time, in minutes
     #[arg(long, value_name = "MINUTES", default_value_t = 0, hide_default_value = true, requires = "open")]
     opening_auction: u16,
@@ -33,14 +32,14 @@ pub struct Args {
     #[arg(long, value_name = "MINUTES", default_value_t = 0, hide_default_value = true, requires = "open")]
     closing_auction: u16,
     /// Trading days of the week, comma-separated
-    #[arg(long, value_delimiter = ',', default_value = "mon,tue,wed,thu,fri", requires = "open")]
+    #[arg(long, value_delimiter = ',', value_parser = weekday, default_value = "mon,tue,wed,thu,fri", requires = "open")]
     days: Vec<Weekday>,
     /// Date on which the market stays closed, such as 2027-01-01 (repeatable)
-    #[arg(long, value_name = "DATE", value_delimiter = ',', value_parser = date, requires = "open")]
-    holiday: Vec<NaiveDate>,
+    #[arg(long, value_name = "DATE", value_parser = date, value_delimiter = ',', requires = "open")]
+    holiday: Vec<Date>,
     /// Last day of the schedule [default: one year from now]
     #[arg(long, value_name = "DATE", value_parser = date, requires = "open")]
-    until: Option<NaiveDate>,
+    until: Option<Date>,
     /// Remove the schedule, so that the phase changes only manually
     #[arg(long, conflicts_with_all = ["open", "until"])]
     none: bool,
@@ -50,26 +49,31 @@ pub struct Args {
     fresh: ConsistencyArgs,
 }
 
-fn zone(text: &str) -> Result<Tz, String> {
-    text.parse().map_err(|_| "expected a time zone name such as Europe/Berlin".to_owned())
+fn zone(text: &str) -> Result<TimeZone, String> {
+    time_zones::find(text).ok_or_else(|| "expected a time zone name such as Europe/Berlin".to_owned())
 }
 
-fn date(text: &str) -> Result<NaiveDate, DateError> {
-    // By itself, chrono would read 27-01-06 as a date in the year 27.
+fn clock(text: &str) -> Result<Time, String> {
+    Time::strptime("%H:%M", text).map_err(|_| "expected a time of day such as 09:00".to_owned())
+}
+
+fn date(text: &str) -> Result<Date, DateError> {
+    // Accept the same forms as every other date option.
     dates::parse(text)?;
     text.trim().parse().map_err(|_| DateError::InvalidDate)
 }
 
-fn clock(text: &str) -> Result<NaiveTime, String> {
-    NaiveTime::parse_from_str(text, "%H:%M").map_err(|_| "expected a time of day such as 09:00".to_owned())
+fn weekday(text: &str) -> Result<Weekday, String> {
+    let is_named = |day: &Weekday| {
+        let name = format!("{day:?}");
+        name.eq_ignore_ascii_case(text) || name[..3].eq_ignore_ascii_case(text)
+    };
+    Weekday::Monday.cycle_forward().take(7).find(is_named).ok_or_else(|| "expected a day such as mon".to_owned())
 }
 
 pub async fn run(context: &mut Context, args: Args) -> Result<(), CliError> {
     let changes = match (args.open, args.close, args.none) {
-        (Some(open), Some(close), _) => {
-            let now = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
-            changes(&args, (open, close), DateTime::from_timestamp_nanos(now.as_nanos() as i64))?
-        }
+        (Some(open), Some(close), _) => changes(&args, (open, close), Timestamp::now())?,
         (_, _, true) => Vec::new(),
         _ => return show(context, &args.market, args.fresh).await,
     };
@@ -84,15 +88,11 @@ pub async fn run(context: &mut Context, args: Args) -> Result<(), CliError> {
 }
 
 /// Returns the phase changes after `now`.
-fn changes(
-    args: &Args,
-    (open, close): (NaiveTime, NaiveTime),
-    now: DateTime<Utc>,
-) -> Result<Vec<api::PhaseChange>, CliError> {
+fn changes(args: &Args, (open, close): (Time, Time), now: Timestamp) -> Result<Vec<api::PhaseChange>, CliError> {
     let hours = TradingHours {
         open,
         close,
-        zone: args.zone,
+        zone: args.zone.clone(),
         opening_auction_minutes: args.opening_auction,
         closing_auction_minutes: args.closing_auction,
         weekdays: args.days.clone(),
@@ -138,7 +138,7 @@ mod tests {
     fn hours(line: &str) -> Result<Vec<(String, String)>, String> {
         let words = ["hours", "AAPL/USD"].into_iter().chain(line.split_whitespace());
         let Line { args } = Line::try_parse_from(words).map_err(|error| error.to_string())?;
-        let now = DateTime::parse_from_rfc3339("2027-03-26T10:00:00Z").expect("a time").to_utc();
+        let now = "2027-03-26T10:00:00Z".parse().expect("a time");
         let changes = changes(&args, (args.open.expect("--open"), args.close.expect("--close")), now);
         let changes = changes.map_err(|error| error.to_string())?;
         Ok(changes.iter().map(|change| (time(change.time)[..16].to_owned(), words::phase(change.phase))).collect())
@@ -156,6 +156,13 @@ mod tests {
             ("2027-03-29 15:30", "closed"),
         ];
         assert_eq!(hours(line), Ok(expected.map(|(at, phase)| (at.to_owned(), phase.to_owned())).to_vec()));
+    }
+
+    #[test]
+    fn times_need_no_leading_zeros_and_days_may_be_spelt_out() {
+        let padded = hours("--open 09:05 --close 17:00 --days mon,tue --until 2027-04-05");
+        assert_eq!(padded.as_ref().map(Vec::len), Ok(6));
+        assert_eq!(hours("--open 9:5 --close 17:00 --days Monday,TUE --until 2027-04-05"), padded);
     }
 
     #[test]
