@@ -2,6 +2,8 @@
 
 use std::convert::Infallible;
 use std::net::SocketAddr;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Instant;
 
 use bytes::Bytes;
@@ -98,19 +100,24 @@ async fn calls_and_commands_are_counted() {
     cluster.stop().await;
 }
 
-/// Starts a mock trace collector. Returns its address and a channel of the spans that it receives.
-async fn collector() -> (SocketAddr, mpsc::Receiver<Value>) {
+/// Starts a mock trace collector. Returns its address and a channel of the spans that it accepts. It responds to its
+/// first `refusals` requests with 503.
+async fn collector(refusals: usize) -> (SocketAddr, mpsc::Receiver<Value>) {
     let listener = TcpListener::bind(("127.0.0.1", 0)).await.expect("a port");
     let address = listener.local_addr().expect("an address");
     let (sender, spans) = mpsc::channel(1_000);
+    let requests = Arc::new(AtomicUsize::new(0));
     tokio::spawn(async move {
         while let Ok((stream, _)) = listener.accept().await {
-            let sender = sender.clone();
+            let (sender, requests) = (sender.clone(), requests.clone());
             let service = service_fn(move |request: hyper::Request<Incoming>| {
-                let sender = sender.clone();
+                let (sender, is_refused) = (sender.clone(), requests.fetch_add(1, Ordering::Relaxed) < refusals);
                 async move {
                     assert_eq!(request.uri().path(), "/v1/traces");
                     let body = request.into_body().collect().await.expect("a body").to_bytes();
+                    if is_refused {
+                        return Ok(hyper::Response::builder().status(503).body(Full::default()).expect("a response"));
+                    }
                     let message: Value = serde_json::from_slice(&body).expect("JSON");
                     let resource = &message["resourceSpans"][0];
                     for span in resource["scopeSpans"][0]["spans"].as_array().expect("spans") {
@@ -129,7 +136,7 @@ async fn collector() -> (SocketAddr, mpsc::Receiver<Value>) {
 /// A trace that a client requests covers the node that received the call, the leader, and the commit on the leader.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_trace_follows_a_command_across_nodes() {
-    let (address, mut spans) = collector().await;
+    let (address, mut spans) = collector(0).await;
     let cluster = TestCluster::start_with(3, |config| {
         config.telemetry.traces_endpoint = format!("http://{address}");
         config.telemetry.traces_one_in = 1_000_000;
@@ -163,8 +170,8 @@ async fn a_trace_follows_a_command_across_nodes() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn http_client_can_request_a_trace() {
-    let (address, mut spans) = collector().await;
+async fn a_trace_requested_over_http_reaches_a_collector_that_was_unavailable() {
+    let (address, mut spans) = collector(2).await;
     let (cluster, web) = HttpClient::start_with(1, |config| {
         config.telemetry.traces_endpoint = format!("http://{address}");
         config.telemetry.traces_one_in = 1_000_000;

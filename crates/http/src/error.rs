@@ -188,7 +188,9 @@ const fn words(code: Code) -> (&'static str, StatusCode) {
     }
 }
 
-const fn name(code: Code) -> &'static str {
+/// Returns the canonical name of a gRPC status code, such as `NOT_FOUND`.
+#[must_use]
+pub const fn name(code: Code) -> &'static str {
     words(code).0
 }
 

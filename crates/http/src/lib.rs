@@ -40,6 +40,7 @@ use tower::util::BoxCloneSyncService;
 
 use self::handler::Handler;
 
+pub use self::error::name as code_name;
 pub use self::handler::RESPONSE_READ_TIMEOUT;
 pub use self::response::Body;
 use counterfoil_machine as machine;
