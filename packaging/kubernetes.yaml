@@ -20,6 +20,8 @@ data:
     listen = "0.0.0.0:7700"
     # Until TLS is configured, the console is unauthenticated, like the client port.
     unprotected = true
+    # The names of the service for clients.
+    hosts = ["ledger", "ledger.counterfoil", "ledger.counterfoil.svc", "ledger.counterfoil.svc.cluster.local"]
     [cluster]
     name = "counterfoil"
     auto_replace = true
@@ -49,6 +51,7 @@ spec:
     - {name: grpc, port: 7400}
     - {name: raft, port: 7500}
     - {name: metrics, port: 7600}
+    - {name: http, port: 7700}
 ---
 # The service for clients. It routes to any ready node.
 apiVersion: v1
@@ -58,6 +61,7 @@ spec:
   selector: {app.kubernetes.io/name: counterfoil}
   ports:
     - {name: grpc, port: 7400}
+    - {name: http, port: 7700}
 ---
 apiVersion: apps/v1
 kind: StatefulSet

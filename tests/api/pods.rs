@@ -15,6 +15,7 @@ use counterfoil::store::Disk;
 use hyper_util::rt::TokioIo;
 use tokio::net::{TcpListener, TcpStream};
 
+use super::http::client::HttpClient;
 use super::node::{TIMEOUT, account, free_address};
 
 /// Returns the configuration file in the example's ConfigMap.
@@ -197,4 +198,20 @@ async fn two_empty_pods_of_three_neither_vote_nor_form_a_cluster() {
     let members = |ordinal| pods.running[&ordinal].replica().status().members.into_keys().collect::<Vec<_>>();
     assert_eq!([0, 1, 2].map(members), [vec![], vec![], vec![1, 2, 3]]);
     pods.stop_all().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_client_service_serves_http_under_its_own_name() {
+    let mut objects = include_str!("../../packaging/kubernetes.yaml").split("\n---\n");
+    let service = objects.find(|object| object.contains("{name: ledger,")).expect("the service for clients");
+    assert!(service.contains("{name: http, port: 7700}"), "{service}");
+
+    let environment = [("COUNTERFOIL_NODE_HOST".to_owned(), "counterfoil-0".to_owned())];
+    let pod = Config::layered(Some((Path::new("node.toml"), node_toml())), environment, &[]).expect("a configuration");
+    let (cluster, web) = HttpClient::start_with(1, |config| config.console.hosts.clone_from(&pod.console.hosts)).await;
+    for (host, expected) in [("ledger.counterfoil.svc:7700", 200), ("ledger.example:7700", 403)] {
+        let request = hyper::Request::get("/v1/QueryService/ListAssets").header("host", host);
+        assert_eq!(web.send(0, request.body(Default::default()).expect("a request")).await.0, expected, "{host}");
+    }
+    cluster.stop().await;
 }

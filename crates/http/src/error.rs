@@ -89,7 +89,7 @@ impl HttpError {
     pub fn other_host(host: &str) -> Self {
         let message = format!(
             "{} is not a name of this node. To prevent DNS rebinding, a node without TLS accepts only its address, \
-             localhost and the names in cluster.members",
+             localhost and the names in cluster.members and console.hosts",
             shortened(host)
         );
         Self::new(Code::PermissionDenied, "NOT_ALLOWED", message)

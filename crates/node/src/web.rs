@@ -28,7 +28,8 @@ pub(crate) fn service<L: Listener, F: Future<Output = ()> + Send + 'static>(
     stopping: F,
 ) -> impl Future<Output = ()> + Send + use<L, F> {
     let hosts = member_hosts(config, replica);
-    let names: Box<http::Names> = Box::new(move || hosts().unwrap_or_default());
+    let configured = config.console.hosts.clone();
+    let names: Box<http::Names> = Box::new(move || [hosts().unwrap_or_default(), configured.clone()].concat());
     let api = BoxCloneSyncService::new(server.api());
     let http = http::Config {
         pages: Some(console::pages(api.clone(), surveys, links.clients.is_some())),

@@ -12,6 +12,8 @@ pub struct ConsoleConfig {
     pub listen: String,
     /// Whether a non-loopback address is allowed without TLS.
     pub unprotected: bool,
+    /// The host names that a node without TLS accepts in addition to those of the members.
+    pub hosts: Vec<String>,
 }
 
 impl ConsoleConfig {
