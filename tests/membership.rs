@@ -1,5 +1,7 @@
 //! Membership changes under write load: nodes that join, leave, move, or return with an empty or outdated disk.
 
+mod region_loss;
+
 use std::path::Path;
 use std::process::Command;
 
@@ -232,16 +234,11 @@ async fn recover_builds_a_new_cluster_from_one_data_directory() {
     assert!(printed.contains("Possible data loss"), "{printed}");
     run(&[&["recover"], &renamed[..], &["--i-accept-data-loss"]].concat(), false);
 
-    // A node with the old cluster name is not part of the new cluster and finds no leader.
-    cluster.start_node(0);
     cluster.name = "test-2".to_owned();
     cluster.start_node(1);
-    tokio::time::sleep(std::time::Duration::from_secs(1)).await;
-    let status = cluster.status(1).await.expect("the node is running");
+    let status = cluster.status(cluster.leader().await).await.expect("the node is running");
     assert_eq!((status.leader_id, status.members.len()), (2, 1), "{}", cluster.logs());
-    assert_eq!(cluster.status(0).await.expect("the node is running").leader_id, 0, "{}", cluster.logs());
-    cluster.kill(&[0]);
-    // With the new cluster name, its data directory is refused.
+    // With the new cluster name, an old node's data directory is refused.
     cluster.start_node(0);
     let log = cluster.wait_for_exit(0).await;
     assert!(log.contains("belongs to cluster"), "{log}");

@@ -17,7 +17,7 @@ use crate::store::identity::ClusterId;
 /// This is the last resort after a majority of the voters is permanently lost. Commands that the other nodes
 /// acknowledged but this node never received are lost. Run it on the node with the most recent log (`--dry-run` prints
 /// the last entry), with a configuration that has a new `cluster.name`. Then start the node with that configuration and
-/// add new nodes.
+/// add new nodes. Nodes of the old cluster stop permanently when they reach this node at its old address.
 #[derive(Debug, clap::Args)]
 pub struct Args {
     #[command(flatten)]
@@ -28,6 +28,9 @@ pub struct Args {
     /// Run the recovery, accepting that acknowledged commands may be lost
     #[arg(long, conflicts_with = "dry_run", required_unless_present = "dry_run")]
     i_accept_data_loss: bool,
+    /// Let the old cluster keep running when it reaches this node, for example in a drill
+    #[arg(long)]
+    no_fencing: bool,
     /// Output format
     #[arg(long, value_enum, default_value_t)]
     output: Output,
@@ -38,14 +41,14 @@ pub fn run(args: &Args) -> Result<(), CliError> {
     let recovery = Recovery::open(&mut config)?;
     let mut out = std::io::stdout().lock();
     match args.output {
-        Output::Table => writeln!(out, "{}", warning(&config, &recovery.survivor))?,
+        Output::Table => writeln!(out, "{}", warning(&config, &recovery.survivor, !args.no_fencing))?,
         Output::Json => writeln!(out, "{:#}", facts(&recovery.survivor, recovery.cluster, args.i_accept_data_loss))?,
     }
     out.flush()?;
     if !args.i_accept_data_loss {
         return Ok(());
     }
-    recovery.run()?;
+    recovery.run(!args.no_fencing)?;
     if args.output == Output::Table {
         writeln!(
             out,
@@ -62,7 +65,7 @@ pub fn run(args: &Args) -> Result<(), CliError> {
     Ok(())
 }
 
-fn warning(config: &Config, survivor: &Survivor) -> String {
+fn warning(config: &Config, survivor: &Survivor, fences: bool) -> String {
     let Survivor { voters, last, committed, identity, under_repair, .. } = survivor;
     let repair_note = under_repair.as_ref().map_or_else(String::new, |damage| {
         format!(
@@ -79,6 +82,14 @@ fn warning(config: &Config, survivor: &Survivor) -> String {
     } else {
         String::new()
     };
+    let fencing_note = match fences {
+        true => {
+            "Fencing: nodes of the old cluster stop permanently when they reach this node at its old address, even if \
+             they have a majority. With TLS, this requires that they stay listed in cluster.members and that \
+             cluster.join is false.\n"
+        }
+        false => "",
+    };
     format!(
         "WARNING: this makes node {node} the only member of cluster \"{name}\". It cannot be undone.\n\
          \n\
@@ -88,7 +99,7 @@ fn warning(config: &Config, survivor: &Survivor) -> String {
          \n\
          Possible data loss: any command that the other nodes acknowledged after log entry {last}. Clients saw those \
          commands succeed, but the recovered cluster will not have them. Reconcile against client records.\n\
-         {repair_note}{uncommitted_note}\
+         {repair_note}{uncommitted_note}{fencing_note}\
          If another surviving node has a more recent log, recover that node instead.",
         node = identity.node,
         name = config.cluster.name,

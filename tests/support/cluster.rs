@@ -131,6 +131,13 @@ impl Cluster {
         index
     }
 
+    /// Lists a node in `cluster.members`, and clears its `cluster.join`. Returns its configuration file.
+    pub fn list_as_member(&mut self, index: usize) -> PathBuf {
+        self.members[index].join_mode = JoinMode::Founder;
+        self.write_config(index);
+        self.config(index)
+    }
+
     /// Assigns new ports to a stopped node.
     pub fn move_node(&mut self, index: usize) {
         let member = &mut self.members[index];

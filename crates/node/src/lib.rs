@@ -35,6 +35,7 @@ pub mod telemetry;
 mod web;
 
 use std::net::SocketAddr;
+use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -58,13 +59,13 @@ use counterfoil_machine as machine;
 use counterfoil_net::Bind;
 use counterfoil_net::tls::TlsListener;
 use counterfoil_replication::backup::BackupManager;
-use counterfoil_replication::{FaultCell, Peers, Replica, ReplicationConfig, apply_thread};
+use counterfoil_replication::{Fault, FaultCell, Peers, Replica, ReplicationConfig, apply_thread};
 use counterfoil_server::load::DiskSpace;
 use counterfoil_server::metrics::Sources;
 use counterfoil_server::trace::Tracer;
 use counterfoil_server::{self as server, Parts, Service};
-use counterfoil_store::Disk;
 use counterfoil_store::identity::{self, DataDir, Identity};
+use counterfoil_store::{Disk, fencing};
 
 /// How long shutdown waits for the last responses to reach clients and peers.
 const FINISH_MAX: Duration = Duration::from_secs(1);
@@ -91,6 +92,8 @@ pub struct Node {
     _members: Arc<Replica>,
     // Holds the lock on the data directory until the node is dropped.
     _locked_dir: DataDir,
+    disk: Disk,
+    data_dir: PathBuf,
 }
 
 impl Node {
@@ -137,6 +140,7 @@ impl Node {
             sync_slow: Duration::from_millis(config.store.sync_slow_ms),
             sync_hung: Duration::from_millis(config.store.sync_hung_ms),
             hold_log: config.backup.is_on(),
+            predecessors: fencing::predecessors(&disk, &config.node.data_dir)?,
             ..config.raft.replication()
         };
         let peers_of = |Identity { cluster, node, disk }| -> Result<Peers, NodeError> {
@@ -195,7 +199,7 @@ impl Node {
             let (file, connect_timeout) =
                 (config.node.data_dir.join(LEADERS_FILE), config.raft.replication().connect_timeout);
             let surveyor =
-                Surveyor::new(cluster, replica.clone(), service.cluster.clone(), disk, file, connect_timeout);
+                Surveyor::new(cluster, replica.clone(), service.cluster.clone(), disk.clone(), file, connect_timeout);
             let sources = (&service.server, surveyor.surveys());
             let serving = web::service(&config, open_files, &links, sources, members, listener, stop);
             parts.infallible_task(WEB, async move { surveyor.run_while(serving).await });
@@ -228,6 +232,8 @@ impl Node {
             ended: tokio::sync::Mutex::new(ended),
             _members: members,
             _locked_dir: directory,
+            disk,
+            data_dir: config.node.data_dir,
         })
     }
 
@@ -249,11 +255,17 @@ impl Node {
     /// Always returns the error that requires the process to exit.
     pub async fn stopped(&self) -> Result<(), NodeError> {
         let mut ended = self.ended.lock().await;
-        tokio::select! {
+        let error = tokio::select! {
             biased;
-            fault = self.faults.wait() => Err(fault.into()),
-            error = ended.recv() => Err(error.unwrap_or(NodeError::Ended("node"))),
+            fault = self.faults.wait() => fault.into(),
+            error = ended.recv() => error.unwrap_or(NodeError::Ended("node")),
+        };
+        if let NodeError::Fault(Fault::Superseded(reason)) = &error
+            && let Err(error) = fencing::mark_superseded(&self.disk, &self.data_dir, reason)
+        {
+            tracing::error!(%error, "failed to record that the cluster is superseded; do not restart this node");
         }
+        Err(error)
     }
 
     /// Shuts down gracefully: transfers leadership, finishes in-flight requests, and flushes to disk.

@@ -24,7 +24,7 @@ use counterfoil_store::log::{Log, LogOptions, LogWriter};
 use counterfoil_store::persister::Persister;
 use counterfoil_store::repair::{self, CorruptionReport, RepairHistory, Scope, Stage};
 use counterfoil_store::vote::{self, VoteCopy};
-use counterfoil_store::{self as store, Disk, Position, StoreError, backup};
+use counterfoil_store::{self as store, Disk, Position, StoreError, backup, fencing};
 
 /// Maximum rounds of moving corrupt files aside in one startup: the log, then everything, then one for further
 /// failures.
@@ -140,6 +140,7 @@ fn open_store(
 ) -> Result<OpenOutcome, NodeError> {
     let dir: &Path = &config.node.data_dir;
     backup::restore::ensure_no_unfinished_restore(&disk, dir)?;
+    fencing::ensure_not_superseded(&disk, dir)?;
     let node = NodeId(config.node.id);
     let mut directory = DataDir::open(&disk, dir)?;
     directory.check(cluster, node)?;

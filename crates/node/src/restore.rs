@@ -241,12 +241,13 @@ impl Recovery {
         Ok(Self { survivor, cluster, node })
     }
 
-    /// Makes the node the only voter of the new cluster. This cannot be undone.
+    /// Makes the node the only voter of the new cluster. This cannot be undone. If `fences` is set, nodes of the old
+    /// cluster stop when they reach this node.
     ///
     /// # Errors
     /// Returns an error if the data directory cannot be written.
-    pub fn run(self) -> Result<(), RestoreError> {
-        Ok(self.survivor.create_cluster(self.cluster, self.node)?)
+    pub fn run(self, fences: bool) -> Result<(), RestoreError> {
+        Ok(self.survivor.create_cluster(self.cluster, self.node, fences)?)
     }
 }
 

@@ -5,6 +5,7 @@ use std::time::Duration;
 use openraft::{Config, SnapshotPolicy};
 
 use counterfoil_core::rules::LEVEL_NEWEST;
+use counterfoil_store::identity::ClusterId;
 
 /// Maximum payload bytes of log entries read, sent or applied in one step. A step has at least one entry.
 pub const ENTRIES_BYTES_MAX: usize = 1 << 20;
@@ -93,6 +94,8 @@ pub struct ReplicationConfig {
     /// Whether the log is retained for backups. If so, only [`Replica::purge_log_loop`](crate::Replica::purge_log_loop)
     /// purges it.
     pub hold_log: bool,
+    /// The clusters that this node was recovered from, whose nodes it fences.
+    pub predecessors: Vec<ClusterId>,
     /// Maximum number of entries in one message.
     pub append_entries_max: u64,
     /// Maximum number of reads queued for the apply thread.
@@ -123,6 +126,7 @@ impl Default for ReplicationConfig {
             snapshot_bytes: 256 << 20,
             keep_entries: 10_000,
             hold_log: false,
+            predecessors: Vec::new(),
             append_entries_max: 1024,
             reads_max: 4096,
             level_known: LEVEL_NEWEST,

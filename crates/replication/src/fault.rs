@@ -34,6 +34,9 @@ pub enum Fault {
         /// The reason, and what the operator should do.
         reason: String,
     },
+    /// A recovered cluster has replaced this node's cluster.
+    #[error("{0}. This node will not start again on its data directory")]
+    Superseded(String),
     /// An entry that this node acknowledged is missing from its log.
     #[error(
         "this node acknowledged log entry {acknowledged}, but its log ends at {last}: the data directory was \

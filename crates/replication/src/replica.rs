@@ -105,6 +105,8 @@ pub(crate) struct ReplicaInner {
     serves_peers: watch::Sender<bool>,
     /// Whether the cluster's initial feature level is set, so that commands may be accepted.
     pub level_settled: AtomicBool,
+    /// Whether the other members have had a chance to report that the cluster is superseded.
+    pub members_polled: AtomicBool,
     read_index: ReadIndex,
     receiver: Receiver,
     pub log: Log,
@@ -158,6 +160,7 @@ impl Replica {
             stopping: AtomicBool::new(false),
             serves_peers: watch::Sender::new(true),
             level_settled: AtomicBool::new(settled),
+            members_polled: AtomicBool::new(false),
             read_index,
             receiver,
             in_flight: Arc::new(Semaphore::new(UNITS_MAX as usize)),

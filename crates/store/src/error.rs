@@ -112,6 +112,15 @@ pub enum StoreError {
         /// The marker file.
         path: PathBuf,
     },
+    /// The directory's cluster was replaced by a recovered cluster.
+    #[error(
+        "{} records that this node's cluster was superseded by `counterfoil recover`: add the machine to the new \
+         cluster with a new id and an empty data directory", path.display()
+    )]
+    Superseded {
+        /// The marker file.
+        path: PathBuf,
+    },
     /// The journal ends before the sequence that the state has reached.
     #[error("the journal {} ends at sequence {have}, but the state is at {need}", path.display())]
     JournalShort {

@@ -2,7 +2,7 @@
 //!
 //! [`log`] is the write-ahead log. It stores the Raft entries and the vote, and is the source of truth until it is
 //! purged. [`journal`] permanently stores every record that the core produces. [`identity`] records which node owns the
-//! data directory.
+//! data directory, and [`fencing`] whether a recovery has replaced its cluster.
 //!
 //! The store's own files are accessed through [`mod@file`], so that tests can substitute a simulated disk. sled (the
 //! state database) and the backup target bypass it and do their own I/O.
@@ -18,6 +18,7 @@ pub mod digests;
 mod dry_run;
 pub mod engine;
 pub mod error;
+pub mod fencing;
 pub mod file;
 #[cfg(any(test, feature = "testing"))]
 pub mod fuzzing;

@@ -21,7 +21,13 @@ const CONNECTIONS_MAX: usize = 1_024;
 /// How long a connection to the Raft port may stay open without calling the Raft service.
 const FIRST_REQUEST_TIMEOUT: Duration = Duration::from_secs(10);
 
-pub fn spawn_replication<L: Listener>(parts: &Tasks, replica: &Replica, config: &Config, open_files: usize, listener: L) {
+pub fn spawn_replication<L: Listener>(
+    parts: &Tasks,
+    replica: &Replica,
+    config: &Config,
+    open_files: usize,
+    listener: L,
+) {
     // A node that is waiting to be added never bootstraps a cluster.
     let founders = if config.cluster.join || config.is_successor() { &[][..] } else { &config.cluster.members };
     let members: BTreeMap<u64, replication::Node> = founders
@@ -50,6 +56,8 @@ pub fn spawn_replication<L: Listener>(parts: &Tasks, replica: &Replica, config: 
         let replacing = replica.clone();
         parts.task("automatic member replacement task", async move { replacing.replace_by_successors().await });
     }
+    let fencing = replica.clone();
+    parts.startup_task("fencing check", async move { fencing.check_not_superseded().await });
     let watching_disk = replica.clone();
     parts.task("disk stall monitor", async move { watching_disk.watch_disk().await });
     let liveness_replica = replica.clone();

@@ -3,6 +3,7 @@
 pub(crate) mod absence;
 pub(crate) mod bootstrap;
 pub(crate) mod changes;
+pub(crate) mod fencing;
 pub(crate) mod presence;
 pub mod recover;
 pub(crate) mod roster;

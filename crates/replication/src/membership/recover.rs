@@ -1,8 +1,9 @@
 //! Offline recovery from quorum loss, an operator's last resort. When a majority is permanently lost, one surviving
 //! data directory becomes the only voter of a new cluster.
 //!
-//! The new cluster has its own id, so that an old node that reappears is refused rather than trusted. Acknowledged
-//! entries that never reached this directory are lost. Only the operator can decide that this is acceptable.
+//! The new cluster has its own id, so that an old node that reappears is refused, and stops (`fencing`).
+//! Acknowledged entries that never reached this directory are lost. Only the operator can decide that this is
+//! acceptable.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
@@ -17,7 +18,7 @@ use crate::types::{Membership, Node, NodeId, Vote};
 use counterfoil_core::types::{LogIndex, Term};
 use counterfoil_store::identity::{ClusterId, DataDir, Identity};
 use counterfoil_store::log::{Log, LogEntry, LogOptions};
-use counterfoil_store::{Disk, Position, StoreError, repair, snapshot, vote};
+use counterfoil_store::{Disk, Position, StoreError, fencing, repair, snapshot, vote};
 
 /// A marker file that holds the new cluster's id until recovery completes.
 const FOUNDING: &str = "FOUNDING";
@@ -101,15 +102,16 @@ impl Survivor {
         })
     }
 
-    /// Makes this directory the only member of a new cluster, with the addresses in `node`. Safe to repeat after an
-    /// interruption.
+    /// Makes this directory the only member of a new cluster, with the addresses in `node`. If `fences` is set, nodes
+    /// of the old cluster stop when they reach this node. Safe to repeat after an interruption.
     ///
     /// # Errors
     /// Returns a fault if the disk fails or a snapshot is corrupt.
-    pub fn create_cluster(self, cluster: ClusterId, node: Node) -> Result<(), Fault> {
+    pub fn create_cluster(self, cluster: ClusterId, node: Node, fences: bool) -> Result<(), Fault> {
         let Self { identity, last, dir, mut locked_dir, snapshots, log, writer, disk, .. } = self;
         let founding = dir.join(FOUNDING);
         disk.replace_file(&founding, format!("{:032x}", cluster.0).as_bytes())?;
+        fencing::record_recovery(&disk, &dir, (fences && identity.cluster != cluster).then_some(identity.cluster))?;
         // Change the cluster id first, so that this node and the old nodes refuse each other and it cannot become their
         // leader. Only then is it safe to make it the only voter.
         snapshot::rename_cluster(&disk, &snapshots, cluster)?;
@@ -130,6 +132,7 @@ impl Survivor {
         })?;
         // No other leader exists to complete a repair, and no other node can vote.
         repair::abandon(&disk, &dir)?;
+        fencing::clear_superseded(&disk, &dir)?;
         disk.remove_file(&founding)?;
         Ok(disk.sync_dir(&dir)?)
     }

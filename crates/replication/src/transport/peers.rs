@@ -17,6 +17,7 @@ use tonic::{Response, Status};
 use crate::config::{CONNECTION_WINDOW_BYTES, ConfigError, MESSAGE_BYTES_MAX, ReplicationConfig, STREAM_WINDOW_BYTES};
 use crate::fault::{Fault, FaultCell};
 use crate::health::metrics::ClusterMetrics;
+use crate::membership::fencing::SUPERSEDED_METADATA;
 use crate::membership::roster::Roster;
 use crate::transport::wire::Route;
 use crate::types::{Node, NodeId, TypeConfig};
@@ -201,7 +202,9 @@ impl Peers {
 
     /// Handles an error status from a peer. If the peer refuses this node's identity, this node stops.
     pub(crate) fn refused(&self, by: NodeId, status: &Status) {
-        if status.metadata().contains_key(IDENTITY_ERROR_METADATA) {
+        if status.metadata().contains_key(SUPERSEDED_METADATA) {
+            self.faults().report(Fault::Superseded(status.message().to_owned()));
+        } else if status.metadata().contains_key(IDENTITY_ERROR_METADATA) {
             self.faults().report(Fault::IdentityRefused { by, reason: status.message().to_owned() });
         }
     }

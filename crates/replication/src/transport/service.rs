@@ -93,6 +93,7 @@ impl Service {
         if !*self.serves_peers.borrow() {
             return Err(Status::unavailable("the node is stopping"));
         }
+        self.peers.check_not_predecessor(header)?;
         let Route { source, source_disk, target_disk, .. } =
             check_header(header, self.peers.cluster(), self.peers.me())?;
         if injected_bugs::is_active(Bug::DiskUnchecked) {

@@ -1,0 +1,62 @@
+//! Fencing: stops the nodes of a cluster that [recovery](super::recover) has replaced.
+//!
+//! The old nodes still count the recovered node as a member, and poll it like any other. It responds that their cluster
+//! is superseded, and they stop. The recovered node never calls them, so recovering a *copy* of a data directory at
+//! another address cannot stop a healthy cluster.
+
+use std::sync::atomic::Ordering;
+
+use futures::future::join_all;
+use tonic::Status;
+use tonic::metadata::MetadataValue;
+
+use crate::fault::Fault;
+use crate::health::status;
+use crate::replica::Replica;
+use crate::transport::peers::{IDENTITY_ERROR_METADATA, Peers};
+use crate::transport::wire::check_header;
+use counterfoil_proto::raft::v1 as pb;
+
+/// The metadata key of a status that reports the caller's cluster as superseded.
+pub(crate) const SUPERSEDED_METADATA: &str = "counterfoil-superseded";
+
+impl Peers {
+    /// Refuses a request from a cluster that this node was recovered from.
+    pub(crate) fn check_not_predecessor(&self, header: Option<&pb::Header>) -> Result<(), Status> {
+        let mut predecessors = self.config().predecessors.iter().filter(|cluster| **cluster != self.cluster());
+        let route = predecessors.find_map(|cluster| check_header(header, *cluster, self.me()).ok());
+        // An unrelated cluster may reuse the old name, but cannot have this disk as a member.
+        let Some(route) = route.filter(|route| route.target_disk == Some(self.disk())) else { return Ok(()) };
+        tracing::warn!(node = route.source, "fenced a node of the cluster that this node was recovered from");
+        let mut status = Status::failed_precondition(format!(
+            "this cluster was superseded by cluster {:032x}, which `counterfoil recover` created on node {}",
+            self.cluster().0,
+            self.me()
+        ));
+        // Older versions know only the second key, which also stops them.
+        for key in [SUPERSEDED_METADATA, IDENTITY_ERROR_METADATA] {
+            status.metadata_mut().insert(key, MetadataValue::from_static("1"));
+        }
+        Err(status)
+    }
+}
+
+impl Replica {
+    /// Calls every other member once, and then lets this node accept commands as leader. Otherwise the voters of a
+    /// superseded cluster could accept commands between their election and their first poll of the recovered node.
+    ///
+    /// # Errors
+    /// Returns the fault if a member refuses this node.
+    pub async fn check_not_superseded(&self) -> Result<(), Fault> {
+        let shared = &self.shared;
+        // Raft has published its stored membership by the time it responds.
+        shared.raft.is_initialized().await.map_err(|fatal| Fault::Raft(fatal.to_string()))?;
+        let membership = status::metrics(&shared.raft).membership_config;
+        shared.peers.roster().set_members(membership.membership());
+        let others = membership.nodes().filter(|(id, _)| **id != shared.peers.me());
+        join_all(others.map(|(id, node)| self.contact(*id, node))).await;
+        shared.peers.faults().get().map_or(Ok(()), Err)?;
+        shared.members_polled.store(true, Ordering::Relaxed);
+        Ok(())
+    }
+}
