@@ -30,6 +30,7 @@ use crate::raft::codec;
 use crate::raft::state_machine::{Raft, SnapshotData};
 use crate::repair::journal_repair;
 use crate::repair::log_repair::{self, Heartbeat, Repair};
+use crate::snapshot::install::install;
 use crate::snapshot::receive::Receiver;
 use crate::transport::peers::{IDENTITY_ERROR_METADATA, Peers};
 use crate::transport::wire::{self, Route, check_header};
@@ -353,7 +354,7 @@ impl RaftService for Service {
         let mut source = 0;
         let check = |header: Option<&pb::Header>| self.check(header).map(|from| source = from);
         let arrived = self.receiver.receive(request.into_inner(), check).await?;
-        let Self { receiver, repair, raft, .. } = self.clone();
+        let Self { receiver, repair, raft, log, .. } = self.clone();
         // Use a separate task, so that installation continues if the leader stops waiting. A retry would take just as
         // long.
         let installing = tokio::spawn(async move {
@@ -361,7 +362,7 @@ impl RaftService for Service {
             if let SnapshotData::Received(received) = &snapshot.snapshot {
                 repair.count_snapshot(source, received.snapshot.bytes());
             }
-            raft.install_full_snapshot(vote, snapshot).await.map_err(stopped)
+            install(&raft, &log, vote, snapshot).await
         });
         let answer = installing.await.map_err(|_| Status::unavailable("the node is stopping"))??;
         Ok(Response::new(pb::InstallSnapshotResponse { vote: Some(wire::vote(&answer.vote)) }))
