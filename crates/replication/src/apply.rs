@@ -280,7 +280,7 @@ impl ApplyThread {
                 let notified = received.checkpoint().membership.clone();
                 let result = self.engine.install(*received).map_err(Fault::Store);
                 // Raft continues with the membership it was given. A mismatch here would only show after a restart.
-                debug_assert!(
+                assert!(
                     result.is_err() || self.engine.applied().membership == notified,
                     "the applied membership must match the snapshot"
                 );
@@ -343,12 +343,9 @@ impl ApplyThread {
 
     fn publish(&self, term: Term, index: LogIndex) {
         let ledger = self.engine.ledger();
-        self.shared.published.send_replace(AppliedPosition {
-            term,
-            index,
-            sequence: ledger.sequence(),
-            next_deadline: ledger.next_deadline(),
-        });
+        let now = AppliedPosition { term, index, sequence: ledger.sequence(), next_deadline: ledger.next_deadline() };
+        let before = self.shared.published.send_replace(now);
+        assert!(before.index <= index && before.sequence <= now.sequence, "{now:?} is published after {before:?}");
     }
 }
 

@@ -218,6 +218,7 @@ impl Engine {
             }
             Payload::Membership(bytes) => self.membership = Some((position, Bytes::copy_from_slice(bytes))),
         }
+        assert_eq!(self.journal.last_sequence(), self.ledger.sequence(), "the journal must have every event");
         self.position = Some(position);
         self.dispatch_writes()?;
         if self.effects.len() >= EFFECTS_POOL_SIZE {
@@ -261,6 +262,8 @@ impl Engine {
         self.ledger.apply_commands(stamp, &proposal, &fingerprints, &mut history, effects);
         let mut index_guard = history.index;
         index_guard.check()?;
+        assert_eq!(effects.outcomes.len(), proposal.commands.len(), "every command must have one outcome");
+        assert!(effects.is_balanced(), "the postings of entry {position} must sum to zero");
         // Append before releasing the index lock, so that a reader who finds a command there can read its record.
         self.journal.append_all(effects.records());
         if let Some(full) = index_guard.note(effects) {
@@ -367,7 +370,7 @@ impl Engine {
 
     /// Returns the checkpoint of the current ledger. The tracker must have processed all changes.
     fn checkpoint(&self) -> Checkpoint {
-        debug_assert_eq!(self.ledger.change_count(), 0, "the digest must cover all changes");
+        assert_eq!(self.ledger.change_count(), 0, "the digest must cover all changes");
         let (digest, records) = self.tracker.sums();
         Checkpoint {
             position: self.position,

@@ -81,6 +81,7 @@ impl Bench {
         self.effects.clear();
         self.ledger.apply(stamp, &proposal, &mut self.history, &mut self.effects);
         assert_eq!(self.effects.outcomes.len(), proposal.commands.len(), "one outcome per command");
+        assert!(self.effects.is_balanced(), "a node stops if this does not hold");
         let first = self.records.len();
         self.records.extend(self.effects.records().map(|record| record.to_record()));
         self.proposals.push((stamp, proposal));

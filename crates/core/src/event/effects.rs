@@ -118,6 +118,14 @@ impl Effects {
         (0..self.starts.len()).map(|index| self.record(index))
     }
 
+    /// Returns whether the postings sum to zero, as double entry requires. Each amount is weighted by its asset, so that
+    /// one pass also detects amounts that balance only across assets.
+    #[must_use]
+    pub fn is_balanced(&self) -> bool {
+        let weighted = |posting: &Posting| posting.amount.0.wrapping_mul(2 * i64::from(posting.asset.0) + 1);
+        self.postings.iter().map(weighted).fold(0, i64::wrapping_add) == 0
+    }
+
     /// Returns the record whose first event has this sequence, if any.
     #[must_use]
     pub fn record_starting_at(&self, sequence: Sequence) -> Option<RecordView<'_>> {

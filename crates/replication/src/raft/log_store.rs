@@ -13,6 +13,7 @@ use tokio::sync::oneshot;
 use crate::config::ENTRIES_BYTES_MAX;
 use crate::fault::{Fault, FaultCell};
 use crate::raft::codec;
+use crate::raft::invariants::Invariants;
 use crate::types::{Entry, LogId, TypeConfig, Vote};
 use counterfoil_core::types::LogIndex;
 use counterfoil_store::StoreError;
@@ -23,13 +24,19 @@ use counterfoil_store::log::{Done, Log, LogEntry};
 pub struct LogStore {
     log: Log,
     faults: FaultCell,
+    invariants: Invariants,
 }
 
 impl LogStore {
     /// Wraps an open log. Every storage error is reported as a fault.
     #[must_use]
     pub fn new(log: Log, faults: FaultCell) -> Self {
-        Self { log, faults }
+        Self { log, faults, invariants: Invariants::default() }
+    }
+
+    /// Checks every call against `invariants`.
+    pub(crate) fn checked_by(self, invariants: Invariants) -> Self {
+        Self { invariants, ..self }
     }
 
     /// Reports the error as a fault and converts it for openraft.
@@ -54,6 +61,7 @@ impl LogStore {
             return Ok(Vec::new());
         }
         let found = self.log.read(LogIndex(from), LogIndex(to), ENTRIES_BYTES_MAX).map_err(|error| self.fail(error))?;
+        self.invariants.read(found.iter().map(|entry| entry.position));
         found.into_iter().map(|entry| self.decode(entry)).collect()
     }
 
@@ -164,6 +172,7 @@ impl RaftLogStorage<TypeConfig> for LogStore {
     type LogReader = Self;
 
     async fn get_log_state(&mut self) -> io::Result<LogState<TypeConfig>> {
+        self.read_vote().await?.iter().for_each(|vote| self.invariants.vote(vote));
         let bounds = self.log.bounds();
         Ok(LogState {
             last_purged_log_id: bounds.purged.map(codec::log_id),
@@ -176,12 +185,14 @@ impl RaftLogStorage<TypeConfig> for LogStore {
     }
 
     async fn save_vote(&mut self, vote: &Vote) -> io::Result<()> {
+        self.invariants.vote(vote);
         let bytes = codec::encode_vote(vote);
         self.wait(|log, done| log.save_vote(bytes, done)).await
     }
 
     async fn save_committed(&mut self, committed: Option<LogId>) -> io::Result<()> {
         if let Some(id) = committed {
+            self.invariants.commit(codec::position(id));
             self.log.save_committed(codec::encode_log_id(id));
         }
         Ok(())
@@ -191,7 +202,9 @@ impl RaftLogStorage<TypeConfig> for LogStore {
         let read = |bytes: bytes::Bytes| codec::decode_log_id(&bytes).map_err(io::Error::other);
         let committed = self.log.committed().map(read).transpose()?;
         // At startup openraft applies up to this entry, and fails if an entry is missing.
-        Ok(committed.min(self.log.bounds().last.map(codec::log_id)))
+        let committed = committed.min(self.log.bounds().last.map(codec::log_id));
+        committed.into_iter().for_each(|id| self.invariants.commit(codec::position(id)));
+        Ok(committed)
     }
 
     async fn append<I>(&mut self, entries: I, callback: IOFlushed<TypeConfig>) -> io::Result<()>
@@ -204,6 +217,7 @@ impl RaftLogStorage<TypeConfig> for LogStore {
             bytes: codec::encode_payload(&entry.payload),
         };
         let entries: Vec<LogEntry> = entries.into_iter().map(encode).collect();
+        self.invariants.append(self.log.bounds().last, entries.iter().map(|entry| entry.position));
         let faults = self.faults.clone();
         let done = move |result: Result<(), StoreError>| {
             callback.io_completed(result.map_err(|error| fail(&faults, error)));
@@ -213,6 +227,7 @@ impl RaftLogStorage<TypeConfig> for LogStore {
     }
 
     async fn truncate_after(&mut self, last: Option<LogId>) -> io::Result<()> {
+        self.invariants.truncate(last.map(codec::position), self.log.bounds().last);
         self.wait(|log, done| log.truncate_after(last.map(codec::position), done)).await
     }
 

@@ -10,6 +10,7 @@ use tokio::sync::OwnedMutexGuard;
 use crate::apply::ApplyHandle;
 use crate::config::{ENTRIES_BYTES_MAX, SNAPSHOT_PART_BYTES_MAX};
 use crate::raft::codec;
+use crate::raft::invariants::Invariants;
 use crate::raft::log_store::fail;
 use crate::types::{LogId, SnapshotMeta, StoredMembership, TypeConfig};
 use counterfoil_core::types::Sequence;
@@ -86,6 +87,7 @@ pub(crate) fn read_journal(
 #[derive(Debug, Clone)]
 pub struct StateMachine {
     apply: ApplyHandle,
+    invariants: Invariants,
 }
 
 /// The openraft handle for this state machine.
@@ -95,7 +97,12 @@ impl StateMachine {
     /// Wraps an apply thread, which must be running.
     #[must_use]
     pub fn new(apply: ApplyHandle) -> Self {
-        Self { apply }
+        Self { apply, invariants: Invariants::default() }
+    }
+
+    /// Checks every applied entry against `invariants`.
+    pub(crate) fn checked_by(self, invariants: Invariants) -> Self {
+        Self { invariants, ..self }
     }
 
     fn local(&self, meta: files::SnapshotMeta) -> LocalSnapshot {
@@ -191,6 +198,7 @@ impl RaftStateMachine<TypeConfig> for StateMachine {
         let mut bytes = 0;
         while let Some(entry) = entries.next().await {
             let entry = entry?;
+            self.invariants.apply(codec::position(entry.0.log_id));
             if let EntryPayload::Normal(proposal) = &entry.0.payload {
                 bytes += proposal.proposal().len();
             }

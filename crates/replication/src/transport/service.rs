@@ -237,8 +237,15 @@ impl RaftService for Service {
         let requests =
             requests.take_until(async move { serves_peers.wait_for(|is_serving| !is_serving).await.is_ok() });
         let (repair, begun) = (self.repair.clone(), self.repair.number());
+        let log = self.log.clone();
         let is_serving = self.raft.stream_append(requests).map(move |answer| match answer {
             Ok(answer) => {
+                if let Ok(Some(matched)) = &answer {
+                    assert!(
+                        !log.is_unsynced(codec::position(*matched)),
+                        "entry {matched} is acknowledged before its fsync"
+                    );
+                }
                 // A conflict may have been detected before the repair completed.
                 let number = if answer.is_ok() { repair.number() } else { begun };
                 Ok(wire::encode_append_response(answer, number))

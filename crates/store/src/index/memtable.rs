@@ -107,7 +107,7 @@ impl Memtable {
     /// have been added.
     pub fn note_histories<'a>(&mut self, records: impl Iterator<Item = RecordView<'a>>) {
         for record in records {
-            debug_assert_eq!(record.sequence, self.last.plus(1), "records must arrive in sequence");
+            assert_eq!(record.sequence, self.last.plus(1), "records must arrive in sequence");
             for_each_history(record, |key, sequence| self.note_event(key, sequence));
             self.last = record.last_sequence();
         }

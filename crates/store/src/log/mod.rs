@@ -283,6 +283,12 @@ impl Log {
         }
     }
 
+    /// Returns whether the log has this entry, but has not made it durable yet.
+    #[must_use]
+    pub fn is_unsynced(&self, position: Position) -> bool {
+        self.shared().lock().view.is_unsynced(position)
+    }
+
     /// Stops the log thread after it drains the queue. Later calls fail with [`StoreError::Closed`].
     pub fn close(&self) {
         self.shared().close();

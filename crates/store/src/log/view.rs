@@ -103,6 +103,11 @@ impl View {
         }
     }
 
+    /// Returns whether the entry exists but has no location, which it receives after its fsync.
+    pub(super) fn is_unsynced(&self, position: Position) -> bool {
+        self.slot(position.index.0).is_some_and(|slot| slot.term == position.term && slot.location.is_none())
+    }
+
     /// Adds entries that are not yet on disk. Returns the first entry's serial; the rest are numbered consecutively.
     ///
     /// # Errors
@@ -137,6 +142,7 @@ impl View {
         if self.slots.is_empty() {
             self.first = position.index.0;
         }
+        assert_eq!(position.index.0, self.end(), "recovery must restore the entries in order");
         self.push_slot(position.term, len, Some(location));
     }
 

@@ -171,6 +171,10 @@ impl LogWriter {
             }
             return Err(error);
         }
+        assert!(
+            self.buffer.is_empty() && self.tail.synced == self.tail.offset,
+            "a group must be durable before its callbacks"
+        );
         let mut inner = self.shared.lock();
         for entry in written_entries {
             inner.view.location(entry.index, entry.serial, entry.location);
