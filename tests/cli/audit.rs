@@ -98,7 +98,10 @@ fn entries_state_what_happened_and_can_be_filtered() {
     assert_eq!(cluster.actions(&format!("{period} --newest-first")), expected);
     let later = cluster.actions(&format!("--from {to} --kind access-change"));
     assert_eq!(later, ["disabled access control", "enabled access control"]);
-    assert!(cluster.actions("--to 1970-01-01").is_empty() && cluster.actions("--principal nobody").is_empty());
+    assert!(cluster.actions("--principal nobody").is_empty());
+    // Only the first commands of the cluster have no time.
+    let oldest = cluster.trail(None, "--to 1970-01-01");
+    assert_eq!(oldest.iter().map(|row| &row[2]).collect::<Vec<_>>(), ["(configuration)"; 2]);
 
     let first = cluster.json(&format!("access audit {period} --limit 3"));
     let token = first["next_page_token"].as_str().expect("a token");

@@ -56,7 +56,7 @@ pub fn moment(text: &str) -> Result<u64, dates::DateError> {
         Ok(_) => dates::parse_time(&format!("{}T00:00:00Z", text.trim())),
         Err(_) => dates::parse_time(text),
     };
-    // The API reads 0 as "no time given". The ledger has no events in the first nanosecond of 1970.
+    // The API reads 0 as "no time given". No client command is as old as the next nanosecond.
     time.map(|nanoseconds| nanoseconds.max(1))
 }
 

@@ -23,7 +23,8 @@ use crate::rejections;
 pub struct Entry {
     /// The sequence of the action's first event.
     pub sequence: u64,
-    /// The principal that acted: its name, `principal ID` if the name is not known, or `anonymous`.
+    /// The principal that acted: its name, `principal ID` if the name is not known, `anonymous`, or
+    /// `(configuration)` for the first commands of a new cluster.
     pub principal: String,
     /// The kind of action.
     pub kind: AuditKind,
@@ -44,6 +45,8 @@ pub fn entries(record: &api::Record, labels: &Labels) -> Vec<Entry> {
     let entry = |sequence, body: &Body, action: String| {
         let principal = match body {
             Body::AuditEntryAdded(it) => it.principal.clone(),
+            // A new cluster applies `cluster.administrator` before it has a clock.
+            _ if record.principal_id == 0 && record.time == 0 => "(configuration)".to_owned(),
             _ if record.principal_id == 0 => String::new(),
             _ => labels.principal(record.principal_id),
         };
