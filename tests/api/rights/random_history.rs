@@ -28,7 +28,7 @@ pub const PLANTS: [u32; 2] = [PLANT, 2];
 /// The second market trades glue, which is lot-tracked.
 pub const MARKETS: [u32; 2] = [MARKET, 2];
 
-const STEPS: usize = 100;
+const STEPS: usize = 140;
 const RANDOM_PRINCIPALS: usize = 5;
 
 /// A principal and the scopes on which it has a role.
@@ -212,12 +212,16 @@ impl Generator<'_> {
         };
         let Some(work_order_id) = created(&self.send(Body::CreateWorkOrder(order)).await) else { return };
         let complete = pb::CompleteWorkOrder { work_order_id, good: 1, lot: format!("C-{step}"), ..Default::default() };
+        let report =
+            |operation| Body::ReportOperation(pb::ReportOperation { work_order_id, operation, good: 1, scrap: 0 });
         let steps = [
             Body::ReleaseWorkOrder(pb::ReleaseWorkOrder { work_order_id, partial: false }),
             Body::IssueMaterials(pb::IssueMaterials { work_order_id, materials: Vec::new() }),
+            report(0),
+            report(1),
             Body::CompleteWorkOrder(complete),
         ];
-        for body in steps.into_iter().take(1 + self.rng.below(5) as usize) {
+        for body in steps.into_iter().take(1 + self.rng.below(12) as usize) {
             self.send(body).await;
         }
     }

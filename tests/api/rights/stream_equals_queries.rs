@@ -18,7 +18,8 @@ use crate::api::certificates::TestPki;
 use crate::api::node::{AAPL, ISSUER, MARKET, TIMEOUT};
 use crate::api::production::{CART, GLUE, SUPPLIER, WORKS};
 
-const SEEDS: [u64; 2] = [1, 2];
+/// Each seed costs a few seconds. Add more to search for a counterexample.
+const SEEDS: [u64; 1] = [1];
 
 /// The events that the histories must contain for the test to be meaningful.
 const COVERED: [&str; 10] = [
@@ -279,6 +280,7 @@ impl View<'_> {
                 Body::WorkOrderCreated(it) => order = it.work_order.as_ref(),
                 Body::WorkOrderReleased(it) => order = it.work_order.as_ref(),
                 Body::MaterialsIssued(it) => order = it.work_order.as_ref(),
+                Body::OperationReported(it) => order = it.work_order.as_ref(),
                 Body::WorkOrderCompleted(it) => order = it.work_order.as_ref(),
                 Body::CustomerOrderPlaced(_) => plans.extend([(event.sequence, 0)]),
                 Body::PlanLinesSet(it) => plans.extend([(it.plan_id, 0)]),
