@@ -11,6 +11,7 @@ use super::stream_equals_queries::watch;
 use super::{channel, grant, grant_all_roles, next, set_role};
 use crate::api::certificates::{TestPki, dial};
 use crate::api::node::{ANN, BOB, ISSUER, MARKET, TIMEOUT, USD, account, buy, command, sell, set_up, transfer};
+use crate::api::planning::{asked, line, plan};
 use crate::api::production::{GLUE, PLANT, SHELF, SUPPLIER, act, stock};
 
 #[tokio::test(flavor = "multi_thread")]
@@ -114,6 +115,39 @@ async fn result_of_a_post_or_void_names_the_pending_transfer() {
         let request =
             pb::GetCommandResultRequest { scope: pb::CommandScope::Transfer.into(), id, ..Default::default() };
         assert_eq!(node.queries().get_command_result(request).await.expect("a result").into_inner().transfer_id, hold);
+    }
+    cluster.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn another_plants_plan_looks_like_an_unknown_plan() {
+    let pki = TestPki::new();
+    let cluster = pki.with_access_control(1).await;
+    let node = cluster.only();
+    grant_all_roles(node).await;
+    set_up(node).await;
+    stock(node).await;
+    let hidden = plan(node, "SPRING", vec![line(1, GLUE, 1, 20)]).await;
+    node.accept(account(200, false)).await;
+    let east = pb::DefinePlant {
+        plant_id: 2,
+        name: "EAST".to_owned(),
+        production_account_id: ISSUER,
+        scrap_account_id: ISSUER,
+        adjustment_account_id: ISSUER,
+        location_ids: vec![200],
+    };
+    act(node, Body::DefinePlant(east)).await;
+    grant(node, "pat", pb::Role::Planner, Over::PlantId(2)).await;
+    let mut production = pb::production_service_client::ProductionServiceClient::new(channel(&pki, "pat", node));
+    for plant_id in [0, 2] {
+        let mut failures = Vec::new();
+        for plan_id in [hidden, 999_999] {
+            let request = pb::GetRequirementsRequest { plant_id, ..asked(plan_id) };
+            let failure = production.get_requirements(request).await.expect_err("no such plan for Pat");
+            failures.push((failure.code(), failure.message().replace(&plan_id.to_string(), "ID")));
+        }
+        assert_eq!(failures[0], failures[1]);
     }
     cluster.stop().await;
 }

@@ -85,6 +85,7 @@ impl Queries {
 
 /// Calls a query. Those that redact their response while they build it also get the caller.
 macro_rules! run_query {
+    (get_requirements, $($arguments:expr),*) => { Queries::get_requirements($($arguments),*) };
     (get_transfer, $($arguments:expr),*) => { Queries::get_transfer($($arguments),*) };
     (list_orders, $($arguments:expr),*) => { Queries::list_orders($($arguments),*) };
     (list_plans, $($arguments:expr),*) => { Queries::list_plans($($arguments),*) };

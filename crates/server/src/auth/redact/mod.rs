@@ -61,10 +61,10 @@ no_redaction! {
     GetCallerResponse ListPrincipalsResponse ListTransfersResponse
 }
 
-// These responses are built with a `Viewer`, because their redaction depends on data that they do not contain, or must
+// These responses are redacted while they are built, because their redaction depends on data that they do not contain, or must
 // precede filtering and pagination.
 no_redaction! {
-    GetTransferResponse ListPostingsResponse ListOrdersResponse ListPlansResponse WatchResponse
+    GetTransferResponse ListPostingsResponse ListOrdersResponse ListPlansResponse GetRequirementsResponse WatchResponse
 }
 
 macro_rules! redact_with {
@@ -123,10 +123,6 @@ redact_with! {
     GetPurchaseResponse { |it, viewer| {
         let (plant, id) = it.purchase.as_ref().map(|it| (it.plant_id, it.purchase_id)).unwrap_or_default();
         of_plant(it, plant, ("purchase", id), viewer)
-    } }
-    GetRequirementsResponse { |it, viewer| {
-        let plant = it.plant_id;
-        of_plant(it, plant, ("plan", 0), viewer)
     } }
     GetOrderBookResponse { |mut it, viewer| {
         it.bids.iter_mut().chain(&mut it.asks).for_each(|order| hide_owner(order, viewer));

@@ -4,12 +4,13 @@
 use super::mrp_request::{MrpRequest, answer, mrp_request};
 use super::plans::known_plan;
 use super::{known_item, known_plant, name_of};
+use crate::auth::authenticate::Caller;
 use crate::errors::ApiError;
 use crate::query::Queries;
 use counterfoil_core::Ledger;
 use counterfoil_core::production::mrp::PlanError;
 use counterfoil_core::production::{RequirementsError, RequirementsInput, RequirementsQuery};
-use counterfoil_core::types::{Day, PlantId};
+use counterfoil_core::types::{Day, PlanId, PlantId};
 use counterfoil_machine as machine;
 use counterfoil_proto::convert::request::{self, Consistency};
 use counterfoil_proto::v1 as pb;
@@ -38,6 +39,7 @@ impl Queries {
     pub(in crate::query) async fn get_requirements(
         &self,
         wire: pb::GetRequirementsRequest,
+        caller: Caller,
     ) -> Result<pb::GetRequirementsResponse, ApiError> {
         let consistency = request::consistency(wire.consistency.as_ref())?;
         let mrp_request = mrp_request(&wire)?;
@@ -45,7 +47,7 @@ impl Queries {
         let permit = self.calculations.clone().acquire_owned().await.map_err(|_| ApiError::ShuttingDown)?;
         let view = mrp_request.view.clone();
         let state_read =
-            self.reads.inspect(consistency, move |ledger| requirements_input(ledger, &mrp_request)).await?;
+            self.reads.inspect(consistency, move |ledger| requirements_input(ledger, &mrp_request, &caller)).await?;
         let (plant, input) = state_read.value?;
         let calculated = machine::blocking(move || {
             let _permit = permit;
@@ -61,8 +63,17 @@ impl Queries {
     }
 }
 
-fn requirements_input(ledger: &Ledger, mrp_request: &MrpRequest) -> Result<(PlantId, RequirementsInput), ApiError> {
-    let of_draft = mrp_request.draft().map(|draft| known_plan(ledger, draft)).transpose()?.map(|plan| plan.plant);
+fn requirements_input(
+    ledger: &Ledger,
+    mrp_request: &MrpRequest,
+    caller: &Caller,
+) -> Result<(PlantId, RequirementsInput), ApiError> {
+    // Check the draft's plant before the calculation, whose errors would reveal that plant's data.
+    let plant_of = |draft: PlanId| match known_plan(ledger, draft)?.plant {
+        plant if caller.reads_plant(plant) => Ok(plant),
+        _ => Err(ApiError::NotFound { what: "plan", key: draft.to_string() }),
+    };
+    let of_draft = mrp_request.draft().map(plant_of).transpose()?;
     let plant = mrp_request.plant.or(of_draft).unwrap_or(PlantId(0));
     known_plant(ledger, plant)?;
     Ok((plant, ledger.requirements_input(&mrp_request.mrp_query(plant)).map_err(|error| api_error(ledger, &error))?))
