@@ -142,7 +142,8 @@ async fn users_see_only_usable_links_and_leave_no_denials() {
                 let (status, html) = get(&web, &path).await;
                 // The API reports another principal's order or transfer as not found, which is not a denial.
                 assert!(matches!(status, StatusCode::OK | StatusCode::NOT_FOUND), "{name} at {path}: {html}");
-                queue.extend(links(&html));
+                // Links with a query lead to variants of the same pages.
+                queue.extend(links(&html).into_iter().filter(|link| !link.contains('?')));
             }
         }
         assert!(visited.contains(&reachable), "{name} reached only {visited:?}");

@@ -42,7 +42,7 @@ use std::sync::Arc;
 use tower::util::BoxCloneSyncService;
 
 use self::console::Console;
-pub use self::load::CHART_COLUMNS;
+pub use self::load::load_chart;
 pub use self::survey::{Survey, Surveys, merge_terms};
 use counterfoil_http::{Api, Pages};
 

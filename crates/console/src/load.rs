@@ -3,13 +3,14 @@
 use std::time::Duration;
 
 use counterfoil_client::format::duration;
-use counterfoil_client::load::{LoadChart, LoadSample};
+use counterfoil_client::load::{LoadChart, LoadHistory, LoadSample};
 use maud::{Markup, html};
 
 use crate::format::{PLACEHOLDER, clock_ms, grouped};
 
-/// The number of columns in a chart.
-pub const CHART_COLUMNS: u16 = 120;
+/// The lowest and highest number of columns in a chart.
+const COLUMNS_MIN: u16 = 30;
+const COLUMNS_MAX: u16 = 120;
 /// The height of a chart's coordinate system.
 const HEIGHT: f64 = 100.0;
 /// The height of a column whose value is 0, which distinguishes it from an unknown value.
@@ -23,6 +24,8 @@ struct Metric {
     title: &'static str,
     /// The series with their CSS classes, from back to front. The first sets the scale.
     series: &'static [(&'static str, Series)],
+    /// The lowest value for the top of the chart, so that noise does not fill it.
+    top_min: f64,
     /// Formats a sample's values with their units.
     describe: fn(&LoadSample) -> Option<String>,
 }
@@ -31,6 +34,7 @@ const METRICS: [Metric; 3] = [
     Metric {
         title: "Throughput",
         series: &[("commands", |sample| sample.commands)],
+        top_min: 1.0,
         describe: |sample| sample.commands.map(|rate| format!("{} commands/s", format_rate(rate))),
     },
     Metric {
@@ -39,11 +43,13 @@ const METRICS: [Metric; 3] = [
             ("p99", |sample| sample.p99.as_ref().map(Duration::as_secs_f64)),
             ("p50", |sample| sample.p50.as_ref().map(Duration::as_secs_f64)),
         ],
+        top_min: 0.001,
         describe: |sample| Some(format!("p50 {}, p99 {}", duration(sample.p50?), duration(sample.p99?))),
     },
     Metric {
         title: "Replication lag",
         series: &[("lag", |sample| sample.lag.map(|lag| lag as f64))],
+        top_min: 10.0,
         describe: |sample| {
             sample
                 .lag
@@ -54,6 +60,12 @@ const METRICS: [Metric; 3] = [
 
 fn format_rate(rate: f64) -> String {
     if rate > 0.0 && rate < 10.0 { format!("{rate:.1}") } else { grouped(&format!("{rate:.0}")) }
+}
+
+/// Divides a history into the columns that the cluster page displays. A short history gets fewer, wider columns.
+#[must_use]
+pub fn load_chart(history: &LoadHistory) -> LoadChart {
+    history.chart(u16::try_from(history.sample_count()).unwrap_or(u16::MAX).clamp(COLUMNS_MIN, COLUMNS_MAX))
 }
 
 /// Renders the charts. Hovering over a column shows its values.
@@ -73,7 +85,7 @@ pub fn charts(chart: &LoadChart) -> Markup {
 
 fn figure(metric: &Metric, chart: &LoadChart) -> Markup {
     let (peak, count) = (chart.peak(), chart.columns.len());
-    let top = metric.series.first().and_then(|(_, series)| series(&peak)).filter(|top| *top > 0.0).unwrap_or(1.0);
+    let top = metric.series.first().and_then(|(_, series)| series(&peak)).unwrap_or(0.0).max(metric.top_min);
     let describe = |sample: Option<&LoadSample>| sample.and_then(metric.describe).unwrap_or(PLACEHOLDER.to_owned());
     // The time at the left edge of a column.
     let time = |index: usize| {

@@ -17,7 +17,7 @@ use tonic::transport::{Channel, Endpoint};
 
 use counterfoil_client::load::LoadHistory;
 use counterfoil_client::polling::{StatusSample, StatusSamples};
-use counterfoil_console::{CHART_COLUMNS, Survey, Surveys, merge_terms};
+use counterfoil_console::{Survey, Surveys, load_chart, merge_terms};
 use counterfoil_machine as machine;
 use counterfoil_proto::v1 as pb;
 use counterfoil_proto::v1::cluster_service_client::ClusterServiceClient;
@@ -117,7 +117,7 @@ impl Surveyor {
             history.observe(at, &samples);
             let theirs = others.iter().flat_map(|other| other.terms.iter().copied());
             let terms = merge_terms(self.terms().into_iter().chain(theirs));
-            let load = history.chart(CHART_COLUMNS);
+            let load = load_chart(&history);
             self.last.send_replace(Survey { at: Some(Instant::now()), others, terms, load });
             sleep(PAUSE).await;
         }
