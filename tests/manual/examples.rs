@@ -134,3 +134,8 @@ fn the_payments_guide_runs_as_shown() {
 fn the_production_guide_runs_as_shown() {
     assert!(matches!(run_page("docs/guides/production.md"), (30.., 1)));
 }
+
+#[test]
+fn the_trading_guide_runs_as_shown() {
+    assert!(matches!(run_page("docs/guides/trading.md"), (5.., 0)));
+}
