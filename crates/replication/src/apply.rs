@@ -40,7 +40,7 @@ enum Job {
     Entries(Vec<EntryResponder<TypeConfig>>, oneshot::Sender<io::Result<()>>),
     /// Returns the applied position.
     Applied(oneshot::Sender<engine::Applied>),
-    /// Returns the applied position and the state digest there. Otherwise digests are only taken at a few positions.
+    /// Returns the applied position and the state digest at that position, which is computed on demand.
     Digest(oneshot::Sender<(engine::Applied, StateDigest)>),
     /// Captures the current state, or a slightly newer one, for another thread to write. Returns `None` if nothing has
     /// been applied yet.

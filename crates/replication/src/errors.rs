@@ -50,13 +50,13 @@ pub enum MembershipError {
         /// The leader, if this node knows it.
         leader: Option<(NodeId, Node)>,
     },
-    /// This node is the leader but cannot reach a quorum.
+    /// This node is the leader, but cannot reach a quorum or could not read its own state in time.
     #[error("a majority of the cluster is unreachable")]
     Unavailable,
     /// The change is invalid or unsafe, for the given reason.
     #[error("{0}")]
     Refused(String),
-    /// The learner lags too far to become a voter. It is still receiving the log.
+    /// The learner lags too far to become a voter, or has not responded recently.
     #[error("node {node} is {behind} log entries behind; it can become a voter once it has caught up")]
     NotInSync {
         /// The learner.

@@ -9,7 +9,7 @@ use crate::types::{LogId, TypeConfig};
 use counterfoil_core::injected_bugs::{self, Bug};
 use counterfoil_machine as machine;
 
-/// One in this many append streams is not sent.
+/// On average, one in this many append streams gets fake acknowledgements instead of being sent.
 const GRANTED_ONE_IN: u64 = 4;
 
 /// Decides at random whether to fake a follower's acknowledgements.

@@ -1,7 +1,7 @@
 //! A copy of the applied access control state, for request handlers.
 //!
-//! The apply thread maintains the copy, so that authorization never waits for that thread. A revocation takes effect
-//! here before any client can learn of it.
+//! The apply thread maintains the copy, so that authorization never waits for that thread. A revocation takes effect in
+//! the copy before this node publishes the entry's position or responds to the command.
 
 use std::collections::HashMap;
 use std::sync::{Arc, PoisonError, RwLock, RwLockReadGuard};

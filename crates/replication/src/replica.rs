@@ -52,8 +52,8 @@ pub struct StateReader {
 }
 
 impl StateReader {
-    /// Runs `read_fn` on the state as of some point after this call. Keep the closure short: no entries are applied while
-    /// it runs.
+    /// Runs `read_fn` on the state as of some point after this call. Keep the closure short: no entries are applied
+    /// while it runs.
     ///
     /// # Errors
     /// Returns a [`ReadError`] if too many reads are queued or the node is stopping.

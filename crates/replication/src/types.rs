@@ -98,7 +98,7 @@ pub struct AppliedPosition {
     pub index: LogIndex,
     /// The last event.
     pub sequence: Sequence,
-    /// When the next order or transfer expires: the leader proposes a tick then.
+    /// The ledger's next deadline, such as an expiry or a phase change. The leader proposes a tick at that time.
     pub next_deadline: Option<Timestamp>,
 }
 

@@ -1,8 +1,8 @@
 //! One-minute candles, and an in-memory cache of the most recent ones.
 //!
 //! Adding a trade to a candle costs a few instructions at apply time, but thousands if the trade is read back from the
-//! journal. Following busy markets from the journal uses 10% of a node's time. The newest candles are therefore built
-//! at apply time and cached. They are not part of the state and are never persisted.
+//! journal. Following busy markets from the journal would use 10% of a node's time. The newest candles are therefore
+//! built at apply time and cached. They are not part of the state and are never persisted.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};

@@ -1,5 +1,5 @@
-//! Storage errors. Each one is a fault of the machine or of its configuration and stops the node. None is caused by a
-//! client.
+//! Storage errors. None is caused by a client. Most are faults of the machine or of its configuration and stop the
+//! node; invalid data from a peer fails only the transfer.
 
 use std::io;
 use std::path::{Path, PathBuf};
@@ -147,8 +147,8 @@ pub enum StoreError {
         /// The sequence that was given.
         found: Sequence,
     },
-    /// Journal records or snapshot data from a peer are invalid.
-    #[error("journal or snapshot data from a peer is malformed: {reason}")]
+    /// Journal records or snapshot data are invalid. They were received from a peer, or read for a peer or a backup.
+    #[error("journal or snapshot data is malformed: {reason}")]
     Malformed {
         /// The check that failed.
         reason: String,

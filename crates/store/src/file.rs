@@ -108,7 +108,7 @@ pub struct DirLock {
 
 impl fmt::Debug for DirLock {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "FolderLock({})", self.path.display())
+        write!(f, "DirLock({})", self.path.display())
     }
 }
 

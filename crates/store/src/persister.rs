@@ -1,7 +1,7 @@
 //! Background persistence of applied entries: one thread writes the journal and the index, another the state.
 //!
-//! The engine sends jobs to each thread through a [`WorkerQueue`]. The queues stay short, because the engine blocks when too
-//! much is unwritten. Writing a large state can be slow, but applying the log does not wait for it.
+//! The engine sends jobs to each thread through a [`WorkerQueue`]. The queues stay short, because the engine blocks
+//! when too much is unwritten. Writing a large state can be slow, but applying the log does not wait for it.
 
 use std::sync::Arc;
 use std::time::Duration;

@@ -2,9 +2,9 @@
 //! the location of the corrupt files, and the outcome.
 //!
 //! A node's log, journal or state may be too corrupt to rebuild from its own data directory. If the node still knows
-//! its vote, it quarantines the corrupt files and restarts with that vote and an empty log. It must then neither vote
-//! nor lead until its log again holds everything that it acknowledged, so the repair marker persists across restarts.
-//! The marker is written before any file is moved, and each step is idempotent:
+//! its vote, it quarantines the corrupt files and restarts with that vote and an empty log. Until its log again holds
+//! everything that it acknowledged, it must not lead, and may vote only if [`Mark::last`] is known. The repair marker
+//! therefore persists across restarts. The marker is written before any file is moved, and each step is idempotent:
 //!
 //! 1. *moving*: files are moved one by one to the quarantine directory (`damaged-…/`);
 //! 2. *creating*: the log directory is emptied, and a log that contains only the vote is created;
@@ -44,7 +44,7 @@ numbered! {
         Moving = 1,
         /// The empty log is being created.
         Creating = 2,
-        /// The node is running as a follower that does not vote.
+        /// The node is running as a follower and catching up.
         Following = 3,
     }
 }
@@ -177,8 +177,9 @@ pub struct CorruptionReport {
 
 /// Reads the repair history, which is empty if the directory has never been repaired.
 ///
-/// # Errors Returns [`StoreError::Corrupt`], [`StoreError::NewerFormat`] or an I/O error. After an error, it is unknown
-/// whether the node may vote.
+/// # Errors
+/// Returns [`StoreError::Corrupt`], [`StoreError::NewerFormat`] or an I/O error. After an error, it is unknown whether
+/// the node may vote.
 pub fn read(disk: &Disk, dir: &Path) -> Result<RepairHistory, StoreError> {
     let path = dir.join(FILE_NAME);
     match disk.read_file(&path)? {

@@ -182,7 +182,7 @@ impl StateWriter {
             if self.link.is_closing() { Err(StoreError::Closed) } else { page }
         });
         let written = match self.snapshots.write(&state.checkpoint, (state.pages, pages)) {
-            // The partial file is removed at the next startup.
+            // The engine is closing. The partial file has already been removed.
             Err(StoreError::Closed) => return Ok(()),
             written => written?,
         };

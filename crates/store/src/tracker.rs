@@ -64,7 +64,7 @@ impl Tracker {
         self.follow_some(ledger, usize::MAX);
     }
 
-    /// Processes about `records_max` changed records, oldest change first.
+    /// Processes about `records_max` changed records, in the order of [`Ledger::take_changes`].
     pub fn follow_some(&mut self, ledger: &mut Ledger, records_max: usize) {
         let (mut keys, mut record) = (std::mem::take(&mut self.keys), std::mem::take(&mut self.record));
         ledger.take_changes(&mut keys, records_max);

@@ -41,8 +41,8 @@ pub enum Next<J> {
 }
 
 impl<J> WorkerQueue<J> {
-    /// Creates the queue for a thread that writes to `directory`. The thread is considered hung if it is busy but makes no
-    /// progress for `stall_timeout`.
+    /// Creates the queue for a thread that writes to `directory`. The thread is considered hung if it is busy but makes
+    /// no progress for `stall_timeout`.
     pub fn new(directory: PathBuf, stall_timeout: Duration) -> Self {
         let state = State {
             jobs: VecDeque::new(),

@@ -91,7 +91,7 @@ impl Ledger {
     }
 
     /// Changes an account's state. Freezing cancels the account's open orders, which could no longer trade, so a maker
-    /// is never frozen. Pending transfers remain and can be voided or expire. They can be posted again once both
+    /// is never frozen. Pending transfers remain and can be voided or expire. They can be posted only while both
     /// accounts are active.
     pub(super) fn set_account_state(&mut self, set: &SetAccountState, effects: &mut Effects) -> Result<(), Rejection> {
         let slot = self.known_account(set.account)?;

@@ -223,8 +223,8 @@ impl Ledger {
         self.changes.count()
     }
 
-    /// Moves the keys of roughly `enough` changed records into `changes`, without duplicates. The records that have
-    /// waited longest come first.
+    /// Moves the keys of roughly `enough` changed records into `changes`, without duplicates. Each call resumes a
+    /// round-robin scan of the tables and their slots, so every changed record is eventually taken.
     pub fn take_changes(&mut self, changes: &mut Vec<RecordKey>, enough: usize) {
         self.changes.take(changes, enough);
     }

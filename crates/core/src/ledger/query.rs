@@ -1,4 +1,4 @@
-//! Queries on the live state. Iteration order is the same on every node.
+//! Queries on the live state. Iteration order is the same on every node, except in scans by slot.
 
 use super::Ledger;
 use super::records::{Account, Asset, Balance, Market, Order, Pending};

@@ -64,7 +64,7 @@ record! {
         pub state: AccountState,
         /// Whether the account may go below zero in every asset.
         pub issuer: bool,
-        /// Whether the account may hold only allowed assets.
+        /// Whether the account may receive only allowed assets.
         pub restricted: bool,
         /// A client-defined value.
         pub user_data: u128,
@@ -87,7 +87,7 @@ record! {
         pub reserved: Amount,
         /// How far `posted - reserved` may go below zero.
         pub credit_limit: Amount,
-        /// Whether a restricted account may hold the asset.
+        /// Whether a restricted account may receive the asset.
         pub allowed: bool,
         /// The number of postings to this balance.
         pub postings: u64,

@@ -30,8 +30,8 @@ pub struct Hold {
 }
 
 impl Hold {
-    /// Creates a hold that retains the whole log until the start of the next backup is known. It never retains a log
-    /// larger than `bytes_max`.
+    /// Creates a hold that retains the whole log until the start of the next backup is known. The hold is ignored while
+    /// the log is larger than `bytes_max`.
     #[must_use]
     pub fn new(bytes_max: u64) -> Self {
         Self { from: AtomicU64::new(0), writing: AtomicBool::new(false), bytes_max }

@@ -91,8 +91,8 @@ impl ScheduleInput<'_> {
         self.catalogue.restorable(|id| self.finding(id).is_some_and(|finding| finding.problem.is_some()))
     }
 
-    /// Returns the start time of the newest backup in `restorable` that is at least as complete as `kind`. If `good` is set,
-    /// only verified backups count.
+    /// Returns the start time of the newest backup in `restorable` that is at least as complete as `kind`. If `good` is
+    /// set, only verified backups count.
     fn newest_ms(&self, restorable: &Catalogue, kind: Kind, good: bool) -> Option<u64> {
         let backups = restorable.backups.iter().filter(|manifest| manifest.kind <= kind);
         let found_good = |id: &str| self.finding(id).is_some_and(|finding| finding.problem.is_none());
@@ -131,7 +131,8 @@ impl Schedule {
         late.or_else(forced_by_log_size).or_else(|| self.due_test_restore(input, &restorable))
     }
 
-    /// Returns the first kind for which no backup has started since its last scheduled time more than `grace` ago.
+    /// Returns the most complete kind that is overdue by at least `grace`: no backup of that kind, or of a more
+    /// complete one, has started since it was due. If `good` is set, only verified backups count.
     fn late(&self, input: &ScheduleInput<'_>, restorable: &Catalogue, grace: Duration, good: bool) -> Option<Kind> {
         let by = input.now_ms.saturating_sub(u64::try_from(grace.as_millis()).unwrap_or(u64::MAX));
         let late = |(kind, cron_expr): &(Kind, Option<&CronExpr>)| {

@@ -103,8 +103,8 @@ impl Replica {
     }
 }
 
-/// Warns if the round trip to a peer is too long for the heartbeat interval. That causes repeated elections, which no
-/// other log line would explain.
+/// Warns if the round trip to a peer is too long for the heartbeat interval. That can cause repeated elections, which
+/// no other log line would explain.
 fn check_distance(config: &ReplicationConfig, peer: NodeId, round_trip: Duration) {
     let most = config.round_trip_max();
     if round_trip >= most {
@@ -112,7 +112,7 @@ fn check_distance(config: &ReplicationConfig, peer: NodeId, round_trip: Duration
             peer,
             round_trip_ms = round_trip.as_millis(),
             allowed_ms = most.as_millis(),
-            "the round trip to this peer is too long for raft.heartbeat_ms, so no leader will be stable; see \
+            "the round trip to this peer is too long for raft.heartbeat_ms, which can cause repeated elections; see \
              config/regions.toml for suitable timing"
         );
     }

@@ -3,7 +3,7 @@
 //! An openraft leader does not step down in that case. It keeps sending heartbeats, plus one for each linearizable
 //! read. If the network delivers the heartbeats but drops the responses, the followers never time out, and the cluster
 //! has no working leader for as long as that lasts. So the leader stops sending for long enough that the others can
-//! hold an election. If they do not, because they are partitioned too, it resumes its heartbeats.
+//! hold an election. It then resumes its heartbeats, in case they could not elect a leader either.
 
 use crate::fault::Fault;
 use crate::health::status::Leadership;

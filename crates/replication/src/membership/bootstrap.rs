@@ -1,9 +1,9 @@
 //! Automatic bootstrap of a cluster from its configured members.
 //!
 //! The configured member with the lowest id initializes the cluster, once. It must be pristine (never part of a
-//! cluster), and enough *other* members to form a majority must report that they are pristine too. An existing cluster
-//! was agreed on by a majority, so at least one of those members would know about it. A member that lost its disk
-//! therefore cannot bootstrap a second cluster. The other members wait to be contacted.
+//! cluster), and enough *other* members to form a majority (or all others, if there are too few) must report that they
+//! are pristine too. An existing cluster was agreed on by a majority, so at least one of those members would know about
+//! it. A member that lost its disk therefore cannot bootstrap a second cluster. The other members wait to be contacted.
 
 use std::collections::BTreeMap;
 use std::time::Duration;

@@ -130,7 +130,8 @@ impl Replica {
         }
         let contact = match view.check_addresses(id, &node) {
             Ok(()) => self.reach(id, &node).await?,
-            // If the new node responds at both addresses of an existing member, that member no longer exists.
+            // A new node may take over both addresses of one member. If it responds there, it has displaced that
+            // member.
             Err(taken) if view.has_member_at(&node) => self.reach(id, &node).await.map_err(|_| taken)?,
             Err(taken) => return Err(taken),
         };
@@ -169,7 +170,8 @@ impl Replica {
         self.change(&view, ChangeMembers::AddVoterIds([id].into())).await
     }
 
-    /// Removes a member. Its id is never reused. If the member is the leader, it transfers its leadership first.
+    /// Removes a member. Its id is never reused. If the member is this leader, it only transfers its leadership and
+    /// returns [`MembershipError::NotLeader`]; the caller must retry on the new leader.
     ///
     /// # Errors
     /// See [`MembershipError`].
@@ -188,7 +190,8 @@ impl Replica {
         self.change(&view, ChangeMembers::RemoveVoters([id].into())).await
     }
 
-    /// Promotes the learner `new` and removes the voter `old`, in one membership change.
+    /// Promotes the learner `new` and removes the voter `old`, in one membership change. If `old` is this leader, the
+    /// caller must retry on the new leader, as with [`Self::remove`].
     ///
     /// # Errors
     /// See [`MembershipError`].
@@ -265,8 +268,8 @@ impl Replica {
             joint_since = joint.then_some(set_by);
             let Some(change) = change else { continue };
             match self.propose_change(set_by, change).await {
-                Ok(()) => tracing::info!("completed the membership"),
-                Err(error) => tracing::info!(%error, "failed to complete the membership; will retry"),
+                Ok(()) => tracing::info!("recorded disk ids or finished a joint consensus change"),
+                Err(error) => tracing::info!(%error, "failed to update the membership; will retry"),
             }
         }
     }
@@ -340,7 +343,7 @@ impl Replica {
         Ok(View { set_by: *metrics.membership_config.log_id(), membership, used, reachable, matched, last })
     }
 
-    /// Transfers leadership if the node to be removed is the leader.
+    /// If `id` is this leader, transfers leadership and returns an error, because the new leader must make the change.
     async fn transfer_if_leader(&self, id: NodeId) -> ChangeResult {
         if id != self.shared.peers.me() {
             return Ok(());

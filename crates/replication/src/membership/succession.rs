@@ -23,7 +23,7 @@ use crate::types::{Node, NodeId};
 use counterfoil_proto::raft::v1 as pb;
 use counterfoil_store::identity::DiskId;
 
-/// The difference between a member's id and its successor's. Configured ids must be below this value.
+/// The difference between a member's id and its successor's. With `node.host`, configured ids must be lower.
 pub const SUCCESSOR_STEP: u64 = 100;
 
 /// Interval between discovery rounds.
@@ -38,7 +38,7 @@ pub fn is_successor_of(new: NodeId, old: NodeId) -> bool {
 /// Chooses the id for a node that has an empty log on `disk` and currently uses `id`.
 fn choose(id: NodeId, disk: DiskId, discovery: &pb::DiscoverResponse) -> NodeId {
     let disk = wire::disk(disk);
-    // A cluster of five can form without its last member, whose disk id is then unknown.
+    // A cluster of five can form without one of its members, whose disk id is then unknown.
     let is_mine = |member: &pb::KnownMember| member.disk.is_empty() || member.disk == disk;
     let is_free = |id: &NodeId| match discovery.members.iter().find(|member| member.node == *id) {
         Some(member) => is_mine(member),

@@ -22,8 +22,8 @@ use counterfoil_proto::raft::v1 as pb;
 use counterfoil_store::Disk;
 use counterfoil_store::journal::{CorruptBlock, JournalReader, rewrite_block};
 
-/// How long to try fetching the records. After a timeout, the caller keeps an intact log and state, and the repair is
-/// retried at the next start.
+/// How long to try fetching the records of all blocks. After a timeout the journal is still corrupt. If the node can
+/// start without those blocks, it does so instead of discarding its log and state, and retries at the next start.
 const TIMEOUT: Duration = Duration::from_secs(20);
 
 /// Pause between rounds of requests.

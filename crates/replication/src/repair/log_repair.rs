@@ -1,11 +1,11 @@
 //! Repair of a node whose Raft log was corrupt, while it catches up from the other nodes.
 //!
 //! The node's log no longer holds every entry that it acknowledged (see [`counterfoil_store::repair`]). Raft's safety
-//! proof requires that only of a voter at the moment it votes (section 5.4.1). So until its log holds those entries
-//! again, the node neither votes nor campaigns. It accepts entries from a leader and acknowledges only what it really
-//! has. Its vote was preserved, so it never votes twice in a term, and never follows a leader older than one it has
-//! already followed. Alagappan et al., "Protocol-Aware Recovery for Consensus-Based Storage" (FAST '18), use the same
-//! rule.
+//! proof requires a node to hold those entries only at the moment it votes (section 5.4.1). So until its log holds
+//! those entries again, the node neither votes nor campaigns. It accepts entries from a leader and acknowledges only
+//! what it really has. Its vote was preserved, so it never votes twice in a term, and never follows a leader older than
+//! one it has already followed. Alagappan et al., "Protocol-Aware Recovery for Consensus-Based Storage" (FAST '18), use
+//! the same rule.
 //!
 //! **When repair completes.** Each repair attempt (each start of the process) has a number, which the node includes in
 //! every response to a leader. When a leader first sees a number, it records its last log index at that moment as the
@@ -23,8 +23,9 @@
 //! **An exception.** If the log itself was intact and only the state was lost, the log's last entry is known. The node
 //! then votes for candidates whose log is at least as up to date, as a voter with that log would.
 //!
-//! If two of three voters are under repair, no leader can be elected, because it is impossible to tell whether the
-//! third log holds every acknowledged entry. The two recover only if the third node is already the leader.
+//! If two of three voters are under repair and the exception applies to neither, no leader can be elected, because it
+//! is impossible to tell whether the third log holds every acknowledged entry. The two then recover only if the third
+//! node is already the leader.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};

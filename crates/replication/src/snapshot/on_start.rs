@@ -1,9 +1,9 @@
 //! Takes a snapshot at startup if the state is ahead of the node's own log.
 //!
-//! An entry is committed, applied and stored once a majority has it on disk. A node with a slow disk need not be part
-//! of that majority. If it is killed at that point, it restarts with a state beyond the end of its log. openraft then
-//! treats the log as purged up to the state, as after a snapshot. So a snapshot must exist at that position. Otherwise
-//! a lagging follower would be sent an older snapshot, after which the log has a gap.
+//! A node may apply an entry and store the resulting state as soon as a majority has the entry on disk. A node with a
+//! slow disk need not be part of that majority. If it is killed at that point, it restarts with a state beyond the end
+//! of its log. openraft then treats the log as purged up to the state, as after a snapshot. So a snapshot must exist at
+//! that position. Otherwise a lagging follower would be sent an older snapshot, after which the log has a gap.
 
 use crate::apply::ApplyHandle;
 use crate::fault::Fault;

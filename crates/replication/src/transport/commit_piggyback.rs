@@ -3,8 +3,8 @@
 //! openraft sends the commit index to a follower as soon as it advances, in an empty AppendEntries if there are no
 //! entries to send. When commands arrive one at a time, that is half of all requests and responses between nodes. So an
 //! empty request is delayed briefly, and dropped if a later request supersedes it. The follower applies entries later
-//! by that delay, which its readers and watchers could notice. A linearizable read flushes the delayed request
-//! immediately.
+//! by that delay, which its readers and watchers could notice. A linearizable read on a follower flushes the delayed
+//! request immediately.
 
 use std::sync::Arc;
 use std::time::Duration;

@@ -1,9 +1,9 @@
 //! Batches requests into proposals and routes the outcomes back to the requests. This module does no I/O and never
 //! waits: the loop in [`super`] drives it.
 //!
-//! A proposal takes commands in arrival order, up to a count and a size limit, and never splits a chain. A request may
-//! span several proposals, and a proposal may hold several requests. Proposals complete in the order in which they were
-//! created.
+//! A proposal takes commands in arrival order, up to a count and a size limit. A chain is never split: one that exceeds
+//! a limit gets a proposal of its own. A request may span several proposals, and a proposal may hold several requests.
+//! Proposals complete in the order in which they were created.
 
 use std::collections::VecDeque;
 
@@ -210,7 +210,7 @@ impl Batcher {
     /// Delivers a proposal's outcomes to its requests.
     pub fn settle(&mut self, shares: Shares, outcome: &Result<Applied, ApiError>) {
         for share in shares.0 {
-            // A request that failed in the meantime has already been removed.
+            // A request that failed in the meantime may already have been removed.
             let Some(queue_index) = share.request.checked_sub(self.first) else { continue };
             let open = &mut self.open[queue_index as usize];
             match outcome {

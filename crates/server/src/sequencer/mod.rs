@@ -188,8 +188,8 @@ pub struct SequencerTask {
     principals: Principals,
 }
 
-/// Creates a sequencer for this replica that is accounted in `load`. Returns the handle and the task for the node to
-/// run.
+/// Creates a sequencer for this replica, with the queue capacity and counters of `load`. Returns the handle and the
+/// task for the node to run.
 #[must_use]
 pub fn sequencer(replica: &Replica, config: &SequencerConfig, load: &Load) -> (Sequencer, SequencerTask) {
     // Each request has at least one command, so the command permits also bound the queue.

@@ -7,7 +7,8 @@ use super::vault::{MANIFESTS, Vault};
 use crate::identity::ClusterId;
 
 /// Returns the complete backups in a vault, optionally only those of one cluster, and an error for each invalid
-/// manifest and each missing parent manifest. Manifests in `cached` are not read again, because manifests are immutable.
+/// manifest and each missing parent manifest. Manifests in `cached` are not read again, because manifests are
+/// immutable.
 ///
 /// # Errors
 /// Returns [`BackupError::Target`], or [`BackupError::Key`] if no manifest can be decrypted.

@@ -36,7 +36,7 @@ pub struct EncryptionKey {
 
 impl std::fmt::Debug for EncryptionKey {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        write!(f, "SealKey({})", self.id())
+        write!(f, "EncryptionKey({})", self.id())
     }
 }
 

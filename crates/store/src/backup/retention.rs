@@ -1,8 +1,9 @@
 //! Backup retention: selects and removes expired backups.
 //!
-//! Retention keeps the configured number of the newest verified full backups, all backups below the minimum age, and
-//! every backup that these depend on. A backup is removed after its dependents, and its manifest before its parts, so
-//! that every listed backup is restorable at all times.
+//! Retention keeps the configured number of the newest verified full backups with their dependents, all backups that
+//! end after the newest of them or are below the minimum age, and every backup that these depend on. A backup is
+//! removed after its dependents, and its manifest before its parts, so that an interrupted removal leaves no listed
+//! backup without its parent or its parts.
 
 use std::collections::BTreeSet;
 

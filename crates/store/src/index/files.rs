@@ -3,7 +3,7 @@
 //! The runs cover all events from the first one, without gaps. Runs of one level are merged into one run of the next
 //! level in small steps, so that journal writes never wait long. A level is merged early if a new id would have to
 //! probe many of its runs, and late if ids increase over time and a new id probes none. The list of live runs is stored
-//! with the state; any other file is removed.
+//! with the state; startup removes any other file.
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -19,8 +19,8 @@ use counterfoil_core::types::Sequence;
 /// number of filters that a new id probes in the level.
 const PROBED_RUNS_MAX: usize = 8;
 
-/// A level is always merged at this many runs, which bounds the number of runs that a history is spread over. The count
-/// is higher only during a merge, which is throttled until there are [`LAG_FACTOR`] times as many.
+/// A level is always merged at this many runs, which bounds the number of runs that a history is spread over. More runs
+/// can accumulate during a merge. Merging is no longer throttled once there are [`LAG_FACTOR`] times as many.
 const MERGE_RUNS: usize = 32;
 
 /// Merging is lagging when a level has this multiple of the run count that triggers a merge.

@@ -86,8 +86,8 @@ impl Journal {
         Self::recover(dir, &options, recovery::KeepRange::UpTo(keep))
     }
 
-    /// Opens the journal in `dir`, creating it if needed, and keeps its longest intact prefix. Use this for a journal
-    /// that is known to lag the state and will be filled from a peer with [`Journal::append_encoded`].
+    /// Opens the journal in `dir`, creating it if needed, and keeps its longest intact prefix. Use this when no state
+    /// determines where the journal must end, as in a restore or an offline verification.
     ///
     /// # Errors
     /// Returns [`StoreError::Locked`] or an I/O error.

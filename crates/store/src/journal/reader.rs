@@ -169,8 +169,8 @@ impl JournalReader {
         if is_written { self.last_matching(|block| block.first <= event) } else { Ok(None) }
     }
 
-    /// Returns the number and location of the last written block that satisfies `is_at_or_before`, which must hold for a prefix
-    /// of the blocks.
+    /// Returns the number and location of the last written block that satisfies `is_at_or_before`, which must hold for
+    /// a prefix of the blocks.
     fn last_matching(
         &self,
         is_at_or_before: impl Fn(&BlockLocation) -> bool,

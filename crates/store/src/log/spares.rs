@@ -114,8 +114,8 @@ fn parent_dir(path: &Path) -> &Path {
     path.parent().unwrap_or(Path::new("."))
 }
 
-/// Creates a spare by writing zeroes, because blocks that are only allocated are slow to fsync. Calls `sleep` with the
-/// duration of each chunk.
+/// Creates a spare by writing zeroes, because blocks that are only allocated are slow to fsync. Calls `sleep` after
+/// each chunk, with the time that it took to write and fsync.
 pub(super) fn make(disk: &Disk, path: &Path, segment_bytes: u64, sleep: impl Fn(Duration)) -> Result<(), StoreError> {
     debug_assert!(segment_bytes <= segment::SEGMENT_BYTES_MAX);
     let unfinished = path.with_extension(files::UNFINISHED);
@@ -223,7 +223,7 @@ impl Spares {
         }
     }
 
-    /// Creates the executor for this pool's tasks.
+    /// Creates the worker that runs this pool's tasks.
     pub(super) fn helper(&self, disk: &Disk, segment_bytes: u64) -> SpareWorker {
         SpareWorker { disk: disk.clone(), segment_bytes, awaited: Arc::clone(&self.awaited) }
     }

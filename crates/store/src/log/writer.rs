@@ -344,7 +344,7 @@ impl LogWriter {
         Ok(())
     }
 
-    /// If the queue is empty, writes a `Mark` record with the durable offset after the last record. Recovery uses it to
+    /// If the queue is empty, ends the log with a `Mark` record, which holds the durable offset. Recovery uses it to
     /// distinguish corruption of the last group from a torn tail. The mark is not fsynced, because losing it loses no
     /// data.
     fn mark_if_idle(&mut self) -> Result<(), StoreError> {
