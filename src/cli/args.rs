@@ -78,10 +78,10 @@ impl Connection {
     /// Describes the endpoints in use and how to choose others.
     pub fn describe(&self) -> Result<String, CliError> {
         let connection = self.with_profile()?;
-        let whose = if connection.endpoint.is_empty() { " (the nodes of `counterfoil dev`)" } else { "" };
+        let note = if connection.endpoint.is_empty() { " (the nodes of `counterfoil dev`)" } else { "" };
         let how = if connection.is_secure() { "with" } else { "without" };
         let nodes = connection.endpoints()?.join(", ");
-        Ok(format!("{nodes}{whose} {how} TLS; use --endpoint, COUNTERFOIL_ENDPOINT or --profile to choose other nodes"))
+        Ok(format!("{nodes}{note} {how} TLS; use --endpoint, COUNTERFOIL_ENDPOINT or --profile to choose other nodes"))
     }
 
     /// Creates a client for the given endpoints.

@@ -23,7 +23,7 @@ enum Workload {
     Transfers,
     /// 45% resting orders, 35% cancels, 10% replacements and 10% orders that trade
     Orders,
-    /// 50% transfers and 50% orders
+    /// 50% transfers and 50% commands of the orders workload
     Mixed,
     /// Work orders that are created, released, completed with backflushing, and closed
     Production,

@@ -113,7 +113,7 @@ impl Fixture {
 pub struct ResultCounts {
     /// Rejected commands, excluding those in `too_late`.
     pub errors: u64,
-    /// Cancels and replacements that were rejected because the order had already been filled.
+    /// Cancels and replacements that were rejected because the order was no longer open.
     pub too_late: u64,
     /// Trades that incoming orders executed.
     pub trades: u64,

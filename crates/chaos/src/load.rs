@@ -224,9 +224,9 @@ impl Trader {
     async fn submit(&mut self, commands: Vec<api::Command>) -> Vec<api::CommandResult> {
         let operations = self.recorder.sent(&commands);
         match self.client.submit(api::SubmitRequest { commands }).await {
-            Ok(answer) => {
-                self.recorder.answered(&operations, &answer.results);
-                answer.results
+            Ok(response) => {
+                self.recorder.answered(&operations, &response.results);
+                response.results
             }
             Err(error) => {
                 self.recorder.failed(&error);
@@ -391,7 +391,7 @@ impl Trader {
             let mut pace = interval(TRADE_PERIOD);
             pace.set_missed_tick_behavior(MissedTickBehavior::Delay);
             while self.is_running() || !in_flight.is_empty() {
-                let answer = tokio::select! {
+                let response = tokio::select! {
                     _ = pace.tick(), if self.is_running() && in_flight.len() < SESSION_IN_FLIGHT => {
                         let bodies: Vec<_> = (0..3).map(|_| self.transfer()).collect();
                         let commands: Vec<_> = bodies.into_iter().map(|body| self.command(body)).collect();
@@ -401,12 +401,12 @@ impl Trader {
                         }
                         continue;
                     }
-                    answer = receiver.next(), if !in_flight.is_empty() => answer,
+                    response = receiver.next(), if !in_flight.is_empty() => response,
                     // The load was stopped after the loop condition was checked.
                     else => break,
                 };
-                match (answer, in_flight.pop_front()) {
-                    (Ok(Some(answer)), Some(operations)) => match answer.results {
+                match (response, in_flight.pop_front()) {
+                    (Ok(Some(response)), Some(operations)) => match response.results {
                         Ok(results) => self.recorder.answered(&operations, &results),
                         Err(refusal) => self.recorder.failed(&counterfoil_client::ClientError::Refused(refusal)),
                     },

@@ -17,8 +17,7 @@ pub struct InjectedFault {
     pub at_seconds: f64,
     /// The affected nodes.
     pub nodes: Vec<u64>,
-    /// Whether the fault was observed to take effect, for faults that can be observed. Otherwise the fault does not
-    /// count.
+    /// Whether the fault counts: it was observed to take effect, or it is of a kind that cannot be observed.
     pub felt: bool,
     /// The leader before the fault.
     pub leader: u64,

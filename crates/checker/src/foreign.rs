@@ -214,7 +214,7 @@ fn from_record(event: &Event, record: &api::Record) -> Option<Body> {
         }
         // A write-off may first have cancelled orders and voided transfers.
         Event::StockMoved(it) if is_write_off(it) => stock(it.clone()),
-        // Holders of a quarantined lot release it before this event.
+        // Blocking a lot may first have cancelled orders and voided transfers.
         Event::LotSet(it) => it.set.clone().map(Body::SetLot),
         // Later events may belong to other orders that this command's order triggered.
         Event::OrderTermsSet(it) => {

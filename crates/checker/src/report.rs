@@ -67,7 +67,7 @@ pub enum Violation {
         /// The difference.
         what: String,
     },
-    /// A command precedes, in the log, another command that was acknowledged before it was sent.
+    /// A command was acknowledged before a second one was sent, but is not in an earlier log entry.
     #[error("reordered: {first} was acknowledged before {second} was sent, but is not in an earlier log entry")]
     Reordered {
         /// The command that was acknowledged first.

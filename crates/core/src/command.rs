@@ -97,7 +97,7 @@ tagged! {
         24 => BuyPurchase(BuyPurchase),
         /// Enters an order with additional terms.
         25 => EnterOrder(Box<EnterOrder>),
-        /// Cancels an account's open orders after a timeout, unless the command is repeated first.
+        /// Cancels an account's open orders after a timeout, unless the timer is reset first.
         26 => CancelAllAfter(CancelAllAfter),
         /// Sets a market's schedule of phase changes.
         27 => SetMarketSchedule(Box<SetMarketSchedule>),
@@ -380,7 +380,7 @@ numbered! {
     pub enum Scope {
         /// Assets, accounts, markets and their terms, and access control.
         Admin = 1,
-        /// Transfers, posts and voids.
+        /// Transfers, posts, voids and reversals.
         Transfer = 2,
         /// Orders, replaces and cancels of one account.
         Trading = 3,

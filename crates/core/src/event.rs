@@ -169,7 +169,7 @@ tagged! {
         55 => OperationReported(Box<OperationReported>),
         /// Products of a work order were completed.
         56 => WorkOrderCompleted(Box<WorkOrderCompleted>),
-        /// Goods that a work order had reserved were written off.
+        /// Goods that a work order had reserved were written off, expired or were quarantined.
         57 => ReservationLost(Box<ReservationLost>),
         /// The material shortages that caused the preceding release to be rejected.
         58 => MaterialsMissing(Box<MaterialsMissing>),
@@ -331,7 +331,7 @@ record! {
     pub struct Trade {
         /// The market.
         pub market: MarketId,
-        /// The maker's price.
+        /// The maker's price or, in an auction, normally the clearing price.
         pub price: Price,
         /// The quantity of the base asset.
         pub quantity: Quantity,
@@ -428,7 +428,7 @@ record! {
     pub struct AuctionEnded {
         /// The market.
         pub market: MarketId,
-        /// The price of all the auction's trades, or `None` if no orders crossed.
+        /// The clearing price, or `None` if no orders crossed.
         pub price: Option<Price>,
         /// The quantity that can trade at that price.
         pub quantity: Quantity,

@@ -261,8 +261,8 @@ fn take_codes(candidates: &mut [(Field, usize, usize)], below: &[Row]) {
     candidates.iter_mut().filter(|(.., column)| *column == code).for_each(|candidate| candidate.0 = Field::Number);
 }
 
-/// Returns whether the values are line numbers, such as 1, 2, 3 or 1, 1.1, 1.2, 2. Part numbers rarely start with the
-/// same first value.
+/// Returns whether the values are line numbers, such as 1, 2, 3 or 1, 1.1, 1.2, 2. The first value must be a typical
+/// first line number, which a part number rarely is.
 fn numbers_lines<'a>(mut texts: impl Iterator<Item = &'a String>) -> bool {
     let is_number =
         |text: &str| text.split('.').all(|part| !part.is_empty() && part.bytes().all(|byte| byte.is_ascii_digit()));

@@ -462,8 +462,8 @@ async fn send(
     Ok(())
 }
 
-/// Sends one batch. Returns the commands that an earlier import had rejected, under new ids, because the cause may have
-/// been fixed since.
+/// Sends one batch. Returns the commands that were rejected during an earlier import, under new ids, because the cause
+/// may have been fixed since.
 async fn send_once(
     client: &Client,
     steps: &[Step],

@@ -110,7 +110,7 @@ pub struct ListOptions {
     pub currency: String,
 }
 
-/// The product name used when a priced list, which has an assembly multiplier column, is imported without one.
+/// The product name for a list with an assembly multiplier column, if the user specifies none.
 pub const DEFAULT_PRODUCT: &str = "PRODUCT";
 
 /// Interprets the rows of a table.

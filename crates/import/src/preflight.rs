@@ -1,5 +1,5 @@
-//! Detects conditions that would interrupt an import, before its first command is sent. An import is then applied
-//! completely or not at all, unless the ledger changes concurrently.
+//! Detects missing roles and frozen or closed accounts before the first command of an import is sent. An import is not
+//! atomic: another rejection or a failed request can still interrupt it.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -73,8 +73,8 @@ async fn frozen(client: &Client, work: &Work) -> Result<(), ImportError> {
         return Ok(());
     }
     for account_id in [work.counts.location_id, work.adjustment_id] {
-        let answer = client.get_account(api::GetAccountRequest { account_id, consistency: None }).await?;
-        let state = answer.account.map_or(api::AccountState::Unspecified, |account| account.state());
+        let response = client.get_account(api::GetAccountRequest { account_id, consistency: None }).await?;
+        let state = response.account.map_or(api::AccountState::Unspecified, |account| account.state());
         let reason = match state {
             api::AccountState::Frozen => api::Rejection::AccountFrozen,
             api::AccountState::Closed => api::Rejection::AccountClosed,

@@ -32,7 +32,7 @@ pub fn sheets(bytes: &[u8], wanted: Option<&str>) -> Result<Vec<Table>, FileErro
         let mut packed = zip::ZipArchive::new(Cursor::new(bytes)).map_err(wrong)?;
         let sizes = (0..packed.len()).map(|index| packed.by_index_raw(index).map(|file| file.size()));
         if sizes.sum::<Result<u64, _>>().map_err(wrong)? > UNPACKED_BYTES_MAX {
-            return Err(FileError::TooLarge);
+            return Err(wrong(format!("its uncompressed size exceeds {} MB", UNPACKED_BYTES_MAX >> 20)));
         }
     }
     let mut book = open(bytes)?;

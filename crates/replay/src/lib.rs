@@ -150,9 +150,9 @@ async fn findings(client: &Client, mut audit: Audit) -> Result<Findings, ReplayE
 /// Returns whether the queried order book equals the one rebuilt from the cluster's records.
 async fn book_equal(client: &Client, stage: &Stage, checker: &Checker<'_>) -> Result<bool, ReplayError> {
     let request = api::GetOrderBookRequest { market_id: stage.market_id(), limit: BOOK_ORDERS_MAX, consistency: None };
-    let mut answer = client.get_order_book(request).await?;
-    answer.bids.append(&mut answer.asks);
-    Ok(checker.book.holds(&answer.bids))
+    let mut response = client.get_order_book(request).await?;
+    response.bids.append(&mut response.asks);
+    Ok(checker.book.holds(&response.bids))
 }
 
 /// Returns whether every asset sums to zero over all accounts. The cluster must be idle.

@@ -178,8 +178,8 @@ impl Stage {
     /// symbol.
     pub async fn set(&self, client: &Client) -> Result<u64, ReplayError> {
         let (names, commands): (Vec<_>, Vec<_>) = self.setup().into_iter().unzip();
-        let answer = client.submit(api::SubmitRequest { commands }).await?;
-        for (name, result) in names.iter().zip(&answer.results) {
+        let response = client.submit(api::SubmitRequest { commands }).await?;
+        for (name, result) in names.iter().zip(&response.results) {
             if result.rejection != 0 {
                 let reason = result.rejection().as_str_name();
                 return Err(ReplayError::Rejected(format!(
@@ -188,7 +188,7 @@ impl Stage {
                 )));
             }
         }
-        let market = answer.results.last().and_then(|result| result.position);
+        let market = response.results.last().and_then(|result| result.position);
         Ok(market.map_or(1, |position| position.sequence))
     }
 

@@ -21,7 +21,7 @@ pub struct Args {
     /// Show individual orders instead of price levels
     #[arg(long)]
     by_order: bool,
-    /// Print the book again after every change, until interrupted
+    /// Print the book again when it changes, until interrupted
     #[arg(long)]
     watch: bool,
     #[command(flatten)]

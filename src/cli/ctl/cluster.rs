@@ -92,7 +92,8 @@ pub enum Verb {
         #[command(flatten)]
         at: Addresses,
     },
-    /// Raise the feature level once every member runs this version. Downgrading is not possible afterwards
+    /// Raise the feature level. Every member must already run the new version, and downgrading is not possible
+    /// afterwards
     Upgrade,
     /// Change the log filter of the first node that responds, until that node restarts
     LogFilter {

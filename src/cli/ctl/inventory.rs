@@ -25,7 +25,7 @@ pub enum Verb {
         /// Id of the source account, such as a supplier's
         #[arg(long)]
         from: u64,
-        /// Lot number [default: generated for a lot-tracked item]
+        /// Lot number [default: generated for lot-tracked goods from an issuer]
         #[arg(long, default_value = "", hide_default_value = true)]
         lot: String,
         /// Last day on which the lot may be used
@@ -178,7 +178,7 @@ pub struct ItemLocation {
 /// The lot that a stock movement applies to.
 #[derive(Debug, clap::Args)]
 pub struct Lot {
-    /// Lot number [default: the lots that expire first, then the oldest]
+    /// Lot number [default: take from the lots that expire first, then from the oldest]
     #[arg(long, default_value = "", hide_default_value = true)]
     lot: String,
 }

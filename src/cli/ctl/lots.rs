@@ -25,7 +25,7 @@ pub enum Verb {
         #[command(flatten)]
         key: Key,
     },
-    /// Quarantine a lot, so that no order, transfer or work order can use it
+    /// Quarantine a lot, so that no order, transfer or work order can use its units in plant locations
     Quarantine {
         #[command(flatten)]
         lot: LotArgs,

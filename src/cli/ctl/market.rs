@@ -37,7 +37,7 @@ pub enum Verb {
     Statistics {
         /// Market symbol or id
         market: String,
-        /// Print the statistics again after every change, until interrupted
+        /// Print the statistics again when they change, until interrupted
         #[arg(long)]
         watch: bool,
         #[command(flatten)]
@@ -45,7 +45,8 @@ pub enum Verb {
     },
     /// Set or show the trading hours, which change the market's phase automatically
     Hours(Box<hours::Args>),
-    /// Set or show the price bands, which limit how far from a reference price an order may trade
+    /// Set or show the price bands, which limit how far from a reference price an order may trade. Setting only one
+    /// band removes the other
     #[command(group = clap::ArgGroup::new("bands").multiple(true))]
     Bands {
         /// Market symbol or id
@@ -56,8 +57,8 @@ pub enum Verb {
         /// Maximum deviation from the last trade price before the order arrived, such as 2%
         #[arg(long = "dynamic", value_name = "PERCENT", value_parser = percent, group = "bands")]
         dynamic_band: Option<u32>,
-        /// When an order reaches a band, hold an auction of this many seconds instead of cancelling the order's
-        /// remainder
+        /// When an order that can rest in the book would trade outside a band, hold an auction of this many seconds
+        /// instead of cancelling the order's remainder
         #[arg(long, value_name = "SECONDS", default_value_t = 0, hide_default_value = true, requires = "bands")]
         auction: u32,
         /// Remove the price bands

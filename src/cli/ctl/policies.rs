@@ -29,7 +29,8 @@ pub struct Keep {
     /// Safety stock, which planning does not use to cover demand
     #[arg(long, default_value = "0")]
     safety_stock: String,
-    /// Replenish when stock is at or below this level; 0 disables replenishment
+    /// Replenish when available plus on-order stock is at or below this level; with 0, replenish only below the safety
+    /// stock
     #[arg(long, visible_alias = "minimum", default_value = "0")]
     reorder_point: String,
     /// Replenish up to this level; 0 replenishes only the quantity needed

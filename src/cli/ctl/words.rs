@@ -88,7 +88,7 @@ words! {
 
     /// A scope within which command ids are unique.
     CommandScope {
-        /// Commands for assets, accounts and markets
+        /// Commands for assets, accounts, markets and access control
         Admin => Admin,
         /// Transfers, including posting and voiding
         Transfer => Transfer,

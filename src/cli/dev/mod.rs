@@ -21,8 +21,8 @@ pub struct Args {
     /// Number of nodes
     #[arg(long, value_name = "N", default_value_t = 3, value_parser = clap::value_parser!(u16).range(1..=9))]
     nodes: u16,
-    /// Client port of the first node; further nodes use the next ports. Raft ports are 100 higher, metrics ports 200
-    /// and HTTP ports 300
+    /// Client port of the first node; further nodes use the next ports. A node's Raft, metrics and HTTP ports are its
+    /// client port plus 100, 200 and 300
     #[arg(long, value_name = "PORT", default_value_t = 7401, value_parser = clap::value_parser!(u16).range(1..=65_000))]
     port: u16,
     /// Do not load the demo data

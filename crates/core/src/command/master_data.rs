@@ -99,7 +99,7 @@ record! {
     pub struct PriceBreak {
         /// The minimum order quantity for this price.
         pub from: Quantity,
-        /// The price of one whole unit, in units of the item's currency.
+        /// The price of one whole unit, in the smallest unit of the item's currency.
         pub price: Price,
     }
 }

@@ -180,8 +180,8 @@ record! {
 }
 
 record! {
-    /// Cancels all open orders of an account after a timeout, unless the command is repeated first. This is a dead
-    /// man's switch for traders whose connection can fail.
+    /// Cancels all open orders of an account after a timeout, unless another such command, with a new id, resets the
+    /// timer first. This is a dead man's switch for traders whose connection can fail.
     pub struct CancelAllAfter {
         /// The account whose orders are cancelled.
         pub account: AccountId,

@@ -18,7 +18,8 @@ record! {
 }
 
 record! {
-    /// Sets and removes a plan's demand lines. The plan may be firmed; the change applies to the next calculation.
+    /// Sets and removes a plan's demand lines. The plan may already be firmed; the change applies to the next
+    /// calculation.
     pub struct SetPlanLines {
         /// The plan.
         pub plan: PlanId,
@@ -59,8 +60,8 @@ record! {
         /// The plan.
         pub plan: PlanId,
         /// The sequence of the state that the orders were calculated from. The command is rejected if a planning input
-        /// has changed since: an item, a bill of materials, a calendar, this plan's lines, or a firmed plan's lines or
-        /// orders, or a firmed plan was closed.
+        /// has changed since: an item, its substitutes or suppliers, a bill of materials, a calendar, a stock policy,
+        /// this plan's lines, or a firmed plan's lines or orders, or a firmed plan was closed.
         pub computed_at: Sequence,
         /// The plant location that supplies materials to work orders and receives purchases.
         pub location: AccountId,
@@ -127,7 +128,8 @@ record! {
 }
 
 record! {
-    /// Records a receipt against a planned purchase. The purchase ends when it is fully received.
+    /// Records a receipt against a planned purchase. The purchase ends when it is fully received, unless it was ordered
+    /// from a supplier.
     pub struct ReceivePurchase {
         /// The purchase.
         pub purchase: PurchaseId,

@@ -69,7 +69,7 @@ record! {
         pub safety_stock: Quantity,
         /// The stock level at or below which the item appears on the reorder list. Zero disables the reorder point.
         pub reorder_point: Quantity,
-        /// The cost of one whole unit, in units of the currency.
+        /// The cost of one whole unit, in the currency's smallest unit.
         pub standard_cost: Price,
         /// The asset in which the item's cost is measured.
         pub currency: AssetId,
@@ -188,7 +188,7 @@ record! {
         pub quantity: Quantity,
         /// The receiving account.
         pub to: AccountId,
-        /// The lot to issue from. If omitted, the oldest lots are used.
+        /// The lot to issue from. If omitted, the lots that expire first are used, then the oldest.
         pub lot: Option<Code>,
     }
 }
@@ -234,7 +234,7 @@ record! {
         pub asset: AssetId,
         /// The quantity, at least 1.
         pub quantity: Quantity,
-        /// The lot to scrap from. If omitted, the oldest lots are used.
+        /// The lot to scrap from. If omitted, the lots that expire first are used, then the oldest.
         pub lot: Option<Code>,
         /// The reason code.
         pub reason: Code,
@@ -252,7 +252,7 @@ record! {
         pub asset: AssetId,
         /// The quantity, at least 1.
         pub quantity: Quantity,
-        /// The lot to move from. If omitted, the oldest lots are used.
+        /// The lot to move from. If omitted, the lots that expire first are used, then the oldest.
         pub lot: Option<Code>,
     }
 }
@@ -288,8 +288,8 @@ record! {
 
 impl CreateWorkOrder {
     /// The maximum quantity, in the smallest unit, of a work order, planned purchase or demand line. It also limits an
-    /// order's requirement for one component and its yield of one by-product. It is less than a tenth of the maximum
-    /// balance, so that even dozens of such quantities do not overflow the 63-bit sums of a plant's planning.
+    /// order's requirement for one component and its yield of one by-product. It is about 1% of the maximum balance, so
+    /// that dozens of such quantities do not overflow the 63-bit sums of a plant's planning.
     pub const QUANTITY_MAX: Quantity = Quantity(100_000_000_000_000_000);
 }
 
@@ -321,7 +321,7 @@ record! {
         pub component: AssetId,
         /// The quantity, at least 1.
         pub quantity: Quantity,
-        /// The lot to use. If omitted, the oldest lots are used.
+        /// The lot to use. If omitted, the lots that expire first are used, then the oldest.
         pub lot: Option<Code>,
     }
 }

@@ -5,7 +5,7 @@ use crate::codec::{record, tagged};
 use crate::types::{AccountId, AssetId, Code, Day, Quantity, WorkOrderId};
 
 record! {
-    /// Changes a work order's quantity and dates, at any time before the order ends.
+    /// Changes a work order's quantity and dates, unless the order is on hold or has ended.
     #[derive(Copy)]
     pub struct ReplanWorkOrder {
         /// The order.

@@ -37,8 +37,8 @@ record! {
         pub quantity: Quantity,
         /// The requested delivery date.
         pub due: Day,
-        /// The price of one whole unit, in units of the item's currency. Zero uses the supplier's price, if there is
-        /// one.
+        /// The price of one whole unit, in the smallest unit of the item's currency. Zero uses the supplier's price, if
+        /// there is one.
         pub price: Price,
     }
 }

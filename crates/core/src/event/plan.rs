@@ -46,8 +46,9 @@ record! {
 }
 
 record! {
-    /// Goods that left a plant in the preceding events consumed demand of its firmed plans. Lines are consumed by due
-    /// date, then by the age of the plan (oldest first), then by line number.
+    /// Goods that left a plant in the preceding events consumed demand of its firmed plans. The receiver's customer
+    /// orders are consumed before other plans. Within each group, lines are consumed by due date, then by the age of
+    /// the plan (oldest first), then by line number.
     pub struct DemandDelivered {
         /// The lines, in the order in which they were consumed. At most [`DemandDelivered::LINES_MAX`].
         pub lines: Vec<DeliveredLine>,
@@ -95,7 +96,7 @@ record! {
 
 record! {
     /// Goods were received against a purchase, by a command or by the preceding trade. The purchase ends when it is
-    /// fully received.
+    /// fully received, unless it was ordered from a supplier.
     pub struct PurchaseReceived {
         /// The purchase after the event.
         pub purchase: Purchase,
@@ -113,7 +114,7 @@ record! {
 }
 
 record! {
-    /// A purchase was closed before it was fully received.
+    /// A purchase was closed, and no more goods are expected.
     pub struct PurchaseClosed {
         /// The purchase's final state.
         pub purchase: Purchase,

@@ -100,7 +100,7 @@ record! {
         pub over: Quantity,
         /// The lot that the command specified.
         pub lot: Option<Code>,
-        /// The cost, in 10⁻¹² units of the product's currency.
+        /// The cost, in 10⁻¹² of the smallest unit of the product's currency.
         pub cost: i128,
     }
 }
@@ -166,7 +166,8 @@ record! {
 }
 
 record! {
-    /// Goods that a work order had reserved were written off, so the order now has a shortage.
+    /// Goods that a work order had reserved were written off, expired or were quarantined, so the order now has a
+    /// shortage.
     pub struct ReservationLost {
         /// The work order after the event.
         pub order: WorkOrder,

@@ -114,14 +114,15 @@ fn with_id_xored(body: &EventBody, origin: Option<Origin>) -> Option<EventBody> 
     }
 }
 
-/// All the events of one command. A deadline, such as an expiry, produces a record without an origin.
+/// All the events of one command. A record that no command produced, such as an expiry or the continuation of an
+/// auction, has no origin.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Record {
     /// The sequence of the first event. The others follow without gaps.
     pub sequence: Sequence,
     /// The log position and time.
     pub stamp: Stamp,
-    /// The command, or `None` if a deadline produced the record.
+    /// The command, or `None` if no command produced the record.
     pub origin: Option<Origin>,
     /// The events, in order. Never empty.
     pub events: Vec<Event>,

@@ -24,7 +24,7 @@ pub struct CostInput {
 pub struct RolledUpCost {
     /// The item.
     pub item: AssetId,
-    /// The number of BOM levels between the item and the product.
+    /// The number of BOM levels on the longest path from the product to the item.
     pub level: u32,
     /// The lot size over which setup is spread. For a bought item, the quantity that the price refers to.
     pub lot: Quantity,
@@ -73,8 +73,8 @@ impl std::fmt::Display for RollUpError {
 impl std::error::Error for RollUpError {}
 
 impl CostInput {
-    /// Calculates the costs: the product first, then its components ordered by level and item. An item that cannot be
-    /// costed because it has no BOM on that day is omitted, as is every item that uses it.
+    /// Calculates the costs: the product first, then its components ordered by level and item. An item without a BOM is
+    /// costed as bought, at its standard cost.
     ///
     /// # Errors
     /// Returns an error if a cost overflows or the items do not form a valid network.

@@ -112,7 +112,7 @@ impl Ledger {
     /// units. Each comes with its current standard cost, in 10⁻¹² of the currency's smallest unit.
     ///
     /// # Errors
-    /// Returns a rejection if the order could not be released today.
+    /// Returns a rejection if the BOM cannot be exploded or a cost overflows.
     pub fn standard_materials(
         &self,
         order: &WorkOrder,

@@ -2,8 +2,8 @@
 //!
 //! Every change to a tracked balance moves lots, whether it is a receipt, a transfer, a trade or a work order. Debits
 //! are posted before credits. A debit takes units from the balance's lots and queues them in transit. It takes the
-//! oldest lot first, unless a lot is specified or [expires](super::lot_terms). A credit takes units from the queue.
-//! After the event is emitted, a separate event reports the lot movements.
+//! specified lot first, then the lots that [expire](super::lot_terms) first, then the oldest. A credit takes units from
+//! the queue. After the event is emitted, a separate event reports the lot movements.
 //!
 //! An issuer tracks no lots. Units from an issuer form a new lot, with the number specified in the command or else `L`
 //! followed by the event's sequence. Units sent to an issuer are no longer tracked. A negative balance has no lots

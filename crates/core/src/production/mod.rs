@@ -4,8 +4,8 @@
 //! balances, and work orders reserve on those balances. Production goes through a plant's issuer accounts, so every
 //! asset sums to zero here as it does elsewhere. Consumed materials move from a location to the production account, and
 //! products come from that account, whose balances therefore show total consumption and output. Goods that are bought,
-//! sold and produced are the same units, and the first reservation wins. Trading depends on production in only one
-//! respect: whether the buyer's order is linked to a planned purchase.
+//! sold and produced are the same units, and the first reservation wins. Trading depends on production for lots, for
+//! blocked stock, and for orders that are linked to a planned purchase.
 
 mod boms;
 mod complete;

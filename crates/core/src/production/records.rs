@@ -199,7 +199,8 @@ record! {
         pub asset: AssetId,
         /// The lot number.
         pub number: Code,
-        /// The event with which the lot entered the ledger, as known to the sending account. Older lots are used first.
+        /// The event with which the lot entered the ledger, as known to the sending account. Among lots with the same
+        /// expiry, older lots are used first.
         pub since: Sequence,
         /// The quantity. Never zero.
         pub quantity: Quantity,

@@ -428,7 +428,7 @@ impl Ledger {
         let order = view.order;
         let (demands, receipts) = (input.demand_sources.len() as u32, input.receipt_sources.len() as u32);
         let planned = if order.state == WorkOrderState::Planned { Some(self.requirements(order)?) } else { None };
-        let (demand_source, receipt_sources) = (DemandSource::WorkOrder(order.id), ReceiptSource::WorkOrder(order.id));
+        let (demand_source, receipt_source) = (DemandSource::WorkOrder(order.id), ReceiptSource::WorkOrder(order.id));
         let needs: Vec<_> = match &planned {
             Some(planned) => planned.lines.iter().map(|line| (line.component, line.required)).collect(),
             None => view.lines.iter().map(|line| (line.component, Quantity(order.shortage_of(line)))).collect(),
@@ -436,7 +436,7 @@ impl Ledger {
         for (component, quantity) in needs {
             input.add_demand(demand_source, component, quantity, order.start);
         }
-        input.add_receipt(receipt_sources, order.product, Quantity(order.left()), order.due);
+        input.add_receipt(receipt_source, order.product, Quantity(order.left()), order.due);
         let yields = planned.iter().flat_map(|planned| &planned.yields).chain(view.yields.iter().copied());
         for order_yield in yields {
             // Round the cumulative yield, as the postings do, because fractions add up across completions.
@@ -445,7 +445,7 @@ impl Ledger {
             if quantity > 0 {
                 input.by_product_receipts.insert(input.receipt_sources.len() as u32);
             }
-            input.add_receipt(receipt_sources, order_yield.asset, Quantity(quantity), order.due);
+            input.add_receipt(receipt_source, order_yield.asset, Quantity(quantity), order.due);
         }
         if input.mrp_query.scheduling.is_some() && order.left() > 0 {
             let (demands, receipts) =
@@ -467,10 +467,10 @@ impl RequirementsInput {
         }
     }
 
-    fn add_receipt(&mut self, receipt_sources: ReceiptSource, item: AssetId, quantity: Quantity, due: Day) {
+    fn add_receipt(&mut self, receipt_source: ReceiptSource, item: AssetId, quantity: Quantity, due: Day) {
         if quantity > Quantity(0) {
             self.situation.receipts.push(Receipt { item, quantity, due });
-            self.receipt_sources.push(receipt_sources);
+            self.receipt_sources.push(receipt_source);
         }
     }
 }

@@ -1,7 +1,8 @@
 //! Stock movements: receipts, issues, adjustments, counts, scrap, moves and disassembly.
 //!
 //! Each is a transfer between a location and another account, with lots and a reason. A movement can take only
-//! available stock, not reserved stock. The exception is a [write-off](super::write_off), which is always posted.
+//! available stock, not reserved stock. The exception is a [write-off](super::write_off), which can also take reserved
+//! stock.
 
 use super::release::EXPLOSION_MAX;
 use crate::command::{AdjustStock, CountStock, Disassemble, IssueStock, Material, MoveStock, ReceiveStock, ScrapStock};

@@ -156,7 +156,7 @@ impl Ledger {
         }
         self.touch(Table::Market, market);
         let entry = &mut self.markets[market].market;
-        // If the auction had no trades, its order prices are not a valid reference.
+        // The static band's new reference is the last trade price: the auction may have had no trades.
         (entry.is_uncrossing, entry.auction_price) = (false, entry.last_price);
         self.uncrossing.remove(&id);
     }

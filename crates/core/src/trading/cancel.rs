@@ -28,7 +28,7 @@ impl Ledger {
         Ok(())
     }
 
-    /// Cancels the matching orders, in id order.
+    /// Cancels the account's orders in the selected market and side, in id order.
     pub(crate) fn mass_cancel(&mut self, cancel: &MassCancel, effects: &mut Effects) -> Result<(), Rejection> {
         let owner = self.known_account(cancel.account)?;
         if cancel.market.is_some_and(|market| self.markets.slot(market).is_none()) {

@@ -1,6 +1,7 @@
 //! Trading limits, which an operator sets per account and asset.
 //!
-//! Limits are checked when an order is entered or increased. Lowering a limit does not affect existing orders.
+//! Limits are checked when an order is entered or replaced, unless the replace only reduces a resting order. Lowering a
+//! limit does not affect existing orders.
 
 use std::collections::BTreeMap;
 

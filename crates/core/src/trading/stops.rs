@@ -5,8 +5,8 @@
 //! in which the market passed their stop prices, and then oldest first. Their trades can reach further stops.
 //!
 //! A limited number of orders are triggered within the command's own record. The next proposal starts with the rest,
-//! each in its own record. If the market is not in continuous trading at that point, the order waits for the next trade
-//! at its stop price.
+//! each in its own record. If the market is not in continuous trading at that point, the order waits for another trade
+//! to reach it.
 //!
 //! An order with a stop leg (one-cancels-the-other) rests in the book at its limit price while it waits. Both legs are
 //! one order with one open quantity, so they share one reservation and together never trade more than that quantity.

@@ -36,9 +36,9 @@ impl Interval {
     pub fn of(seconds: u32, field: &str) -> Result<Self, Invalid> {
         let seconds = if seconds == 0 { MINUTE } else { u64::from(seconds) };
         let is_whole = seconds.is_multiple_of(MINUTE) && DAY.is_multiple_of(seconds);
-        let api_error =
+        let invalid =
             || Invalid::new(field, Reason::OutOfRange, "must be whole minutes that divide a day evenly, such as 3600");
-        if is_whole { Ok(Self(seconds)) } else { Err(api_error()) }
+        if is_whole { Ok(Self(seconds)) } else { Err(invalid()) }
     }
 
     /// Returns the start of the interval that contains `time`.
@@ -116,8 +116,8 @@ struct DayCache {
 impl DayCache {
     fn get(&mut self, key: DayKey) -> Option<Arc<Day>> {
         self.lookups += 1;
-        let (req, day) = self.days.get_mut(&key)?;
-        *req = self.lookups;
+        let (last_used, day) = self.days.get_mut(&key)?;
+        *last_used = self.lookups;
         Some(day.clone())
     }
 
@@ -131,7 +131,7 @@ impl DayCache {
         self.candles = self.candles + day.minutes.len() - before.map_or(0, |(_, count)| count);
         self.days.insert(key, (self.lookups, day.clone()));
         while self.candles > CACHED_CANDLES_MAX
-            && let Some((&oldest, _)) = self.days.iter().min_by_key(|(_, (req, _))| *req)
+            && let Some((&oldest, _)) = self.days.iter().min_by_key(|(_, (last_used, _))| *last_used)
             && let Some((_, evicted)) = self.days.remove(&oldest)
         {
             self.candles -= evicted.minutes.len();

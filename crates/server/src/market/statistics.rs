@@ -146,8 +146,8 @@ impl MarketData {
                 if last_sent.as_ref() != Some(&state_read.value) {
                     let statistics = *last_sent.insert(state_read.value);
                     let through_sequence = state_read.sequence.0;
-                    let answer = pb::StreamStatisticsResponse { statistics: Some(statistics), through_sequence };
-                    return Ok(Some((answer, (data, throttle, last_sent, resume))));
+                    let response = pb::StreamStatisticsResponse { statistics: Some(statistics), through_sequence };
+                    return Ok(Some((response, (data, throttle, last_sent, resume))));
                 }
             }
         });
@@ -205,8 +205,8 @@ impl MarketData {
                 let through = if is_whole { last } else { newest.last };
                 resume.set(through.plus(1));
                 let candles = candles.iter().map(to_wire).collect();
-                let answer = pb::StreamCandlesResponse { candles, through_sequence: through.0 };
-                return Ok(Some((answer, (data, throttle, from, last_sent, resume))));
+                let response = pb::StreamCandlesResponse { candles, through_sequence: through.0 };
+                return Ok(Some((response, (data, throttle, from, last_sent, resume))));
             }
         });
         Ok(call.answer(responses).with_read_timeout(self.config.slow_reader_timeout, resume))

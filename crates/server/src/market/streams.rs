@@ -232,10 +232,10 @@ fn updates<U: Send + 'static>(
 
 fn responses<U, T>(
     updates: impl Stream<Item = Result<U, ApiError>> + Send + 'static,
-    answer: impl Fn(U) -> T + Send + 'static,
+    to_response: impl Fn(U) -> T + Send + 'static,
 ) -> impl Stream<Item = Result<T, Status>> + Send + 'static {
     use futures::StreamExt;
-    updates.map(move |update| update.map(&answer).map_err(Status::from))
+    updates.map(move |update| update.map(&to_response).map_err(Status::from))
 }
 
 /// Splits bids and asks into messages within the item limit. Every message but the last has `continues` set.

@@ -89,8 +89,8 @@ impl Queries {
             Some(pb::GetAccountResponse { account, balances, holds, holds_truncated, position, trading_limits })
         };
         let state_read = self.reads.inspect(consistency, find).await?;
-        let answer = state_read.value.ok_or_else(|| no_account(id))?;
-        Ok(pb::GetAccountResponse { position: Some(state_read.position), ..answer })
+        let response = state_read.value.ok_or_else(|| no_account(id))?;
+        Ok(pb::GetAccountResponse { position: Some(state_read.position), ..response })
     }
 
     pub(super) async fn list_accounts(

@@ -9,31 +9,31 @@ use crate::client::{api, items};
 use crate::proto::convert::master_data;
 
 #[derive(Debug, clap::Args)]
-#[command(group = clap::ArgGroup::new("said").required(true).multiple(true))]
+#[command(group = clap::ArgGroup::new("any_detail").required(true).multiple(true))]
 pub struct Describe {
     /// Item code or id
     asset: String,
     /// Display name
-    #[arg(long, group = "said")]
+    #[arg(long, group = "any_detail")]
     name: Option<String>,
     /// Free-text description
-    #[arg(long, group = "said")]
+    #[arg(long, group = "any_detail")]
     description: Option<String>,
     /// Stock unit, such as kg, m or l. Related units, such as g and mm, are then converted automatically
-    #[arg(long, group = "said")]
+    #[arg(long, group = "any_detail")]
     unit: Option<String>,
     /// An additional unit, such as box=12 or sack=25kg (repeatable)
-    #[arg(long = "conversion", group = "said", value_name = "UNIT=QUANTITY")]
+    #[arg(long = "conversion", group = "any_detail", value_name = "UNIT=QUANTITY")]
     conversions: Vec<String>,
     /// A substitute item, such as WHEEL-B, or GLUE-B=3,per=2 if 3 units replace 2 (repeatable, in order of preference)
-    #[arg(long = "substitute", group = "said", value_name = "ITEM[=QUANTITY[,per=QUANTITY]]")]
+    #[arg(long = "substitute", group = "any_detail", value_name = "ITEM[=QUANTITY[,per=QUANTITY]]")]
     substitutes: Vec<String>,
     /// A supplier, such as 30,code=W-17,lead-days=5,minimum=100,multiple=1box,price=2.50,price=2.10@1000 (repeatable;
     /// planning uses the first)
-    #[arg(long = "supplier", group = "said", value_name = "ACCOUNT[,…]")]
+    #[arg(long = "supplier", group = "any_detail", value_name = "ACCOUNT[,…]")]
     suppliers: Vec<String>,
     /// Clear these lists (comma-separated)
-    #[arg(long, group = "said", value_enum, value_delimiter = ',')]
+    #[arg(long, group = "any_detail", value_enum, value_delimiter = ',')]
     without: Vec<List>,
     #[command(flatten)]
     key: Key,
@@ -149,14 +149,14 @@ pub async fn print_details(context: &mut Context, item: &api::Item) -> Result<()
         let other = context.names.asset_by_id(it.item_id).await?;
         substitutes.push(format!("{} {} for {}", amount(it.quantity, other.scale), other.code, quantity(it.per)));
     }
-    let args = [
+    let facts = [
         ("description", details.description.clone()),
         ("other units", conversions.join(", ")),
         ("substitutes", substitutes.join(", ")),
     ];
-    let args: Vec<_> = args.into_iter().filter(|(_, text)| !text.is_empty()).collect();
-    if !args.is_empty() {
-        print(&list(args))?;
+    let facts: Vec<_> = facts.into_iter().filter(|(_, text)| !text.is_empty()).collect();
+    if !facts.is_empty() {
+        print(&list(facts))?;
     }
     if details.suppliers.is_empty() {
         return Ok(());

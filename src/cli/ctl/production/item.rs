@@ -13,7 +13,7 @@ use api::lot_rule::Rule;
 
 #[derive(Debug, clap::Subcommand)]
 pub enum Verb {
-    /// Define or redefine the planning parameters of an asset
+    /// Define or redefine the planning parameters of an asset. Omitted options are reset to their defaults
     Define(Define),
     /// Set an item's name, units, substitutes and suppliers. Omitted options are unchanged; a given list replaces the
     /// previous one
@@ -74,7 +74,8 @@ pub struct Define {
     /// Safety stock, which planning does not use to cover demand
     #[arg(long, default_value = "0")]
     safety_stock: String,
-    /// Reorder when stock is at or below this level; 0 disables reordering
+    /// List the item in `inventory reorder` when available plus on-order stock is at or below this level; 0 means no
+    /// reorder point
     #[arg(long, default_value = "0")]
     reorder_point: String,
     /// Track the item by lot number; cannot be changed later

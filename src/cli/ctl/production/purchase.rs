@@ -35,7 +35,8 @@ pub enum Verb {
         #[command(flatten)]
         fresh: ConsistencyArgs,
     },
-    /// Record a receipt against a purchase. The purchase closes when it is fully received
+    /// Record a receipt against a purchase. The purchase closes when it is fully received, unless it was ordered from a
+    /// supplier
     Receive {
         /// Purchase id
         purchase: u64,
@@ -43,10 +44,10 @@ pub enum Verb {
         #[arg(long)]
         quantity: String,
         /// Also move the goods into stock from this account, such as a supplier's. Omit it if they are already in
-        /// stock, from a separate receipt or an unlinked market order
+        /// stock, from a separate receipt or the trades of an unlinked order
         #[arg(long)]
         from: Option<u64>,
-        /// Lot number [default: generated for a lot-tracked item]
+        /// Lot number [default: generated for lot-tracked goods from an issuer]
         #[arg(long, requires = "from", default_value = "", hide_default_value = true)]
         lot: String,
         #[command(flatten)]

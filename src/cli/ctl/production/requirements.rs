@@ -14,13 +14,13 @@ use api::RequirementsPart as Part;
 
 /// The options of a requirements calculation.
 #[derive(Debug, clap::Args)]
-#[command(group = clap::ArgGroup::new("whose").required(true))]
+#[command(group = clap::ArgGroup::new("plan_or_plant").required(true))]
 pub struct RequirementsArgs {
     /// Plan to calculate together with all firmed plans; it may be a draft (name or id)
-    #[arg(group = "whose")]
+    #[arg(group = "plan_or_plant")]
     plan: Option<String>,
     /// Calculate only the firmed plans of this plant (name or id)
-    #[arg(long, group = "whose")]
+    #[arg(long, group = "plan_or_plant")]
     plant: Option<String>,
     /// Planning date: the first day on which work can start or orders can be placed
     #[arg(long, value_parser = day, value_name = "DATE")]

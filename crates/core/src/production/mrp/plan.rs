@@ -33,7 +33,7 @@ pub struct PlannedOrder {
     pub version: Option<u32>,
     /// The order quantity.
     pub quantity: Quantity,
-    /// The part of the quantity that covers the net requirement. The rest is due to the lot rule.
+    /// The part of the quantity that covers the net requirement. The rest is due to the lot rule or the item's maximum.
     pub net: Quantity,
     /// The day on which the order must start, based only on its lead time. A day before the planning date is
     /// infeasible.
@@ -244,7 +244,7 @@ impl Plan {
         ((index.0 as usize) < self.orders.len()).then(|| self.show_order(index.0))
     }
 
-    /// Returns the orders that cannot start on time. They are the cause of every shortage.
+    /// Returns the orders that cannot start on time. They cause every shortage, except those of overdue demand.
     pub fn past_due_orders(&self) -> impl Iterator<Item = (OrderIndex, PlannedOrder)> {
         self.orders().filter(|(_, order)| order.release < self.planning_date)
     }

@@ -51,7 +51,7 @@ pub struct Demand {
     pub item: AssetId,
     /// The required quantity.
     pub quantity: Quantity,
-    /// The due day. Overdue demand is treated as due on the planning date.
+    /// The due day. Overdue demand is netted on the planning date, and always counts as a shortage.
     pub due: Day,
 }
 

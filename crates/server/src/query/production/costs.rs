@@ -24,7 +24,7 @@ impl Queries {
         let collect_input = move |ledger: &Ledger| -> Result<(AssetId, CostInput), ApiError> {
             let currency = ledger.item(product).map_or(AssetId(0), |item| item.currency);
             let input = ledger.cost_input(product, day);
-            Ok((currency, input.map_err(|api_error| self::api_error(ledger, product, &api_error))?))
+            Ok((currency, input.map_err(|error| self::api_error(ledger, product, &error))?))
         };
         let state_read = self.reads.inspect(consistency, collect_input).await?;
         let (currency, input) = state_read.value?;
@@ -56,10 +56,10 @@ fn cost(cost: &RolledUpCost) -> pb::RolledUpCost {
     }
 }
 
-fn api_error(ledger: &Ledger, product: AssetId, api_error: &RollUpError) -> ApiError {
+fn api_error(ledger: &Ledger, product: AssetId, error: &RollUpError) -> ApiError {
     let name = |item| name_of(ledger, item);
-    match api_error {
+    match error {
         RollUpError::Rejected(Rejection::UnknownItem) => ApiError::NotFound { what: "item", key: name(product) },
-        api_error => ApiError::Incalculable(api_error.describe(&name)),
+        error => ApiError::Incalculable(error.describe(&name)),
     }
 }

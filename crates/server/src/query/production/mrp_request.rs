@@ -104,7 +104,7 @@ pub fn mrp_request(wire: &pb::GetRequirementsRequest) -> Checked<MrpRequest> {
 /// Converts calculated requirements to a response. This can be slow.
 #[must_use]
 pub fn answer(found: &Requirements, plant: PlantId, view: &View) -> pb::GetRequirementsResponse {
-    let mut answer = pb::GetRequirementsResponse {
+    let mut response = pb::GetRequirementsResponse {
         plant_id: plant.0,
         planning_day: found.plan.planning_date().0,
         computed_at: found.computed_at.0,
@@ -112,18 +112,18 @@ pub fn answer(found: &Requirements, plant: PlantId, view: &View) -> pb::GetRequi
     };
     let mut writer = ResponseWriter { found, view, pegging: OnceCell::new(), pegs_left: REQUIREMENT_PEGS_MAX };
     if view.has(pb::RequirementsPart::Items) {
-        writer.add_items(&mut answer);
+        writer.add_items(&mut response);
     }
     if view.has(pb::RequirementsPart::Orders) {
-        writer.add_orders(&mut answer);
+        writer.add_orders(&mut response);
     }
     if view.has(pb::RequirementsPart::Shortages) {
-        writer.add_shortages(&mut answer);
+        writer.add_shortages(&mut response);
     }
     if view.has(pb::RequirementsPart::Advice) {
         let advice = found.advice.iter().filter(|it| view.shows(it.item));
-        answer.advice = advice.clone().take(REQUIREMENT_SHORTAGES_MAX).map(advised).collect();
-        answer.advice_truncated = advice.count() > REQUIREMENT_SHORTAGES_MAX;
+        response.advice = advice.clone().take(REQUIREMENT_SHORTAGES_MAX).map(advised).collect();
+        response.advice_truncated = advice.count() > REQUIREMENT_SHORTAGES_MAX;
     }
     if view.has(pb::RequirementsPart::Substitutes) {
         let proposed = found.substitutes.iter().filter(|it| view.shows(it.item)).map(|it| pb::ProposedSubstitute {
@@ -132,16 +132,16 @@ pub fn answer(found: &Requirements, plant: PlantId, view: &View) -> pb::GetRequi
             substitute_id: it.by.0,
             substitute_quantity: it.by_quantity.0,
         });
-        answer.substitutes = proposed.clone().take(REQUIREMENT_SHORTAGES_MAX).collect();
-        answer.substitutes_truncated = proposed.count() > REQUIREMENT_SHORTAGES_MAX;
+        response.substitutes = proposed.clone().take(REQUIREMENT_SHORTAGES_MAX).collect();
+        response.substitutes_truncated = proposed.count() > REQUIREMENT_SHORTAGES_MAX;
     }
     if let Some(scheduled) = found.schedule.as_ref().filter(|_| view.has(pb::RequirementsPart::Load)) {
-        schedule::add_load(scheduled, &mut answer);
+        schedule::add_load(scheduled, &mut response);
     }
     if let Some(scheduled) = found.schedule.as_ref().filter(|_| view.has(pb::RequirementsPart::Schedule)) {
-        schedule::add_orders(found, scheduled, |item| view.shows(item), &mut answer);
+        schedule::add_orders(found, scheduled, |item| view.shows(item), &mut response);
     }
-    answer
+    response
 }
 
 impl View {
@@ -168,7 +168,7 @@ impl<'a> ResponseWriter<'a> {
         self.pegging.get_or_init(|| self.found.plan.pegging(self.view.pegs_max))
     }
 
-    fn add_items(&mut self, answer: &mut pb::GetRequirementsResponse) {
+    fn add_items(&mut self, response: &mut pb::GetRequirementsResponse) {
         let (found, view) = (self.found, self.view);
         let mut rows_left = REQUIREMENT_ROWS_MAX;
         for (id, level) in found.plan.items().filter(|(id, _)| view.shows(*id)) {
@@ -177,11 +177,11 @@ impl<'a> ResponseWriter<'a> {
                 continue;
             }
             if item.buckets.len() > rows_left {
-                answer.items_truncated = true;
+                response.items_truncated = true;
                 return;
             }
             rows_left -= item.buckets.len();
-            answer.items.push(item);
+            response.items.push(item);
         }
     }
 
@@ -230,11 +230,11 @@ impl<'a> ResponseWriter<'a> {
         }
     }
 
-    fn add_orders(&mut self, answer: &mut pb::GetRequirementsResponse) {
+    fn add_orders(&mut self, response: &mut pb::GetRequirementsResponse) {
         let (found, view) = (self.found, self.view);
         for (index, order) in found.plan.orders().filter(|(_, order)| view.shows(order.item)) {
-            if answer.orders.len() == REQUIREMENT_ORDERS_MAX {
-                answer.orders_truncated = true;
+            if response.orders.len() == REQUIREMENT_ORDERS_MAX {
+                response.orders_truncated = true;
                 return;
             }
             let (pegs, unpegged) = self.pegs_of_order(index);
@@ -243,7 +243,7 @@ impl<'a> ResponseWriter<'a> {
                 Some(Procurement::Transfer(from)) => (0, 0, from.0),
                 None => (0, 0, 0),
             };
-            answer.orders.push(pb::PlannedOrder {
+            response.orders.push(pb::PlannedOrder {
                 item_id: order.item.0,
                 version: order.version,
                 quantity: order.quantity.0,
@@ -296,19 +296,19 @@ impl<'a> ResponseWriter<'a> {
         pb::RequirementPeg { cause, quantity }
     }
 
-    fn add_shortages(&mut self, answer: &mut pb::GetRequirementsResponse) {
+    fn add_shortages(&mut self, response: &mut pb::GetRequirementsResponse) {
         let plan = &self.found.plan;
         let downward = plan.downward();
         for (demand, promise) in plan.promises().enumerate().filter(|(_, promise)| promise.short().0 > 0) {
-            if answer.shortages.len() == REQUIREMENT_SHORTAGES_MAX {
-                answer.shortages_truncated = true;
+            if response.shortages.len() == REQUIREMENT_SHORTAGES_MAX {
+                response.shortages_truncated = true;
                 return;
             }
-            let mrp_request = promise.demand;
-            answer.shortages.push(pb::DemandShortage {
-                demand: Some(self.peg(Cause::Demand(demand as u32), mrp_request.quantity.0)),
-                item_id: mrp_request.item.0,
-                due_day: mrp_request.due.0,
+            let line = promise.demand;
+            response.shortages.push(pb::DemandShortage {
+                demand: Some(self.peg(Cause::Demand(demand as u32), line.quantity.0)),
+                item_id: line.item.0,
+                due_day: line.due.0,
                 short: promise.short().0,
                 feasible_day: promise.feasible.0,
                 waits_for_item_ids: self.waits_for(&downward, demand),

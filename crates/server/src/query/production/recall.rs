@@ -38,9 +38,9 @@ impl Queries {
             return Err(ApiError::NotFound { what: "lot", key: format!("{number} of asset {asset}") });
         }
         let lots = traced.into_iter().map(|lot| recalled(&lot, &account_roles)).collect();
-        let answer = pb::GetRecallResponse { lots, truncated, position: Some(state_read.position) };
+        let response = pb::GetRecallResponse { lots, truncated, position: Some(state_read.position) };
         // Add the current terms of each lot. A lot found in the history may have none.
-        let add_terms = move |ledger: &Ledger| with_terms(ledger, answer);
+        let add_terms = move |ledger: &Ledger| with_terms(ledger, response);
         Ok(self.reads.inspect(consistency, add_terms).await?.value)
     }
 
@@ -105,11 +105,11 @@ fn recalled(lot: &pb::TracedLot, account_roles: &AccountRoles) -> pb::RecalledLo
     }
 }
 
-fn with_terms(ledger: &Ledger, mut answer: pb::GetRecallResponse) -> pb::GetRecallResponse {
-    for terms in answer.lots.iter_mut().filter_map(|lot| lot.terms.as_mut()) {
+fn with_terms(ledger: &Ledger, mut response: pb::GetRecallResponse) -> pb::GetRecallResponse {
+    for terms in response.lots.iter_mut().filter_map(|lot| lot.terms.as_mut()) {
         if let Some(number) = Code::new(&terms.lot) {
             *terms = lots::terms(&ledger.lot_terms(AssetId(terms.asset_id), number));
         }
     }
-    answer
+    response
 }

@@ -1,5 +1,5 @@
-//! Material requirements. The state is copied in one read and the calculation runs off the apply thread, so planning
-//! never delays trading.
+//! Material requirements. The state is copied in one read and the calculation runs off the apply thread, so only the
+//! copy delays trading.
 
 use super::mrp_request::{MrpRequest, answer, mrp_request};
 use super::plans::known_plan;
@@ -18,12 +18,12 @@ use counterfoil_proto::v1 as pb;
 impl Queries {
     pub(in crate::query) async fn get_promise(
         &self,
-        mrp_request: pb::GetPromiseRequest,
+        req: pb::GetPromiseRequest,
     ) -> Result<pb::GetPromiseResponse, ApiError> {
-        let consistency = request::consistency(mrp_request.consistency.as_ref())?;
-        let plant = request::plant_id(mrp_request.plant_id)?;
-        let item = request::asset_id(mrp_request.item_id, "item_id")?;
-        let mrp_query = RequirementsQuery::new(plant, Day(mrp_request.planning_day));
+        let consistency = request::consistency(req.consistency.as_ref())?;
+        let plant = request::plant_id(req.plant_id)?;
+        let item = request::asset_id(req.item_id, "item_id")?;
+        let mrp_query = RequirementsQuery::new(plant, Day(req.planning_day));
         let promise = move |ledger: &Ledger| -> Result<_, ApiError> {
             known_plant(ledger, plant)?;
             known_item(ledger, item)?;
@@ -54,7 +54,7 @@ impl Queries {
             input.calculate().map(|found| answer(&found, plant, &view))
         });
         match calculated.await.map_err(|_| ApiError::ShuttingDown)? {
-            Ok(answer) => Ok(pb::GetRequirementsResponse { position: Some(state_read.position), ..answer }),
+            Ok(response) => Ok(pb::GetRequirementsResponse { position: Some(state_read.position), ..response }),
             // The error message needs item names from the ledger.
             Err(error) => {
                 Err(self.reads.inspect(Consistency::Stale, move |ledger| api_error(ledger, &error)).await?.value)

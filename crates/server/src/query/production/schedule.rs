@@ -6,7 +6,7 @@ use counterfoil_core::production::{ReceiptSource, Requirements};
 use counterfoil_core::types::AssetId;
 use counterfoil_proto::v1 as pb;
 
-pub fn add_load(schedule: &Schedule, answer: &mut pb::GetRequirementsResponse) {
+pub fn add_load(schedule: &Schedule, response: &mut pb::GetRequirementsResponse) {
     let load = |it: &Load| pb::WorkCentreLoad {
         work_centre: it.work_centre.to_string(),
         start_day: it.start.0,
@@ -14,24 +14,24 @@ pub fn add_load(schedule: &Schedule, answer: &mut pb::GetRequirementsResponse) {
         planned_seconds: it.planned,
         scheduled_seconds: it.scheduled,
     };
-    answer.load = schedule.load.iter().take(REQUIREMENT_ROWS_MAX).map(load).collect();
-    answer.load_truncated = schedule.load.len() > REQUIREMENT_ROWS_MAX;
+    response.load = schedule.load.iter().take(REQUIREMENT_ROWS_MAX).map(load).collect();
+    response.load_truncated = schedule.load.len() > REQUIREMENT_ROWS_MAX;
 }
 
 pub fn add_orders(
     found: &Requirements,
     schedule: &Schedule,
     shows: impl Fn(AssetId) -> bool,
-    answer: &mut pb::GetRequirementsResponse,
+    response: &mut pb::GetRequirementsResponse,
 ) {
     let mut rows = 0;
     for order in schedule.orders.iter().filter_map(|it| scheduled(found, it)).filter(|it| shows(AssetId(it.item_id))) {
         rows += 1 + order.operations.len();
         if rows > REQUIREMENT_ROWS_MAX {
-            answer.schedule_truncated = true;
+            response.schedule_truncated = true;
             return;
         }
-        answer.schedule.push(order);
+        response.schedule.push(order);
     }
 }
 

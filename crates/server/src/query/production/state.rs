@@ -29,56 +29,56 @@ impl Queries {
 
 fn state(ledger: &Ledger, id: PlantId) -> Result<pb::GetProductionStateResponse, ApiError> {
     let plant = known_plant(ledger, id)?;
-    let mut answer =
+    let mut response =
         pb::GetProductionStateResponse { plant: Some(reference::plant(ledger, plant)), ..Default::default() };
     let mut in_progress: BTreeMap<AssetId, WorkInProgress> = BTreeMap::new();
     let mut open_orders: BTreeMap<PlanId, OpenOrderCounts> = BTreeMap::new();
     for order in ledger.work_order_heads(id) {
         match order.state {
-            WorkOrderState::Planned => answer.planned_count += 1,
-            WorkOrderState::Released => answer.released_count += 1,
+            WorkOrderState::Planned => response.planned_count += 1,
+            WorkOrderState::Released => response.released_count += 1,
             WorkOrderState::InProgress => {
-                answer.in_progress_count += 1;
+                response.in_progress_count += 1;
                 let too_large = |error| too_large(ledger, error);
                 in_progress.entry(order.product).or_default().add(order).map_err(too_large)?;
             }
-            WorkOrderState::Completed => answer.completed_count += 1,
+            WorkOrderState::Completed => response.completed_count += 1,
             // Ended work orders are not kept in the state.
             WorkOrderState::Closed | WorkOrderState::Cancelled => {}
         }
-        answer.held_count += u64::from(order.held);
+        response.held_count += u64::from(order.held);
         if let Some(plan) = order.plan {
             open_orders.entry(plan).or_default().work_order_count += 1;
         }
         let view = || ledger.work_order(order.id).map(|view| detail(ledger, &view)).unwrap_or_default();
-        push(&mut answer.work_orders, &mut answer.work_orders_truncated, view);
+        push(&mut response.work_orders, &mut response.work_orders_truncated, view);
     }
     for purchase in ledger.purchases(id) {
         open_orders.entry(purchase.plan).or_default().purchase_count += 1;
-        push(&mut answer.purchases, &mut answer.purchases_truncated, || super::plans::to_wire(ledger, purchase));
+        push(&mut response.purchases, &mut response.purchases_truncated, || super::plans::to_wire(ledger, purchase));
     }
-    add_plans(ledger, id, &open_orders, &mut answer);
+    add_plans(ledger, id, &open_orders, &mut response);
     for shortage in ledger.shortages(id).take(STATE_ITEMS_MAX + 1) {
-        push(&mut answer.shortages, &mut answer.shortages_truncated, || production_state::shortage(shortage));
+        push(&mut response.shortages, &mut response.shortages_truncated, || production_state::shortage(shortage));
     }
     for (product, made) in in_progress {
         let currency = ledger.item(product).map_or(AssetId(0), |item| item.currency);
         let WorkInProgress { quantity, cost, count } = made;
         let made = production_state::work_in_progress(product, currency, quantity, cost, count);
         let made = made.map_err(|error| too_large(ledger, error))?;
-        push(&mut answer.work_in_progress, &mut answer.work_in_progress_truncated, || made);
+        push(&mut response.work_in_progress, &mut response.work_in_progress_truncated, || made);
     }
     let levels = Levels { ledger, plant: plant.id, locations: &plant.locations };
     for item in ledger.stocked_items(id) {
         let level = levels.of(item)?;
         if is_any(&level) {
-            push(&mut answer.stock, &mut answer.stock_truncated, || level);
+            push(&mut response.stock, &mut response.stock_truncated, || level);
         }
-        if answer.stock_truncated {
+        if response.stock_truncated {
             break;
         }
     }
-    Ok(answer)
+    Ok(response)
 }
 
 /// Adds the open plans, with as many of their demand lines as fit in the response.
@@ -86,11 +86,11 @@ fn add_plans(
     ledger: &Ledger,
     id: PlantId,
     open_orders: &BTreeMap<PlanId, OpenOrderCounts>,
-    answer: &mut pb::GetProductionStateResponse,
+    response: &mut pb::GetProductionStateResponse,
 ) {
     let mut room = STATE_ITEMS_MAX;
     for plan in ledger.plans().filter(|plan| plan.plant == id).take(STATE_ITEMS_MAX + 1) {
-        push(&mut answer.plans, &mut answer.plans_truncated, || {
+        push(&mut response.plans, &mut response.plans_truncated, || {
             let lines: Vec<_> = ledger.plan_lines(plan.id).take(room).map(planning::plan_line).collect();
             room -= lines.len();
             let OpenOrderCounts { work_order_count, purchase_count } =
