@@ -277,11 +277,11 @@ impl ApplyThread {
                 Ok(())
             }
             Job::Install(received, done) => {
-                let notified = received.checkpoint().membership.clone();
+                let snapshot_membership = received.checkpoint().membership.clone();
                 let result = self.engine.install(*received).map_err(Fault::Store);
                 // Raft continues with the membership it was given. A mismatch here would only show after a restart.
                 assert!(
-                    result.is_err() || self.engine.applied().membership == notified,
+                    result.is_err() || self.engine.applied().membership == snapshot_membership,
                     "the applied membership must match the snapshot"
                 );
                 let result = result

@@ -10,11 +10,11 @@ use counterfoil_core::injected_bugs::{self, Bug};
 use counterfoil_machine as machine;
 
 /// On average, one in this many append streams gets fake acknowledgements instead of being sent.
-const GRANTED_ONE_IN: u64 = 4;
+const FAKED_ONE_IN: u64 = 4;
 
 /// Decides at random whether to fake a follower's acknowledgements.
 pub(crate) fn should_fake_acknowledgements() -> bool {
-    machine::random().is_multiple_of(GRANTED_ONE_IN)
+    machine::random().is_multiple_of(FAKED_ONE_IN)
 }
 
 /// Returns fake responses that acknowledge every request.

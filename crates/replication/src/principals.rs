@@ -70,7 +70,7 @@ impl PrincipalTable {
         self.tokens.extend(entry.tokens().map(|token| (token.id, id)));
         self.names.insert(entry.principal.name, id);
         match self.entries.get_mut(id.0 as usize - 1) {
-            Some(principal_table) => *principal_table = entry,
+            Some(existing) => *existing = entry,
             // New principals arrive in id order.
             None => self.entries.push(entry),
         }

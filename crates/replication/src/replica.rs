@@ -416,8 +416,8 @@ impl Replica {
         self.shared.stopping.store(true, Ordering::Relaxed);
         let grace = self.shared.peers.config().election_max;
         // Once all permits are returned, no proposal is in flight.
-        let answered = timeout(grace + Duration::from_millis(100), self.shared.in_flight.acquire_many(UNITS_MAX)).await;
-        if answered.is_err() {
+        let drained = timeout(grace + Duration::from_millis(100), self.shared.in_flight.acquire_many(UNITS_MAX)).await;
+        if drained.is_err() {
             tracing::warn!("stopping with proposals still in flight");
         }
         // openraft treats a call to a stopped Raft as an error. Refuse new calls, and let those in flight finish.

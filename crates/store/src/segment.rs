@@ -117,9 +117,9 @@ pub(crate) fn record_checksum(record: &[u8], generation: u64, offset: u64) -> u3
 const KIND_AT: usize = 8;
 
 fn read_u32(bytes: &[u8], at: usize) -> u32 {
-    let mut read_u32 = [0; 4];
-    read_u32.copy_from_slice(&bytes[at..at + 4]);
-    u32::from_le_bytes(read_u32)
+    let mut word = [0; 4];
+    word.copy_from_slice(&bytes[at..at + 4]);
+    u32::from_le_bytes(word)
 }
 
 fn read_u64(bytes: &[u8], at: usize) -> u64 {

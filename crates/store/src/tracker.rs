@@ -101,8 +101,8 @@ impl Tracker {
     fn note(&mut self, key: RecordKey, record: &[u8]) -> bool {
         let is_there = record[0] != 0;
         let after = if is_there { RecordDigest::of(key.table.number(), record) } else { RecordDigest::NONE };
-        let tracked_table = &mut self.tables[table_index(key.table)].digests[key.slot as usize];
-        let before = std::mem::replace(tracked_table, after);
+        let slot_digest = &mut self.tables[table_index(key.table)].digests[key.slot as usize];
+        let before = std::mem::replace(slot_digest, after);
         if before == after {
             return false;
         }

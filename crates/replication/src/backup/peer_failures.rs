@@ -14,7 +14,7 @@ impl Replica {
     pub(super) async fn peer_backup_failures(&self) -> Vec<(NodeId, Failure)> {
         let status = self.status();
         let others = status.members.iter().filter(|(id, _)| **id != status.node);
-        let request_peer = others.map(|(&id, member)| async move {
+        let requests = others.map(|(&id, member)| async move {
             let peers = &self.shared.peers;
             let request = pb::GetStateRequest { header: Some(peers.route(id).header()) };
             let request_peer = |mut client: Client| async move { client.get_state(request).await };
@@ -22,6 +22,6 @@ impl Replica {
             let failures = reply.map(|reply| reply.backup_failures).unwrap_or_default();
             failures.into_iter().map(move |failure| (id, from_wire(failure)))
         });
-        join_all(request_peer).await.into_iter().flatten().collect()
+        join_all(requests).await.into_iter().flatten().collect()
     }
 }

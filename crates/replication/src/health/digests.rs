@@ -89,9 +89,9 @@ impl Replica {
         let peers = &self.shared.peers;
         let request = pb::GetDigestsRequest { header: Some(peers.route(id).header()) };
         let request_peer = |mut client: Client| async move { client.get_digests(request).await };
-        let asked = Instant::now();
+        let started = Instant::now();
         let response = peers.request_peer(id, node, peers.config().call_timeout, request_peer).await.ok()?;
-        if let Some(round_trip) = peers.cluster_metrics().record_round_trip(id, asked.elapsed()) {
+        if let Some(round_trip) = peers.cluster_metrics().record_round_trip(id, started.elapsed()) {
             check_distance(peers.config(), id, round_trip);
         }
         peers.cluster_metrics().record_contact(id, SignalKind::Digest);
@@ -106,12 +106,12 @@ impl Replica {
 /// Warns if the round trip to a peer is too long for the heartbeat interval. That can cause repeated elections, which
 /// no other log line would explain.
 fn check_distance(config: &ReplicationConfig, peer: NodeId, round_trip: Duration) {
-    let most = config.round_trip_max();
-    if round_trip >= most {
+    let allowed = config.round_trip_max();
+    if round_trip >= allowed {
         tracing::warn!(
             peer,
             round_trip_ms = round_trip.as_millis(),
-            allowed_ms = most.as_millis(),
+            allowed_ms = allowed.as_millis(),
             "the round trip to this peer is too long for raft.heartbeat_ms, which can cause repeated elections; see \
              config/regions.toml for suitable timing"
         );

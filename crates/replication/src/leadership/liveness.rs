@@ -87,13 +87,13 @@ impl Replica {
             let other = |now: &Leadership| now.leader.as_ref().is_some_and(|(id, _)| *id != me);
             let Ok(leader) = leadership.wait_for(other).await.map(|now| now.leader.clone()) else { return Ok(()) };
             let Some((id, node)) = leader else { continue };
-            let still = |now: &Leadership| now.leader.as_ref().is_none_or(|(leads, _)| *leads != id);
+            let has_changed = |now: &Leadership| now.leader.as_ref().is_none_or(|(leads, _)| *leads != id);
             let ended = tokio::select! {
-                changed = leadership.wait_for(still) => match changed {
+                changed = leadership.wait_for(has_changed) => match changed {
                     Ok(_) => continue,
                     Err(_) => return Ok(()),
                 },
-                ended = self.attend(id, &node) => ended,
+                ended = self.hold_liveness_stream(id, &node) => ended,
             };
             // A node under repair must neither campaign nor drop a leader's lease.
             if ended && !self.shared.repair.is_in_progress() && self.is_dead(id, &node).await {
@@ -104,7 +104,7 @@ impl Replica {
     }
 
     /// Holds a liveness stream to the leader until it ends. Returns whether the leader may have died.
-    async fn attend(&self, id: NodeId, node: &Node) -> bool {
+    async fn hold_liveness_stream(&self, id: NodeId, node: &Node) -> bool {
         let peers = &self.shared.peers;
         let request = pb::AttendRequest { header: Some(peers.route(id).header()) };
         let request_peer = |mut client: Client| async move { client.attend(request).await };

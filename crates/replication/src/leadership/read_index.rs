@@ -26,7 +26,7 @@ type ReadIndexResult = Result<LogIndex, ReadError>;
 
 /// Batches concurrent callers into one request per round.
 struct Rounds {
-    request_peer: Box<dyn Fn() -> BoxFuture<'static, ReadIndexResult> + Send + Sync>,
+    fetch_index: Box<dyn Fn() -> BoxFuture<'static, ReadIndexResult> + Send + Sync>,
     state: Mutex<RoundState>,
 }
 
@@ -73,7 +73,7 @@ impl Rounds {
                     }
                 }
             };
-            let reply = (self.request_peer)().await;
+            let reply = (self.fetch_index)().await;
             round.send_replace(Some(reply));
         }
     }
@@ -108,8 +108,8 @@ impl ReadIndex {
     }
 }
 
-fn rounds(request_peer: impl Fn() -> BoxFuture<'static, ReadIndexResult> + Send + Sync + 'static) -> Arc<Rounds> {
-    Arc::new(Rounds { request_peer: Box::new(request_peer), state: Mutex::default() })
+fn rounds(fetch_index: impl Fn() -> BoxFuture<'static, ReadIndexResult> + Send + Sync + 'static) -> Arc<Rounds> {
+    Arc::new(Rounds { fetch_index: Box::new(fetch_index), state: Mutex::default() })
 }
 
 async fn confirm_as_leader(raft: Raft) -> ReadIndexResult {

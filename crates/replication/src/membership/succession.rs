@@ -70,14 +70,14 @@ impl Service {
     /// Returns this node's id and the members that it knows.
     pub(crate) fn known_members(&self) -> pb::DiscoverResponse {
         let membership = status::metrics(&self.raft).membership_config;
-        let discovery = |(&id, node): (&NodeId, &Node)| {
+        let known_member = |(&id, node): (&NodeId, &Node)| {
             let disk = node.disk.or_else(|| self.peers.roster().disk(id));
             pb::KnownMember { node: id, disk: disk.map(wire::disk).unwrap_or_default() }
         };
         pb::DiscoverResponse {
             node: self.peers.me(),
             membership_id: membership.log_id().map(wire::log_id),
-            members: membership.nodes().map(discovery).collect(),
+            members: membership.nodes().map(known_member).collect(),
             used_ids: self.receiver.apply().member_ids().used.into_iter().collect(),
         }
     }

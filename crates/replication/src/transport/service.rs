@@ -238,7 +238,7 @@ impl RaftService for Service {
             requests.take_until(async move { serves_peers.wait_for(|is_serving| !is_serving).await.is_ok() });
         let (repair, begun) = (self.repair.clone(), self.repair.number());
         let log = self.log.clone();
-        let is_serving = self.raft.stream_append(requests).map(move |answer| match answer {
+        let responses = self.raft.stream_append(requests).map(move |answer| match answer {
             Ok(answer) => {
                 if let Ok(Some(matched)) = &answer {
                     assert!(
@@ -253,7 +253,7 @@ impl RaftService for Service {
             Err(fatal) => Err(stopped(fatal)),
         });
         let end = futures::stream::once(async move { refusal.take().map(Err) }).filter_map(std::future::ready);
-        Ok(Response::new(Box::pin(is_serving.chain(end))))
+        Ok(Response::new(Box::pin(responses.chain(end))))
     }
 
     async fn heartbeat(

@@ -157,8 +157,8 @@ impl Batcher {
         while self.has_commands() {
             let open = &mut self.open[(self.next - self.first) as usize];
             if open.lane.as_ref().is_some_and(|lane| !lane.is_open(term)) {
-                let never = open.refuse(&ApiError::SessionClosed);
-                self.unproposed.take(never);
+                let discarded = open.refuse(&ApiError::SessionClosed);
+                self.unproposed.take(discarded);
                 self.next += 1;
                 continue;
             }
@@ -215,8 +215,8 @@ impl Batcher {
             let open = &mut self.open[queue_index as usize];
             match outcome {
                 Err(api_error) => {
-                    let never = open.refuse(api_error);
-                    self.unproposed.take(never);
+                    let discarded = open.refuse(api_error);
+                    self.unproposed.take(discarded);
                 }
                 Ok(applied) => {
                     open.parts.push(Part { applied: applied.clone(), first: share.first, count: share.count });
@@ -237,8 +237,8 @@ impl Batcher {
     pub fn refuse_unproposed(&mut self, api_error: &ApiError) {
         let start = (self.next - self.first) as usize;
         for open in self.open.range_mut(start..) {
-            let never = open.refuse(api_error);
-            self.unproposed.take(never);
+            let discarded = open.refuse(api_error);
+            self.unproposed.take(discarded);
         }
         self.next = self.first + self.open.len() as u64;
         self.remove_completed();

@@ -36,8 +36,8 @@ pub fn without_known_corrupt(vault: &dyn Vault, all: &Catalogue, goal: &Goal) ->
     }
 }
 
-/// Restores to `goal` like [`restore`], using any chain that reaches it. Calls `passed` for each corrupt backup that it
-/// finds and skips. Also returns the catalogue that the successful restore used.
+/// Restores to `goal` like [`restore`], using any chain that reaches it. Calls `on_corrupt` for each corrupt backup
+/// that it finds and skips. Also returns the catalogue that the successful restore used.
 ///
 /// # Errors
 /// Same as [`restore`].
@@ -46,7 +46,7 @@ pub fn restore_with_fallback(
     all: &Catalogue,
     goal: &Goal,
     (dir, options, control): (&Path, &RestoreOptions, &Control),
-    passed: &dyn Fn(&BackupError),
+    on_corrupt: &dyn Fn(&BackupError),
 ) -> Result<(Catalogue, Restored), BackupError> {
     let mut rest = without_known_corrupt(vault, all, goal)?;
     loop {
@@ -65,7 +65,7 @@ pub fn restore_with_fallback(
         if corrupt_backups.is_empty() || others.plan_among(all, goal).is_err() {
             return Err(error);
         }
-        corrupt_backups.iter().for_each(|(_, problem)| passed(problem));
+        corrupt_backups.iter().for_each(|(_, problem)| on_corrupt(problem));
         if !is_begun {
             clear(&options.disk, dir)?;
         }

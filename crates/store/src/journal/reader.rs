@@ -60,8 +60,8 @@ impl JournalReader {
         if records_max == 0 {
             return Ok(records);
         }
-        self.visit(from, bytes_max, |block, place| {
-            records.push(block.record(place)?);
+        self.visit(from, bytes_max, |block, position| {
+            records.push(block.record(position)?);
             Ok(records.len() < records_max)
         })?;
         Ok(records)
@@ -78,11 +78,11 @@ impl JournalReader {
         if from > to {
             return Ok(bytes);
         }
-        self.visit(from, bytes_max, |block, place| {
-            let record = block.encoded(place);
+        self.visit(from, bytes_max, |block, position| {
+            let record = block.encoded(position);
             bytes.extend_from_slice(&(record.len() as u32).to_le_bytes());
             bytes.extend_from_slice(record);
-            Ok(block.last_of(place) < to)
+            Ok(block.last_of(position) < to)
         })?;
         Ok(bytes)
     }
@@ -100,13 +100,13 @@ impl JournalReader {
         let mut any = false;
         while let Some(block) = self.block_of(next, bytes_max.saturating_sub(bytes))? {
             let Some(first) = block.locate(next) else { return Ok(()) };
-            for place in first..block.record_count() {
-                bytes = bytes.saturating_add(block.encoded(place).len());
+            for position in first..block.record_count() {
+                bytes = bytes.saturating_add(block.encoded(position).len());
                 if any && bytes > bytes_max {
                     return Ok(());
                 }
                 any = true;
-                let more = take(&block, place).map_err(|error| self.undecodable(&block, place, error))?;
+                let more = take(&block, position).map_err(|error| self.undecodable(&block, position, error))?;
                 if !more {
                     return Ok(());
                 }
@@ -121,8 +121,8 @@ impl JournalReader {
 
     /// Creates the error for a record that has a valid checksum but does not decode, because it was written incorrectly
     /// or by a newer version.
-    fn undecodable(&self, block: &Block, place: usize, error: DecodeError) -> StoreError {
-        let sequence = block.last_of(place);
+    fn undecodable(&self, block: &Block, position: usize, error: DecodeError) -> StoreError {
+        let sequence = block.last_of(position);
         let (path, offset) = match self.locate(sequence) {
             Ok(Some((number, found))) => {
                 (files::segment_path(&self.shared.dir, number / BLOCKS_PER_SEGMENT), found.offset)
@@ -157,9 +157,9 @@ impl JournalReader {
 
     /// Reads the written block, or only the section, that contains an event. Returns `None` if there is none.
     fn read_written(&self, event: Sequence, accept_partial: bool) -> Result<Option<Block>, StoreError> {
-        let Some((number, place)) = self.locate(event)? else { return Ok(None) };
+        let Some((number, location)) = self.locate(event)? else { return Ok(None) };
         let read =
-            if accept_partial { self.read_section(number, place, event) } else { self.read_block(number, place) };
+            if accept_partial { self.read_section(number, location, event) } else { self.read_block(number, location) };
         read.map(Some)
     }
 
@@ -178,7 +178,7 @@ impl JournalReader {
         let known = self.shared.lock().locations.last_matching(&is_at_or_before);
         Ok(match known {
             None => None,
-            Some(BlockLookup::Block(number, place)) => Some((number, place)),
+            Some(BlockLookup::Block(number, location)) => Some((number, location)),
             Some(BlockLookup::Segment(number)) => {
                 let blocks = self.blocks_of(number).inspect_err(|error| self.record_corruption(error))?;
                 let last = locations::last_matching(&blocks, is_at_or_before);
@@ -187,26 +187,26 @@ impl JournalReader {
         })
     }
 
-    fn read_block(&self, number: u64, place: BlockLocation) -> Result<Block, StoreError> {
+    fn read_block(&self, number: u64, location: BlockLocation) -> Result<Block, StoreError> {
         let file = self.segment(number / BLOCKS_PER_SEGMENT)?;
-        let mut bytes = vec![0; place.len as usize];
-        file.read_exact_at(&mut bytes, place.offset)?;
+        let mut bytes = vec![0; location.len as usize];
+        file.read_exact_at(&mut bytes, location.offset)?;
         let (header, stored) = bytes.split_at(BLOCK_HEADER_BYTES);
-        read_header(file.path(), header, number, place)?.unpack(file.path(), place.offset, stored)
+        read_header(file.path(), header, number, location)?.unpack(file.path(), location.offset, stored)
     }
 
     /// Reads only the section of a block that contains the event.
-    fn read_section(&self, number: u64, place: BlockLocation, event: Sequence) -> Result<Block, StoreError> {
+    fn read_section(&self, number: u64, location: BlockLocation, event: Sequence) -> Result<Block, StoreError> {
         let file = self.segment(number / BLOCKS_PER_SEGMENT)?;
         let mut head = [0; BLOCK_HEADER_BYTES + TABLE_BYTES_MAX];
-        let head = &mut head[..(BLOCK_HEADER_BYTES + TABLE_BYTES_MAX).min(place.len as usize)];
-        file.read_exact_at(head, place.offset)?;
+        let head = &mut head[..(BLOCK_HEADER_BYTES + TABLE_BYTES_MAX).min(location.len as usize)];
+        file.read_exact_at(head, location.offset)?;
         let (header, table) = head.split_at(BLOCK_HEADER_BYTES);
-        let header = read_header(file.path(), header, number, place)?;
-        let found = header.find(file.path(), place.offset, table, event)?;
+        let header = read_header(file.path(), header, number, location)?;
+        let found = header.find(file.path(), location.offset, table, event)?;
         let mut stored = vec![0; found.stored_len()];
-        file.read_exact_at(&mut stored, place.offset + (BLOCK_HEADER_BYTES + found.at) as u64)?;
-        header.unpack_section(file.path(), place.offset, &found, &stored)
+        file.read_exact_at(&mut stored, location.offset + (BLOCK_HEADER_BYTES + found.at) as u64)?;
+        header.unpack_section(file.path(), location.offset, &found, &stored)
     }
 
     /// Returns the segment's file. Recently used files stay open.
@@ -281,21 +281,21 @@ impl JournalReader {
             return Ok((sequence > Sequence(0)).then_some(inner.digest));
         }
         drop(inner);
-        let Some((number, place)) = self.locate(sequence)? else { return Ok(None) };
+        let Some((number, location)) = self.locate(sequence)? else { return Ok(None) };
         let file = self.segment(number / BLOCKS_PER_SEGMENT)?;
         let mut bytes = [0; BLOCK_HEADER_BYTES];
-        let read = file.read_exact_at(&mut bytes, place.offset);
-        let header = read.and_then(|()| read_header(file.path(), &bytes, number, place));
+        let read = file.read_exact_at(&mut bytes, location.offset);
+        let header = read.and_then(|()| read_header(file.path(), &bytes, number, location));
         let header = header.inspect_err(|error| self.record_corruption(error))?;
         Ok((header.last == sequence).then_some(header.digest))
     }
 }
 
 /// Decodes a block header and checks that it matches the expected number and location.
-fn read_header(path: &Path, bytes: &[u8], number: u64, place: BlockLocation) -> Result<BlockHeader, StoreError> {
-    let corrupt = |reason: String| StoreError::corrupt(path, place.offset, format!("block {number}: {reason}"));
+fn read_header(path: &Path, bytes: &[u8], number: u64, location: BlockLocation) -> Result<BlockHeader, StoreError> {
+    let corrupt = |reason: String| StoreError::corrupt(path, location.offset, format!("block {number}: {reason}"));
     let header = BlockHeader::read(bytes).map_err(corrupt)?;
-    if header.number != number || header.first != place.first || header.disk_bytes() != u64::from(place.len) {
+    if header.number != number || header.first != location.first || header.disk_bytes() != u64::from(location.len) {
         return Err(corrupt("the header belongs to another block".to_owned()));
     }
     Ok(header)
