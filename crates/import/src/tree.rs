@@ -105,7 +105,7 @@ fn by_levels(
 pub fn designators(text: &str) -> Option<u64> {
     let text = text.replace(" - ", "-");
     let designators = text.split([',', ';', ' ']).filter(|it| !it.is_empty());
-    let count: u64 = designators.map(range).sum();
+    let count = designators.map(range).fold(0, u64::saturating_add);
     (count > 0).then_some(count)
 }
 
@@ -117,7 +117,7 @@ fn range(text: &str) -> u64 {
     };
     let ends = text.split_once('-').and_then(|(first, last)| split(first).zip(split(last)));
     match ends {
-        Some(((one, first), (other, last))) if one == other && !one.is_empty() && last > first => last - first + 1,
+        Some(((one, first), (other, last))) if one == other && !one.is_empty() && last > first => (last - first).saturating_add(1),
         _ => 1,
     }
 }
@@ -134,6 +134,7 @@ mod tests {
             ("C1-C4 R1", Some(5)),
             ("J1-1", Some(1)),
             ("R1 - R3", Some(3)),
+            ("C0-C18446744073709551615 R1", Some(u64::MAX)),
             (" ", None),
         ] {
             assert_eq!(designators(text), count, "{text}");

@@ -96,8 +96,9 @@ impl Cells {
         if cell.is_blank() {
             return Ok(());
         }
-        self.count += 1;
         let column = column as usize;
+        // The blank cells before this one take up memory too.
+        self.count += (column + 1).saturating_sub(self.rows.get(&row).map_or(0, Vec::len));
         if self.count > CELLS_MAX || column >= COLUMNS_MAX || row as usize >= ROWS_MAX {
             return Err(FileError::TooManyCells);
         }
@@ -135,6 +136,14 @@ fn shown(number: f64) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn blank_cells_before_a_value_count_towards_the_limit() {
+        let mut cells = Cells { count: CELLS_MAX - COLUMNS_MAX, ..Cells::default() };
+        let last_column = COLUMNS_MAX as u32 - 1;
+        assert!(cells.add(0, last_column, Cell::text("x")).is_ok());
+        assert!(matches!(cells.add(1, last_column, Cell::text("x")), Err(FileError::TooManyCells)));
+    }
 
     #[test]
     fn numbers_are_rounded_to_display_precision() {
