@@ -10,6 +10,7 @@ mod backup;
 mod blocked_log;
 mod chaos;
 mod cli;
+mod clocks;
 mod dependencies;
 mod idle_connections;
 mod manual;

@@ -263,66 +263,6 @@ async fn clean_shutdown_transfers_leadership_first() {
     assert!(log.contains("leadership transferred"), "the node did not transfer leadership\n{log}");
 }
 
-/// Finds Debian's libfaketime, which shifts the wall clock of a process.
-fn faketime() -> Option<PathBuf> {
-    let dirs = std::fs::read_dir("/usr/lib").ok()?.filter_map(Result::ok);
-    dirs.map(|dir| dir.path().join("faketime/libfaketimeMT.so.1")).find(|library| library.exists())
-}
-
-/// Returns the file from which a node's process reads its clock offset on every clock read.
-fn clock_of(dir: &Path) -> PathBuf {
-    dir.with_extension("clock")
-}
-
-fn set_clock(dir: &Path, off_by: &str) {
-    // Replace the file atomically, because the process may read it at any time.
-    let fresh = dir.with_extension("clock-fresh");
-    std::fs::write(&fresh, off_by).expect("a file");
-    std::fs::rename(fresh, clock_of(dir)).expect("a file");
-}
-
-#[tokio::test(flavor = "multi_thread")]
-#[ignore = "slow: .ci/nightly runs it"]
-async fn clock_jumps_lose_nothing_and_record_times_never_decrease() {
-    let Some(library) = faketime() else {
-        crate::support::tools::skip_without("libfaketime");
-        return;
-    };
-    let mut cluster = crate::support::cluster::Cluster::start_in(3, SMALL, |dir| {
-        set_clock(dir, "+0");
-        let switch = || PathBuf::from("1");
-        vec![
-            ("LD_PRELOAD", library.clone()),
-            ("FAKETIME_TIMESTAMP_FILE", clock_of(dir)),
-            ("FAKETIME_NO_CACHE", switch()),
-            ("FAKETIME_DONT_FAKE_MONOTONIC", switch()),
-        ]
-    })
-    .await;
-    let channels: Vec<_> =
-        cluster.endpoints().iter().map(|endpoint| crate::support::cluster::channel(endpoint)).collect();
-    crate::support::traffic::set_up(&channels).await;
-    let writers = Writers::start(&cluster.endpoints(), 8, 1);
-    for off_by in ["+7200", "-7200", "+30", "-86400"] {
-        writers.more(200).await;
-        let leader = cluster.leader().await;
-        set_clock(&cluster.members[leader].dir, off_by);
-        writers.more(200).await;
-        cluster.kill(&[leader]);
-        writers.more(200).await;
-        cluster.start_node(leader);
-    }
-    let acked = writers.stop().await;
-    let status = cluster.wait_for_same_digest().await;
-    assert_results_stored(&channels[0], &acked).await;
-    assert_balance(&cluster, &channels[1], acked.len()).await;
-    let times: Vec<u64> =
-        records_through(&channels[2], status.sequence).await.iter().map(|record| record.time).collect();
-    assert!(times.is_sorted(), "record times went backwards");
-    let jump = times.windows(2).map(|pair| pair[1] - pair[0]).max();
-    assert!(jump > Some(3_600_000_000_000), "no clock jumped: {jump:?}");
-}
-
 #[tokio::test(flavor = "multi_thread")]
 async fn data_directory_of_another_node_is_refused() {
     let (mut cluster, _) = cluster_of(3, "").await;

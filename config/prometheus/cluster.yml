@@ -89,6 +89,35 @@ groups:
           severity: page
         annotations:
           summary: "{{ $labels.instance }} has been under repair for an hour"
+  - name: counterfoil-clocks
+    rules:
+      - alert: ClockSkew
+        expr: abs(counterfoil_clock_offset_seconds) > counterfoil_clock_offset_max_seconds
+        for: 1m
+        labels:
+          severity: ticket
+        annotations:
+          summary: "The clock of {{ $labels.instance }} differs from cluster time by {{ $value | humanizeDuration }}"
+          description: The cluster ignores this clock. Check the machine's time synchronisation.
+      - alert: ClocksDisagree
+        # Requires a leader, because unreachable voters cannot agree either.
+        expr: |
+          max by (job) (counterfoil_clock_agreed) == 0
+            and on (job) min by (job) (counterfoil_leaderless_now_seconds) == 0
+        for: 1m
+        labels:
+          severity: page
+        annotations:
+          summary: "No majority of the clocks of {{ $labels.job }} agrees, so timestamps may be inaccurate"
+          description: "Run `counterfoil ctl cluster status` to see which clocks differ."
+      - alert: LedgerTimeAhead
+        expr: max by (job) (counterfoil_ledger_time_ahead_seconds) > 0
+        for: 1m
+        labels:
+          severity: page
+        annotations:
+          summary: "The ledger time of {{ $labels.job }} is {{ $value | humanizeDuration }} in the future"
+          description: Earlier expiry times are rejected. See docs/operations/clocks.md.
   - name: counterfoil-machine
     rules:
       - alert: DiskNearlyFull

@@ -32,6 +32,10 @@ pub struct Args {
     source: ConfigSource,
     #[command(flatten)]
     point: Point,
+    /// If the ledger's time is in the future, set it and all later timestamps back to this machine's time. No command
+    /// is lost
+    #[arg(long)]
+    rewind_time: bool,
     /// Only print which backups would be read and which point would be reached
     #[arg(long)]
     dry_run: bool,
@@ -90,6 +94,7 @@ pub fn run(args: &Args) -> Result<(), CliError> {
         eprintln!("counterfoil: {problem}");
     }
     let restore = Restore::new(&config, vault.as_ref(), catalogue, &problems, args.point.goal()?)?;
+    let restore = restore.rewinding_time(args.rewind_time);
     let report = if args.dry_run { restore.dry_run()? } else { restore_with_progress(&restore)? };
     print(args.output, report, &config)
 }

@@ -34,7 +34,7 @@ pub enum Kind {
     BrokenDisk,
     /// A write fails with ENOSPC.
     FullDisk,
-    /// The wall clock jumps.
+    /// A wall clock jumps. Only a minority of the clocks is wrong at any time.
     ClockJump,
     /// A leadership transfer is requested.
     Transfer,

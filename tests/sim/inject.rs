@@ -8,7 +8,7 @@ use crate::operator::MemberChange;
 use crate::world::{Loss, ScheduledAction, World};
 
 /// The cluster is never shrunk below this size.
-const MEMBERS_MIN: usize = 3;
+pub const MEMBERS_MIN: usize = 3;
 /// Part of the error with which a removed node exits.
 const REMOVED: &str = "was removed from the cluster";
 /// Part of the error with which a node exits when its disk is not the one registered with the cluster.
@@ -108,10 +108,7 @@ impl World<'_> {
                 self.states[victim].disk_fault_injected = true;
                 host.disk.fail_next(if kind == Kind::FullDisk { ENOSPC } else { EIO });
             }
-            Kind::ClockJump => {
-                let far = [1_000, 60_000, 7_200_000][entropy.below(3) as usize];
-                host.set_clock(entropy.below(2 * far) as i64 - far as i64);
-            }
+            Kind::ClockJump => self.clocks.jump(&self.hosts, victim, until, entropy),
             Kind::Transfer => return self.transfer(),
             Kind::Lapse => return self.lapse(entropy),
             Kind::Membership => return self.change_membership(victim, entropy),

@@ -6,6 +6,7 @@
 
 mod administrator;
 mod audit;
+mod clocks;
 mod disk;
 mod faults;
 mod host;

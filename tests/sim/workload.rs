@@ -57,6 +57,7 @@ pub struct SharedState {
     problems: Mutex<Vec<String>>,
     /// The command ids of each session, in the order sent.
     sessions: Mutex<Vec<Vec<Vec<u8>>>>,
+    created: Mutex<BTreeMap<Vec<u8>, Duration>>,
 }
 
 impl SharedState {
@@ -66,6 +67,11 @@ impl SharedState {
 
     fn now(&self) -> Moment {
         Moment(self.moment.fetch_add(1, Ordering::Relaxed) + 1)
+    }
+
+    /// Returns the true time at which each command was created, by command id.
+    pub fn created(&self) -> MutexGuard<'_, BTreeMap<Vec<u8>, Duration>> {
+        self.created.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     /// Stops the clients from starting new operations.
@@ -263,6 +269,7 @@ impl Trader {
     fn command(&mut self, body: Body) -> api::Command {
         self.next_id += 1;
         let id = CommandId(u128::from(self.number) << 64 | u128::from(self.next_id));
+        self.notes.created().insert(id_to_bytes(id).to_vec(), lockstep::true_time());
         api::Command { id: id_to_bytes(id), linked: false, body: Some(body) }
     }
 

@@ -13,9 +13,11 @@ use turmoil::{Builder, Sim};
 
 use crate::administrator::{ADMINISTRATOR, check_suspended, run_administrator};
 use crate::audit::{Audit, audit};
+use crate::clocks::Clocks;
 use crate::disk::SYNC_US;
 use crate::faults::{self, Kind, ScheduledFault};
 use crate::host::{Host, Tuning, name};
+use crate::inject::MEMBERS_MIN;
 use crate::lockstep::{self, Lockstep};
 use crate::network_faults::{LATENCY_MS, Links};
 use crate::operator::{Membership, operate};
@@ -131,6 +133,7 @@ pub struct World<'a> {
     founders: u64,
     clients: u64,
     pub links: Links,
+    pub clocks: Clocks,
     pub scheduled: Vec<(u64, ScheduledAction)>,
     random: Rng,
     pub leader: Option<(u64, u64)>,
@@ -242,6 +245,7 @@ pub fn run(options: Options, lockstep: &Arc<Lockstep>, dir: &Path) -> Outcome {
         founders: nodes,
         clients: clients + u64::from(tuning.access_control),
         links: Links::new(names),
+        clocks: Clocks::new(if changes { MEMBERS_MIN } else { nodes as usize }),
         scheduled,
         random,
         leader: None,
@@ -293,6 +297,7 @@ impl World<'_> {
         let mut history = notes.take_history();
         self.problems.extend(notes.check_sessions(&audit.records));
         self.problems.extend(check_suspended(&audit.records));
+        self.problems.extend(self.clocks.check(&audit.records, &notes.created()));
         audit.reads.into_iter().for_each(|read| history.read(read));
         let level = audit.records.iter().find_map(raised_from).unwrap_or(LEVEL_NEWEST);
         let mut checker = Checker::new(history, level);
@@ -381,6 +386,7 @@ impl World<'_> {
 
     fn poll_hosts(&mut self) {
         lockstep::set_elapsed(self.sim.elapsed());
+        self.clocks.poll(&self.hosts);
         for at in 0..self.hosts.len() {
             let Some(ended) = self.hosts[at].take_exit_reason() else { continue };
             let describe = if ended.is_empty() { "graceful shutdown" } else { ended.as_str() };

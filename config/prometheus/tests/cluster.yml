@@ -319,3 +319,47 @@ tests:
             exp_annotations:
               description: "At the limit, clients are refused or have to wait."
               summary: "87.89% of the capacity for connections on node1:7600 is in use"
+  - name: "One clock is an hour behind for three minutes, and another is slightly ahead."
+    interval: 30s
+    input_series:
+      - {series: 'counterfoil_clock_offset_seconds{job="counterfoil", instance="node1:7600"}', values: "0.4+0x8"}
+      - {series: 'counterfoil_clock_offset_seconds{job="counterfoil", instance="node2:7600"}', values: "-3600+0x5 0 0 0"}
+      - {series: 'counterfoil_clock_offset_max_seconds{job="counterfoil", instance="node1:7600"}', values: "0.5+0x8"}
+      - {series: 'counterfoil_clock_offset_max_seconds{job="counterfoil", instance="node2:7600"}', values: "0.5+0x8"}
+    alert_rule_test:
+      - {eval_time: 30s, alertname: ClockSkew, exp_alerts: []}
+      - eval_time: 90s
+        alertname: ClockSkew
+        exp_alerts:
+          - exp_labels: {job: "counterfoil", instance: "node2:7600", severity: "ticket"}
+            exp_annotations:
+              description: "The cluster ignores this clock. Check the machine's time synchronisation."
+              summary: "The clock of node2:7600 differs from cluster time by 1h 0m 0s"
+      - {eval_time: 4m, alertname: ClockSkew, exp_alerts: []}
+  - name: "No majority of the clocks agrees; after three minutes the cluster loses its leader."
+    interval: 30s
+    input_series:
+      - {series: 'counterfoil_clock_agreed{job="counterfoil", instance="node1:7600"}', values: "0+0x8"}
+      - {series: 'counterfoil_leaderless_now_seconds{job="counterfoil", instance="node1:7600"}', values: "0+0x5 30 60 90"}
+    alert_rule_test:
+      - eval_time: 90s
+        alertname: ClocksDisagree
+        exp_alerts:
+          - exp_labels: {job: "counterfoil", severity: "page"}
+            exp_annotations:
+              description: "Run `counterfoil ctl cluster status` to see which clocks differ."
+              summary: "No majority of the clocks of counterfoil agrees, so timestamps may be inaccurate"
+      - {eval_time: 4m, alertname: ClocksDisagree, exp_alerts: []}
+  - name: "The ledger's time jumps an hour into the future."
+    interval: 30s
+    input_series:
+      - {series: 'counterfoil_ledger_time_ahead_seconds{job="counterfoil", instance="node1:7600"}', values: "0+0x3 3600+0x4"}
+    alert_rule_test:
+      - {eval_time: 90s, alertname: LedgerTimeAhead, exp_alerts: []}
+      - eval_time: 4m
+        alertname: LedgerTimeAhead
+        exp_alerts:
+          - exp_labels: {job: "counterfoil", severity: "page"}
+            exp_annotations:
+              description: "Earlier expiry times are rejected. See docs/operations/clocks.md."
+              summary: "The ledger time of counterfoil is 1h 0m 0s in the future"

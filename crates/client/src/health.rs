@@ -119,6 +119,7 @@ impl<'a> Observation<'a> {
             self.check_state(status, &mut findings);
             self.check_load(status, &mut findings);
         }
+        self.check_clocks(&mut findings);
         self.check_versions(&mut findings);
         self.check_leaderless_periods(&mut findings);
         if self.backups_unconfigured {
@@ -217,6 +218,28 @@ impl<'a> Observation<'a> {
         }
     }
 
+    /// Checks the members' clocks and the ledger's time.
+    fn check_clocks(&self, findings: &mut Findings) {
+        let Some(clock) = &self.reference.clock else { return };
+        let span = |ms: u64| duration(Duration::from_millis(ms));
+        for member in &self.reference.members {
+            if let Some(offset_ms) = member.clock_offset_ms.filter(|ms| ms.unsigned_abs() > clock.offset_max_ms) {
+                let (id, offset) = (member.node_id, span(offset_ms.unsigned_abs()));
+                let direction = if offset_ms > 0 { "ahead of" } else { "behind" };
+                findings.warning(format!("the clock of node {id} is {offset} {direction} cluster time"));
+            }
+        }
+        // Without a leader, unreachable voters explain the missing agreement.
+        let is_disputed = matches!(clock.state(), api::ClockState::Holdover | api::ClockState::LowerBound);
+        if is_disputed && self.reference.leader_id != 0 {
+            findings.critical("no majority of the voters' clocks agrees: timestamps may be inaccurate".to_owned());
+        }
+        if clock.ledger_ahead_ms > 0 {
+            let ahead = span(clock.ledger_ahead_ms);
+            findings.critical(format!("the ledger's time is {ahead} in the future: earlier expiry times are rejected"));
+        }
+    }
+
     /// Checks for an unfinished upgrade.
     fn check_versions(&self, findings: &mut Findings) {
         let versions: BTreeSet<&str> = self.statuses.iter().map(|status| status.version.as_str()).collect();
@@ -274,6 +297,7 @@ mod tests {
             ledger_id: "a".to_owned(),
             figures: Some(api::Figures { copies_in_sync: 3, copies_wanted: 3, ..api::Figures::default() }),
             load: Some(api::Load { disk_free_bytes: Some(80 << 30), queued_commands_max: 100, ..api::Load::default() }),
+            clock: Some(api::ClockStatus { offset_max_ms: 500, ..api::ClockStatus::default() }),
             ..Status::default()
         };
         (1..=3).map(status).collect()
@@ -340,6 +364,9 @@ mod tests {
         check(|nodes| load(&mut nodes[0]).queued_commands = 90, "90% full");
         check(|nodes| load(&mut nodes[2]).failed_calls = 1, "calls to node 3 fail");
         check(|nodes| nodes.iter_mut().for_each(|node| leaderless(node, 48)), "without a leader 48 times");
+        check(|nodes| nodes[0].members[1].clock_offset_ms = Some(-90_000), "the clock of node 2 is 90 s behind");
+        check(|nodes| nodes[0].clock.get_or_insert_default().set_state(api::ClockState::Holdover), "no majority");
+        check(|nodes| nodes[0].clock.get_or_insert_default().ledger_ahead_ms = 90_000, "90 s in the future");
         check(|nodes| nodes[2].version = "0.2.0".to_owned(), "0.1.0 and 0.2.0");
         check(|nodes| nodes[0].feature_level_known = 1, "cluster upgrade");
     }

@@ -1,6 +1,5 @@
 //! The backups page: the restorable time ranges, the last test restore, and the list of backups.
 
-use counterfoil_machine as machine;
 use counterfoil_proto::v1 as pb;
 use maud::{Markup, html};
 use tokio::time::{Duration, timeout};
@@ -32,7 +31,7 @@ struct Range {
 }
 
 /// Renders the backups page.
-pub async fn page(client: &ApiClient, query: &Query) -> Result<Page, PageError> {
+pub async fn page(client: &ApiClient, query: &Query, now_ms: u64) -> Result<Page, PageError> {
     let page = Page::new(Section::Backups, "Backups").at(Refresh::Time);
     let Some(status) = client.call_cached(pb::GetBackupStatusRequest {}).await else {
         let why = "The backup status is unavailable: the node is too busy, or you do not have permission to view it.";
@@ -70,7 +69,7 @@ pub async fn page(client: &ApiClient, query: &Query) -> Result<Page, PageError> 
         range.from_ms = start_time(client, range).await?;
     }
     Ok(page
-        .part("restore", restore(&ranges, &list.backups, query.get("at"), machine::unix_ms()))
+        .part("restore", restore(&ranges, &list.backups, query.get("at"), now_ms))
         .part("status", state(&status, &list.problems))
         .part("backups", list_of(&list.backups)))
 }

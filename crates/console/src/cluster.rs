@@ -1,7 +1,6 @@
 //! The cluster page: health findings, members, load, leadership history and recent events.
 
 use counterfoil_client::health::{DISK_FREE_MIN, Observation, SILENCE_MAX_MS};
-use counterfoil_machine as machine;
 use counterfoil_proto::v1 as pb;
 use maud::{Markup, html};
 
@@ -50,14 +49,14 @@ pub async fn page(client: &ApiClient, query: &Query, viewer: &Viewer, survey: Su
     };
     let status = &viewer.status;
     let terms = merge_terms(status.terms.iter().copied().chain(survey.terms));
-    let terms = leaders::until_now(terms, status, machine::unix_ms());
+    let terms = leaders::until_now(terms, status, viewer.now_ms());
     let view = ClusterView { status, others: survey.others, terms, backup, backups };
     Ok(Page::new(Section::Cluster, "Cluster")
         .at(Refresh::Time)
         .part("attention", attention(&worries(&view)))
         .part("members", members(&view))
         .part("load", load::charts(&survey.load))
-        .part("led", leaders::led(&view.terms, query.get("at")))
+        .part("led", leaders::led(&view.terms, query.get("at"), viewer.now_ms()))
         .part("happened", event_list(&happenings(&view)))
         .part("node", node(view.status)))
 }

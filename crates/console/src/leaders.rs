@@ -1,6 +1,5 @@
 //! The leadership history: a timeline, and a lookup of the leader at a given time.
 
-use counterfoil_machine as machine;
 use counterfoil_proto::v1 as pb;
 use maud::{Markup, html};
 
@@ -43,8 +42,7 @@ fn describe_leader_at(terms: &[pb::TermLeader], at_ms: u64, now: u64) -> String 
 }
 
 /// Renders the timeline, the lookup form, and the result if a time was entered.
-pub fn led(terms: &[pb::TermLeader], entered: &str) -> Markup {
-    let now = machine::unix_ms();
+pub fn led(terms: &[pb::TermLeader], entered: &str, now: u64) -> Markup {
     let answer = match parse_time(entered) {
         _ if entered.is_empty() => None,
         Some(at) => Some(format!("{} UTC: {}", time_ms(at), describe_leader_at(terms, at, now))),

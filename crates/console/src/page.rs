@@ -7,7 +7,7 @@ use hyper::StatusCode;
 use maud::{DOCTYPE, Markup, html};
 use tonic::{Code, Status};
 
-use crate::format::{clock_ms, span};
+use crate::format::{NANOS_PER_MS, clock_ms, span};
 use crate::respond::{ICON, SCRIPT, STYLE};
 
 /// A section of the console's navigation.
@@ -134,6 +134,14 @@ pub struct Viewer {
     pub has_token: bool,
 }
 
+impl Viewer {
+    /// Returns cluster time in milliseconds since the Unix epoch, or this node's wall clock while that is unknown.
+    pub fn now_ms(&self) -> u64 {
+        let known = self.status.clock.filter(|clock| clock.time != 0);
+        known.map_or_else(machine::unix_ms, |clock| clock.time / NANOS_PER_MS)
+    }
+}
+
 /// Returns a warning if the node's data may be stale because it has no contact with a leader.
 pub fn stale_warning(status: &pb::GetStatusResponse) -> Option<String> {
     let figures = status.figures.unwrap_or_default();
@@ -174,7 +182,7 @@ pub fn status_line(viewer: &Viewer) -> Markup {
             span.wide { " · event " (status.sequence) }
             span {
                 " · "
-                time #clock { (clock_ms(machine::unix_ms())) }
+                time #clock { (clock_ms(viewer.now_ms())) }
                 " UTC"
             }
         }

@@ -2,7 +2,6 @@
 
 use std::collections::HashMap;
 
-use counterfoil_machine as machine;
 use counterfoil_proto::v1 as pb;
 use maud::{Markup, html};
 use pb::right::Over;
@@ -115,7 +114,7 @@ pub async fn page(client: &ApiClient, query: &Query, viewer: &Viewer) -> Result<
                 table.lists {
                     (head("Principal | Status | Roles | Groups | Tokens | Activity"))
                     tbody {
-                        @for principal in &response.principals { (row(principal, &names)) }
+                        @for principal in &response.principals { (row(principal, &names, viewer.now_ms())) }
                     }
                 }
             }
@@ -135,7 +134,7 @@ pub async fn page(client: &ApiClient, query: &Query, viewer: &Viewer) -> Result<
     Ok(Page::new(Section::Principals, "Principals").at(Refresh::Never).part("principals", body))
 }
 
-fn row(principal: &pb::Principal, names: &ScopeNames) -> Markup {
+fn row(principal: &pb::Principal, names: &ScopeNames, now_ms: u64) -> Markup {
     let (groups, roles): (Vec<&pb::Right>, Vec<&pb::Right>) =
         principal.rights.iter().partition(|right| matches!(right.over, Some(Over::SameAsPrincipalId(_))));
     let audit_trail = Query::default().with("/audit", "principal", &principal.name);
@@ -149,7 +148,7 @@ fn row(principal: &pb::Principal, names: &ScopeNames) -> Markup {
             }
             td { (entries(roles.iter().map(|right| names.grant(right)))) }
             td { (entries(groups.iter().map(|right| names.grant(right)))) }
-            td { (entries(principal.tokens.iter().map(token))) }
+            td { (entries(principal.tokens.iter().map(|it| token(it, now_ms)))) }
             td {
                 a href=(audit_trail) { "Audit trail" }
             }
@@ -157,7 +156,7 @@ fn row(principal: &pb::Principal, names: &ScopeNames) -> Markup {
     }
 }
 
-fn token(token: &pb::Token) -> Markup {
+fn token(token: &pb::Token, now_ms: u64) -> Markup {
     let expiry_ms = token.expires_at / NANOS_PER_MS;
     let expiry = format_with(expiry_ms, "%Y-%m-%d %H:%M");
     html! {
@@ -165,7 +164,7 @@ fn token(token: &pb::Token) -> Markup {
         br;
         @if token.expires_at == 0 {
             span.quiet { "never expires" }
-        } @else if expiry_ms <= machine::unix_ms() {
+        } @else if expiry_ms <= now_ms {
             span.quiet.bad { "expired " (expiry) }
         } @else {
             span.quiet { "expires " (expiry) }

@@ -28,7 +28,7 @@ pub async fn page(address: &PageRequest, viewer: &Viewer, surveys: &Surveys) -> 
         ["work-orders", id] => production::work_order(client, number(id)?).await,
         ["items", id] => production::item(client, viewer, number(id)?).await,
         ["lots", id, lot] => production::lot(client, number(id)?, lot).await,
-        ["backups"] => backups::page(client, query).await,
+        ["backups"] => backups::page(client, query, viewer.now_ms()).await,
         ["principals"] => principals::page(client, query, viewer).await,
         ["audit"] => audit::page(client, query).await,
         ["enter", kind] => forms::confirm(client, viewer, kind, query).await,

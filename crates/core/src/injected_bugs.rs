@@ -68,6 +68,8 @@ bugs! {
     SnapshotMembershipForgotten = "snapshot-membership-forgotten",
     /// A suspended principal keeps its permissions.
     SuspensionIgnored = "suspended-goes-on",
+    /// The leader stamps proposals with its wall clock instead of cluster time.
+    ClockUnchecked = "clock-unchecked",
 }
 
 /// Returns the names of all bugs.

@@ -54,7 +54,7 @@ newtype! {
     pub struct Price(u64);
 }
 newtype! {
-    /// Nanoseconds since the Unix epoch, according to the leader's clock.
+    /// Nanoseconds since the Unix epoch.
     pub struct Timestamp(u64);
 }
 newtype! {
@@ -92,7 +92,7 @@ record! {
         pub term: Term,
         /// The index of the log entry.
         pub index: LogIndex,
-        /// The leader's time when it proposed the entry.
+        /// Cluster time when the leader proposed the entry.
         pub time: Timestamp,
     }
 }

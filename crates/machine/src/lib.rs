@@ -106,17 +106,23 @@ pub fn usage() -> Option<Usage> {
     Some(Usage { cpu: time(usage.user_time()) + time(usage.system_time()), memory_max })
 }
 
-/// Returns the wall-clock time.
+/// Returns this machine's wall-clock time, which may be wrong. A node bases its decisions on cluster time instead.
 #[must_use]
 pub fn time_of_day() -> SystemTime {
     SIMULATED.get().map_or_else(SystemTime::now, |machine| machine.time_of_day())
 }
 
+/// Returns the wall-clock time in nanoseconds since the Unix epoch.
+#[must_use]
+pub fn unix_ns() -> u64 {
+    let since = time_of_day().duration_since(SystemTime::UNIX_EPOCH).unwrap_or_default();
+    u64::try_from(since.as_nanos()).unwrap_or(u64::MAX)
+}
+
 /// Returns the wall-clock time in milliseconds since the Unix epoch.
 #[must_use]
 pub fn unix_ms() -> u64 {
-    let since = time_of_day().duration_since(SystemTime::UNIX_EPOCH).unwrap_or_default();
-    u64::try_from(since.as_millis()).unwrap_or(u64::MAX)
+    unix_ns() / 1_000_000
 }
 
 /// Returns a random number.

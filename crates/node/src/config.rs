@@ -119,6 +119,8 @@ pub struct RaftConfig {
     pub snapshot_entries: u64,
     /// Number of log entries kept before the snapshot, for briefly absent followers.
     pub kept_entries: u64,
+    /// Maximum offset of a node's clock from cluster time, in milliseconds.
+    pub clock_offset_max_ms: u64,
     /// The highest feature level that the node advertises. Not a configuration key: only upgrade tests lower it.
     #[serde(skip)]
     pub level_known: u32,
@@ -188,6 +190,7 @@ impl Default for RaftConfig {
             connect_timeout_ms: 500,
             snapshot_entries: 50_000,
             kept_entries: 10_000,
+            clock_offset_max_ms: 500,
             level_known: LEVEL_NEWEST,
         }
     }
@@ -213,6 +216,7 @@ impl RaftConfig {
             append_idle: defaults.append_idle.max(election_max * 2),
             snapshot_entries: self.snapshot_entries,
             keep_entries: self.kept_entries,
+            clock_offset_max: Duration::from_millis(self.clock_offset_max_ms),
             level_known: self.level_known,
             ..defaults
         }
@@ -225,6 +229,7 @@ impl RaftConfig {
             "election_min" => "raft.election_min_ms",
             "snapshot_entries" => "raft.snapshot_entries",
             "keep_entries" => "raft.kept_entries",
+            "clock_offset_max" => "raft.clock_offset_max_ms",
             // The other validated settings derive from the maximum election timeout, or have no key.
             _ => "raft.election_max_ms",
         }
@@ -437,7 +442,7 @@ impl Config {
 
     /// Returns every numeric key with its value and allowed range. The maximums are far above any useful value; they
     /// only keep a typo from causing an overflow.
-    fn ranges(&self) -> [(&'static str, u64, RangeInclusive<u64>); 32] {
+    fn ranges(&self) -> [(&'static str, u64, RangeInclusive<u64>); 33] {
         let Self { node, raft, store, server, backup, telemetry, .. } = self;
         [
             ("node.id", node.id, 1..=u64::MAX),
@@ -448,6 +453,7 @@ impl Config {
             ("raft.connect_timeout_ms", raft.connect_timeout_ms, 1..=60_000),
             ("raft.snapshot_entries", raft.snapshot_entries, 1..=1_000_000_000),
             ("raft.kept_entries", raft.kept_entries, 0..=1_000_000_000),
+            ("raft.clock_offset_max_ms", raft.clock_offset_max_ms, 10..=60_000),
             ("store.log_segment_mib", store.log_segment_mib, 1..=1_024),
             ("store.log_cache_mib", store.log_cache_mib, 1..=65_536),
             ("store.state_sync_ms", store.state_sync_ms, 10..=600_000),

@@ -3,6 +3,8 @@
 
 use std::collections::BTreeMap;
 
+use counterfoil_core::types::Timestamp;
+use counterfoil_machine as machine;
 use counterfoil_replication::backup::restore::create_cluster;
 use counterfoil_replication::membership::recover::Survivor;
 use counterfoil_replication::{Fault, Node};
@@ -70,6 +72,7 @@ pub struct Restore<'a> {
     catalogue: Catalogue,
     goal: Goal,
     node: Node,
+    rewinds_time: bool,
 }
 
 /// The backups that a restore reads, and the point that it reaches.
@@ -169,7 +172,13 @@ impl<'a> Restore<'a> {
             let newest = mark_text(catalogue.newest_restorable().as_ref());
             return Err(RestoreError::NewestUnknown { problem: problem.to_string(), newest });
         }
-        Ok(Self { config, vault, catalogue, goal, node })
+        Ok(Self { config, vault, catalogue, goal, node, rewinds_time: false })
+    }
+
+    /// Selects whether a ledger whose time is in the future is set back to this machine's time.
+    #[must_use]
+    pub fn rewinding_time(self, rewinds_time: bool) -> Self {
+        Self { rewinds_time, ..self }
     }
 
     /// Reports what [`Self::run`] would read and reach, without writing anything.
@@ -189,7 +198,9 @@ impl<'a> Restore<'a> {
     /// Returns an error if no intact backups cover the goal, or if the data directory cannot be written.
     pub fn run(&self, control: &Control, skipped: &dyn Fn(&BackupError)) -> Result<RestoreReport, RestoreError> {
         let (config, cluster) = (self.config, cluster_id(self.config));
-        let (dir, options) = (config.node.data_dir.as_path(), RestoreOptions { disk: Disk::real(), cluster });
+        let rewind_to = self.rewinds_time.then(|| Timestamp(machine::unix_ns()));
+        let (dir, options) =
+            (config.node.data_dir.as_path(), RestoreOptions { disk: Disk::real(), cluster, rewind_to });
         let result = restore_with_fallback(self.vault, &self.catalogue, &self.goal, (dir, &options, control), skipped);
         let (used, restored) = result.map_err(|error| self.with_newest(error))?;
         let plan = used.plan_among(&self.catalogue, &self.goal)?;

@@ -205,6 +205,7 @@ fn published(engine: &Engine) -> AppliedPosition {
         term: position.term,
         index: position.index,
         sequence: engine.ledger().sequence(),
+        time: engine.ledger().time(),
         next_deadline: engine.ledger().next_deadline(),
     }
 }
@@ -343,7 +344,8 @@ impl ApplyThread {
 
     fn publish(&self, term: Term, index: LogIndex) {
         let ledger = self.engine.ledger();
-        let now = AppliedPosition { term, index, sequence: ledger.sequence(), next_deadline: ledger.next_deadline() };
+        let (sequence, time) = (ledger.sequence(), ledger.time());
+        let now = AppliedPosition { term, index, sequence, time, next_deadline: ledger.next_deadline() };
         let before = self.shared.published.send_replace(now);
         assert!(before.index <= index && before.sequence <= now.sequence, "{now:?} is published after {before:?}");
     }

@@ -85,6 +85,8 @@ pub struct ReplicationConfig {
     pub transfer_timeout: Duration,
     /// Interval between requests for the peers' state digests.
     pub digest_interval: Duration,
+    /// Maximum offset of a wall clock from cluster time at which that clock agrees with it.
+    pub clock_offset_max: Duration,
     /// Number of log entries after which a snapshot is taken.
     pub snapshot_entries: u64,
     /// Bytes of log entries after which a snapshot is taken, if `snapshot_entries` is not reached first.
@@ -122,6 +124,7 @@ impl Default for ReplicationConfig {
             barrier_timeout: Duration::from_secs(2),
             transfer_timeout: Duration::from_secs(2),
             digest_interval: Duration::from_secs(1),
+            clock_offset_max: Duration::from_millis(500),
             snapshot_entries: 50_000,
             snapshot_bytes: 256 << 20,
             keep_entries: 10_000,
@@ -184,6 +187,7 @@ impl ReplicationConfig {
             ("barrier_timeout", self.barrier_timeout),
             ("transfer_timeout", self.transfer_timeout),
             ("digest_interval", self.digest_interval),
+            ("clock_offset_max", self.clock_offset_max),
         ] {
             if value < Duration::from_millis(10) {
                 return wrong(key, "must be at least 10 ms");

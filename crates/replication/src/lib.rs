@@ -11,6 +11,7 @@
 //! | `transport` | gRPC between nodes, pipelined AppendEntries, commit piggybacking |
 //! | `leadership` | CheckQuorum, ReadIndex, leadership transfer, fast detection of a dead leader |
 //! | [`membership`] | bootstrap, membership changes, feature levels, recovery from quorum loss |
+//! | `clock` | cluster time, which a quorum of the voters' clocks agrees with: [`Clock`] |
 //! | `snapshot` | snapshot transfer |
 //! | [`repair`] | repair of a corrupt log or journal from other nodes |
 //! | `health` | status, readiness, metrics, divergence detection |
@@ -22,6 +23,7 @@
 
 mod apply;
 pub mod backup;
+mod clock;
 pub mod config;
 mod errors;
 mod fault;
@@ -40,6 +42,7 @@ mod transport;
 mod types;
 
 pub use apply::{ApplyHandle, ApplyThread, apply_thread};
+pub use clock::{Clock, ClockState, ClockStatus};
 pub use config::ReplicationConfig;
 pub use errors::{MembershipError, ProposeError, ReadError};
 pub use fault::{Fault, FaultCell};

@@ -4,15 +4,17 @@
 //! the copy before this node publishes the entry's position or responds to the command.
 
 use std::collections::HashMap;
-use std::sync::{Arc, PoisonError, RwLock, RwLockReadGuard};
+use std::sync::{Arc, OnceLock, PoisonError, RwLock, RwLockReadGuard};
 
 use tokio::sync::watch;
 
+use crate::clock::Clock;
 use counterfoil_core::access::PrincipalEntry;
 use counterfoil_core::access::records::Token;
 use counterfoil_core::event::Right;
 use counterfoil_core::rules::LEVEL_FIRST;
-use counterfoil_core::types::{CommandId, PrincipalId, PrincipalName, Role};
+use counterfoil_core::types::{CommandId, PrincipalId, PrincipalName, Role, Timestamp};
+use counterfoil_machine as machine;
 use counterfoil_store::engine::Engine;
 
 /// All principals of this node's state. Cheap to clone.
@@ -24,6 +26,7 @@ struct PrincipalsInner {
     principal_table: RwLock<PrincipalTable>,
     /// The current policy. Also signals every change of permissions.
     access_policy: watch::Sender<AccessPolicy>,
+    clock: OnceLock<Clock>,
 }
 
 /// The cluster-wide settings against which requests are checked.
@@ -95,6 +98,17 @@ impl Principals {
             changed.into_iter().for_each(|entry| principal_table.put(entry));
         }
         self.0.access_policy.send_replace(AccessPolicy { enforced, level, changes: now.changes + 1 });
+    }
+
+    /// Sets the clock by which credentials expire. Only the first call has an effect.
+    pub(crate) fn set_clock(&self, clock: &Clock) {
+        let _ = self.0.clock.set(clock.clone());
+    }
+
+    /// Returns the time by which credentials expire, which is cluster time.
+    #[must_use]
+    pub fn now(&self) -> Timestamp {
+        self.0.clock.get().map_or_else(|| Timestamp(machine::unix_ns()), Clock::best_effort)
     }
 
     /// Returns the settings against which requests are currently checked.

@@ -19,6 +19,7 @@ use tokio::time::{sleep, timeout, timeout_at};
 
 use crate::apply::ApplyHandle;
 use crate::backup::work::BackupJobs;
+use crate::clock::{Clock, ClockStatus};
 use crate::config::{PROPOSAL_BYTES_MAX, PROPOSALS_BYTES_MAX, PROPOSALS_MAX};
 use crate::errors::{ProposeError, ReadError};
 use crate::fault::Fault;
@@ -144,6 +145,7 @@ impl Replica {
         config.enable_elect = !repair.is_in_progress();
         let config = Arc::new(config);
         peers.send_from(&log);
+        apply.principals().set_clock(peers.clock());
         let invariants = Invariants::enforced();
         let log_store = LogStore::new(log.clone(), apply.faults().clone()).checked_by(invariants.clone());
         let machine = StateMachine::new(apply.clone()).checked_by(invariants);
@@ -178,6 +180,17 @@ impl Replica {
     #[must_use]
     pub fn principals(&self) -> Principals {
         self.shared.apply.principals().clone()
+    }
+
+    /// Returns this node's source of cluster time.
+    #[must_use]
+    pub fn clock(&self) -> &Clock {
+        self.shared.peers.clock()
+    }
+
+    pub(crate) fn clock_status(&self) -> ClockStatus {
+        let ledger_time = self.shared.apply.published().borrow().time;
+        self.clock().status(ledger_time)
     }
 
     /// Returns the service that handles requests from peers.
@@ -343,6 +356,7 @@ impl Replica {
         let sequence = self.shared.apply.published().borrow().sequence;
         let measured = ReplicaMetrics {
             log_syncs: self.shared.log.sync_times(),
+            clock: self.clock_status(),
             ..self.shared.peers.cluster_metrics().measured()
         };
         let own = self.shared.repair.status();

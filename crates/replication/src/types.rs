@@ -98,6 +98,8 @@ pub struct AppliedPosition {
     pub index: LogIndex,
     /// The last event.
     pub sequence: Sequence,
+    /// The ledger's time.
+    pub time: Timestamp,
     /// The ledger's next deadline, such as an expiry or a phase change. The leader proposes a tick at that time.
     pub next_deadline: Option<Timestamp>,
 }

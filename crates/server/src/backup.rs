@@ -38,6 +38,7 @@ impl From<RunError> for ApiError {
         let RunError::Declined(declined) = error;
         match declined {
             DeclineReason::Busy => Self::Overloaded("backup jobs"),
+            DeclineReason::TimeUnknown => Self::NoMajority,
             DeclineReason::NoTarget | DeclineReason::Duplicate { .. } => Self::BackupRefused(declined.to_string()),
         }
     }

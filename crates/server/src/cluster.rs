@@ -21,8 +21,8 @@ use counterfoil_proto::convert::{Invalid, Reason};
 use counterfoil_proto::v1 as pb;
 use counterfoil_replication::repair::log_repair::RepairStatus;
 use counterfoil_replication::{
-    self as replication, LevelChange, MissingNode, Node, NodeId, PeerLiveness, PeerStatus, Replica, ReplicaMetrics,
-    Role, TermLeader,
+    self as replication, ClockState, ClockStatus, LevelChange, MissingNode, Node, NodeId, PeerStatus, Replica,
+    ReplicaMetrics, Role, TermLeader,
 };
 use counterfoil_store::identity::ClusterId;
 
@@ -87,6 +87,7 @@ impl Cluster {
             ledger_id: self.ledger.text().to_owned(),
             load: Some(load(&self.load)),
             terms: status.measured.terms.iter().map(term_leader).collect(),
+            clock: Some(clock(&status.measured.clock)),
         })
     }
 
@@ -112,7 +113,22 @@ fn role(role: Role) -> pb::NodeRole {
 }
 
 fn members(status: &replication::Status) -> Vec<pb::Member> {
-    status.members.iter().map(|(id, peer)| member(*id, peer, status.measured.peers.get(id))).collect()
+    status.members.iter().map(|(id, peer)| member(*id, peer, &status.measured)).collect()
+}
+
+fn clock(clock: &ClockStatus) -> pb::ClockStatus {
+    let state = match clock.state {
+        ClockState::Unknown => pb::ClockState::Unspecified,
+        ClockState::Agreed => pb::ClockState::Agreed,
+        ClockState::Holdover => pb::ClockState::Holdover,
+        ClockState::LowerBound => pb::ClockState::LowerBound,
+    };
+    pb::ClockStatus {
+        state: state.into(),
+        time: clock.time.map_or(0, |time| time.0),
+        offset_max_ms: millis(clock.offset_max),
+        ledger_ahead_ms: millis(clock.ledger_ahead),
+    }
 }
 
 fn millis(duration: Duration) -> u64 {
@@ -216,7 +232,8 @@ fn absent_node(node_id: NodeId, MissingNode { node, why }: &MissingNode) -> pb::
     pb::AbsentNode { node_id, raft_endpoint: node.raft.clone(), reason: why.to_string() }
 }
 
-fn member(id: NodeId, peer: &PeerStatus, liveness: Option<&PeerLiveness>) -> pb::Member {
+fn member(id: NodeId, peer: &PeerStatus, measured: &ReplicaMetrics) -> pb::Member {
+    let liveness = measured.peers.get(&id);
     pb::Member {
         node_id: id,
         client_endpoint: peer.node.client.clone(),
@@ -227,6 +244,7 @@ fn member(id: NodeId, peer: &PeerStatus, liveness: Option<&PeerLiveness>) -> pb:
         phi: liveness.and_then(|liveness| liveness.phi),
         silence_ms: liveness.map(|liveness| millis(liveness.silence)),
         under_repair: peer.under_repair,
+        clock_offset_ms: measured.clock.offsets_ms.get(&id).copied(),
     }
 }
 

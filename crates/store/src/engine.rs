@@ -228,6 +228,14 @@ impl Engine {
         Ok(effects)
     }
 
+    /// Sets the ledger's time back ([`Ledger::rewind_time`]). The changed state gets the position of an added blank
+    /// entry, which distinguishes it from stored states. Only a restore may do this, before the directory has a log.
+    pub(crate) fn rewind_time(&mut self, to: Timestamp) -> Result<(), StoreError> {
+        let Some(last) = self.position else { return Ok(()) };
+        self.ledger.rewind_time(to);
+        self.apply(Position { index: LogIndex(last.index.0 + 1), ..last }, Payload::Blank).map(drop)
+    }
+
     /// Returns an empty buffer. Reuses the most recent unreferenced one, which is the most likely to be in CPU cache.
     fn take_effects(&mut self) -> Arc<Effects> {
         let unused = self.effects.iter_mut().rposition(|effects| Arc::get_mut(effects).is_some());

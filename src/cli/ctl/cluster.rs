@@ -5,6 +5,7 @@ use std::time::Duration;
 use super::{Context, print, words};
 use crate::cli::CliError;
 use crate::cli::table::{Column, list, table, time};
+use crate::client::format::duration;
 use crate::client::membership::{MembershipError, replacement_of, when_in_sync};
 use crate::client::{Refusal, api};
 
@@ -237,6 +238,7 @@ fn print_status(status: &api::GetStatusResponse) -> Result<(), CliError> {
         ("leaderless", status.figures.as_ref().map(leaderless).unwrap_or_default()),
         ("replicas in sync", status.figures.as_ref().map(copies).unwrap_or_default()),
     ];
+    rows.extend(status.clock.as_ref().map(|clock| ("clocks", clocks(clock, &status.members))));
     rows.extend(missing_votes(&status.members).map(|missing| ("votes", missing)));
     rows.extend(status.repair.as_ref().map(|repair| ("repair", repaired(repair))));
     let missing =
@@ -269,6 +271,29 @@ fn feature_level(status: &api::GetStatusResponse) -> String {
     } else {
         now.to_string()
     }
+}
+
+/// Describes the origin of cluster time, followed by each clock that is too far from it.
+fn clocks(clock: &api::ClockStatus, members: &[api::Member]) -> String {
+    let span = |ms: u64| duration(Duration::from_millis(ms));
+    let mut parts = vec![match clock.state() {
+        api::ClockState::Unspecified => "unknown: too few voters have responded".to_owned(),
+        api::ClockState::Agreed => format!("a majority agrees within {}", span(clock.offset_max_ms)),
+        api::ClockState::Holdover => "no majority agrees: continuing from the last agreed time".to_owned(),
+        api::ClockState::LowerBound => {
+            "no majority agrees: using the latest time that a majority has reached".to_owned()
+        }
+    }];
+    for member in members {
+        if let Some(offset_ms) = member.clock_offset_ms.filter(|ms| ms.unsigned_abs() > clock.offset_max_ms) {
+            let direction = if offset_ms > 0 { "ahead" } else { "behind" };
+            parts.push(format!("node {} is {} {direction}", member.node_id, span(offset_ms.unsigned_abs())));
+        }
+    }
+    if clock.ledger_ahead_ms > 0 {
+        parts.push(format!("the ledger's time is {} in the future", span(clock.ledger_ahead_ms)));
+    }
+    parts.join("; ")
 }
 
 /// Describes the voters that cannot vote during repair, and the effect on elections.

@@ -9,7 +9,7 @@ use crate::types::{PrincipalId, Term, Timestamp};
 /// tick, which only processes due deadlines.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Proposal {
-    /// The time on the leader's clock.
+    /// Cluster time when the leader created the proposal.
     pub time: Timestamp,
     /// The position among the leader's proposals. Without a ticket, the proposal may follow any other.
     pub ticket: Option<Ticket>,

@@ -15,6 +15,7 @@ pub(crate) mod persist;
 mod prefetch;
 mod query;
 pub mod records;
+mod rewind;
 pub(crate) mod slots;
 mod transfers;
 

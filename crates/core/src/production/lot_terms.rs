@@ -81,6 +81,18 @@ impl Ledger {
         self.emit(EventBody::LotExpired(Box::new(LotExpired { terms })), effects);
     }
 
+    /// Clears the expiry of the lots whose last day has not ended, after the ledger's time was set back.
+    pub(crate) fn unexpire_lots(&mut self) {
+        let Terms { entries, by_lot } = &self.production.lots.terms;
+        let is_early =
+            |terms: &LotTerms| terms.expired && terms.expires.is_some_and(|day| day.end() > self.header.time);
+        let early: Vec<LotTerms> = by_lot.values().map(|&slot| entries[slot]).filter(is_early).collect();
+        for terms in early {
+            // Unblocking a lot emits no events.
+            self.put_terms(LotTerms { expired: false, ..terms }, &mut Effects::default());
+        }
+    }
+
     /// Stores a lot's terms. If the lot becomes blocked, releases the reservations that depend on it.
     fn put_terms(&mut self, terms: LotTerms, effects: &mut Effects) {
         let LotTerms { asset, number, .. } = terms;
@@ -241,5 +253,29 @@ impl StockMoveKind {
     /// Returns whether this kind of movement is allowed for blocked lots.
     pub(super) const fn is_for_blocked(self) -> bool {
         self.is_write_off() || matches!(self, Self::Move | Self::Return | Self::Disassembly)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::fixture::{BOLT, Exchange};
+
+    #[test]
+    fn rewinding_the_time_unblocks_only_lots_that_expired_early() {
+        let mut exchange = Exchange::new();
+        let lots = [("OLD", 10), ("NEW", 30)].map(|(number, day)| (Code::new(number).expect("valid code"), Day(day)));
+        for (number, day) in lots {
+            let terms = LotTerms { expires: Some(day), ..LotTerms::none(BOLT, number) };
+            exchange.ledger.put_terms(terms, &mut Effects::default());
+        }
+        assert_eq!(exchange.wait_until(Day(400).end().0).len(), 2, "both lots expire");
+        exchange.ledger.rewind_time(Day(20).end());
+        exchange.ledger.check_invariants().expect("the invariants hold");
+        assert_eq!(
+            lots.map(|(number, _)| exchange.ledger.production.lots.terms.of(BOLT, number).expired),
+            [true, false]
+        );
+        assert_eq!(exchange.ledger.next_deadline(), Some(Day(30).end()));
     }
 }

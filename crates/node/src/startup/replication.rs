@@ -64,6 +64,8 @@ pub fn spawn_replication<L: Listener>(
     parts.task("leader liveness monitor", async move { liveness_replica.monitor_leader().await });
     let quorum_replica = replica.clone();
     parts.task("CheckQuorum task", async move { quorum_replica.check_quorum().await });
+    let clock_replica = replica.clone();
+    parts.infallible_task("clock monitor", async move { clock_replica.monitor_clocks().await });
     let comparing = replica.clone();
     parts.task("digest comparison task", async move { comparing.exchange_digests().await });
     parts.startup_task("cluster bootstrap", async move {

@@ -13,6 +13,7 @@ use super::log::RaftLog;
 use super::manager_state::ManagerState;
 use super::schedule::{Schedule, ScheduleInput};
 use super::work::{DeclineReason, Job, Work};
+use crate::clock::Clock;
 use crate::errors::ReadError;
 use crate::health::status::Role;
 use crate::replica::Replica;
@@ -125,6 +126,10 @@ impl BackupManager {
         self.shared.manager_state.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
+    fn clock(&self) -> &Clock {
+        self.shared.replica.clock()
+    }
+
     /// Periodically purges the log entries that no backup needs, until the node stops.
     ///
     /// # Errors
@@ -160,8 +165,8 @@ impl BackupManager {
         if matches!(error, BackupError::Stopped) {
             return;
         }
-        let (backup, reason) = (backup.to_owned(), error.to_string());
-        let failure = Failure { backup, work: work.to_owned(), reason, at_ms: machine::unix_ms(), stands: true };
+        let (backup, reason, at_ms) = (backup.to_owned(), error.to_string(), self.clock().best_effort_ms());
+        let failure = Failure { backup, work: work.to_owned(), reason, at_ms, stands: true };
         if self.shared.replica.backup_jobs().failures.note(failure) {
             tracing::error!(%error, what = work, "backup job failed");
         }
@@ -239,16 +244,13 @@ impl BackupManager {
         if !self.shared.replica.leadership().borrow().serving || published.sequence == Sequence(0) {
             return;
         }
+        let Some(now_ms) = self.clock().now_ms() else { return };
         let due = {
             let manager_state = self.manager_state();
             let findings = manager_state.findings();
             let log_near_limit = self.log_near_limit();
-            let seen = ScheduleInput {
-                catalogue: &manager_state.catalogue,
-                findings: &findings,
-                log_near_limit,
-                now_ms: machine::unix_ms(),
-            };
+            let seen =
+                ScheduleInput { catalogue: &manager_state.catalogue, findings: &findings, log_near_limit, now_ms };
             let due = self.shared.options.schedule.due(&seen);
             let assigned = |work: &Work| {
                 manager_state
@@ -293,7 +295,8 @@ impl BackupManager {
                 }
             }
         }
-        match self.shared.replica.backup_jobs().put(work, machine::unix_ms()) {
+        let now_ms = self.clock().wait_ms(self.shared.replica.shared.peers.config().call_timeout).await;
+        match self.shared.replica.backup_jobs().put(work, now_ms) {
             Ok(backup) | Err(DeclineReason::Duplicate { backup }) => Ok((status.node, backup)),
             Err(declined) => Err(declined.into()),
         }
@@ -396,12 +399,8 @@ impl BackupManager {
         control: &Control,
     ) -> Result<(), BackupError> {
         let (catalogue, findings) = (self.read_catalogue()?, self.manager_state().findings());
-        let seen = ScheduleInput {
-            catalogue: &catalogue,
-            findings: &findings,
-            log_near_limit: false,
-            now_ms: machine::unix_ms(),
-        };
+        let now_ms = self.clock().best_effort_ms();
+        let seen = ScheduleInput { catalogue: &catalogue, findings: &findings, log_near_limit: false, now_ms };
         let made = self.write(&seen.restorable(), (kind, id), image, end, control)?;
         let catalogue = self.read_catalogue()?;
         self.check(&catalogue, &made.id, Depth::Parts, control)?;
@@ -420,13 +419,14 @@ impl BackupManager {
         let node = identity::NodeId(replica.status().node);
         let log = RaftLog(replica.shared.log.clone());
         let origin = Origin { cluster: *cluster, node, image, journal: &readers.journal, log: &log };
+        let now_ms = || self.clock().best_effort_ms();
         let order = |kind| BackupSpec {
             id: id.to_owned(),
             kind,
             newest: catalogue.newest(),
             full: catalogue.newest_full(),
             end,
-            now_ms: machine::unix_ms,
+            now_ms: &now_ms,
         };
         let made = match write(options.vault.as_ref(), &origin, &order(kind), control) {
             Err(error @ BackupError::LogPurged { .. }) if kind == Kind::Incremental => {
@@ -471,7 +471,7 @@ impl BackupManager {
             Err(error) => return Err(error),
         };
         let took_ms = u64::try_from(begun.elapsed().as_millis()).unwrap_or(u64::MAX);
-        let finding = Finding { took_ms, log_applied, ..finding(manifest, depth, problem.as_ref(), kept) };
+        let finding = Finding { took_ms, log_applied, ..self.finding(manifest, depth, problem.as_ref(), kept) };
         finding.store(vault)?;
         problem.map_or(Ok(()), Err)
     }
@@ -481,14 +481,29 @@ impl BackupManager {
         let kept = survey.newest.map_or(0, |mark| mark.sequence);
         for (id, problem) in &survey.corrupt_backups {
             if let Some(manifest) = catalogue.find(id) {
-                finding(manifest, Depth::Parts, Some(problem), kept).store(self.shared.options.vault.as_ref())?;
+                self.finding(manifest, Depth::Parts, Some(problem), kept).store(self.shared.options.vault.as_ref())?;
             }
         }
         Ok(())
     }
 
-    /// Removes expired backups.
+    /// Builds the result of a check that just finished. Events up to sequence `kept` are recoverable.
+    fn finding(&self, manifest: &Manifest, depth: Depth, problem: Option<&BackupError>, kept: u64) -> Finding {
+        Finding {
+            backup: manifest.id.clone(),
+            depth,
+            at_ms: self.clock().best_effort_ms(),
+            took_ms: 0,
+            problem: problem.map(ToString::to_string),
+            log_applied: false,
+            events: manifest.end.sequence,
+            events_lost: manifest.end.sequence.saturating_sub(kept),
+        }
+    }
+
+    /// Removes expired backups. While cluster time is unknown, that is left to the next backup.
     fn remove_expired(&self, catalogue: &Catalogue) -> Result<(), BackupError> {
+        let Some(now_ms) = self.clock().now_ms() else { return Ok(()) };
         let vault = self.shared.options.vault.as_ref();
         let mut good = Vec::new();
         for manifest in &catalogue.backups {
@@ -497,13 +512,13 @@ impl BackupManager {
             }
         }
         let found_good = |manifest: &Manifest| good.contains(&manifest.id);
-        for manifest in retention::expired(catalogue, found_good, self.shared.options.keep, machine::unix_ms()) {
+        for manifest in retention::expired(catalogue, found_good, self.shared.options.keep, now_ms) {
             tracing::info!(backup = manifest.id, "removing expired backup");
             retention::remove(vault, manifest)?;
         }
         let listed: Vec<String> = vault.list(MANIFESTS)?.into_iter().map(|listed| listed.name).collect();
         let is_listed = |id: &str| listed.contains(&Manifest::object(id));
-        retention::remove_unfinished(vault, is_listed, machine::unix_ms()).map(drop)
+        retention::remove_unfinished(vault, is_listed, now_ms).map(drop)
     }
 
     /// Reads the target. Returns the complete backups with their check results, and errors from reading manifests.
@@ -525,13 +540,14 @@ impl BackupManager {
     pub fn status(&self) -> BackupStatus {
         let manager_state = self.manager_state();
         let ManagerState { catalogue, work, problems, .. } = &*manager_state;
-        let (findings, now_ms) = (manager_state.findings(), machine::unix_ms());
+        let (findings, now_ms) = (manager_state.findings(), self.clock().best_effort_ms());
         let seen = ScheduleInput { catalogue, findings: &findings, log_near_limit: false, now_ms };
         let found_good = |id: &str| findings.iter().any(|finding| finding.backup == id && finding.problem.is_none());
         let restorable = seen.restorable();
-        let newest_good = restorable.backups.iter().rev().find(|manifest| found_good(&manifest.id));
+        let mut past = restorable.backups.iter().filter(|manifest| seen.is_past(manifest.begun_ms));
+        let newest_good = past.rfind(|manifest| found_good(&manifest.id));
         let age = |begun_ms: u64| Duration::from_millis(now_ms.saturating_sub(begun_ms));
-        let trials = findings.iter().filter(|finding| finding.depth == Depth::Trial);
+        let trials = findings.iter().filter(|finding| finding.depth == Depth::Trial && seen.is_past(finding.at_ms));
         // No backup can be overdue before the first event.
         let begun = manager_state.seen && self.shared.replica.published().borrow().sequence > Sequence(0);
         let alarm = begun.then(|| self.shared.options.schedule.alarm(&seen)).flatten();
@@ -548,19 +564,5 @@ impl BackupManager {
             last_problem: self.shared.replica.backup_jobs().failures.unresolved().map(|failure| failure.text()),
             held_from: self.shared.hold.from().map(|from| from.0),
         }
-    }
-}
-
-/// Builds the result of a check that just finished. Events up to sequence `kept` are recoverable.
-fn finding(manifest: &Manifest, depth: Depth, problem: Option<&BackupError>, kept: u64) -> Finding {
-    Finding {
-        backup: manifest.id.clone(),
-        depth,
-        at_ms: machine::unix_ms(),
-        took_ms: 0,
-        problem: problem.map(ToString::to_string),
-        log_applied: false,
-        events: manifest.end.sequence,
-        events_lost: manifest.end.sequence.saturating_sub(kept),
     }
 }

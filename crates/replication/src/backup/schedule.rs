@@ -53,6 +53,9 @@ const FIELDS: usize = 5;
 /// 2026-01-01. Any expression that can match has matched before this time.
 const REFERENCE_MS: i64 = 1_767_225_600_000;
 
+/// A backup or check that is dated further in the future than this was made with a wrong clock.
+const FUTURE_TOLERANCE_MS: u64 = 60_000;
+
 /// The schedule of each kind of job. A job without a cron expression never runs automatically.
 #[derive(Debug, Clone, Default)]
 pub struct Schedule {
@@ -77,13 +80,19 @@ pub struct ScheduleInput<'a> {
     pub findings: &'a [Finding],
     /// Whether the log has grown so large that it should be backed up and purged.
     pub log_near_limit: bool,
-    /// The current time, in milliseconds since the Unix epoch.
+    /// Cluster time, in milliseconds since the Unix epoch.
     pub now_ms: u64,
 }
 
 impl ScheduleInput<'_> {
     fn finding(&self, id: &str) -> Option<&Finding> {
         self.findings.iter().find(|finding| finding.backup == id)
+    }
+
+    /// Returns whether the time of a backup or check is plausible. A time in the future must not count, because nothing
+    /// would be due until then.
+    pub fn is_past(&self, time_ms: u64) -> bool {
+        time_ms <= self.now_ms.saturating_add(FUTURE_TOLERANCE_MS)
     }
 
     /// Returns the backups that can be restored, according to the check results.
@@ -94,7 +103,8 @@ impl ScheduleInput<'_> {
     /// Returns the start time of the newest backup in `restorable` that is at least as complete as `kind`. If `good` is
     /// set, only verified backups count.
     fn newest_ms(&self, restorable: &Catalogue, kind: Kind, good: bool) -> Option<u64> {
-        let backups = restorable.backups.iter().filter(|manifest| manifest.kind <= kind);
+        let backups =
+            restorable.backups.iter().filter(|manifest| manifest.kind <= kind && self.is_past(manifest.begun_ms));
         let found_good = |id: &str| self.finding(id).is_some_and(|finding| finding.problem.is_none());
         backups.filter(|manifest| !good || found_good(&manifest.id)).map(|manifest| manifest.begun_ms).max()
     }
@@ -144,8 +154,8 @@ impl Schedule {
 
     fn due_test_restore(&self, input: &ScheduleInput<'_>, restorable: &Catalogue) -> Option<Work> {
         let moment = self.trial.as_ref()?.last_ms(input.now_ms)?;
-        let tried =
-            input.findings.iter().filter(|finding| finding.depth == Depth::Trial).map(|finding| finding.at_ms).max();
+        let trials = input.findings.iter().filter(|finding| finding.depth == Depth::Trial);
+        let tried = trials.map(|finding| finding.at_ms).filter(|at_ms| input.is_past(*at_ms)).max();
         let newest = restorable.newest()?;
         (tried.unwrap_or(0) < moment).then(|| Work::Check(newest.id.clone(), Depth::Trial))
     }
@@ -275,6 +285,15 @@ mod tests {
         let findings = [bad("f"), good("g", Depth::Trial, now)];
         assert_eq!(due(&two, &findings, now), None);
         assert_eq!(schedule().alarm(&input(&two, &findings)), None);
+    }
+
+    #[test]
+    fn backups_and_checks_dated_in_the_future_do_not_stop_the_schedule() {
+        let (now, next_year) = (START + 6 * HOUR, START + 365 * DAY);
+        let catalogue = Catalogue::new(vec![backup("f", Kind::Full, now), backup("g", Kind::Incremental, next_year)]);
+        let findings = [good("f", Depth::Parts, now), good("g", Depth::Trial, next_year)];
+        assert_eq!(due(&catalogue, &findings, now), Some(Work::Check("g".to_owned(), Depth::Trial)));
+        assert_eq!(due(&catalogue, &findings, now + 11 * MINUTE), Some(Work::BackUp(Kind::Incremental)));
     }
 
     #[test]

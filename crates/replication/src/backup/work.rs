@@ -54,6 +54,9 @@ pub enum DeclineReason {
         /// The id of the backup being created or checked.
         backup: String,
     },
+    /// A new backup requires cluster time for its id.
+    #[error("this node has not reached a majority of the voters, so it does not know the cluster's time")]
+    TimeUnknown,
     /// The queue is full.
     #[error("too many backup jobs are queued on this node")]
     Busy,
@@ -86,12 +89,12 @@ impl BackupJobs {
         self.lock().node_id = Some(node);
     }
 
-    /// Queues a job. `now_ms` is the current time in milliseconds since the Unix epoch. Returns the id of the backup
-    /// being created or checked.
+    /// Queues a job. `now_ms` is cluster time in milliseconds since the Unix epoch, if it is known. Returns the id of
+    /// the backup being created or checked.
     ///
     /// # Errors
-    /// Returns [`DeclineReason`] if there is no backup target, the job is a duplicate, or the queue is full.
-    pub fn put(&self, work: Work, now_ms: u64) -> Result<String, DeclineReason> {
+    /// Returns [`DeclineReason`] if the job cannot be queued.
+    pub fn put(&self, work: Work, now_ms: Option<u64>) -> Result<String, DeclineReason> {
         let mut waiting = self.lock();
         let node = waiting.node_id.ok_or(DeclineReason::NoTarget)?;
         if let Some(same) = waiting.running.iter().chain(&waiting.queue).find(|job| job.work == work) {
@@ -101,7 +104,7 @@ impl BackupJobs {
             return Err(DeclineReason::Busy);
         }
         let backup = match &work {
-            Work::BackUp(kind) => new_id(*kind, node, now_ms),
+            Work::BackUp(kind) => new_id(*kind, node, now_ms.ok_or(DeclineReason::TimeUnknown)?),
             Work::Check(id, _) => id.clone(),
         };
         waiting.queue.push_back(Job { work, backup: backup.clone() });
@@ -140,18 +143,19 @@ mod tests {
     async fn job_queue_is_deduplicated_ordered_and_bounded() {
         let jobs = BackupJobs::default();
         let full = Work::BackUp(Kind::Full);
-        assert_eq!(jobs.put(full.clone(), 1), Err(DeclineReason::NoTarget));
+        assert_eq!(jobs.put(full.clone(), Some(1)), Err(DeclineReason::NoTarget));
         jobs.open(NodeId(3));
-        let backup = jobs.put(full.clone(), 1).expect("accepted");
+        assert_eq!(jobs.put(full.clone(), None), Err(DeclineReason::TimeUnknown));
+        let backup = jobs.put(full.clone(), Some(1)).expect("accepted");
         let duplicate = Err(DeclineReason::Duplicate { backup: backup.clone() });
-        assert_eq!(jobs.put(full.clone(), 2), duplicate, "already queued");
+        assert_eq!(jobs.put(full.clone(), Some(2)), duplicate, "already queued");
         assert_eq!(jobs.next().await, Job { work: full.clone(), backup: backup.clone() });
-        assert_eq!(jobs.put(full, 3), duplicate, "already running");
+        assert_eq!(jobs.put(full, Some(3)), duplicate, "already running");
         let check = |number: usize| Work::Check(number.to_string(), Depth::Parts);
         for number in 0..QUEUED_MAX {
-            assert_eq!(jobs.put(check(number), 4), Ok(number.to_string()));
+            assert_eq!(jobs.put(check(number), None), Ok(number.to_string()));
         }
-        assert_eq!(jobs.put(check(QUEUED_MAX), 4), Err(DeclineReason::Busy));
+        assert_eq!(jobs.put(check(QUEUED_MAX), None), Err(DeclineReason::Busy));
         for number in 0..QUEUED_MAX {
             assert_eq!(jobs.next().await.work, check(number));
         }

@@ -7,11 +7,11 @@ use std::time::Duration;
 
 use tokio::time::Instant;
 
+use crate::clock::ClockStatus;
 use crate::health::failure_detector::{Detector, SignalKind};
 use crate::leadership::history::{TermLeader, Terms};
 use crate::types::NodeId;
 use counterfoil_core::types::Term;
-use counterfoil_machine as machine;
 use counterfoil_store::log::SyncTimes;
 
 /// Maximum lag behind the leader's log, in entries, at which a replica counts as in sync.
@@ -74,6 +74,8 @@ pub struct ReplicaMetrics {
     pub log_syncs: SyncTimes,
     /// The leaders since this node started, oldest first.
     pub terms: Vec<TermLeader>,
+    /// Cluster time and the members' clock offsets.
+    pub clock: ClockStatus,
 }
 
 /// The leader's view of a follower at one moment.
@@ -190,10 +192,10 @@ impl ClusterMetrics {
         (*count == ROUND_TRIPS).then_some(*fastest)
     }
 
-    /// Records an active leader: this node, or the sender of a heartbeat.
-    pub fn led_by(&self, leader: NodeId, term: Term) {
+    /// Records an active leader: this node, or the sender of a heartbeat. `now_ms` is cluster time.
+    pub fn led_by(&self, leader: NodeId, term: Term, now_ms: u64) {
         self.led_by_at(leader, Instant::now());
-        self.lock().terms.led_by(leader, term, machine::unix_ms());
+        self.lock().terms.led_by(leader, term, now_ms);
     }
 
     fn led_by_at(&self, leader: NodeId, now: Instant) {
@@ -269,6 +271,7 @@ impl ClusterMetrics {
                 .collect(),
             log_syncs: SyncTimes::default(),
             terms: inner.terms.list(),
+            clock: ClockStatus::default(),
         }
     }
 

@@ -24,14 +24,16 @@ impl Replica {
         let mut tick = interval(config.heartbeat);
         tick.set_missed_tick_behavior(MissedTickBehavior::Delay);
         loop {
-            shared.peers.roster().set_members(status::metrics(&shared.raft).membership_config.membership());
+            let membership = status::metrics(&shared.raft).membership_config;
+            shared.peers.roster().set_members(membership.membership());
+            self.clock().tick(membership.membership().get_joint_config());
             shared.repair.release(&shared.raft);
             let mut now = status::leadership(&shared.raft, config.quorum_loss);
             now.serving &= shared.level_settled.load(Ordering::Relaxed);
             now.serving &= shared.members_polled.load(Ordering::Relaxed);
             let (cluster_metrics, members) = (shared.peers.cluster_metrics(), shared.peers.roster().len());
             if now.serving {
-                cluster_metrics.led_by(shared.peers.me(), now.term);
+                cluster_metrics.led_by(shared.peers.me(), now.term, self.clock().best_effort_ms());
             }
             cluster_metrics.keep(|id| shared.peers.roster().node(id).is_some());
             cluster_metrics.sample(status::followers(&shared.raft, config.quorum_loss).as_ref(), members);

@@ -1,4 +1,4 @@
-//! Leadership transfer, triggered by an operator, by a shutdown, or by a stalled disk.
+//! Leadership transfer, triggered by an operator, a shutdown, a stalled disk or a wrong clock.
 
 use openraft::{Instant as _, ServerState};
 use tokio::time::timeout;
@@ -43,7 +43,7 @@ impl Replica {
     /// # Errors
     /// See [`TransferError`]. After [`TransferError::TimedOut`] the transfer may still complete.
     pub async fn transfer_leadership(&self, to: Option<NodeId>) -> Result<NodeId, TransferError> {
-        let target = self.successor(to)?;
+        let target = self.successor(|id| to.is_none_or(|to| to == id))?;
         let moves = tokio::spawn(self.clone().run_transfer(target));
         match timeout(self.shared.peers.config().transfer_timeout * TRIES, moves).await {
             Ok(Ok(moved)) => moved,
@@ -67,7 +67,7 @@ impl Replica {
             }
             // Only count attempts made with a quorum: a partitioned leader cannot know whether it was already replaced.
             tries += u32::from(leadership.borrow().serving);
-            match self.successor(None) {
+            match self.successor(|_| true) {
                 Ok(other) => target = other,
                 Err(TransferError::NotLeader { leader: Some((id, _)) }) if id != me => return Ok(id),
                 Err(_) => {}
@@ -78,8 +78,8 @@ impl Replica {
         Err(TransferError::TimedOut)
     }
 
-    /// Chooses the transfer target: `to` if given, otherwise the reachable voter with the most complete log.
-    fn successor(&self, to: Option<NodeId>) -> Result<NodeId, TransferError> {
+    /// Chooses the transfer target: among the reachable voters that are eligible, the one with the most complete log.
+    pub(crate) fn successor(&self, is_eligible: impl Fn(NodeId) -> bool) -> Result<NodeId, TransferError> {
         let me = self.shared.peers.me();
         let metrics = status::metrics(&self.shared.raft);
         if metrics.state != ServerState::Leader {
@@ -91,11 +91,8 @@ impl Replica {
             acked.is_some_and(|acked| acked.elapsed() < contact_window)
         };
         let under_repair = self.shared.peers.roster().all_under_repair();
-        let fit = |id: &NodeId| alive(id) && !under_repair.contains(id);
-        let mut voters = metrics.membership_config.voter_ids().filter(|id| *id != me).filter(fit);
-        if let Some(to) = to {
-            return voters.any(|id| id == to).then_some(to).ok_or(TransferError::NoCandidate);
-        }
+        let fit = |id: &NodeId| is_eligible(*id) && alive(id) && !under_repair.contains(id);
+        let voters = metrics.membership_config.voter_ids().filter(|id| *id != me).filter(fit);
         let matched = |id: &NodeId| metrics.replication.as_ref().and_then(|peers| *peers.get(id)?);
         voters.max_by_key(matched).ok_or(TransferError::NoCandidate)
     }

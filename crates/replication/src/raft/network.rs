@@ -27,6 +27,7 @@ use crate::transport::purged;
 use crate::transport::wire::{self, Route};
 use crate::types::{Node, NodeId, TypeConfig, Vote};
 use counterfoil_core::injected_bugs::{self, Bug};
+use counterfoil_machine::Instant;
 use counterfoil_proto::raft::v1 as pb;
 
 /// openraft's client for one peer.
@@ -150,7 +151,9 @@ impl Peer {
                 let append = pb::AppendRequest { without_majority, ..append };
                 let request = pb::HeartbeatRequest { append: Some(append) };
                 let request_peer = |mut client: Client| async move { client.heartbeat(request).await };
+                let sent = Instant::now();
                 let response = self.request_peer(RPCTypes::AppendEntries, &option, request_peer).await?;
+                self.peers.clock().record(self.target, sent, response.clock_ns);
                 self.peers.cluster_metrics().record_contact(self.target, SignalKind::Heartbeat);
                 let answer = response.append.unwrap_or_default();
                 append::read_response(answer, self.peers.roster(), (self.target, term), self.peers.last_index())
@@ -168,7 +171,9 @@ impl NetVote<TypeConfig> for Peer {
         let rpc = crate::injected_bugs::ballot(rpc);
         let request = pb::VoteRequest { header: Some(self.route().header()), ballot: Some(wire::ballot(&rpc)) };
         let request_peer = |mut client: Client| async move { client.vote(request).await };
+        let sent = Instant::now();
         let response = self.request_peer(RPCTypes::Vote, &option, request_peer).await?;
+        self.peers.clock().record(self.target, sent, response.clock_ns);
         self.read_ballot(response.answer)
     }
 

@@ -14,6 +14,7 @@ use tokio::sync::Notify;
 use tonic::transport::{Channel, Endpoint};
 use tonic::{Response, Status};
 
+use crate::clock::Clock;
 use crate::config::{CONNECTION_WINDOW_BYTES, ConfigError, MESSAGE_BYTES_MAX, ReplicationConfig, STREAM_WINDOW_BYTES};
 use crate::fault::{Fault, FaultCell};
 use crate::health::metrics::ClusterMetrics;
@@ -59,6 +60,7 @@ struct PeersInner {
     faults: FaultCell,
     roster: Roster,
     cluster_metrics: ClusterMetrics,
+    clock: Clock,
     /// The log that entries are sent from.
     log: OnceLock<Log>,
     clients: Mutex<BTreeMap<(NodeId, ConnectionKind), (String, Client)>>,
@@ -92,6 +94,7 @@ impl Peers {
         config.validate()?;
         let (roster, log, clients) = (Roster::default(), OnceLock::new(), Mutex::default());
         let cluster_metrics = ClusterMetrics::new(config.election_max, config.digest_interval * 3);
+        let clock = Clock::new(me, &config);
         let shared = PeersInner {
             cluster,
             me,
@@ -101,6 +104,7 @@ impl Peers {
             faults,
             roster,
             cluster_metrics,
+            clock,
             log,
             clients,
             paused: AtomicBool::new(false),
@@ -193,6 +197,10 @@ impl Peers {
 
     pub(crate) fn cluster_metrics(&self) -> &ClusterMetrics {
         &self.shared.cluster_metrics
+    }
+
+    pub(crate) fn clock(&self) -> &Clock {
+        &self.shared.clock
     }
 
     pub(crate) fn route(&self, target: NodeId) -> Route {

@@ -274,7 +274,7 @@ impl RaftService for Service {
             let answer = self.raft.append_entries(append).await.map_err(stopped)?;
             self.peers.cluster_metrics().record_contact(source, SignalKind::Heartbeat);
             if leads && !matches!(answer, AppendEntriesResponse::HigherVote(_)) {
-                self.peers.cluster_metrics().led_by(source, term);
+                self.peers.cluster_metrics().led_by(source, term, self.peers.clock().best_effort_ms());
             }
             let answer = wire::heartbeat_response(answer, previous);
             if let (Ok(Some(matched)), true) = (&answer, self.repair.is_in_progress()) {
@@ -290,7 +290,7 @@ impl RaftService for Service {
             }
             let number = if answer.is_ok() { self.repair.number() } else { repair };
             let answer = wire::encode_append_response(answer, number);
-            Ok(pb::HeartbeatResponse { append: Some(answer) })
+            Ok(pb::HeartbeatResponse { append: Some(answer), clock_ns: Some(machine::unix_ns()) })
         })
         .await
     }
@@ -304,7 +304,8 @@ impl RaftService for Service {
                 true => self.raft.vote(ballot).await.map_err(stopped)?,
                 false => Repair::refusal(&self.raft),
             };
-            Ok(pb::VoteResponse { answer: Some(wire::vote_response(&answer, self.repair.is_in_progress())) })
+            let answer = Some(wire::vote_response(&answer, self.repair.is_in_progress()));
+            Ok(pb::VoteResponse { answer, clock_ns: Some(machine::unix_ns()) })
         })
         .await
     }
@@ -398,6 +399,7 @@ impl RaftService for Service {
                 disk: wire::disk(self.peers.disk()),
                 feature_level: self.config.level_known,
                 backup_failures: self.backup_jobs.failures.to_wire(),
+                clock_ns: Some(machine::unix_ns()),
             })
         })
         .await
@@ -439,7 +441,9 @@ impl RaftService for Service {
             let reason = "this node is under repair".to_owned();
             return Ok(Response::new(pb::AssignBackupWorkResponse { reason, ..Default::default() }));
         }
-        let answer = match self.backup_jobs.put(work, machine::unix_ms()) {
+        // Respond before the leader's call times out.
+        let now_ms = self.peers.clock().wait_ms(self.config.call_timeout / 2).await;
+        let answer = match self.backup_jobs.put(work, now_ms) {
             // If the same job is already running or queued, the request counts as accepted.
             Ok(backup_id) | Err(DeclineReason::Duplicate { backup: backup_id }) => {
                 pb::AssignBackupWorkResponse { accepted: true, backup_id, ..Default::default() }

@@ -404,7 +404,7 @@ mod tests {
             "Vote answer" => {
                 let answer = read::<pb::VoteResponse>(bytes).answer;
                 let answer = vote_response(&parse_vote_response(answer).unwrap(), answer.unwrap().under_repair);
-                pb::VoteResponse { answer: Some(answer) }.encode_to_vec()
+                pb::VoteResponse { answer: Some(answer), clock_ns: None }.encode_to_vec()
             }
             "TransferLeader request" => {
                 let it: pb::TransferLeaderRequest = read(bytes);

@@ -6,7 +6,7 @@
 //! [`super::freshness`] decides when that is fresh enough.
 
 use std::sync::Arc;
-use std::time::{Duration, UNIX_EPOCH};
+use std::time::Duration;
 
 use bytes::Bytes;
 use tonic::codegen::http;
@@ -17,8 +17,7 @@ use crate::errors::ApiError;
 use crate::forward::FORWARDED_METADATA;
 use crate::trace::{OpenSpan, SpanContext};
 use counterfoil_core::event::Right;
-use counterfoil_core::types::{AccountId, CommandId, Over, PlantId, PrincipalId, PrincipalName, Role, Timestamp};
-use counterfoil_machine as machine;
+use counterfoil_core::types::{AccountId, CommandId, Over, PlantId, PrincipalId, PrincipalName, Role};
 use counterfoil_net::Peer;
 use counterfoil_proto::convert::access::TOKEN_PREFIX;
 use counterfoil_replication::{AccessPolicy, Principals};
@@ -374,7 +373,7 @@ impl Identity {
                 Some((_, token)) => Duration::from_nanos(token.expires_at?.0),
             },
         };
-        Some(until.saturating_sub(Duration::from_nanos(now().0)).min(EXPIRY_CHECK_INTERVAL_MAX))
+        Some(until.saturating_sub(Duration::from_nanos(principals.now().0)).min(EXPIRY_CHECK_INTERVAL_MAX))
     }
 }
 
@@ -389,11 +388,6 @@ pub(super) fn depends_on_access_state(api_error: &ApiError) -> bool {
         ApiError::Suspended(_) | ApiError::RightMissing { .. } => true,
         _ => false,
     }
-}
-
-fn now() -> Timestamp {
-    let since = machine::time_of_day().duration_since(UNIX_EPOCH).unwrap_or_default();
-    Timestamp(u64::try_from(since.as_nanos()).unwrap_or(u64::MAX))
 }
 
 /// Returns the request's bearer token. Tokens without our prefix belong to another service and have always been

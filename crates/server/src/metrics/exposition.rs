@@ -13,7 +13,7 @@ use counterfoil_core::rules::LEVEL_NEWEST;
 use counterfoil_machine as machine;
 use counterfoil_proto::v1 as pb;
 use counterfoil_replication::backup::BackupStatus;
-use counterfoil_replication::{Principals, Role, Status};
+use counterfoil_replication::{ClockState, Principals, Role, Status};
 
 /// The inputs for one scrape.
 #[derive(Debug)]
@@ -49,6 +49,7 @@ pub fn render(scrape: &Scrape) -> String {
     let under_repair = u64::from(status.repair.now.is_some());
     page.gauge("under_repair", "1 if this node is under repair and cannot vote", under_repair);
     peers(&mut page, status);
+    clock(&mut page, status);
     calls(&mut page, load);
     commands(&mut page, load, principals);
     if let Some(free) = load.disk.free() {
@@ -123,6 +124,17 @@ fn peers(page: &mut Page, status: &Status) {
     let help = "Highest log index known to be replicated on a member (leader only)";
     let matched = status.members.iter().filter_map(|(node, member)| Some((of(node), Value::Whole(member.matched?.0))));
     page.gauges("peer_matched_index", help, matched);
+}
+
+fn clock(page: &mut Page, status: &Status) {
+    let clock = &status.measured.clock;
+    let offset = clock.offsets_ms.get(&status.node).map(|offset_ms| (vec![], Value::Real(*offset_ms as f64 / 1e3)));
+    page.gauges("clock_offset_seconds", "Offset of this node's clock from cluster time; positive if ahead", offset);
+    page.seconds("clock_offset_max", "Largest tolerated clock offset", clock.offset_max);
+    let agreed = u64::from(clock.state == ClockState::Agreed);
+    page.gauge("clock_agreed", "1 if the clocks of a majority of the voters agree", agreed);
+    let help = "How far ledger time is ahead of cluster time; 0 up to twice the tolerated offset";
+    page.seconds("ledger_time_ahead", help, clock.ledger_ahead);
 }
 
 /// Returns the `method` label: the RPC path without the common package prefix.

@@ -10,7 +10,9 @@ use crate::load::DiskSpace;
 use counterfoil_core::Rejection;
 use counterfoil_core::types::{LogIndex, PrincipalId, Sequence, Term};
 use counterfoil_replication::repair::log_repair::{RepairStatus, UnderRepair};
-use counterfoil_replication::{Absence, DurationStats, MissingNode, Node, PeerLiveness, PeerStatus, ReplicaMetrics};
+use counterfoil_replication::{
+    Absence, ClockState, ClockStatus, DurationStats, MissingNode, Node, PeerLiveness, PeerStatus, ReplicaMetrics,
+};
 use counterfoil_store::Disk;
 
 /// Returns the status of a leader that has a value for every metric.
@@ -36,6 +38,11 @@ fn status() -> Status {
             copies_in_sync: Some(2),
             copies_wanted: 3,
             peers: BTreeMap::from([(2, liveness)]),
+            clock: ClockStatus {
+                state: ClockState::Agreed,
+                offsets_ms: BTreeMap::from([(1, -1_500), (2, 0)]),
+                ..ClockStatus::default()
+            },
             ..ReplicaMetrics::default()
         },
         repair: RepairStatus { count: 2, now: Some(UnderRepair::default()), last: None },
@@ -93,6 +100,8 @@ fn every_metric_is_exported() {
         "counterfoil_peer_silence_seconds{node=\"2\"} 0.04",
         "counterfoil_peer_matched_index{node=\"2\"} 9",
         "# HELP counterfoil_peer_phi ",
+        "counterfoil_clock_offset_seconds -1.5",
+        "counterfoil_clock_agreed 1",
         "counterfoil_repairs_total 2",
         "counterfoil_under_repair 1",
         "counterfoil_dropped_log_lines_total 5",

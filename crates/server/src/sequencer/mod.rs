@@ -1,4 +1,4 @@
-//! The leader's sequencer: batches the commands of all clients into proposals and timestamps them.
+//! The leader's sequencer: batches the commands of all clients into proposals and stamps them with cluster time.
 //!
 //! Requests arrive on a bounded queue. An idle sequencer proposes immediately. While proposals are in flight, new
 //! requests accumulate into larger proposals; there is no batching timer. On loss of leadership, every queued request
@@ -19,7 +19,7 @@ use std::collections::VecDeque;
 use std::future::Future;
 use std::pin::Pin;
 use std::task::{Context, Poll, ready};
-use std::time::{Duration, UNIX_EPOCH};
+use std::time::Duration;
 
 use tokio::sync::{mpsc, oneshot, watch};
 
@@ -32,13 +32,13 @@ use crate::metrics::counters::RequestCounters;
 use counterfoil_core::command::Ticket;
 use counterfoil_core::rules::CALLERS_SINCE;
 use counterfoil_core::types::{Term, Timestamp};
-use counterfoil_machine::{self as machine, Instant};
+use counterfoil_machine::Instant;
 use counterfoil_replication::{Applied, AppliedPosition, Leadership, NodeId, Pending, Principals, Replica};
 
 /// The longest interval between an idle leader's checks of the ledger's next deadline.
 const DEADLINE_CHECK_INTERVAL: Duration = Duration::from_secs(1);
 
-/// The minimum delay before a refused tick is proposed again.
+/// The minimum delay before a refused tick is proposed again, and between checks while cluster time is unknown.
 const TICK_RETRY: Duration = Duration::from_millis(5);
 
 /// The outcomes of part of a request: `count` commands from index `first` of an applied proposal.
@@ -286,7 +286,9 @@ impl SequencerTask {
                 self.refuse_not_leader();
                 return;
             }
-            self.propose();
+            // Cluster time is unknown only briefly, because a serving leader is in contact with a quorum.
+            let Some(now) = self.replica.clock().now() else { return };
+            self.propose(now);
         }
     }
 
@@ -300,8 +302,8 @@ impl SequencerTask {
         self.in_flight.len() < limit
     }
 
-    fn propose(&mut self) {
-        self.time = self.time.max(now());
+    fn propose(&mut self, now: Timestamp) {
+        self.time = self.time.max(now);
         let term = self.leadership.borrow().term;
         if term != self.term {
             (self.term, self.ticket) = (term, Ticket { run: self.ticket.run + 1, number: 0 });
@@ -342,21 +344,32 @@ impl SequencerTask {
     /// Returns the ledger's next deadline, unless an in-flight proposal covers it. If that proposal is refused, the
     /// deadline is returned again once nothing is in flight.
     fn next_deadline(&self) -> Option<Timestamp> {
-        let covered = if self.in_flight.is_empty() { Timestamp(0) } else { self.time };
-        let deadline = self.published.borrow().next_deadline.filter(|deadline| *deadline > covered);
+        let published = *self.published.borrow();
+        let covered = if self.in_flight.is_empty() { Timestamp(0) } else { self.time.max(published.time) };
+        let deadline = published.next_deadline.filter(|deadline| *deadline > covered);
         deadline.filter(|_| self.leadership.borrow().serving)
     }
 
-    /// Returns the time until the next deadline check.
+    /// Returns the time until a deadline is due. The ledger's time counts too, because it may be ahead of `now`.
+    fn time_until(&self, deadline: Timestamp, now: Timestamp) -> Duration {
+        Duration::from_nanos(deadline.0.saturating_sub(now.max(self.published.borrow().time).0))
+    }
+
+    /// Returns the time until the next check of the deadlines and of the commands that wait for cluster time.
     fn next_check(&self) -> Duration {
-        let left = self.next_deadline().map(|deadline| Duration::from_nanos(deadline.0.saturating_sub(now().0)));
+        if self.batcher.has_commands() && self.has_room() {
+            return TICK_RETRY;
+        }
+        let left =
+            self.next_deadline().and_then(|deadline| Some(self.time_until(deadline, self.replica.clock().now()?)));
         left.map_or(DEADLINE_CHECK_INTERVAL, |left| left.clamp(TICK_RETRY, DEADLINE_CHECK_INTERVAL))
     }
 
     /// Proposes a tick (an empty proposal) if a deadline has passed, so that the ledger processes it.
     fn tick_if_due(&mut self) {
-        if !self.broken && self.next_deadline().is_some_and(|deadline| deadline <= now()) {
-            self.propose();
+        let Some(now) = self.replica.clock().now() else { return };
+        if !self.broken && self.next_deadline().is_some_and(|deadline| self.time_until(deadline, now).is_zero()) {
+            self.propose(now);
         }
     }
 }
@@ -364,10 +377,4 @@ impl SequencerTask {
 /// Converts a void proposal to an error. Raft refused an earlier proposal, so none of its commands were applied.
 fn not_void(applied: Applied) -> Result<Applied, ApiError> {
     if applied.effects.void { Err(ApiError::NoMajority) } else { Ok(applied) }
-}
-
-/// Returns the wall-clock time, in nanoseconds since the Unix epoch.
-fn now() -> Timestamp {
-    let since = machine::time_of_day().duration_since(UNIX_EPOCH).unwrap_or_default();
-    Timestamp(u64::try_from(since.as_nanos()).unwrap_or(u64::MAX))
 }

@@ -270,7 +270,7 @@ pub fn trial(
         disk.remove_dir_all(scratch_dir)?;
     }
     let plan = catalogue.plan(&Goal::Backup(id.to_owned()))?;
-    let options = RestoreOptions { disk: disk.clone(), cluster: ClusterId::random() };
+    let options = RestoreOptions { disk: disk.clone(), cluster: ClusterId::random(), rewind_to: None };
     let applies = state_bytes(&plan) <= state_bytes_max;
     check_room(&plan, applies, scratch_dir, disk)?;
     let restored = match applies {

@@ -27,6 +27,7 @@ pub mod plan;
 pub mod point;
 pub mod restore;
 pub mod retention;
+mod rewind;
 mod s3;
 #[cfg(any(test, feature = "testing"))]
 pub mod testing;
@@ -59,7 +60,7 @@ pub fn new_id(kind: Kind, node: NodeId, now_ms: u64) -> String {
     format!("{time}-{kind}-n{node}-{:08x}", machine::random() as u32)
 }
 
-/// Parses the start time from a backup id, in milliseconds since the Unix epoch by the creating node's clock.
+/// Parses the start time from a backup id, in milliseconds since the Unix epoch.
 fn begun_ms(id: &str) -> Option<u64> {
     let time = NaiveDateTime::parse_from_str(id.split('-').next()?, "%Y%m%dT%H%M%S%3fZ").ok()?;
     u64::try_from(time.and_utc().timestamp_millis()).ok()

@@ -5,7 +5,8 @@
 //! the end of each backup the state digest must match that backup's manifest. Any mismatch fails the restore.
 //!
 //! An interrupted restore can be resumed: each step detects and keeps the work already completed. Until the restore
-//! finishes, a marker file prevents a node from starting on the directory.
+//! finishes, a marker file prevents a node from starting on the directory. A restore that rewinds the time starts again
+//! instead, because its files may no longer match the backups.
 
 use std::path::Path;
 
@@ -13,6 +14,7 @@ use super::control::Control;
 use super::manifest::{Manifest, PartKind};
 use super::part::{ArchivedRecord, Entries, Entry, Records, blame, fetch, is_part};
 use super::plan::{Plan, Until};
+use super::rewind::cap_timestamps;
 use super::vault::Vault;
 use super::{BackupError, READ_BYTES};
 use crate::checkpoint::Checkpoint;
@@ -45,6 +47,8 @@ pub struct RestoreOptions {
     pub disk: Disk,
     /// The new cluster id. It must differ from the old one so that the two clusters cannot be confused.
     pub cluster: ClusterId,
+    /// If the restored ledger's time is later than this, it is set back to this time, as are all later timestamps.
+    pub rewind_to: Option<Timestamp>,
 }
 
 /// The result of a restore.
@@ -95,7 +99,7 @@ pub fn restore(
     control: &Control,
 ) -> Result<Restored, BackupError> {
     let disk = &options.disk;
-    let _lock = begin(disk, dir, plan, options.cluster)?;
+    let _lock = begin(dir, plan, options)?;
     let dirs = DataDirs::of(dir);
     let start = plan.start();
     if !disk.exists(&dirs.state)? {
@@ -109,12 +113,16 @@ pub fn restore(
         ..EngineOptions::default()
     };
     let (engine, persister) = Engine::open(dir, engine_options)?;
-    std::thread::scope(|threads| {
+    let restored = std::thread::scope(|threads| {
         let writing = threads.spawn(|| persister.run());
-        let restored = Run { vault, plan, control, engine }.finish();
+        let restored = Run { vault, plan, control, engine }.finish(options.rewind_to);
         let written = writing.join().unwrap_or(Err(StoreError::Closed));
         restored.and_then(|restored| Ok(written.map(|()| restored)?))
-    })
+    })?;
+    if options.rewind_to == Some(restored.time) {
+        cap_timestamps(disk, &dirs.journal, restored.sequence, restored.time, control)?;
+    }
+    Ok(restored)
 }
 
 /// Like [`restore`] to the end of a backup, but without building the state. Writes the image and the journal, and
@@ -130,7 +138,7 @@ pub(super) fn restore_without_state(
     control: &Control,
 ) -> Result<(), BackupError> {
     let disk = &options.disk;
-    let _lock = begin(disk, dir, plan, options.cluster)?;
+    let _lock = begin(dir, plan, options)?;
     let dirs = DataDirs::of(dir);
     install_image(vault, plan, &dirs, options, control)?;
     write_journal(vault, plan, &dirs, disk, control)?;
@@ -168,26 +176,36 @@ pub(super) fn restore_without_state(
 /// Removes the output of a failed restore, so that a different chain to the same point can be tried.
 pub(super) fn clear(disk: &Disk, dir: &Path) -> Result<(), StoreError> {
     let _lock = disk.lock_dir(dir)?;
-    for name in disk.list(dir)?.iter().filter(|name| !matches!(name.as_str(), LOCK_FILE | RESTORING)) {
-        let path = dir.join(name);
-        disk.remove_dir_all(&path).or_else(|_| disk.remove_file(&path))?;
-    }
-    disk.sync_dir(dir)?;
+    remove_output(disk, dir)?;
     // Remove the marker last. Without it, any remaining files would be mistaken for a node's data.
     finish(disk, dir)
 }
 
+/// Removes everything except the lock file and the marker.
+fn remove_output(disk: &Disk, dir: &Path) -> Result<(), StoreError> {
+    for name in disk.list(dir)?.iter().filter(|name| !matches!(name.as_str(), LOCK_FILE | RESTORING)) {
+        let path = dir.join(name);
+        disk.remove_dir_all(&path).or_else(|_| disk.remove_file(&path))?;
+    }
+    disk.sync_dir(dir)
+}
+
 /// Locks the directory and writes the marker. If a marker exists, checks that it describes the same restore.
-fn begin(disk: &Disk, dir: &Path, plan: &Plan<'_>, cluster: ClusterId) -> Result<DirLock, BackupError> {
+fn begin(dir: &Path, plan: &Plan<'_>, options: &RestoreOptions) -> Result<DirLock, BackupError> {
+    let RestoreOptions { disk, cluster, rewind_to } = options;
     let journal: Vec<&str> = plan.journal.iter().map(|manifest| manifest.id.as_str()).collect();
     let image = plan.image.map_or("none", |manifest| manifest.id.as_str());
     // The marker omits the log chain, because any chain to the same point produces the same directory.
-    let mark =
+    let mut mark =
         format!("cluster {:032x}\nimage {image}\njournal {}\nuntil {:?}\n", cluster.0, journal.join(" "), plan.until);
+    if rewind_to.is_some() {
+        mark += "rewind\n";
+    }
     disk.create_dir(dir)?;
     let lock = disk.lock_dir(dir)?;
     let path = dir.join(RESTORING);
     match disk.read_file(&path)? {
+        Some(found) if found == mark.as_bytes() && rewind_to.is_some() => remove_output(disk, dir)?,
         Some(found) if found == mark.as_bytes() => {}
         Some(_) => return Err(StoreError::Unfinished { path }.into()),
         None if is_unused(disk, dir)? => disk.replace_file(&path, mark.as_bytes())?,
@@ -319,8 +337,11 @@ struct Run<'a> {
 }
 
 impl Run<'_> {
-    fn finish(mut self) -> Result<Restored, BackupError> {
+    fn finish(mut self, rewind_to: Option<Timestamp>) -> Result<Restored, BackupError> {
         self.apply_entries()?;
+        if let Some(time) = rewind_to.filter(|time| *time < self.engine.ledger().time()) {
+            self.engine.rewind_time(time)?;
+        }
         let applied = self.engine.applied();
         let (digest, records) = self.engine.sums();
         let restored = Restored {

@@ -86,7 +86,9 @@ pub fn remove_unfinished(vault: &dyn Vault, listed: impl Fn(&str) -> bool, now_m
     let mut removed = 0;
     for object in vault.list(PARTS)? {
         let id = object.name.split('/').nth(1).unwrap_or_default();
-        if !listed(id) && object.written_ms.saturating_add(UNFINISHED_MS) < now_ms {
+        // The id holds cluster time, whereas the object's time comes from the clock of one machine.
+        let begun_ms = super::begun_ms(id).unwrap_or(object.written_ms);
+        if !listed(id) && begun_ms.saturating_add(UNFINISHED_MS) < now_ms {
             vault.remove(&object.name)?;
             removed += 1;
         }
@@ -139,6 +141,16 @@ mod tests {
             "an unverified backup does not count"
         );
         assert_eq!(expired_ids(|_| false, 1, 0, 10), [""; 0], "nothing expires without a verified backup");
+    }
+
+    #[test]
+    fn a_backup_in_progress_survives_a_target_whose_clock_is_behind() {
+        let (vault, now_ms) = (MemoryVault::default(), 1_767_225_600_000);
+        let id = super::super::new_id(Kind::Full, crate::identity::NodeId(1), now_ms);
+        // This target dates its objects in 1970.
+        vault.put(&format!("{PARTS}/{id}/log-000001"), "x".into()).expect("written");
+        assert_eq!(remove_unfinished(&vault, |_| false, now_ms).expect("scan"), 0);
+        assert_eq!(remove_unfinished(&vault, |_| false, now_ms + UNFINISHED_MS + 1).expect("scan"), 1);
     }
 
     #[test]

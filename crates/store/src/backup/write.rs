@@ -65,7 +65,7 @@ impl std::fmt::Debug for Origin<'_> {
 }
 
 /// The specification of a backup to write.
-#[derive(Debug, Clone)]
+#[derive(Clone)]
 pub struct BackupSpec<'a> {
     /// The unique backup id.
     pub id: String,
@@ -77,8 +77,14 @@ pub struct BackupSpec<'a> {
     pub full: Option<&'a Manifest>,
     /// The point at which the backup ends.
     pub end: Point,
-    /// Returns the wall-clock time in milliseconds since the Unix epoch.
-    pub now_ms: fn() -> u64,
+    /// Returns the time in milliseconds since the Unix epoch.
+    pub now_ms: &'a dyn Fn() -> u64,
+}
+
+impl std::fmt::Debug for BackupSpec<'_> {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.debug_struct("BackupSpec").field("id", &self.id).finish_non_exhaustive()
+    }
 }
 
 /// Writes a backup, with the manifest last. The backup is complete on return.

@@ -119,7 +119,7 @@ impl Node {
         self.made += 1;
         let id = format!("{:03}-{kind}", self.made);
         let (newest, full) = (catalogue.newest(), catalogue.newest_full());
-        let order = BackupSpec { id, kind, newest, full, end: begun.end, now_ms: || 1 };
+        let order = BackupSpec { id, kind, newest, full, end: begun.end, now_ms: &|| 1 };
         write(vault, &origin, &order, &Control::default())
     }
 }
@@ -209,7 +209,7 @@ fn catalogue(vault: &dyn Vault) -> Catalogue {
 }
 
 fn restore_options() -> RestoreOptions {
-    RestoreOptions { disk: Disk::real(), cluster: NEW_CLUSTER }
+    RestoreOptions { disk: Disk::real(), cluster: NEW_CLUSTER, rewind_to: None }
 }
 
 fn restore_to(vault: &dyn Vault, goal: &Goal, dir: &Path) -> Result<Restored, BackupError> {

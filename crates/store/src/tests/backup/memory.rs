@@ -54,7 +54,7 @@ fn a_backup_of_ten_million_records_uses_little_memory() {
         digest: node.running.engine.digest(),
         feature_level: node.running.engine.ledger().feature_level(),
     };
-    let order = BackupSpec { id: "big".to_owned(), kind: Kind::Full, newest: None, full: None, end, now_ms: || 1 };
+    let order = BackupSpec { id: "big".to_owned(), kind: Kind::Full, newest: None, full: None, end, now_ms: &|| 1 };
     let control = Control::default();
     let (made, writing) = peak_of(|| write(&vault, &origin, &order, &control).expect("written"));
     assert_eq!(made.image.as_ref().map(|image| image.records), Some(RECORDS));

@@ -1,0 +1,74 @@
+//! Sets back the time of a ledger that wrong clocks moved into the future.
+//!
+//! This is not a command and never enters the log, where time does not decrease. A restore applies it to the state from
+//! which a new cluster starts.
+
+use super::{Deadline, Due, HEADER_SLOT, Ledger};
+use crate::state::Table;
+use crate::types::Timestamp;
+
+impl Ledger {
+    /// Sets the time back to `to`, unless it is already earlier. Emits no events.
+    ///
+    /// Cancel-all timers and price band auctions keep their remaining duration, and a lot whose last day has not ended
+    /// by `to` is usable again. Deadlines that clients specified stay as they are. Orders and pending transfers that
+    /// have expired stay expired.
+    pub fn rewind_time(&mut self, to: Timestamp) {
+        let Some(by) = self.header.time.0.checked_sub(to.0) else { return };
+        self.touch(Table::Header, HEADER_SLOT);
+        self.header.time = to;
+        let is_timer = |deadline: &Deadline| matches!(deadline.due, Due::OrdersOf(_) | Due::Auction(_));
+        let timers: Vec<Deadline> = self.deadlines.iter().copied().filter(is_timer).collect();
+        for timer in timers {
+            let at = Timestamp(timer.at.0.saturating_sub(by));
+            self.deadlines.remove(&timer);
+            self.deadlines.insert(Deadline { at, ..timer });
+            if let Due::OrdersOf(account) = timer.due {
+                let slot = self.accounts.slot(account).expect("accounts are never removed");
+                self.touch(Table::Account, slot);
+                self.accounts[slot].account.cancel_all_at = Some(at);
+            } else if let Due::Auction(market) = timer.due {
+                let slot = self.markets.slot(market).expect("markets are never removed");
+                self.touch(Table::Market, slot);
+                self.markets[slot].market.reopens_at = Some(at);
+            }
+        }
+        self.unexpire_lots();
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use crate::command::{Body, CancelAllAfter, PriceBands, SetPriceBands};
+    use crate::fixture::{ANN, BOB, BOLT_USD, Exchange, USD, limit, pending};
+    use crate::types::{Side, Timestamp};
+
+    const SECOND: u64 = 1_000_000_000;
+
+    #[test]
+    fn timers_keep_their_remaining_duration_and_other_deadlines_stay() {
+        let mut exchange = Exchange::new();
+        exchange.raise();
+        exchange.time = 1_000 * SECOND;
+        let bands = PriceBands { dynamic_band: PriceBands::UNIT / 10, auction_seconds: 30, ..PriceBands::default() };
+        exchange.accept(Body::SetPriceBands(SetPriceBands { market: BOLT_USD, bands }));
+        // The second pair of orders would trade outside the band, which starts an auction.
+        for price in [100, 200] {
+            exchange.enter(limit(ANN, Side::Sell, 1, price));
+            exchange.enter(limit(BOB, Side::Buy, 1, price));
+        }
+        exchange.accept(Body::CancelAllAfter(CancelAllAfter { account: ANN, seconds: 60 }));
+        exchange.accept(Body::Transfer(pending(ANN, BOB, USD, 5, Some(2_000 * SECOND))));
+        exchange.wait_until(1_010 * SECOND);
+
+        for to in [100, 500] {
+            exchange.ledger.rewind_time(Timestamp(to * SECOND));
+            assert_eq!(exchange.ledger.time(), Timestamp(100 * SECOND), "a rewind never advances the time");
+        }
+        exchange.ledger.check_invariants().expect("the invariants hold");
+        let deadlines: Vec<u64> = exchange.ledger.deadlines.iter().map(|deadline| deadline.at.0 / SECOND).collect();
+        assert_eq!(deadlines, [120, 150, 2_000]);
+        exchange.time = 101 * SECOND;
+        exchange.accept(Body::Transfer(pending(ANN, BOB, USD, 5, Some(102 * SECOND))));
+    }
+}

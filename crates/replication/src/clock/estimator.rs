@@ -1,0 +1,199 @@
+//! Computes cluster time from samples of the members' wall clocks. It reads no clock and performs no I/O.
+//!
+//! A peer reads its wall clock at some moment between a request and the response. That confines the difference between
+//! the peer's wall clock and this node's *monotonic* clock to an interval as wide as the round trip (Cristian,
+//! "Probabilistic clock synchronization", 1989). Cluster time is such a difference too, so no wall clock is read
+//! between two evaluations.
+//!
+//! While only a minority of the voters has a wrong clock, every quorum contains a correct one. Therefore:
+//!
+//! 1. A time that all clocks of a quorum have reached is not later than a correct clock. The latest such time and its
+//!    counterpart, the earliest time that a quorum has not passed, enclose the candidates for cluster time (Marzullo,
+//!    "Tolerating failures of continuous-valued sensors", 1990).
+//! 2. A time within the maximum offset of all clocks of a quorum is within that offset of a correct clock. A quorum
+//!    *agrees* with such a time.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use crate::types::NodeId;
+
+/// A time or a difference between times, in nanoseconds. No sum of a few 64-bit clock values overflows it.
+pub(super) type Nanos = i128;
+
+/// The origin of a node's cluster time.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub enum ClockState {
+    /// There is no cluster time, because too few voters have responded.
+    #[default]
+    Unknown,
+    /// A quorum agrees with the time.
+    Agreed,
+    /// No quorum agrees now. The last agreed time advances by this node's monotonic clock.
+    Holdover,
+    /// No quorum has agreed yet. The time is the latest that a quorum has reached, so it may be late but not early.
+    LowerBound,
+}
+
+/// The range of a wall clock's difference from this node's monotonic clock.
+#[derive(Debug, Clone, Copy)]
+struct Interval {
+    earliest: Nanos,
+    latest: Nanos,
+}
+
+/// One measurement of a member's wall clock.
+#[derive(Debug, Clone, Copy)]
+struct Sample {
+    /// The monotonic time of the request.
+    sent: Nanos,
+    /// `None` if the member runs a release that does not report its clock.
+    interval: Option<Interval>,
+}
+
+/// The measured clocks of one set of voters, and how many of them form a quorum.
+#[derive(Debug)]
+struct VoterClocks {
+    intervals: Vec<Interval>,
+    quorum: usize,
+}
+
+impl VoterClocks {
+    /// Returns the latest time that a quorum has reached, and the earliest time that a quorum has not passed.
+    fn range(&self) -> Interval {
+        let sorted = |bound: fn(&Interval) -> Nanos| {
+            let mut bounds: Vec<Nanos> = self.intervals.iter().map(bound).collect();
+            bounds.sort_unstable();
+            bounds
+        };
+        Interval {
+            earliest: sorted(|interval| interval.earliest)[self.intervals.len() - self.quorum],
+            latest: sorted(|interval| interval.latest)[self.quorum - 1],
+        }
+    }
+
+    /// Returns whether a quorum is within `offset_max` of `time`, wherever in its interval each clock is.
+    fn agree_with(&self, time: Nanos, offset_max: Nanos) -> bool {
+        let is_near = |clock: &&Interval| time - clock.earliest <= offset_max && clock.latest - time <= offset_max;
+        self.intervals.iter().filter(is_near).count() >= self.quorum
+    }
+}
+
+/// The state from which one node computes cluster time.
+#[derive(Debug)]
+pub(super) struct Estimator {
+    me: NodeId,
+    offset_max: Nanos,
+    /// The age at which a sample or an evaluation expires.
+    age_max: Nanos,
+    /// The voters: one set, or two during joint consensus.
+    voters: Vec<BTreeSet<NodeId>>,
+    samples: BTreeMap<NodeId, Sample>,
+    state: ClockState,
+    /// Cluster time minus monotonic time, from the last evaluation that had a result.
+    base: Option<Nanos>,
+    evaluated_at: Nanos,
+}
+
+impl Estimator {
+    pub fn new(me: NodeId, offset_max: Nanos, age_max: Nanos) -> Self {
+        let (voters, samples) = (Vec::new(), BTreeMap::new());
+        Self { me, offset_max, age_max, voters, samples, state: ClockState::Unknown, base: None, evaluated_at: 0 }
+    }
+
+    pub fn set_voters(&mut self, voters: &[BTreeSet<NodeId>]) {
+        if self.voters != voters {
+            self.voters = voters.to_vec();
+        }
+    }
+
+    /// Records that a member's wall clock showed `wall` between the monotonic times `sent` and `received`. The member
+    /// may be this node.
+    pub fn record(&mut self, node: NodeId, (sent, received): (Nanos, Nanos), wall: Option<Nanos>) {
+        if self.samples.get(&node).is_none_or(|previous| previous.sent <= sent) {
+            let interval = wall.map(|wall| Interval { earliest: wall - received, latest: wall - sent });
+            self.samples.insert(node, Sample { sent, interval });
+        }
+    }
+
+    /// Recomputes cluster time at the monotonic time `now`.
+    pub fn evaluate(&mut self, now: Nanos) {
+        let age_max = self.age_max;
+        self.samples.retain(|_, sample| now - sample.sent <= age_max);
+        // After a gap, either the process was paused or the monotonic clock jumped. Holdover cannot be trusted then.
+        let can_hold_over = matches!(self.state, ClockState::Agreed | ClockState::Holdover) && self.is_current(now);
+        self.evaluated_at = now;
+        (self.state, self.base) = match self.measure() {
+            Some((ClockState::Agreed, base)) => (ClockState::Agreed, Some(base)),
+            _ if can_hold_over => (ClockState::Holdover, self.base),
+            Some((state, base)) => (state, Some(base)),
+            None => (ClockState::Unknown, self.base),
+        };
+    }
+
+    /// Returns what the current samples alone show, or `None` if no quorum has responded.
+    fn measure(&self) -> Option<(ClockState, Nanos)> {
+        let sets: Vec<VoterClocks> = self.voters.iter().map(|voters| self.clocks_of(voters)).collect::<Option<_>>()?;
+        let enclosing = |one: Interval, other: Interval| Interval {
+            earliest: one.earliest.min(other.earliest),
+            latest: one.latest.max(other.latest),
+        };
+        let range = sets.iter().map(VoterClocks::range).reduce(enclosing)?;
+        // Prefer this node's own clock, which is measured without a network delay.
+        let own = self.interval_of(self.me).map(|own| own.earliest);
+        let own = own.filter(|own| (range.earliest..=range.latest).contains(own));
+        let is_agreed = |time: &Nanos| sets.iter().all(|set| set.agree_with(*time, self.offset_max));
+        Some(match own.into_iter().chain([range.earliest]).find(is_agreed) {
+            Some(time) => (ClockState::Agreed, time),
+            None => (ClockState::LowerBound, range.earliest),
+        })
+    }
+
+    /// Returns the clocks of a set of voters, or `None` if no majority of them has responded.
+    fn clocks_of(&self, voters: &BTreeSet<NodeId>) -> Option<VoterClocks> {
+        let majority = |count: usize| count / 2 + 1;
+        if voters.iter().filter(|id| self.samples.contains_key(*id)).count() < majority(voters.len()) {
+            return None;
+        }
+        let mut intervals: Vec<Interval> = voters.iter().filter_map(|id| self.interval_of(*id)).collect();
+        if intervals.len() >= majority(voters.len()) {
+            return Some(VoterClocks { intervals, quorum: majority(voters.len()) });
+        }
+        // A rolling upgrade is in progress, and the majority includes nodes that report no clock. Use the others.
+        if intervals.is_empty() {
+            intervals.push(self.interval_of(self.me)?);
+        }
+        Some(VoterClocks { quorum: majority(intervals.len()), intervals })
+    }
+
+    fn interval_of(&self, node: NodeId) -> Option<Interval> {
+        self.samples.get(&node)?.interval
+    }
+
+    fn is_current(&self, now: Nanos) -> bool {
+        now - self.evaluated_at <= self.age_max
+    }
+
+    pub const fn state(&self) -> ClockState {
+        self.state
+    }
+
+    /// Returns cluster time at the monotonic time `now`, or `None` if it is unknown or the last evaluation has expired.
+    pub fn time(&self, now: Nanos) -> Option<Nanos> {
+        self.last_known_time(now).filter(|_| self.state != ClockState::Unknown && self.is_current(now))
+    }
+
+    /// Like [`Self::time`], but returns `None` only if cluster time has never been known.
+    pub fn last_known_time(&self, now: Nanos) -> Option<Nanos> {
+        self.base.map(|base| base + now)
+    }
+
+    /// Returns the offset of each measured clock from cluster time: the smallest one that its sample allows. A clock
+    /// that is ahead has a positive offset.
+    pub fn offsets(&self) -> impl Iterator<Item = (NodeId, Nanos)> {
+        let base = self.base.filter(|_| self.state != ClockState::Unknown);
+        self.samples.iter().filter_map(move |(id, sample)| {
+            let (base, interval) = (base?, sample.interval?);
+            Some((*id, base.max(interval.earliest).min(interval.latest) - base))
+        })
+    }
+}

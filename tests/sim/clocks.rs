@@ -1,0 +1,94 @@
+//! Wrong wall clocks on a minority of the nodes, and the check that the ledger's time stays close to the true time.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
+
+use counterfoil_client::api;
+use counterfoil_replication::{ClockState, ReplicationConfig};
+use counterfoil_rng::Rng;
+
+use crate::host::Host;
+use crate::lockstep;
+
+const HOUR_MS: u64 = 3_600_000;
+const YEAR_MS: u64 = 365 * 24 * HOUR_MS;
+/// The choices for the largest error of a wrong clock, in milliseconds.
+const ERROR_MS_MAX: [u64; 5] = [2_000, 60_000, 2 * HOUR_MS, YEAR_MS, 50 * YEAR_MS];
+/// How long a corrected clock still counts as wrong, in milliseconds. Peers keep its samples for up to 3 s.
+const SAMPLE_LIFETIME_MS: u64 = 4_000;
+/// Allows for the true time advancing only once per step of the simulation.
+const STEP_TOLERANCE: Duration = Duration::from_millis(10);
+
+/// The clock faults of a run, and the observations that the final check requires.
+#[derive(Debug)]
+pub struct Clocks {
+    /// How many clocks may be wrong at once.
+    wrong_max: usize,
+    /// The hosts whose clocks are wrong, by index, each with the time of its correction.
+    wrong: BTreeMap<usize, u64>,
+    /// The true time by which the events up to each sequence had been applied.
+    applied: BTreeMap<u64, Duration>,
+    /// The terms whose leader had only a lower bound for the time, which may be arbitrarily late.
+    late_terms: BTreeSet<u64>,
+}
+
+impl Clocks {
+    /// Creates the state for a cluster that never has fewer than `voters_min` voters.
+    pub fn new(voters_min: usize) -> Self {
+        let (wrong, applied, late_terms) = Default::default();
+        Self { wrong_max: (voters_min - 1) / 2, wrong, applied, late_terms }
+    }
+
+    /// Makes a clock wrong until `until_ms` or permanently. If no further clock may be wrong, one that already is jumps
+    /// again instead of the victim's.
+    pub fn jump(&mut self, hosts: &[Host], victim: usize, until_ms: u64, entropy: &mut Rng) {
+        let is_allowed = self.wrong.contains_key(&victim) || self.wrong.len() < self.wrong_max;
+        let victim = self.wrong.keys().next().copied().filter(|_| !is_allowed).unwrap_or(victim);
+        let far = *entropy.pick(&ERROR_MS_MAX);
+        let error_ms = entropy.below(2 * far) as i64 - far as i64;
+        tracing::info!(node = hosts[victim].id, error_ms, "clock set");
+        hosts[victim].set_clock(error_ms);
+        self.wrong.insert(victim, if entropy.chance(25) { u64::MAX } else { until_ms });
+    }
+
+    /// Corrects the clocks that are due, and observes the nodes. Call it after every step.
+    pub fn poll(&mut self, hosts: &[Host]) {
+        let now_ms = lockstep::elapsed_ms();
+        self.wrong.retain(|at, until_ms| {
+            if *until_ms <= now_ms {
+                hosts[*at].set_clock(0);
+            }
+            now_ms < until_ms.saturating_add(SAMPLE_LIFETIME_MS)
+        });
+        for host in hosts {
+            let Some(replica) = host.replica() else { continue };
+            let sequence = replica.published().borrow().sequence.0;
+            if self.applied.last_key_value().is_none_or(|(last, _)| *last < sequence) {
+                self.applied.insert(sequence, lockstep::true_time());
+            }
+            if replica.clock().state() == ClockState::LowerBound {
+                let leadership = replica.leadership().borrow().clone();
+                if leadership.leader.is_some_and(|(id, _)| id == host.id) {
+                    self.late_terms.insert(leadership.term.0);
+                }
+            }
+        }
+    }
+
+    /// Checks that every record was stamped between the creation of its command and its first application, within the
+    /// maximum clock offset. `created` has the true time of each command's creation. Returns the first violation.
+    pub fn check(&self, records: &[api::Record], created: &BTreeMap<Vec<u8>, Duration>) -> Option<String> {
+        let bound = ReplicationConfig::default().clock_offset_max + STEP_TOLERANCE;
+        records.iter().find_map(|record| {
+            let api::Position { term, sequence, .. } = record.position.unwrap_or_default();
+            let time = Duration::from_nanos(record.time);
+            let applied = self.applied.range(sequence..).next().map_or_else(lockstep::true_time, |(_, at)| *at);
+            if time > applied + bound {
+                return Some(format!("event {sequence} is stamped at least {:?} in the future", time - applied));
+            }
+            let created = *created.get(&record.command_id[..]).filter(|_| !self.late_terms.contains(&term))?;
+            (time + bound < created)
+                .then(|| format!("event {sequence} is stamped at least {:?} in the past", created - time))
+        })
+    }
+}
