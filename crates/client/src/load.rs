@@ -4,9 +4,8 @@
 use std::collections::{BTreeMap, VecDeque};
 use std::time::Duration;
 
-use crate::api;
-use crate::health::{self, Observation};
 use crate::polling::{StatusSample, StatusSamples};
+use crate::{api, health};
 
 /// How long a [`LoadHistory`] keeps its samples.
 pub const HISTORY_SPAN: Duration = Duration::from_secs(60 * 60);
@@ -146,8 +145,9 @@ impl LoadHistory {
 fn largest_lag(now: &StatusSamples) -> Option<u64> {
     let statuses = now.values().map(|sample| &sample.status);
     let leader = statuses.filter(|status| status.leader_id == status.node_id).max_by_key(|status| status.term)?;
-    let observation = Observation::new(leader, std::iter::empty());
-    leader.members.iter().filter_map(|member| observation.lag(member.node_id)).max()
+    // A new leader reports index 0 for a member that has not responded yet. That is not a lag of the whole log.
+    let followers = leader.members.iter().filter(|it| it.node_id != leader.node_id && it.matched_index > 0);
+    Some(followers.map(|member| leader.last_log_index.saturating_sub(member.matched_index)).max().unwrap_or(0))
 }
 
 /// Returns a counter's increase per second between two responses. A counter that was reset by a restart gives 0.
@@ -243,6 +243,14 @@ mod tests {
         let (unknown, busy) = ((None, None, None), (Some(50.0), Some(Duration::from_micros(1_500)), Some(7)));
         assert_eq!((values, chart.span), (vec![unknown, busy, (Some(0.0), None, Some(0)), unknown], INTERVAL * 4));
         assert!(history.chart(0).columns.is_empty());
+    }
+
+    #[test]
+    fn member_that_a_new_leader_has_not_reached_has_no_lag() {
+        let mut now = poll(0, 2, 0, 1_000);
+        let leader = &mut now.get_mut(&2).expect("node 2 responded").status;
+        leader.members[1].silence_ms = Some(300);
+        assert_eq!(largest_lag(&now), Some(0));
     }
 
     #[test]
