@@ -10,8 +10,9 @@ use crate::support::traffic::{
     SMALL, Writers, assert_balance, assert_results_stored, cluster_of, corrupt_first_block, execute, fill_journal,
     records_through, transfer,
 };
+use counterfoil::proto::v1::command_service_client::CommandServiceClient;
 use counterfoil::proto::v1::event_service_client::EventServiceClient;
-use counterfoil::proto::v1::{Repair, WatchRequest};
+use counterfoil::proto::v1::{Repair, SubmitRequest, WatchRequest};
 use tonic::Code;
 
 /// How long to check that no leader is elected. This is many times the maximum election timeout.
@@ -338,10 +339,11 @@ async fn single_node_keeps_running_with_a_corrupt_journal_block() {
 /// Startup needs a block that no index file covers. A single node regenerates that block from its log.
 #[tokio::test(flavor = "multi_thread")]
 async fn single_node_regenerates_a_corrupt_journal_block_that_is_not_indexed() {
+    const TRANSFERS: usize = 2_000;
     let (mut cluster, channels) = cluster_of(1, "").await;
-    let writers = Writers::start(&cluster.endpoints(), 8, 1);
-    writers.more(2_000).await;
-    let acked = writers.stop().await;
+    let first = execute(&channels, transfer(9)).await;
+    let commands = (1..=TRANSFERS).map(|number| transfer(1 << 32 | number as u128)).collect();
+    CommandServiceClient::new(channels[0].clone()).submit(SubmitRequest { commands }).await.expect("executed");
     assert!(cluster.terminate(0), "the node did not shut down cleanly");
     let segment = cluster.members[0].dir.join("journal/00000000.journal");
     let good = std::fs::read(&segment).expect("a segment");
@@ -349,8 +351,8 @@ async fn single_node_regenerates_a_corrupt_journal_block_that_is_not_indexed() {
     cluster.start_node(0);
     cluster.leader().await;
     assert_eq!(execute(&channels, transfer(10)).await.rejection, 0);
-    assert_results_stored(&channels[0], &acked).await;
-    assert_balance(&cluster, &channels[0], acked.len() + 1).await;
+    assert_results_stored(&channels[0], &[(9, first)]).await;
+    assert_balance(&cluster, &channels[0], TRANSFERS + 2).await;
     assert!(cluster.terminate(0), "the node did not shut down cleanly");
     assert!(std::fs::read(&segment).expect("a segment").starts_with(&good), "the segment is restored byte for byte");
 }

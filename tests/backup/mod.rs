@@ -12,7 +12,7 @@ use std::time::{Duration, Instant};
 use crate::support::cluster::{Cluster, TIMEOUT, channel};
 use crate::support::s3::S3;
 use crate::support::traffic::{
-    SMALL, Writers, assert_balance, assert_results_stored, cluster_of, execute, records_through, transfer,
+    SMALL, Writers, assert_balance, assert_results_stored, cluster_of, execute, records_through, set_up, transfer,
 };
 use counterfoil::proto::v1::Record;
 use serde_json::Value;
@@ -249,8 +249,8 @@ async fn clusters_that_share_a_target_are_listed_and_selected_by_name_or_id() {
     for name in ["north", "south"] {
         let mut cluster = Cluster::prepare(name, 1, &settings(dir.path()));
         cluster.start_node(0);
-        cluster.leader().await;
-        cluster.first_backup().await;
+        set_up(&[cluster.channel(0)]).await;
+        cluster.back_up("full");
         clusters.push((name, cluster.status(0).await.expect("the node is running").cluster_id));
     }
     let list = ["backup", "list", "--from", dir.path().to_str().unwrap()];
