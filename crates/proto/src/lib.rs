@@ -8,6 +8,7 @@ pub mod audit;
 mod codec;
 pub mod convert;
 mod encoded;
+pub mod gateway;
 mod permissions;
 pub mod text;
 mod weight;

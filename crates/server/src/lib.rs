@@ -45,6 +45,7 @@ pub mod sequencer;
 mod session;
 mod slow_reader;
 mod stream;
+pub mod symbols;
 pub mod trace;
 mod watch;
 
@@ -77,6 +78,7 @@ use self::reads::Reads;
 use self::results::ResponseBuilder;
 use self::sequencer::SequencerTask;
 use self::slow_reader::SlowReaderWatchdog;
+use self::symbols::SymbolResolver;
 use self::trace::Tracer;
 use self::watch::Events;
 use counterfoil_net::Listener;
@@ -154,6 +156,7 @@ impl HealthTask {
 pub struct Server {
     routes: Routes,
     access: AccessLayer,
+    symbols: SymbolResolver,
     watchdog: SlowReaderWatchdog,
     reporter: HealthReporter,
     config: Arc<ServerConfig>,
@@ -220,6 +223,7 @@ impl Service {
             me: replica.status().node,
         };
         let streamed = history.with_own_permits(config.stream_reads_max);
+        let symbols = SymbolResolver(reads.clone());
         let access = Access::new(reads.clone(), history.clone(), freshness.clone());
         let queries = Queries::new(reads.clone(), history, freshness.clone());
         let market = MarketData::new(reads.clone(), streamed.clone(), freshness.clone(), config.clone());
@@ -238,8 +242,16 @@ impl Service {
         let (this, auth_parts) = ((cluster, ledger.clone()), (replica.principals(), freshness, audit.audit.clone()));
         let access =
             AccessLayer::new(this, auth_parts, (&config, load.clone(), tracer), stopping.clone(), watchdog.clone());
-        let server =
-            Server { routes, access, watchdog, reporter: reporter.clone(), config, load: load.clone(), stopping };
+        let server = Server {
+            routes,
+            access,
+            symbols,
+            watchdog,
+            reporter: reporter.clone(),
+            config,
+            load: load.clone(),
+            stopping,
+        };
         let health = HealthTask { reporter, replica, cluster, ledger, journal };
         Ok(Self { sequencer: task, health, audit, server, load, cluster: cluster_service })
     }
@@ -267,13 +279,19 @@ impl Server {
         self.access.layer(self.routes.clone().prepare())
     }
 
+    /// Returns the resolver of market symbols and asset codes, for other transports.
+    #[must_use]
+    pub fn symbols(&self) -> SymbolResolver {
+        self.symbols.clone()
+    }
+
     /// Serves until `shutdown` completes. Then reports `NOT_SERVING`, stops accepting connections, ends the streams and
     /// gives in-flight calls a grace period.
     ///
     /// # Errors
     /// Returns [`ServeError::Transport`] if the transport fails.
     pub async fn serve<L: Listener>(self, listener: L, shutdown: impl Future<Output = ()>) -> Result<(), ServeError> {
-        let Self { routes, access, watchdog, reporter, config, load, stopping } = self;
+        let Self { routes, access, watchdog, reporter, config, load, stopping, symbols: _ } = self;
         let incoming = connection::incoming("client", listener, load.connections, Some(config.first_request_timeout));
         let stop_streams = stopping.clone();
         let signal = async move {

@@ -9,13 +9,14 @@ use std::time::Duration;
 
 use futures::stream::BoxStream;
 use futures::{FutureExt as _, Stream, StreamExt};
-use tonic::Status;
+use tonic::{Response, Status};
 
 use crate::admission::StreamPermit;
 use crate::errors::ApiError;
 use crate::slow_reader::WatchdogGuard;
 use counterfoil_core::types::Sequence;
 use counterfoil_machine::Instant;
+use counterfoil_proto::gateway::FROM_SEQUENCE_METADATA;
 
 /// A stream of responses.
 pub struct ResponseStream<T> {
@@ -81,6 +82,17 @@ impl<T> ResponseStream<T> {
         let watched = self.permit.as_ref().map(|permit| permit.watched(limit.saturating_mul(DISCONNECT_FACTOR)));
         self.read_timeout = Some(ReadTimeout { limit, handed_out: None, resume_from, watched });
         self
+    }
+
+    /// Returns the response of a stream that accepts `from_sequence`. Its metadata reports where the stream starts, so
+    /// that a client can resume without a gap even if it never receives a message.
+    pub fn into_resumable_response(self) -> Response<Self> {
+        let from = self.read_timeout.as_ref().map(|read_timeout| read_timeout.resume_from.get());
+        let mut response = Response::new(self);
+        if let Some(from) = from {
+            response.metadata_mut().insert(FROM_SEQUENCE_METADATA, from.0.into());
+        }
+        response
     }
 }
 

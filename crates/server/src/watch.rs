@@ -57,7 +57,7 @@ impl pb::event_service_server::EventService for Events {
     type WatchStream = ResponseStream<pb::WatchResponse>;
 
     async fn watch(&self, request: Request<pb::WatchRequest>) -> Result<Response<Self::WatchStream>, Status> {
-        Ok(Response::new(Events::watch(self, Authorized::of(request)?).await?))
+        Ok(Events::watch(self, Authorized::of(request)?).await?.into_resumable_response())
     }
 }
 

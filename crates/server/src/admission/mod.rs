@@ -227,6 +227,9 @@ impl Gate {
         if let Err(api_error) = self.check_cluster_and_ledger(request.headers()) {
             return AdmissionOutcome::refused(api_error.into());
         }
+        if let Err(api_error) = crate::auth::ticket::check_scope(request, rpc) {
+            return AdmissionOutcome::refused(api_error.into());
+        }
         let link = request.extensions().get::<Link>().cloned().unwrap_or_default();
         let mut counted = self.load.request_counters.call(method);
         let span = self.tracer.call(request.headers(), rpc.0);

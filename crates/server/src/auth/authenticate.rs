@@ -13,6 +13,7 @@ use tonic::codegen::http;
 use tonic::metadata::{BinaryMetadataValue, MetadataMap};
 
 use crate::auth::quota::Quota;
+use crate::auth::ticket;
 use crate::errors::ApiError;
 use crate::forward::FORWARDED_METADATA;
 use crate::trace::{OpenSpan, SpanContext};
@@ -20,6 +21,7 @@ use counterfoil_core::event::Right;
 use counterfoil_core::types::{AccountId, CommandId, Over, PlantId, PrincipalId, PrincipalName, Role};
 use counterfoil_net::Peer;
 use counterfoil_proto::convert::access::TOKEN_PREFIX;
+use counterfoil_proto::gateway::TICKET_METADATA;
 use counterfoil_replication::{AccessPolicy, Principals};
 
 /// The metadata key in which a forwarding node names the original caller. The value is empty for the node's own
@@ -102,6 +104,11 @@ impl Caller {
                 return Err(ApiError::Unauthenticated(TLS_REQUIRED));
             }
             Some(by_token(token, principals)?)
+        } else if let Some(ticket) = headers.get(TICKET_METADATA) {
+            if identity.is_none() {
+                return Err(ApiError::Unauthenticated(TLS_REQUIRED));
+            }
+            Some(by_ticket(ticket, principals)?)
         } else if identity.is_some_and(|identity| identity.is_member) && headers.contains_key(FORWARDED_METADATA) {
             let forwarded_name = forwarded_value(headers, CALLER_METADATA);
             if forwarded_name.as_ref().is_some_and(Bytes::is_empty) {
@@ -392,7 +399,7 @@ pub(super) fn depends_on_access_state(api_error: &ApiError) -> bool {
 
 /// Returns the request's bearer token. Tokens without our prefix belong to another service and have always been
 /// ignored.
-fn bearer(headers: &http::HeaderMap) -> Option<&str> {
+pub(super) fn bearer(headers: &http::HeaderMap) -> Option<&str> {
     let value = headers.get(http::header::AUTHORIZATION)?.to_str().ok()?;
     let (scheme, token) = value.split_once(' ')?;
     scheme.eq_ignore_ascii_case("bearer").then(|| token.trim().strip_prefix(TOKEN_PREFIX))?
@@ -408,6 +415,13 @@ fn by_token(token: &str, principals: &Principals) -> Result<Identity, ApiError> 
     let is_match = blake3::hash(secret.as_bytes()) == blake3::Hash::from_bytes(stored_token.hash);
     let identity_claim = Identity { name, credential: Credential::Token(id) };
     if is_match { identity_claim.check_credential(principals).map(|()| identity_claim) } else { Err(ended()) }
+}
+
+/// Authenticates a stream ticket as the token that it was issued for.
+fn by_ticket(ticket: &http::HeaderValue, principals: &Principals) -> Result<Identity, ApiError> {
+    let (name, id) = ticket::verify(ticket, principals)?;
+    let identity_claim = Identity { name, credential: Credential::Token(id) };
+    identity_claim.check_credential(principals).map(|()| identity_claim)
 }
 
 fn forwarded_value(headers: &http::HeaderMap, key: &'static str) -> Option<Bytes> {

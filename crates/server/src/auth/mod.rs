@@ -4,6 +4,7 @@
 //! `authorized` checks it. `redact` removes what the caller may not read from responses. [`quota`] limits each
 //! principal's load. `audit` records actions that are not commands. `service` implements `AccessService`.
 //! [`freshness`] makes these decisions hold on a node that lags.
+//! [`ticket`] issues and verifies stream tickets.
 
 pub(crate) mod audit;
 pub mod authenticate;
@@ -13,3 +14,4 @@ pub(crate) mod permissions;
 pub mod quota;
 pub(crate) mod redact;
 pub(crate) mod service;
+pub mod ticket;

@@ -140,7 +140,7 @@ impl pb::market_data_service_server::MarketDataService for MarketData {
         &self,
         request: Request<pb::StreamTradesRequest>,
     ) -> Result<Response<Self::StreamTradesStream>, Status> {
-        Ok(Response::new(self.trade_stream(Authorized::of(request)?).await?))
+        Ok(self.trade_stream(Authorized::of(request)?).await?.into_resumable_response())
     }
 
     async fn get_statistics(

@@ -1,0 +1,30 @@
+//! The names and types that the HTTP gateway and the services share, in addition to the protobuf messages.
+
+/// The response metadata key for the first sequence that a resumable stream covers.
+pub const FROM_SEQUENCE_METADATA: &str = "counterfoil-from-sequence";
+
+/// The request metadata key for a stream ticket.
+pub const TICKET_METADATA: &str = "counterfoil-stream-ticket";
+
+/// A request extension that permits [`TICKET_METADATA`]. Only the gateway can set it, so the gRPC port never accepts a
+/// ticket.
+#[derive(Debug, Clone, Copy)]
+pub struct TicketAllowed;
+
+/// A credential that opens read-only streams for a short time.
+#[derive(Clone)]
+pub struct StreamTicket {
+    /// The ticket. It needs no escaping in a URL.
+    pub text: String,
+    /// The expiry time, in nanoseconds since the Unix epoch.
+    pub expires_at: u64,
+}
+
+/// A name that a request uses in place of a numeric id.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Symbol {
+    /// A market's symbol.
+    Market(String),
+    /// An asset's code.
+    Asset(String),
+}
