@@ -16,7 +16,7 @@ use crate::core::command::{Command, Proposal};
 use crate::core::event::Record;
 use crate::replay::lobster;
 use crate::store::fuzzing::{self as store, seeds};
-use crate::{replication, server};
+use crate::{http, replication, server};
 
 /// A decoder.
 #[derive(Debug, Clone, Copy)]
@@ -53,6 +53,9 @@ const PLAIN: Memory = Memory { fixed: 64 << 10, per_byte: 64 };
 
 /// Like [`PLAIN`], for compressed input. Includes the buffers of zstd and zip.
 const PACKED: Memory = Memory { fixed: 4 << 20, per_byte: 1_024 };
+
+/// Like [`PLAIN`], for JSON. Each object becomes a map of fields.
+const JSON: Memory = Memory { fixed: 64 << 10, per_byte: 256 };
 
 /// Every decoder.
 pub const DECODERS: &[Decoder] = &[
@@ -96,6 +99,7 @@ pub const DECODERS: &[Decoder] = &[
     Decoder { name: "identity", decode: store::identity, seeds: seeds::identities, memory: PLAIN },
     Decoder { name: "vote_copy", decode: store::vote_copy, seeds: seeds::vote_copies, memory: PLAIN },
     Decoder { name: "repair_book", decode: store::repair_history, seeds: seeds::repair_histories, memory: PLAIN },
+    Decoder { name: "http_request", decode: http::fuzzing::request, seeds: http::fuzzing::requests, memory: JSON },
     Decoder { name: "config", decode: config, seeds: configs, memory: PACKED },
     Decoder { name: "lobster", decode: lobster_day, seeds: lobster_days, memory: PACKED },
 ];

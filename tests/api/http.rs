@@ -1,6 +1,9 @@
 //! The HTTP and JSON API: every method, stream resumption, errors, certificates and tokens.
 
 pub mod client;
+mod input;
+mod origins;
+mod streams;
 
 use std::time::Duration;
 
@@ -93,11 +96,14 @@ async fn every_method_returns_the_same_over_http_and_grpc() {
             Err(failure) => {
                 let details = failure.get_error_details();
                 let reason = details.error_info().expect("every error has ErrorInfo").reason.clone();
+                // Field names are in camel case over HTTP.
+                let letters = |message: &str| message.replace('_', "").to_lowercase();
                 assert_eq!(
-                    (&by_http["reason"], &by_http["message"]),
-                    (&json!(reason), &json!(failure.message())),
+                    (&by_http["reason"], by_http["message"].as_str().map(letters)),
+                    (&json!(reason), Some(letters(failure.message()))),
                     "{name}"
                 );
+                assert!(by_http["field"].as_str().is_some_and(|field| !field.contains('_')), "{name}: {by_http}");
                 assert!(status.is_client_error() || status.is_server_error(), "{name}: {status}");
             }
         }
@@ -213,7 +219,7 @@ async fn invalid_requests_return_descriptive_errors() {
         ("/v1/QueryService/GetAcount", "{}", 404, "NOT_FOUND", "", "openapi.json"),
         ("/", "{}", 404, "NOT_FOUND", "", "openapi.json"),
         (execute, "{", 400, "MALFORMED", "", "EOF"),
-        (execute, &deep, 400, "MALFORMED", "", "recursion limit"),
+        (execute, &deep, 400, "MALFORMED", "", "EOF"),
         (execute, "{\"command\":{\"newOrdr\":{}}}", 400, "MALFORMED", "command", "newOrdr"),
         (
             execute,
@@ -223,7 +229,7 @@ async fn invalid_requests_return_descriptive_errors() {
             "command.newOrder.quantity",
             "digit",
         ),
-        (execute, "{\"command\":{\"id\":\"7\",\"newOrder\":{}}}", 400, "MISSING", "command.new_order.side", "required"),
+        (execute, "{\"command\":{\"id\":\"7\",\"newOrder\":{}}}", 400, "MISSING", "command.newOrder.side", "required"),
         ("/v1/CommandService/Submit", &large("{},"), 413, "MESSAGE_TOO_LARGE", "", "100000 objects"),
         ("/v1/CommandService/Submit", &" ".repeat((1 << 20) + 1), 413, "MESSAGE_TOO_LARGE", "", "1048576"),
         ("/v1/QueryService/GetAccount?accountId=7", "{}", 400, "MALFORMED", "", "GET"),

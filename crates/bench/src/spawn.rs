@@ -25,7 +25,7 @@ impl TempCluster {
         let temp = tempfile::Builder::new().prefix("counterfoil-bench-").tempdir_in(parent);
         let temp = temp.map_err(|source| BenchError::File { path: parent.to_owned(), source })?;
         let dir = temp.path().to_owned();
-        let layout = Layout { dir, nodes: NODES, client_port: PORT, secure, console: false };
+        let layout = Layout { dir, nodes: NODES, client_port: PORT, secure, console: false, settings: Vec::new() };
         layout.prepare()?;
         let mut spawned = Self { nodes: Nodes::start(layout.clone(), quiet)?, temp };
         let ready = tokio::select! {

@@ -12,7 +12,7 @@ use nix::sys::signal::Signal;
 use tokio::process::Child;
 
 use crate::ClusterError;
-use crate::process::{signal_child, start_node};
+use crate::process::{signal_child, start_node_with};
 
 /// The offset of a node's Raft port from its client port.
 const RAFT_PORT_OFFSET: u16 = 100;
@@ -42,6 +42,8 @@ pub struct Layout {
     pub secure: bool,
     /// Whether the nodes serve the HTTP API and the console.
     pub console: bool,
+    /// Overrides of the nodes' configuration files for this run, each of the form `section.key=value`.
+    pub settings: Vec<String>,
 }
 
 /// The files with which the administrator connects to a secure cluster.
@@ -232,7 +234,7 @@ impl Nodes {
 
     fn spawn(&self, id: u16) -> Result<Child, ClusterError> {
         let path = self.layout.log_file(id);
-        let child = start_node(&self.layout.config_file(id), &path)?;
+        let child = start_node_with(&self.layout.config_file(id), &path, &self.layout.settings)?;
         let pid = child.id().unwrap_or_default();
         let (clients, path) = (self.layout.endpoint(id), path.display());
         (self.report)(&format_args!("node {id}: pid {pid}, clients at {clients}, log in {path}"));
@@ -313,7 +315,7 @@ mod tests {
     use super::*;
 
     fn layout(dir: &Path, nodes: u16) -> Layout {
-        Layout { dir: dir.to_owned(), nodes, client_port: 7401, secure: false, console: true }
+        Layout { dir: dir.to_owned(), nodes, client_port: 7401, secure: false, console: true, settings: Vec::new() }
     }
 
     #[test]

@@ -12,16 +12,27 @@ use crate::ClusterError;
 /// Starts the current executable as a node with the configuration file `config`. Appends the node's log to the file
 /// `log`.
 pub fn start_node(config: &Path, log: &Path) -> Result<Child, ClusterError> {
-    start_node_of(&std::env::current_exe().map_err(ClusterError::Start)?, config, log)
+    start_node_with(config, log, &[])
 }
 
-/// Like [`start_node`], but runs `program`. The node gets its own process group, so Ctrl-C in the terminal reaches only
-/// the parent process, which then stops its nodes.
+/// Like [`start_node`], but overrides the configuration with `settings`, each of the form `section.key=value`.
+pub fn start_node_with(config: &Path, log: &Path, settings: &[String]) -> Result<Child, ClusterError> {
+    spawn_node(&std::env::current_exe().map_err(ClusterError::Start)?, config, log, settings)
+}
+
+/// Like [`start_node`], but runs `program`.
 pub fn start_node_of(program: &Path, config: &Path, log: &Path) -> Result<Child, ClusterError> {
+    spawn_node(program, config, log, &[])
+}
+
+/// The node gets its own process group, so Ctrl-C in the terminal reaches only the parent process, which then stops its
+/// nodes.
+fn spawn_node(program: &Path, config: &Path, log: &Path, settings: &[String]) -> Result<Child, ClusterError> {
     let file = std::fs::OpenOptions::new().create(true).append(true).open(log);
     let file = file.map_err(|source| ClusterError::File { path: log.to_owned(), source })?;
     let mut command = Command::new(program);
     command.arg("serve").arg("--config").arg(config);
+    command.args(settings.iter().map(|setting| format!("--set={setting}")));
     command.stdin(Stdio::null()).stdout(Stdio::null()).stderr(file).process_group(0).kill_on_drop(true);
     command.spawn().map_err(ClusterError::Start)
 }

@@ -1,11 +1,14 @@
 //! Errors as JSON: the content of a gRPC status, and the HTTP status for its code.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, HashMap};
+use std::sync::LazyLock;
 
 use hyper::StatusCode;
 use serde_json::{Value, json};
 use tonic::{Code, Status};
 use tonic_types::StatusExt as _;
+
+use crate::json::pool;
 
 /// An error that applies to a whole request.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -38,11 +41,43 @@ impl HttpError {
         Self { status, ..self }
     }
 
-    /// Returns the error for a request that is not a valid message of the RPC.
+    /// Returns the error for a request that is not a valid message of the RPC. Client input in `why` must be
+    /// [`shortened`].
     pub fn malformed(field: &str, why: &str) -> Self {
         let field = shortened(field);
-        let message = if field.is_empty() { shortened(why) } else { format!("{field}: {}", shortened(why)) };
+        let message = if field.is_empty() { why.to_owned() } else { format!("{field}: {why}") };
         Self { field, ..Self::new(Code::InvalidArgument, "MALFORMED", message) }
+    }
+
+    /// Replaces the machine-readable reason.
+    pub fn with_reason(self, reason: &str) -> Self {
+        Self { reason: reason.to_owned(), ..self }
+    }
+
+    /// Prefixes the field path, in the message too, with a field name or a list index such as `[3]`.
+    pub fn within(self, parent: &str) -> Self {
+        let separator = if self.field.is_empty() || self.field.starts_with('[') { "" } else { "." };
+        let message_separator = if self.field.is_empty() { ": " } else { separator };
+        let field = format!("{parent}{separator}{}", self.field);
+        let message = format!("{parent}{message_separator}{}", self.message);
+        Self { field, message, ..self }
+    }
+
+    /// Returns the error for an unknown market symbol or asset code.
+    pub fn no_symbol(what: &str, symbol: &str) -> Self {
+        Self::new(Code::NotFound, "NOT_FOUND", format!("no such {what}: {}", shortened(symbol)))
+    }
+
+    /// Returns the error for a stream ticket on a node that does not enable them.
+    pub fn tickets_disabled() -> Self {
+        let message = "stream tickets are disabled: add the page's origin to console.cors_origins";
+        Self::new(Code::PermissionDenied, "NOT_ALLOWED", message)
+    }
+
+    /// Returns the error for a request for a stream ticket that has no bearer token.
+    pub fn needs_token() -> Self {
+        let message = "a stream ticket requires a token: send the header Authorization: Bearer TOKEN";
+        Self::new(Code::Unauthenticated, "UNAUTHENTICATED", message)
     }
 
     /// Returns the error for a body whose content type is not JSON.
@@ -105,7 +140,12 @@ impl HttpError {
         Self::new(Code::DeadlineExceeded, "DEADLINE_EXCEEDED", "the request did not arrive in time")
     }
 
-    /// Returns the error for a shutdown or an internal failure.
+    /// Returns the error for a response that cannot be converted to JSON.
+    pub fn unencodable(cause: &std::io::Error) -> Self {
+        Self::new(Code::Internal, "INTERNAL", format!("failed to encode the response as JSON: {cause}"))
+    }
+
+    /// Returns the error for work that a shutdown interrupted.
     pub fn interrupted() -> Self {
         Self::new(Code::Unavailable, "SHUTTING_DOWN", "the node is shutting down")
     }
@@ -146,19 +186,42 @@ impl From<Status> for HttpError {
         let details = status.get_error_details();
         let info = details.error_info();
         let violation = details.bad_request().and_then(|request| request.field_violations.first());
+        // Only a validation error names fields. Other messages may echo a key that happens to look like a field name.
+        let message = if violation.is_some() { json_style(status.message()) } else { status.message().to_owned() };
         Self {
             reason: info.map_or_else(|| name(status.code()).to_owned(), |info| info.reason.clone()),
-            field: violation.map(|violation| violation.field.clone()).unwrap_or_default(),
+            field: violation.map(|violation| json_style(&violation.field)).unwrap_or_default(),
             metadata: info.map(|info| info.metadata.clone().into_iter().collect()).unwrap_or_default(),
-            ..Self::new(status.code(), "", status.message())
+            ..Self::new(status.code(), "", message)
         }
     }
+}
+
+/// Replaces the protobuf names of fields with their JSON names, except in double quotes, which enclose client input.
+fn json_style(text: &str) -> String {
+    static JSON_NAMES: LazyLock<HashMap<String, String>> = LazyLock::new(|| {
+        let mut names = HashMap::new();
+        for message in pool().all_messages() {
+            names.extend(message.fields().map(|field| (field.name().to_owned(), field.json_name().to_owned())));
+        }
+        names
+    });
+    let is_separator = |letter: char| !letter.is_alphanumeric() && letter != '_';
+    let (mut styled, mut is_quoted) = (String::new(), false);
+    for piece in text.split_inclusive(is_separator) {
+        let word = piece.trim_end_matches(is_separator);
+        styled += JSON_NAMES.get(word).filter(|_| !is_quoted).map_or(word, String::as_str);
+        styled += &piece[word.len()..];
+        is_quoted ^= piece.ends_with('"');
+    }
+    styled
 }
 
 /// The maximum length of client input that an error message echoes.
 const ECHO_BYTES_MAX: usize = 256;
 
-fn shortened(text: &str) -> String {
+/// Truncates client input for use in an error message.
+pub fn shortened(text: &str) -> String {
     let end = text.floor_char_boundary(ECHO_BYTES_MAX);
     if end < text.len() { format!("{}…", &text[..end]) } else { text.to_owned() }
 }
@@ -196,4 +259,16 @@ pub const fn name(code: Code) -> &'static str {
 
 const fn status(code: Code) -> StatusCode {
     words(code).1
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn field_names_are_converted_but_client_input_is_not() {
+        let message = r#"commands[3].new_order.trail "due_day" cannot be combined with stop_price or other_word"#;
+        let expected = r#"commands[3].newOrder.trail "due_day" cannot be combined with stopPrice or other_word"#;
+        assert_eq!(json_style(message), expected);
+    }
 }

@@ -1,25 +1,31 @@
-//! Request handling: checks the host name, routes the request to an RPC and converts the response.
+//! Request handling: checks the host name and the origin, routes the request to an RPC and converts the response.
 
 use std::net::IpAddr;
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
+use bytes::Bytes;
 use futures::StreamExt as _;
 use http_body_util::BodyExt as _;
 use hyper::body::Incoming;
-use hyper::header::HOST;
+use hyper::header::{HOST, HeaderMap};
 use hyper::{Method as Verb, Request, Response, StatusCode};
 use tokio::time::timeout;
 use tokio_util::sync::{CancellationToken, DropGuard};
 use tonic::client::Grpc;
 use tonic::codegen::http::Extensions;
+use tonic::codegen::http::uri::PathAndQuery;
+use tonic::metadata::MetadataMap;
 use tower::ServiceExt as _;
 
+use crate::cors::{self, Cors, CrossOrigin};
 use crate::error::HttpError;
 use crate::method::{self, Method, PassThroughCodec, ROOT};
+use crate::request::{self, RequestReader};
 use crate::response::{self, Body};
 use crate::text::Budget;
-use crate::{Api, Config, Names, Pages, openapi, request};
+use crate::ticket::{self, IssueTicket};
+use crate::{Api, Config, Names, Pages, openapi};
 
 /// The time allowed for reading a response of any size. A slower client loses its connection.
 pub const RESPONSE_READ_TIMEOUT: Duration = Duration::from_secs(300);
@@ -28,20 +34,25 @@ pub const RESPONSE_READ_TIMEOUT: Duration = Duration::from_secs(300);
 /// their own limits.
 const ENCODED_BYTES_MAX: usize = usize::MAX;
 
+/// The RPC that verifies a token before a ticket is issued for it. Its request is empty.
+const GET_CALLER: &str = "/counterfoil.v1.AccessService/GetCaller";
+
 /// Handles HTTP requests.
 pub struct Handler {
     api: Grpc<Api>,
-    request_bytes_max: usize,
+    reader: RequestReader,
+    cors: Cors,
+    issue_ticket: IssueTicket,
     names: Option<Box<Names>>,
     pages: Option<Pages>,
-    budget: Budget,
 }
 
 impl Handler {
     pub fn new(config: Config) -> Self {
-        let Config { api, request_bytes_max, names, pages } = config;
+        let Config { api, resolver, cors_origins, issue_ticket, request_bytes_max, names, pages } = config;
         let api = Grpc::new(api).max_decoding_message_size(ENCODED_BYTES_MAX);
-        Self { api, request_bytes_max, names, pages, budget: Budget::default() }
+        let reader = RequestReader { budget: Budget::default(), bytes_max: request_bytes_max, resolver };
+        Self { api, reader, cors: Cors(cors_origins), issue_ticket, names, pages }
     }
 
     /// Handles a request. `connection_info` holds the connection's information for the services, and `disconnect` closes the
@@ -52,15 +63,20 @@ impl Handler {
         connection_info: Extensions,
         disconnect: CancellationToken,
     ) -> Response<Body> {
-        self.try_respond(request, connection_info, disconnect)
-            .await
-            .unwrap_or_else(|refusal| response::refused(&refusal))
+        let (is_head, is_api) = (request.method() == Verb::HEAD, request.uri().path().starts_with(ROOT));
+        let origin = self.cors.allowed_origin(request.headers());
+        let response = self.try_respond(request, connection_info, disconnect).await;
+        let mut response = response.unwrap_or_else(|refusal| response::refused(&refusal));
+        if is_api {
+            self.cors.add_headers(origin, response.headers_mut());
+        }
+        if is_head { response::without_body(response) } else { response }
     }
 
     async fn try_respond(
         &self,
         request: Request<Incoming>,
-        connection_info: Extensions,
+        mut connection_info: Extensions,
         disconnect: CancellationToken,
     ) -> Result<Response<Body>, HttpError> {
         self.check_name(&request)?;
@@ -70,19 +86,26 @@ impl Handler {
         if let Some(pages) = self.pages.as_ref().filter(|_| is_page) {
             return Ok(page(pages.clone(), request, connection_info, disconnect).await);
         }
-        let rpc_path = path.strip_prefix(ROOT).unwrap_or_default();
+        let rpc_path = path.strip_prefix(ROOT).ok_or_else(|| HttpError::no_path(path))?;
+        if cors::is_preflight(&request) && self.cors.allowed_origin(request.headers()).is_some() {
+            return Ok(cors::preflight());
+        }
+        if self.cors.is_cross_origin(request.headers()) {
+            connection_info.insert(CrossOrigin);
+        }
         if rpc_path == openapi::PATH {
-            let is_get = *request.method() == Verb::GET;
-            return if is_get {
-                Ok(response::json(StatusCode::OK, openapi::document()))
-            } else {
-                Err(HttpError::method("GET"))
-            };
+            check_verb(request.method(), "GET, HEAD")?;
+            return Ok(response::json(StatusCode::OK, openapi::document()));
+        }
+        if rpc_path == ticket::PATH {
+            check_verb(request.method(), "POST")?;
+            return self.ticket(request::metadata(request.headers()), connection_info).await;
         }
         let method = method::find(rpc_path).ok_or_else(|| HttpError::no_path(path))?;
         if method.descriptor.is_client_streaming() {
             return Err(HttpError::needs_grpc());
         }
+        check_verb(request.method(), if method.reads() { "GET, HEAD, POST" } else { "POST" })?;
         self.call(method, request, connection_info, disconnect).await
     }
 
@@ -90,32 +113,45 @@ impl Handler {
         &self,
         method: &'static Method,
         request: Request<Incoming>,
-        connection_info: Extensions,
+        mut connection_info: Extensions,
         disconnect: CancellationToken,
     ) -> Result<Response<Body>, HttpError> {
-        let metadata = request::metadata(request.headers());
-        let (budget, bytes_max) = (self.budget.clone(), self.request_bytes_max);
+        let mut metadata = request::metadata(request.headers());
+        ticket::pass_on(&request, self.cors.is_enabled(), &mut metadata, &mut connection_info)?;
+        let reader = self.reader.clone();
         let refused = Arc::new(OnceLock::new());
         let why = refused.clone();
         // The services poll for the message only after admitting the caller, so the body of a refused request is never
         // read.
         let message = async move {
-            let message = request::message(method, request, &budget, bytes_max).await;
+            let message = reader.message(method, request).await;
             message.map_err(|refusal| why.set(refusal)).ok()
         };
         let message = futures::stream::once(message).filter_map(std::future::ready);
-        let grpc_request = tonic::Request::from_parts(metadata, connection_info, message);
+        let grpc_request = tonic::Request::from_parts(MetadataMap::from_headers(metadata), connection_info, message);
         let (path, output) = (method.grpc.clone(), method.descriptor.output());
         // If the message was invalid, the services only report that it is missing. Return the original error instead.
         let explain = |status| refused.get().cloned().unwrap_or_else(|| HttpError::from(status));
         // The services are always ready: they refuse excess load instead of applying backpressure.
         let mut api = self.api.clone();
         if method.descriptor.is_server_streaming() {
-            let answers = api.streaming(grpc_request, path, PassThroughCodec).await.map_err(explain)?.into_inner();
-            return Ok(response::events(output, answers, self.budget.clone()));
+            let stream = api.streaming(grpc_request, path, PassThroughCodec).await.map_err(explain)?;
+            return Ok(response::events(output, stream, self.reader.budget.clone()));
         }
         let answer = api.client_streaming(grpc_request, path, PassThroughCodec).await.map_err(explain)?;
-        response::message(output, answer.into_inner(), &self.budget, start_read_timeout(disconnect)).await
+        response::message(output, answer.into_inner(), &self.reader.budget, start_read_timeout(disconnect)).await
+    }
+
+    /// Issues a stream ticket for the bearer token in `metadata`, if the services accept the token.
+    async fn ticket(&self, metadata: HeaderMap, connection_info: Extensions) -> Result<Response<Body>, HttpError> {
+        if !self.cors.is_enabled() {
+            return Err(HttpError::tickets_disabled());
+        }
+        let ticket = (self.issue_ticket)(&metadata).ok_or_else(HttpError::needs_token)?;
+        let request = tonic::Request::from_parts(MetadataMap::from_headers(metadata), connection_info, Bytes::new());
+        let mut api = self.api.clone();
+        api.unary(request, PathAndQuery::from_static(GET_CALLER), PassThroughCodec).await?;
+        Ok(ticket::issued(&ticket))
     }
 
     /// Checks that the request's host is one of this node's names, to prevent DNS rebinding.
@@ -126,6 +162,11 @@ impl Handler {
         let Some(host) = request.uri().authority().map(|authority| authority.as_str()).or(named) else { return Ok(()) };
         if is_own(host, names) { Ok(()) } else { Err(HttpError::other_host(host)) }
     }
+}
+
+/// Checks that a request's HTTP method is in `allowed`, the value of an `Allow` header.
+fn check_verb(verb: &Verb, allowed: &'static str) -> Result<(), HttpError> {
+    if allowed.split(", ").any(|it| it == verb.as_str()) { Ok(()) } else { Err(HttpError::method(allowed)) }
 }
 
 /// Serves a path outside the API.

@@ -1,14 +1,18 @@
 //! The client API over HTTP and JSON, for clients without gRPC. Each RPC is served at `/v1/SERVICE/CALL`.
 //!
-//! A request is converted to the message that a gRPC client would send (`request`, [`json`], `query`), and passed
+//! A request is converted to the message that a gRPC client would send (`request`, `decode`, `query`), and passed
 //! in-process to the same services through the same admission control (`handler`, `method`). The response is converted
-//! to JSON or to server-sent events (`response`), and so are errors (`error`). `text` bounds the memory that
-//! conversions use, and `openapi` generates the OpenAPI document.
+//! to JSON or to server-sent events (`response`, [`json`]), and so are errors (`error`). `cors` and `ticket` serve pages
+//! from other origins. `text` bounds the memory that conversions use, and `openapi` generates the OpenAPI document.
 //!
 //! This crate knows messages only by their protobuf descriptors, not by their meaning. [`Config::pages`] serves the
 //! paths outside `/v1/`.
 
+mod cors;
+mod decode;
 mod error;
+#[cfg(any(test, feature = "testing"))]
+pub mod fuzzing;
 mod handler;
 pub mod json;
 mod method;
@@ -17,6 +21,7 @@ mod query;
 mod request;
 mod response;
 mod text;
+mod ticket;
 
 use std::convert::Infallible;
 use std::io;
@@ -25,6 +30,8 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
+use counterfoil_proto::gateway::Symbol;
+use futures::future::BoxFuture;
 use futures::{Stream, StreamExt as _};
 use hyper::body::Incoming;
 use hyper::service::service_fn;
@@ -34,6 +41,7 @@ use tokio::io::{AsyncRead, AsyncWrite};
 use tokio::task::JoinSet;
 use tokio::time::{sleep, timeout};
 use tokio_util::sync::CancellationToken;
+use tonic::Status;
 use tonic::codegen::http::{Extensions, Request, Response};
 use tonic::transport::server::Connected;
 use tower::util::BoxCloneSyncService;
@@ -41,8 +49,10 @@ use tower::util::BoxCloneSyncService;
 use self::handler::Handler;
 
 pub use self::error::name as code_name;
+pub use self::cors::CrossOrigin;
 pub use self::handler::RESPONSE_READ_TIMEOUT;
 pub use self::response::Body;
+pub use self::ticket::IssueTicket;
 use counterfoil_machine as machine;
 
 /// The gRPC services, called in-process.
@@ -55,10 +65,19 @@ pub type Pages = BoxCloneSyncService<Request<Incoming>, Response<Body>, Infallib
 /// Returns the host names by which a node may be addressed.
 pub type Names = dyn Fn() -> Vec<String> + Send + Sync;
 
+/// Returns the id of each market symbol or asset code, or `None` for one that does not exist.
+pub type Resolver = dyn Fn(Vec<Symbol>) -> BoxFuture<'static, Result<Vec<Option<u32>>, Status>> + Send + Sync;
+
 /// The configuration of the HTTP server.
 pub struct Config {
-    /// The services that handle API requests.
+    /// The services that handle API requests. They must honour the [`CrossOrigin`] extension.
     pub api: Api,
+    /// Resolves the symbols of admitted requests.
+    pub resolver: Arc<Resolver>,
+    /// The origins whose pages may call the API. Stream tickets are enabled only if there is at least one.
+    pub cors_origins: Vec<String>,
+    /// Issues stream tickets.
+    pub issue_ticket: IssueTicket,
     /// The maximum size of a request body, in bytes.
     pub request_bytes_max: usize,
     /// The host names that the node accepts in addition to its address, for nodes without a certificate. `None` accepts
@@ -186,7 +205,15 @@ mod tests {
         let nothing = |_| async { Ok(Response::new(tonic::body::Body::empty())) };
         let api = Api::new(tower::service_fn(nothing));
         let pages = Some(Pages::new(tower::service_fn(page)));
-        Arc::new(Handler::new(Config { api, request_bytes_max: 1, names: None, pages }))
+        Arc::new(Handler::new(Config {
+            api,
+            resolver: Arc::new(|_| futures::FutureExt::boxed(async { Ok(Vec::new()) })),
+            cors_origins: Vec::new(),
+            issue_ticket: |_| None,
+            request_bytes_max: 1,
+            names: None,
+            pages,
+        }))
     }
 
     async fn all(mut client: DuplexStream) -> String {

@@ -4,7 +4,7 @@ use std::collections::HashMap;
 use std::sync::LazyLock;
 
 use bytes::{Buf as _, BufMut as _, Bytes};
-use prost_reflect::MethodDescriptor;
+use prost_reflect::{Kind, MessageDescriptor, MethodDescriptor};
 use tonic::Status;
 use tonic::codec::{Codec, DecodeBuf, Decoder, EncodeBuf, Encoder};
 use tonic::codegen::http::uri::PathAndQuery;
@@ -48,6 +48,22 @@ pub fn methods() -> impl Iterator<Item = Method> {
     let services = pool().services().filter(|service| service.package_name() == PACKAGE);
     let methods = services.flat_map(|service| service.methods().collect::<Vec<_>>());
     methods.filter_map(Method::of)
+}
+
+/// Returns every message that can occur in a request.
+pub fn request_messages() -> Vec<MessageDescriptor> {
+    let (mut messages, mut pending) = (Vec::new(), methods().map(|it| it.descriptor.input()).collect::<Vec<_>>());
+    while let Some(message) = pending.pop() {
+        if !messages.contains(&message) {
+            for field in message.fields() {
+                if let Kind::Message(inner) = field.kind() {
+                    pending.push(inner);
+                }
+            }
+            messages.push(message);
+        }
+    }
+    messages
 }
 
 /// Returns the RPC for a path relative to [`ROOT`].
@@ -118,7 +134,7 @@ mod tests {
             "ClusterService/UpgradeCluster",
             "ClusterService/SetLogFilter",
         ];
-        assert_eq!(changes, expected, "a new read-only RPC needs a prefix in `READING` to accept GET");
+        assert_eq!(changes, expected, "a new read-only RPC needs a prefix in `READ_ONLY_PREFIXES` to accept GET");
         assert!(
             find("QueryService/GetAccount")
                 .is_some_and(|method| method.grpc == "/counterfoil.v1.QueryService/GetAccount")

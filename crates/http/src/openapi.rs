@@ -7,15 +7,18 @@ use bytes::Bytes;
 use prost_reflect::{EnumDescriptor, FieldDescriptor, FileDescriptor, Kind, MessageDescriptor};
 use serde_json::{Map, Value, json};
 
+use crate::decode::Notation;
 use crate::json::{PACKAGE, pool};
-use crate::method::{Method, ROOT, methods};
+use crate::method::{Method, ROOT, methods, request_messages};
+use crate::ticket;
 
 /// The document's path, relative to [`ROOT`].
 pub const PATH: &str = "openapi.json";
 
 const API_DESCRIPTION: &str = "Amounts, prices and quantities are integers in the smallest unit. 64-bit fields are strings, but \
     requests may also use numbers. Zero, false and empty values are omitted. Requests may use the field names of the \
-    .proto files, and may give 16-byte ids in hexadecimal or as UUIDs.";
+    .proto files, and may give 16-byte ids in hexadecimal or as UUIDs. Base64 must be canonical, and a field may \
+    occur only once. Every GET operation also accepts HEAD.";
 
 /// Returns the document as JSON.
 pub fn document() -> Bytes {
@@ -29,9 +32,11 @@ fn describe() -> Value {
     for method in methods().filter(|method| !method.descriptor.is_client_streaming()) {
         paths.insert(format!("{ROOT}{}", method.path()), operations(&method, &comments));
     }
+    paths.insert(format!("{ROOT}{}", ticket::PATH), ticket_operations());
+    let requests = request_messages();
     let mut schemas = Map::from_iter([("Refusal".to_owned(), refusal())]);
     for message in pool().all_messages().filter(|message| message.package_name() == PACKAGE) {
-        schemas.insert(message.name().to_owned(), message_schema(&message, &comments));
+        schemas.insert(message.name().to_owned(), message_schema(&message, requests.contains(&message), &comments));
     }
     for kind in pool().all_enums().filter(|kind| kind.package_name() == PACKAGE) {
         schemas.insert(kind.name().to_owned(), enum_schema(&kind, &comments));
@@ -44,7 +49,10 @@ fn describe() -> Value {
         "paths": paths,
         "components": {
             "schemas": schemas,
-            "securitySchemes": { "token": { "type": "http", "scheme": "bearer" } },
+            "securitySchemes": {
+                "token": { "type": "http", "scheme": "bearer" },
+                "ticket": { "type": "apiKey", "in": "query", "name": ticket::PARAMETER },
+            },
         },
     })
 }
@@ -59,10 +67,7 @@ fn operations(method: &Method, comments: &Comments) -> Value {
             "tags": [descriptor.parent_service().name()],
             "responses": {
                 "200": { "description": "A successful response", "content": { media: answer } },
-                "default": {
-                    "description": "An error",
-                    "content": { "application/json": { "schema": reference("Refusal") } },
-                },
+                "default": error_response(),
             },
         });
         described(operation, &comments.of(&descriptor.parent_service().parent_file(), descriptor.path()))
@@ -76,9 +81,42 @@ fn operations(method: &Method, comments: &Comments) -> Value {
         let mut parameters = Vec::new();
         add_parameters(&descriptor.input(), "", comments, &mut parameters);
         get["parameters"] = parameters.into();
+        if descriptor.is_server_streaming() {
+            get["security"] = json!([{}, { "token": [] }, { "ticket": [] }]);
+        }
         operations["get"] = get;
     }
     operations
+}
+
+fn ticket_operations() -> Value {
+    let ticket = json!({
+        "type": "object",
+        "required": ["ticket", "expiresAt"],
+        "properties": {
+            "ticket": { "type": "string" },
+            "expiresAt": { "type": "string", "format": "uint64", "description": "Nanoseconds since the Unix epoch." },
+        },
+    });
+    let success = json!({ "description": "A ticket", "content": { "application/json": { "schema": ticket } } });
+    json!({ "post": {
+        "operationId": "CreateStreamTicket",
+        "tags": ["AccessService"],
+        "description": "Returns a short-lived ticket that opens streams in place of the bearer token. Requires \
+            `console.cors_origins`.",
+        "security": [{ "token": [] }],
+        "responses": { "200": success, "default": error_response() },
+    } })
+}
+
+fn error_response() -> Value {
+    json!({ "description": "An error", "content": { "application/json": { "schema": reference("Refusal") } } })
+}
+
+/// Returns a field's comment, followed by the text that a request may use in place of its number.
+fn field_description(field: &FieldDescriptor, is_in_requests: bool, comments: &Comments) -> String {
+    let notation = Notation::of(field).filter(|_| is_in_requests).map_or("", Notation::description);
+    format!("{}\n{notation}", comments.of(&field.parent_file(), field.path())).trim().to_owned()
 }
 
 /// Adds a query parameter for every field that one can set, at any depth.
@@ -89,8 +127,12 @@ fn add_parameters(message: &MessageDescriptor, before: &str, comments: &Comments
             Kind::Message(_) if field.is_list() => {}
             Kind::Message(inner) => add_parameters(&inner, &format!("{name}."), comments, parameters),
             _ => {
-                let parameter = json!({ "name": name, "in": "query", "schema": field_schema(&field) });
-                parameters.push(described(parameter, &comments.of(&message.parent_file(), field.path())));
+                let schema = match Notation::of(&field) {
+                    Some(_) => list_if_repeated(&field, json!({ "type": ["integer", "string"] })),
+                    None => field_schema(&field),
+                };
+                let parameter = json!({ "name": name, "in": "query", "schema": schema });
+                parameters.push(described(parameter, &field_description(&field, true, comments)));
             }
         }
     }
@@ -108,7 +150,7 @@ fn reference(name: &str) -> Value {
     json!({ "$ref": format!("#/components/schemas/{name}") })
 }
 
-fn message_schema(message: &MessageDescriptor, comments: &Comments) -> Value {
+fn message_schema(message: &MessageDescriptor, is_in_requests: bool, comments: &Comments) -> Value {
     let file = message.parent_file();
     let mut description = comments.of(&file, message.path());
     for choice in message.oneofs().filter(|choice| !choice.is_synthetic()) {
@@ -116,7 +158,7 @@ fn message_schema(message: &MessageDescriptor, comments: &Comments) -> Value {
         description = format!("{description}\nAt most one of {}.", names.join(", ")).trim().to_owned();
     }
     let properties = message.fields().map(|field| {
-        let schema = described(field_schema(&field), &comments.of(&file, field.path()));
+        let schema = described(field_schema(&field), &field_description(&field, is_in_requests, comments));
         (field.json_name().to_owned(), schema)
     });
     let schema = json!({ "type": "object", "properties": properties.collect::<Map<_, _>>() });
@@ -136,6 +178,10 @@ fn field_schema(field: &FieldDescriptor) -> Value {
         Kind::Message(message) => reference(message.name()),
         Kind::Enum(kind) => reference(kind.name()),
     };
+    list_if_repeated(field, schema)
+}
+
+fn list_if_repeated(field: &FieldDescriptor, schema: Value) -> Value {
     if field.is_list() { json!({ "type": "array", "items": schema }) } else { schema }
 }
 
@@ -161,7 +207,7 @@ fn refusal() -> Value {
         "properties": {
             "code": text("The name of the google.rpc.Code, which determines the HTTP status."),
             "reason": text("The machine-readable reason."),
-            "field": text("The offending field, or empty."),
+            "field": text("The path of the offending field, with JSON names, or empty."),
             "message": text("The human-readable message."),
             "metadata": { "type": "object", "additionalProperties": { "type": "string" } },
         },
@@ -169,10 +215,10 @@ fn refusal() -> Value {
 }
 
 /// The leading comments in the .proto files, by file name and descriptor path.
-struct Comments(HashMap<(String, Vec<i32>), String>);
+pub struct Comments(HashMap<(String, Vec<i32>), String>);
 
 impl Comments {
-    fn new() -> Self {
+    pub fn new() -> Self {
         let mut comments = HashMap::new();
         for file in pool().files().filter(|file| file.package_name() == PACKAGE) {
             let info = file.file_descriptor_proto().source_code_info.as_ref();
@@ -184,7 +230,7 @@ impl Comments {
         Self(comments)
     }
 
-    fn of(&self, file: &FileDescriptor, path: &[i32]) -> String {
+    pub fn of(&self, file: &FileDescriptor, path: &[i32]) -> String {
         self.0.get(&(file.name().to_owned(), path.to_vec())).cloned().unwrap_or_default()
     }
 }
@@ -210,6 +256,10 @@ mod tests {
         assert_eq!(order["properties"]["quantity"]["type"], "string");
         assert_eq!(schemas["Side"]["enum"][1], "SIDE_BUY");
         assert!(schemas["Phase"]["description"].as_str().is_some_and(|text| text.contains("FIX tag 340")));
+        assert_eq!(order["properties"]["marketId"]["description"], Notation::MarketSymbol.description());
+        assert!(schemas["Market"]["properties"]["marketId"].get("description").is_none(), "not part of a request");
+        assert!(document["paths"]["/v1/stream-ticket"]["post"].is_object());
+        assert_eq!(document["paths"]["/v1/EventService/Watch"]["get"]["security"][2], json!({ "ticket": [] }));
         let mut missing = Vec::new();
         check_references(&document, schemas, &mut missing);
         assert!(missing.is_empty(), "{missing:?}");

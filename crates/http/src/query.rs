@@ -5,38 +5,44 @@ use serde_json::{Map, Value};
 
 use crate::error::HttpError;
 use crate::json::field;
+use crate::ticket;
 
 /// Parses query parameters. A repeated parameter forms a list, and a dotted name addresses a nested field.
 ///
 /// # Errors
-/// Returns a `MALFORMED` error if a field is unknown, is set twice or is a list of messages.
+/// Returns a `MALFORMED` error if a field is unknown, is set twice or is a list of messages, or if the text is not
+/// UTF-8.
 pub fn read(descriptor: &MessageDescriptor, query: &str) -> Result<Value, HttpError> {
+    // `form_urlencoded` would replace all invalid bytes with the same character.
+    if percent_encoding::percent_decode_str(query).decode_utf8().is_err() {
+        return Err(HttpError::malformed("", "the query string is not valid UTF-8"));
+    }
     let mut request = Map::new();
-    for (name, value) in form_urlencoded::parse(query.as_bytes()) {
-        put(descriptor, &mut request, &name, &name, &value)?;
+    for (name, value) in form_urlencoded::parse(query.as_bytes()).filter(|(name, _)| name != ticket::PARAMETER) {
+        put(descriptor, &mut request, &name, &value)?;
     }
     Ok(Value::Object(request))
 }
 
-/// Sets a field of `message` to `value`. `whole` is the parameter's full name, and `rest` is its path within `message`.
+/// Sets the field at `path` within `message` to `value`.
 fn put(
     descriptor: &MessageDescriptor,
     message: &mut Map<String, Value>,
-    whole: &str,
-    rest: &str,
+    path: &str,
     value: &str,
 ) -> Result<(), HttpError> {
-    let (name, inner) = rest.split_once('.').map_or((rest, None), |(name, inner)| (name, Some(inner)));
-    let field = field(descriptor, name).ok_or_else(|| HttpError::malformed(whole, "no such parameter"))?;
+    let (name, inner) = path.split_once('.').map_or((path, None), |(name, inner)| (name, Some(inner)));
+    let field = field(descriptor, name).ok_or_else(|| HttpError::malformed(path, "no such parameter"))?;
     let slot = message.entry(field.json_name());
+    let error = |why| HttpError::malformed(field.json_name(), why);
     match (field.kind(), inner) {
         (Kind::Message(descriptor), Some(inner)) if !field.is_list() => {
             let slot = slot.or_insert_with(|| Value::Object(Map::new()));
-            let Value::Object(message) = slot else { return Err(HttpError::malformed(whole, "specified twice")) };
-            put(&descriptor, message, whole, inner, value)
+            let Value::Object(message) = slot else { return Err(error("specified twice")) };
+            put(&descriptor, message, inner, value).map_err(|error| error.within(field.json_name()))
         }
         (Kind::Message(_), _) | (_, Some(_)) => {
-            Err(HttpError::malformed(whole, "cannot be set by a query parameter; POST the request as JSON"))
+            Err(error("cannot be set by this query parameter; POST the request as JSON"))
         }
         (kind, None) => {
             let value = match (kind, value) {
@@ -51,7 +57,7 @@ fn put(
             } else if let serde_json::map::Entry::Vacant(slot) = slot {
                 slot.insert(value);
             } else {
-                return Err(HttpError::malformed(whole, "specified twice"));
+                return Err(error("specified twice"));
             }
             Ok(())
         }
@@ -88,8 +94,10 @@ mod tests {
             ("acountId=7", "acountId", "no such"),
             ("page.length=7", "page.length", "no such"),
             ("accountId=7&accountId=8", "accountId", "twice"),
+            ("accountId=7&account_id=7", "accountId", "twice"),
+            ("page.token=%FF", "", "UTF-8"),
             ("page=7", "page", "POST"),
-            ("accountId.size=7", "accountId.size", "POST"),
+            ("accountId.size=7", "accountId", "POST"),
         ] {
             let refusal = read_as("ListOrdersRequest", query).expect_err("invalid parameter");
             assert_eq!(refusal.field(), field);

@@ -2,9 +2,10 @@
 //!
 //! To prevent cross-site request forgery (CSRF), a POST must declare a JSON content type. A page from another origin
 //! can make a browser send a form or plain text here, with the user's certificate or from inside the user's network.
-//! JSON requires a CORS preflight (OPTIONS), which the node refuses. A GET changes nothing, and other origins cannot
-//! read its response.
+//! JSON requires a CORS preflight (OPTIONS), which succeeds only for allowed origins. A GET changes nothing, and other
+//! origins cannot read its response.
 
+use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
@@ -13,15 +14,14 @@ use hyper::body::Incoming;
 use hyper::header::{CONTENT_TYPE, HeaderMap, HeaderName, HeaderValue};
 use hyper::{Method as Verb, Request};
 use prost::Message as _;
-use prost_reflect::{DynamicMessage, MessageDescriptor, Value as Reflected};
-use serde_json::Value;
+use prost_reflect::{MessageDescriptor, Value};
 use tokio::time::timeout;
-use tonic::metadata::MetadataMap;
 
+use crate::decode::{self, Symbols};
 use crate::error::HttpError;
 use crate::method::Method;
 use crate::text::{Budget, Reservation};
-use crate::{json, query};
+use crate::{Resolver, query};
 
 /// The timeout for receiving a request body.
 const BODY_TIMEOUT: Duration = Duration::from_secs(60);
@@ -35,57 +35,78 @@ const DRAIN_FACTOR: usize = 4;
 const OBJECTS_MAX: usize = 100_000;
 
 /// The headers that are passed on to the services.
-const FORWARDED_HEADERS: [&str; 5] =
+pub const FORWARDED_HEADERS: [&str; 5] =
     ["authorization", "grpc-timeout", "traceparent", "counterfoil-cluster-id", "counterfoil-ledger-id"];
 
 /// The header in which a reconnecting browser sends its position in a stream.
-const LAST_EVENT_ID: &str = "last-event-id";
+pub const LAST_EVENT_ID: &str = "last-event-id";
 /// The request field that sets where a stream starts.
 const FROM: &str = "from_sequence";
 
-/// Returns the headers for the services as gRPC metadata.
-pub fn metadata(headers: &HeaderMap) -> MetadataMap {
+/// Returns the headers that become gRPC metadata.
+pub fn metadata(headers: &HeaderMap) -> HeaderMap {
     let passed =
         FORWARDED_HEADERS.iter().filter_map(|name| Some((HeaderName::from_static(name), headers.get(*name)?.clone())));
-    MetadataMap::from_headers(passed.collect())
+    passed.collect()
 }
 
-/// Reads a request, with a body of at most `bytes_max` bytes, and returns its encoded protobuf message.
-///
-/// # Errors
-/// Returns an error if the request does not contain a valid message of the RPC.
-pub async fn message(
-    method: &Method,
-    request: Request<Incoming>,
-    budget: &Budget,
-    bytes_max: usize,
-) -> Result<Bytes, HttpError> {
-    let descriptor = method.descriptor.input();
-    let last = request.headers().get(LAST_EVENT_ID).map(last_event).transpose()?;
-    let parameters = request.uri().query().unwrap_or_default();
-    match *request.method() {
-        Verb::GET if method.reads() => encode(&descriptor, query::read(&descriptor, parameters)?, last),
-        Verb::POST => {
-            if !has_json_body(request.headers()) {
-                return Err(HttpError::not_json());
+/// Reads requests. Cheap to clone.
+#[derive(Clone)]
+pub struct RequestReader {
+    /// The memory budget for bodies.
+    pub budget: Budget,
+    /// The maximum size of a body.
+    pub bytes_max: usize,
+    /// Resolves market symbols and asset codes.
+    pub resolver: Arc<Resolver>,
+}
+
+impl RequestReader {
+    /// Reads a GET, HEAD or POST request and returns its encoded protobuf message.
+    ///
+    /// # Errors
+    /// Returns an error if the request does not contain a valid message of the RPC.
+    pub async fn message(&self, method: &Method, request: Request<Incoming>) -> Result<Bytes, HttpError> {
+        let descriptor = method.descriptor.input();
+        let last = request.headers().get(LAST_EVENT_ID).map(last_event).transpose()?;
+        let json = Arc::new(self.json(&descriptor, request).await?);
+        let mut symbols = Symbols::default();
+        // The first pass collects the symbols. If there are any, a second pass substitutes their ids.
+        loop {
+            let (descriptor, json) = (descriptor.clone(), json.clone());
+            let bytes = json.0.len();
+            let work = move || (encode(&descriptor, &json.0, &mut symbols, last), symbols);
+            let (encoded, collected) = self.budget.work(bytes, work).await?;
+            symbols = collected;
+            let (encoded, pending) = (encoded?, symbols.pending());
+            if pending.is_empty() {
+                return Ok(encoded);
             }
-            if !parameters.is_empty() {
-                return Err(HttpError::malformed(
-                    "",
-                    "query parameters are allowed only with GET; put them in the JSON body",
-                ));
-            }
-            let arriving = timeout(BODY_TIMEOUT, read(request.into_body(), budget, bytes_max));
-            let (text, reservation) = arriving.await.map_err(|_| HttpError::late())??;
-            let bytes = text.len();
-            let work = move || {
-                let _reservation = reservation;
-                let json = serde_json::from_slice(if text.is_empty() { b"{}" } else { &text });
-                encode(&descriptor, json.map_err(|error| HttpError::malformed("", &error.to_string()))?, last)
-            };
-            budget.work(bytes, work).await?
+            symbols.resolve((self.resolver)(pending).await?);
         }
-        _ => Err(HttpError::method(if method.reads() { "GET, POST" } else { "POST" })),
+    }
+
+    /// Returns a request's body or query parameters as JSON text, with its share of the memory budget.
+    async fn json(
+        &self,
+        descriptor: &MessageDescriptor,
+        request: Request<Incoming>,
+    ) -> Result<(Vec<u8>, Reservation), HttpError> {
+        let parameters = request.uri().query().unwrap_or_default();
+        if request.method() != Verb::POST {
+            let text = query::read(descriptor, parameters)?.to_string().into_bytes();
+            let reservation = self.budget.reservation(text.len())?;
+            return Ok((text, reservation));
+        }
+        if !has_json_body(request.headers()) {
+            return Err(HttpError::not_json());
+        }
+        if !parameters.is_empty() {
+            let why = "query parameters are allowed only with GET; put them in the JSON body";
+            return Err(HttpError::malformed("", why));
+        }
+        let arriving = timeout(BODY_TIMEOUT, read(request.into_body(), &self.budget, self.bytes_max));
+        arriving.await.map_err(|_| HttpError::late())?
     }
 }
 
@@ -129,10 +150,15 @@ async fn read(mut body: Incoming, budget: &Budget, bytes_max: usize) -> Result<(
 }
 
 /// Encodes a JSON request as protobuf. A stream that supports `from_sequence` resumes after event `last`.
-fn encode(descriptor: &MessageDescriptor, json: Value, last: Option<u64>) -> Result<Bytes, HttpError> {
-    let mut message: DynamicMessage = json::read(descriptor, json)?;
+fn encode(
+    descriptor: &MessageDescriptor,
+    json: &[u8],
+    symbols: &mut Symbols,
+    last: Option<u64>,
+) -> Result<Bytes, HttpError> {
+    let mut message = decode::message(descriptor, if json.is_empty() { b"{}" } else { json }, symbols)?;
     if let (Some(last), Some(from)) = (last, descriptor.get_field_by_name(FROM)) {
-        message.set_field(&from, Reflected::U64(last.saturating_add(1)));
+        message.set_field(&from, Value::U64(last.saturating_add(1)));
     }
     Ok(message.encode_to_vec().into())
 }

@@ -5,11 +5,12 @@ use std::io;
 use std::time::Duration;
 
 use bytes::Bytes;
-use futures::Stream;
+use counterfoil_proto::gateway::FROM_SEQUENCE_METADATA;
+use futures::{Stream, StreamExt as _};
 use http_body_util::combinators::UnsyncBoxBody;
-use http_body_util::{BodyExt as _, Full, StreamBody};
-use hyper::body::Frame;
-use hyper::header::{ALLOW, CACHE_CONTROL, CONTENT_TYPE, HeaderValue, WWW_AUTHENTICATE};
+use http_body_util::{BodyExt as _, Empty, Full, StreamBody};
+use hyper::body::{Body as _, Frame};
+use hyper::header::{ALLOW, CACHE_CONTROL, CONTENT_LENGTH, CONTENT_TYPE, HeaderValue, WWW_AUTHENTICATE};
 use hyper::{Response, StatusCode};
 use prost_reflect::{DynamicMessage, MessageDescriptor};
 use tokio::time::timeout;
@@ -63,6 +64,15 @@ pub fn refused(refusal: &HttpError) -> Response<Body> {
     response
 }
 
+/// Converts the response to a GET into the response to a HEAD request. Dropping the body closes a stream.
+pub fn without_body(response: Response<Body>) -> Response<Body> {
+    let (mut parts, body) = response.into_parts();
+    if let Some(length) = body.size_hint().exact().filter(|length| *length > 0) {
+        parts.headers.insert(CONTENT_LENGTH, length.into());
+    }
+    Response::from_parts(parts, Empty::new().boxed_unsync())
+}
+
 /// Returns the response to a unary call.
 ///
 /// # Errors
@@ -80,8 +90,16 @@ pub async fn message(
 
 /// Returns a stream's messages as server-sent events. A message after which a client can resume has the sequence of its
 /// last ledger event as its id.
-pub fn events(descriptor: MessageDescriptor, answers: Streaming<Bytes>, budget: Budget) -> Response<Body> {
-    let events = futures::stream::unfold(Some(answers), move |answers| {
+///
+/// A resumable stream starts with an id that has no data. A browser dispatches no event for it, but reconnects with it.
+pub fn events(
+    descriptor: MessageDescriptor,
+    stream: tonic::Response<Streaming<Bytes>>,
+    budget: Budget,
+) -> Response<Body> {
+    let from = stream.metadata().get(FROM_SEQUENCE_METADATA).and_then(|from| from.to_str().ok()?.parse::<u64>().ok());
+    let start = from.map(|from| Bytes::from(format!("id: {}\n\n", from.saturating_sub(1))));
+    let events = futures::stream::unfold(Some(stream.into_inner()), move |answers| {
         let (descriptor, budget) = (descriptor.clone(), budget.clone());
         async move {
             let mut answers = answers?;
@@ -97,11 +115,12 @@ pub fn events(descriptor: MessageDescriptor, answers: Streaming<Bytes>, budget: 
             })
         }
     });
+    let events = futures::stream::iter(start).chain(events);
     response(StatusCode::OK, "text/event-stream", StreamBody::new(frames(events)).boxed_unsync())
 }
 
 fn frames(events: impl Stream<Item = Bytes>) -> impl Stream<Item = Result<Frame<Bytes>, Infallible>> {
-    futures::StreamExt::map(events, |event| Ok(Frame::data(event)))
+    events.map(|event| Ok(Frame::data(event)))
 }
 
 async fn event(descriptor: MessageDescriptor, encoded: Bytes, budget: &Budget) -> Result<Bytes, HttpError> {
@@ -127,7 +146,10 @@ async fn read(
         Ok::<_, io::Error>((serde_json::to_vec(&message)?, sequence(&message)))
     };
     // Decoding should not fail, because both sides use the same descriptors.
-    budget.work(bytes, work).await?.map_err(|_| HttpError::interrupted())
+    budget.work(bytes, work).await?.map_err(|error| {
+        tracing::error!(%error, "failed to encode a response as JSON");
+        HttpError::unencodable(&error)
+    })
 }
 
 /// Returns the last event that a stream message covers, or `None` if the next message continues the same events.
@@ -159,6 +181,14 @@ mod tests {
     fn id<M: Message>(name: &str, message: &M) -> Option<u64> {
         let descriptor = pool().get_message_by_name(&format!("{PACKAGE}.{name}")).expect("known message type");
         sequence(&DynamicMessage::decode(descriptor, message.encode_to_vec().as_slice()).expect("valid message"))
+    }
+
+    #[tokio::test]
+    async fn encoding_failure_is_an_internal_error() {
+        let descriptor = pool().get_message_by_name(&format!("{PACKAGE}.WatchResponse")).expect("known message type");
+        let error = read(descriptor, Bytes::from_static(&[0xff]), &Budget::default()).await.expect_err("not a message");
+        assert_eq!(error.status(), StatusCode::INTERNAL_SERVER_ERROR);
+        assert_eq!(error.to_json()["reason"], "INTERNAL");
     }
 
     #[test]

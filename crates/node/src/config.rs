@@ -399,6 +399,7 @@ impl Config {
         require(!self.cluster.name.is_empty(), "cluster.name", || "must not be empty".to_owned())?;
         self.check_members()?;
         self.tls.check()?;
+        self.console.check()?;
         if !self.cluster.administrator.is_empty() {
             require(self.administrator().is_some(), "cluster.administrator", || {
                 format!("{:?} is not a valid principal name", self.cluster.administrator)

@@ -1,15 +1,21 @@
-//! Sets up the HTTP API and the web console, including the host names that they accept.
+//! Sets up the HTTP API and the web console, including the host names and origins that they accept.
 
-use std::sync::Weak;
+use std::sync::{Arc, Weak};
 
 use counterfoil_console as console;
 use counterfoil_http as http;
-use counterfoil_net::Listener;
 use counterfoil_net::tls::TlsListener;
+use counterfoil_net::{Identity, Listener, Peer};
 use counterfoil_replication::Replica;
+use counterfoil_server::auth::ticket;
+use counterfoil_server::connection::Link;
 use counterfoil_server::load::Pool;
 use counterfoil_server::{Server, connection};
-use tower::util::BoxCloneSyncService;
+use futures::FutureExt as _;
+use hyper::Request;
+use tonic::Status;
+use tonic::body::Body;
+use tower::util::{BoxCloneSyncService, MapRequest};
 
 use crate::config::Config;
 use crate::links::{Links, member_hosts};
@@ -30,14 +36,35 @@ pub(crate) fn service<L: Listener, F: Future<Output = ()> + Send + 'static>(
     let hosts = member_hosts(config, replica);
     let configured = config.console.hosts.clone();
     let names: Box<http::Names> = Box::new(move || [hosts().unwrap_or_default(), configured.clone()].concat());
-    let api = BoxCloneSyncService::new(server.api());
+    let api = BoxCloneSyncService::new(MapRequest::new(server.api(), ignore_ambient_certificate));
+    let symbols = server.symbols();
+    let resolver: Arc<http::Resolver> = Arc::new(move |names| {
+        let symbols = symbols.clone();
+        async move { symbols.resolve(names).await.map_err(Status::from) }.boxed()
+    });
     let http = http::Config {
         pages: Some(console::pages(api.clone(), surveys, links.clients.is_some())),
         api,
+        resolver,
+        cors_origins: config.console.cors_origins.clone(),
+        issue_ticket: ticket::issue,
         request_bytes_max: config.server.message_mib << 20,
         names: links.clients.is_none().then_some(names),
     };
     let listener = TlsListener::new(listener, links.clients.clone()).for_web();
     let incoming = connection::incoming("HTTP", listener, Pool::new(CONNECTIONS_MAX.min(open_files / 8)), None);
     http::serve(http, incoming, stopping)
+}
+
+/// Hides the client certificate from the services if a page from another origin caused the request. The certificate
+/// belongs to the browser's user, who did not give it to that page.
+fn ignore_ambient_certificate(mut request: Request<Body>) -> Request<Body> {
+    let extensions = request.extensions_mut();
+    if extensions.get::<http::CrossOrigin>().is_some()
+        && let Some(link) = extensions.get_mut::<Link>()
+        && let Some(address) = link.peer.identity().map(|identity| identity.address.clone())
+    {
+        link.peer = Peer::with_identity(Identity { address, ..Identity::default() });
+    }
+    request
 }

@@ -9,6 +9,7 @@ use std::io::Write as _;
 use std::path::PathBuf;
 
 use counterfoil_devcluster::{AdminFiles, ClusterError, Layout, Nodes, demo, wait_until_ready};
+use counterfoil_node::config::ConsoleConfig;
 
 use super::process::ShutdownSignal;
 use super::{CliError, block_on};
@@ -31,6 +32,9 @@ pub struct Args {
     /// Generate certificates, and enable mutual TLS and access control
     #[arg(long)]
     secure: bool,
+    /// Allow web pages from this origin, such as `http://localhost:8000`, to call the HTTP API; may be repeated
+    #[arg(long = "cors-origin", value_name = "ORIGIN", value_parser = ConsoleConfig::parse_origin)]
+    cors_origins: Vec<String>,
 }
 
 impl From<ClusterError> for CliError {
@@ -51,8 +55,18 @@ pub fn run(args: Args) -> Result<(), CliError> {
 
 async fn dev(args: Args) -> Result<(), CliError> {
     let mut shutdown_signal = ShutdownSignal::listen()?;
-    let layout =
-        Layout { dir: args.dir.clone(), nodes: args.nodes, client_port: args.port, secure: args.secure, console: true };
+    let mut settings = Vec::new();
+    if !args.cors_origins.is_empty() {
+        settings.push(format!("console.cors_origins={}", toml::Value::from(args.cors_origins.clone())));
+    }
+    let layout = Layout {
+        dir: args.dir.clone(),
+        nodes: args.nodes,
+        client_port: args.port,
+        secure: args.secure,
+        console: true,
+        settings,
+    };
     layout.prepare()?;
     let console = layout.console_url()?;
     let mut nodes = Nodes::start(layout.clone(), |message| drop(writeln!(std::io::stdout(), "{message}")))?;

@@ -50,8 +50,21 @@ impl HttpClient {
 
     /// Starts one node with access control enabled.
     pub async fn with_access_control(pki: &TestPki) -> (TestCluster, Self) {
+        Self::with_access_control_and(pki, 1, |_| {}).await
+    }
+
+    /// Starts `count` nodes with access control enabled, and applies `change` to each node's configuration.
+    pub async fn with_access_control_and(
+        pki: &TestPki,
+        count: u64,
+        change: impl Fn(&mut Config),
+    ) -> (TestCluster, Self) {
         let addresses = Mutex::default();
-        let cluster = pki.with_access_control_and(1, |config| listen(config, &addresses)).await;
+        let cluster = pki.with_access_control_and(count, |config| {
+            listen(config, &addresses);
+            change(config);
+        });
+        let cluster = cluster.await;
         (cluster, Self { addresses: addresses.into_inner().expect("the lock is not poisoned"), ..Self::default() })
     }
 
@@ -186,14 +199,33 @@ impl Events {
     /// Returns the id and data of the next event.
     pub async fn next(&mut self) -> Option<(Option<u64>, Value)> {
         loop {
-            while let Some((event, rest)) = self.text.split_once("\n\n") {
+            if let (id, Some(data)) = self.next_block().await? {
+                return Some((id, data));
+            }
+        }
+    }
+
+    /// Returns the next id, which may have no data.
+    pub async fn next_id(&mut self) -> u64 {
+        let next = async {
+            loop {
+                if let (Some(id), _) = self.next_block().await.expect("an open stream") {
+                    return id;
+                }
+            }
+        };
+        tokio::time::timeout(TIMEOUT, next).await.expect("an id in time")
+    }
+
+    /// Returns the id and data in the lines before the next empty line.
+    async fn next_block(&mut self) -> Option<(Option<u64>, Option<Value>)> {
+        loop {
+            if let Some((event, rest)) = self.text.split_once("\n\n") {
                 let field = |name| event.lines().find_map(|line| line.strip_prefix(name)?.strip_prefix(": "));
                 let (id, data) = (field("id").map(|id| id.parse().expect("a number")), field("data"));
                 let data = data.map(|data| serde_json::from_str(data).expect("JSON"));
                 self.text = rest.to_owned();
-                if let Some(data) = data {
-                    return Some((id, data));
-                }
+                return Some((id, data));
             }
             let frame = tokio::time::timeout(TIMEOUT, self.body.frame()).await.expect("a frame in time")?;
             let data = frame.expect("no connection error").into_data().expect("no trailers");

@@ -3,6 +3,12 @@
 use std::net::SocketAddr;
 
 use serde::{Deserialize, Serialize};
+use url::Url;
+
+use super::{ConfigError, require};
+
+/// The maximum number of entries in `console.cors_origins`.
+const CORS_ORIGINS_MAX: usize = 100;
 
 /// Settings of the web console and the HTTP/JSON API.
 #[derive(Debug, Clone, PartialEq, Default, Serialize, Deserialize)]
@@ -14,6 +20,8 @@ pub struct ConsoleConfig {
     pub unprotected: bool,
     /// The host names that a node without TLS accepts in addition to those of the members.
     pub hosts: Vec<String>,
+    /// The origins whose web pages may call the HTTP API, such as `https://app.example.com`.
+    pub cors_origins: Vec<String>,
 }
 
 impl ConsoleConfig {
@@ -21,5 +29,50 @@ impl ConsoleConfig {
     #[must_use]
     pub fn address(&self) -> Option<SocketAddr> {
         self.listen.parse().ok()
+    }
+
+    pub(super) fn check(&self) -> Result<(), ConfigError> {
+        let key = "console.cors_origins";
+        require(self.cors_origins.len() <= CORS_ORIGINS_MAX, key, || {
+            format!("must have at most {CORS_ORIGINS_MAX} entries")
+        })?;
+        for origin in &self.cors_origins {
+            Self::parse_origin(origin).map_err(|reason| ConfigError::BadValue { key: key.to_owned(), reason })?;
+        }
+        Ok(())
+    }
+
+    /// Validates an origin. It must be spelled exactly as a browser sends it, or it would never match.
+    ///
+    /// # Errors
+    /// Returns a message with the expected form.
+    pub fn parse_origin(text: &str) -> Result<String, String> {
+        let url = Url::parse(text).ok().filter(|url| matches!(url.scheme(), "http" | "https") && !text.contains('*'));
+        match url.map(|url| url.origin().ascii_serialization()) {
+            Some(origin) if origin == text => Ok(origin),
+            Some(origin) => Err(format!("{text:?} is not a valid origin; use {origin:?}")),
+            None => Err(format!(
+                "{text:?} is not a valid origin; expected a value such as https://app.example.com, without wildcards"
+            )),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use crate::config::Config;
+
+    #[test]
+    fn cors_origins_must_be_exact() {
+        let load = |origin: &str| Config::layered(None, [], &[format!("console.cors_origins=[{origin:?}]")]);
+        for origin in ["https://app.example.com", "http://localhost:8000", "http://[::1]:8000"] {
+            assert_eq!(load(origin).expect(origin).console.cors_origins, [origin]);
+        }
+        for origin in ["*", "null", "", "app.example.com", "https://*.example.com", "file:///app.html"] {
+            assert!(load(origin).expect_err(origin).to_string().contains("expected a value such as"), "{origin}");
+        }
+        for origin in ["https://example.com/", "https://Example.com", "https://example.com:443"] {
+            assert!(load(origin).expect_err(origin).to_string().contains(r#"use "https://example.com""#), "{origin}");
+        }
     }
 }

@@ -1,0 +1,59 @@
+//! Parses bytes fields, all of which hold a 16-byte id or a 32-byte hash.
+//!
+//! The JSON mapping uses base64, in either alphabet and with optional padding. Hexadecimal and UUIDs are accepted too.
+//! Text that two notations would read differently is rejected.
+
+use base64::Engine as _;
+use base64::prelude::{BASE64_STANDARD, BASE64_STANDARD_NO_PAD, BASE64_URL_SAFE, BASE64_URL_SAFE_NO_PAD};
+use prost_reflect::FieldDescriptor;
+
+use crate::error::{HttpError, shortened};
+
+const ID_BYTES: usize = 16;
+const HASH_BYTES: usize = 32;
+
+const ID_ADVICE: &str = "Send a UUID, up to 32 hexadecimal digits, or 16 bytes in canonical base64. To use a text key, \
+    send a name-based (version 5) UUID of it";
+const HASH_ADVICE: &str = "Send 64 hexadecimal digits, or 32 bytes in canonical base64";
+
+/// Parses the value of a bytes field. Empty text means that the field is not set.
+pub fn parse(field: &FieldDescriptor, text: &str) -> Result<Vec<u8>, HttpError> {
+    if text.is_empty() {
+        return Ok(Vec::new());
+    }
+    let (what, length, advice) =
+        if field.name().ends_with("hash") { ("hash", HASH_BYTES, HASH_ADVICE) } else { ("id", ID_BYTES, ID_ADVICE) };
+    let error = |why: &str| HttpError::malformed("", &format!("'{}' {why}", shortened(text)));
+    let invalid = || error(&format!("is not a valid {what}. {advice}"));
+    match (from_hexadecimal(text), from_base64(text)) {
+        (Some(_), Some(bytes)) if bytes.len() == length => {
+            Err(error("is valid as both hexadecimal and base64. Pad it to 32 digits with leading zeros, or append =="))
+        }
+        (Some(bytes), _) | (None, Some(bytes)) if bytes.len() == length => Ok(bytes),
+        (None, None) => Err(invalid()),
+        // The same reason as over gRPC.
+        _ => Err(invalid().with_reason("WRONG_LENGTH")),
+    }
+}
+
+/// Parses canonical base64. The unused bits of the last character must be zero (RFC 4648, section 3.5).
+fn from_base64(text: &str) -> Option<Vec<u8>> {
+    let engines = [&BASE64_STANDARD, &BASE64_URL_SAFE, &BASE64_STANDARD_NO_PAD, &BASE64_URL_SAFE_NO_PAD];
+    engines.iter().find_map(|engine| engine.decode(text).ok())
+}
+
+/// Parses an id (1 to 32 digits, or a UUID) or a hash (64 digits).
+fn from_hexadecimal(text: &str) -> Option<Vec<u8>> {
+    let is_uuid =
+        text.len() == 36 && text.bytes().enumerate().all(|(at, it)| (it == b'-') == [8, 13, 18, 23].contains(&at));
+    let digits = if is_uuid { text.replace('-', "") } else { text.to_owned() };
+    if !digits.bytes().all(|digit| digit.is_ascii_hexdigit()) {
+        return None;
+    }
+    let id = |digits: &str| u128::from_str_radix(digits, 16).ok().map(u128::to_be_bytes);
+    if digits.len() == 2 * HASH_BYTES {
+        let (high, low) = digits.split_at(2 * ID_BYTES);
+        return Some([id(high)?, id(low)?].concat());
+    }
+    id(&digits).filter(|_| digits.len() <= 2 * ID_BYTES).map(Vec::from)
+}

@@ -1,0 +1,206 @@
+//! Decodes a JSON request into a protobuf message.
+//!
+//! The input is the standard protobuf JSON mapping, plus shorter forms of ids (`bytes`), enum values, times and
+//! references to markets and assets (`notation`).
+//!
+//! Decoding never discards information, so two requests decode to the same message only if they spell the same values.
+//! prost-reflect's decoder does not guarantee that: it keeps the last of two values of a field, rounds numbers through
+//! `f64` and ignores the last bits of base64.
+
+mod bytes;
+mod notation;
+mod number;
+#[cfg(test)]
+mod tests;
+
+use std::collections::BTreeMap;
+use std::fmt;
+
+use counterfoil_proto::gateway::Symbol;
+use prost_reflect::{DynamicMessage, EnumDescriptor, FieldDescriptor, Kind, MessageDescriptor, Value};
+use serde::de::{Deserialize, Deserializer, MapAccess, Visitor};
+use serde_json::value::RawValue;
+
+pub use self::notation::Notation;
+use crate::error::{HttpError, shortened};
+use crate::json;
+
+/// The maximum number of distinct market symbols and asset codes in a request.
+const SYMBOLS_MAX: usize = 10_000;
+
+/// The market symbols and asset codes of one request.
+#[derive(Debug, Default)]
+pub struct Symbols(BTreeMap<Symbol, Resolution>);
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum Resolution {
+    Pending,
+    Missing,
+    Id(u32),
+}
+
+impl Symbols {
+    /// Returns the symbols that have not been looked up.
+    pub fn pending(&self) -> Vec<Symbol> {
+        let pending = self.0.iter().filter(|(_, resolution)| **resolution == Resolution::Pending);
+        pending.map(|(symbol, _)| symbol.clone()).collect()
+    }
+
+    /// Stores the ids of the [pending](Self::pending) symbols, in the same order. Symbols without an id do not exist.
+    pub fn resolve(&mut self, ids: Vec<Option<u32>>) {
+        let mut ids = ids.into_iter();
+        for resolution in self.0.values_mut().filter(|resolution| **resolution == Resolution::Pending) {
+            *resolution = ids.next().flatten().map_or(Resolution::Missing, Resolution::Id);
+        }
+    }
+
+    /// Returns a symbol's id, or 0 while it is pending.
+    fn id(&mut self, symbol: Symbol) -> Result<u32, HttpError> {
+        match (self.0.get(&symbol).copied(), symbol) {
+            (Some(Resolution::Id(id)), _) => Ok(id),
+            (Some(Resolution::Pending), _) => Ok(0),
+            (Some(Resolution::Missing), Symbol::Market(symbol)) => Err(HttpError::no_symbol("market", &symbol)),
+            (Some(Resolution::Missing), Symbol::Asset(code)) => Err(HttpError::no_symbol("asset", &code)),
+            (None, _) if self.0.len() >= SYMBOLS_MAX => {
+                Err(HttpError::too_large(format!("the request exceeds the limit of {SYMBOLS_MAX} distinct symbols")))
+            }
+            (None, symbol) => {
+                self.0.insert(symbol, Resolution::Pending);
+                Ok(0)
+            }
+        }
+    }
+}
+
+/// Decodes a message. If `symbols` has pending entries afterwards, the message is incomplete: resolve them and decode
+/// again.
+///
+/// # Errors
+/// Returns an error that names the field if the text is not a valid message.
+pub fn message(
+    descriptor: &MessageDescriptor,
+    text: &[u8],
+    symbols: &mut Symbols,
+) -> Result<DynamicMessage, HttpError> {
+    let json: &RawValue = serde_json::from_slice(text).map_err(|error| malformed(&error.to_string()))?;
+    object(descriptor, json, symbols)
+}
+
+fn object(descriptor: &MessageDescriptor, json: &RawValue, symbols: &mut Symbols) -> Result<DynamicMessage, HttpError> {
+    let Members(members) = parse(json, "an object")?;
+    let (mut message, mut numbers) = (DynamicMessage::new(descriptor.clone()), Vec::new());
+    for (name, json) in members {
+        let unknown = || malformed(&format!("unknown field '{}'", shortened(&name)));
+        let field = json::field(descriptor, &name).ok_or_else(unknown)?;
+        if numbers.contains(&field.number()) {
+            return Err(malformed("specified twice").within(field.json_name()));
+        }
+        numbers.push(field.number());
+        if json.get() == "null" {
+            continue;
+        }
+        let rival = field.containing_oneof().and_then(|oneof| oneof.fields().find(|other| message.has_field(other)));
+        if let Some(rival) = rival {
+            return Err(malformed(&format!("specify only one of {} and {}", rival.json_name(), field.json_name())));
+        }
+        let value = if field.is_list() { list(&field, json, symbols) } else { value(&field, json, symbols) };
+        message.set_field(&field, value.map_err(|error| error.within(field.json_name()))?);
+    }
+    Ok(message)
+}
+
+fn list(field: &FieldDescriptor, json: &RawValue, symbols: &mut Symbols) -> Result<Value, HttpError> {
+    let elements: Vec<&RawValue> = parse(json, "a list")?;
+    let element = |(index, json)| value(field, json, symbols).map_err(|error| error.within(&format!("[{index}]")));
+    elements.into_iter().enumerate().map(element).collect::<Result<_, _>>().map(Value::List)
+}
+
+fn value(field: &FieldDescriptor, json: &RawValue, symbols: &mut Symbols) -> Result<Value, HttpError> {
+    Ok(match field.kind() {
+        Kind::Message(descriptor) => Value::Message(object(&descriptor, json, symbols)?),
+        Kind::Enum(descriptor) => Value::EnumNumber(enum_number(&descriptor, json)?),
+        Kind::Bool => Value::Bool(parse(json, "true or false")?),
+        Kind::String => Value::String(parse(json, "a string")?),
+        Kind::Bytes => Value::Bytes(bytes::parse(field, &parse::<String>(json, "a string")?)?.into()),
+        Kind::Int32 | Kind::Sint32 | Kind::Sfixed32 => Value::I32(integer(field, json, symbols)?),
+        Kind::Int64 | Kind::Sint64 | Kind::Sfixed64 => Value::I64(integer(field, json, symbols)?),
+        Kind::Uint32 | Kind::Fixed32 => Value::U32(integer(field, json, symbols)?),
+        Kind::Uint64 | Kind::Fixed64 => Value::U64(integer(field, json, symbols)?),
+        // Only responses have such fields.
+        Kind::Double | Kind::Float => return Err(malformed("floating-point fields are not supported in requests")),
+    })
+}
+
+fn integer<T: TryFrom<i128>>(field: &FieldDescriptor, json: &RawValue, symbols: &mut Symbols) -> Result<T, HttpError> {
+    let number = if json.get().starts_with('"') {
+        let text: String = parse(json, "an integer")?;
+        match number::from_digits(&text) {
+            Some(number) => number,
+            None => match Notation::of(field).filter(|_| !text.is_empty()) {
+                Some(Notation::Time) => number::from_rfc3339(&text).map_err(|why| unexpected(json, why))?,
+                Some(Notation::MarketSymbol) => symbols.id(Symbol::Market(text))?.into(),
+                Some(Notation::AssetCode) => symbols.id(Symbol::Asset(text))?.into(),
+                None => return Err(unexpected(json, "an integer in decimal digits")),
+            },
+        }
+    } else {
+        number::from_literal(json.get()).ok_or_else(|| unexpected(json, "an integer"))?
+    };
+    T::try_from(number).map_err(|_| malformed(&format!("{} is out of range", shortened(json.get()))))
+}
+
+/// Decodes an enum value from its number or its name. The prefix of the name is optional: `BUY` means `SIDE_BUY`.
+fn enum_number(descriptor: &EnumDescriptor, json: &RawValue) -> Result<i32, HttpError> {
+    // The zero value is PREFIX_UNSPECIFIED.
+    let zero = descriptor.default_value();
+    let prefix = zero.name().strip_suffix("UNSPECIFIED").unwrap_or_default();
+    let number = number::from_literal(json.get()).and_then(|number| i32::try_from(number).ok());
+    let by_name = || {
+        let name: String = serde_json::from_str(json.get()).ok()?;
+        descriptor.get_value_by_name(&format!("{prefix}{name}")).or_else(|| descriptor.get_value_by_name(&name))
+    };
+    if let Some(value) = number.and_then(|number| descriptor.get_value(number)).or_else(by_name) {
+        return Ok(value.number());
+    }
+    let values: Vec<_> = descriptor.values().filter(|value| !value.name().ends_with("UNSPECIFIED")).collect();
+    let names: Vec<_> = values.iter().map(|value| value.name()).collect();
+    let error = unexpected(json, &format!("one of {}", names.join(", ")));
+    // An unknown number has the same reason as over gRPC.
+    Err(if number.is_some() { error.with_reason("UNKNOWN_VALUE") } else { error })
+}
+
+fn parse<'a, T: Deserialize<'a>>(json: &'a RawValue, expected: &str) -> Result<T, HttpError> {
+    serde_json::from_str(json.get()).map_err(|_| unexpected(json, expected))
+}
+
+fn unexpected(json: &RawValue, expected: &str) -> HttpError {
+    malformed(&format!("found {}, but expected {expected}", shortened(json.get())))
+}
+
+fn malformed(why: &str) -> HttpError {
+    HttpError::malformed("", why)
+}
+
+/// The members of a JSON object, including any with the same name.
+struct Members<'a>(Vec<(String, &'a RawValue)>);
+
+impl<'de> Deserialize<'de> for Members<'de> {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        deserializer.deserialize_map(Members(Vec::new()))
+    }
+}
+
+impl<'de> Visitor<'de> for Members<'de> {
+    type Value = Self;
+
+    fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("an object")
+    }
+
+    fn visit_map<A: MapAccess<'de>>(mut self, mut map: A) -> Result<Self, A::Error> {
+        while let Some(member) = map.next_entry()? {
+            self.0.push(member);
+        }
+        Ok(self)
+    }
+}

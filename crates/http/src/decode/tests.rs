@@ -1,0 +1,213 @@
+//! Tests of the JSON decoder: the accepted forms, the errors, and that distinct values never become one.
+
+use std::collections::HashMap;
+
+use base64::Engine as _;
+use base64::prelude::{BASE64_STANDARD, BASE64_STANDARD_NO_PAD, BASE64_URL_SAFE, BASE64_URL_SAFE_NO_PAD};
+use counterfoil_proto::gateway::Symbol;
+use counterfoil_proto::v1 as pb;
+use counterfoil_rng::Rng;
+use prost::Message;
+use prost_reflect::{DynamicMessage, FieldDescriptor, Kind, MessageDescriptor, Value};
+use serde_json::json;
+
+use super::{Notation, Symbols, message};
+use crate::error::HttpError;
+use crate::json::{PACKAGE, pool};
+use crate::method::request_messages;
+use crate::openapi::Comments;
+
+const MARKET: u32 = 7;
+const ASSET: u32 = 9;
+/// 2026-12-26T09:30:00Z.
+const NANOS: u64 = 1_798_277_400_000_000_000;
+
+/// Decodes a message in a ledger with the market AAPL/USD and the asset USD.
+fn decode(descriptor: &MessageDescriptor, text: &str) -> Result<DynamicMessage, HttpError> {
+    let mut symbols = Symbols::default();
+    message(descriptor, text.as_bytes(), &mut symbols)?;
+    let id = |symbol| match symbol {
+        Symbol::Market(symbol) => (symbol == "AAPL/USD").then_some(MARKET),
+        Symbol::Asset(code) => (code == "USD").then_some(ASSET),
+    };
+    let ids = symbols.pending().into_iter().map(id).collect();
+    symbols.resolve(ids);
+    message(descriptor, text.as_bytes(), &mut symbols)
+}
+
+fn read_as<M: Message + Default>(name: &str, text: &str) -> Result<M, HttpError> {
+    let descriptor = pool().get_message_by_name(&format!("{PACKAGE}.{name}")).expect("known message type");
+    decode(&descriptor, text).map(|message| message.transcode_to().expect("same message type"))
+}
+
+fn read_id(text: &str) -> Option<u128> {
+    let command: pb::Command = read_as("Command", &json!({ "id": text }).to_string()).ok()?;
+    Some(u128::from_be_bytes(command.id.as_ref().try_into().expect("16 bytes")))
+}
+
+fn read_amount(literal: &str) -> Option<u64> {
+    read_as::<pb::Transfer>("Transfer", &format!(r#"{{"amount":{literal}}}"#)).ok().map(|transfer| transfer.amount)
+}
+
+/// Returns the full-length spellings of an id.
+fn spellings(id: u128) -> Vec<String> {
+    let hex = format!("{id:032x}");
+    let uuid = [&hex[..8], &hex[8..12], &hex[12..16], &hex[16..20], &hex[20..]].join("-");
+    let engines = [&BASE64_STANDARD, &BASE64_URL_SAFE, &BASE64_STANDARD_NO_PAD, &BASE64_URL_SAFE_NO_PAD];
+    let base64 = engines.iter().map(|engine| engine.encode(id.to_be_bytes()));
+    base64.chain([hex.to_uppercase(), hex, uuid.to_uppercase(), uuid]).collect()
+}
+
+fn request_fields() -> Vec<FieldDescriptor> {
+    request_messages().iter().flat_map(|message| message.fields()).collect()
+}
+
+#[test]
+fn order_parses_with_either_field_names_and_short_forms() {
+    let text = r#"{ "id": "1f", "linked": null, "newOrder": { "accountId": 7, "market_id": "AAPL/USD", "side": "SELL",
+        "quantity": "10", "limitPrice": 1.8723e4, "timeInForce": 1, "expiresAt": "2026-12-26T10:30:00.5+01:00" } }"#;
+    let command: pb::Command = read_as("Command", text).expect("valid JSON");
+    assert_eq!(command.id.as_ref(), 0x1f_u128.to_be_bytes());
+    let Some(pb::command::Body::NewOrder(order)) = command.body else { panic!("not an order") };
+    assert_eq!((order.account_id, order.market_id, order.quantity, order.side()), (7, MARKET, 10, pb::Side::Sell));
+    assert_eq!(order.pricing, Some(pb::new_order::Pricing::LimitPrice(18_723)));
+    assert_eq!((order.time_in_force, order.expires_at), (1, NANOS + 500_000_000));
+    let text = json!({ "secretHash": "0123456789abcdef".repeat(4) }).to_string();
+    let token: pb::AddToken = read_as("AddToken", &text).expect("valid JSON");
+    assert_eq!(token.secret_hash, [0x01_u8, 0x23, 0x45, 0x67, 0x89, 0xab, 0xcd, 0xef].repeat(4));
+}
+
+#[test]
+fn errors_name_the_field_in_json_style_and_what_to_send() {
+    for (text, field, words) in [
+        (r#"{"new_order":{"quantity":-1}}"#, "newOrder.quantity", "out of range"),
+        (r#"{"newOrder":{"side":"LONG"}}"#, "newOrder.side", "one of SIDE_BUY, SIDE_SELL"),
+        (r#"{"newOrder":{"side":9}}"#, "newOrder.side", "one of SIDE_BUY, SIDE_SELL"),
+        (r#"{"newOrder":{"colour":1}}"#, "newOrder", "'colour'"),
+        (r#"{"newOrder":[]}"#, "newOrder", "an object"),
+        (r#"{"newOrder":{"marketId":"USD"}}"#, "newOrder.marketId", "no such market: USD"),
+        (r#"{"definePlant":{"locationIds":[1,null]}}"#, "definePlant.locationIds[1]", "an integer"),
+        (r#"{"defineBom":{"lines":[{"component_id":"X"}]}}"#, "defineBom.lines[0].componentId", "no such asset: X"),
+        (r#"{"id":"order 1"}"#, "id", "Send a UUID"),
+        (r#"{"id":"rent"}"#, "id", "Send a UUID"),
+        (r#"{"id":"order-2026-12-26-00001"}"#, "id", "Send a UUID"),
+        (r#"{"id":"AAAAAAAAAAAAAAAAAAAAoR=="}"#, "id", "Send a UUID"),
+        (r#"{"id":"0123456789abcdef01234A"}"#, "id", "both hexadecimal and base64"),
+        (r#"{"id":"1","id":"2"}"#, "id", "twice"),
+        (r#"{"id":"1","\u0069d":null}"#, "id", "twice"),
+        (r#"{"transfer":{"assetId":1,"asset_id":2}}"#, "transfer.assetId", "twice"),
+        (r#"{"newOrder":{},"transfer":{}}"#, "", "only one of newOrder and transfer"),
+        (r#"{"newOrder":{"limitPrice":0,"worstPrice":1}}"#, "newOrder", "only one of"),
+        (r#"{"transfer":{"expiresAt":"2026-12-26"}}"#, "transfer.expiresAt", "RFC 3339"),
+        (r#"{"transfer":{"expiresAt":"1970-01-01T00:00:00Z"}}"#, "transfer.expiresAt", "after 1970"),
+        (r#"{"transfer":{"expiresAt":"2016-12-31T23:59:60Z"}}"#, "transfer.expiresAt", "leap second"),
+        (r#"{"transfer":{"expiresAt":"2026-12-26T09:30:00.0000000001Z"}}"#, "transfer.expiresAt", "9 fractional"),
+        (r#"{"transfer":{"expiresAt":"9999-12-26T09:30:00Z"}}"#, "transfer.expiresAt", "out of range"),
+        ("[]", "", "an object"),
+        ("{}{}", "", "trailing"),
+    ] {
+        let error = read_as::<pb::Command>("Command", text).expect_err(text);
+        assert_eq!(error.field(), field, "{text}");
+        assert!(error.message().starts_with(field) && error.message().contains(words), "{text}: {}", error.message());
+    }
+}
+
+/// Every accepted text can be rebuilt from its id, so decoding has discarded nothing.
+#[test]
+fn distinct_keys_never_become_one_id() {
+    let characters: Vec<char> = ('A'..='Z').chain('a'..='z').chain('0'..='9').chain("+/-_= ".chars()).collect();
+    let (mut random, mut accepted) = (Rng::new(0x1d5), 0);
+    for _ in 0..40 {
+        let id = random.nonzero_u128();
+        let mut keys = spellings(id);
+        assert!(keys.iter().all(|text| read_id(text) == Some(id)), "{keys:?}");
+        keys.push(format!("order-2026-12-26-{:05}", random.below(100_000)));
+        keys.push(format!("{:022x}", id >> 40));
+        for key in keys {
+            // Base64 has its unused bits in character 21.
+            let anywhere = random.below(key.len() as u64) as usize;
+            let at = *random.pick(&[21, anywhere]);
+            let mut texts_by_id = HashMap::new();
+            for character in &characters {
+                let text = format!("{}{character}{}", &key[..at], &key[at + 1..]);
+                let Some(id) = read_id(&text) else { continue };
+                let (spellings, lower) = (spellings(id), text.to_lowercase());
+                let is_hexadecimal = format!("{id:0width$x}", width = text.len()) == lower || spellings[7] == lower;
+                assert!(is_hexadecimal || spellings.contains(&text), "{text} is not a spelling of {id:x}");
+                let normal = if is_hexadecimal { lower } else { text.replace('-', "+").replace('_', "/") };
+                assert_eq!(*texts_by_id.entry(id).or_insert_with(|| normal.clone()), normal);
+                accepted += 1;
+            }
+        }
+    }
+    assert!(accepted > 5_000, "only {accepted} keys were accepted");
+}
+
+#[test]
+fn numbers_are_read_exactly_or_rejected() {
+    let mut random = Rng::new(0x53);
+    for _ in 0..500 {
+        let number = (random.next() >> random.below(64)).max(1);
+        let digits = number.to_string();
+        let (whole, fraction) = digits.split_at(1 + random.below(digits.len() as u64) as usize);
+        let scientific = format!("{whole}.{fraction}0e{}", fraction.len());
+        for literal in [format!("\"{number}\""), format!("{number}.0"), format!("{number}00E-2"), scientific, digits] {
+            assert_eq!(read_amount(&literal), Some(number), "{literal}");
+        }
+        let tiny = format!("{number}.{}1", "0".repeat(random.below(60) as usize));
+        let wrapped = (u128::from(number) + (1 << 64)).to_string();
+        for literal in [tiny, wrapped, format!("{number}e-400"), format!("{number}e99999999999"), format!("-{number}")]
+        {
+            assert_eq!(read_amount(&literal), None, "{literal}");
+        }
+    }
+    assert_eq!(["0.0", "-0", "0e999"].map(read_amount), [Some(0); 3]);
+    assert_eq!(["18446744073709551616", "true", "false", "\"\"", "\"1.5\"", "[1]"].map(read_amount), [None; 6]);
+}
+
+/// Compares the naming conventions with the comments in the .proto files, and requires every 32-bit id to be classified.
+#[test]
+fn every_time_market_and_asset_field_has_a_notation() {
+    let comments = Comments::new();
+    for field in request_fields() {
+        let (name, notation) = (field.full_name(), Notation::of(&field));
+        let comment = comments.of(&field.parent_file(), field.path());
+        if comment.contains("nanoseconds") {
+            assert_eq!(notation, Some(Notation::Time), "{name}: end the name with _time or _at");
+        }
+        if notation == Some(Notation::Time) {
+            assert!(comment.contains("nanoseconds") || comment.contains("time"), "{name} may not be a time");
+        }
+        let is_id = field.name().ends_with("_id") || field.name().ends_with("_ids");
+        let is_reference = is_id || field.name().contains("market") || field.name().contains("asset");
+        let others = ["plant_id", "line_id", "principal_id", "CreateAsset.asset_id", "CreateMarket.market_id"];
+        if field.kind() == Kind::Uint32 && is_reference {
+            assert_eq!(notation.is_none(), others.iter().any(|other| name.contains(other)), "classify {name}");
+        }
+    }
+}
+
+#[test]
+fn every_request_field_can_be_set() {
+    let fields = request_fields();
+    assert!(fields.len() > 300, "the descriptors were read");
+    for field in fields {
+        let (json, expected) = match (Notation::of(&field), field.kind()) {
+            (Some(Notation::Time), _) => (json!("2026-12-26T09:30:00Z"), Some(Value::U64(NANOS))),
+            (Some(Notation::MarketSymbol), _) => (json!("AAPL/USD"), Some(Value::U32(MARKET))),
+            (Some(Notation::AssetCode), _) => (json!("USD"), Some(Value::U32(ASSET))),
+            (_, Kind::Message(_)) => (json!({}), None),
+            (_, Kind::Bool) => (json!(true), None),
+            (_, Kind::String) => (json!("text"), None),
+            (_, Kind::Bytes) if field.name() == "secret_hash" => (json!("1".repeat(64)), None),
+            (_, Kind::Bytes) => (json!("a1"), None),
+            _ => (json!(1), None),
+        };
+        let (json, expected) =
+            if field.is_list() { (json!([json]), expected.map(|it| Value::List(vec![it]))) } else { (json, expected) };
+        let text = json!({ field.json_name(): json }).to_string();
+        let message = decode(field.parent_message(), &text).unwrap_or_else(|error| panic!("{text}: {error:?}"));
+        assert!(message.has_field(&field), "{}", field.full_name());
+        assert!(expected.is_none_or(|expected| *message.get_field(&field) == expected), "{}", field.full_name());
+    }
+}

@@ -1,0 +1,52 @@
+//! The fuzz target of the JSON and query decoders. The first byte of the input selects the RPC.
+
+use prost::Message as _;
+
+use crate::decode::{self, Symbols};
+use crate::method::methods;
+use crate::query;
+
+/// Decodes a JSON body, or a query string if the text starts with `?`.
+///
+/// # Panics
+/// Panics if the standard JSON of a decoded message does not decode to the same message.
+pub fn request(bytes: &[u8]) {
+    let Some((index, text)) = bytes.split_first() else { return };
+    let Some(method) = methods().nth(usize::from(*index)) else { return };
+    let descriptor = method.descriptor.input();
+    let read = |json: &[u8]| decode::message(&descriptor, json, &mut Symbols::default()).ok();
+    let message = match text.strip_prefix(b"?") {
+        Some(parameters) => {
+            let json = query::read(&descriptor, &String::from_utf8_lossy(parameters));
+            json.ok().and_then(|json| read(json.to_string().as_bytes()))
+        }
+        None => read(text),
+    };
+    let Some(message) = message else { return };
+    let again = serde_json::to_vec(&message).ok().and_then(|json| read(&json));
+    assert_eq!(again.map(|it| it.encode_to_vec()), Some(message.encode_to_vec()), "the message must round-trip");
+}
+
+/// Returns valid requests.
+#[must_use]
+pub fn requests() -> Vec<Vec<u8>> {
+    let samples = [
+        (
+            "Execute",
+            r#"{"command":{"id":"a1","newOrder":{"accountId":1001,"marketId":"AAPL/USD","side":"BUY","quantity":"4",
+            "limitPrice":1.873e4,"expiresAt":"2026-12-26T09:30:00.25+01:00"}}}"#,
+        ),
+        (
+            "Submit",
+            r#"{"commands":[{"id":"AAAAAAAAAAAAAAAAAAAAoQ==","linked":true,"transfer":{"asset_id":"USD","amount":5,
+            "userData":"0195c6e0-1f2a-7cc3-98c4-dc0c0c07398f"}},{"createAsset":{"code":"\u0041","kind":1}}]}"#,
+        ),
+        ("Watch", "?fromSequence=7&filter.accountIds=1&filter.accountIds=2&filter.marketIds=AAPL%2FUSD"),
+        ("ListPostings", "?accountId=7&fromTime=2026-12-26T09:30:00Z&page.size=2&page.token=a%2Bb&consistency.stale"),
+    ];
+    let seed = |(name, text): (&str, &str)| {
+        let index = methods().position(|method| method.descriptor.name() == name)?;
+        Some([&[u8::try_from(index).ok()?][..], text.as_bytes()].concat())
+    };
+    samples.into_iter().filter_map(seed).collect()
+}
