@@ -48,8 +48,8 @@ use tower::util::BoxCloneSyncService;
 
 use self::handler::Handler;
 
-pub use self::error::name as code_name;
 pub use self::cors::CrossOrigin;
+pub use self::error::name as code_name;
 pub use self::handler::RESPONSE_READ_TIMEOUT;
 pub use self::response::Body;
 pub use self::ticket::IssueTicket;
