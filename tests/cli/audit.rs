@@ -182,6 +182,15 @@ fn hidden_characters_are_refused_in_new_principals_and_escaped_elsewhere() {
 }
 
 #[test]
+fn a_new_token_is_printed_as_plain_text_in_every_format() {
+    let cluster = SecureCluster::start();
+    for format in ["json", "protojson", "csv"] {
+        let token = cluster.ctl(&format!("access token admin --output {format}"));
+        assert!(cluster.succeed(Some(token.trim()), "ctl access whoami").contains("admin"), "{format}");
+    }
+}
+
+#[test]
 fn ambiguous_values_are_usage_errors() {
     let cluster = SecureCluster::start();
     cluster.add_plant();

@@ -5,6 +5,7 @@
 //! | Line | Meaning |
 //! | --- | --- |
 //! | `ctl ...` | A command. With `--output csv` it must fail without any effect; with `--output json` it must print JSON |
+//! | `! ctl ...` | A command that ignores `--output` |
 //! | `? ctl ...` | A query. It must print a table and JSON, and either print or refuse CSV and XLSX |
 //! | `NAME=/pointer ...` | Also stores a value from the JSON output in a variable |
 //! | `& ...` | A command that runs in the background. The script continues once it has printed that it runs |
@@ -33,7 +34,7 @@ const SCRIPT: &str = include_str!("every_subcommand.txt");
 struct Line {
     /// The name of a variable, and the JSON pointer to its value.
     capture: Option<(&'static str, &'static str)>,
-    /// `?`, `&` or nothing.
+    /// `!`, `?`, `&` or nothing.
     marker: &'static str,
     words: Vec<&'static str>,
 }
@@ -42,7 +43,7 @@ fn lines() -> impl Iterator<Item = Line> {
     SCRIPT.lines().filter(|line| !line.is_empty() && !line.starts_with('#')).map(|line| {
         let mut words = line.split_whitespace().peekable();
         let capture = words.next_if(|word| word.contains('=')).and_then(|word| word.split_once('='));
-        let marker = words.next_if(|word| ["?", "&"].contains(word)).unwrap_or_default();
+        let marker = words.next_if(|word| ["!", "?", "&"].contains(word)).unwrap_or_default();
         Line { capture, marker, words: words.collect() }
     })
 }

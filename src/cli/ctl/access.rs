@@ -50,7 +50,8 @@ pub enum Verb {
         #[command(flatten)]
         key: Key,
     },
-    /// Create an access token to use instead of a client certificate. The token is printed only once
+    /// Create an access token to use instead of a client certificate. The token is printed only once, as plain
+    /// text in every output format
     Token {
         /// Name of the principal that the token authenticates; it must have a role
         name: String,
@@ -189,18 +190,12 @@ async fn report_suspension(context: &Context, name: &str, result: &api::CommandR
 }
 
 async fn token(context: &mut Context, principal: String, expires_in: Option<u64>) -> Result<(), CliError> {
-    context.require_non_spreadsheet()?;
     let token = NewToken::generate(principal, expires_in.map(|days| Duration::from_secs(days * 24 * 60 * 60)));
     let result = context.client.execute(token.command).await?;
     if result.rejection != 0 {
         return Err(super::rejection::error(&context.rejection_summary(&result).await, result.rejection, None));
     }
-    if !context.prints_json() {
-        return print(&token.text);
-    }
-    let mut json = context.to_json(&result);
-    json["token"] = token.text.into();
-    print(&format!("{json:#}"))
+    print(&token.text)
 }
 
 async fn whoami(context: &mut Context) -> Result<(), CliError> {
