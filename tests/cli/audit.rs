@@ -198,7 +198,7 @@ fn ambiguous_values_are_usage_errors() {
     cluster.ctl("production plan add WEEK --demand GOLD=1,due=2027-01-01,line=4294967295");
     let hold = "transfer create --debit 1001 --credit 1002 --asset USD --amount 1 --pending";
     for (arguments, expected) in [
-        (&*format!("{hold} --expires-at 0"), "after the start of 1970"),
+        (&*format!("{hold} --expires-at 1970-01-01T00:00:00Z"), "after the start of 1970"),
         (&*format!("{hold} --expires-in 18446744073709551615"), "too large"),
         ("market hours AAPL/USD --open 09:00 --close 17:00 --holiday 27-01-06", "expected a date"),
         ("production plan add WEEK --demand GOLD=1,due=2027-01-01,due=2027-02-01", "more than once"),

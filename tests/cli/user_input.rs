@@ -156,6 +156,10 @@ fn expiry_accepts_common_time_formats(dev: &Dev) {
         let printed = ctl_error(dev, 2, &format!("{BUY} buy --quantity 1 --limit 1 --expires-at {at}"));
         assert!(printed.contains("--expires-at") && printed.contains(expected), "{printed}");
     }
+    let hold = "transfer create --debit 1001 --credit 1002 --asset USD --amount 1 --pending --id e0e0";
+    ctl_json(dev, &format!("{hold} --expires-at 0"));
+    assert_eq!(ctl_json(dev, hold)["duplicate"], true, "an expiry of 0 is the same as none");
+    ctl_json(dev, "transfer void e0e0");
     // A printed time is valid input.
     let pending = "transfer create --debit 1001 --credit 1002 --asset USD --amount 1 --pending --id 99";
     ctl_json(dev, &format!("{pending} --expires-at 2099-12-31T17:00:00Z"));

@@ -58,9 +58,10 @@ fn clock(text: &str) -> Result<Time, String> {
 }
 
 fn date(text: &str) -> Result<Date, DateError> {
-    // Accept the same forms as every other date option.
-    dates::parse(text)?;
-    text.trim().parse().map_err(|_| DateError::InvalidDate)
+    // The month and the day may have one digit, but the year must have four.
+    let text = text.trim().split('-').map(|part| format!("{part:0>2}")).collect::<Vec<_>>().join("-");
+    dates::parse(&text)?;
+    text.parse().map_err(|_| DateError::InvalidDate)
 }
 
 fn weekday(text: &str) -> Result<Weekday, String> {
@@ -179,5 +180,11 @@ mod tests {
             let refused = hours(line).expect_err(line);
             assert!(refused.contains(cause), "{line}: {refused}");
         }
+    }
+
+    #[test]
+    fn a_date_may_omit_leading_zeros_but_not_the_century() {
+        assert_eq!(super::date("2027-1-6"), Ok(Date::constant(2027, 1, 6)));
+        assert_eq!(super::date("27-01-06"), Err(DateError::InvalidDate));
     }
 }

@@ -155,7 +155,8 @@ pub struct Place {
 /// Options that set an expiry time.
 #[derive(Debug, Clone, clap::Args)]
 pub struct Expiry {
-    /// Expiry time, such as 2027-01-31T17:00:00Z (UTC unless a zone is given), or Unix time in seconds
+    /// Expiry time, such as 2027-01-31T17:00:00Z (UTC unless a zone is given), or Unix time in seconds; 0 means
+    /// no expiry
     #[arg(long, value_name = "TIME")]
     expires_at: Option<String>,
     /// Expiry in seconds from now. A retry computes a different time, so use --expires-at when retrying with `--id`
@@ -171,25 +172,16 @@ const NANOSECOND_SCALE: u32 = 9;
 const DATE_SIGNS: [char; 2] = ['-', ':'];
 
 impl Expiry {
-    /// Returns whether an expiry was specified.
-    pub const fn is_given(&self) -> bool {
-        self.expires_at.is_some() || self.expires_in.is_some()
-    }
-
     /// Returns the expiry in nanoseconds since the Unix epoch, or 0 for none.
     pub fn nanoseconds(&self) -> Result<u64, CliError> {
-        match self.parse()? {
-            0 if self.is_given() => {
-                Err(CliError::Usage { option: EXPIRES_AT, reason: "must be after the start of 1970".to_owned() })
-            }
-            nanoseconds => Ok(nanoseconds),
-        }
-    }
-
-    fn parse(&self) -> Result<u64, CliError> {
         match (&self.expires_at, self.expires_in) {
-            (Some(text), _) if text.contains(DATE_SIGNS) => dates::parse_time(text)
-                .map_err(|error| CliError::Usage { option: EXPIRES_AT, reason: error.to_string() }),
+            (Some(text), _) if text.contains(DATE_SIGNS) => match dates::parse_time(text) {
+                // The API would read this time as "no expiry".
+                Ok(0) => {
+                    Err(CliError::Usage { option: EXPIRES_AT, reason: "must be after the start of 1970".to_owned() })
+                }
+                time => time.map_err(|error| CliError::Usage { option: EXPIRES_AT, reason: error.to_string() }),
+            },
             (Some(text), _) => parse(EXPIRES_AT, text, NANOSECOND_SCALE).map_err(|error| match error {
                 CliError::Decimal { source: DecimalError::Overflow, .. } => {
                     let reason = format!("{text} is too large for Unix time in seconds: is it in milliseconds?");
@@ -293,7 +285,8 @@ async fn place_order(context: &mut Context, place: Place) -> Result<(), CliError
         }
     };
     // An expiry makes a limit or stop order good till date. A plain market order never rests.
-    let ends = place.expiry.is_given() && (place.limit.is_some() || place.stop.is_some() || place.trail.is_some());
+    let expires_at = place.expiry.nanoseconds()?;
+    let ends = expires_at != 0 && (place.limit.is_some() || place.stop.is_some() || place.trail.is_some());
     let time_in_force = place.tif.or(ends.then_some(TimeInForce::Gtd));
     let price = |option, text: Option<String>| text.map_or(Ok(0), |text| positive(option, &text, market.quote.scale));
     let order = api::NewOrder {
@@ -303,7 +296,7 @@ async fn place_order(context: &mut Context, place: Place) -> Result<(), CliError
         quantity: positive("--quantity", &place.quantity, market.base.scale)?,
         pricing: Some(pricing),
         time_in_force: time_in_force.map_or(0, Into::into),
-        expires_at: place.expiry.nanoseconds()?,
+        expires_at,
         post_only: place.post_only,
         self_trade_prevention: place.stp.map_or(0, Into::into),
         display_quantity: place
