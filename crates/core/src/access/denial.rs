@@ -16,10 +16,11 @@ use crate::state::{History, HistoryEntry, Table};
 use crate::types::{AccountId, Stamp};
 
 /// Returns the private key of a denied command. Other keys in [`Scope::Admin`] have account zero, so the account field
-/// is free to identify the command's content and its caller.
+/// is free to hold a set top bit, the caller, and 31 bits of the fingerprint. The caller has bits of its own because
+/// fingerprints are not cryptographic: no choice of content may lead to another caller's key.
 fn private_key(origin: &Origin) -> CommandKey {
-    let content_and_caller = origin.fingerprint ^ u64::from(origin.by.0);
-    CommandKey { scope: Scope::Admin, account: AccountId(content_and_caller | 1 << 63), id: origin.key.id }
+    let account = (1 << 63) | (u64::from(origin.by.0) << 31) | (origin.fingerprint >> 33);
+    CommandKey { scope: Scope::Admin, account: AccountId(account), id: origin.key.id }
 }
 
 /// Returns the outcome of a command whose key belongs to the earlier command `used`.
@@ -112,4 +113,19 @@ fn attempt(body: &Body) -> CommandDenied {
         _ => (body.to_bytes().len() <= CommandDenied::COMMAND_BYTES_MAX).then(|| body.clone()),
     };
     CommandDenied { kind: body.tag(), command }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::types::{CommandId, PrincipalId};
+
+    #[test]
+    fn no_fingerprint_leads_to_another_callers_private_key() {
+        let key = CommandKey { scope: Scope::Transfer, account: AccountId(0), id: CommandId(1) };
+        let key_of = |by, fingerprint| private_key(&Origin { key, fingerprint, by: PrincipalId(by) });
+        for bit in 0..u64::BITS {
+            assert_ne!(key_of(2, 0), key_of(3, 1 << bit), "bit {bit}");
+        }
+    }
 }
