@@ -61,18 +61,18 @@ no_redaction! {
     GetCallerResponse ListPrincipalsResponse ListTransfersResponse
 }
 
-// These responses are redacted while they are built, because their redaction depends on data that they do not contain, or must
-// precede filtering and pagination.
+// These responses are redacted while they are built, because their redaction depends on data that they do not
+// contain, or must precede filtering and pagination.
 no_redaction! {
     GetTransferResponse ListPostingsResponse ListOrdersResponse ListPlansResponse GetRequirementsResponse WatchResponse
 }
 
 macro_rules! redact_with {
-    ($($response:ident { $show:expr })*) => {$(
+    ($($response:ident { $redact:expr })*) => {$(
         impl Redact for pb::$response {
             fn redact_for(self, caller: &Caller) -> Result<Self, ApiError> {
-                let show: fn(Self, &Viewer) -> Result<Self, ApiError> = $show;
-                show(self, &Viewer::of(caller)?)
+                let redact: fn(Self, &Viewer) -> Result<Self, ApiError> = $redact;
+                redact(self, &Viewer::of(caller)?)
             }
         }
     )*};
