@@ -42,6 +42,10 @@ bugs! {
     ReadTooEarly = "read-too-early",
     /// A cancelled order keeps its reservation.
     ReservationKept = "reservation-kept",
+    /// A lot's reduced quantity is not marked as changed, so it is not persisted.
+    LotNotPersisted = "lot-not-persisted",
+    /// A backup builds on a backup that was never verified.
+    BackupParentUnverified = "backup-parent-unverified",
     /// A snapshot is sent without the tail of its journal.
     SnapshotWithoutTail = "snapshot-without-tail",
     /// The journal reports an fsync that did not happen.

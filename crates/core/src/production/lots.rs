@@ -16,6 +16,7 @@ use super::lot_terms::Terms;
 use super::materials::Issue;
 use super::records::{Lot, WorkOrder};
 use crate::event::{Effects, EventBody, LotMove, LotsMoved, Posting};
+use crate::injected_bugs::{self, Bug};
 use crate::ledger::Ledger;
 use crate::ledger::slots::Slab;
 use crate::rejection::Rejection;
@@ -276,7 +277,9 @@ impl Ledger {
     }
 
     fn reduce_lot(&mut self, balance: Slot, slot: Slot, part: u64) {
-        self.touch(Table::Lot, slot);
+        if !injected_bugs::is_active(Bug::LotNotPersisted) {
+            self.touch(Table::Lot, slot);
+        }
         let lot = &mut self.production.lots.entries[slot];
         if lot.quantity.0 > part {
             self.undo.lot_changed(slot, lot.quantity);

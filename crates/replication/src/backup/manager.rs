@@ -20,6 +20,7 @@ use crate::replica::Replica;
 use crate::transport::peers::Client;
 use crate::transport::wire;
 use crate::types::{Node, NodeId};
+use counterfoil_core::injected_bugs::{self, Bug};
 use counterfoil_core::types::Sequence;
 use counterfoil_machine::{self as machine, Instant};
 use counterfoil_proto::raft::v1 as pb;
@@ -398,13 +399,30 @@ impl BackupManager {
         end: Point,
         control: &Control,
     ) -> Result<(), BackupError> {
-        let (catalogue, findings) = (self.read_catalogue()?, self.manager_state().findings());
-        let now_ms = self.clock().best_effort_ms();
-        let seen = ScheduleInput { catalogue: &catalogue, findings: &findings, log_near_limit: false, now_ms };
-        let made = self.write(&seen.restorable(), (kind, id), image, end, control)?;
+        let made = self.write(&self.verified_backups(control)?, (kind, id), image, end, control)?;
         let catalogue = self.read_catalogue()?;
         self.check(&catalogue, &made.id, Depth::Parts, control)?;
         self.remove_expired(&catalogue)
+    }
+
+    /// Returns the backups that a new one may build on. First checks each backup whose own job was interrupted before
+    /// its check: if that backup were corrupt, the new one would pass verification but could not be restored.
+    fn verified_backups(&self, control: &Control) -> Result<Catalogue, BackupError> {
+        let (catalogue, mut unusable) = (self.read_catalogue()?, Vec::new());
+        for Manifest { id, .. } in &catalogue.backups {
+            let cached = self.manager_state().findings.get(id).map(|(_, finding)| finding.clone());
+            let load = || Finding::load(self.shared.options.vault.as_ref(), id);
+            let is_intact = match cached.map_or_else(load, |finding| Ok(Some(finding)))? {
+                Some(finding) => finding.problem.is_none(),
+                None if injected_bugs::is_active(Bug::BackupParentUnverified) => true,
+                None => match self.check(&catalogue, id, Depth::Parts, control) {
+                    Err(error @ (BackupError::Target { .. } | BackupError::Stopped)) => return Err(error),
+                    checked => checked.is_ok(),
+                },
+            };
+            unusable.extend((!is_intact).then_some(id.as_str()));
+        }
+        Ok(catalogue.restorable(|id| unusable.contains(&id)))
     }
 
     fn write(
