@@ -1,4 +1,4 @@
-//! The simulated administrator, which grants roles and periodically suspends active clients. No command of a suspended
+//! The simulated administrator, which grants roles, manages tokens and periodically suspends active clients. No command of a suspended
 //! client may be applied, regardless of leader changes and crashes.
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -7,6 +7,7 @@ use std::time::Duration;
 
 use api::command::Body;
 use api::event::Body as Event;
+use bytes::Bytes;
 use counterfoil_client::{Client, ClientError, api, id_to_bytes};
 use counterfoil_core::types::CommandId;
 use counterfoil_rng::Rng;
@@ -27,21 +28,22 @@ const RETRY_INTERVAL: Duration = Duration::from_millis(200);
 const OTHERS: [&str; 2] = ["operator", "auditor"];
 
 struct Administrator {
+    notes: Arc<SharedState>,
     client: Client,
     last_id: u128,
 }
 
 impl Administrator {
-    /// Retries a command until it is applied.
-    async fn retry_until_ok(&mut self, body: Body) -> turmoil::Result {
+    /// Retries a command until it is applied. Returns its id.
+    async fn retry_until_ok(&mut self, body: Body) -> turmoil::Result<Bytes> {
         self.last_id += 1;
         // Count down from the maximum to avoid the clients' ids, which start with the client number.
         let id = id_to_bytes(CommandId(u128::MAX - self.last_id));
         let command = api::Command { id, linked: false, body: Some(body) };
         loop {
-            match self.client.execute(command.clone()).await {
-                Ok(result) if result.rejection == 0 => return Ok(()),
-                Ok(result) => return Err(format!("admin command rejected: {:?}", result.rejection()).into()),
+            match self.notes.submit(&self.client, vec![command.clone()]).await {
+                Ok(results) if results[0].rejection == 0 => return Ok(command.id),
+                Ok(results) => return Err(format!("admin command rejected: {:?}", results[0].rejection()).into()),
                 // All requests are denied until the cluster has formed.
                 Err(ClientError::Refused(_) | ClientError::Deadline { .. }) => tokio::time::sleep(RETRY_INTERVAL).await,
                 Err(error) => return Err(error.into()),
@@ -56,28 +58,33 @@ impl Administrator {
 /// Returns an error if a command is rejected, or on an unexpected client error.
 pub async fn run_administrator(notes: Arc<SharedState>, nodes: u64, clients: u64, seed: u64) -> turmoil::Result {
     let client = client(&(1..=nodes).collect::<Vec<_>>())?;
-    let (mut warden, mut random) = (Administrator { client, last_id: 0 }, Rng::new(seed));
+    let (mut warden, mut random) = (Administrator { notes: Arc::clone(&notes), client, last_id: 0 }, Rng::new(seed));
     let names = (1..=clients).map(|number| format!("client{number}")).chain(OTHERS.map(str::to_owned));
     for principal in names {
-        for role in [api::Role::Trader, api::Role::Operator] {
+        for role in [api::Role::Trader, api::Role::Operator, api::Role::Planner] {
             let right = Some(api::Right { role: role.into(), over: Some(api::right::Over::Everything(true)) });
             warden
                 .retry_until_ok(Body::SetRole(api::SetRole { principal: principal.clone(), right, granted: true }))
                 .await?;
         }
     }
+    warden.retry_until_ok(Body::SetAccess(api::SetAccess { enabled: true })).await?;
     notes.admit();
     let mut pause = async |most| tokio::time::sleep(Duration::from_millis(random.below(most))).await;
     let mut number = 1;
     while !notes.is_stopped() {
         pause(PAUSE_MS_MAX).await;
-        // Never suspend the first client, which sets up the ledger.
+        // Never suspend the first client, which sets up the ledger and runs the generated workload.
         number = if number == clients { 2 } else { number + 1 };
+        let secret_hash = Bytes::from(vec![number as u8; 32]);
+        let token = api::AddToken { principal: format!("client{number}"), secret_hash, expires_at: 0 };
+        let token_id = warden.retry_until_ok(Body::AddToken(token)).await?;
         for suspended in [true, false] {
             let principal = format!("client{number}");
             warden.retry_until_ok(Body::SuspendPrincipal(api::SuspendPrincipal { principal, suspended })).await?;
             pause(if suspended { SUSPENDED_MS_MAX } else { 1 }).await;
         }
+        warden.retry_until_ok(Body::RemoveToken(api::RemoveToken { token_id })).await?;
     }
     notes.end();
     Ok(())

@@ -56,7 +56,8 @@ async fn try_audit(clients: &[Client], expected: &[u64]) -> Result<Option<Audit>
     }
     let mut audit = Audit::default();
     let end = before[0].sequence.0;
-    for (client, node) in clients.iter().zip(1..) {
+    let first = before[0].node;
+    for (client, node) in clients.iter().zip(before.iter().map(|state| state.node)) {
         let records = records(client, end).await?;
         let (in_candles, in_records) = (traded_by_candles(client).await?, traded(&records));
         if in_candles != in_records {
@@ -67,7 +68,11 @@ async fn try_audit(clients: &[Client], expected: &[u64]) -> Result<Option<Audit>
         if audit.records.is_empty() {
             audit.records = records;
         } else if let Some((one, other)) = audit.records.iter().zip(&records).find(|(one, other)| one != other) {
-            audit.problems.push(format!("the journals of node 1 and node {node} differ: {one:?}, {other:?}"));
+            audit.problems.push(format!("the journals of node {first} and node {node} differ: {one:?}, {other:?}"));
+        }
+        let voters = voters(client).await?;
+        if voters != expected {
+            audit.problems.push(format!("node {node} reports the voters {voters:?}; expected {expected:?}"));
         }
         for account_id in accounts() {
             let consistency = Some(api::Consistency { level: Some(api::consistency::Level::Linearizable(true)) });
@@ -76,13 +81,6 @@ async fn try_audit(clients: &[Client], expected: &[u64]) -> Result<Option<Audit>
             let level = ReadLevel::Linearizable;
             audit.reads.push(Read { level, sent: moment, answered: moment, saw: ReadKind::Account(saw) });
         }
-    }
-    let mut members = Vec::new();
-    for client in clients {
-        members.push(voters(client).await?);
-    }
-    if let Some(other) = members.iter().find(|members| members != &expected) {
-        audit.problems.push(format!("a node reports the voters {other:?}; expected {expected:?}"));
     }
     audit.nodes = states(clients).await?;
     if audit.nodes.iter().any(|state| position(state) != position(&before[0])) {
@@ -125,7 +123,7 @@ async fn traded_by_candles(client: &Client) -> Result<u64, ClientError> {
 
 fn traded(records: &[api::Record]) -> u64 {
     let quantity = |event: &api::Event| match &event.body {
-        Some(api::event::Body::Trade(trade)) => trade.quantity,
+        Some(api::event::Body::Trade(trade)) if trade.market_id == MARKET => trade.quantity,
         _ => 0,
     };
     records.iter().flat_map(|record| &record.events).map(quantity).sum()

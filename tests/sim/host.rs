@@ -11,6 +11,7 @@ use counterfoil_replication::Replica;
 use tokio::sync::Notify;
 
 use crate::administrator::ADMINISTRATOR;
+use crate::backup_target::BackupTarget;
 use crate::disk::HostDisk;
 use crate::lockstep::Lockstep;
 use crate::network::{SimListener, dial};
@@ -31,6 +32,8 @@ pub struct Tuning {
     pub state_sync_ms: u64,
     /// Whether access control is enabled.
     pub access_control: bool,
+    /// The backup target, if backups are enabled.
+    pub backup_target: Option<Arc<BackupTarget>>,
 }
 
 /// The current incarnation of a node, from one start to the next crash or stop.
@@ -54,6 +57,7 @@ pub struct Host {
     /// The disk.
     pub disk: HostDisk,
     config: Config,
+    backup_target: Option<Arc<BackupTarget>>,
     clock_off_ms: Arc<AtomicI64>,
     /// The newest feature level that the next incarnation's build supports.
     level: Arc<AtomicU32>,
@@ -99,10 +103,18 @@ impl Host {
         config.store.log_segment_mib = 1;
         config.store.log_cache_mib = 1;
         config.store.state_sync_ms = tuning.state_sync_ms;
+        if tuning.backup_target.is_some() {
+            config.backup.target = "simulated".to_owned();
+            config.backup.incremental = "* * * * *".to_owned();
+            // A test restore uses real threads.
+            config.backup.trial = String::new();
+            (config.backup.keep_full, config.backup.keep_days) = (2, 0);
+        }
         Ok(Self {
             id,
             disk,
             config,
+            backup_target: tuning.backup_target.clone(),
             clock_off_ms: Arc::default(),
             level: Arc::new(LEVEL_NEWEST.into()),
             incarnation: Arc::default(),
@@ -127,7 +139,11 @@ impl Host {
         let disk = self.disk.live(Arc::clone(&alive));
         let (log, snapshots) = (self.disk.names("log"), self.disk.names("snapshots"));
         tracing::debug!(node = self.id, ?log, ?snapshots, "starting");
-        let ended = match Node::start_on::<SimListener>(config, disk, Links::open(dial())).await {
+        let links = match self.backup_target.clone() {
+            Some(target) => Links::open(dial()).with_backup_vault(target),
+            None => Links::open(dial()),
+        };
+        let ended = match Node::start_on::<SimListener>(config, disk, links).await {
             Err(error) => error.to_string(),
             Ok(node) => {
                 self.incarnation().replica = Some(node.replica().clone());

@@ -243,8 +243,10 @@ struct SimulatedMachine(Arc<Lockstep>);
 
 impl Machine for SimulatedMachine {
     fn spawn(&self, name: &'static str, body: Body) -> io::Result<()> {
+        // The restores after a run belong to no host, and use ordinary threads.
+        let Ok(runtime) = Handle::try_current() else { return std::thread::Builder::new().spawn(body).map(drop) };
         let baton = Baton::new();
-        let (theirs, runtime) = (Arc::clone(&baton), Handle::current());
+        let theirs = Arc::clone(&baton);
         let seed = self.random();
         std::thread::Builder::new().name(name.to_owned()).spawn(move || {
             interpose::seed_thread(seed);
@@ -255,7 +257,8 @@ impl Machine for SimulatedMachine {
     }
 
     fn time_of_day(&self) -> SystemTime {
-        let off_ms = lock(&self.0.clocks).get(&Handle::current().id()).map_or(0, |off| off.load(Ordering::Relaxed));
+        let clock = Handle::try_current().ok().and_then(|runtime| lock(&self.0.clocks).get(&runtime.id()).cloned());
+        let off_ms = clock.map_or(0, |off| off.load(Ordering::Relaxed));
         let true_ms = true_time().as_millis() as u64;
         UNIX_EPOCH + Duration::from_millis(true_ms.saturating_add_signed(off_ms))
     }

@@ -6,14 +6,18 @@
 
 mod administrator;
 mod audit;
+mod backup_target;
+mod backups;
 mod clocks;
 mod disk;
 mod faults;
+mod generated;
 mod host;
 mod inject;
 mod interpose;
 mod lockstep;
 mod lull;
+mod mirror;
 mod network;
 mod network_faults;
 mod operator;

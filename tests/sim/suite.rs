@@ -6,6 +6,7 @@ use std::thread::JoinHandle;
 use std::time::{Duration, Instant};
 
 use counterfoil_checker::Verdict;
+use counterfoil_core::command::Body;
 use serde_json::{Value, json};
 
 use crate::Arguments;
@@ -21,6 +22,9 @@ const TIMEOUT_BASE_MS: u64 = 60_000;
 const TIMED_OUT: &str = "timed out";
 /// The maximum length of a failure description in the table of injected bugs.
 const REASON_CHARS_MAX: usize = 160;
+/// A suite with at least this many seeds, of at least this many seconds each, must apply every kind of command.
+const COVERAGE_SEEDS_MIN: u64 = 12;
+const COVERAGE_SECONDS_MIN: u64 = 120;
 /// The interval for polling the child processes.
 const POLL_INTERVAL: Duration = Duration::from_millis(20);
 
@@ -39,6 +43,8 @@ pub fn print_result(seed: u64, outcome: &Outcome, trace: (u64, u64), took: Durat
         "unknown": report.unknown,
         "reads": report.reads,
         "records": report.records,
+        "applied": outcome.applied,
+        "restored": outcome.restored,
         "faults": outcome.seen.faults.values().sum::<u64>(),
         "kinds": describe(&outcome.seen.faults),
         "leader_changes": outcome.seen.leader_changes,
@@ -241,6 +247,7 @@ fn seeds(arguments: &Arguments, inject: Option<&str>) -> ExitCode {
     let is_time = || arguments.minutes.is_none_or(|minutes| began.elapsed() < Duration::from_secs(minutes * 60));
     let (mut all, mut ok, mut simulated_ms) = (0, 0, 0);
     let mut sums = std::collections::BTreeMap::new();
+    let mut applied: Vec<(u64, &str)> = Body::VARIANTS.iter().map(|(_, kind)| (0, *kind)).collect();
     let seeds = arguments.first..arguments.first + arguments.seeds;
     run_all(
         seeds.take_while(|_| is_time()),
@@ -249,8 +256,11 @@ fn seeds(arguments: &Arguments, inject: Option<&str>) -> ExitCode {
         |done| {
             all += 1;
             simulated_ms += done.number("simulated_ms");
-            for key in ["acknowledged", "reads", "faults", "leader_changes", "unknown"] {
+            for key in ["acknowledged", "reads", "faults", "leader_changes", "unknown", "restored"] {
                 *sums.entry(key).or_insert(0) += done.number(key);
+            }
+            for (count, kind) in &mut applied {
+                *count += done.line["applied"][*kind].as_u64().unwrap_or(0);
             }
             if done.is_ok() {
                 ok += 1;
@@ -273,7 +283,20 @@ fn seeds(arguments: &Arguments, inject: Option<&str>) -> ExitCode {
         "{ok} of {all} seeds ok in {:.0} s ({rate:.1} simulated seconds per second): {sums:?}",
         began.elapsed().as_secs_f64()
     );
-    if ok == all && all > 0 { ExitCode::SUCCESS } else { ExitCode::FAILURE }
+    let is_covered = all < COVERAGE_SEEDS_MIN || arguments.seconds < COVERAGE_SECONDS_MIN || covers_all(applied);
+    if ok == all && all > 0 && is_covered { ExitCode::SUCCESS } else { ExitCode::FAILURE }
+}
+
+/// Prints the rarest kinds of command. Returns whether every kind was applied at least once.
+fn covers_all(mut applied: Vec<(u64, &str)>) -> bool {
+    applied.sort_unstable();
+    let missing: Vec<&str> = applied.iter().filter(|(count, _)| *count == 0).map(|(_, kind)| *kind).collect();
+    if missing.is_empty() {
+        println!("all {} kinds of command were applied; the rarest: {:?}", applied.len(), &applied[..3]);
+    } else {
+        println!("FAILED  never applied: {missing:?}; the generator in crates/testkit must produce every kind");
+    }
+    missing.is_empty()
 }
 
 /// Prints a table of the first seed that detects each injected bug.

@@ -6,6 +6,7 @@
 use std::fmt::{Debug, Write as _};
 use std::hash::{DefaultHasher, Hash as _, Hasher as _};
 use std::path::Path;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 
 use tracing::field::{Field, Visit};
@@ -55,7 +56,7 @@ impl Visit for Line {
 }
 
 fn is_ours(target: &str) -> bool {
-    target.starts_with("counterfoil")
+    target.starts_with("counterfoil") || target.starts_with("sim::")
 }
 
 /// The run's temporary directory. It differs between processes, so it is removed from the trace.
@@ -64,6 +65,14 @@ static TEMP_DIR: OnceLock<String> = OnceLock::new();
 /// Sets the directory to remove from the trace.
 pub fn mask(dir: &Path) {
     let _ = TEMP_DIR.set(dir.display().to_string());
+}
+
+/// Whether the simulated part of the run has ended.
+static HAS_ENDED: AtomicBool = AtomicBool::new(false);
+
+/// Excludes all later events from the hash.
+pub fn stop_hashing() {
+    HAS_ENDED.store(true, Ordering::Relaxed);
 }
 
 impl Layer<Registry> for Trace
@@ -91,6 +100,9 @@ where
         if is_ours(metadata.target()) && self.print.is_some_and(|print| *metadata.level() <= print) {
             let text = line.0.trim_start().trim_start_matches("message=");
             eprintln!("{ms:>7} {:5} {}: {text}", metadata.level(), metadata.target());
+        }
+        if HAS_ENDED.load(Ordering::Relaxed) {
+            return;
         }
         // Some of openraft's log lines contain the real time, so hash their source location instead of their text.
         let hashed = if metadata.target().starts_with("openraft") { metadata.name() } else { &line.0 };

@@ -21,18 +21,18 @@ use crate::lull::Lull;
 use crate::network::dial;
 use crate::operator::Membership;
 
-/// The account that issues all assets.
-const ISSUER: u64 = 1;
+/// The account that issues all assets. Ids below 100 belong to the generated workload.
+const ISSUER: u64 = 101;
 /// The first trader's account. Fees go to the issuer.
-const FIRST_TRADER: u64 = 2;
+const FIRST_TRADER: u64 = 102;
 /// The number of trader accounts.
 const TRADERS: u64 = 6;
 /// The assets: a currency and a share.
-const ASSETS: [(u32, &str); 2] = [(1, "USD"), (2, "AAPL")];
+const ASSETS: [(u32, &str); 2] = [(101, "EUR"), (102, "ACME")];
 /// Each trader's initial balance of each asset. It is small, so that traders sometimes run out.
 const INITIAL_BALANCE: u64 = 20_000;
 /// The market.
-pub const MARKET: u32 = 1;
+pub const MARKET: u32 = 101;
 /// The number of book levels that a read requests.
 const DEPTH: u32 = 20;
 
@@ -61,7 +61,8 @@ pub struct SharedState {
 }
 
 impl SharedState {
-    fn history(&self) -> MutexGuard<'_, History> {
+    /// Returns the history so far.
+    pub fn history(&self) -> MutexGuard<'_, History> {
         self.history.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
@@ -102,6 +103,28 @@ impl SharedState {
     /// Returns whether the ledger has been set up.
     pub fn is_ready(&self) -> bool {
         self.ready.load(Ordering::Relaxed)
+    }
+
+    /// Waits until the ledger has been set up.
+    pub async fn wait_until_ready(&self) {
+        while !self.is_ready() {
+            tokio::time::sleep(Duration::from_millis(10)).await;
+        }
+    }
+
+    /// Sends a batch, and records its commands and their results. After an error, the outcomes are unknown.
+    pub async fn submit(
+        &self,
+        client: &Client,
+        commands: Vec<api::Command>,
+    ) -> Result<Vec<api::CommandResult>, ClientError> {
+        let sent = self.now();
+        let operations: Vec<_> = commands.iter().map(|command| self.history().sent(command, sent)).collect();
+        let results = client.submit(api::SubmitRequest { commands }).await?.results;
+        assert_eq!(results.len(), operations.len(), "each command must have one result");
+        let answered = self.now();
+        operations.iter().zip(&results).for_each(|(sent, result)| self.history().answered(*sent, result, answered));
+        Ok(results)
     }
 
     /// Checks that each session's commands were applied in order and without gaps. Returns the violations.
@@ -241,9 +264,7 @@ impl Trader {
             }
             self.notes.ready.store(true, Ordering::Relaxed);
         }
-        while !self.notes.is_ready() {
-            tokio::time::sleep(Duration::from_millis(10)).await;
-        }
+        self.notes.wait_until_ready().await;
         while !self.notes.is_stopped() {
             let pause = self.random.below(self.workload_mix.pause_ms + 1);
             tokio::time::sleep(Duration::from_millis(pause)).await;
@@ -539,9 +560,9 @@ fn preamble() -> Vec<Body> {
     }
     bodies.push(Body::CreateMarket(api::CreateMarket {
         market_id: MARKET,
-        symbol: "AAPL/USD".to_owned(),
-        base_asset_id: 2,
-        quote_asset_id: 1,
+        symbol: "ACME/EUR".to_owned(),
+        base_asset_id: ASSETS[1].0,
+        quote_asset_id: ASSETS[0].0,
         tick: 1,
         lot: 1,
         maker_fee: 1_000,

@@ -13,12 +13,16 @@ use turmoil::{Builder, Sim};
 
 use crate::administrator::{ADMINISTRATOR, check_suspended, run_administrator};
 use crate::audit::{Audit, audit};
+use crate::backup_target::BackupTarget;
+use crate::backups::{check_backups, request_backups};
 use crate::clocks::Clocks;
 use crate::disk::SYNC_US;
 use crate::faults::{self, Kind, ScheduledFault};
+use crate::generated::run_generated;
 use crate::host::{Host, Tuning, name};
 use crate::inject::MEMBERS_MIN;
 use crate::lockstep::{self, Lockstep};
+use crate::mirror::Mirror;
 use crate::network_faults::{LATENCY_MS, Links};
 use crate::operator::{Membership, operate};
 use crate::upgrade::raise_level;
@@ -66,6 +70,10 @@ pub struct Outcome {
     pub report: Report,
     /// The faults and leader changes that occurred.
     pub seen: RunFacts,
+    /// The number of applied commands of each kind.
+    pub applied: BTreeMap<&'static str, u64>,
+    /// The number of backups that were restored.
+    pub restored: u64,
     /// Simulated time, in milliseconds.
     pub simulated_ms: u64,
 }
@@ -129,6 +137,7 @@ pub struct World<'a> {
     pub states: Vec<HostState>,
     pub membership: Arc<Membership>,
     pub notes: Arc<SharedState>,
+    backup_target: Option<Arc<BackupTarget>>,
     /// The number of nodes that initially form the cluster.
     founders: u64,
     clients: u64,
@@ -164,6 +173,8 @@ pub fn run(options: Options, lockstep: &Arc<Lockstep>, dir: &Path) -> Outcome {
         kept_entries: [10, 100, 1_000][random.below(3) as usize],
         state_sync_ms: [20, 100, 500][random.below(3) as usize],
         access_control: options.seed.is_multiple_of(ACCESS_CONTROL_EVERY),
+        // Only odd seeds take backups, because a log that is retained for them makes snapshot transfers rarer.
+        backup_target: (options.seed % 2 == 1).then(|| Arc::new(BackupTarget::new(options.seed))),
     };
     let workload_mix = WorkloadMix {
         pause_ms: [20, 60, 120][random.below(3) as usize],
@@ -202,9 +213,15 @@ pub fn run(options: Options, lockstep: &Arc<Lockstep>, dir: &Path) -> Outcome {
     let membership = Membership::new(1..=nodes);
     for number in 1..=clients {
         let (workload_mix, notes, membership) = (workload_mix.clone(), Arc::clone(&notes), Arc::clone(&membership));
-        let client = format!("client{number}");
+        let (client, target) = (format!("client{number}"), tuning.backup_target.clone());
         sim.client(client.as_str(), async move {
-            Trader::new(number, all, options.seed, workload_mix, notes, membership)?.run().await
+            let trader = Trader::new(number, all, options.seed, workload_mix, notes.clone(), membership.clone())?.run();
+            if number > 1 {
+                return trader.await;
+            }
+            // Two more clients share the first host, because every host slows down each step of the simulation.
+            let backups = request_backups(&notes, &membership, target.as_deref(), options.seed);
+            tokio::try_join!(trader, run_generated(&notes, all, options.seed), backups).map(drop)
         });
         names.push(client);
     }
@@ -242,8 +259,9 @@ pub fn run(options: Options, lockstep: &Arc<Lockstep>, dir: &Path) -> Outcome {
         hosts,
         membership,
         notes: Arc::clone(&notes),
+        backup_target: tuning.backup_target,
         founders: nodes,
-        clients: clients + u64::from(tuning.access_control),
+        clients: clients + 2 + u64::from(tuning.access_control),
         links: Links::new(names),
         clocks: Clocks::new(if changes { MEMBERS_MIN } else { nodes as usize }),
         scheduled,
@@ -259,11 +277,11 @@ pub fn run(options: Options, lockstep: &Arc<Lockstep>, dir: &Path) -> Outcome {
         audited: false,
         found: Arc::default(),
     };
-    world.run(options, planned, &mix)
+    world.run(options, planned, &mix, dir)
 }
 
 impl World<'_> {
-    fn run(mut self, options: Options, planned: Vec<ScheduledFault>, mix: &[Kind]) -> Outcome {
+    fn run(mut self, options: Options, planned: Vec<ScheduledFault>, mix: &[Kind], dir: &Path) -> Outcome {
         let notes = Arc::clone(&self.notes);
         let end_ms = options.seconds * 1_000;
         let mut demands = CoverageRequirements {
@@ -300,6 +318,11 @@ impl World<'_> {
         self.problems.extend(self.clocks.check(&audit.records, &notes.created()));
         audit.reads.into_iter().for_each(|read| history.read(read));
         let level = audit.records.iter().find_map(raised_from).unwrap_or(LEVEL_NEWEST);
+        let mut mirror = Mirror::new(level);
+        self.problems.extend(mirror.extend(&audit.records, &history).err());
+        let target = self.backup_target.as_ref().filter(|_| audit.complete);
+        let restored = target.map_or(Ok(0), |target| check_backups(target, &audit.records, &dir.join("restored")));
+        self.problems.extend(restored.clone().err());
         let mut checker = Checker::new(history, level);
         audit.records.into_iter().for_each(|record| checker.record(record));
         let report = if audit.complete { checker.finish(&audit.nodes) } else { Report::default() };
@@ -309,6 +332,8 @@ impl World<'_> {
             quiet,
             report,
             seen: self.seen,
+            applied: mirror.applied,
+            restored: restored.unwrap_or(0),
             simulated_ms: self.sim.elapsed().as_millis() as u64,
         }
     }

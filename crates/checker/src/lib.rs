@@ -32,12 +32,12 @@ mod tests;
 
 pub use demands::{CoverageRequirements, RunFacts};
 pub use history::{History, Moment, OperationId, Read, ReadKind, ReadLevel};
+pub use replay::Replay;
 pub use report::{NodeState, Report, Verdict, Violation};
 
 use history::Operation;
 use order::JournalPosition;
 use reads::PendingReads;
-use replay::Replay;
 
 use counterfoil_core::types::{LogIndex, Sequence};
 use counterfoil_proto::v1 as api;

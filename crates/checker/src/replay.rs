@@ -17,9 +17,11 @@ use counterfoil_proto::convert;
 
 /// The ledger that results from replaying the journal.
 #[derive(Debug, Default)]
-pub(crate) struct Replay {
+pub struct Replay {
     ledger: Ledger,
     used: MemoryHistory,
+    /// The commands of the last log entry, and their effects.
+    commands: Vec<Command>,
     effects: Effects,
     books: Books,
     /// Set once the journal diverges from the replay or has a gap. Nothing after that point can be compared.
@@ -28,7 +30,8 @@ pub(crate) struct Replay {
 
 impl Replay {
     /// Creates a replay for a journal that starts at this feature level.
-    pub(crate) fn at_level(level: u32) -> Self {
+    #[must_use]
+    pub fn at_level(level: u32) -> Self {
         let mut replay = Self::default();
         let begin = Proposal { level: Some(level), ..Proposal::new(Timestamp(0), Vec::new()) };
         let stamp = Stamp { term: Term(0), index: LogIndex(0), time: Timestamp(0) };
@@ -47,7 +50,7 @@ impl Replay {
     }
 
     /// Replays the commands of one log entry, and compares the records and the results.
-    pub(crate) fn apply(&mut self, group: &[api::Record], history: &History, report: &mut Report) {
+    pub fn apply(&mut self, group: &[api::Record], history: &History, report: &mut Report) {
         if self.abandoned {
             return;
         }
@@ -56,6 +59,14 @@ impl Replay {
             report.add(Violation::Diverged { sequence: Sequence(sequence), what });
             self.abandoned = true;
         }
+    }
+
+    /// Returns the records of the last replayed log entry, each with the command that produced it, if any.
+    pub fn records(&self) -> impl Iterator<Item = (RecordView<'_>, Option<&Command>)> {
+        self.effects.records().map(|record| {
+            let id = record.origin.map(|origin| origin.key.id);
+            (record, self.commands.iter().find(|command| Some(command.id) == id))
+        })
     }
 
     fn compare(&mut self, group: &[api::Record], history: &History, report: &mut Report) -> Result<(), String> {
@@ -80,6 +91,7 @@ impl Replay {
         let proposal = Proposal { level, callers, ..Proposal::new(time, commands) };
         self.effects.clear();
         self.ledger.apply(stamp, &proposal, &mut self.used, &mut self.effects);
+        self.commands = proposal.commands;
         let replayed_count = |record: &api::Record| if is_skipped(record) { record.events.len() } else { 1 };
         let (expected, made) = (group.iter().map(replayed_count).sum::<usize>(), self.effects.record_count());
         if made != expected {

@@ -166,7 +166,7 @@ impl Node {
         if config.node.is_identified_by_host() {
             parts.task("node id monitor", own_id::watch(others, replica.clone(), own_id::others(&config)));
         }
-        let backup_manager = open_backup_manager(&config, cluster, &replica, &readers).await?;
+        let backup_manager = open_backup_manager(&config, &links, cluster, &replica, &readers).await?;
         let tracer = match config.telemetry.collector() {
             Some(collector) => {
                 let (tracer, spans) = Tracer::new(config.telemetry.traces_one_in);

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 use std::path::PathBuf;
-use std::sync::Weak;
+use std::sync::{Arc, Weak};
 use std::time::{Duration, UNIX_EPOCH};
 
 use crate::config::{Config, MemberConfig};
@@ -12,6 +12,7 @@ use counterfoil_net::tls::{Credentials, Hosts, TlsError, dial_tls};
 use counterfoil_net::{Dial, dial_tcp};
 use counterfoil_replication::Replica;
 use counterfoil_store::backup::time_text;
+use counterfoil_store::backup::vault::Vault;
 
 /// Interval between checks for changed certificate files.
 const RENEW_EVERY: Duration = Duration::from_secs(5);
@@ -27,13 +28,21 @@ pub struct Links {
     pub(crate) nodes: Option<Credentials>,
     /// The credentials for client connections.
     pub(crate) clients: Option<Credentials>,
+    /// Storage that replaces the configured backup target.
+    pub(crate) backup_vault: Option<Arc<dyn Vault>>,
 }
 
 impl Links {
     /// Creates links without TLS, which accept every connection.
     #[must_use]
     pub fn open(dial: Dial) -> Self {
-        Self { dial, nodes: None, clients: None }
+        Self { dial, nodes: None, clients: None, backup_vault: None }
+    }
+
+    /// Stores backups in `vault` instead of opening the configured target. The simulation uses this.
+    #[must_use]
+    pub fn with_backup_vault(self, vault: Arc<dyn Vault>) -> Self {
+        Self { backup_vault: Some(vault), ..self }
     }
 
     /// Creates links from the configuration, with TLS if certificates are configured.
@@ -48,7 +57,7 @@ impl Links {
         let hosts: Vec<String> = config.this_member().into_iter().flat_map(hosts_of).collect();
         let nodes = Credentials::load(tls.among_nodes(hosts.clone()))?;
         let clients = Credentials::load(tls.for_clients(hosts))?;
-        Ok(Self { dial: dial_tls(nodes.clone()), nodes: Some(nodes), clients: Some(clients) })
+        Ok(Self { dial: dial_tls(nodes.clone()), nodes: Some(nodes), clients: Some(clients), backup_vault: None })
     }
 }
 

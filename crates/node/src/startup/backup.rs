@@ -1,8 +1,8 @@
 //! Opens the backup target and starts the backup manager.
 
-use crate::NodeError;
 use crate::config::Config;
 use crate::tasks::Tasks;
+use crate::{Links, NodeError};
 use counterfoil_machine as machine;
 use counterfoil_replication::Replica;
 use counterfoil_replication::backup::{BackupManager, BackupManagerOptions};
@@ -18,6 +18,7 @@ const DAY_MS: u64 = 24 * 60 * 60 * 1_000;
 /// Creates the backup manager, if a backup target is configured.
 pub async fn open_backup_manager(
     config: &Config,
+    links: &Links,
     cluster: ClusterId,
     replica: &Replica,
     readers: &Readers,
@@ -26,9 +27,10 @@ pub async fn open_backup_manager(
     if !backup.is_on() {
         return Ok(None);
     }
-    let opening = backup.clone();
-    let opened = machine::blocking(move || {
-        open_vault(&opening.target, &opening.options(), opening.key_file(), machine::environment())
+    let (opening, supplied) = (backup.clone(), links.backup_vault.clone());
+    let opened = machine::blocking(move || match supplied {
+        Some(vault) => Ok(vault),
+        None => open_vault(&opening.target, &opening.options(), opening.key_file(), machine::environment()),
     });
     let vault = opened.await.map_err(|_| NodeError::Ended("task that opens the backup target"))??;
     let options = BackupManagerOptions {

@@ -4,6 +4,7 @@ use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::time::Duration;
 
 use super::BackupError;
+use counterfoil_machine as machine;
 
 /// The longest sleep between checks for cancellation.
 const SLEEP_STEP: Duration = Duration::from_millis(50);
@@ -54,7 +55,7 @@ impl Control {
             let interrupted = || self.stop.load(Ordering::Relaxed) || self.unthrottled.load(Ordering::Relaxed);
             while !left.is_zero() && !interrupted() {
                 let step = left.min(SLEEP_STEP);
-                std::thread::sleep(step);
+                machine::sleep(step);
                 left -= step;
             }
         }

@@ -1,0 +1,144 @@
+//! The generated workload: commands of every kind except access control, from the generator of the core's property tests.
+//!
+//! The generator has its own accounts, assets and markets, whose ids are below 100. It learns the ids that the ledger
+//! assigns from a [`Mirror`], so it also cancels, replaces and posts what the other clients have entered.
+
+use std::collections::BTreeSet;
+use std::sync::atomic::Ordering;
+use std::time::Duration;
+
+use counterfoil_client::{Client, ClientError, api};
+use counterfoil_core::command::Command;
+use counterfoil_core::rules::{LEVEL_FIRST, LEVEL_NEWEST};
+use counterfoil_core::types::Timestamp;
+use counterfoil_proto::convert;
+use counterfoil_rng::Rng;
+use counterfoil_testkit::generate::Generator;
+use counterfoil_testkit::swarm::{Kind, Swarm};
+
+use crate::lockstep;
+use crate::mirror::{Mirror, log_index};
+use crate::workload::{SharedState, client};
+
+/// Derives a separate random stream for this workload.
+const STREAM: u64 = 0x6765_6e65_7261_7465;
+/// The maximum pause between two requests, in milliseconds.
+const PAUSE_MS_MAX: u64 = 800;
+/// The maximum number of commands and linked chains in a request.
+const BATCH_MAX: u64 = 16;
+/// The probability, in percent, that a request starts a new command mix. Each mix omits many kinds.
+const NEW_MIX_PERCENT: u64 = 10;
+/// The maximum time until a generated deadline, in milliseconds.
+const DEADLINE_MS_MAX: u64 = 2_000;
+/// The time allowed for reading new records.
+const READ_TIMEOUT: Duration = Duration::from_secs(1);
+
+struct Workload<'a> {
+    notes: &'a SharedState,
+    client: Client,
+    random: Rng,
+    generator: Generator,
+    mirror: Mirror,
+}
+
+/// Sends generated commands to a cluster with node ids in `1..=nodes`, until the workload stops.
+///
+/// # Errors
+/// Returns an error if the journal differs from its replay, or on an unexpected client error.
+pub async fn run_generated(notes: &SharedState, nodes: u64, seed: u64) -> turmoil::Result {
+    notes.wait_until_ready().await;
+    let mut random = Rng::new(seed ^ STREAM);
+    let mut generator = Generator::new(random.next());
+    generator.swarm.production = Some(random.next());
+    generator.swarm.batch_max = 1;
+    let level = if notes.is_newest.load(Ordering::Relaxed) { LEVEL_NEWEST } else { LEVEL_FIRST };
+    let client = client(&(1..=nodes).collect::<Vec<_>>())?;
+    Workload { notes, client, random, generator, mirror: Mirror::new(level) }.run().await?;
+    notes.end();
+    Ok(())
+}
+
+impl Workload<'_> {
+    async fn run(mut self) -> turmoil::Result {
+        let preamble = self.generator.preamble();
+        let preamble: Vec<_> = preamble.iter().filter_map(|command| self.to_wire(command)).collect();
+        while !self.submit(&preamble).await? {
+            self.pause().await;
+        }
+        self.change_mix();
+        while !self.notes.is_stopped() {
+            self.pause().await;
+            self.catch_up().await?;
+            if self.random.chance(NEW_MIX_PERCENT) {
+                self.change_mix();
+            }
+            let commands: Vec<_> = (0..self.random.between(1, BATCH_MAX)).flat_map(|_| self.generate()).collect();
+            if !commands.is_empty() {
+                self.submit(&commands).await?;
+            }
+        }
+        Ok(())
+    }
+
+    async fn pause(&mut self) {
+        tokio::time::sleep(Duration::from_millis(self.random.between(1, PAUSE_MS_MAX))).await;
+    }
+
+    fn change_mix(&mut self) {
+        let mut weights = Swarm::new(self.random.next()).weights;
+        // The checker identifies a command by its id, so an id must not have two meanings.
+        weights.retain(|(kind, _)| *kind != Kind::ReuseId);
+        self.generator.swarm.weights = weights;
+    }
+
+    /// Returns one command or one linked chain, or nothing if the cluster would refuse it.
+    fn generate(&mut self) -> Vec<api::Command> {
+        // The generator sets deadlines a few nanoseconds after its own time, which must therefore be in the future.
+        let now = lockstep::true_time() + Duration::from_millis(self.random.below(DEADLINE_MS_MAX));
+        self.generator.now = Timestamp(now.as_nanos() as u64);
+        let (_, mut commands) = self.generator.proposal(&mut self.random, &self.mirror.fold);
+        // The generator may repeat a chain with its last link changed, which also gives an id two meanings.
+        let mut ids = BTreeSet::new();
+        commands.retain(|command| ids.insert(command.id));
+        commands.iter().map(|command| self.to_wire(command)).collect::<Option<_>>().unwrap_or_default()
+    }
+
+    /// Converts a command, unless it is malformed or requires a higher feature level.
+    fn to_wire(&self, command: &Command) -> Option<api::Command> {
+        let wire = convert::wire_command::command(command);
+        (command.body.since() <= self.mirror.fold.level && convert::command::command(&wire).is_ok()).then_some(wire)
+    }
+
+    /// Sends one request. Returns whether the results arrived.
+    async fn submit(&self, commands: &[api::Command]) -> turmoil::Result<bool> {
+        match self.notes.submit(&self.client, commands.to_vec()).await {
+            Ok(_) => Ok(true),
+            // A lagging node may not know the feature level or the caller's roles yet.
+            Err(ClientError::Refused(refusal)) if refusal.code != tonic::Code::InvalidArgument => Ok(false),
+            Err(ClientError::Deadline { .. }) => Ok(false),
+            Err(error) => Err(error.into()),
+        }
+    }
+
+    /// Adds the records that a node has available to the mirror. The generator tolerates a stale mirror.
+    async fn catch_up(&mut self) -> turmoil::Result {
+        let mut watch = self.client.watch(self.mirror.fold.sequence + 1, None);
+        let read = async {
+            loop {
+                match watch.next().await {
+                    Ok(response) if response.records.is_empty() => {}
+                    response => return response,
+                }
+            }
+        };
+        let mut records = match tokio::time::timeout(READ_TIMEOUT, read).await {
+            Ok(Ok(response)) => response.records,
+            Ok(Err(ClientError::Refused(_) | ClientError::Deadline { .. })) | Err(_) => return Ok(()),
+            Ok(Err(error)) => return Err(error.into()),
+        };
+        // A response may end in the middle of a log entry.
+        let last = records.last().map(log_index);
+        records.retain(|record| Some(log_index(record)) != last);
+        Ok(self.mirror.extend(&records, &self.notes.history())?)
+    }
+}
