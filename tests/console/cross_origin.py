@@ -110,7 +110,7 @@ def run(arguments: argparse.Namespace, browser: "Browser") -> None:
     with site(arguments.port + 3 * NODES) as listed, site(arguments.port + 3 * NODES + 1) as unlisted:
         # The nodes inherit the environment.
         os.environ["COUNTERFOIL_CONSOLE_CORS_ORIGINS"] = json.dumps([listed])
-        os.environ["COUNTERFOIL_TELEMETRY_LOG_FILTER"] = "trace,openraft=error,sled=error"
+        os.environ["COUNTERFOIL_TELEMETRY_LOG_FILTER"] = "info,openraft=error,counterfoil=trace"
         with (
             tempfile.TemporaryDirectory() as directory,
             Cluster(arguments.binary, Path(directory), arguments.port, is_secure=True) as cluster,
