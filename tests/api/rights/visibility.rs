@@ -101,6 +101,32 @@ async fn page_token_does_not_reveal_other_accounts_orders() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn account_pages_cover_only_readable_accounts() {
+    let pki = TestPki::new();
+    let cluster = pki.with_access_control(1).await;
+    let node = cluster.only();
+    grant_all_roles(node).await;
+    set_up(node).await;
+    grant(node, "desk", pb::Role::Trader, Over::AccountId(BOB)).await;
+    grant(node, "ann", pb::Role::Reader, Over::AccountId(ANN)).await;
+    // The administrator is principal 1.
+    grant(node, "ann", pb::Role::Trader, Over::SameAsPrincipalId(2)).await;
+    let mut queries = pb::query_service_client::QueryServiceClient::new(channel(&pki, "ann", node));
+    for (descending, expected) in [(false, [ANN, BOB]), (true, [BOB, ANN])] {
+        let mut token = String::new();
+        for id in expected {
+            let page = Some(pb::Page { size: 1, token, descending });
+            let listed = queries.list_accounts(pb::ListAccountsRequest { page, ..Default::default() }).await;
+            let listed = listed.expect("a page").into_inner();
+            assert_eq!(listed.accounts.iter().map(|account| account.account_id).collect::<Vec<_>>(), [id]);
+            token = listed.next_page_token;
+        }
+        assert_eq!(token, "");
+    }
+    cluster.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn result_of_a_post_or_void_names_the_pending_transfer() {
     let cluster = crate::api::node::TestCluster::exchange().await;
     let node = cluster.only();

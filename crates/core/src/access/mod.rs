@@ -25,6 +25,7 @@ use records::{Grant, Principal, Token};
 use crate::event::Right;
 use crate::injected_bugs::{self, Bug};
 use crate::ledger::Ledger;
+use crate::ledger::records::Account;
 use crate::ledger::slots::{Keyed, KeyedTable, Slab};
 use crate::table::{HashSeed, Slot};
 use crate::types::{AccountId, CommandId, Over, PlantId, PrincipalId, PrincipalName, Role};
@@ -189,6 +190,23 @@ impl Ledger {
     #[must_use]
     pub fn access_control_enabled(&self) -> bool {
         self.header.access_enabled
+    }
+
+    /// Returns the accounts over which a principal has a role, directly or through a group, in creation order.
+    /// A role over everything adds none.
+    #[must_use]
+    pub fn accounts_granted_to(&self, name: PrincipalName) -> Vec<&Account> {
+        let Some(entry) = self.access.by_name(name) else { return Vec::new() };
+        let inherited = Role::ALL.iter().flat_map(|&role| {
+            let groups = entry.groups(role).filter_map(|id| self.access.principal(id));
+            groups.flat_map(PrincipalEntry::roles).filter(move |right| right.role == role)
+        });
+        let account = |right: Right| {
+            let Over::Account(id) = right.over else { return None };
+            Some((self.accounts.slot(id)?, self.account(id)?))
+        };
+        let by_slot: BTreeMap<Slot, _> = entry.roles().chain(inherited).filter_map(account).collect();
+        by_slot.into_values().collect()
     }
 
     /// Returns the principals that changed since the last call. After a restore, the first call returns all principals.

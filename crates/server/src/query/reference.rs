@@ -2,12 +2,13 @@
 
 use super::Queries;
 use super::paging::{Cursor, PageQuery};
+use crate::auth::authenticate::Caller;
 use crate::errors::ApiError;
 use crate::limits::HOLDS_MAX;
 use counterfoil_core::Ledger;
 use counterfoil_core::types::{AccountId, Code};
 use counterfoil_proto::convert::market::{phase_change, trading_limits};
-use counterfoil_proto::convert::{Invalid, request, state};
+use counterfoil_proto::convert::{Invalid, Reason, request, state};
 use counterfoil_proto::v1 as pb;
 
 impl Queries {
@@ -96,25 +97,41 @@ impl Queries {
     pub(super) async fn list_accounts(
         &self,
         req: pb::ListAccountsRequest,
+        caller: Caller,
     ) -> Result<pb::ListAccountsResponse, ApiError> {
         let consistency = request::consistency(req.consistency.as_ref())?;
         let page = PageQuery::of(req.page.as_ref(), "accounts", &[])?;
-        let state_read = self.reads.inspect(consistency, move |ledger| accounts(ledger, &page)).await?;
-        let (accounts, next_page_token) = state_read.value;
+        let state_read = self.reads.inspect(consistency, move |ledger| accounts(ledger, &page, &caller)).await?;
+        let (accounts, next_page_token) = state_read.value?;
         Ok(pb::ListAccountsResponse { accounts, next_page_token, position: Some(state_read.position) })
     }
 }
 
-/// Returns a page of accounts in creation order.
-fn accounts(ledger: &Ledger, page: &PageQuery) -> (Vec<pb::Account>, String) {
+/// Returns a page of the accounts that the caller may read, in creation order. Redacting a page of all accounts would
+/// leave the id of a hidden account in the page token.
+fn accounts(ledger: &Ledger, page: &PageQuery, caller: &Caller) -> Result<(Vec<pb::Account>, String), Invalid> {
     let (after, limit) = (page.after.map(|after| AccountId(after.key)), page.size + 1);
-    let mut accounts: Vec<_> = if page.descending {
+    let mut accounts: Vec<_> = if caller.needs_redaction() {
+        let mut granted = caller.name().map(|name| ledger.accounts_granted_to(name)).unwrap_or_default();
+        if page.descending {
+            granted.reverse();
+        }
+        let start = match after.map(|id| granted.iter().position(|account| account.id == id)) {
+            None => 0,
+            Some(Some(last)) => last + 1,
+            Some(None) => {
+                let message = "refers to an account that you may no longer read; start again from the first page";
+                return Err(Invalid::new("page.token", Reason::Malformed, message));
+            }
+        };
+        granted.into_iter().skip(start).take(limit).map(state::account).collect()
+    } else if page.descending {
         ledger.accounts_newest_first(after, limit).map(state::account).collect()
     } else {
         ledger.accounts(after, limit).map(state::account).collect()
     };
     let token = page.cut(&mut accounts, |account| Cursor::at(account.account_id));
-    (accounts, token)
+    Ok((accounts, token))
 }
 
 /// Returns the `NOT_FOUND` error for an account.
