@@ -17,7 +17,7 @@ use tonic::{Code, Response, Status};
 use crate::admission::{Purpose, Rpc};
 use crate::auth::authenticate::Caller;
 use crate::commands::Commands;
-use counterfoil_core::types::{AuditAct, Text};
+use counterfoil_core::types::{AuditAct, PrincipalName, Text};
 use counterfoil_machine as machine;
 use counterfoil_net::Peer;
 use counterfoil_proto::{convert, v1 as pb};
@@ -66,10 +66,18 @@ impl Audit {
     /// Starts auditing a call. A forwarded call is audited by the node that forwarded it instead.
     pub fn call(&self, rpc: &'static Rpc, peer: &Peer, caller: Option<&Caller>) -> CallAudit {
         let identity = peer.identity().cloned().unwrap_or_default();
-        let name = caller.and_then(Caller::name).map(|name| name.to_string()).or(identity.name).unwrap_or_default();
+        let name = match caller.and_then(Caller::name) {
+            Some(name) => name.to_string(),
+            None => identity.name.map(certificate_label).unwrap_or_default(),
+        };
         let (principal, address) = (Text::cut(&name), Text::cut(&identity.address));
         CallAudit { audit: self.clone(), rpc, principal, address }
     }
+}
+
+/// Returns the name to record for a certificate. An invalid name is escaped, so that it cannot pass for a valid one.
+fn certificate_label(name: String) -> String {
+    if PrincipalName::new(&name).is_some() { name } else { format!("invalid name {name:?}") }
 }
 
 /// Returns the overflow entry, which counts the entries that did not fit in the buffer.
@@ -184,6 +192,14 @@ impl AuditTask {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn invalid_certificate_name_cannot_pass_for_a_principal() {
+        let recorded = |name: &str| Text::cut(&certificate_label(name.to_owned())).to_string();
+        assert_eq!(recorded("admin"), "admin");
+        assert_eq!(recorded("ad\tmin"), r#"invalid name "ad\tmin""#);
+        assert_eq!(recorded("admin "), r#"invalid name "admin ""#);
+    }
 
     #[test]
     fn identical_entries_are_merged_and_buffer_is_bounded() {
