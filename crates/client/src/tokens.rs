@@ -2,11 +2,12 @@
 
 use std::time::{Duration, UNIX_EPOCH};
 
+use counterfoil_core::types::CommandId;
 use counterfoil_machine as machine;
 use counterfoil_proto::convert::access::TOKEN_PREFIX;
 
 use crate::api::command::Body;
-use crate::{api, id_to_bytes, id_to_hex, random_id};
+use crate::{api, id_from_hex, id_to_bytes, id_to_hex, random_id};
 
 /// A generated token and the command that registers it. `Debug` is not implemented, to keep the secret out of logs.
 pub struct NewToken {
@@ -32,5 +33,28 @@ impl NewToken {
         };
         let text = format!("{TOKEN_PREFIX}{}_{secret}", id_to_hex(&id));
         Self { command: api::Command { id, linked: false, body: Some(Body::AddToken(add)) }, text }
+    }
+}
+
+/// Returns a token's id, given the token or the id in hexadecimal.
+#[must_use]
+pub fn id_of(text: &str) -> Option<CommandId> {
+    match text.strip_prefix(TOKEN_PREFIX) {
+        Some(token) => id_from_hex(token.split_once('_')?.0),
+        None => id_from_hex(text),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn id_is_found_in_a_token() {
+        let token = NewToken::generate("ann".to_owned(), None);
+        for text in [token.text.clone(), id_to_hex(&token.command.id)] {
+            assert_eq!(id_of(&text).map(id_to_bytes), Some(token.command.id.clone()));
+        }
+        assert_eq!(id_of("cf_12"), None);
     }
 }

@@ -8,8 +8,8 @@ use crate::cli::CliError;
 use crate::cli::table::{Column, list, time, word};
 use crate::client::api::command::Body;
 use crate::client::format::escape_hidden;
-use crate::client::tokens::NewToken;
-use crate::client::{api, id_from_hex, id_to_bytes, id_to_hex};
+use crate::client::tokens::{self, NewToken};
+use crate::client::{api, id_to_bytes, id_to_hex};
 
 #[derive(Debug, clap::Subcommand)]
 pub enum Verb {
@@ -62,7 +62,7 @@ pub enum Verb {
     /// Revoke an access token
     #[command(alias = "end-token")]
     RevokeToken {
-        /// Token id, as shown by `ctl access list`
+        /// Token id, as shown by `ctl access list`, or the token itself
         // The field must not be named `token`: clap would merge it with the global `--token` option.
         token_id: String,
         #[command(flatten)]
@@ -152,8 +152,9 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
         Verb::Resume { name, key } => context.execute(key, suspend(name, false)).await,
         Verb::Token { name, expires_in } => token(context, name, expires_in).await,
         Verb::RevokeToken { token_id, key } => {
-            let reason = || format!("{token_id:?} is not a hexadecimal token id");
-            let id = id_from_hex(&token_id).ok_or_else(|| CliError::Usage { option: "TOKEN_ID", reason: reason() })?;
+            // The argument may contain a secret, so the error does not repeat it.
+            let reason = "expected a hexadecimal token id or a token".to_owned();
+            let id = tokens::id_of(&token_id).ok_or(CliError::Usage { option: "TOKEN_ID", reason })?;
             context.execute(key, Body::RemoveToken(api::RemoveToken { token_id: id_to_bytes(id) })).await
         }
         Verb::Enable { key } => context.execute(key, Body::SetAccess(api::SetAccess { enabled: true })).await,
