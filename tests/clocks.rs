@@ -36,9 +36,8 @@ fn json(arguments: &[&str]) -> Value {
     serde_json::from_slice(&output.stdout).unwrap()
 }
 
-/// Parses a number from the API's JSON, which encodes 64-bit integers as strings.
 fn number(value: &Value) -> u64 {
-    value.as_str().and_then(|text| text.parse().ok()).unwrap_or_else(|| panic!("{value} is not a number"))
+    value.as_u64().unwrap_or_else(|| panic!("{value} is not a number"))
 }
 
 /// Sets the clock error of the node with this data directory.
@@ -179,7 +178,7 @@ impl Scenario {
             assert!(after.iter().any(|kept| kept["backup_id"] == backup["backup_id"]), "{backup} was removed");
         }
         let pending = self.ctl(nodes[0], &["transfer", "get", &format!("{PENDING:032x}")]);
-        assert!(pending.to_string().contains("TRANSFER_STATE_PENDING"), "{pending}");
+        assert_eq!(pending["state"], "PENDING", "{pending}");
 
         self.set_clocks(nodes, 0);
         self.pay_until("all clocks agree", all_agree).await;
@@ -283,7 +282,7 @@ async fn ledger_in_the_future_is_rewound_by_a_restore_without_losing_commands() 
     let (from, config) = (old.target.path().display().to_string(), new.config(0).display().to_string());
     let started = now();
     let restored = json(&["restore", "--from", &from, "--config", &config, "--rewind-time"]);
-    let time = restored["restored"]["time"].as_u64().unwrap();
+    let time = number(&restored["restored"]["time"]);
     assert!((started..now()).contains(&time), "{restored}");
     new.start_node(0);
     let channels = [new.channel(0)];
