@@ -8,6 +8,7 @@ use std::time::Duration;
 
 use futures::future::join_all;
 use tokio::time::{Instant, sleep};
+use tonic::Code;
 
 use super::{ClockState, ClockStatus, SAMPLE_INTERVAL};
 use crate::health::status;
@@ -123,11 +124,14 @@ impl Replica {
 
     async fn sample_clock(&self, id: NodeId, node: &Node) {
         let peers = &self.shared.peers;
-        let request = pb::GetStateRequest { header: Some(peers.route(id).header()) };
-        let request_peer = |mut client: Client| async move { client.get_state(request).await };
+        let request = pb::GetClockRequest { header: Some(peers.route(id).header()) };
+        let request_peer = |mut client: Client| async move { client.get_clock(request).await };
         let sent = Instant::now();
-        if let Ok(response) = peers.request_peer(id, node, peers.config().call_timeout, request_peer).await {
-            peers.clock().record(id, sent, response.clock_ns);
+        match peers.request_peer(id, node, peers.config().call_timeout, request_peer).await {
+            Ok(response) => peers.clock().record(id, sent, Some(response.clock_ns)),
+            // The peer is reachable, but runs a release that reports no clock.
+            Err(status) if status.code() == Code::Unimplemented => peers.clock().record(id, sent, None),
+            Err(_) => {}
         }
     }
 

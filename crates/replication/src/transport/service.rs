@@ -399,10 +399,14 @@ impl RaftService for Service {
                 disk: wire::disk(self.peers.disk()),
                 feature_level: self.config.level_known,
                 backup_failures: self.backup_jobs.failures.to_wire(),
-                clock_ns: Some(machine::unix_ns()),
             })
         })
         .await
+    }
+
+    async fn get_clock(&self, request: Request<pb::GetClockRequest>) -> Result<Response<pb::GetClockResponse>, Status> {
+        self.check(request.into_inner().header.as_ref())?;
+        Ok(Response::new(pb::GetClockResponse { clock_ns: machine::unix_ns() }))
     }
 
     async fn discover(&self, request: Request<pb::DiscoverRequest>) -> Result<Response<pb::DiscoverResponse>, Status> {
