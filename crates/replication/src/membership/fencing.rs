@@ -6,6 +6,7 @@
 
 use std::sync::atomic::Ordering;
 
+use futures::FutureExt as _;
 use futures::future::join_all;
 use tonic::Status;
 use tonic::metadata::MetadataValue;
@@ -13,7 +14,7 @@ use tonic::metadata::MetadataValue;
 use crate::fault::Fault;
 use crate::health::status;
 use crate::replica::Replica;
-use crate::transport::peers::{IDENTITY_ERROR_METADATA, Peers};
+use crate::transport::peers::{Client, IDENTITY_ERROR_METADATA, Peers};
 use crate::transport::wire::check_header;
 use counterfoil_proto::raft::v1 as pb;
 
@@ -54,7 +55,13 @@ impl Replica {
         let membership = status::metrics(&shared.raft).membership_config;
         shared.peers.roster().set_members(membership.membership());
         let others = membership.nodes().filter(|(id, _)| **id != shared.peers.me());
-        join_all(others.map(|(id, node)| self.contact(*id, node))).await;
+        // Opening the liveness stream only checks the header, so the response does not wait for the peer's Raft.
+        let calls = others.map(|(id, node)| {
+            let request = pb::AttendRequest { header: Some(shared.peers.route(*id).header()) };
+            let call = |mut client: Client| async move { client.attend(request).await };
+            shared.peers.request_peer(*id, node, shared.peers.config().call_timeout, call).map(drop)
+        });
+        join_all(calls).await;
         shared.peers.faults().get().map_or(Ok(()), Err)?;
         shared.members_polled.store(true, Ordering::Relaxed);
         Ok(())
