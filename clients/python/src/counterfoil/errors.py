@@ -83,6 +83,17 @@ class Refusal:
 class CounterfoilError(Exception):
     """The base class of the client's exceptions."""
 
+    def __reduce__(self) -> tuple[Any, ...]:
+        # By default, unpickling passes the message to `__init__`, which most subclasses do not accept.
+        return _restore, (type(self), self.args), vars(self)
+
+
+def _restore(kind: type[CounterfoilError], args: tuple[Any, ...]) -> CounterfoilError:
+    """Creates an exception without calling its `__init__`."""
+    error = kind.__new__(kind)
+    error.args = args
+    return error
+
 
 class RequestRefused(CounterfoilError):
     """The whole request failed with a non-retryable error.

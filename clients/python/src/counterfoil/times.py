@@ -28,4 +28,4 @@ def to_nanoseconds(when: datetime) -> int:
 
 def from_nanoseconds(nanoseconds: int) -> datetime:
     """Converts nanoseconds since the Unix epoch to a UTC datetime, truncated to microseconds."""
-    return _FIRST_MOMENT + timedelta(microseconds=nanoseconds // 1000)
+    return _FIRST_MOMENT + timedelta(microseconds=int(nanoseconds) // 1000)
