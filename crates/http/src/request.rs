@@ -68,7 +68,7 @@ impl RequestReader {
     /// Returns an error if the request does not contain a valid message of the RPC.
     pub async fn message(&self, method: &Method, request: Request<Incoming>) -> Result<Bytes, HttpError> {
         let descriptor = method.descriptor.input();
-        let last = request.headers().get(LAST_EVENT_ID).map(last_event).transpose()?;
+        let last = request.headers().get(LAST_EVENT_ID).filter(|id| !id.is_empty()).map(last_event).transpose()?;
         let json = Arc::new(self.json(&descriptor, request).await?);
         let mut symbols = Symbols::default();
         // The first pass collects the symbols. If there are any, a second pass substitutes their ids.
