@@ -87,7 +87,7 @@ pub enum Violation {
     },
     /// A read saw a command that was sent later, or an event that is not in the journal.
     #[error(
-        "a read saw sequence {saw}, but event {sent_later} is not in the journal or was sent after the read returned"
+        "a read saw sequence {saw}, but event {sent_later} is missing or its command was sent after the read"
     )]
     FutureRead {
         /// The last event that the read saw.

@@ -48,10 +48,10 @@ pub enum CalendarError {
     #[error("the date is out of range")]
     OutOfRange,
     /// The schedule has more phase changes than the ledger stores.
-    #[error("a schedule holds at most {} phase changes: choose an earlier day", SetMarketSchedule::CHANGES_MAX)]
+    #[error("a schedule holds at most {} phase changes: choose an earlier last day", SetMarketSchedule::CHANGES_MAX)]
     TooManyChanges,
     /// The schedule has no phase changes.
-    #[error("the market never opens on or before that day")]
+    #[error("the market never opens on or before the schedule's last day")]
     NeverOpens,
 }
 

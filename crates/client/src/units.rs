@@ -29,7 +29,7 @@ pub enum QuantityError {
         smallest: String,
     },
     /// The unit cannot be converted to the item's stock unit.
-    #[error("{unit:?} is not a unit of {code}, which has {known}")]
+    #[error("{unit:?} is not a unit of {code}; its units are {known}")]
     UnknownUnit {
         /// The unit in the input.
         unit: String,

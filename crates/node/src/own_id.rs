@@ -42,7 +42,7 @@ pub(crate) async fn renew(
     }
     if config.is_successor() {
         tracing::warn!(
-            "this host's data was lost: it is now node {new}, and is waiting for `counterfoil ctl cluster \
+            "this host's data was lost. The host is now node {new}, and is waiting for `counterfoil ctl cluster \
              replace OLD-ID {new}` or for a leader with cluster.auto_replace"
         );
     }

@@ -163,7 +163,7 @@ impl<'a> Judge<'a> {
             let event = self.checker.counts.events + 1;
             let last = self.last;
             return Err(ReplayError::Check(format!(
-                "event {event}: a command was applied at sequence {sequence}, but the previous command at {last}"
+                "event {event}: commands were applied out of order, at sequence {last} and then at {sequence}"
             )));
         }
         self.last = sequence;
