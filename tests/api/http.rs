@@ -103,7 +103,9 @@ async fn every_method_returns_the_same_over_http_and_grpc() {
                     (&json!(reason), Some(letters(failure.message()))),
                     "{name}"
                 );
-                assert!(by_http["field"].as_str().is_some_and(|field| !field.contains('_')), "{name}: {by_http}");
+                assert!(by_http["path"].as_str().is_some_and(|path| !path.contains('_')), "{name}: {by_http}");
+                let violation = details.bad_request().and_then(|request| request.field_violations.first());
+                assert_eq!(by_http["field"], violation.map_or("", |violation| &violation.field), "{name}");
                 assert!(status.is_client_error() || status.is_server_error(), "{name}: {status}");
             }
         }
@@ -236,7 +238,7 @@ async fn invalid_requests_return_descriptive_errors() {
     ] {
         let (actual, error_body) = web.post(0, path, text).await;
         assert_eq!(
-            (actual.as_u16(), &error_body["reason"], &error_body["field"]),
+            (actual.as_u16(), &error_body["reason"], &error_body["path"]),
             (status, &json!(reason), &json!(field)),
             "{error_body}"
         );

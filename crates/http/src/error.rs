@@ -16,6 +16,7 @@ pub struct HttpError {
     code: Code,
     status: StatusCode,
     reason: String,
+    /// The path of the offending field: with JSON names from the gateway, or with protobuf names from a service.
     field: String,
     message: String,
     /// Further machine-readable details, such as the leader's address.
@@ -163,7 +164,10 @@ impl HttpError {
     /// Returns the error as JSON.
     pub fn to_json(&self) -> Value {
         let Self { code, reason, field, message, metadata, .. } = self;
-        let mut json = json!({ "code": name(*code), "reason": reason, "field": field, "message": message });
+        // Programs for earlier releases expect a service's own spelling in `field`.
+        let path = json_style(field);
+        let mut json =
+            json!({ "code": name(*code), "reason": reason, "path": path, "field": field, "message": message });
         if !metadata.is_empty() {
             json["metadata"] = json!(metadata);
         }
@@ -190,7 +194,7 @@ impl From<Status> for HttpError {
         let message = if violation.is_some() { json_style(status.message()) } else { status.message().to_owned() };
         Self {
             reason: info.map_or_else(|| name(status.code()).to_owned(), |info| info.reason.clone()),
-            field: violation.map(|violation| json_style(&violation.field)).unwrap_or_default(),
+            field: violation.map(|violation| violation.field.clone()).unwrap_or_default(),
             metadata: info.map(|info| info.metadata.clone().into_iter().collect()).unwrap_or_default(),
             ..Self::new(status.code(), "", message)
         }

@@ -207,7 +207,8 @@ fn refusal() -> Value {
         "properties": {
             "code": text("The name of the google.rpc.Code, which determines the HTTP status."),
             "reason": text("The machine-readable reason."),
-            "field": text("The path of the offending field, with JSON names, or empty."),
+            "path": text("The path of the offending field, with JSON names, or empty."),
+            "field": text("The same path, possibly with protobuf names. Prefer `path`."),
             "message": text("The human-readable message."),
             "metadata": { "type": "object", "additionalProperties": { "type": "string" } },
         },

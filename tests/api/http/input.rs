@@ -22,7 +22,7 @@ async fn ambiguous_requests_are_rejected_and_have_no_effect() {
     ] {
         let text = format!(r#"{{"command":{{"id":"{id}","transfer":{{{accounts},"amount":{amount}}}}}}}"#);
         let (status, error) = web.post(0, EXECUTE, &text).await;
-        assert_eq!((status, &error["field"]), (StatusCode::BAD_REQUEST, &json!(field)), "{error}");
+        assert_eq!((status, &error["path"]), (StatusCode::BAD_REQUEST, &json!(field)), "{error}");
         assert!(error["message"].as_str().is_some_and(|message| message.contains(words)), "{error}");
     }
     let (_, account) = web.get(0, &format!("/v1/QueryService/GetAccount?accountId={ANN}")).await;
@@ -47,7 +47,7 @@ async fn symbols_and_times_are_accepted_in_bodies_and_queries() {
     let (_, response) = web.post(node, EXECUTE, &order(&MARKET.to_string())).await;
     assert_eq!(response["result"]["duplicate"], true, "the symbol and the id make the same command: {response}");
     let (status, error) = web.post(node, EXECUTE, &order("AAPL/EUR")).await;
-    assert_eq!((status, &error["field"]), (StatusCode::NOT_FOUND, &json!("command.newOrder.marketId")), "{error}");
+    assert_eq!((status, &error["path"]), (StatusCode::NOT_FOUND, &json!("command.newOrder.marketId")), "{error}");
 
     let (_, orders) = web.get(node, "/v1/QueryService/ListOrders?marketId=AAPL%2FUSD").await;
     assert_eq!(orders["orders"][0]["expiresAt"], "7258118400000000000", "{orders}");
@@ -62,6 +62,6 @@ async fn symbols_and_times_are_accepted_in_bodies_and_queries() {
     let both = format!("/v1/QueryService/ListBalances?accountId={ANN}&atSequence=1&at_time=2001-01-01T00:00:00Z");
     let (_, error) = web.get(node, &both).await;
     assert_eq!(error["message"], "atTime cannot be combined with atSequence", "{error}");
-    assert_eq!(error["field"], "atTime");
+    assert_eq!(error["path"], "atTime");
     cluster.stop().await;
 }
