@@ -42,7 +42,7 @@ pub struct Handler {
     api: Grpc<Api>,
     reader: RequestReader,
     cors: Cors,
-    issue_ticket: IssueTicket,
+    issue_ticket: Box<IssueTicket>,
     names: Option<Box<Names>>,
     pages: Option<Pages>,
 }

@@ -77,7 +77,7 @@ pub struct Config {
     /// The origins whose pages may call the API. Stream tickets are enabled only if there is at least one.
     pub cors_origins: Vec<String>,
     /// Issues stream tickets.
-    pub issue_ticket: IssueTicket,
+    pub issue_ticket: Box<IssueTicket>,
     /// The maximum size of a request body, in bytes.
     pub request_bytes_max: usize,
     /// The host names that the node accepts in addition to its address, for nodes without a certificate. `None` accepts
@@ -209,7 +209,7 @@ mod tests {
             api,
             resolver: Arc::new(|_| futures::FutureExt::boxed(async { Ok(Vec::new()) })),
             cors_origins: Vec::new(),
-            issue_ticket: |_| None,
+            issue_ticket: Box::new(|_| None),
             request_bytes_max: 1,
             names: None,
             pages,

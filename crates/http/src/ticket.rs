@@ -16,7 +16,7 @@ pub const PATH: &str = "stream-ticket";
 pub const PARAMETER: &str = "ticket";
 
 /// Returns a ticket for the bearer token in these headers, or `None` if there is no token.
-pub type IssueTicket = fn(&HeaderMap) -> Option<StreamTicket>;
+pub type IssueTicket = dyn Fn(&HeaderMap) -> Option<StreamTicket> + Send + Sync;
 
 /// Returns the response that delivers a ticket.
 pub fn issued(ticket: &StreamTicket) -> Response<Body> {

@@ -42,12 +42,13 @@ pub(crate) fn service<L: Listener, F: Future<Output = ()> + Send + 'static>(
         let symbols = symbols.clone();
         async move { symbols.resolve(names).await.map_err(Status::from) }.boxed()
     });
+    let principals = server.principals();
     let http = http::Config {
         pages: Some(console::pages(api.clone(), surveys, links.clients.is_some())),
         api,
         resolver,
         cors_origins: config.console.cors_origins.clone(),
-        issue_ticket: ticket::issue,
+        issue_ticket: Box::new(move |headers| ticket::issue(headers, &principals)),
         request_bytes_max: config.server.message_mib << 20,
         names: links.clients.is_none().then_some(names),
     };

@@ -84,7 +84,7 @@ use self::watch::Events;
 use counterfoil_net::Listener;
 use counterfoil_proto::v1 as pb;
 use counterfoil_replication::backup::BackupManager;
-use counterfoil_replication::{FaultCell, Replica};
+use counterfoil_replication::{FaultCell, Principals, Replica};
 use counterfoil_store::engine::Readers;
 use counterfoil_store::identity::ClusterId;
 use counterfoil_store::journal::JournalReader;
@@ -277,6 +277,12 @@ impl Server {
     #[must_use]
     pub fn api(&self) -> admission::Access<Routes> {
         self.access.layer(self.routes.clone().prepare())
+    }
+
+    /// Returns the principals that the services authenticate, for other transports.
+    #[must_use]
+    pub fn principals(&self) -> Principals {
+        self.access.principals().clone()
     }
 
     /// Returns the resolver of market symbols and asset codes, for other transports.

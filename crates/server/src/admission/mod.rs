@@ -102,6 +102,11 @@ impl AccessLayer {
         };
         Self { gate: Arc::new(gate) }
     }
+
+    /// Returns the principals against which requests are checked.
+    pub(crate) fn principals(&self) -> &Principals {
+        &self.gate.principals
+    }
 }
 
 impl<S> tower::Layer<S> for AccessLayer {

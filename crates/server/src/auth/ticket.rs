@@ -7,7 +7,7 @@
 //! Anyone who can read the hash, from a data directory or an unencrypted backup, can forge tickets until the token is
 //! revoked. Tickets therefore open only read-only streams, and only through a gateway that enables them.
 
-use std::time::{Duration, UNIX_EPOCH};
+use std::time::Duration;
 
 use tonic::codegen::http;
 
@@ -15,13 +15,12 @@ use crate::admission::{Kind, Purpose, Rpc};
 use crate::auth::authenticate::bearer;
 use crate::errors::ApiError;
 use counterfoil_core::types::{CommandId, PrincipalName};
-use counterfoil_machine as machine;
 use counterfoil_proto::gateway::{StreamTicket, TICKET_METADATA, TicketAllowed};
 use counterfoil_replication::Principals;
 
 /// How long a ticket can open streams. An open stream outlives its ticket.
 const LIFETIME: Duration = Duration::from_secs(60);
-/// How far the clock of the node that issued a ticket may be ahead of this node's.
+/// How far cluster time on the node that issued a ticket may be ahead of cluster time on this node.
 const CLOCK_SKEW_MAX: Duration = Duration::from_secs(60);
 /// The BLAKE3 key derivation context. Changing it invalidates tickets between builds.
 const KEY_CONTEXT: &str = "counterfoil stream ticket v1";
@@ -32,10 +31,10 @@ const TICKET_INVALID: ApiError =
 /// Returns a ticket for the request's bearer token, or `None` if there is no token. Does not verify the token: the
 /// ticket of an invalid token is invalid too.
 #[must_use]
-pub fn issue(headers: &http::HeaderMap) -> Option<StreamTicket> {
+pub fn issue(headers: &http::HeaderMap, principals: &Principals) -> Option<StreamTicket> {
     let (id, secret) = bearer(headers)?.split_once('_')?;
     let id = CommandId(u128::from_str_radix(id, 16).ok()?);
-    Some(sign(id, blake3::hash(secret.as_bytes()).as_bytes(), now() + LIFETIME))
+    Some(sign(id, blake3::hash(secret.as_bytes()).as_bytes(), now(principals) + LIFETIME))
 }
 
 /// Checks that a request with a ticket came through the gateway and opens a read-only stream.
@@ -58,7 +57,7 @@ pub(super) fn verify(
 ) -> Result<(PrincipalName, CommandId), ApiError> {
     let ticket = ticket.to_str().ok().and_then(ParsedTicket::parse).ok_or(TICKET_INVALID)?;
     let (name, token) = principals.token(ticket.token).ok_or(TICKET_INVALID)?;
-    if ticket.is_valid(&token.hash, now()) { Ok((name, ticket.token)) } else { Err(TICKET_INVALID) }
+    if ticket.is_valid(&token.hash, now(principals)) { Ok((name, ticket.token)) } else { Err(TICKET_INVALID) }
 }
 
 /// The parts of a ticket, before verification.
@@ -99,8 +98,9 @@ fn mac(token_hash: &[u8; 32], claims: &str) -> blake3::Hash {
     blake3::keyed_hash(&blake3::derive_key(KEY_CONTEXT, token_hash), claims.as_bytes())
 }
 
-fn now() -> Duration {
-    machine::time_of_day().duration_since(UNIX_EPOCH).unwrap_or_default()
+/// Returns cluster time, since the Unix epoch.
+fn now(principals: &Principals) -> Duration {
+    Duration::from_nanos(principals.now().0)
 }
 
 #[cfg(test)]
