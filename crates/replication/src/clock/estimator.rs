@@ -78,6 +78,10 @@ impl VoterClocks {
     }
 }
 
+const fn majority(count: usize) -> usize {
+    count / 2 + 1
+}
+
 /// The state from which one node computes cluster time.
 #[derive(Debug)]
 pub(super) struct Estimator {
@@ -91,13 +95,25 @@ pub(super) struct Estimator {
     state: ClockState,
     /// Cluster time minus monotonic time, from the last evaluation that had a result.
     base: Option<Nanos>,
+    /// Whether a full quorum agreed with `base`. During a rolling upgrade, fewer clocks may have.
+    is_confirmed: bool,
     evaluated_at: Nanos,
 }
 
 impl Estimator {
     pub fn new(me: NodeId, offset_max: Nanos, age_max: Nanos) -> Self {
         let (voters, samples) = (Vec::new(), BTreeMap::new());
-        Self { me, offset_max, age_max, voters, samples, state: ClockState::Unknown, base: None, evaluated_at: 0 }
+        Self {
+            me,
+            offset_max,
+            age_max,
+            voters,
+            samples,
+            state: ClockState::Unknown,
+            base: None,
+            is_confirmed: false,
+            evaluated_at: 0,
+        }
     }
 
     pub fn set_voters(&mut self, voters: &[BTreeSet<NodeId>]) {
@@ -120,7 +136,7 @@ impl Estimator {
         let age_max = self.age_max;
         self.samples.retain(|_, sample| now - sample.sent <= age_max);
         // After a gap, either the process was paused or the monotonic clock jumped. Holdover cannot be trusted then.
-        let can_hold_over = matches!(self.state, ClockState::Agreed | ClockState::Holdover) && self.is_current(now);
+        let can_hold_over = self.is_confirmed && self.is_current(now);
         self.evaluated_at = now;
         (self.state, self.base) = match self.measure() {
             Some((ClockState::Agreed, base)) => (ClockState::Agreed, Some(base)),
@@ -128,6 +144,17 @@ impl Estimator {
             Some((state, base)) => (state, Some(base)),
             None => (ClockState::Unknown, self.base),
         };
+        self.is_confirmed = match self.state {
+            ClockState::Agreed => self.has_quorum_of_clocks(),
+            ClockState::Holdover => true,
+            ClockState::LowerBound | ClockState::Unknown => false,
+        };
+    }
+
+    /// Returns whether a majority of each set of voters has reported its clock.
+    fn has_quorum_of_clocks(&self) -> bool {
+        let reported = |voters: &BTreeSet<NodeId>| voters.iter().filter_map(|id| self.interval_of(*id)).count();
+        self.voters.iter().all(|voters| reported(voters) >= majority(voters.len()))
     }
 
     /// Returns what the current samples alone show, or `None` if no quorum has responded.
@@ -150,7 +177,6 @@ impl Estimator {
 
     /// Returns the clocks of a set of voters, or `None` if no majority of them has responded.
     fn clocks_of(&self, voters: &BTreeSet<NodeId>) -> Option<VoterClocks> {
-        let majority = |count: usize| count / 2 + 1;
         if voters.iter().filter(|id| self.samples.contains_key(*id)).count() < majority(voters.len()) {
             return None;
         }

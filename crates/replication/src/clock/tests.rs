@@ -136,6 +136,15 @@ fn peers_that_report_no_clock_neither_block_nor_confirm() {
 }
 
 #[test]
+fn a_time_that_no_quorum_confirmed_is_not_held_over() {
+    let mut fixture = Fixture::new(&[&[1, 2, 3]]);
+    // Node 3 runs the previous release, and responds first.
+    fixture.estimator.record(3, (0, 0), None);
+    assert_eq!(fixture.step(&[(1, YEAR)]), (ClockState::Agreed, Some(YEAR)));
+    assert_eq!(fixture.step(&[(1, YEAR), (2, 0)]), (ClockState::LowerBound, Some(0)));
+}
+
+#[test]
 fn a_suspended_machine_is_late_until_its_peers_respond() {
     let mut fixture = Fixture::new(&[&[1, 2, 3]]);
     assert_eq!(fixture.step(&[(1, 0), (2, 0), (3, 0)]), CORRECT);
