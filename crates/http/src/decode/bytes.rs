@@ -1,7 +1,7 @@
 //! Parses bytes fields, all of which hold a 16-byte id or a 32-byte hash.
 //!
 //! The JSON mapping uses base64, in either alphabet and with optional padding. Hexadecimal and UUIDs are accepted too.
-//! Text that two notations would read differently is rejected.
+//! Text that consists only of hexadecimal digits is always read as hexadecimal.
 
 use base64::Engine as _;
 use base64::prelude::{BASE64_STANDARD, BASE64_STANDARD_NO_PAD, BASE64_URL_SAFE, BASE64_URL_SAFE_NO_PAD};
@@ -23,16 +23,12 @@ pub fn parse(field: &FieldDescriptor, text: &str) -> Result<Vec<u8>, HttpError> 
     }
     let (what, length, advice) =
         if field.name().ends_with("hash") { ("hash", HASH_BYTES, HASH_ADVICE) } else { ("id", ID_BYTES, ID_ADVICE) };
-    let error = |why: &str| HttpError::malformed("", &format!("'{}' {why}", shortened(text)));
-    let invalid = || error(&format!("is not a valid {what}. {advice}"));
-    match (from_hexadecimal(text), from_base64(text)) {
-        (Some(_), Some(bytes)) if bytes.len() == length => {
-            Err(error("is valid as both hexadecimal and base64. Pad it to 32 digits with leading zeros, or append =="))
-        }
-        (Some(bytes), _) | (None, Some(bytes)) if bytes.len() == length => Ok(bytes),
-        (None, None) => Err(invalid()),
+    let invalid = || HttpError::malformed("", &format!("'{}' is not a valid {what}. {advice}", shortened(text)));
+    match from_hexadecimal(text).or_else(|| from_base64(text)) {
+        Some(bytes) if bytes.len() == length => Ok(bytes),
+        None => Err(invalid()),
         // The same reason as over gRPC.
-        _ => Err(invalid().with_reason("WRONG_LENGTH")),
+        Some(_) => Err(invalid().with_reason("WRONG_LENGTH")),
     }
 }
 

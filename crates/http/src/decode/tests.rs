@@ -92,7 +92,6 @@ fn errors_name_the_field_in_json_style_and_what_to_send() {
         (r#"{"id":"rent"}"#, "id", "Send a UUID"),
         (r#"{"id":"order-2026-12-26-00001"}"#, "id", "Send a UUID"),
         (r#"{"id":"AAAAAAAAAAAAAAAAAAAAoR=="}"#, "id", "Send a UUID"),
-        (r#"{"id":"0123456789abcdef01234A"}"#, "id", "both hexadecimal and base64"),
         (r#"{"id":"1","id":"2"}"#, "id", "twice"),
         (r#"{"id":"1","\u0069d":null}"#, "id", "twice"),
         (r#"{"transfer":{"assetId":1,"asset_id":2}}"#, "transfer.assetId", "twice"),
@@ -110,6 +109,11 @@ fn errors_name_the_field_in_json_style_and_what_to_send() {
         assert_eq!(error.field(), field, "{text}");
         assert!(error.message().starts_with(field) && error.message().contains(words), "{text}: {}", error.message());
     }
+}
+
+#[test]
+fn hexadecimal_takes_precedence_over_unpadded_base64() {
+    assert_eq!(read_id("0123456789abcdef01234A"), Some(0x0001_2345_6789_abcd_ef01_234a));
 }
 
 /// Every accepted text can be rebuilt from its id, so decoding has discarded nothing.
