@@ -28,9 +28,9 @@ pub struct Args {
     /// Run the recovery, accepting that acknowledged commands may be lost
     #[arg(long, conflicts_with = "dry_run", required_unless_present = "dry_run")]
     i_accept_data_loss: bool,
-    /// Let the old cluster keep running when it reaches this node, for example in a drill
+    /// Stop the old cluster's nodes permanently when they reach this node. Do not use this in a drill
     #[arg(long)]
-    no_fencing: bool,
+    fence: bool,
     /// Output format
     #[arg(long, value_enum, default_value_t)]
     output: Output,
@@ -41,14 +41,14 @@ pub fn run(args: &Args) -> Result<(), CliError> {
     let recovery = Recovery::open(&mut config)?;
     let mut out = std::io::stdout().lock();
     match args.output {
-        Output::Table => writeln!(out, "{}", warning(&config, &recovery.survivor, !args.no_fencing))?,
+        Output::Table => writeln!(out, "{}", warning(&config, &recovery.survivor, args.fence))?,
         Output::Json => writeln!(out, "{:#}", facts(&recovery.survivor, recovery.cluster, args.i_accept_data_loss))?,
     }
     out.flush()?;
     if !args.i_accept_data_loss {
         return Ok(());
     }
-    recovery.run(!args.no_fencing)?;
+    recovery.run(args.fence)?;
     if args.output == Output::Table {
         writeln!(
             out,
@@ -88,7 +88,7 @@ fn warning(config: &Config, survivor: &Survivor, fences: bool) -> String {
              they have a majority. With TLS, this requires that they stay listed in cluster.members and that \
              cluster.join is false.\n"
         }
-        false => "",
+        false => "No fencing: if a majority of the old nodes returns, it accepts commands again. See --fence.\n",
     };
     format!(
         "WARNING: this makes node {node} the only member of cluster \"{name}\". It cannot be undone.\n\

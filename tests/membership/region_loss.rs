@@ -44,7 +44,7 @@ impl Cluster {
 async fn old_voters_are_fenced_after_a_learner_is_recovered() {
     let mut cluster = cluster_with_a_lagging_learner().await;
     cluster.kill(&VOTERS);
-    cluster.recover(LEARNER, "test-2", &[]).await;
+    cluster.recover(LEARNER, "test-2", &["--fence"]).await;
     assert_balance(&cluster, &cluster.channel(LEARNER), 2).await;
     let options = ClientOptions { deadline: Duration::from_secs(3), ..ClientOptions::default() };
     let client = Client::new(&cluster.endpoints(), options).expect("endpoints");
@@ -74,7 +74,7 @@ async fn old_voters_are_fenced_after_a_learner_is_recovered() {
     assert!(log.contains("SUPERSEDED records that"), "{log}");
 
     // The commands that only the old cluster has can still be read.
-    cluster.recover(0, "test-old", &["--no-fencing"]).await;
+    cluster.recover(0, "test-old", &[]).await;
     assert_eq!(execute(&[cluster.channel(0)], transfer(13)).await.rejection, 0);
     assert_balance(&cluster, &cluster.channel(0), 4).await;
 }
@@ -82,7 +82,7 @@ async fn old_voters_are_fenced_after_a_learner_is_recovered() {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_drill_without_fencing_leaves_the_old_cluster_running() {
     let mut cluster = cluster_with_a_lagging_learner().await;
-    cluster.recover(LEARNER, "drill", &["--no-fencing"]).await;
+    cluster.recover(LEARNER, "drill", &[]).await;
     // A starting node calls every member before it accepts commands.
     cluster.kill(&VOTERS);
     VOTERS.into_iter().for_each(|index| cluster.start_in_cluster(index, "test"));
