@@ -66,7 +66,8 @@ impl Scenario {
             return None;
         };
         let target = tempfile::tempdir().unwrap();
-        // libfaketime slows the nodes down. Only its age protects a full backup that is not the newest.
+        // libfaketime slows the nodes down. With this retention, a full backup other than the newest is kept only while
+        // it is less than a day old.
         let settings = format!(
             "[raft]\nheartbeat_ms = 200\nelection_min_ms = 800\nelection_max_ms = 1600\n\
              [backup]\ntarget = {:?}\nfull = \"0 0 1 1 *\"\ndifferential = \"\"\nincremental = {incremental:?}\n\
@@ -229,7 +230,7 @@ async fn any_minority_of_wrong_clocks_does_no_harm() {
                 scenario.survive(&minority, error_seconds).await;
             }
         }
-        // The schedule continues, even though the followers that get the jobs first have wrong clocks.
+        // The schedule continues, even though the followers that are preferred for backup jobs have wrong clocks.
         let leader = scenario.cluster.leader().await;
         let followers: Vec<usize> = (0..nodes as usize).filter(|index| *index != leader).collect();
         scenario.set_clocks(&followers[..followers.len() / 2], YEAR_SECONDS);

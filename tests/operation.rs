@@ -126,8 +126,8 @@ async fn top_prints_one_snapshot_without_a_terminal() {
     assert!(shown.contains(&format!("node {} is not responding", killed + 1)), "{shown}");
 }
 
-/// One node's configuration omits a member, so the cluster forms without it. Both the omitted node and a node whose
-/// configuration lists it report the problem.
+/// One node's configuration omits a member, so the cluster forms without that member. Both the omitted member and a
+/// node whose configuration lists that member report the problem.
 #[tokio::test(flavor = "multi_thread")]
 async fn member_that_never_joined_is_reported() {
     let mut cluster = Cluster::prepare("test", 3, SMALL);

@@ -180,7 +180,7 @@ async fn node_with_read_errors_is_repaired() {
 }
 
 /// Two nodes acknowledge entries that the third never receives. Then one of the two is corrupted and the other is down.
-/// If the corrupt node voted for the third, or was elected by it, those entries would be lost.
+/// If the corrupt node voted for the third, or won an election with the third's vote, those entries would be lost.
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "slow: .ci/nightly runs it"]
 async fn node_under_repair_neither_votes_nor_is_elected() {

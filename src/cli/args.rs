@@ -51,7 +51,8 @@ pub struct Connection {
     #[arg(long, global = true, help_heading = CONNECTION, default_value_t = 15, value_name = "SECONDS",
           value_parser = clap::value_parser!(u64).range(1..=86_400))]
     pub timeout: u64,
-    /// Timeout for a TCP connection in milliseconds; a TLS handshake has twice this time in addition [default: 500]
+    /// Timeout for a TCP connection in milliseconds; the TLS handshake that follows may take twice as long [default:
+    /// 500]
     #[arg(long, global = true, help_heading = CONNECTION, value_name = "MS",
           value_parser = clap::value_parser!(u64).range(1..=60_000))]
     pub connect_timeout_ms: Option<u64>,

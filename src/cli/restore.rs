@@ -23,7 +23,8 @@ use crate::store::backup::{BackupError, Control, parse_time};
 ///
 /// Pass the new node's configuration. It must have a new `cluster.name`, so that old and new nodes cannot be mixed up,
 /// and a data directory that does not exist yet. Afterwards, start the node with that configuration and add more nodes
-/// with `ctl cluster add`. An interrupted restore resumes when you run it again.
+/// with `ctl cluster add`. An interrupted restore resumes when you run it again; with `--rewind-time`, it starts from
+/// the beginning.
 #[derive(Debug, clap::Args)]
 pub struct Args {
     #[command(flatten)]
@@ -32,8 +33,8 @@ pub struct Args {
     source: ConfigSource,
     #[command(flatten)]
     point: Point,
-    /// If the ledger's time is in the future, set it and all later timestamps back to this machine's time. No command
-    /// is lost
+    /// If the ledger's time is in the future, set it, and every record timestamp that is in the future, back to this
+    /// machine's time. No command is lost
     #[arg(long)]
     rewind_time: bool,
     /// Only print which backups would be read and which point would be reached

@@ -108,8 +108,8 @@ async fn nodes_agree_after_a_leadership_transfer() {
     cluster.stop().await;
 }
 
-/// Otherwise a leader that hangs, or that only the follower cannot reach, would block a forwarded session for 30
-/// seconds.
+/// If the session did not end, a leader that hangs, or that only the follower cannot reach, would block a forwarded
+/// session for 30 seconds.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_session_through_a_follower_ends_when_the_leader_changes() {
     let cluster = TestCluster::start(3).await;

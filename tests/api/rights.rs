@@ -138,7 +138,8 @@ async fn allowed_commands(channel: &Channel, objects: &Objects) -> BTreeMap<Stri
             let by_session = found(&reply.results);
             let reply = commands.submit(pb::SubmitRequest { commands: of(bodies) }).await.expect("a batch");
             let by_batch = found(&reply.into_inner().results);
-            // The session may have ended an object, and a command on an ended object requires the role on any scope.
+            // The session may have ended an object, and a command on an ended object requires only that the caller has
+            // the role on some scope.
             assert!(by_session.iter().all(|(name, allowed)| !allowed || by_batch[name]), "{by_session:?} {by_batch:?}");
             by_session
         }

@@ -44,7 +44,7 @@ fn third_party_bills_of_materials_are_imported_once_and_add_up() {
     let counted = |key: &str| first[key].as_u64().expect("a number");
     assert_eq!((counted("assets_created"), counted("boms_defined"), counted("balances_counted")), (414 + 51, 26, 414));
 
-    // Importing the same files again does not count the stock again, so this issue is preserved.
+    // Importing the same files again does not count the stock again, so it does not undo this stock issue.
     let location = first["location_id"].to_string();
     let issue = ["inventory", "issue", "--location", &location, "--asset", "Doohickey", "--quantity", "2", "--to", "1"];
     dev.ctl(&issue);
@@ -64,7 +64,7 @@ fn third_party_bills_of_materials_are_imported_once_and_add_up() {
     dev.stop();
 }
 
-/// Imports these files. Returns the JSON output, or `None` if the import failed, and stderr.
+/// Imports these files. Returns the JSON output (`None` if the import failed) and stderr.
 fn import(dev: &Dev, dir: &Path, files: &[(&str, &str, &str)], options: &[&str]) -> (Option<Value>, String) {
     let mut arguments =
         ["ctl", "--output", "json", "production", "import", "--plant", "WORKS"].map(str::to_owned).to_vec();

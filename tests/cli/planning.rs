@@ -257,7 +257,8 @@ fn a_plan_over_third_party_bills_matches_a_naive_explosion() {
     dev.stop();
 }
 
-/// Plans one product per day for so many days that firming takes several commands, which must act as one firming.
+/// Plans one unit of the product per day for so many days that firming takes several commands, which must act as one
+/// firming.
 fn firms_more_orders_than_fit_in_one_command(dev: &Dev, product: &str, location: &str) {
     dev.ctl(&["production", "plan", "create", "--plant", "DEMO", "--name", "SUMMER"]);
     let due = |day: u32| format!("{product}=1,due=2027-{:02}-{:02}", 6 + day / 28, 1 + day % 28);

@@ -51,13 +51,13 @@ async fn old_voters_are_fenced_after_a_learner_is_recovered() {
     let list = || client.list_assets(api::ListAssetsRequest::default());
     list().await.expect("the new cluster responds");
 
-    // Voters that cannot reach the recovered node serve again, but not a client that has used the new cluster.
+    // Voters that cannot reach the recovered node serve again, but a client that has used the new cluster refuses them.
     assert!(cluster.terminate(LEARNER), "the node did not shut down cleanly");
     VOTERS[..2].iter().for_each(|index| cluster.start_in_cluster(*index, "test"));
     assert_eq!(execute(&[cluster.channel(0)], transfer(13)).await.rejection, 0);
     list().await.expect_err("the client refuses the old cluster");
 
-    // Running voters stop once they reach it, and so does a voter that returns later.
+    // Running voters stop once they reach the recovered node, and so does a voter that returns later.
     cluster.start_in_cluster(LEARNER, "test-2");
     for index in VOTERS {
         if !cluster.members[index].is_running() {

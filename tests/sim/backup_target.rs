@@ -142,7 +142,8 @@ impl Vault for BackupTarget {
 
     fn list(&self, directory: &str) -> Result<Vec<Listed>, BackupError> {
         self.transmit("list", directory)?;
-        // The vault's clock only counts writes. Retention would take such times for those of abandoned uploads.
+        // The vault's clock only counts writes. Without this offset, uploads would look so old that retention would
+        // treat them as abandoned.
         let dated = |listed: Listed| Listed { written_ms: self.created_ms + listed.written_ms, ..listed };
         Ok(self.objects.list(directory)?.into_iter().map(dated).collect())
     }

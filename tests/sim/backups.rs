@@ -26,7 +26,7 @@ use crate::{lockstep, trace};
 
 /// Derives a separate random stream for the requests.
 const STREAM: u64 = 0x6261_636b_7570_0000;
-/// The interval between two chances of a request, and between polls for the final backup.
+/// The interval between random decisions whether to request a backup, and between polls for the final backup.
 const POLL_INTERVAL: Duration = Duration::from_millis(250);
 /// The probability, in percent, of a request in each interval.
 const REQUEST_PERCENT: u64 = 4;
@@ -136,7 +136,7 @@ fn restore(vault: &dyn Vault, id: &str, records: &[api::Record], dir: &Path) -> 
     Ok(std::fs::remove_dir_all(dir)?)
 }
 
-/// Checks that the intact backups in the target still reach the end of every verified backup that it lists.
+/// Checks that the intact backups in the target still reach the end of every verified backup that the target lists.
 fn check_retention(vault: &dyn Vault) -> Result<(), Box<dyn Error>> {
     let (catalogue, _) = read_catalogue(vault, None, &Catalogue::default())?;
     let corrupt = survey(vault, &catalogue, &Control::default())?.corrupt_backups;

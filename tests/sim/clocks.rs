@@ -28,7 +28,8 @@ pub struct Clocks {
     wrong: BTreeMap<usize, u64>,
     /// The true time by which the events up to each sequence had been applied.
     applied: BTreeMap<u64, Duration>,
-    /// The terms whose leader had only a lower bound for the time, which may be arbitrarily late.
+    /// The terms whose leader had only a lower bound for the time. That bound may lag arbitrarily far behind the true
+    /// time.
     late_terms: BTreeSet<u64>,
 }
 
@@ -39,8 +40,8 @@ impl Clocks {
         Self { wrong_max: (voters_min - 1) / 2, wrong, applied, late_terms }
     }
 
-    /// Makes a clock wrong until `until_ms` or permanently. If no further clock may be wrong, one that already is jumps
-    /// again instead of the victim's.
+    /// Makes a clock wrong until `until_ms` or permanently. If no further clock may be wrong, a clock that is already
+    /// wrong jumps again instead of the victim's clock.
     pub fn jump(&mut self, hosts: &[Host], victim: usize, until_ms: u64, entropy: &mut Rng) {
         let is_allowed = self.wrong.contains_key(&victim) || self.wrong.len() < self.wrong_max;
         let victim = self.wrong.keys().next().copied().filter(|_| !is_allowed).unwrap_or(victim);

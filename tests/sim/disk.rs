@@ -194,7 +194,7 @@ fn files(dir: &Path, found: &mut Vec<PathBuf>) -> io::Result<()> {
 fn corrupt(dir: &Path, random: &mut Rng) -> io::Result<()> {
     let mut found = Vec::new();
     files(dir, &mut found)?;
-    // The seed does not determine whether sled has written its own snapshot files, so skip them.
+    // The seed does not determine whether sled has written its own snapshot files, so skip those files.
     found.retain(|path| !path.file_name().is_some_and(|name| name.to_string_lossy().starts_with("snap.")));
     if found.is_empty() {
         return Ok(());

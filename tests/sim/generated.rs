@@ -93,7 +93,8 @@ impl Workload<'_> {
 
     /// Returns one command or one linked chain, or nothing if the cluster would refuse it.
     fn generate(&mut self) -> Vec<api::Command> {
-        // The generator sets deadlines a few nanoseconds after its own time, which must therefore be in the future.
+        // The generator sets deadlines a few nanoseconds after its own clock's time, so that clock must be set in the
+        // future.
         let now = lockstep::true_time() + Duration::from_millis(self.random.below(DEADLINE_MS_MAX));
         self.generator.now = Timestamp(now.as_nanos() as u64);
         let (_, mut commands) = self.generator.proposal(&mut self.random, &self.mirror.fold);

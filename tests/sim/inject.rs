@@ -151,7 +151,7 @@ impl World<'_> {
         true
     }
 
-    /// Returns a host that has not run yet, provided that at least `keep` others remain.
+    /// Returns a host that has not run yet, provided that at least `keep` other such hosts remain.
     fn spare(&self, keep: usize) -> Option<usize> {
         let mut spares = (0..self.hosts.len()).filter(|at| self.states[*at].spare);
         let first = spares.next();

@@ -34,7 +34,8 @@ impl Lull {
         (state.until_ms > lockstep::elapsed_ms()).then_some(state.pause_ms)
     }
 
-    /// Waits `pause_ms` before a session's next command. If a lull holds the command, waits that long again after it.
+    /// Waits `pause_ms` before a session's next command. If a lull holds the command back, also waits until `pause_ms`
+    /// after the end of the lull.
     pub async fn pause(&self, pause_ms: u64) {
         tokio::time::sleep(Duration::from_millis(pause_ms)).await;
         let left_ms = self.state().until_ms.saturating_sub(lockstep::elapsed_ms());

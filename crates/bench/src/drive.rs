@@ -95,8 +95,8 @@ impl Measurements {
         Ok(Self { latencies, commands: 0, counts: ResultCounts::default(), sent: 0 })
     }
 
-    /// Records commands that were never sent. They are assumed to have been due evenly over the final `late` of the
-    /// run, and to have waited until its end.
+    /// Records commands that were never sent. They are assumed to have been due evenly over the period `late` that ends
+    /// the run, and to have waited until the run ended.
     pub fn add_unsent(&mut self, commands: u64, late: Duration) {
         let steps = commands.min(UNSENT_STEPS);
         for step in 1..=steps {

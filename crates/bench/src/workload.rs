@@ -135,7 +135,7 @@ pub struct Traffic {
     accounts: Arc<Accounts>,
     random: Rng,
     ids: Ids,
-    /// One entry per command in flight, in order: the account if the command may leave an open order.
+    /// One entry per command in flight, in order: the command's account if it may leave an open order, else `None`.
     pending: VecDeque<Option<u64>>,
     /// The account id and order id of each open order.
     open: Vec<(u64, u64)>,

@@ -281,7 +281,7 @@ mod tests {
         assert_eq!(written(), 0o640);
     }
 
-    /// The encodings of the two key identifier extensions, up to the 20 bytes of the identifier.
+    /// The encodings of the two key identifier extensions, without the 20-byte identifier that ends each.
     const SUBJECT_KEY_ID: &[u8] = &[6, 3, 0x55, 0x1d, 14, 4, 22, 4, 20];
     const AUTHORITY_KEY_ID: &[u8] = &[6, 3, 0x55, 0x1d, 35, 4, 24, 0x30, 22, 0x80, 20];
 

@@ -11,8 +11,8 @@ pub(crate) struct JournalPosition {
     pub sequence: Sequence,
 }
 
-/// Walks the log backwards and checks, for each command, that no command in the same or a later entry was acknowledged
-/// before it was sent.
+/// Walks the log backwards and checks that no command was sent after the acknowledgement of another command in the same
+/// or a later entry.
 pub(crate) fn check_commands(history: &History, placed: &[Option<JournalPosition>], report: &mut Report) {
     let operations = history.operations();
     let mut in_log: Vec<(JournalPosition, usize)> =

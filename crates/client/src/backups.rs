@@ -36,7 +36,7 @@ fn as_cause(problem: &str) -> String {
 #[derive(Debug, Clone)]
 pub struct PendingVerification {
     backup_id: String,
-    /// The time in milliseconds up to which verifications are ignored; `None` for a new backup.
+    /// Verifications dated at or before this time, in milliseconds, are ignored; `None` for a new backup.
     checked_before: Option<u64>,
     /// The earlier failures, which are ignored.
     failed_before: Vec<api::BackupFailure>,

@@ -45,8 +45,8 @@ impl Default for ClientOptions {
 /// Timeouts for connections. The defaults tolerate a round trip of 300 ms, with or without TLS.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct ConnectionOptions {
-    /// The timeout for a TCP connection, after which the next node is tried. It must exceed the round trip. A TLS
-    /// handshake has twice this time in addition.
+    /// The timeout for a TCP connection, after which the next node is tried. It must exceed the round trip. The TLS
+    /// handshake that follows has its own timeout, which is twice as long.
     pub connect_timeout: Duration,
     /// The time without data from a node after which a connection with an open call or stream sends a keepalive ping.
     pub keepalive_interval: Duration,

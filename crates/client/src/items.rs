@@ -17,7 +17,7 @@ pub enum FineCostError {
 }
 
 /// Defines an item and, if that succeeds, sets its cost in millionths of the currency's smallest unit with a second
-/// command. Returns the result of the definition, unless the second command is rejected.
+/// command. Returns the second command's result if that command is rejected, and otherwise the definition's.
 ///
 /// # Errors
 /// Returns an error if the cluster's feature level is too low or a request fails. It is safe to retry with the same `id`.

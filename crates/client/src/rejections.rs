@@ -11,7 +11,7 @@ use crate::api::{self, Rejection};
 use crate::names::{Market, Names};
 use crate::{Client, amounts, dates};
 
-/// The total time allowed for the lookups of one explanation. After that, there are no numbers.
+/// The total time allowed for the lookups of one explanation. If they take longer, the explanation has no numbers.
 const LOOKUP_TIMEOUT: Duration = Duration::from_secs(2);
 /// The scale that converts the API's millionths to percent.
 const PERCENT_SCALE: u32 = 4;
@@ -66,7 +66,8 @@ async fn look_up_numbers(client: &Client, names: &mut Names, body: &Body, reject
     Some(join(requirement(&market, &order)?, current))
 }
 
-/// Fetches an account, if the caller may read it. A planner may move the stock of a location without that permission.
+/// Fetches an account, if the caller may read it. The check is needed because a planner may move a location's stock
+/// without permission to read the location's account.
 async fn get_account(client: &Client, names: &mut Names, account_id: u64) -> Option<api::GetAccountResponse> {
     if !names.caller().await.ok()?.reads(api::right::Over::AccountId(account_id)) {
         return None;

@@ -207,7 +207,8 @@ impl Driver {
     fn restore_cancel_on_disconnect(&mut self) {
         self.pending.retain(|request| request.request_number != INTERNAL_REQUEST);
         let mut registrations = self.registrations.clone();
-        // A pending request for the same account may already have been applied, and must not be overridden.
+        // A pending request for the same account may already have been applied, and the older registration must not
+        // override it.
         for call in self.pending.iter().flat_map(|request| &request.commands).filter_map(cancel_all_after) {
             registrations.remove(&call.account_id);
         }

@@ -265,7 +265,7 @@ pub async fn confirm(client: &ApiClient, viewer: &Viewer, kind: &str, form: &Que
     ))
 }
 
-/// Denies forms unless access control is enabled. Without it, any web page could submit a form anonymously.
+/// Denies forms unless access control is enabled. Without access control, any web page could submit a form anonymously.
 fn check_enabled(viewer: &Viewer) -> Result<(), PageError> {
     if viewer.caller.enabled {
         return Ok(());

@@ -106,7 +106,8 @@ impl UpdateStream {
         if let Some(error) = &self.error {
             text += &event(if self.is_over { "over" } else { "trouble" }, &json!(error));
         }
-        // This event is also the keep-alive. A page that polls closes its stream when it receives the first one.
+        // This event is also the keep-alive. A page that polls closes its stream when it receives the first `complete`
+        // event.
         text + &event("complete", &json!(null))
     }
 

@@ -1,5 +1,5 @@
-//! Cluster information beyond a node's own status: the other members' status, the leaders from before it started, and
-//! the recent load.
+//! Cluster information beyond a node's own status: the other members' status, the leaders from before this node
+//! started, and the recent load.
 //!
 //! The node collects this information once for all users. Any user who may call `GetStatus` can see it, because that
 //! user could query each node directly.
@@ -49,8 +49,8 @@ pub struct Surveys {
 }
 
 impl Surveys {
-    /// Requests a new survey and returns the latest one, without the members' status if it is still stale after
-    /// [`WAIT`]. A live page keeps the survey fresh, so it never waits for an unresponsive member.
+    /// Requests a new survey and returns the latest one, omitting the other members' status if the survey is still
+    /// stale after [`WAIT`]. A live page keeps the survey fresh, so that page never waits for an unresponsive member.
     pub(crate) async fn recent(&self) -> Survey {
         self.wanted.notify_one();
         let mut last = self.last.clone();

@@ -75,7 +75,7 @@ impl HttpError {
         Self::new(Code::PermissionDenied, "NOT_ALLOWED", message)
     }
 
-    /// Returns the error for a request for a stream ticket that has no bearer token.
+    /// Returns the error for a client that requests a stream ticket without sending a bearer token.
     pub fn needs_token() -> Self {
         let message = "a stream ticket requires a token: send the header Authorization: Bearer TOKEN";
         Self::new(Code::Unauthenticated, "UNAUTHENTICATED", message)

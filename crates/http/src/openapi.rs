@@ -113,7 +113,7 @@ fn error_response() -> Value {
     json!({ "description": "An error", "content": { "application/json": { "schema": reference("Refusal") } } })
 }
 
-/// Returns a field's comment, followed by the text that a request may use in place of its number.
+/// Returns a field's comment, followed by a description of any text that a request may give instead of a numeric value.
 fn field_description(field: &FieldDescriptor, is_in_requests: bool, comments: &Comments) -> String {
     let notation = Notation::of(field).filter(|_| is_in_requests).map_or("", Notation::description);
     format!("{}\n{notation}", comments.of(&field.parent_file(), field.path())).trim().to_owned()

@@ -91,7 +91,8 @@ pub async fn message(
 /// Returns a stream's messages as server-sent events. A message after which a client can resume has the sequence of its
 /// last ledger event as its id.
 ///
-/// A resumable stream starts with an id that has no data. A browser dispatches no event for it, but reconnects with it.
+/// A resumable stream starts with an `id` line without data. A browser dispatches no event for that line, but sends the
+/// id when it reconnects.
 pub fn events(
     descriptor: MessageDescriptor,
     stream: tonic::Response<Streaming<Bytes>>,

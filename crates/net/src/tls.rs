@@ -103,7 +103,7 @@ impl<L> TlsListener<L> {
         Self { listener, credentials, members: None, is_web: false, refusals: HandshakeLog::default() }
     }
 
-    /// Marks a peer as a cluster member if the node credentials in `members` would accept it too.
+    /// Marks a peer as a cluster member if the node credentials in `members` would also accept the peer's certificate.
     #[must_use]
     pub fn with_member_detection(self, members: Option<Credentials>) -> Self {
         Self { members, ..self }
@@ -143,8 +143,8 @@ impl<L: Listener> Listener for TlsListener<L> {
     }
 }
 
-/// An incoming connection. The handshake runs in its first read or write, on its own task, so that a slow handshake
-/// does not block other connections.
+/// An incoming connection. The handshake runs during the first read or write, on the connection's own task, so that a
+/// slow handshake does not block other connections.
 pub struct IncomingStream<S: Connected> {
     state: State<S>,
     info: S::ConnectInfo,

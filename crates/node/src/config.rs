@@ -83,7 +83,8 @@ pub struct ClusterConfig {
     /// Whether this node waits to be added to an existing cluster (`ctl cluster add`). It then never forms a cluster,
     /// and ignores `members`.
     pub join: bool,
-    /// Whether this node, as leader, replaces a member that lost its disk with its successor at the same address.
+    /// Whether this node, as leader, replaces a member that lost its disk. The replacement is the member's successor:
+    /// the node with a new id at the same address.
     pub auto_replace: bool,
     /// The initial members of a new cluster, including this node.
     pub members: Vec<MemberConfig>,
@@ -113,7 +114,8 @@ pub struct RaftConfig {
     pub election_min_ms: u64,
     /// Maximum election timeout, in milliseconds.
     pub election_max_ms: u64,
-    /// Timeout for a TCP connection to another node, in milliseconds. At least two heartbeat intervals are allowed.
+    /// Timeout for a TCP connection to another node, in milliseconds. A value below two heartbeat intervals is raised
+    /// to two intervals.
     pub connect_timeout_ms: u64,
     /// A snapshot is written after this many log entries.
     pub snapshot_entries: u64,
@@ -340,7 +342,8 @@ impl Config {
         toml::to_string(&self.to_table()).unwrap_or_default()
     }
 
-    /// Returns only the non-default values as TOML, so that an older build can read it unless it uses newer keys.
+    /// Returns only the non-default values as TOML, so that an older build can read the result unless a key that the
+    /// older build does not know has a non-default value.
     #[must_use]
     pub fn changes_to_toml(&self) -> String {
         let (mut table, defaults) = (self.to_table(), Self::default().to_table());

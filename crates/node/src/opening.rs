@@ -30,7 +30,8 @@ use counterfoil_store::{self as store, Disk, Position, StoreError, backup, fenci
 /// failures.
 const ROUNDS_MAX: usize = 3;
 
-/// How often, and at what interval, opening is retried while sled's threads still hold the lock of an earlier attempt.
+/// How many times, and at what interval, opening is retried while sled's threads still hold the lock of an earlier
+/// attempt.
 const LOCK_RETRIES: usize = 100;
 const LOCK_RETRY_INTERVAL: Duration = Duration::from_millis(20);
 
@@ -186,7 +187,8 @@ fn open_store(
                      leader until it has caught up from the other nodes"
                 );
             }
-            // The block is regenerated from the log, or else only reads of that part of the history will fail.
+            // Continue: the block is regenerated from the log if possible. If not, the only failures are reads of that
+            // part of the history.
             None if (suspected || is_in_journal) && opening.fail_on_corruption => {
                 (opening.fail_on_corruption, opening.corrupt_history) = (false, true);
             }

@@ -1,5 +1,5 @@
-//! Determines the id of a node configured by `node.host`: the id stored in its data directory or, if that is empty, an
-//! id that the other nodes report as free. See [`counterfoil_replication::membership::succession`].
+//! Determines the id of a node configured by `node.host`: the id stored in its data directory or, if the directory is
+//! empty, an id that the other nodes report as free. See [`counterfoil_replication::membership::succession`].
 
 use std::collections::BTreeMap;
 
@@ -11,8 +11,8 @@ use counterfoil_replication::{Node, Peers, Replica};
 use counterfoil_store::identity::{self, Identity, NodeId};
 use counterfoil_store::{Disk, StoreError};
 
-/// Sets `node.id` to the stored id, if the node adopted that id after losing a disk. The directory of a different
-/// member changes nothing here, and is refused when it is opened.
+/// Sets `node.id` to the stored id, if the node adopted that id after losing a disk. If the directory belongs to a
+/// different member, `node.id` is unchanged, and opening the directory later fails.
 ///
 /// # Errors
 /// Returns an error if the directory's identity cannot be read.
@@ -49,7 +49,8 @@ pub(crate) async fn renew(
     Ok(())
 }
 
-/// Stops the node if its id turns out to be taken. The nodes that know this may have been down when it started.
+/// Stops the node if its id turns out to be taken. The nodes that know of the conflict may have been down when this
+/// node started.
 pub(crate) async fn watch(peers: Peers, replica: Replica, others: BTreeMap<u64, Node>) -> Result<(), NodeError> {
     while replica.status().members.is_empty() {
         if peers.discover_own_id(&others).await != peers.me() {

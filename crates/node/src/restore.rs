@@ -192,7 +192,7 @@ impl<'a> Restore<'a> {
     }
 
     /// Restores into `node.data_dir` and makes the node the only voter of the new cluster. `control` counts the bytes
-    /// restored. `skipped` is called for each corrupt backup that another backup replaces.
+    /// restored. `skipped` is called for each corrupt backup that is skipped in favour of another backup.
     ///
     /// # Errors
     /// Returns an error if no intact backups cover the goal, or if the data directory cannot be written.

@@ -69,7 +69,8 @@ impl Surveyor {
         });
         let terms = read(&String::from_utf8_lossy(&kept.unwrap_or_default()));
         let last = watch::Sender::new(Survey { terms, ..Survey::default() });
-        // A request on a new TLS connection takes three round trips. The connect timeout covers more than two.
+        // A request on a new TLS connection takes three round trips. The connect timeout covers more than two round
+        // trips.
         let timeout = TIMEOUT_MIN.max(connect_timeout * 3 / 2);
         Self { cluster, replica, service, disk, file, timeout, wanted: Arc::default(), last }
     }

@@ -59,7 +59,8 @@ impl Commands {
         self.sequencer.check_serving()?;
         check_no_cancel_on_disconnect(commands)?;
         if caller.is_subject_to_access_changes() && commands.iter().any(enables_access_control) {
-            // The leader denies this command by itself, without the log, and a deposed leader must not do that.
+            // The leader can deny this command from its own state, without a log entry. Catch up first, so that a
+            // deposed leader cannot deny it from stale state.
             self.freshness.authorize(CatchUp::Always, caller, Permission::AnyRole).await?;
         }
         self.freshness.admit_commands(caller).await
@@ -141,7 +142,8 @@ impl pb::command_service_server::CommandService for Commands {
         let (forwards, mut retries) = (self.forwards(&request), self.forwarder.retries(self.time_left(&request)));
         let message = request.into_inner();
         if !forwards {
-            // No retry here: copying a large batch is not worth it for the rare leadership transfer during the call.
+            // No retry here: it would require a copy of a possibly large batch, and a leadership transfer during the
+            // call is rare.
             return self.submit_here(message, &caller).await;
         }
         loop {

@@ -42,16 +42,16 @@ pub struct ServerConfig {
     pub stream_step_bytes: usize,
     /// The maximum number of concurrent history reads for queries. Further reads wait.
     pub query_reads_max: usize,
-    /// The maximum number of concurrent history reads for the results of retried commands. They do not wait for
-    /// queries.
+    /// The maximum number of concurrent history reads for the results of retried commands. These reads have their own
+    /// permits, so they do not wait for the reads of queries.
     pub result_reads_max: usize,
-    /// The maximum number of concurrent history reads for streams. They do not wait for queries.
+    /// The maximum number of concurrent history reads for streams. These reads have their own permits too.
     pub stream_reads_max: usize,
     /// The flow-control window of one stream, in bytes.
     pub stream_window_bytes: u32,
-    /// The flow-control window of one connection, in bytes. h2 charges unread small frames against half of it, and
-    /// closes the connection when they exceed that. The default lets a session send a whole window of small frames at
-    /// once.
+    /// The flow-control window of one connection, in bytes. h2 charges unread small frames against half of this window,
+    /// and closes the connection when they exceed that half. The default lets a session send a whole stream window of
+    /// small frames at once.
     pub connection_window_bytes: u32,
     /// The maximum size of a request's headers, in bytes.
     pub header_bytes_max: u32,
@@ -236,8 +236,8 @@ pub const LOG_FILTER_BYTES_MAX: usize = 1_000;
 /// How long the error for a principal that is over its quota is delayed, so that immediate retries cost little. The
 /// principal loses no throughput, because the unused allowance of a second is available as a burst.
 pub const QUOTA_PAUSE: Duration = Duration::from_millis(500);
-/// The maximum delay of a quota error in a session, which otherwise lasts until earlier commands are paid off. It is
-/// below the 2 s after which clients consider a silent session dead.
+/// The maximum delay of a quota error in a session. Up to this maximum, the delay lasts until the rate limit allows
+/// commands again. The maximum is below the 2 s after which clients consider a silent session dead.
 pub const QUOTA_PAUSE_MAX: Duration = Duration::from_millis(1_500);
 /// The maximum number of ids in each list of an event filter.
 pub const FILTER_IDS_MAX: usize = 1_000;

@@ -100,9 +100,9 @@ impl ResponseBuilder {
     /// Returns a copy of `parts` in which `IdReused` becomes `Duplicate` for commands that the same principal sent
     /// before. Returns `None` if there is no `IdReused` outcome.
     ///
-    /// At feature level 2, the ledger reports `IdReused` to any sender that is not currently permitted to send the
-    /// command. The record does name the sender. The original sender must get the original result, whether
-    /// that was a rejection or a success from before the permission was revoked.
+    /// At feature level 2, the ledger reports a used id as `IdReused` to any sender that is not currently permitted to
+    /// send the command, even to the original sender. The original record identifies that sender. The original sender
+    /// must get the original result, whether that was a rejection or a success from before the permission was revoked.
     async fn with_original_results(&self, parts: &[Part], meta: &RequestMeta) -> Result<Option<Vec<Part>>, ApiError> {
         let positions = parts
             .iter()

@@ -309,7 +309,7 @@ struct Load {
     requests: usize,
     /// The number of commands in those requests.
     commands: usize,
-    /// The number of requests refused because of a limit whose error is queued after earlier responses.
+    /// The number of requests that were refused because of a limit and whose error responses are still queued.
     refused: usize,
     /// A request has been refused because of a limit.
     is_closed: bool,

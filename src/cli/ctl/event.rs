@@ -22,10 +22,11 @@ type Fields = Map<String, Value>;
 const PERCENT_SCALE: u32 = 4;
 /// Fields that name the asset an object refers to. The first one present is used.
 const SUBJECTS: [&str; 4] = ["asset_id", "product_id", "component_id", "item_id"];
-/// Fields whose asset also applies to their siblings. The first one present is used, so an order line takes precedence
-/// over its order.
+/// Object fields whose asset also applies to the other fields of the enclosing object. The first one present is used,
+/// so an order line takes precedence over its order.
 const NEIGHBOURS: [&str; 3] = ["line", "work_order", "purchase"];
-/// Events that create an entity. Its id is printed as a number, because the event also contains its name.
+/// Events that create an entity. The entity's id is printed as a number, because the event also contains the entity's
+/// name.
 const CREATIONS: [&str; 3] = ["asset_created", "market_created", "plant_defined"];
 
 /// Fields that are printed even if they are zero or false. Elsewhere, such a value means that the field does not apply.

@@ -72,8 +72,8 @@ impl Context {
     }
 
     /// Prints a command's result. A rejection is returned as an error with an explanation, which includes the item and
-    /// the relevant numbers if `body` is given. If printing fails on a lookup, the error still states that the command
-    /// has a result.
+    /// the relevant numbers if `body` is given. If a lookup that printing needs fails, the error still states whether
+    /// the command succeeded or was rejected.
     pub async fn report(
         &mut self,
         result: &api::CommandResult,

@@ -226,7 +226,8 @@ impl Generator<'_> {
         }
     }
 
-    /// Creates a draft plan, or a customer order that sales and issues of glue deliver.
+    /// Creates a draft plan, or a customer order for glue. Sales and stock issues of glue count as deliveries of that
+    /// order.
     async fn plan(&mut self, step: usize) {
         let (plant_id, name) = (*self.rng.pick(&PLANTS), format!("P-{step}"));
         let lines = vec![line(1, GLUE, 5, 20)];

@@ -58,7 +58,8 @@ async fn watch_filter_does_not_reveal_counterparties() {
     cluster.stop().await;
 }
 
-/// Clients hold back a record until its last part arrives, so the last visible part must not announce another.
+/// Clients hold back a record until its last part arrives, so the last visible part must not indicate that another part
+/// follows.
 #[tokio::test(flavor = "multi_thread")]
 async fn large_record_is_complete_although_its_end_is_hidden() {
     const CAT: u64 = 12;

@@ -59,7 +59,8 @@ pub struct OwnCluster {
     _temp: Option<tempfile::TempDir>,
 }
 
-/// The address that a node listens on, and the address that it advertises, which is its proxy's if it has one.
+/// The address that a node listens on, and the address that it advertises. A node with a proxy advertises the proxy's
+/// address.
 struct NodeAddress {
     listen: SocketAddr,
     advertised: SocketAddr,

@@ -45,7 +45,8 @@ impl Labels {
     }
 
     /// Returns the entities that these records refer to and that are not cached. Each is returned only once. Add those
-    /// that you can look up, and call this again until it returns none: a market refers to its assets.
+    /// that you can look up, and call this again until it returns none, because an added market refers to assets that
+    /// may be missing too.
     pub fn missing(&mut self, records: &[api::Record]) -> Vec<Reference> {
         for record in records {
             drop(super::entries(record, self));

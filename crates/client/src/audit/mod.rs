@@ -1,7 +1,7 @@
 //! Describes the audit trail in sentences, such as `revoked the role trader on account 7 from bob`.
 //!
 //! Events refer to assets, markets, plants and principals by id. Fill a [`Labels`] with their names, then call
-//! [`entries`]. Anything that is not in it is described by its id.
+//! [`entries`]. Anything that is not in the `Labels` is described by its id.
 
 mod attempts;
 mod changes;
@@ -70,7 +70,8 @@ pub fn entries(record: &api::Record, labels: &Labels) -> Vec<Entry> {
     bodies().map(|(sequence, body)| entry(sequence, body, sentence(body, labels).unwrap_or_else(unknown))).collect()
 }
 
-/// Describes one event, with its hidden characters unescaped. Returns `None` if the audit trail has no such events.
+/// Describes one event, without escaping hidden characters. Returns `None` for a kind of event that is not part of the
+/// audit trail.
 #[must_use]
 pub fn sentence(body: &Body, labels: &Labels) -> Option<String> {
     Some(match body {

@@ -18,7 +18,7 @@ const PAGE_SIZE: u32 = 1_000;
 const PAGES_MAX: usize = 10;
 /// The maximum number of results of one kind. Plans and lots can share a name.
 const RESULTS_MAX: usize = 20;
-/// The maximum number of requests for the stock of plants, and for the lots in that stock.
+/// The maximum number of requests for the stock of plants and, separately, of requests for the lots in that stock.
 const STOCK_REQUESTS_MAX: usize = 200;
 
 /// The results of a search.
@@ -121,8 +121,8 @@ pub async fn find(client: &ApiClient, viewer: &Viewer, term: &str, results: &mut
 
 /// Returns the lots that may match `term`, each with the id of its item.
 ///
-/// The API lists lots only by number or by account. A lot is therefore found in any account if its number is `term`,
-/// as entered or in upper or lower case. Other lots are found only in the plants' stock.
+/// The API lists lots only by number or by account. A user who may read everything therefore finds a lot in any account
+/// if the lot's number is `term`, as entered or in upper or lower case. Other lots are found only in the plants' stock.
 async fn lots(
     client: &ApiClient,
     viewer: &Viewer,

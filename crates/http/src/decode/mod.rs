@@ -46,7 +46,8 @@ impl Symbols {
         pending.map(|(symbol, _)| symbol.clone()).collect()
     }
 
-    /// Stores the ids of the [pending](Self::pending) symbols, in the same order. Symbols without an id do not exist.
+    /// Stores the ids of the [pending](Self::pending) symbols, in the same order. `None` means that the symbol does not
+    /// exist.
     pub fn resolve(&mut self, ids: Vec<Option<u32>>) {
         let mut ids = ids.into_iter();
         for resolution in self.0.values_mut().filter(|resolution| **resolution == Resolution::Pending) {

@@ -204,8 +204,8 @@ fn void_pending(wire: &pb::VoidPending) -> Validated<VoidPending> {
     Ok(VoidPending { transfer: command_id(&wire.transfer_id, "transfer_id")? })
 }
 
-/// Converts an order. An order without extra terms keeps its original encoding, so a retry is still recognized as the
-/// same command.
+/// Converts an order. An order without extra terms is still encoded as `NewOrder`, as it was before terms existed, so a
+/// retry is still recognized as the same command.
 fn enter_order(wire: &pb::NewOrder) -> Validated<Body> {
     let order = new_order(wire)?;
     if first_term(wire).is_none() {

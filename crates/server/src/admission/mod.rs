@@ -253,8 +253,8 @@ impl Gate {
         let is_audited = self.principals.access_policy().enforced && !is_forwarded;
         let audited = is_audited.then(|| self.audit.call(rpc, &link.peer, caller.as_ref().ok()));
         let caller = caller.map(|caller| caller.within(span.as_ref().map(OpenSpan::within)));
-        // The node that the client called applies the delay. At the leader it would occupy a stream of the shared
-        // forwarding connection.
+        // The node that the client called delays a quota error. A call that waited at the leader would occupy a stream
+        // of the shared forwarding connection.
         let pauses = self.quotas.has_limits() && !is_forwarded && caller.as_ref().is_ok_and(|it| it.name().is_some());
         let pause = pauses.then(|| client_timeout.map_or(QUOTA_PAUSE, |time| QUOTA_PAUSE.min(time / 2)));
         let admission =
@@ -357,7 +357,7 @@ fn code_of(response: &http::Response<Body>) -> Code {
     response.headers().get(Status::GRPC_STATUS).map_or(Code::Ok, |code| Code::from_bytes(code.as_bytes()))
 }
 
-/// Adds a machine-readable reason to errors raised by the transport, which every other error already has.
+/// Adds a machine-readable reason to errors raised by the transport. Every other error already has a reason.
 fn with_reason(response: http::Response<Body>) -> http::Response<Body> {
     if code_of(&response) == Code::Ok {
         return response;

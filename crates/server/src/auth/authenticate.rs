@@ -60,7 +60,8 @@ enum Credential {
     /// A certificate, with its expiry time in seconds since the Unix epoch.
     Certificate(u64),
     Token(CommandId),
-    /// The assertion of a forwarding node, which has verified a certificate. Older releases also assert tokens.
+    /// The assertion of a forwarding node, which has verified a certificate. Nodes of older releases also forward token
+    /// holders this way, without the token's id.
     ForwardedByNode,
 }
 

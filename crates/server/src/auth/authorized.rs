@@ -26,7 +26,8 @@ pub async fn authorized_read<T: Authorize, M, F: Future<Output = Result<M, ApiEr
     Ok(Response::new(freshness.serve_read(&caller, permission, read).await?))
 }
 
-/// A request that has passed authorization. The admission layer must have caught up for it, as it does for streams.
+/// A request that has passed authorization. Use it only for RPCs, such as streams, before which the admission layer
+/// makes the node catch up.
 #[derive(Debug)]
 pub struct Authorized<T> {
     /// The request message.

@@ -152,7 +152,7 @@ impl Rate {
     }
 
     /// Charges `count` units, unless earlier usage is not yet paid off. The unused allowance of the last second is
-    /// available as a burst. A batch may exceed it, in which case the next request waits longer.
+    /// available as a burst. A batch may exceed the allowance, in which case the next request waits longer.
     fn take(&self, count: usize) -> bool {
         if self.interval == 0 {
             return true;

@@ -22,7 +22,7 @@ pub struct RestingOrder {
     pub open: Quantity,
     /// The hidden open quantity.
     hidden: Quantity,
-    /// The time priority at the order's price: the event that moved it to the back of the queue.
+    /// The time priority at the order's price: the event that last moved the order to the back of the queue.
     pub priority: Sequence,
 }
 
@@ -213,7 +213,8 @@ impl BookProjection {
     fn settle(&mut self, sequence: Sequence, last_price: Option<Price>, phase: Option<Phase>) -> Option<BookChange> {
         let mut orders = Vec::with_capacity(self.touched.len());
         let mut levels = BTreeSet::new();
-        // Drop the map instead of clearing it: it would keep its capacity, and clearing a large map per record is slow.
+        // Drop the map instead of clearing it: a cleared map keeps its capacity, and clearing a large map per record is
+        // slow.
         drop(std::mem::take(&mut self.touched_at));
         for TouchedOrder { order: id, before, requeued } in std::mem::take(&mut self.touched) {
             let Some(now) = self.orders.get(&id).copied() else { continue };

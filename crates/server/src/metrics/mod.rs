@@ -28,7 +28,8 @@ use counterfoil_net::tls::Credentials;
 use counterfoil_replication::Replica;
 use counterfoil_replication::backup::BackupManager;
 
-/// The maximum number of concurrent connections. Further connections replace those that are a second old.
+/// The maximum number of concurrent connections. At the limit, a new connection replaces one that is at least a second
+/// old.
 const CONNECTIONS_MAX: usize = 16;
 
 /// The maximum lifetime of a connection.

@@ -40,7 +40,7 @@ impl AuditQuery {
         }
         let filters = [hash64(principal.as_bytes()), from_time, until_time, kind as u64];
         let is_filtered = !principal.is_empty() || filters[1..] != [0; 3];
-        // The page tokens of an unfiltered list are also valid on nodes that have no filters.
+        // The page tokens of an unfiltered list are also valid on older nodes that do not support filters.
         let page = PageQuery::of(page.as_ref(), "audit trail", if is_filtered { &filters } else { &[] })?;
         let until = (until_time != 0).then_some(Timestamp(until_time));
         Ok(Self { page, principal, kind, from: Timestamp(from_time), until })

@@ -222,7 +222,7 @@ fn by_journal(
     let (mut at, mut read) = (from, 0);
     while at >= least && at <= last && listed.len() <= page.size {
         if read >= LIST_EVENTS_MAX as u64 {
-            // Event `at` has not been scanned yet, and the event before it has been returned completely.
+            // Event `at` has not been scanned yet, and the previous event in scan order has been returned completely.
             let before = if page.descending { at.0 + 1 } else { at.0 - 1 };
             let token = page.token(Cursor { key: before, offset: u32::MAX });
             return Ok((listed.into_iter().map(|(_, entry)| entry).collect(), token));

@@ -113,7 +113,7 @@ pub(super) fn transfer_id(body: &EventBody) -> Option<CommandId> {
 }
 
 /// Returns the transfer that a posting belongs to. Returns `None` for other postings, and for the sender's side of a
-/// posted pending transfer, which was already listed when it was created.
+/// posted pending transfer, because the sender's list already has that transfer at its creation.
 fn transferred(events: &mut EventReader<'_>, entry: &pb::PostingEntry) -> Result<Option<CommandId>, ReadFault> {
     let (_, body, _) = events.event(Sequence(entry.sequence))?;
     let receives = entry.posting.is_some_and(|posting| posting.amount > 0);

@@ -182,8 +182,8 @@ impl Batcher {
         (bytes, Shares(shares))
     }
 
-    /// Moves units of the next request into the proposal while they fit. Returns the number of commands moved, and
-    /// whether the request is now fully proposed.
+    /// Moves the next request's units (single commands or linked chains) into the proposal while they fit. Returns the
+    /// number of commands moved, and whether the request is now fully proposed.
     fn take_units(&mut self, bytes: &mut Vec<u8>, before: usize) -> (usize, bool) {
         let open = &mut self.open[(self.next - self.first) as usize];
         let units = open.batch.units();

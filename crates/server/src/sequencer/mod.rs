@@ -179,8 +179,8 @@ pub struct SequencerTask {
     /// The next proposal's ticket and the term that it belongs to. Ticket numbers restart in each term.
     ticket: Ticket,
     term: Term,
-    /// Set when a proposal of the current run was refused. Later proposals are void, and nothing is proposed until all
-    /// of them have completed.
+    /// Set when a proposal of the current run (see [`Ticket`]) was refused. Later proposals are void, and nothing is
+    /// proposed until all of them have completed.
     broken: bool,
     /// The latest timestamp proposed.
     time: Timestamp,
@@ -374,7 +374,8 @@ impl SequencerTask {
     }
 }
 
-/// Converts a void proposal to an error. Raft refused an earlier proposal, so none of its commands were applied.
+/// Converts a void proposal to an error. A proposal is void if Raft refused an earlier one. None of the void proposal's
+/// commands were applied.
 fn not_void(applied: Applied) -> Result<Applied, ApiError> {
     if applied.effects.void { Err(ApiError::NoMajority) } else { Ok(applied) }
 }

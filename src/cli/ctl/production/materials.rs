@@ -10,7 +10,7 @@ use api::change_materials::Change;
 #[derive(Debug, clap::Subcommand)]
 pub enum Verb {
     /// Add a component to a released work order or change its required quantity; then use `release` or `issue` to
-    /// supply it
+    /// supply the component
     Require {
         /// Work order id
         work_order: u64,
@@ -20,7 +20,8 @@ pub enum Verb {
         #[command(flatten)]
         key: Key,
     },
-    /// Replace some of a released work order's component with a substitute; then use `release` or `issue` to supply it
+    /// Replace some of a released work order's component with a substitute; then use `release` or `issue` to supply the
+    /// substitute
     Substitute {
         /// Work order id
         work_order: u64,

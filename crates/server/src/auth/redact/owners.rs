@@ -111,7 +111,8 @@ pub(super) fn owners(record: &Record, body: &EventBody, postings: &[Posting]) ->
         Event::CalendarSet(it) => vec![Plant(it.plant)],
         Event::StockPolicySet(it) => vec![Plant(it.key.plant)],
         Event::WorkCentreSet(it) => vec![Plant(it.key.plant)],
-        // A count states the location's balance, which the issuer that takes the difference must not learn.
+        // A stock count reveals the location's balance. The difference is posted to an issuer account, whose readers
+        // must not learn that balance.
         Event::StockMoved(it) if it.counted.is_some() => vec![Location(it.location)],
         Event::StockMoved(it) => vec![Location(it.from), Location(it.to)],
         Event::LotsMoved(it) => it.moves.iter().flat_map(|it| [Location(it.from), Location(it.to)]).collect(),

@@ -108,8 +108,8 @@ impl<'a> RedactedRecord<'a> {
             let postings: Vec<Posting> = all.iter().filter(|it| viewer.reads_account(it.account.0)).copied().collect();
             let is_visible = viewer.reads_event(record, body, all);
             if is_visible || !postings.is_empty() {
-                // A market's readers see other accounts' trades in its market data. Here they get only those that
-                // explain a posting, such as a fee.
+                // A market's readers see other accounts' trades in its market data. Here they get only the trades that
+                // explain a posting that they may read, such as a fee.
                 let is_market_data = matches!(body, EventBody::Trade(it) if viewer.reads(Owner::Market(it.market)));
                 let body = (is_visible || is_market_data).then_some(body);
                 events.push(RedactedEvent { sequence, body, postings, knows_counterparties });

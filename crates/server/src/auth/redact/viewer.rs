@@ -48,8 +48,9 @@ impl Viewer {
     /// Returns the caller's read permissions.
     ///
     /// # Errors
-    /// Returns the error of [`Caller::check`] if the caller may no longer read anything. An empty response would look
-    /// like missing data, and a stream would skip records that the client expects after it signs in again.
+    /// Returns the error of [`Caller::check`] if the caller may no longer read anything. Without that error, an empty
+    /// response would look like missing data, and a stream would skip records that the client expects after it signs in
+    /// again.
     pub fn of(caller: &Caller) -> Result<Self, ApiError> {
         let reads_everything = !caller.needs_redaction();
         let reads_any_plant = reads_everything || caller.check(Permission::AnyPlant).is_ok();

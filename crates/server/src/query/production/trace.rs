@@ -1,8 +1,9 @@
 //! Lot traces: forward to what a lot went into, or backward to what it was made from.
 //!
 //! The journal records each movement of a lot's units, and the preceding event gives the cause. A work order links
-//! lots: units that leave its location are consumed, and other units are its yield. A disassembly also links lots, and
-//! has all of its movements in one record.
+//! lots: units that it takes from its location are consumed, and the other units that it moves are its yield. Returned
+//! materials and undone completions count as neither. A disassembly also links lots, and has all of its movements in
+//! one record.
 
 use std::collections::{BTreeSet, VecDeque};
 
