@@ -6,7 +6,7 @@
 /// An error from parsing a decimal number.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum DecimalError {
-    /// The text is empty, or has no digits on either side of the decimal point.
+    /// The text is empty, or is a decimal point without any digits.
     Empty,
     /// The text contains a character other than digits and a single decimal point. Signs are not allowed.
     NotADigit(char),

@@ -2,7 +2,8 @@
 //!
 //! Each command produces one [`Record`] of one or more events, numbered without gaps. Every balance change is a
 //! [`Posting`] that belongs to the event that caused it and includes the resulting balance. The state is therefore a
-//! fold over the records, and a single posting gives any balance at any past sequence.
+//! fold over the records, and a balance's value at a past sequence can be read from its last posting at or before that
+//! sequence.
 
 mod access;
 mod effects;

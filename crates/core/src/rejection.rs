@@ -163,7 +163,8 @@ numbered! {
         ReturnAboveIssued = 97,
         /// The work order has no such operation.
         UnknownOperation = 98,
-        /// The quantity exceeds the units that reached the operation, or that passed the last operation.
+        /// The quantity exceeds the units that reached the operation or, for a completion, that passed the last
+        /// operation.
         OperationOutOfOrder = 99,
         /// The quantity exceeds the units that the work order has left to make.
         QuantityAboveOrder = 100,

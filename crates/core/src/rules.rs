@@ -47,8 +47,8 @@ pub(crate) enum Rule {
     ReportShortages,
     /// A work order that allows over-issue may also produce more than its quantity.
     OverProduction,
-    /// A denied command does not use its id, is recorded with its content, and reveals nothing about resources that
-    /// its caller may not read (`access/denial.rs`).
+    /// A denied command leaves its id free, is recorded with its content, and reveals nothing about resources that its
+    /// caller may not read (`access/denial.rs`).
     PrivateDenials,
 }
 
@@ -114,8 +114,8 @@ impl Body {
 }
 
 impl Ledger {
-    /// Switches to a new feature level and emits an event. A ledger without any events emits none, because the old
-    /// rules never applied to it.
+    /// Switches to a new feature level and emits an event. A ledger that has no events yet switches without emitting
+    /// one, because the old rules never applied to it.
     pub(crate) fn raise_level(&mut self, to: u32, stamp: Stamp, effects: &mut Effects) {
         let from = std::mem::replace(&mut self.header.feature_level, to);
         if self.sequence() > Sequence(0) {

@@ -85,8 +85,8 @@ pub struct RecordKey {
 }
 
 impl Table {
-    /// Returns the size of one record in bytes. An empty slot is all zeros. A record never is, because its first byte
-    /// is the format version, which starts at 1.
+    /// Returns the size of one record in bytes. An empty slot is all zeros. A record is never all zeros, because its
+    /// first byte is the format version, which starts at 1.
     #[must_use]
     pub const fn record_len(self) -> usize {
         match self {
@@ -123,9 +123,10 @@ impl Table {
     }
 }
 
-/// The ids of all commands that were ever applied or rejected. The ledger checks it first, to detect duplicates.
+/// The ids of all commands that were ever applied or rejected. The ledger checks this history before it applies a
+/// command, to detect duplicates.
 ///
-/// Its content is derived only from the log, so lookups keep the ledger deterministic.
+/// The history is derived only from the log, so lookups keep the ledger deterministic.
 pub trait History {
     /// Returns the command that used this key, if any.
     fn find(&self, key: &CommandKey) -> Option<HistoryEntry>;

@@ -304,7 +304,7 @@ numbered! {
         NotCalledAgain = 11,
         /// The order would have traded outside the market's price bands.
         PriceBand = 12,
-        /// The goods that the order was selling were written off.
+        /// The goods that the order had reserved were written off, or their lot expired or was quarantined.
         GoodsGone = 20,
         /// The principal that entered the order was suspended.
         PrincipalSuspended = 21,

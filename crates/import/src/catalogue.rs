@@ -235,8 +235,8 @@ impl Catalogue {
         Ok(())
     }
 
-    /// Adds the part if it is new. Otherwise completes its name, and checks that an `InvenTree` id is named
-    /// consistently.
+    /// Adds the part if it is new. Otherwise completes its name, and checks that all rows with the same `InvenTree` id
+    /// agree on the name.
     fn part(&mut self, key: &PartKey, naming: &PartName, line: usize) -> Result<(), FileError> {
         if let Some(part) = self.parts.get_mut(key) {
             if part.name.is_empty() || part.name == part.number && !naming.name.is_empty() {

@@ -195,8 +195,8 @@ impl<'a> Search<'a> {
         let mut unmatched = BTreeMap::new();
         for (key, id) in candidates.into_iter().filter(|(_, id)| !others.contains(id)) {
             let code = &self.known.assets[&id].code;
-            // An InvenTree id stays the same part after a rename. A part number can have any name, so require similar
-            // names.
+            // An InvenTree id still identifies the same part after a rename. For a part number, the asset may belong to
+            // an unrelated part, so require the asset's code to resemble the part's name.
             if key.0 == INVENTREE || share_a_word(code, &self.catalogue.parts[&key].name) {
                 self.take(key, id);
             } else {

@@ -300,7 +300,7 @@ impl Planner {
         Ok(item)
     }
 
-    /// Returns a new version, with the product's name, for each bill of materials that differs from the files.
+    /// Returns the product's name and a new version for each bill of materials that differs from the files.
     fn boms(
         &self,
         catalogue: &Catalogue,
@@ -462,8 +462,8 @@ async fn send(
     Ok(())
 }
 
-/// Sends one batch. Returns the commands that were rejected during an earlier import, under new ids, because the cause
-/// may have been fixed since.
+/// Sends one batch. Returns the commands that were rejected during an earlier import, with new ids for a retry, because
+/// the cause may have been fixed since.
 async fn send_once(
     client: &Client,
     steps: &[Step],

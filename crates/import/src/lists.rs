@@ -383,8 +383,8 @@ impl Reader<'_> {
             naming::parent(self.columns, row).map_err(|(field, reason)| self.columns.invalid(row, field, reason))
         };
         let products = entries.iter().map(parent).collect::<Result<Vec<_>, _>>()?;
-        // If only an assembly's first row names it, a repeated name starts a second bill of materials for the same
-        // product.
+        // In a file that names each assembly only in its first row, a repeated name starts a second bill of materials
+        // for the same product.
         let begins = self.columns.continues && products.iter().any(Option::is_none);
         let mut bills: Vec<Bill> = Vec::new();
         let mut places: BTreeMap<PartName, usize> = BTreeMap::new();

@@ -231,8 +231,8 @@ impl ApplyThread {
     }
 
     fn serve(&mut self) -> Result<(), Fault> {
-        // When the engine last had a chance to write its state. Applying entries gives it one. Reads and other jobs do
-        // not, and may keep arriving indefinitely.
+        // When the engine last had a chance to write its state. Applying entries gives it such a chance. Reads and
+        // other jobs do not, and they may keep arriving indefinitely.
         let mut since = Instant::now();
         loop {
             let idle_timeout = self.engine.idle_timeout();

@@ -217,7 +217,7 @@ impl ReplicationConfig {
             election_timeout_max: millis(self.election_max),
             install_snapshot_timeout: millis(self.install_timeout),
             max_payload_entries: self.append_entries_max,
-            // A follower must get a snapshot only when the entries it needs are purged, so make this threshold
+            // A follower must not get a snapshot unless the entries that it needs are purged, so make this threshold
             // unreachable.
             replication_lag_threshold: u64::MAX / 2,
             snapshot_policy: SnapshotPolicy::LogsSinceLast(self.snapshot_entries),
@@ -225,7 +225,7 @@ impl ReplicationConfig {
             purge_batch_size: (self.keep_entries / 8).max(1),
             api_channel_size: Some(PROPOSALS_MAX as u64 * 2),
             // A follower under repair restarts with an empty log. If any other follower has lost acknowledged entries,
-            // the roster hides its responses from openraft.
+            // the roster hides that follower's responses from openraft.
             allow_log_reversion: Some(true),
             // Leadership is only won by election: a restarted leader has no valid lease.
             enable_leader_restore: Some(false),

@@ -36,7 +36,7 @@ impl Digests {
     }
 }
 
-/// Decides when changed records are hashed. A digest requires hashing all of them, and is taken after the first
+/// Decides when changed records are hashed. A digest requires hashing all changed records, and is taken after the first
 /// proposal of each time interval. A busy node therefore hashes a frequently changed record about once per interval,
 /// and an idle node still produces its digest on time.
 ///

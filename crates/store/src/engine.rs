@@ -229,7 +229,8 @@ impl Engine {
     }
 
     /// Sets the ledger's time back ([`Ledger::rewind_time`]). The changed state gets the position of an added blank
-    /// entry, which distinguishes it from stored states. Only a restore may do this, before the directory has a log.
+    /// entry, so that no state stored earlier has the same position. Only a restore may do this, before the directory
+    /// has a log.
     pub(crate) fn rewind_time(&mut self, to: Timestamp) -> Result<(), StoreError> {
         let Some(last) = self.position else { return Ok(()) };
         self.ledger.rewind_time(to);
@@ -362,7 +363,8 @@ impl Engine {
             self.requested_snapshots.pop_front_if(|(position, _)| *position <= self.last_state_write.1)
         {
             self.writer.push(state_writer::Job::Copy(copy));
-            // The log is purged up to the snapshot, after which it cannot regenerate a corrupt journal block.
+            // Write out the index too. Once the log is purged up to the snapshot, a corrupt journal block that is not
+            // indexed yet can no longer be regenerated from the log.
             self.index.freeze().into_iter().for_each(|table| self.persister.push(Job::Table(table)));
         }
     }

@@ -34,8 +34,8 @@ pub struct EngineOptions {
     pub index_table_entries: usize,
     /// The size of the journal's read cache.
     pub journal_cache_bytes: usize,
-    /// Whether a corrupt journal block that the index needs is regenerated from the log, starting at an older state.
-    /// Fetching the block from another node is cheaper.
+    /// Whether to regenerate a corrupt journal block that is not indexed yet, by replaying the log from an older state.
+    /// The alternative, fetching the block from another node, is cheaper.
     pub replay_corrupt_journal: bool,
 }
 

@@ -1,14 +1,16 @@
 //! A state write in progress, capturing the ledger at one point in time.
 //!
 //! Pages are built in parts, so the ledger never pauses for all of them and few are in memory at once. The ledger keeps
-//! applying commands between parts, and preserves the old value of each record that they change until it has been read.
+//! applying commands between parts, and preserves the old value of each record that the commands change, until this
+//! write has read that record.
 
 use crate::image::{Page, PageKey, slots_per_page};
 use crate::state_writer::{Part, State};
 use counterfoil_core::Ledger;
 
 /// The number of pages per part, chosen so that a part delays a proposal no longer than another proposal would. A large
-/// state uses larger parts, because the longer the write takes, the more records change and are held twice.
+/// state uses larger parts, because the longer the write takes, the more records change and are held in memory in both
+/// their old and new versions.
 const PART_PAGES_MIN: usize = 32;
 const PART_PAGES_MAX: usize = 256;
 

@@ -153,7 +153,7 @@ fn choose(dirs: &DataDirs, options: &EngineOptions, snapshots: &Snapshots) -> Re
         None => from_snapshot(snapshots, |_| true)?,
         Some(state) => {
             let is_newer = |snapshot: &Checkpoint| snapshot.position > state.checkpoint.position;
-            // Load the snapshot only if it is newer. An older one is loaded later if needed.
+            // Load the snapshot only if it is newer than the stored state. An older snapshot is loaded later if needed.
             if snapshots.find_latest()?.as_ref().is_some_and(is_newer) {
                 from_snapshot(snapshots, is_newer)?
             } else {
@@ -278,8 +278,8 @@ fn open_index(
     Ok((index, files, is_rebuilt))
 }
 
-/// Indexes the journal's records up to `sequence`. If a block is corrupt, that block holds the first event that
-/// is not indexed.
+/// Indexes the journal's records up to `sequence`. If a block is corrupt, indexes every record before that block and
+/// then fails, so the first unindexed event identifies the block.
 fn index_journal(
     dirs: &DataDirs,
     index: &mut IndexWriter,

@@ -227,8 +227,9 @@ pub fn begin(
     let again = history.mark.is_some();
     let mut cause = corruption.cause.clone();
     cause.truncate(cause.floor_char_boundary(CAUSE_BYTES_MAX));
-    // If a repair is already in progress, keep its case, which is the one the operator should examine. Clear `last`:
-    // the node may since have acknowledged an unknown number of entries beyond the original log.
+    // If a repair is already in progress, keep its `Case` (start time, cause and quarantine directory), because the
+    // operator should examine the first corruption. Clear `last`: the node may since have acknowledged an unknown
+    // number of entries beyond the original log.
     let (case, last) = match history.mark.take() {
         Some(mark) => (mark.case, None),
         None => {

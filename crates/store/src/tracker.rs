@@ -97,7 +97,8 @@ impl Tracker {
         }
     }
 
-    /// Updates the digest with a record's bytes, which are all zero for an empty slot. Returns whether they changed.
+    /// Updates the digest with a record's bytes, which are all zero for an empty slot. Returns whether the record
+    /// changed.
     fn note(&mut self, key: RecordKey, record: &[u8]) -> bool {
         let is_there = record[0] != 0;
         let after = if is_there { RecordDigest::of(key.table.number(), record) } else { RecordDigest::NONE };

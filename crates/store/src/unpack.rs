@@ -5,8 +5,8 @@ use std::io::{self, Read as _};
 /// The largest buffer allocated up front, in bytes. Beyond this, the buffer grows with the actual output.
 const INITIAL_CAPACITY_BYTES: usize = 2 << 20;
 
-/// Decompresses a chunk of `raw_len` bytes, a length that the caller must have bounded. A false length in a header does
-/// not cause a large allocation. Excess output is cut off or causes an error.
+/// Decompresses a chunk whose uncompressed length is `raw_len`. The caller must have checked that length against a
+/// limit. A false length in a header does not cause a large allocation. Excess output is cut off or causes an error.
 ///
 /// # Errors
 /// Returns an error if the data cannot be decompressed.

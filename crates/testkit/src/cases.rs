@@ -30,8 +30,8 @@ enum Act {
     Trade,
 }
 
-/// The constructors of all cases. Each takes the number of proposals, and uses a tenth of it if more would change the
-/// shape of the book.
+/// The constructors of all cases. Each takes the number of proposals, and uses a tenth of that number if the full
+/// number would change the shape of the book.
 pub const ALL: [fn(usize) -> Case; 20] = [
     |count| transfers(ACCOUNTS, count),
     |count| transfers_with_access_control(10, count),

@@ -1,9 +1,9 @@
 //! Records denied commands, and recognizes their retries.
 //!
-//! A denied command must not affect anyone else, so it does not use its id. It must still have one final result: if a
-//! delayed copy ran after the caller was granted the role, the caller would have seen a denial for a command that was
-//! executed. The denial is therefore stored under a private key, which only the same command from the same caller maps
-//! to. Before [`Rule::PrivateDenials`], a denied command used its id like any other.
+//! A denied command must not affect anyone else, so its id stays free for other commands. The command must still have
+//! one final result: if a delayed copy ran after the caller was granted the role, the caller would have seen a denial
+//! for a command that was executed. The denial is therefore stored under a private key, which only the same command
+//! from the same caller maps to. Before [`Rule::PrivateDenials`], a denied command used its id like any other.
 
 use crate::codec::Encode as _;
 use crate::command::{AddToken, Body, CommandKey, Scope};
@@ -73,8 +73,8 @@ impl Ledger {
         }
     }
 
-    /// Rejects a new command for the permission that it is `missing`. `None` means that the command is permitted, but
-    /// another command of its chain is not.
+    /// Rejects a new command because its caller does not have the permission `missing`. `None` means that the command
+    /// is permitted, but another command of its chain is not.
     #[cold]
     pub(crate) fn deny(
         &mut self,

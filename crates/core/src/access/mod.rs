@@ -192,8 +192,8 @@ impl Ledger {
         self.header.access_enabled
     }
 
-    /// Returns the accounts over which a principal has a role, directly or through a group, in creation order.
-    /// A role over everything adds none.
+    /// Returns the accounts over which a principal has a role, directly or through a group, in creation order. A role
+    /// over everything adds no accounts to the result.
     #[must_use]
     pub fn accounts_granted_to(&self, name: PrincipalName) -> Vec<&Account> {
         let Some(entry) = self.access.by_name(name) else { return Vec::new() };

@@ -46,9 +46,10 @@ impl Ledger {
 
     /// Returns the permission to report if the caller does not meet a requirement.
     ///
-    /// A denial must not reveal who owns a resource that the caller may not read, so it then reports the role over
-    /// everything. A resource that does not exist requires the role over any scope of its kind. Otherwise a mere reader
-    /// could use up ids with commands that are rejected as unknown.
+    /// A denial must not reveal who owns a resource that the caller may not read, so such a denial reports the role
+    /// over everything. If the resource does not exist, the caller must have the role over at least one account (for a
+    /// pending transfer) or at least one plant (for other resources). Otherwise a mere reader could use up ids with
+    /// commands that are rejected as unknown.
     fn missing(&self, caller: Option<&PrincipalEntry>, required: Required) -> Option<Right> {
         let group = |id| self.access.principal(id);
         let may = |role, over| caller.is_some_and(|caller| caller.may(Right { role, over }, group));

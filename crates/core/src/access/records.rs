@@ -13,8 +13,8 @@ record! {
         pub name: PrincipalName,
         /// Whether all permissions are denied until the principal is reinstated.
         pub suspended: bool,
-        /// Whether the principal has a denial on record that a retry could refer to. The commands of all other
-        /// principals skip that lookup.
+        /// Whether the principal has a denial on record that a retry could refer to. If not, its commands skip the
+        /// lookup of earlier denials.
         pub has_denials: bool,
     }
 }

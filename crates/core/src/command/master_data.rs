@@ -138,7 +138,8 @@ record! {
         pub reorder_point: Quantity,
         /// The level up to which stock is replenished. Zero replenishes only what is needed.
         pub maximum: Quantity,
-        /// The location to replenish from. For a plant, it belongs to another plant; for a location, to the same plant.
+        /// The location to replenish from. In a plant's policy it must be in another plant. In a location's policy it
+        /// must be in the same plant.
         pub from: Option<AccountId>,
         /// The lead time of a transfer between plants, in working days.
         pub lead_days: u32,

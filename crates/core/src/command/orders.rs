@@ -80,7 +80,7 @@ tagged! {
         /// price.
         2 => Display(Quantity),
         /// A trailing distance, instead of a stop price (FIX tag 1094, value 8). The order waits for a trade this far
-        /// from the best price since its entry.
+        /// below the highest price since its entry (sell), or this far above the lowest (buy).
         3 => Trail(Price),
         /// The stop leg of a one-cancels-the-other order, which rests in the book while it waits. When the stop is
         /// reached, the order leaves the book and its open quantity re-enters at this price.
@@ -149,8 +149,8 @@ record! {
         pub account: AccountId,
         /// The order to replace.
         pub order: OrderRef,
-        /// The new total quantity, including the quantity already filled. Fills that happen in the meantime count
-        /// towards it, and the order ends if they reach or exceed it.
+        /// The new total quantity, including the quantity already filled. Fills that happen before this command is
+        /// applied count towards the total. The order ends if its filled quantity is at least the new total.
         pub quantity: Quantity,
         /// The new limit price, or `None` to keep the current price.
         pub price: Option<Price>,

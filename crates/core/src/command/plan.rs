@@ -128,8 +128,8 @@ record! {
 }
 
 record! {
-    /// Records a receipt against a planned purchase. The purchase ends when it is fully received, unless it was ordered
-    /// from a supplier.
+    /// Records a receipt against a planned purchase. The purchase ends when it is fully received. A purchase that was
+    /// ordered from a supplier instead stays open until it is closed.
     pub struct ReceivePurchase {
         /// The purchase.
         pub purchase: PurchaseId,
@@ -164,8 +164,9 @@ record! {
 }
 
 record! {
-    /// Links a planned purchase to an open buy order of its location for its item. Each later trade of that order is
-    /// also a receipt against the purchase; earlier trades are not. To link a new order, use [`BuyPurchase`].
+    /// Links a planned purchase to an open order with which the purchase's location buys the purchased item. Each later
+    /// trade of that order is also a receipt against the purchase; earlier trades are not. To link a new order, use
+    /// [`BuyPurchase`].
     ///
     /// The link is not stored in the order, so order records stay small, and unlinked trading pays only for a check of
     /// an empty list.

@@ -294,7 +294,8 @@ impl CreateWorkOrder {
 }
 
 record! {
-    /// Reserves a work order's materials. If the order is already released, reserves any that are still missing.
+    /// Reserves a work order's materials. If the order is already released, reserves the materials that are still
+    /// missing.
     pub struct ReleaseWorkOrder {
         /// The order.
         pub work_order: WorkOrderId,
@@ -356,8 +357,8 @@ record! {
         pub operation: u32,
         /// The units that passed and move on to the next operation.
         pub good: Quantity,
-        /// The units scrapped at this operation. The order no longer makes them, and their by-products are received
-        /// now.
+        /// The units scrapped at this operation. These units no longer count as still to be made, and their by-products
+        /// are received now.
         pub scrap: Quantity,
     }
 }

@@ -21,7 +21,7 @@ record! {
 
 record! {
     /// Reverses a completion that was reported by mistake or incorrectly. Materials consumed by the completion remain
-    /// issued, as they would be if it had not been reported.
+    /// issued, and are not consumed a second time when the units are completed again.
     #[derive(Copy)]
     pub struct UndoCompletion {
         /// The order.

@@ -45,8 +45,8 @@ record! {
     pub struct PriceBands {
         /// The maximum distance from the last auction price, in millionths of that price. Zero disables the band.
         pub static_band: u32,
-        /// The maximum distance from the last trade price before the order arrived, in the same units. Zero disables
-        /// the band.
+        /// The maximum distance from the last trade price before the order arrived, in millionths of that price. Zero
+        /// disables the band.
         pub dynamic_band: u32,
         /// The duration in seconds of the auction that starts when an order would breach a band. If zero, or if the
         /// order cannot rest in the book, the remainder of the order is cancelled instead.

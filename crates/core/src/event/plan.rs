@@ -96,7 +96,7 @@ record! {
 
 record! {
     /// Goods were received against a purchase, by a command or by the preceding trade. The purchase ends when it is
-    /// fully received, unless it was ordered from a supplier.
+    /// fully received. A purchase that was ordered from a supplier instead stays open until it is closed.
     pub struct PurchaseReceived {
         /// The purchase after the event.
         pub purchase: Purchase,

@@ -34,8 +34,8 @@ impl Event {
 /// The command that produced a record.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Origin {
-    /// The command's idempotency key. For a denied command, only the id is the command's own: the rest of the key is
-    /// private to its caller.
+    /// The command's idempotency key. For a denied command, only the id comes from the command: the rest of the key is
+    /// derived from the caller and the fingerprint (`access/denial.rs`).
     pub key: CommandKey,
     /// The hash of the command. See [`Command::fingerprint`](crate::command::Command::fingerprint).
     pub fingerprint: u64,

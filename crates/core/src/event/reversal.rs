@@ -1,4 +1,5 @@
-//! The reversible amount of a transfer, derived from events. The latest event that concerns the transfer determines it.
+//! The reversible amount of a transfer, derived from events. The latest event that concerns the transfer determines the
+//! amount.
 
 use super::{EventBody, Posting};
 use crate::codec::record;

@@ -90,9 +90,9 @@ impl Ledger {
         Ok(())
     }
 
-    /// Changes an account's state. Freezing cancels the account's open orders, which could no longer trade, so a maker
-    /// is never frozen. Pending transfers remain and can be voided or expire. They can be posted only while both
-    /// accounts are active.
+    /// Changes an account's state. Freezing cancels the account's open orders, which could no longer trade, so a
+    /// resting order never belongs to a frozen account. Pending transfers remain and can be voided or expire. They can
+    /// be posted only while both accounts are active.
     pub(super) fn set_account_state(&mut self, set: &SetAccountState, effects: &mut Effects) -> Result<(), Rejection> {
         let slot = self.known_account(set.account)?;
         if self.accounts[slot].account.state == AccountState::Closed {

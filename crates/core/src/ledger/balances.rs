@@ -10,7 +10,7 @@
 //! - `reserved` is never negative, so `posted >= available >= -debt >= -i64::MAX`.
 //! - An asset sums to zero, so the total of the positive balances equals that of the negative balances, which is at
 //!   most the debt. Hence `posted <= i64::MAX`, provided that debits are posted before their credits.
-//! - `reserved` grows only on request, and its sum is checked at that point.
+//! - `reserved` grows only on request, and its new value is checked for overflow at that point.
 
 use super::slots::{Keyed, KeyedTable, Links};
 use crate::event::Posting;

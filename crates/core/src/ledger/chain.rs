@@ -14,8 +14,9 @@ use crate::state::{History, Table};
 use crate::table::Slot;
 use crate::types::{CommandId, Quantity, Stamp};
 
-/// The maximum number of undo steps per chain, which is applied, reported and rolled back as a unit. Lots account for
-/// most steps, because one transfer can move thousands. A chain without lots never comes close.
+/// The maximum number of undo steps per chain, which is applied, reported and rolled back as a unit. Inventory lots
+/// account for most steps, because one transfer can move thousands of lots. A chain that moves no lots stays far below
+/// the limit.
 const STEPS_MAX: usize = 1 << 17;
 
 /// The undo log of the current chain, for all changes other than balance amounts.

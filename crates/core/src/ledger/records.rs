@@ -194,8 +194,8 @@ record! {
         /// The total notional of the fills, in quote units.
         pub filled_notional: Amount,
         /// The unrounded fees of the fills, in 10⁻⁶ quote units. In a fractional market (`trading/rounding.rs`) the
-        /// value has extra low-order digits, one per decimal place of the base asset. They hold the fractional part of
-        /// the exact total of the fills.
+        /// value has extra low-order digits, one per decimal place of the base asset. Those digits hold the fractional
+        /// part of the exact total of the fills.
         pub fee_accrued: i128,
         /// Fees paid, in quote units; negative is a rebate.
         pub fee_paid: Amount,
@@ -225,9 +225,11 @@ record! {
         pub price: Price,
         /// The sequence of the trade that reached the stop, or zero if none has.
         pub reached: Sequence,
-        /// The trailing distance from the best price. Zero for a fixed stop, or once the stop is reached.
+        /// The trailing distance from the best trade price since the order's entry: the highest for a sell, the lowest
+        /// for a buy. Zero for a fixed stop, or once the stop is reached.
         pub trail: Price,
-        /// A best price seen by this order and all older trailing orders on its side. See `trading/trailing.rs`.
+        /// A peak that applies to this order and to all older trailing orders on its side, stored as a height. See
+        /// `trading/trailing.rs`.
         pub peak: u64,
         /// For an order that rests in the book while it waits, the price at which it re-enters when triggered.
         pub leg: Option<Pricing>,

@@ -8,7 +8,7 @@ use crate::state::Table;
 use crate::types::Timestamp;
 
 impl Ledger {
-    /// Sets the time back to `to`, unless it is already earlier. Emits no events.
+    /// Sets the time back to `to`, unless the ledger's time is already earlier than `to`. Emits no events.
     ///
     /// Cancel-all timers and price band auctions keep their remaining duration, and a lot whose last day has not ended
     /// by `to` is usable again. Deadlines that clients specified stay as they are. Orders and pending transfers that

@@ -127,8 +127,9 @@ impl Ledger {
         if self.allows_overproduction(order) { CreateWorkOrder::QUANTITY_MAX.0 } else { order.quantity.0 }
     }
 
-    /// Returns the number of units that the command accounts for. It must be positive, and must not exceed the units
-    /// that the order has left or that passed its last operation.
+    /// Returns the number of units that the command accounts for. The number must be positive, and must exceed neither
+    /// the units that the order may still make nor the units that have passed the last operation but are not accounted
+    /// for yet.
     fn check_units(&self, slot: Slot, order: &WorkOrder, complete: &CompleteWorkOrder) -> Result<u64, Rejection> {
         let CompleteWorkOrder { good, scrap, loss, .. } = *complete;
         let units = good.0.checked_add(scrap.0).and_then(|sum| sum.checked_add(loss.0));
@@ -155,7 +156,8 @@ impl Ledger {
         entry.order.done() - spoilt
     }
 
-    /// Returns the issues needed to bring the consumed materials up to the share of `done` units.
+    /// Returns the issues that raise each component's issued quantity to the part of its requirement that `done` units
+    /// of the order consume.
     fn backflush(&self, order: &WorkOrder, lines: &[Requirement], done: u64) -> Result<Vec<Issue>, Rejection> {
         let mut issues = Vec::new();
         for (index, line) in lines.iter().enumerate() {

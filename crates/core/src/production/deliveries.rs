@@ -73,8 +73,9 @@ impl Ledger {
         }
     }
 
-    /// Returns an event's net change to each plant's stock of assets that have open demand. Debits precede credits, so
-    /// a credit to an issuer can be attributed to its plant.
+    /// Returns an event's net change to each plant's stock of assets that have open demand. Goods that go to a plant's
+    /// own issuers do not count as leaving it. Debits precede credits, so the plant that lost the goods is already
+    /// known when the issuer's credit is reached.
     fn stock_changes(&self, postings: &[Posting]) -> StockChanges {
         let production = &self.production;
         let mut taken = StockChanges::new();

@@ -81,7 +81,7 @@ impl Ledger {
         self.emit(EventBody::LotExpired(Box::new(LotExpired { terms })), effects);
     }
 
-    /// Clears the expiry of the lots whose last day has not ended, after the ledger's time was set back.
+    /// After the ledger's time was set back, marks the lots whose last day has not ended as no longer expired.
     pub(crate) fn unexpire_lots(&mut self) {
         let Terms { entries, by_lot } = &self.production.lots.terms;
         let is_early =

@@ -97,7 +97,8 @@ impl Lots {
         self.returned_lots.push((asset, part));
     }
 
-    /// Returns the most recent movements of an asset between two accounts in the next event.
+    /// Returns the last consecutive movements of an asset from `from` to `to`, among those recorded for the event that
+    /// is about to be emitted.
     pub fn moved(&self, asset: AssetId, from: AccountId, to: AccountId) -> impl Iterator<Item = LotPortion> {
         let of = |lot: &&LotMove| (lot.asset, lot.from, lot.to) == (asset, from, to);
         let begin = self.moves.len() - self.moves.iter().rev().take_while(of).count();

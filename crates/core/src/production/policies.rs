@@ -32,7 +32,7 @@ impl StockPolicy {
 
     /// Returns the quantity to replenish. It is zero until the stock reaches the reorder point or falls below the
     /// safety stock. It is then the quantity that fills up to the maximum or, without a maximum, the smallest quantity
-    /// that ends that condition.
+    /// that raises the stock above the reorder point and to at least the safety stock.
     #[must_use]
     pub fn to_replenish(&self, stock: ItemStock) -> Quantity {
         let stock_position = stock.available() + stock.on_order;

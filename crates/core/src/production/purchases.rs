@@ -161,7 +161,7 @@ impl Ledger {
     }
 
     /// Records the trade that was just emitted as a receipt if the buyer's order is linked to a planned purchase.
-    /// Returns whether it was.
+    /// Returns whether a receipt was recorded.
     pub(crate) fn receive_bought(
         &mut self,
         (buyer, order): (AccountId, CommandId),

@@ -281,8 +281,9 @@ impl Ledger {
         stock
     }
 
-    /// Returns whether only other plants stock an item, meaning that they have or had stock or a policy for it and this
-    /// plant does not. An item that no plant stocks belongs to every plant, or it would never be ordered.
+    /// Returns whether only other plants stock an item. A plant stocks an item if it has a policy for the item, or has
+    /// or once had stock of it. An item that no plant stocks belongs to every plant, because it would otherwise never
+    /// be ordered.
     #[must_use]
     pub fn is_stocked_elsewhere(&self, plant: PlantId, asset: AssetId) -> bool {
         let has_balance = |of: &Plant| of.locations.iter().any(|location| self.balance(*location, asset).is_some());

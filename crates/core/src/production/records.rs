@@ -199,8 +199,8 @@ record! {
         pub asset: AssetId,
         /// The lot number.
         pub number: Code,
-        /// The event with which the lot entered the ledger, as known to the sending account. Among lots with the same
-        /// expiry, older lots are used first.
+        /// The event with which the lot entered the ledger. The value is copied from the sending account when this
+        /// record is created. Among lots with the same expiry, older lots are used first.
         pub since: Sequence,
         /// The quantity. Never zero.
         pub quantity: Quantity,
@@ -249,7 +249,8 @@ record! {
         pub component: AssetId,
         /// The lot number.
         pub number: Code,
-        /// The event with which the lot entered the ledger, as known to the sending account.
+        /// The event with which the lot entered the ledger. The value is copied from the sending account when this
+        /// record is created.
         pub since: Sequence,
         /// The event that last issued from the lot. The most recently issued lot is returned first.
         pub issued: Sequence,

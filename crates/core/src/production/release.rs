@@ -201,8 +201,8 @@ impl Ledger {
     }
 }
 
-/// Adds a by-product to an order's yields. For a phantom's by-product, `phantom` holds the required quantity of the
-/// phantom and the order.
+/// Adds a by-product to an order's yields. For a phantom's by-product, `phantom` is a pair: the required quantity of
+/// the phantom, and the work order.
 fn add_yield(
     yields: &mut Vec<OrderYield>,
     by_product: &ByProduct,

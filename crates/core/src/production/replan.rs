@@ -17,7 +17,7 @@ const OPEN: [WorkOrderState; 4] =
 
 impl Ledger {
     /// Changes an order's quantity and dates. A released order gets the requirements of a new order of that quantity.
-    /// Excess reservations are freed, and additional materials are reserved only by releasing it again.
+    /// Excess reservations are freed, and additional materials are reserved only when the order is released again.
     pub(crate) fn replan_work_order(
         &mut self,
         replan: &ReplanWorkOrder,
@@ -127,7 +127,8 @@ impl Ledger {
         order.lost.0 -= loss.0;
         order.state = WorkOrderState::InProgress;
         let (production, scrapped) = (self.production_of(&order), self.scrap_of(&order));
-        // Lost units have no lot. If no movement used the lot number, it would leak into the next event.
+        // Lost units have no lot. Register the lot number only if a movement will use it, because an unused number
+        // would leak into the next event.
         if good.0 + scrap.0 > 0 {
             self.production.lots.name(order.product, lot);
         }

@@ -233,7 +233,8 @@ impl Ledger {
         if of.id == plant { Ok(()) } else { Err(Rejection::NotALocation) }
     }
 
-    /// Changes an order's state. This also works for frozen accounts, because it can only free reservations.
+    /// Changes an order's state. This also works for frozen accounts, because a state change never moves or reserves
+    /// stock and at most frees reservations.
     pub(crate) fn set_work_order(&mut self, set: &SetWorkOrder, effects: &mut Effects) -> Result<(), Rejection> {
         let slot = self.find_work_order(set.work_order)?;
         let order = &self.production.work_orders.entries[slot].order;

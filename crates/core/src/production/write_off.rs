@@ -25,8 +25,9 @@ impl StockMoveKind {
 }
 
 impl Ledger {
-    /// Returns the reserved quantity that must be released to write off `amount`. Blocked stock is written off last,
-    /// unless the specified lot is itself `blocked`, in which case it is not reserved.
+    /// Returns the reserved quantity that must be released to write off `amount`. Blocked stock is written off last.
+    /// The exception is a command that specifies a blocked lot (`blocked`): that lot's units are written off directly,
+    /// and they are never reserved.
     ///
     /// # Errors
     /// Returns a rejection if the account does not have `amount`.

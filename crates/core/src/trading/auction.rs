@@ -136,7 +136,8 @@ impl Ledger {
         self.uncross(id, effects);
     }
 
-    /// Executes as many auction trades as fit in one record. The next proposal starts with the rest.
+    /// Executes as many auction trades as fit in one record. The remaining trades execute at the start of the next
+    /// proposal.
     pub(crate) fn uncross(&mut self, id: MarketId, effects: &mut Effects) {
         let market = self.markets.slot(id).expect("markets are never removed");
         let mut matches = 0;

@@ -55,7 +55,8 @@ impl Ledger {
     #[cold]
     pub(super) fn handle_band_breach(&mut self, market: Slot, taker: &mut OrderEntry, effects: &mut Effects) {
         let seconds = self.markets[market].market.bands.auction_seconds;
-        // An order that cannot rest takes no risk, so it must not be able to interrupt trading.
+        // An order that cannot rest would not take part in the auction. Its owner risks nothing, so the order must not
+        // be able to interrupt trading.
         if !taker.order.rests() || seconds == 0 {
             self.end_order(taker, CancelReason::PriceBand, effects);
         } else {

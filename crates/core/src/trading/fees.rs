@@ -1,11 +1,11 @@
 //! Trading fees. They accrue per order in 10⁻⁶ quote units and are rounded up once across all fills, so an order that
 //! fills in a hundred parts pays the same as if it filled in one.
 //!
-//! An order has always paid at least its accrued fee, rounded up. A fill of notional `n` at rate `r` therefore costs at
-//! most `⌈nr⌉ ≤ n`, so a sell's proceeds always cover its fee.
+//! At any time, the total that an order has paid is at least its accrued fee, rounded up. A fill of notional `n` at
+//! rate `r` therefore costs at most `⌈nr⌉ ≤ n`, so a sell's proceeds always cover its fee.
 //!
-//! A maker's rebate is paid from the taker's fee in the same trade, and is capped at that fee. The rest stays accrued
-//! and lowers the order's later fees. The fee account never pays a rebate from its own balance.
+//! A maker's rebate is paid from the taker's fee in the same trade, and is capped at that fee. Any unpaid rebate stays
+//! accrued and lowers the later fees of the maker's order. The fee account never pays a rebate from its own balance.
 
 use super::markets::MarketEntry;
 use crate::ledger::records::{Market, Order};

@@ -14,8 +14,8 @@
 //!
 //! The notional of a trade is the amount that the buyer pays. If the seller receives less, the difference is part of
 //! the seller's fee. Occasionally a seller receives one extra unit that was withheld in an earlier fill. The fee
-//! account refunds it, and across all trades of a market it never refunds more than it withheld. If the fee account has
-//! been emptied in the meantime, the unit remains owed, like a rebate.
+//! account refunds that unit, and across all trades of a market the account never refunds more than it withheld. If the
+//! fee account has been emptied in the meantime, the unit remains owed, like a rebate.
 
 use super::fees::{Fee, rounded_up};
 use super::markets::MarketEntry;

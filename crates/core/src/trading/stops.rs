@@ -4,9 +4,9 @@
 //! it. The order is then *triggered* after the command that caused the trade. Reached orders are triggered in the order
 //! in which the market passed their stop prices, and then oldest first. Their trades can reach further stops.
 //!
-//! A limited number of orders are triggered within the command's own record. The next proposal starts with the rest,
-//! each in its own record. If the market is not in continuous trading at that point, the order waits for another trade
-//! to reach it.
+//! A limited number of orders are triggered within the command's own record. The rest are triggered at the start of the
+//! next proposal, each in its own record. If the market is not in continuous trading when an order's turn comes, that
+//! order waits for another trade to reach it.
 //!
 //! An order with a stop leg (one-cancels-the-other) rests in the book at its limit price while it waits. Both legs are
 //! one order with one open quantity, so they share one reservation and together never trade more than that quantity.

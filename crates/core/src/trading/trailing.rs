@@ -1,11 +1,11 @@
 //! Trailing stops. A sell is reached by a trade that is the trailing distance below the highest price since its entry,
 //! and a buy by a trade that distance above the lowest price.
 //!
-//! One trade can move the stops of all orders, and must not take time per order. An older order has seen every price
-//! that a newer order has, so peaks never increase with the order id. Orders with the same peak are therefore adjacent
-//! and form a *cohort*, and a new peak merges the newest cohorts into one. For the same reason, a new peak is stored
-//! only in the record of the newest order: an order's peak is the maximum [`Stop::peak`] of itself and all newer
-//! orders.
+//! One trade can move the stops of all orders, but its cost must not be proportional to the number of orders. An older
+//! order has seen every price that a newer order has, so peaks never increase with the order id. Orders with the same
+//! peak are therefore adjacent and form a *cohort*, and a new peak merges the newest cohorts into one. For the same
+//! reason, a new peak is stored only in the record of the newest order: an order's peak is the maximum [`Stop::peak`]
+//! of itself and all newer orders.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -155,8 +155,8 @@ impl Ledger {
         }
     }
 
-    /// Removes a trailing order. The peak that it stored still applies to older orders, so it moves to the next older
-    /// order.
+    /// Removes a trailing order. The peak stored in its record still applies to older orders, so that peak moves to the
+    /// record of the next older order.
     pub(super) fn end_trail(&mut self, market: Slot, side: Side, stop: &Stop) {
         if let Some(older) = self.markets[market].stops.trailing_mut(side).remove(stop) {
             self.store_peak(older, stop.peak);

@@ -2,8 +2,8 @@
 //!
 //! By default openraft purges the entries that a snapshot covers. With backups enabled, the log must be kept until the
 //! next backup has copied it, or points between two backups could not be restored. So openraft is configured to keep
-//! everything, and this module triggers the purges. It purges what openraft would, except entries that still need a
-//! backup, as long as the log stays within its size limit.
+//! everything, and this module triggers the purges. It purges what openraft would, but keeps the entries that still
+//! need a backup. Once the log exceeds its size limit, those entries are purged too.
 
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::time::Duration;
@@ -30,8 +30,8 @@ pub struct Hold {
 }
 
 impl Hold {
-    /// Creates a hold that retains the whole log until the start of the next backup is known. The hold is ignored while
-    /// the log is larger than `bytes_max`.
+    /// Creates a hold that retains the whole log until the first log index that the next backup needs is known. The
+    /// hold is ignored while the log is larger than `bytes_max`.
     #[must_use]
     pub fn new(bytes_max: u64) -> Self {
         Self { from: AtomicU64::new(0), writing: AtomicBool::new(false), bytes_max }

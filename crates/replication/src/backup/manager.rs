@@ -405,8 +405,8 @@ impl BackupManager {
         self.remove_expired(&catalogue)
     }
 
-    /// Returns the backups that a new one may build on. First checks each backup whose own job was interrupted before
-    /// its check: if that backup were corrupt, the new one would pass verification but could not be restored.
+    /// Returns the backups that a new one may build on. First checks each backup that has no check result because its
+    /// job was interrupted: if that backup were corrupt, the new one would pass verification but could not be restored.
     fn verified_backups(&self, control: &Control) -> Result<Catalogue, BackupError> {
         let (catalogue, mut unusable) = (self.read_catalogue()?, Vec::new());
         for Manifest { id, .. } in &catalogue.backups {
@@ -519,7 +519,7 @@ impl BackupManager {
         }
     }
 
-    /// Removes expired backups. While cluster time is unknown, that is left to the next backup.
+    /// Removes expired backups. While cluster time is unknown, the removal is left to the next backup job.
     fn remove_expired(&self, catalogue: &Catalogue) -> Result<(), BackupError> {
         let Some(now_ms) = self.clock().now_ms() else { return Ok(()) };
         let vault = self.shared.options.vault.as_ref();

@@ -30,7 +30,8 @@ pub enum ClockState {
     Agreed,
     /// No quorum agrees now. The last agreed time advances by this node's monotonic clock.
     Holdover,
-    /// No quorum has agreed yet. The time is the latest that a quorum has reached, so it may be late but not early.
+    /// No quorum has agreed yet. The time is the latest that a quorum has reached, so it may lag behind the true time
+    /// but is never ahead of it.
     LowerBound,
 }
 
@@ -184,7 +185,8 @@ impl Estimator {
         if intervals.len() >= majority(voters.len()) {
             return Some(VoterClocks { intervals, quorum: majority(voters.len()) });
         }
-        // A rolling upgrade is in progress, and the majority includes nodes that report no clock. Use the others.
+        // A rolling upgrade is in progress, and the majority includes nodes that report no clock. Use only the nodes
+        // that report one.
         if intervals.is_empty() {
             intervals.push(self.interval_of(self.me)?);
         }

@@ -1,7 +1,8 @@
 //! The clock monitor: samples the clocks of all peers, logs problems, and makes a leader with a wrong clock step down.
 //!
 //! Heartbeats give samples only to the leader, but followers need cluster time too. A leader with a wrong clock keeps
-//! stamping commands with cluster time, so its transfer is a precaution and may wait until it is safe.
+//! stamping commands with cluster time, so the leadership transfer is only a precaution and can be delayed until a
+//! transfer is safe.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -77,7 +78,8 @@ impl Problem {
     }
 }
 
-/// The problems that were found in two consecutive rounds. A single round may see clocks that are all being set.
+/// The problems that were found in two consecutive rounds. One round is not enough, because it may sample the clocks
+/// while all of them are being adjusted.
 #[derive(Debug, Default)]
 struct Problems {
     previous: BTreeSet<Problem>,

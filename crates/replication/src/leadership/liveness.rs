@@ -2,10 +2,10 @@
 //!
 //! Every node keeps a liveness stream open to the leader, on which nothing is ever sent. When a process dies, its
 //! connections close: the stream ends and its port refuses connections. That does not prove that the leader is dead,
-//! and safety does not require proof. It only makes this node drop the leader lease that it granted and start a PreVote
-//! (Raft thesis section 9.6). The PreVote reaches a quorum only if each of those voters has observed the same, or its
-//! own lease has expired. No read or acknowledgement relies on a lease, so dropping one too early can cause an election
-//! but never a wrong result.
+//! and safety does not require proof. The observation only makes this node drop the leader lease that it granted and
+//! start a PreVote (Raft thesis section 9.6). The PreVote reaches a quorum only if each of those voters has also seen
+//! the leader's connections close, or the lease that it granted has expired. No read or acknowledgement relies on a
+//! lease, so dropping one too early can cause an election but never a wrong result.
 //!
 //! A leader that is paused or partitioned keeps the stream open. The election timeout covers those cases.
 

@@ -37,8 +37,8 @@ impl Replica {
     ///
     /// A leader that has started a transfer accepts no more proposals, and openraft cannot abort a transfer. So the
     /// transfer continues even if the caller stops waiting. If the target does not take over, the transfer is retried
-    /// with the reachable voter that has the most complete log. After three failed attempts with a quorum, this node
-    /// stops and the others elect a leader.
+    /// with the reachable voter that has the most complete log. After three attempts that failed while this leader
+    /// still had a quorum, this node stops and the others elect a leader.
     ///
     /// # Errors
     /// See [`TransferError`]. After [`TransferError::TimedOut`] the transfer may still complete.

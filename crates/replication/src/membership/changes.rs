@@ -130,8 +130,8 @@ impl Replica {
         }
         let contact = match view.check_addresses(id, &node) {
             Ok(()) => self.reach(id, &node).await?,
-            // A new node may take over both addresses of one member. If it responds there, it has displaced that
-            // member.
+            // A new node may take over both addresses of one member. If the new node responds at that address, the
+            // member no longer runs there.
             Err(taken) if view.has_member_at(&node) => self.reach(id, &node).await.map_err(|_| taken)?,
             Err(taken) => return Err(taken),
         };

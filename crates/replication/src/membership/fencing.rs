@@ -1,8 +1,8 @@
 //! Fencing: stops the nodes of a cluster that [recovery](super::recover) has replaced.
 //!
-//! The old nodes still count the recovered node as a member, and poll it like any other. It responds that their cluster
-//! is superseded, and they stop. The recovered node never calls them, so recovering a *copy* of a data directory at
-//! another address cannot stop a healthy cluster.
+//! The old nodes still count the recovered node as a member, and poll it like any other. The recovered node responds
+//! that their cluster is superseded, and they stop. The recovered node never calls them, so recovering a *copy* of a
+//! data directory at another address cannot stop a healthy cluster.
 
 use std::sync::atomic::Ordering;
 

@@ -2,8 +2,8 @@
 //!
 //! Each node logs once when a peer goes missing, and again when the peer returns. The status lists the nodes that are
 //! currently missing. A cluster forms as soon as enough of its members are running, so a node that is absent from
-//! another node's configuration can wait indefinitely to be added. Only that node, and nodes whose configuration lists
-//! it, can report this.
+//! another node's configuration can wait indefinitely to be added. Only the waiting node, and the nodes whose
+//! configuration lists it, can report this.
 
 use std::collections::BTreeMap;
 use std::time::Duration;

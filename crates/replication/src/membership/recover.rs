@@ -112,8 +112,8 @@ impl Survivor {
         let founding = dir.join(FOUNDING);
         disk.replace_file(&founding, format!("{:032x}", cluster.0).as_bytes())?;
         fencing::record_recovery(&disk, &dir, (fences && identity.cluster != cluster).then_some(identity.cluster))?;
-        // Change the cluster id first, so that this node and the old nodes refuse each other and it cannot become their
-        // leader. Only then is it safe to make it the only voter.
+        // Change the cluster id first, so that this node and the old nodes refuse each other and this node cannot
+        // become their leader. Only then is it safe to make this node the only voter.
         snapshot::rename_cluster(&disk, &snapshots, cluster)?;
         locked_dir.rename_cluster(cluster)?;
         let me = identity.node.0;

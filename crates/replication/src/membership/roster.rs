@@ -2,7 +2,7 @@
 //! vote, and the last entry that it acknowledged.
 //!
 //! A node that returns under its old id with a different disk, or with its disk rolled back to an older state, has
-//! forgotten its votes and acknowledgements. It could be counted twice, so it is refused.
+//! forgotten its votes and acknowledgements. It could vote twice in one term, so it is refused.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Mutex, MutexGuard, PoisonError};
@@ -34,7 +34,7 @@ pub(crate) enum IdentityError {
     Removed(NodeId),
 }
 
-/// The tracked state of all members. It outlives connections and streams, so that they see updates.
+/// The tracked state of all members. Connections and streams share it instead of holding copies, so they see updates.
 #[derive(Debug, Default)]
 pub(crate) struct Roster {
     inner: Mutex<RosterState>,

@@ -3,8 +3,8 @@
 //!
 //! The new id is the configured id plus a multiple of [`SUCCESSOR_STEP`]: node 3 becomes 103, then 203. Nodes that lose
 //! their disks at the same time therefore choose different ids without coordination. Safety does not depend on this
-//! choice: the leader never adds an id that was used before, and the vote moves by an ordinary membership change, which
-//! requires a majority of the old voters.
+//! choice: the leader never adds an id that was used before, and the successor becomes a voter through an ordinary
+//! membership change, which requires a majority of the old voters.
 
 use std::collections::BTreeMap;
 use std::time::Duration;

@@ -58,8 +58,8 @@ impl Replica {
     }
 
     /// Starts a new cluster at the highest level that all members support, and applies the commands in `first` before
-    /// any others are accepted. If that level is the first one, nothing is proposed and `first` is not applied. A
-    /// cluster that already has events keeps its level until an operator raises it.
+    /// any others are accepted. If that level is level 1, nothing is proposed and `first` is not applied. A cluster
+    /// that already has events keeps its level until an operator raises it.
     pub async fn settle(&self, first: &[Command]) {
         let pace = self.shared.peers.config().heartbeat;
         let mut published = self.published();

@@ -36,7 +36,7 @@ pub enum SnapshotData {
 }
 
 /// A received snapshot and its transfer lock. A new transfer deletes the files of the previous one, so the lock makes
-/// it wait until they are installed.
+/// the new transfer wait until this snapshot is installed.
 #[derive(Debug)]
 pub struct Received {
     /// The snapshot.
@@ -235,8 +235,8 @@ impl RaftStateMachine<TypeConfig> for StateMachine {
 
     async fn get_current_snapshot(&mut self) -> io::Result<Option<RaftSnapshot>> {
         let applied = self.apply.applied().await?;
-        // After a crash the stored state can be older than the newest snapshot. Replaying the log catches it up.
-        // Installing the snapshot instead would cost more and lose the journal records in between.
+        // After a crash the stored state can be older than the newest snapshot. Replaying the log brings the state up
+        // to date. Installing the snapshot instead would cost more and lose the journal records in between.
         let latest = self.apply.snapshots().latest().filter(|meta| Some(meta.position) <= applied.position);
         latest.map(|meta| self.snapshot(meta)).transpose()
     }

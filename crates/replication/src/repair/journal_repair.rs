@@ -1,7 +1,7 @@
 //! Repairs corrupt journal blocks with records fetched from other nodes (see [`counterfoil_store::journal`]).
 //!
-//! This runs before the node joins Raft. Its log and vote are intact, and it neither acknowledges entries nor votes in
-//! the meantime. Fetched records are trusted only because they match the journal's digests.
+//! This runs before the node joins Raft. The node's log and vote are intact, and the node neither acknowledges entries
+//! nor votes in the meantime. Fetched records are trusted only because they match the journal's digests.
 
 use std::collections::BTreeMap;
 use std::time::Duration;

@@ -8,17 +8,17 @@
 //! the same rule.
 //!
 //! **When repair completes.** Each repair attempt (each start of the process) has a number, which the node includes in
-//! every response to a leader. When a leader first sees a number, it records its last log index at that moment as the
-//! *goal*, and returns both in its heartbeats. Up to the goal, the leader's log holds every entry that this node
-//! acknowledged and that is or will be committed:
+//! every response to a leader. When a leader first sees a number, it sets the *goal* to its last log index at that
+//! moment, and returns the number and the goal in its heartbeats. Up to the goal, the leader's log holds every entry
+//! that this node acknowledged and that is or will be committed:
 //!
 //! 1. Entries acknowledged to this leader were already in its log.
 //! 2. Entries acknowledged to earlier leaders are there by Raft's election restriction: it holds for every other member
 //!    of the quorum that elected this leader, and this node has not voted since its log became corrupt.
 //!
-//! Repair therefore completes when the node accepts a heartbeat that carries its own attempt number and shows that its
-//! log matches the leader's up to the goal. The goal of an earlier attempt is not sufficient, because the node may have
-//! acknowledged more entries since that goal was set.
+//! Repair therefore completes when the node accepts a heartbeat that carries the node's current attempt number and
+//! shows that the node's log matches the leader's up to the goal. The goal of an earlier attempt is not sufficient,
+//! because the node may have acknowledged more entries since that goal was set.
 //!
 //! **An exception.** If the log itself was intact and only the state was lost, the log's last entry is known. The node
 //! then votes for candidates whose log is at least as up to date, as a voter with that log would.

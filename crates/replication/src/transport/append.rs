@@ -55,8 +55,8 @@ impl Progress {
 /// Opens a stream that sends `input` without waiting for responses, which arrive in order. The stream fails if the
 /// follower takes too long to respond, so that a paused follower does not pin the leader's log.
 ///
-/// The first request is awaited before the follower is called, because that is where openraft applies its backoff.
-/// Otherwise a refused connection would be retried without a pause.
+/// The first request is awaited before the follower is called, because openraft applies its backoff before it yields
+/// that request. Otherwise a refused connection would be retried without a pause.
 pub(crate) async fn open<'s, S>(
     mut client: Client,
     peers: Peers,
@@ -105,8 +105,9 @@ type AppendOutcome = Result<StreamAppendResult<TypeConfig>, RPCError<TypeConfig>
 
 /// Parses a follower's response to an append, and hides it from openraft if it is unsafe.
 ///
-/// Only a follower under repair may be missing entries that it acknowledged. openraft would accept that from any
-/// follower, so for all others such a response becomes an error. `last` is the last index of this leader's log.
+/// Only a follower under repair may be missing entries that it acknowledged. openraft would accept such a loss from any
+/// follower, so a response that shows one becomes an error unless the follower is under repair. `last` is the last
+/// index of this leader's log.
 pub(crate) fn read_response(
     response: pb::AppendResponse,
     roster: &Roster,

@@ -1,9 +1,9 @@
 //! Ends append streams whose next entry has been purged from the leader's log.
 //!
-//! openraft can continue a stream to a lagging follower from an entry that has since been purged, although it intends
-//! to send a snapshot by then. The log has no entries to return, so the request is empty and would repeat indefinitely.
-//! This module ends such a stream with an error. openraft then probes the follower's position again and sends the
-//! snapshot.
+//! openraft can continue a stream to a lagging follower from an entry that has since been purged, although openraft
+//! intends to send a snapshot by then. The log has no entries to return, so the request is empty and would repeat
+//! indefinitely. This module ends such a stream with an error. openraft then probes the follower's position again and
+//! sends the snapshot.
 
 use std::pin::Pin;
 use std::sync::Arc;

@@ -89,7 +89,7 @@ impl Service {
     }
 
     /// Refuses a request that is addressed to another node, or whose sender fails the identity check. Stops this node
-    /// if the sender knows it by a different disk id.
+    /// if the sender has recorded a different disk id for this node.
     fn check(&self, header: Option<&pb::Header>) -> Result<NodeId, Status> {
         if !*self.serves_peers.borrow() {
             return Err(Status::unavailable("the node is stopping"));
@@ -263,7 +263,8 @@ impl RaftService for Service {
         let append = request.into_inner().append.ok_or(wire::WireError("missing append"))?;
         let source = append.header.as_ref().map_or(0, |header| header.source);
         let (goal, leads) = (append.repair_goal, !append.without_majority);
-        // Read the number first: a conflict may be detected before the repair completes and reported after it.
+        // Read the repair attempt number first: a conflict may be detected before the repair completes and reported
+        // after it.
         let repair = self.repair.number();
         let append = self.parse_append(append)?;
         if !append.entries.is_empty() {
@@ -363,8 +364,8 @@ impl RaftService for Service {
         let check = |header: Option<&pb::Header>| self.check(header).map(|from| source = from);
         let arrived = self.receiver.receive(request.into_inner(), check).await?;
         let Self { receiver, repair, raft, log, .. } = self.clone();
-        // Use a separate task, so that installation continues if the leader stops waiting. A retry would take just as
-        // long.
+        // Use a separate task, so that installation continues if the leader stops waiting. If it were cancelled, every
+        // retry would take just as long and be cancelled too.
         let installing = tokio::spawn(async move {
             let (vote, snapshot) = receiver.verify(arrived).await?;
             if let SnapshotData::Received(received) = &snapshot.snapshot {

@@ -1,5 +1,5 @@
-//! Backup errors. The node reports them and keeps running, unless its own files are corrupt; those are repaired from
-//! its peers after a restart.
+//! Backup errors. The node reports them and keeps running. If the node's own files are corrupt, it stops instead, and
+//! repairs the files from its peers after a restart.
 
 use crate::StoreError;
 use counterfoil_core::types::{LogIndex, Sequence};

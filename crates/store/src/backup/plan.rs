@@ -1,5 +1,5 @@
-//! Selects the backups needed to restore a point: the newest image before it, the journal up to that image, and the
-//! journal and log from there on.
+//! Selects the backups needed to restore a point: the newest image before that point, the journal up to that image, and
+//! the journal and log from there on.
 //!
 //! Backups are possibly overlapping ranges of one history. A chain is therefore not followed through parent links, but
 //! built greedily from the available ranges, taking the one that reaches furthest at each step. Other backups can then
@@ -225,8 +225,8 @@ impl Catalogue {
             Goal::Time(time) => {
                 let (later, earlier): (Vec<_>, Vec<_>) =
                     all.backups.iter().partition(|manifest| manifest.end.time() >= *time);
-                // A later event proves that a backup is complete up to this time. Without one, rely on the backup's
-                // start time.
+                // A backup is complete up to `time` if it contains an event at or after `time`. For the other backups,
+                // rely on the time at which they started.
                 let quiet = earlier.into_iter().filter(|manifest| manifest.complete_until() >= *time);
                 self.build_first_chain(later.into_iter().chain(quiet), Until::Time(*time))
             }

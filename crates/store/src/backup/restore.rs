@@ -5,8 +5,8 @@
 //! the end of each backup the state digest must match that backup's manifest. Any mismatch fails the restore.
 //!
 //! An interrupted restore can be resumed: each step detects and keeps the work already completed. Until the restore
-//! finishes, a marker file prevents a node from starting on the directory. A restore that rewinds the time starts again
-//! instead, because its files may no longer match the backups.
+//! finishes, a marker file prevents a node from starting on the directory. A restore that rewinds the time cannot be
+//! resumed and starts from the beginning, because its files may no longer match the backups.
 
 use std::path::Path;
 
@@ -47,7 +47,8 @@ pub struct RestoreOptions {
     pub disk: Disk,
     /// The new cluster id. It must differ from the old one so that the two clusters cannot be confused.
     pub cluster: ClusterId,
-    /// If the restored ledger's time is later than this, it is set back to this time, as are all later timestamps.
+    /// If the restored ledger's time is later than this, it is set back to this time, as is every timestamp in the
+    /// journal that is later than this.
     pub rewind_to: Option<Timestamp>,
 }
 

@@ -1,9 +1,9 @@
 //! Backup retention: selects and removes expired backups.
 //!
-//! Retention keeps the configured number of the newest verified full backups with their dependents, all backups that
-//! end after the newest of them or are below the minimum age, and every backup that these depend on. A backup is
-//! removed after its dependents, and its manifest before its parts, so that an interrupted removal leaves no listed
-//! backup without its parent or its parts.
+//! Retention keeps the configured number of the newest verified full backups, with their dependents. It also keeps all
+//! backups that end after the newest verified full backup or are below the minimum age, and every backup that a kept
+//! backup depends on. A backup is removed after its dependents, and its manifest before its parts, so that an
+//! interrupted removal leaves no listed backup without its parent or its parts.
 
 use std::collections::BTreeSet;
 
@@ -76,9 +76,9 @@ pub fn remove(vault: &dyn Vault, manifest: &Manifest) -> Result<(), BackupError>
     Finding::remove(vault, &manifest.id)
 }
 
-/// Removes old parts that have no manifest, because their backup was never finished or was only partly removed, and old
-/// temporary files. Returns the number removed. `listed` returns whether a manifest with the given id exists, for any
-/// cluster.
+/// Removes old temporary files, and old parts without a manifest, which are left by a backup that was never finished or
+/// was only partly removed. Returns the number removed. `listed` returns whether a manifest with the given id exists,
+/// for any cluster.
 ///
 /// # Errors
 /// Returns [`BackupError::Target`] if an operation on the target fails.

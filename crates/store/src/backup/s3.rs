@@ -112,7 +112,8 @@ pub(super) fn open(
     let endpoint = [Key::S3Endpoint, Key::Endpoint].iter().find_map(|key| builder.get_config_value(key));
     let is_plain = endpoint.is_some_and(|endpoint| endpoint.starts_with("http://"));
     let built = builder.clone().build().or_else(|error| match is_plain {
-        // Without system CA certificates, building a client fails unless they are disabled. Plain HTTP needs none.
+        // On a system without CA certificates, building a client fails unless their use is turned off. Plain HTTP needs
+        // no certificates.
         true => builder.with_config(Key::Client(ClientConfigKey::NoSystemCertificates), "true").build(),
         // Explicitly configured CAs rule out the fallback, even if their file is missing.
         false if has_explicit_cas => Err(error),

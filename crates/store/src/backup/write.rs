@@ -122,8 +122,8 @@ pub fn write(
 /// # Errors
 /// Returns [`BackupError::Target`] or an I/O error.
 pub fn abandon(vault: &dyn Vault, id: &str) -> Result<(), BackupError> {
-    // Remove the manifest first. Its write may have succeeded with the response lost, and without its parts it would
-    // describe a corrupt backup.
+    // Remove the manifest first. It may exist although its write reported an error, because the response can be lost. A
+    // manifest without its parts would describe a corrupt backup.
     vault.remove(&Manifest::object(id))?;
     vault.discard(&format!("{PARTS}/{id}"))
 }
@@ -136,7 +136,7 @@ fn ship(
     (mut manifest, image): (Manifest, Option<&Outbox>),
 ) -> Result<Manifest, BackupError> {
     let mut shipper = PartUploader { vault, control, manifest: &mut manifest };
-    // Upload the log first, because it may be purged while a long journal is uploaded.
+    // Upload the log first, because the log may be purged while a long journal is uploaded.
     ship_log(&mut shipper, origin)?;
     if let Some(image) = image {
         ship_image(&mut shipper, image)?;

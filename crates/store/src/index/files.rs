@@ -1,9 +1,9 @@
 //! Writes, merges and opens the index's run files.
 //!
 //! The runs cover all events from the first one, without gaps. Runs of one level are merged into one run of the next
-//! level in small steps, so that journal writes never wait long. A level is merged early if a new id would have to
-//! probe many of its runs, and late if ids increase over time and a new id probes none. The list of live runs is stored
-//! with the state; startup removes any other file.
+//! level in small steps, so that journal writes never wait long. A level is merged after few runs if the lookup of a
+//! new id would have to probe many of them. If ids increase over time, such a lookup probes no run, and the level is
+//! merged only after many runs. The list of live runs is stored with the state; startup removes any other file.
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;

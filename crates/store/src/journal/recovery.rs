@@ -68,8 +68,8 @@ pub(super) fn recover(disk: &Disk, dir: &Path, keep: KeepRange) -> Result<Recove
         new_names: false,
         unsynced_bytes: 0,
     };
-    // Make the tail durable before truncating the block that its records may come from. Write it even if it is empty,
-    // to supersede the older tail.
+    // Make the tail durable before truncating the block that the tail's records may come from. Write the tail even if
+    // it is empty, to supersede the older tail.
     output.write_tail(&open)?;
     output.segment = cut(disk, dir, &numbers, &cursor)?;
     Ok(RecoveredJournal { inner, output })

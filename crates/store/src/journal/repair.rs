@@ -1,8 +1,8 @@
 //! Detects corrupt journal blocks, remembers them across a restart, and repairs them from another node's records.
 //!
 //! Startup reads the block headers of segments that have no block index, but not the bodies of old blocks, so a flipped
-//! bit in an old block is detected only when the block is read. The node then writes a marker file and stops, unless it
-//! has no peer to repair the block from. The next startup verifies all blocks.
+//! bit in an old block is detected only when the block is read. The node then writes a marker file. It also stops,
+//! unless it has no peer to repair the block from. The next startup verifies all blocks.
 //!
 //! The journal is identical on every node. If a block's header is intact, its digest authenticates the records:
 //! replacement records that match the digest are the lost ones, whichever node sent them. Block boundaries and packing

@@ -177,7 +177,7 @@ fn scan_all(
     Err(StoreError::Missing { path: dir.to_owned(), reason: "the log has no segment" })
 }
 
-/// Checks that an unsealed segment is the last one, except for a single prepared but unused successor.
+/// Checks that an unsealed segment is followed only by a single segment that was prepared but never used.
 fn check_unused_successor(
     disk: &Disk,
     dir: &Path,

@@ -2,7 +2,8 @@
 //!
 //! A background thread creates spares so that the log thread does not wait for one. This also reserves disk space in
 //! advance. The same thread turns a spare into the next segment well before the log needs it, because writing the
-//! header, renaming the file and fsyncing both takes several times as long as committing a group of entries.
+//! header, renaming the file, and fsyncing the file and its directory take several times as long as committing a group
+//! of entries.
 
 use std::collections::VecDeque;
 use std::path::{Path, PathBuf};
@@ -237,7 +238,7 @@ impl Spares {
         self.top_up()
     }
 
-    /// Like [`Self::start`], but runs tasks on the calling thread. Only the first call is needed.
+    /// Like [`Self::start`], but runs tasks on the calling thread. Later calls keep the executor from the first call.
     #[cfg(test)]
     pub(super) fn start_inline(&mut self, disk: &Disk, segment_bytes: u64) -> Result<(), StoreError> {
         if self.link.is_none() {

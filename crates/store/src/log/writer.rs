@@ -242,7 +242,8 @@ impl LogWriter {
             waiting.drain(..).for_each(|done| done(Ok(())));
         }
         self.sync()?;
-        // Write the vote's copy after the log's fsync, so that a newer vote in the copy proves that the log lost data.
+        // Write the vote's second copy after the log's fsync, so that a newer vote in the copy proves that the log lost
+        // data.
         match (&mut self.vote_file, &self.marks.vote) {
             (Some(file), Some(vote)) if voted => file.write(vote),
             _ => Ok(()),

@@ -301,7 +301,7 @@ impl Fold {
         self.planning.changed = sequence;
     }
 
-    /// Notes a work order created for a plan. The record must report it before it ends.
+    /// Notes a work order created for a plan. The current record must report the work order before the record ends.
     pub(super) fn ordered(&mut self, sequence: Sequence, plan: Option<PlanId>) {
         if let Some(plan) = plan {
             assert!(self.planning.plans.contains_key(&plan));

@@ -389,7 +389,7 @@ impl Generator {
             }),
             3..6 => {
                 let asset = if rng.chance(70) { self.stocked_asset(rng) } else { USD };
-                // Value money in shares, so that it cannot be a component of an item valued in money.
+                // Usually cost USD in AAPL, so that USD cannot be a component of an item that is costed in USD.
                 let currency = if (asset == USD) != rng.chance(10) { AAPL } else { USD };
                 let standard_cost = Price(rng.below(20));
                 let lot_tracked = rng.chance(50);

@@ -2,8 +2,8 @@
 //!
 //! Netting takes open orders as given and plans a new order if one arrives too late. Expediting the open order would
 //! make the new one unnecessary. The advice therefore matches only stock and scheduled receipts, without planned
-//! orders, against the item's requirements. A receipt's first unit determines when it is needed, and its last used unit
-//! how much is needed.
+//! orders, against the item's requirements. A receipt is needed on the day of the requirement that its first unit
+//! covers. The needed quantity is the part of the receipt that covers any requirement.
 
 use super::calendar::{Calendar, Day};
 use super::network::Network;
@@ -28,8 +28,8 @@ pub enum Advice {
 }
 
 impl Plan {
-    /// Returns advice for receipts, identified by their index in the situation. It is ordered by item, then by arrival.
-    /// One receipt can get advice on both its quantity and its day.
+    /// Returns advice for receipts, identified by their index in the situation. The advice is ordered by item, then by
+    /// the receipt's arrival. One receipt can get advice on both its quantity and its day.
     pub fn advice(&self, network: &Network, situation: &Situation) -> Vec<(u32, Advice)> {
         let mut advice = Vec::new();
         for (section, node) in self.sections.iter().zip(&network.nodes) {

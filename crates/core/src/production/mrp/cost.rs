@@ -38,7 +38,7 @@ pub struct PurchaseCost {
 pub struct StandardCost {
     /// The item.
     pub item: AssetId,
-    /// The lot size whose cost was divided. For a bought item, the quantity that the price refers to.
+    /// The lot size over which setup is spread. For a bought item, the quantity that the price refers to.
     pub lot: Quantity,
     /// The material cost.
     pub materials: Cost,

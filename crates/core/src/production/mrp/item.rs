@@ -23,7 +23,7 @@ pub struct Item {
     /// The stock level that an order fills up to, unless its size is fixed. Zero orders only what is needed.
     pub maximum: Quantity,
     /// Whether the item is a phantom. Where it is a component, its own components go into the parent's order instead.
-    /// Its operations, lot rule and stock apply only to direct demand for it.
+    /// The phantom's operations, lot rule and stock apply only to direct demand for the phantom.
     pub phantom: bool,
 }
 

@@ -41,8 +41,8 @@ pub(super) struct Levels {
 }
 
 impl Levels {
-    /// Computes the levels of `count` nodes, or returns the nodes of a component cycle as the error. A by-product that
-    /// orders of several items yield counts for all of them or for none.
+    /// Computes the levels of `count` nodes, or returns the nodes of a component cycle as the error. If the orders of
+    /// several items yield the same by-product of a BOM, it counts as supply from all of those items or from none.
     pub(super) fn new(count: usize, components: &[Edge], yields: &[Yield]) -> Result<Self, Vec<u32>> {
         let (levels, settled) = Graph::new(count, components.iter().copied()).longest_paths();
         if settled < count {
@@ -105,8 +105,8 @@ impl Graph {
         &self.to[self.starts[node as usize] as usize..self.starts[node as usize + 1] as usize]
     }
 
-    /// Returns the length of the longest path to each node, or `None` if a cycle leads to it, and the number of nodes
-    /// that have a length (Kahn 1962).
+    /// Returns the length of the longest path to each node, which is `None` for a node that is reachable from a cycle.
+    /// Also returns the number of nodes that have a length (Kahn 1962).
     fn longest_paths(&self) -> (Vec<Option<u32>>, usize) {
         let mut waiting_for = vec![0_u32; self.count()];
         for to in &self.to {

@@ -6,9 +6,9 @@
 //!
 //! net = requirements + safety stock − available − receipts and by-products − planned orders
 //!
-//! Safety stock counts from the day on which an order placed on the planning date could arrive. Before that day it may
-//! be used, which is its purpose. An earlier order for safety stock alone would always be late, and would hide the
-//! orders that really are late.
+//! Safety stock counts from the day on which an order placed on the planning date could arrive. Before that day,
+//! requirements may consume the safety stock, which exists for such cases. An earlier order for safety stock alone
+//! would always be late, and would hide the orders that really are late.
 //!
 //! If an item has a maximum, an order covers the net requirement and then fills the stock up to the maximum.
 

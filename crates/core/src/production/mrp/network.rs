@@ -207,7 +207,7 @@ impl Network {
 
     /// Returns the item's low-level code, or `None` if the item is unknown. The code is 0 for an item that nothing
     /// uses, and otherwise one more than the highest code of the items that use it. A by-product is treated like a
-    /// component, because its quantity is known only once the order is.
+    /// component, because its quantity is known only after the order that yields it has been planned.
     #[must_use]
     pub fn level(&self, item: AssetId) -> Option<u32> {
         self.position(item).map(|position| self.levels[position])

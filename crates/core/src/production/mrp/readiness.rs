@@ -2,8 +2,8 @@
 //! date, and therefore when each requirement can be met.
 //!
 //! If all of an item's requirements can be met on time, the item keeps the pegs from netting, which are the easiest to
-//! explain. Otherwise the earliest supply goes to the earliest requirement, and safety stock gets what is left, which
-//! is its purpose. No other assignment reduces the delay of an earlier requirement.
+//! explain. Otherwise the earliest supply goes to the earliest requirement, and safety stock gets what is left, because
+//! it exists to cover such delays. No other assignment reduces the delay of an earlier requirement.
 //!
 //! This pass visits an item after everything that it waits for: its components and the items that yield it as a
 //! by-product.

@@ -18,7 +18,8 @@ pub struct Situation {
     pub receipts: Vec<Receipt>,
     /// The demand lines.
     pub demands: Vec<Demand>,
-    /// The items whose safety stock is kept by other plants. It is planned here only if this plant requires the item.
+    /// The items whose safety stock is kept by other plants. Such an item's safety stock is planned here only if this
+    /// plant requires the item.
     pub stocked_elsewhere: BTreeSet<AssetId>,
 }
 
