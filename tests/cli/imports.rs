@@ -18,15 +18,15 @@ pub fn data() -> PathBuf {
 /// Returns the number of purchased parts in a product, their total quantity in thousandths, and their cost in cents.
 fn needs(dev: &Dev, product: &str, quantity: &str) -> (usize, u64, u64) {
     let explode = ["production", "bom", "explode", product, "--quantity", quantity, "--on", "2026-12-01"];
-    let answer = dev.ctl(&explode);
+    let response = dev.ctl(&explode);
     let bought = |need: &&Value| need["leaf"] == true;
-    let leaves: Vec<&Value> = answer["needs"].as_array().expect("needs").iter().filter(bought).collect();
+    let leaves: Vec<&Value> = response["needs"].as_array().expect("needs").iter().filter(bought).collect();
     let units = |need: &&Value| {
         let asset = dev.ctl(&["asset", "get", &need["asset_id"].to_string()]);
         let scale = asset["asset"]["scale"].as_u64().expect("a scale") as u32;
         need["quantity"].as_u64().expect("a quantity") * 1_000 / 10_u64.pow(scale)
     };
-    (leaves.len(), leaves.iter().map(units).sum(), answer["cost"].as_u64().expect("a cost"))
+    (leaves.len(), leaves.iter().map(units).sum(), response["cost"].as_u64().expect("a cost"))
 }
 
 #[test]
@@ -91,8 +91,8 @@ fn units_are_converted_or_require_a_conversion(dev: &Dev, dir: &Path) {
 }
 
 /// Returns how many entries of a dry run would be created, changed and kept.
-fn changes(answer: &Value) -> [usize; 3] {
-    let entries = answer["entries"].as_array().expect("entries");
+fn changes(response: &Value) -> [usize; 3] {
+    let entries = response["entries"].as_array().expect("entries");
     ["create", "change", "keep"].map(|change| entries.iter().filter(|entry| entry["change"] == change).count())
 }
 

@@ -173,8 +173,8 @@ mod tests {
 
     async fn round_trip(stream: &mut TcpStream) -> Result<(), tokio::time::error::Elapsed> {
         stream.write_all(b"x").await.expect("written");
-        let answer = stream.read_u8();
-        tokio::time::timeout(Duration::from_millis(300), answer).await.map(|byte| assert_eq!(byte.ok(), Some(b'x')))
+        let response = stream.read_u8();
+        tokio::time::timeout(Duration::from_millis(300), response).await.map(|byte| assert_eq!(byte.ok(), Some(b'x')))
     }
 
     #[tokio::test]

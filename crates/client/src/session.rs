@@ -263,8 +263,8 @@ impl Driver {
                     }
                     Err(status) => Err(status.into()),
                 },
-                answer = next(&mut responses), if responses.is_some() => match answer {
-                    Ok(Some(answer)) => Ok(answer),
+                reply = next(&mut responses), if responses.is_some() => match reply {
+                    Ok(Some(reply)) => Ok(reply),
                     Ok(None) => Err(Status::unavailable("the node closed the session").into()),
                     Err(status) => Err(status.into()),
                 },
@@ -278,7 +278,7 @@ impl Driver {
                 }
             };
             let done = match step {
-                Ok(answer) => self.deliver(answer).await,
+                Ok(reply) => self.deliver(reply).await,
                 Err(end) => Err(end),
             };
             if let Err(end) = done {
@@ -337,8 +337,8 @@ impl Driver {
         if response.request_number == INTERNAL_REQUEST {
             return results.map(drop).map_err(|refusal| StreamEnd::Fatal(ClientError::Refused(refusal)));
         }
-        let answer = Answer { request_number: response.request_number, results };
-        self.to_user.send(Ok(answer)).await.map_err(|_| StreamEnd::Done)
+        let reply = Answer { request_number: response.request_number, results };
+        self.to_user.send(Ok(reply)).await.map_err(|_| StreamEnd::Done)
     }
 }
 

@@ -60,13 +60,13 @@ fn describe() -> Value {
 fn operations(method: &Method, comments: &Comments) -> Value {
     let descriptor = &method.descriptor;
     let media = if descriptor.is_server_streaming() { "text/event-stream" } else { "application/json" };
-    let answer = json!({ "schema": reference(descriptor.output().name()) });
+    let response = json!({ "schema": reference(descriptor.output().name()) });
     let operation = |verb: &str| {
         let operation = json!({
             "operationId": format!("{verb}{}", descriptor.name()),
             "tags": [descriptor.parent_service().name()],
             "responses": {
-                "200": { "description": "A successful response", "content": { media: answer } },
+                "200": { "description": "A successful response", "content": { media: response } },
                 "default": error_response(),
             },
         });

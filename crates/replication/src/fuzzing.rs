@@ -51,8 +51,8 @@ pub fn peer_message(bytes: &[u8]) {
     if let Ok(ballot) = pb::Ballot::decode(bytes) {
         let _ = wire::parse_ballot(Some(ballot));
     }
-    if let Ok(answer) = pb::BallotAnswer::decode(bytes) {
-        let _ = wire::parse_vote_response(Some(answer));
+    if let Ok(reply) = pb::BallotAnswer::decode(bytes) {
+        let _ = wire::parse_vote_response(Some(reply));
     }
     if let Ok(meta) = pb::SnapshotMeta::decode(bytes) {
         let _ = wire::parse_snapshot_meta(&meta);

@@ -279,9 +279,9 @@ impl pb::cluster_service_server::ClusterService for Cluster {
         &self,
         request: Request<pb::TransferLeadershipRequest>,
     ) -> Result<Response<pb::TransferLeadershipResponse>, Status> {
-        let answer = self.move_leadership(request.into_inner().node_id).await?;
-        let to = answer.leader_id;
-        Ok(with_audit_subject(answer, format!("to node {to}")))
+        let response = self.move_leadership(request.into_inner().node_id).await?;
+        let to = response.leader_id;
+        Ok(with_audit_subject(response, format!("to node {to}")))
     }
 
     async fn add_member(
@@ -339,8 +339,8 @@ impl pb::cluster_service_server::ClusterService for Cluster {
         _request: Request<pb::UpgradeClusterRequest>,
     ) -> Result<Response<pb::UpgradeClusterResponse>, Status> {
         let LevelChange { from, to } = self.replica.upgrade().await.map_err(ApiError::from)?;
-        let answer = pb::UpgradeClusterResponse { feature_level: to, previous_feature_level: from };
-        Ok(with_audit_subject(answer, format!("level {from} to {to}")))
+        let response = pb::UpgradeClusterResponse { feature_level: to, previous_feature_level: from };
+        Ok(with_audit_subject(response, format!("level {from} to {to}")))
     }
 
     async fn set_log_filter(

@@ -90,8 +90,8 @@ impl Forwarder {
         request.set_timeout(deadline);
         tokio::select! {
             biased;
-            answer = timeout(deadline, call(client, request)) => match answer {
-                Ok(answer) => answer.map_err(explain),
+            response = timeout(deadline, call(client, request)) => match response {
+                Ok(response) => response.map_err(explain),
                 Err(_) => Err(ApiError::DeadlineExceeded.into()),
             },
             api_error = changed(&mut leadership, leader) => Err(api_error.into()),
@@ -130,7 +130,7 @@ impl Forwarder {
         };
         let leader_changed = changed_from(leadership, leader).shared();
         let why = leader_changed.clone();
-        let responses = responses.map(|answer| answer.map_err(explain)).take_until(leader_changed);
+        let responses = responses.map(|response| response.map_err(explain)).take_until(leader_changed);
         // Append an error only if a leader change ended the stream. Other endings need no extra status.
         let last = async move { why.now_or_never().map(|api_error| Err(Status::from(api_error))) };
         Ok(responses.chain(futures::stream::once(last).filter_map(std::future::ready)))

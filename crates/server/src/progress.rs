@@ -72,21 +72,21 @@ where
         Self { feed, pick, resume, last_sent: Instant::now(), picked: VecDeque::new() }
     }
 
-    /// Returns the response stream and its resume position. `answer` builds each response from the items and the last
+    /// Returns the response stream and its resume position. `response` builds each response from the items and the last
     /// scanned sequence.
     pub fn responses<A: Send + 'static>(
         self,
-        answer: impl Fn(Vec<T>, Sequence) -> A + Send + 'static,
+        response: impl Fn(Vec<T>, Sequence) -> A + Send + 'static,
     ) -> (impl Stream<Item = Result<A, Status>> + Send + 'static, Resume) {
         let resume = self.resume.clone();
-        let responses = futures::stream::unfold((Some(self), answer), async |(progress, answer)| {
+        let responses = futures::stream::unfold((Some(self), response), async |(progress, response)| {
             let mut progress = progress?;
             match progress.next().await {
                 Ok((items, through)) => {
-                    let item = answer(items, through);
-                    Some((Ok(item), (Some(progress), answer)))
+                    let item = response(items, through);
+                    Some((Ok(item), (Some(progress), response)))
                 }
-                Err(api_error) => Some((Err(api_error.into()), (None, answer))),
+                Err(api_error) => Some((Err(api_error.into()), (None, response))),
             }
         });
         (responses, resume)

@@ -135,11 +135,11 @@ impl<T: Send + 'static> Stream for ResponseStream<T> {
             self.responses = Box::pin(futures::stream::empty());
             return Poll::Ready(Some(Err(api_error.into())));
         }
-        let answer = ready!(self.responses.as_mut().poll_next(context));
+        let reply = ready!(self.responses.as_mut().poll_next(context));
         if let Some(read_timeout) = &mut self.read_timeout {
             read_timeout.set_handed_out(Some(Instant::now()));
         }
-        Poll::Ready(answer)
+        Poll::Ready(reply)
     }
 }
 

@@ -122,8 +122,8 @@ impl CallAudit {
 struct AuditSubject(String);
 
 /// Builds a response that carries a description of the call for the audit trail.
-pub fn with_audit_subject<T>(answer: T, what: String) -> Response<T> {
-    let mut response = Response::new(answer);
+pub fn with_audit_subject<T>(reply: T, what: String) -> Response<T> {
+    let mut response = Response::new(reply);
     response.extensions_mut().insert(AuditSubject(what));
     response
 }

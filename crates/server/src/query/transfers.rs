@@ -32,8 +32,8 @@ impl Queries {
             Some(record) if is_visible(&record, &viewer) => transfer(reading, id, &record, pending, last),
             _ => Ok(None),
         };
-        let answer = self.history.read(read).await?.ok_or_else(|| no_transfer(id))?;
-        Ok(pb::GetTransferResponse { position: Some(state_read.position), ..answer })
+        let response = self.history.read(read).await?.ok_or_else(|| no_transfer(id))?;
+        Ok(pb::GetTransferResponse { position: Some(state_read.position), ..response })
     }
 
     /// Lists an account's transfers by scanning its postings.
@@ -157,30 +157,30 @@ fn transfer(
 ) -> Result<Option<pb::GetTransferResponse>, ReadFault> {
     use pb::TransferState as State;
     let Some((sequence, body, _)) = record.view().events().next() else { return Ok(None) };
-    let answer = pb::GetTransferResponse {
+    let response = pb::GetTransferResponse {
         transfer_id: id_bytes(id),
         sequence: sequence.0,
         time: record.stamp.time.0,
         ..Default::default()
     };
-    let answer = match body {
+    let response = match body {
         EventBody::Transferred(transferred) => {
             let amount = event::unsigned(transferred.transfer.amount);
-            let answer = pb::GetTransferResponse { transfer: Some(event::transfer(&transferred.transfer)), ..answer };
+            let response = pb::GetTransferResponse { transfer: Some(event::transfer(&transferred.transfer)), ..response };
             match transferred.transfer.mode {
                 TransferMode::Immediate => {
-                    pb::GetTransferResponse { state: State::Posted.into(), posted_amount: amount, ..answer }
+                    pb::GetTransferResponse { state: State::Posted.into(), posted_amount: amount, ..response }
                 }
                 TransferMode::Pending { .. } if pending => {
-                    pb::GetTransferResponse { state: State::Pending.into(), ..answer }
+                    pb::GetTransferResponse { state: State::Pending.into(), ..response }
                 }
-                TransferMode::Pending { .. } => ended(reading, id, answer)?,
+                TransferMode::Pending { .. } => ended(reading, id, response)?,
             }
         }
         EventBody::Rejected(rejection) => pb::GetTransferResponse {
             state: State::Rejected.into(),
             rejection: i32::from(rejection.number()),
-            ..answer
+            ..response
         },
         _ => return Ok(None),
     };
@@ -188,8 +188,8 @@ fn transfer(
         EventBody::TransferReversed(it) => Some(id_bytes(it.original)),
         _ => None,
     });
-    let reversed_amount = left_of(reading, id, last)?.map_or(0, |left| answer.posted_amount.saturating_sub(left));
-    Ok(Some(pb::GetTransferResponse { original_id: original.unwrap_or_default(), reversed_amount, ..answer }))
+    let reversed_amount = left_of(reading, id, last)?.map_or(0, |left| response.posted_amount.saturating_sub(left));
+    Ok(Some(pb::GetTransferResponse { original_id: original.unwrap_or_default(), reversed_amount, ..response }))
 }
 
 /// Returns the amount of a transfer that remains after its reversals up to `last`, or `None` if it has no reversals.
@@ -201,11 +201,11 @@ fn left_of(reading: &HistoryReader, id: CommandId, last: Sequence) -> Result<Opt
     Ok(body.reversible(id, postings).map(|left| event::unsigned(left.amount)))
 }
 
-/// Adds the final state of a transfer that is no longer pending to `answer`.
+/// Adds the final state of a transfer that is no longer pending to `response`.
 fn ended(
     reading: &HistoryReader,
     id: CommandId,
-    answer: pb::GetTransferResponse,
+    response: pb::GetTransferResponse,
 ) -> Result<pb::GetTransferResponse, ReadFault> {
     use pb::TransferState as State;
     let found = reading.index().scan(HistoryKey::EndOf(id), Sequence(0), Direction::Forward, 1)?.pop();
@@ -220,7 +220,7 @@ fn ended(
         _ => return Err(ReadFault::Refused(ApiError::Faulty)),
     };
     let ended_at = record.stamp.time.0;
-    Ok(pb::GetTransferResponse { state: state.into(), posted_amount, ended_sequence: end.0, ended_at, ..answer })
+    Ok(pb::GetTransferResponse { state: state.into(), posted_amount, ended_sequence: end.0, ended_at, ..response })
 }
 
 fn no_transfer(id: CommandId) -> ApiError {

@@ -272,8 +272,8 @@ mod tests {
     fn request(commands: &[Command]) -> (Request, oneshot::Receiver<RequestOutcome>) {
         let mut batch = Batch::of(PrincipalId(0), commands.len());
         commands.iter().for_each(|command| batch.push(command));
-        let (reply, answer) = oneshot::channel();
-        (Request { batch, reply, lane: None, permit: None }, answer)
+        let (reply, response) = oneshot::channel();
+        (Request { batch, reply, lane: None, permit: None }, response)
     }
 
     fn batcher(commands_max: usize) -> Batcher {
@@ -394,9 +394,9 @@ mod tests {
         let lane = Lane::new(Term(1));
         let mut responses = Vec::new();
         for id in 1..=3 {
-            let (request, answer) = request(&[command(id, false)]);
+            let (request, response) = request(&[command(id, false)]);
             batcher.push(Request { lane: Some(lane.clone()), ..request });
-            responses.push(answer);
+            responses.push(response);
         }
         let (bytes, lost) = batcher.next_proposal(Timestamp(9), (Term(1), TICKET), true);
         assert_eq!(ids(&bytes), [1]);
@@ -404,7 +404,7 @@ mod tests {
         let (bytes, _) = batcher.next_proposal(Timestamp(9), (Term(1), TICKET), true);
         assert!(ids(&bytes).is_empty(), "requests after a failed request must fail too");
         assert!(!batcher.has_commands());
-        assert!(responses.iter_mut().all(|answer| matches!(answer.try_recv(), Ok(Err(_)))));
+        assert!(responses.iter_mut().all(|response| matches!(response.try_recv(), Ok(Err(_)))));
     }
 
     #[test]

@@ -38,8 +38,8 @@ fn reversals_never_exceed_the_transfer_across_restarts() {
         Body::ReverseTransfer(Box::new(ReverseTransfer { original, transfer }))
     };
     let above = Some(Rejection::ReversalAboveTransfer);
-    for (index, amount, answer) in [(3, 6, above), (4, 3, None), (5, 3, above), (6, 2, None), (7, 1, above)] {
+    for (index, amount, response) in [(3, 6, above), (4, 3, None), (5, 3, above), (6, 2, None), (7, 1, above)] {
         let answers = apply(dir.path(), index, &[first, second, unposted].map(|id| reverse(id, amount)));
-        assert_eq!(answers, [answer, answer, Some(Rejection::UnknownTransfer)], "entry {index}");
+        assert_eq!(answers, [response, response, Some(Rejection::UnknownTransfer)], "entry {index}");
     }
 }
