@@ -24,7 +24,7 @@ pub fn convert(catalogue: &mut Catalogue, parts: &Parts, known: &LedgerState) ->
         if units.stock.as_str().is_empty() && units.quantity("1", from, scale) == Err(UnitError::Unknown) {
             let (name, code) = (&catalogue.parts[key].name, &known.assets[&parts.ids[key]].code);
             return Err(ImportError::Invalid(format!(
-                "{name} is counted in {from} here, but its item has no unit. Run `production item describe {code}` with \
+                "{name} is counted in {from} in this file, but item {code} has no unit. Run `production item describe {code}` with \
                  --unit {from} if that is its unit, or with --conversion {from}=12 if one {from} holds 12; \
                  nothing was changed"
             )));

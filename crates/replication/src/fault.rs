@@ -41,7 +41,7 @@ pub enum Fault {
     #[error(
         "this node acknowledged log entry {acknowledged}, but its log ends at {last}: the data directory was \
          rolled back to an older state. The node may have voted since then, so it must not rejoin under its old \
-         id. Give it a new id and an empty data directory, and run `counterfoil ctl cluster replace {node} \
+         id. Give the node a new id and an empty data directory, and run `counterfoil ctl cluster replace {node} \
          NEW-ID`"
     )]
     Reverted {

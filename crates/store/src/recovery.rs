@@ -174,7 +174,7 @@ fn choose(dirs: &DataDirs, options: &EngineOptions, snapshots: &Snapshots) -> Re
                 return Ok((base, journal));
             }
             Err(error @ (StoreError::JournalShort { .. } | StoreError::Corrupt { .. })) => {
-                tracing::error!(%error, sequence = %base.checkpoint.sequence, "the journal does not reach the state");
+                tracing::error!(%error, sequence = %base.checkpoint.sequence, "the journal ends before the state");
                 shortage = Some(error);
             }
             Err(error) => return Err(error),

@@ -71,7 +71,7 @@ impl Replica {
                 Verdict::Disagreement(index) => {
                     tracing::error!(
                         index = index.0,
-                        "state digests differ between replicas, but no majority disagrees with this node"
+                        "state digests differ between replicas, but this node is not outvoted and continues"
                     );
                 }
                 Verdict::Wrong { .. } if injected_bugs::is_active(Bug::DigestsNotCompared) => {}

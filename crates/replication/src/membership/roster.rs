@@ -18,7 +18,7 @@ pub(crate) enum IdentityError {
     /// The peer's disk id differs from the recorded one.
     #[error(
         "node {node} is registered with disk {:032x} but has disk {:032x}: its data was lost or belongs to \
-         another node. The node may have voted, so it must not rejoin under its old id. Give it a new id and an \
+         another node. The node may have voted, so it must not rejoin under its old id. Give the node a new id and an \
          empty data directory, and run `counterfoil ctl cluster replace {node} NEW-ID`", recorded.0, found.0
     )]
     OtherDisk {

@@ -90,7 +90,7 @@ pub enum BackupError {
         newest: String,
     },
     /// Replaying the backup's log does not reproduce the records in its journal.
-    #[error("event {sequence}: replaying the backup's log produces a different record than its journal contains")]
+    #[error("event {sequence}: replaying the backup's log produces a record that differs from the backup's journal")]
     OtherRecord {
         /// The first event of the record.
         sequence: Sequence,
