@@ -86,9 +86,7 @@ pub enum Violation {
         sent: Moment,
     },
     /// A read saw a command that was sent later, or an event that is not in the journal.
-    #[error(
-        "a read saw sequence {saw}, but event {sent_later} is missing or its command was sent after the read"
-    )]
+    #[error("a read saw sequence {saw}, but event {sent_later} is missing or its command was sent after the read")]
     FutureRead {
         /// The last event that the read saw.
         saw: Sequence,

@@ -148,8 +148,8 @@ class AsyncCalls:
     ) -> AsyncIterator[m.Order]:
         """Lists the open orders of an account or a market, or the full order history of an account.
 
-        If a market has more than 20,000 open orders, an account must be specified; use StreamOrderBook to get all of
-        them.
+        If a market has more than 20,000 open orders, an account must be specified; use StreamOrderBook to get all
+        orders in the market's book.
         """
         return self._list(
             self.stubs.query.ListOrders,
@@ -1010,8 +1010,8 @@ class Calls:
     ) -> Iterator[m.Order]:
         """Lists the open orders of an account or a market, or the full order history of an account.
 
-        If a market has more than 20,000 open orders, an account must be specified; use StreamOrderBook to get all of
-        them.
+        If a market has more than 20,000 open orders, an account must be specified; use StreamOrderBook to get all
+        orders in the market's book.
         """
         return self._list(
             self.stubs.query.ListOrders,

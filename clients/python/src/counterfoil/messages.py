@@ -218,7 +218,8 @@ class CancelReason(OpenEnum):
     EXPIRED = 5
     # The order's account was frozen.
     ACCOUNT_FROZEN = 6
-    # The order matched 65,536 resting orders, the limit for one command, so its remainder was cancelled.
+    # The order reached the limit of 65,536 matching steps per command, so its remainder was cancelled. Each resting
+    # order matched, inventory lot moved and purchase receipt recorded counts as one step.
     MATCH_LIMIT = 7
     # A market order spent its budget. It counts as filled, because its quantity was only an upper limit.
     BUDGET_SPENT = 8
@@ -230,7 +231,8 @@ class CancelReason(OpenEnum):
     NOT_CALLED_AGAIN = 11
     # The order would have traded outside the market's price bands.
     PRICE_BAND = 12
-    # The goods that the order had reserved were written off by a count, an adjustment or scrap.
+    # The goods that the order had reserved were written off by a count, an adjustment or scrap, or their lot expired or
+    # was quarantined.
     GOODS_GONE = 20
     # The principal that entered the order was suspended.
     PRINCIPAL_SUSPENDED = 21
@@ -417,7 +419,8 @@ class Rejection(OpenEnum):
     UNKNOWN_PURCHASE = 116
     # The order is already linked to another planned purchase.
     ORDER_LINKED = 117
-    # The order does not match the planned purchase: it is a sell order, or its item, account or plant differs.
+    # The order does not match the planned purchase: it is a sell order, is for another item, or does not belong to the
+    # purchase's location.
     NOT_THE_PURCHASE = 118
     # The planned purchase is already linked to another order on a market.
     PURCHASE_LINKED = 119
@@ -504,6 +507,19 @@ class NodeRole(OpenEnum):
     LEARNER = 4
 
 
+class ClockState(OpenEnum):
+    """The origin of a node's cluster time."""
+
+    # The node has no cluster time, because too few voters have responded.
+    UNSPECIFIED = 0
+    # The clocks of a majority of the voters agree with the time.
+    AGREED = 1
+    # No majority agrees now. The last agreed time advances by the node's monotonic clock.
+    HOLDOVER = 2
+    # No majority has agreed yet. Cluster time is the latest time that all clocks of some majority have reached.
+    LOWER_BOUND = 3
+
+
 class LotPlace(OpenEnum):
     """The kind of account that received units of a lot."""
 
@@ -582,7 +598,8 @@ class Right:
     account_id: int | None = None
     market_id: int | None = None
     plant_id: int | None = None
-    # Inherits the scopes in which this other principal has the same role. Use it to define a group once.
+    # Grants the role over every scope in which the principal with this id has the same role. That principal acts as a
+    # group, so the scopes are defined only once.
     same_as_principal_id: int | None = None
 
 
@@ -1219,7 +1236,8 @@ class ReportOperation:
     operation: int = 0
     # The units that passed the operation and move on to the next one.
     good: Exact = Exact()
-    # The units scrapped at the operation. The work order no longer makes them, and their by-products are yielded now.
+    # The units scrapped at the operation. These units no longer count as still to be made, and their by-products are
+    # yielded now.
     scrap: Exact = Exact()
 
 
@@ -1330,8 +1348,13 @@ class LotMove:
     from_account_id: int = 0
     to_account_id: int = 0
     quantity: Exact = Exact()
-    # The lot into which the units were merged, if the receiving balance already has the maximum number of lots.
+    # The lot into which the units were merged, if the receiving balance already has the maximum number of lots. Empty
+    # if the caller may not read the receiving account.
     counted_to: str = ""
+    # True if the caller may not know the source account. `from_account_id` is then 0.
+    from_hidden: bool = False
+    # True if the caller may not know the receiving account. `to_account_id` is then 0.
+    to_hidden: bool = False
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -1429,9 +1452,9 @@ class MaterialShortage:
 
 @dataclass(frozen=True, kw_only=True)
 class ReservationLost:
-    """A count, adjustment or scrap removed goods that a work order had reserved.
-
-    The work order is now short of them.
+    """
+    Goods that a work order had reserved were removed by a count, adjustment or scrap, or their lot expired or was
+    quarantined. The work order is now short of them.
     """
 
     work_order: WorkOrder | None = None
@@ -1468,7 +1491,7 @@ class CreatePlan:
 
 @dataclass(frozen=True, kw_only=True)
 class PlaceCustomerOrder:
-    """Records a customer's order from a plant.
+    """Records an order that a customer placed with a plant.
 
     The order is a plan that is firmed from the start, and only deliveries to this customer consume its demand. Change
     it with SetPlanLines and close it with ClosePlan.
@@ -1554,8 +1577,8 @@ class FirmPlan:
 
     plan_id: int = 0
     # The `computed_at` value returned by GetRequirements. The command is rejected with PLAN_OUTDATED if planning data
-    # has changed since then: an item, a bill of materials, a calendar or this plan's lines changed, or a firmed plan
-    # was changed, firmed again or closed. Stock changes do not count.
+    # has changed since then: an item, its substitutes or suppliers, a bill of materials, a calendar, a stock policy or
+    # this plan's lines changed, or a firmed plan was changed, firmed again or closed. Stock changes do not count.
     computed_at: int = 0
     # The plant location from which work orders take materials and into which purchases are received.
     location_id: int = 0
@@ -1589,7 +1612,8 @@ class PurchaseReceipt:
 class ReceivePurchase:
     """Records that goods of a planned purchase have arrived.
 
-    The purchase ends when it is fully received, unless it was ordered from a supplier.
+    The purchase ends when it is fully received. A purchase that was ordered from a supplier instead stays open until it
+    is closed.
     """
 
     purchase_id: int = 0
@@ -1756,7 +1780,8 @@ class PurchasePlanned:
 class PurchaseReceived:
     """Goods of a purchase were received.
 
-    The purchase ends when it is fully received, unless it was ordered from a supplier.
+    The purchase ends when it is fully received. A purchase that was ordered from a supplier instead stays open until it
+    is closed.
     """
 
     purchase: Purchase | None = None
@@ -2436,18 +2461,19 @@ class CommandResult:
     duplicate: bool = False
     # The position at which the command was first applied. Unset for ID_REUSED.
     position: Position | None = None
-    # The leader's time when the command was applied, in nanoseconds since the Unix epoch.
+    # The ledger's time when the command was applied, in nanoseconds since the Unix epoch.
     time: Timestamp = Timestamp()
     # For a trading command on a single order: the order's state after the command. For ORDER_NOT_OPEN: the order's
-    # final state. GetCommandResult omits the latter, because it does not know which order the command referred to.
+    # final state. GetCommandResult omits this field for ORDER_NOT_OPEN, because the record of a rejection does not
+    # identify the order.
     order: OrderResult | None = None
     # The number of orders that a mass cancel cancelled.
     cancelled_count: int = 0
     # The balances after the command. For an order, these are the trading account's balances. For a transfer, a stock
     # movement or a work order, they are those of every affected account.
     balances: Sequence[BalanceLeft] = ()
-    # For ID_REUSED: the sequence of the first event of the command that already has this id. Such a result has no
-    # position or time, because it creates no record.
+    # For ID_REUSED: the sequence of the first event of the command that already has this id. An ID_REUSED result has no
+    # position or time, because the rejected command creates no record.
     conflicting_sequence: int = 0
     # For a command on a work order: the work order's state after the command.
     work_order: WorkOrder | None = None
@@ -2455,8 +2481,8 @@ class CommandResult:
     # affected work order's total shortage of that material. If a release was rejected, this lists the materials that
     # are missing across the whole plant.
     lacking: Sequence[MaterialShortage] = ()
-    # For NOT_ALLOWED: the permission that the caller is missing. If its scope is the owner of a transfer, location,
-    # work order, plan or purchase that the caller may not read, the scope is reported as everything.
+    # For NOT_ALLOWED: the permission that the caller is missing. If the scope would reveal the owner of a transfer,
+    # location, work order, plan or purchase that the caller may not read, the scope is reported as everything.
     right_missing: Right | None = None
 
 
@@ -2499,7 +2525,11 @@ class BalanceLeft:
 
 @dataclass(frozen=True, kw_only=True)
 class EventFilter:
-    """A filter for records. A record must match every list that is not empty."""
+    """A filter for records.
+
+    A record must match every list that is not empty. Only the parts of a record that the caller may read can match. The
+    stream ends with PERMISSION_DENIED if the caller may not read one of the accounts.
+    """
 
     account_ids: Sequence[int] = ()
     market_ids: Sequence[int] = ()
@@ -2512,7 +2542,7 @@ class Record:
 
     # The position of the record's first event.
     position: Position | None = None
-    # The leader's time, in nanoseconds since the Unix epoch.
+    # The ledger's time, in nanoseconds since the Unix epoch.
     time: Timestamp = Timestamp()
     # The command id; empty for expiries.
     command_id: Bytes = Bytes()
@@ -2522,6 +2552,19 @@ class Record:
     continues: bool = False
     # The principal that submitted the command; 0 if unknown.
     principal_id: int = 0
+    # True if the caller may not read `command_id`, which is then empty.
+    command_id_hidden: bool = False
+    # True if the caller may not read `principal_id`, which is then 0.
+    principal_hidden: bool = False
+
+
+@dataclass(frozen=True, kw_only=True)
+class HiddenEvent:
+    """The body of an event that the caller may not read.
+
+    The event is sent for its postings to accounts that the caller may read.
+    """
+    pass
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -2541,7 +2584,7 @@ class Event:
     kind: EventKind | Literal[""] = ""
     # None if a newer node sent an event type that this client does not know.
     body: EventBody | None = None
-    # The balance changes caused by the event.
+    # The balance changes caused by the event, in the accounts that the caller may read.
     postings: Sequence[Posting] = ()
 
 
@@ -2669,6 +2712,11 @@ class Trade:
     # The amount that the buyer pays before fees: price × quantity, in the quote asset. See docs/guides/trading.md for
     # rounding.
     notional: Exact = Exact()
+    # True if the caller may not read the maker's account. The maker's order id, account id, fee and open quantity are
+    # then 0.
+    maker_hidden: bool = False
+    # Like `maker_hidden`, for the taker.
+    taker_hidden: bool = False
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -2798,8 +2846,8 @@ class Market:
     last_price: Exact = Exact()
     # The price bands; unset if the market has none.
     bands: PriceBands | None = None
-    # The reference price of the static price band, which is the price at which the market traded after its last
-    # auction. 0 until there is one.
+    # The reference price of the static price band, which is the last trade price as of the end of the last auction. 0
+    # until there is one.
     auction_price: Exact = Exact()
     # The end of the current auction if a price band triggered it, in nanoseconds since the Unix epoch; otherwise 0.
     reopens_at: Timestamp = Timestamp()
@@ -2914,6 +2962,15 @@ class PostingEntry:
     principal_id: int = 0
     # The accounts on the other side of the posting, including fee accounts. Empty if no amount moved.
     counterparty_ids: Sequence[int] = ()
+    # The transfer that the posting belongs to, for GetTransfer; empty for other postings. For a post, a void or an
+    # expiry, this is the pending transfer. For a reversal, it is the reversing transfer.
+    transfer_id: Bytes = Bytes()
+    # True if the caller may not read `command_id`, which is then empty.
+    command_id_hidden: bool = False
+    # True if the caller may not read `principal_id`, which is then 0.
+    principal_hidden: bool = False
+    # True if `counterparty_ids` omits accounts that the caller may not know, such as the other party to a trade.
+    counterparties_hidden: bool = False
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -2950,6 +3007,8 @@ class GetCommandResultResponse:
     position: Position | None = None
     # The principal that submitted the command; 0 if unknown.
     principal_id: int = 0
+    # The transfer that the command created, posted or voided; empty for other commands and for rejected ones.
+    transfer_id: Bytes = Bytes()
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -3039,12 +3098,13 @@ class Backup:
     parent_id: str = ""
     # The node that created the backup.
     node_id: int = 0
-    # The start time by that node's clock, in milliseconds since the Unix epoch.
+    # The start time, in milliseconds since the Unix epoch.
     begun_ms: int = 0
     ended_ms: int = 0
     # The total size of all parts, in bytes.
     bytes: int = 0
-    # The earliest event that can be restored to from this backup without earlier backups.
+    # The sequence of the event after which this backup's log starts. Restoring to a point between that event and
+    # `last_sequence` may also require earlier backups.
     first_sequence: int = 0
     # The sequence of the last event in the backup.
     last_sequence: int = 0
@@ -3071,8 +3131,8 @@ class BackupCheck:
     problem: str = ""
     # The fraction of events that can be recovered, from 0 to 1.
     recovery_rate: float = 0.0
-    # Whether the test restore also replayed the log and compared the final state digest. This step runs only if enough
-    # memory is available.
+    # Whether the test restore also replayed the log and compared the final state digest. This step is skipped if the
+    # estimated size of the state exceeds `backup.trial_state_mib`.
     log_applied: bool = False
 
 
@@ -3094,8 +3154,8 @@ class GetBackupStatusResponse:
     work: str = ""
     # The bytes transferred so far by that task.
     work_bytes: int = 0
-    # The latest error on this node or, failing that, on another node, which the text then names. Empty if everything
-    # has succeeded since.
+    # The latest error on this node. If this node has none, the latest error on another node, and the text names that
+    # node. Empty if everything has succeeded since.
     last_problem: str = ""
     # The first log entry that this node retains for the next backup; 0 if it retains none.
     held_from_index: int = 0
@@ -3114,7 +3174,7 @@ class BackupFailure:
     work: str = ""
     # The cause of the failure.
     reason: str = ""
-    # The time of the failure by that node's clock, in milliseconds since the Unix epoch.
+    # The time of the failure, in milliseconds since the Unix epoch.
     at_ms: int = 0
 
 
@@ -3142,6 +3202,26 @@ class Member:
     # recovered every entry that it had acknowledged. Only the member itself, the leader and nodes that requested its
     # vote know this.
     under_repair: bool = False
+    # The offset of the member's wall clock from cluster time, in milliseconds; positive if the clock is ahead. Unset if
+    # the responding node has no recent measurement.
+    clock_offset_ms: int | None = None
+
+
+@dataclass(frozen=True, kw_only=True)
+class ClockStatus:
+    """Cluster time as seen by the responding node.
+
+    Timestamps, backups and token expiry use it instead of a node's clock.
+    """
+
+    state: ClockState = ClockState.UNSPECIFIED
+    # Cluster time, in nanoseconds since the Unix epoch; 0 if it is unknown.
+    time: Timestamp = Timestamp()
+    # The largest tolerated offset of a clock from cluster time, in milliseconds.
+    offset_max_ms: int = 0
+    # How far the ledger's time is ahead of cluster time, in milliseconds. Reported as 0 unless the difference exceeds
+    # twice `offset_max_ms`.
+    ledger_ahead_ms: int = 0
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -3160,15 +3240,15 @@ class Repair:
     begun_ms: int = 0
     # The end time, in milliseconds since the Unix epoch; 0 while the repair is in progress.
     ended_ms: int = 0
-    # The log index that the node must reach before it votes again; 0 until a leader has set it.
+    # The log index that the node must reach to complete the repair; 0 until a leader has set it, and after the repair.
     goal_index: int = 0
-    # The highest log index that the node is known to have.
+    # The highest log index that the node is known to have; 0 after the repair.
     matched_index: int = 0
-    # The leader that sent the last of the missing data.
+    # The leader that sent the last of the missing data; 0 while the repair is in progress.
     from_node_id: int = 0
-    # The number of log entries received.
+    # The number of log entries received; 0 while the repair is in progress.
     entries: int = 0
-    # The bytes received: log entries, snapshots and journal.
+    # The bytes received (log entries, snapshots and journal); 0 while the repair is in progress.
     bytes: int = 0
 
 
@@ -3183,8 +3263,8 @@ class Figures:
     leaderless_total_ms: int = 0
     # The duration of the current period without a leader, in milliseconds; 0 if there is a leader.
     leaderless_now_ms: int = 0
-    # The number of resyncs. A resync lasts from the return of an absent node until it has caught up. Reported only by
-    # the leader.
+    # The number of resyncs. A resync lasts from the return of an absent node until it has caught up. A node counts only
+    # the resyncs that it observed as the leader.
     resync_count: int = 0
     resync_last_ms: int = 0
     resync_total_ms: int = 0
@@ -3237,8 +3317,8 @@ class Load:
 class TimesWithin:
     """One bucket of a latency histogram. Buckets are not cumulative."""
 
-    # The bucket's inclusive upper bound, in microseconds. The lower bound is that of the previous bucket. 0 marks the
-    # last bucket, which is unbounded.
+    # The bucket's inclusive upper bound, in microseconds. The exclusive lower bound is the previous bucket's upper
+    # bound. 0 marks the last bucket, which is unbounded.
     up_to_us: int = 0
     count: int = 0
 
@@ -3288,6 +3368,8 @@ class GetStatusResponse:
     load: Load | None = None
     # The commit from which the responding node was built, or `unknown`. Empty from nodes of version 0.1.0.
     commit: str = ""
+    # Unset from nodes of version 0.1.0.
+    clock: ClockStatus | None = None
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -3386,7 +3468,7 @@ class BookLevel:
     """Book level."""
 
     price: Exact = Exact()
-    # The total open quantity of the orders at this price.
+    # The total displayed quantity of the orders at this price. It excludes the hidden part of iceberg orders.
     quantity: Exact = Exact()
     order_count: int = 0
 
@@ -3400,6 +3482,8 @@ class BookOrder:
     side: Side = Side.UNSPECIFIED
     price: Exact = Exact()
     open: Exact = Exact()
+    # True if the caller may not read the order's account. `account_id` is then 0.
+    account_hidden: bool = False
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -3625,7 +3709,7 @@ class RequirementPeg:
     work_order_id: int | None = None
     # The safety stock of this item.
     safety_stock_item_id: int | None = None
-    # The lot rule or maximum stock of this item, which causes more to be ordered than is needed.
+    # The item whose lot rule or maximum stock causes more to be ordered than is needed.
     lot_rule_item_id: int | None = None
     # A planned purchase by which another plant obtains the item from this plant.
     transfer_purchase_id: int | None = None
@@ -3722,7 +3806,8 @@ class DemandShortage:
     short: Exact = Exact()
     # The earliest day on which the full quantity can be available.
     feasible_day: int = 0
-    # The critical path of the delay: the supply that arrives last, then its own last material, and so on.
+    # The critical path of the delay: the supply that arrives last, then the material of that supply that arrives last,
+    # and so on.
     waits_for_item_ids: Sequence[int] = ()
 
 
@@ -3892,7 +3977,7 @@ class Lot:
 class WorkOrderDetail:
     """A work order with its material requirements, operations and by-products.
 
-    These exist only after the order is released.
+    The three lists are empty until the order is released.
     """
 
     work_order: WorkOrder | None = None
@@ -3993,8 +4078,8 @@ class KeptStock:
     available: Exact = Exact()
     on_order: Exact = Exact()
     # The quantity to replenish. It is 0 until the stock reaches the reorder point or falls below the safety stock. It
-    # is then the quantity that fills up to the maximum or, without a maximum, the smallest quantity that ends that
-    # condition.
+    # is then the quantity that fills up to the maximum or, without a maximum, the smallest quantity that raises the
+    # stock above the reorder point and to at least the safety stock.
     to_replenish: Exact = Exact()
 
 
@@ -4104,6 +4189,7 @@ class GetProductionStateResponse:
 
 
 EventKind: TypeAlias = Literal[
+    "hidden",
     "rejected",
     "asset_created",
     "account_created",
@@ -4178,7 +4264,8 @@ EventKind: TypeAlias = Literal[
     "materials_changed",
 ]
 EventBody: TypeAlias = (
-    Rejection
+    HiddenEvent
+    | Rejection
     | CreateAsset
     | CreateAccount
     | SetAccountState

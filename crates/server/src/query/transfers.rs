@@ -166,7 +166,8 @@ fn transfer(
     let response = match body {
         EventBody::Transferred(transferred) => {
             let amount = event::unsigned(transferred.transfer.amount);
-            let response = pb::GetTransferResponse { transfer: Some(event::transfer(&transferred.transfer)), ..response };
+            let response =
+                pb::GetTransferResponse { transfer: Some(event::transfer(&transferred.transfer)), ..response };
             match transferred.transfer.mode {
                 TransferMode::Immediate => {
                     pb::GetTransferResponse { state: State::Posted.into(), posted_amount: amount, ..response }

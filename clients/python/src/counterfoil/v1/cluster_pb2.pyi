@@ -13,18 +13,29 @@ class NodeRole(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
     NODE_ROLE_FOLLOWER: _ClassVar[NodeRole]
     NODE_ROLE_CANDIDATE: _ClassVar[NodeRole]
     NODE_ROLE_LEARNER: _ClassVar[NodeRole]
+
+class ClockState(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
+    __slots__ = ()
+    CLOCK_STATE_UNSPECIFIED: _ClassVar[ClockState]
+    CLOCK_STATE_AGREED: _ClassVar[ClockState]
+    CLOCK_STATE_HOLDOVER: _ClassVar[ClockState]
+    CLOCK_STATE_LOWER_BOUND: _ClassVar[ClockState]
 NODE_ROLE_UNSPECIFIED: NodeRole
 NODE_ROLE_LEADER: NodeRole
 NODE_ROLE_FOLLOWER: NodeRole
 NODE_ROLE_CANDIDATE: NodeRole
 NODE_ROLE_LEARNER: NodeRole
+CLOCK_STATE_UNSPECIFIED: ClockState
+CLOCK_STATE_AGREED: ClockState
+CLOCK_STATE_HOLDOVER: ClockState
+CLOCK_STATE_LOWER_BOUND: ClockState
 
 class GetStatusRequest(_message.Message):
     __slots__ = ()
     def __init__(self) -> None: ...
 
 class Member(_message.Message):
-    __slots__ = ("node_id", "client_endpoint", "raft_endpoint", "voter", "matched_index", "disk_id", "phi", "silence_ms", "under_repair")
+    __slots__ = ("node_id", "client_endpoint", "raft_endpoint", "voter", "matched_index", "disk_id", "phi", "silence_ms", "under_repair", "clock_offset_ms")
     NODE_ID_FIELD_NUMBER: _ClassVar[int]
     CLIENT_ENDPOINT_FIELD_NUMBER: _ClassVar[int]
     RAFT_ENDPOINT_FIELD_NUMBER: _ClassVar[int]
@@ -34,6 +45,7 @@ class Member(_message.Message):
     PHI_FIELD_NUMBER: _ClassVar[int]
     SILENCE_MS_FIELD_NUMBER: _ClassVar[int]
     UNDER_REPAIR_FIELD_NUMBER: _ClassVar[int]
+    CLOCK_OFFSET_MS_FIELD_NUMBER: _ClassVar[int]
     node_id: int
     client_endpoint: str
     raft_endpoint: str
@@ -43,7 +55,20 @@ class Member(_message.Message):
     phi: float
     silence_ms: int
     under_repair: bool
-    def __init__(self, node_id: _Optional[int] = ..., client_endpoint: _Optional[str] = ..., raft_endpoint: _Optional[str] = ..., voter: bool = ..., matched_index: _Optional[int] = ..., disk_id: _Optional[str] = ..., phi: _Optional[float] = ..., silence_ms: _Optional[int] = ..., under_repair: bool = ...) -> None: ...
+    clock_offset_ms: int
+    def __init__(self, node_id: _Optional[int] = ..., client_endpoint: _Optional[str] = ..., raft_endpoint: _Optional[str] = ..., voter: bool = ..., matched_index: _Optional[int] = ..., disk_id: _Optional[str] = ..., phi: _Optional[float] = ..., silence_ms: _Optional[int] = ..., under_repair: bool = ..., clock_offset_ms: _Optional[int] = ...) -> None: ...
+
+class ClockStatus(_message.Message):
+    __slots__ = ("state", "time", "offset_max_ms", "ledger_ahead_ms")
+    STATE_FIELD_NUMBER: _ClassVar[int]
+    TIME_FIELD_NUMBER: _ClassVar[int]
+    OFFSET_MAX_MS_FIELD_NUMBER: _ClassVar[int]
+    LEDGER_AHEAD_MS_FIELD_NUMBER: _ClassVar[int]
+    state: ClockState
+    time: int
+    offset_max_ms: int
+    ledger_ahead_ms: int
+    def __init__(self, state: _Optional[_Union[ClockState, str]] = ..., time: _Optional[int] = ..., offset_max_ms: _Optional[int] = ..., ledger_ahead_ms: _Optional[int] = ...) -> None: ...
 
 class Repair(_message.Message):
     __slots__ = ("count", "under_way", "damage", "aside", "begun_ms", "ended_ms", "goal_index", "matched_index", "from_node_id", "entries", "bytes")
@@ -138,7 +163,7 @@ class TimesWithin(_message.Message):
     def __init__(self, up_to_us: _Optional[int] = ..., count: _Optional[int] = ...) -> None: ...
 
 class GetStatusResponse(_message.Message):
-    __slots__ = ("cluster_id", "node_id", "role", "term", "leader_id", "leader_endpoint", "last_log_index", "committed_index", "applied_index", "sequence", "state_digest", "snapshot_index", "purged_index", "members", "version", "time", "figures", "repair", "feature_level", "feature_level_known", "absent", "ledger_id", "terms", "load", "commit")
+    __slots__ = ("cluster_id", "node_id", "role", "term", "leader_id", "leader_endpoint", "last_log_index", "committed_index", "applied_index", "sequence", "state_digest", "snapshot_index", "purged_index", "members", "version", "time", "figures", "repair", "feature_level", "feature_level_known", "absent", "ledger_id", "terms", "load", "commit", "clock")
     CLUSTER_ID_FIELD_NUMBER: _ClassVar[int]
     NODE_ID_FIELD_NUMBER: _ClassVar[int]
     ROLE_FIELD_NUMBER: _ClassVar[int]
@@ -164,6 +189,7 @@ class GetStatusResponse(_message.Message):
     TERMS_FIELD_NUMBER: _ClassVar[int]
     LOAD_FIELD_NUMBER: _ClassVar[int]
     COMMIT_FIELD_NUMBER: _ClassVar[int]
+    CLOCK_FIELD_NUMBER: _ClassVar[int]
     cluster_id: str
     node_id: int
     role: NodeRole
@@ -189,7 +215,8 @@ class GetStatusResponse(_message.Message):
     terms: _containers.RepeatedCompositeFieldContainer[TermLeader]
     load: Load
     commit: str
-    def __init__(self, cluster_id: _Optional[str] = ..., node_id: _Optional[int] = ..., role: _Optional[_Union[NodeRole, str]] = ..., term: _Optional[int] = ..., leader_id: _Optional[int] = ..., leader_endpoint: _Optional[str] = ..., last_log_index: _Optional[int] = ..., committed_index: _Optional[int] = ..., applied_index: _Optional[int] = ..., sequence: _Optional[int] = ..., state_digest: _Optional[str] = ..., snapshot_index: _Optional[int] = ..., purged_index: _Optional[int] = ..., members: _Optional[_Iterable[_Union[Member, _Mapping]]] = ..., version: _Optional[str] = ..., time: _Optional[int] = ..., figures: _Optional[_Union[Figures, _Mapping]] = ..., repair: _Optional[_Union[Repair, _Mapping]] = ..., feature_level: _Optional[int] = ..., feature_level_known: _Optional[int] = ..., absent: _Optional[_Iterable[_Union[AbsentNode, _Mapping]]] = ..., ledger_id: _Optional[str] = ..., terms: _Optional[_Iterable[_Union[TermLeader, _Mapping]]] = ..., load: _Optional[_Union[Load, _Mapping]] = ..., commit: _Optional[str] = ...) -> None: ...
+    clock: ClockStatus
+    def __init__(self, cluster_id: _Optional[str] = ..., node_id: _Optional[int] = ..., role: _Optional[_Union[NodeRole, str]] = ..., term: _Optional[int] = ..., leader_id: _Optional[int] = ..., leader_endpoint: _Optional[str] = ..., last_log_index: _Optional[int] = ..., committed_index: _Optional[int] = ..., applied_index: _Optional[int] = ..., sequence: _Optional[int] = ..., state_digest: _Optional[str] = ..., snapshot_index: _Optional[int] = ..., purged_index: _Optional[int] = ..., members: _Optional[_Iterable[_Union[Member, _Mapping]]] = ..., version: _Optional[str] = ..., time: _Optional[int] = ..., figures: _Optional[_Union[Figures, _Mapping]] = ..., repair: _Optional[_Union[Repair, _Mapping]] = ..., feature_level: _Optional[int] = ..., feature_level_known: _Optional[int] = ..., absent: _Optional[_Iterable[_Union[AbsentNode, _Mapping]]] = ..., ledger_id: _Optional[str] = ..., terms: _Optional[_Iterable[_Union[TermLeader, _Mapping]]] = ..., load: _Optional[_Union[Load, _Mapping]] = ..., commit: _Optional[str] = ..., clock: _Optional[_Union[ClockStatus, _Mapping]] = ...) -> None: ...
 
 class TermLeader(_message.Message):
     __slots__ = ("term", "node_id", "from_ms", "until_ms")

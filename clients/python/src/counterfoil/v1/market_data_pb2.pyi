@@ -19,18 +19,20 @@ class BookLevel(_message.Message):
     def __init__(self, price: _Optional[int] = ..., quantity: _Optional[int] = ..., order_count: _Optional[int] = ...) -> None: ...
 
 class BookOrder(_message.Message):
-    __slots__ = ("order_id", "account_id", "side", "price", "open")
+    __slots__ = ("order_id", "account_id", "side", "price", "open", "account_hidden")
     ORDER_ID_FIELD_NUMBER: _ClassVar[int]
     ACCOUNT_ID_FIELD_NUMBER: _ClassVar[int]
     SIDE_FIELD_NUMBER: _ClassVar[int]
     PRICE_FIELD_NUMBER: _ClassVar[int]
     OPEN_FIELD_NUMBER: _ClassVar[int]
+    ACCOUNT_HIDDEN_FIELD_NUMBER: _ClassVar[int]
     order_id: int
     account_id: int
     side: _types_pb2.Side
     price: int
     open: int
-    def __init__(self, order_id: _Optional[int] = ..., account_id: _Optional[int] = ..., side: _Optional[_Union[_types_pb2.Side, str]] = ..., price: _Optional[int] = ..., open: _Optional[int] = ...) -> None: ...
+    account_hidden: bool
+    def __init__(self, order_id: _Optional[int] = ..., account_id: _Optional[int] = ..., side: _Optional[_Union[_types_pb2.Side, str]] = ..., price: _Optional[int] = ..., open: _Optional[int] = ..., account_hidden: bool = ...) -> None: ...
 
 class GetBookRequest(_message.Message):
     __slots__ = ("market_id", "depth", "consistency")

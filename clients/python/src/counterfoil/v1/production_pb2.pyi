@@ -476,20 +476,24 @@ class LotsMoved(_message.Message):
     def __init__(self, moves: _Optional[_Iterable[_Union[LotMove, _Mapping]]] = ...) -> None: ...
 
 class LotMove(_message.Message):
-    __slots__ = ("asset_id", "lot", "from_account_id", "to_account_id", "quantity", "counted_to")
+    __slots__ = ("asset_id", "lot", "from_account_id", "to_account_id", "quantity", "counted_to", "from_hidden", "to_hidden")
     ASSET_ID_FIELD_NUMBER: _ClassVar[int]
     LOT_FIELD_NUMBER: _ClassVar[int]
     FROM_ACCOUNT_ID_FIELD_NUMBER: _ClassVar[int]
     TO_ACCOUNT_ID_FIELD_NUMBER: _ClassVar[int]
     QUANTITY_FIELD_NUMBER: _ClassVar[int]
     COUNTED_TO_FIELD_NUMBER: _ClassVar[int]
+    FROM_HIDDEN_FIELD_NUMBER: _ClassVar[int]
+    TO_HIDDEN_FIELD_NUMBER: _ClassVar[int]
     asset_id: int
     lot: str
     from_account_id: int
     to_account_id: int
     quantity: int
     counted_to: str
-    def __init__(self, asset_id: _Optional[int] = ..., lot: _Optional[str] = ..., from_account_id: _Optional[int] = ..., to_account_id: _Optional[int] = ..., quantity: _Optional[int] = ..., counted_to: _Optional[str] = ...) -> None: ...
+    from_hidden: bool
+    to_hidden: bool
+    def __init__(self, asset_id: _Optional[int] = ..., lot: _Optional[str] = ..., from_account_id: _Optional[int] = ..., to_account_id: _Optional[int] = ..., quantity: _Optional[int] = ..., counted_to: _Optional[str] = ..., from_hidden: bool = ..., to_hidden: bool = ...) -> None: ...
 
 class WorkOrderCreated(_message.Message):
     __slots__ = ("work_order",)

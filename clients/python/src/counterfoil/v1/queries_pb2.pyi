@@ -418,20 +418,28 @@ class ListPostingsRequest(_message.Message):
     def __init__(self, account_id: _Optional[int] = ..., asset_id: _Optional[int] = ..., page: _Optional[_Union[Page, _Mapping]] = ..., consistency: _Optional[_Union[_types_pb2.Consistency, _Mapping]] = ..., from_time: _Optional[int] = ..., until_time: _Optional[int] = ...) -> None: ...
 
 class PostingEntry(_message.Message):
-    __slots__ = ("sequence", "time", "posting", "command_id", "principal_id", "counterparty_ids")
+    __slots__ = ("sequence", "time", "posting", "command_id", "principal_id", "counterparty_ids", "transfer_id", "command_id_hidden", "principal_hidden", "counterparties_hidden")
     SEQUENCE_FIELD_NUMBER: _ClassVar[int]
     TIME_FIELD_NUMBER: _ClassVar[int]
     POSTING_FIELD_NUMBER: _ClassVar[int]
     COMMAND_ID_FIELD_NUMBER: _ClassVar[int]
     PRINCIPAL_ID_FIELD_NUMBER: _ClassVar[int]
     COUNTERPARTY_IDS_FIELD_NUMBER: _ClassVar[int]
+    TRANSFER_ID_FIELD_NUMBER: _ClassVar[int]
+    COMMAND_ID_HIDDEN_FIELD_NUMBER: _ClassVar[int]
+    PRINCIPAL_HIDDEN_FIELD_NUMBER: _ClassVar[int]
+    COUNTERPARTIES_HIDDEN_FIELD_NUMBER: _ClassVar[int]
     sequence: int
     time: int
     posting: _types_pb2.Posting
     command_id: bytes
     principal_id: int
     counterparty_ids: _containers.RepeatedScalarFieldContainer[int]
-    def __init__(self, sequence: _Optional[int] = ..., time: _Optional[int] = ..., posting: _Optional[_Union[_types_pb2.Posting, _Mapping]] = ..., command_id: _Optional[bytes] = ..., principal_id: _Optional[int] = ..., counterparty_ids: _Optional[_Iterable[int]] = ...) -> None: ...
+    transfer_id: bytes
+    command_id_hidden: bool
+    principal_hidden: bool
+    counterparties_hidden: bool
+    def __init__(self, sequence: _Optional[int] = ..., time: _Optional[int] = ..., posting: _Optional[_Union[_types_pb2.Posting, _Mapping]] = ..., command_id: _Optional[bytes] = ..., principal_id: _Optional[int] = ..., counterparty_ids: _Optional[_Iterable[int]] = ..., transfer_id: _Optional[bytes] = ..., command_id_hidden: bool = ..., principal_hidden: bool = ..., counterparties_hidden: bool = ...) -> None: ...
 
 class ListPostingsResponse(_message.Message):
     __slots__ = ("postings", "next_page_token", "position")
@@ -522,11 +530,13 @@ class GetCommandResultRequest(_message.Message):
     def __init__(self, scope: _Optional[_Union[CommandScope, str]] = ..., account_id: _Optional[int] = ..., id: _Optional[bytes] = ..., consistency: _Optional[_Union[_types_pb2.Consistency, _Mapping]] = ...) -> None: ...
 
 class GetCommandResultResponse(_message.Message):
-    __slots__ = ("result", "position", "principal_id")
+    __slots__ = ("result", "position", "principal_id", "transfer_id")
     RESULT_FIELD_NUMBER: _ClassVar[int]
     POSITION_FIELD_NUMBER: _ClassVar[int]
     PRINCIPAL_ID_FIELD_NUMBER: _ClassVar[int]
+    TRANSFER_ID_FIELD_NUMBER: _ClassVar[int]
     result: _commands_pb2.CommandResult
     position: _types_pb2.Position
     principal_id: int
-    def __init__(self, result: _Optional[_Union[_commands_pb2.CommandResult, _Mapping]] = ..., position: _Optional[_Union[_types_pb2.Position, _Mapping]] = ..., principal_id: _Optional[int] = ...) -> None: ...
+    transfer_id: bytes
+    def __init__(self, result: _Optional[_Union[_commands_pb2.CommandResult, _Mapping]] = ..., position: _Optional[_Union[_types_pb2.Position, _Mapping]] = ..., principal_id: _Optional[int] = ..., transfer_id: _Optional[bytes] = ...) -> None: ...

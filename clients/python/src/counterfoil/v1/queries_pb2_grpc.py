@@ -151,7 +151,7 @@ class QueryServiceServicer(object):
 
     def ListOrders(self, request, context):
         """Lists the open orders of an account or a market, or the full order history of an account. If a market has more than
-        20,000 open orders, an account must be specified; use StreamOrderBook to get all of them.
+        20,000 open orders, an account must be specified; use StreamOrderBook to get all orders in the market's book.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
