@@ -10,10 +10,7 @@ async fn idle_connections_keep_out_neither_members_nor_clients() {
     const FILES: usize = 160;
     let mut cluster = Cluster::prepare("test", 2, "");
     cluster.start_node_with_fd_limit(1, FILES);
-    while cluster.status(1).await.is_none() {
-        assert!(!cluster.logs().contains("exited"), "the node did not start");
-        tokio::time::sleep(std::time::Duration::from_millis(20)).await;
-    }
+    cluster.wait_until_started(1).await;
     // Each port gets more connections than its limit. Together they exceed the open file limit.
     let member = &cluster.members[1];
     let endpoints = [&member.raft_endpoint, &member.client_endpoint].repeat(FILES / 2 + 5);

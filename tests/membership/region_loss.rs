@@ -14,6 +14,7 @@ const LEARNER: usize = 3;
 async fn cluster_with_a_lagging_learner() -> Cluster {
     let (mut cluster, channels) = cluster_of(3, "").await;
     cluster.start_joining(4);
+    cluster.wait_until_started(LEARNER).await;
     cluster.ctl_with_addresses(&["add", "4"], LEARNER, true);
     execute(&channels, transfer(10)).await;
     cluster.wait_for_same_digest().await;

@@ -295,6 +295,16 @@ impl Cluster {
         response.ok()?.ok().map(tonic::Response::into_inner)
     }
 
+    /// Waits until a node has started and responds.
+    pub async fn wait_until_started(&self, index: usize) {
+        let deadline = Instant::now() + TIMEOUT;
+        while self.status(index).await.is_none() {
+            assert_eq!(self.members[index].exit_status(), None, "the node exited");
+            assert!(Instant::now() < deadline, "the node did not start in time");
+            tokio::time::sleep(Duration::from_millis(20)).await;
+        }
+    }
+
     /// Waits until a node reports itself as the leader, and returns its index.
     pub async fn leader(&self) -> usize {
         let deadline = Instant::now() + TIMEOUT;
