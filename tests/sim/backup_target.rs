@@ -9,7 +9,7 @@ use bytes::Bytes;
 use counterfoil_rng::Rng;
 use counterfoil_store::backup::check::Finding;
 use counterfoil_store::backup::testing::MemoryVault;
-use counterfoil_store::backup::vault::{CHECKS, Listed, MANIFESTS, Vault};
+use counterfoil_store::backup::vault::{CHECKS, Listed, MANIFESTS, PARTS, Vault};
 use counterfoil_store::backup::{BackupError, Manifest};
 
 use crate::lockstep;
@@ -23,7 +23,9 @@ const ERROR_PERCENT: u64 = 1;
 /// The probability, in percent, that an upload is lost or truncated although the target acknowledges it.
 const CORRUPTION_PERCENT: u64 = 12;
 /// The probability, in percent, that an outage starts when a manifest is written. It leaves the backup unverified.
-const OUTAGE_PERCENT: u64 = 35;
+const OUTAGE_PERCENT: u64 = 15;
+/// The same probability if an upload was corrupted since the previous manifest.
+const OUTAGE_AFTER_CORRUPTION_PERCENT: u64 = 75;
 /// The maximum duration of an outage, in milliseconds.
 const OUTAGE_MS_MAX: u64 = 4_000;
 
@@ -32,6 +34,8 @@ struct Faults {
     random: Rng,
     is_healed: bool,
     outage_until_ms: u64,
+    /// Whether a part was lost or truncated since the last manifest.
+    has_corrupt_part: bool,
 }
 
 /// The faulty target.
@@ -60,7 +64,12 @@ impl BackupTarget {
     pub fn new(seed: u64) -> Self {
         Self {
             objects: MemoryVault::default(),
-            faults: Mutex::new(Faults { random: Rng::new(seed ^ STREAM), is_healed: false, outage_until_ms: 0 }),
+            faults: Mutex::new(Faults {
+                random: Rng::new(seed ^ STREAM),
+                is_healed: false,
+                outage_until_ms: 0,
+                has_corrupt_part: false,
+            }),
             verified: Mutex::default(),
             created_ms: lockstep::true_time().as_millis() as u64,
         }
@@ -96,6 +105,16 @@ impl BackupTarget {
         Ok(())
     }
 
+    /// May start an outage, most often when the backup that has just been written is corrupt.
+    fn interrupt_verification(&self) {
+        let is_corrupt = std::mem::take(&mut lock(&self.faults).has_corrupt_part);
+        if self.is_faulty(if is_corrupt { OUTAGE_AFTER_CORRUPTION_PERCENT } else { OUTAGE_PERCENT }) {
+            let for_ms = self.below(OUTAGE_MS_MAX);
+            tracing::info!(for_ms, "backup target outage");
+            lock(&self.faults).outage_until_ms = lockstep::elapsed_ms() + for_ms;
+        }
+    }
+
     /// Copies all objects if the backup has just passed its first check.
     fn record_verification(&self, id: &str) -> Result<(), BackupError> {
         let mut verified = lock(&self.verified);
@@ -114,7 +133,8 @@ impl BackupTarget {
 impl Vault for BackupTarget {
     fn put(&self, name: &str, bytes: Bytes) -> Result<(), BackupError> {
         self.transmit("write", name)?;
-        if !self.is_faulty(CORRUPTION_PERCENT) {
+        let is_corrupt = self.is_faulty(CORRUPTION_PERCENT);
+        if !is_corrupt {
             self.objects.put(name, bytes)?;
         } else if self.below(2) == 0 {
             tracing::info!(name, "upload lost");
@@ -127,10 +147,9 @@ impl Vault for BackupTarget {
             self.record_verification(id)?;
         }
         self.transmit("write", name)?;
-        if directory == MANIFESTS && self.is_faulty(OUTAGE_PERCENT) {
-            let for_ms = self.below(OUTAGE_MS_MAX);
-            tracing::info!(for_ms, "backup target outage");
-            lock(&self.faults).outage_until_ms = lockstep::elapsed_ms() + for_ms;
+        lock(&self.faults).has_corrupt_part |= is_corrupt && directory == PARTS;
+        if directory == MANIFESTS {
+            self.interrupt_verification();
         }
         Ok(())
     }

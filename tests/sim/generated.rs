@@ -23,11 +23,11 @@ use crate::workload::{SharedState, client};
 /// Derives a separate random stream for this workload.
 const STREAM: u64 = 0x6765_6e65_7261_7465;
 /// The maximum pause between two requests, in milliseconds.
-const PAUSE_MS_MAX: u64 = 800;
+const PAUSE_MS_MAX: u64 = 600;
 /// The maximum number of commands and linked chains in a request.
-const BATCH_MAX: u64 = 16;
+const BATCH_MAX: u64 = 24;
 /// The probability, in percent, that a request starts a new command mix. Each mix omits many kinds.
-const NEW_MIX_PERCENT: u64 = 10;
+const NEW_MIX_PERCENT: u64 = 20;
 /// The maximum time until a generated deadline, in milliseconds.
 const DEADLINE_MS_MAX: u64 = 2_000;
 /// The time allowed for reading new records.
@@ -85,7 +85,9 @@ impl Workload<'_> {
     }
 
     fn change_mix(&mut self) {
-        let mut weights = Swarm::new(self.random.next()).weights;
+        // Prefer production, which has the most kinds and which no other client sends.
+        let [first, second] = [self.random.next(), self.random.next()].map(Swarm::new);
+        let mut weights = if first.production.is_some() { first.weights } else { second.weights };
         // The checker identifies a command by its id, so an id must not have two meanings.
         weights.retain(|(kind, _)| *kind != Kind::ReuseId);
         self.generator.swarm.weights = weights;

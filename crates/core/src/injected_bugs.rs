@@ -42,8 +42,8 @@ bugs! {
     ReadTooEarly = "read-too-early",
     /// A cancelled order keeps its reservation.
     ReservationKept = "reservation-kept",
-    /// A lot's reduced quantity is not marked as changed, so it is not persisted.
-    LotNotPersisted = "lot-not-persisted",
+    /// A lot keeps its quantity when part of it is taken.
+    LotNotReduced = "lot-not-reduced",
     /// A backup builds on a backup that was never verified.
     BackupParentUnverified = "backup-parent-unverified",
     /// A snapshot is sent without the tail of its journal.

@@ -278,13 +278,13 @@ impl Ledger {
     }
 
     fn reduce_lot(&mut self, balance: Slot, slot: Slot, part: u64) {
-        if !injected_bugs::is_active(Bug::LotNotPersisted) {
-            self.touch(Table::Lot, slot);
-        }
+        self.touch(Table::Lot, slot);
         let lot = &mut self.production.lots.entries[slot];
         if lot.quantity.0 > part {
             self.undo.lot_changed(slot, lot.quantity);
-            lot.quantity.0 -= part;
+            if !injected_bugs::is_active(Bug::LotNotReduced) {
+                lot.quantity.0 -= part;
+            }
         } else {
             let lot = self.production.lots.remove(balance, slot);
             self.undo.lot_removed(balance, slot, lot);
