@@ -131,7 +131,7 @@ pub(crate) fn recover(dirs: &DataDirs, options: &EngineOptions) -> Result<Recove
         }
         let intact = journal.reader().chain_before(index.last())?.map_or(Sequence(0), |(last, _)| last);
         let Some(older) = replayable_base(options, &snapshots, intact)? else { return Err(error) };
-        tracing::warn!(%error, after = %older.checkpoint.sequence, "regenerating the journal from the Raft log");
+        tracing::warn!(%error, after = %older.checkpoint.sequence, "the journal is corrupt; regenerating it from the Raft log");
         drop((store, journal));
         abandon_state(dirs, options)?;
         journal = open_journal(dirs, options, older.checkpoint.sequence)?;
