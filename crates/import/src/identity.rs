@@ -197,7 +197,7 @@ impl<'a> Search<'a> {
             let code = &self.known.assets[&id].code;
             // An InvenTree id still identifies the same part after a rename. For a part number, the asset may belong to
             // an unrelated part, so require the asset's code to resemble the part's name.
-            if key.0 == INVENTREE || share_a_word(code, &self.catalogue.parts[&key].name) {
+            if key.0 == INVENTREE || are_similar(code, &self.catalogue.parts[&key].name) {
                 self.take(key, id);
             } else {
                 unmatched.insert(key, code);
@@ -271,8 +271,9 @@ fn led_to_by_others(candidates: &[Candidate]) -> BTreeSet<u32> {
     keys.filter_map(leads).collect()
 }
 
-/// Returns whether two names share a run of letters or digits, ignoring case and punctuation.
-fn share_a_word(one: &str, other: &str) -> bool {
+/// Returns whether two names have `LETTERS_SHARED` consecutive letters or digits in common, ignoring case and
+/// punctuation.
+fn are_similar(one: &str, other: &str) -> bool {
     let letters = |name: &str| -> Vec<u8> {
         name.bytes().filter(u8::is_ascii_alphanumeric).map(|letter| letter.to_ascii_lowercase()).collect()
     };

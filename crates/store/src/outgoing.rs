@@ -29,8 +29,8 @@ pub struct Outgoing {
 }
 
 impl Outgoing {
-    /// Captures the current content of `pages`, which together produce `state`. The ledger must have no other state
-    /// write in progress.
+    /// Captures the current content of `pages`: every page of `state` if `whole` is set, and otherwise the pages that
+    /// changed since the last write. The ledger must have no other state write in progress.
     pub fn begin(ledger: &mut Ledger, whole: bool, pages: Vec<PageKey>, state: State) -> Self {
         let part_pages = (pages.len() / PARTS).clamp(PART_PAGES_MIN, PART_PAGES_MAX);
         let (frozen, others): (Vec<_>, Vec<_>) = pages.into_iter().partition(|page| Ledger::can_freeze(page.table));

@@ -332,7 +332,7 @@ mod tests {
         let found = check_after(|ledger| {
             first_order(ledger).order.pricing = Pricing::Limit(Price(80));
         });
-        assert!(found.contains("in the wrong level"), "{found}");
+        assert!(found.contains("does not belong in the level"), "{found}");
         let found = check_after(|ledger| ledger.deadlines.clear());
         assert!(found.contains("deadlines"), "{found}");
         let found = check_after(|ledger| ledger.header.time = Timestamp(99));

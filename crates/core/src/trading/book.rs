@@ -305,7 +305,7 @@ impl BookSide {
             let entry = &orders.entries[slot];
             let order = &entry.order;
             if (order.limit(), order.side, entry.level) != (Some(level.price), self.side, level_slot) {
-                return Err(format!("order {} is in the wrong level, at price {}", order.id, level.price));
+                return Err(format!("order {} does not belong in the level with price {}", order.id, level.price));
             }
             if last >= Some(order.priority) {
                 return Err(format!("order {} is queued after a newer order", order.id));

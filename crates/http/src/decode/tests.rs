@@ -169,7 +169,8 @@ fn numbers_are_read_exactly_or_rejected() {
     assert_eq!(["18446744073709551616", "true", "false", "\"\"", "\"1.5\"", "[1]"].map(read_amount), [None; 6]);
 }
 
-/// Compares the naming conventions with the comments in the .proto files, and requires every 32-bit id to be classified.
+/// The gateway infers from a field's name whether it accepts a time, a market symbol or an asset code. Checks those
+/// inferences against the comments in the .proto files, and that no 32-bit id field was overlooked.
 #[test]
 fn every_time_market_and_asset_field_has_a_notation() {
     let comments = Comments::new();
