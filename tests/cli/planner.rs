@@ -76,7 +76,7 @@ fn items_keep_their_names_and_units(dev: &Dev) {
         "a failed command changes nothing"
     );
     let receive = "inventory receive --location 20 --from 33 --asset";
-    assert!(ctl_error(dev, &format!("{receive} WHEEL --quantity 2kg")).contains("which has box"));
+    assert!(ctl_error(dev, &format!("{receive} WHEEL --quantity 2kg")).contains("its units are box"));
     assert!(ctl_error(dev, &format!("{receive} GLUE --quantity 500mg")).contains("not a multiple of 0.001 kg"));
 }
 

@@ -52,7 +52,8 @@ impl Clocks {
         self.wrong.insert(victim, if entropy.chance(25) { u64::MAX } else { until_ms });
     }
 
-    /// Corrects the clocks that are due, and observes the nodes. Call it after every step.
+    /// Corrects each wrong clock whose fault has ended. Also records when events are first applied, and the terms whose
+    /// leader has only a lower bound of the time. Call it after every step.
     pub fn poll(&mut self, hosts: &[Host]) {
         let now_ms = lockstep::elapsed_ms();
         self.wrong.retain(|at, until_ms| {

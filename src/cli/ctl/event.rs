@@ -401,7 +401,8 @@ mod tests {
     fn every_numeric_event_field_has_a_unit() {
         let (mut open, mut seen): (Vec<MessageDescriptor>, _) = (vec![descriptor("Event")], BTreeSet::new());
         while let Some(message) = open.pop() {
-            for field in message.fields().filter(|field| field.name() != "postings") {
+            // A denied command is printed as a sentence.
+            for field in message.fields().filter(|field| !["postings", "command_denied"].contains(&field.name())) {
                 match field.kind() {
                     Kind::Message(message) if seen.insert(message.full_name().to_owned()) => open.push(message),
                     Kind::Message(_) | Kind::Enum(_) | Kind::String | Kind::Bytes | Kind::Bool => {}

@@ -173,7 +173,7 @@ mod tests {
             ("--holiday 2027-12-24", "--open"),
             ("--open 9 --close 17:30", "such as 09:00"),
             ("--open 02:30 --close 17:30 --zone Europe/Berlin --days sun", "clocks skip"),
-            ("--open 09:00 --close 17:30 --until 2049-01-01", "earlier day"),
+            ("--open 09:00 --close 17:30 --until 2049-01-01", "earlier last day"),
             ("--open 09:00 --close 17:30 --days sat --until 2027-03-26", "never opens"),
             ("--open 00:05 --close 23:59 --opening-auction 10 --days sat,sun", "the day before"),
         ] {

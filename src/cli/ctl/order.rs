@@ -75,7 +75,7 @@ pub enum Verb {
     },
     /// List the orders of an account or a market
     List {
-        /// Account id [default: all accounts; requires --market]
+        /// Account id. Omit it to list the orders of all accounts in the market given by --market
         #[arg(long, default_value_t = 0, hide_default_value = true)]
         account: u64,
         /// Show only orders in this market (symbol or id)

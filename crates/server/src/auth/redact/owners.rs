@@ -1,5 +1,5 @@
-//! The owners of each kind of event and of a record's origin. `Watch`, `ListPostings` and `GetTransfer` share these
-//! tables, so they cannot disagree.
+//! Lists the accounts, markets and plants whose readers may see each kind of event, and the id and sender of each
+//! command. `Watch`, `ListPostings` and `GetTransfer` share these tables, so they cannot disagree.
 
 use super::viewer::{Owner, Viewer};
 use counterfoil_core::Record;
