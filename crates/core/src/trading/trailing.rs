@@ -42,8 +42,8 @@ struct Cohort {
 }
 
 impl Cohort {
-    /// Returns the stop height and id of the order that is reached first, or `None` if no price is that far from the
-    /// peak.
+    /// Returns the order with the smallest trailing distance, which triggers first, with the [`height`] of its stop
+    /// price. Returns `None` if the cohort is empty, or if that stop price would be outside the range of prices.
     fn nearest(&self) -> Option<(u64, OrderId)> {
         let (trail, order) = self.by_trail.first()?;
         Some((self.peak.checked_sub(trail.0)?, *order))

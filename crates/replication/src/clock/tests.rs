@@ -171,7 +171,8 @@ fn clock_error() -> impl Strategy<Value = Nanos> {
 }
 
 proptest! {
-    /// The wrong clocks change at will, samples are lost or slow, and evaluations may be far apart.
+    /// Cluster time stays within the bound, although a minority of the clocks jumps arbitrarily, clock samples are lost
+    /// or delayed, and the time is re-estimated at irregular intervals.
     #[test]
     fn a_wrong_minority_never_moves_time_beyond_the_bound(
         voters in 1_u64..=7,
