@@ -332,7 +332,9 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn a_connection_without_a_request_is_closed() {
-        let open: Vec<Link> = links(2, Some(IDLE_GRACE)).take(2).collect().await;
+        // The listener owns the client ends, so it must outlive the timeout.
+        let mut incoming = links(2, Some(IDLE_GRACE));
+        let open: Vec<Link> = incoming.by_ref().take(2).collect().await;
         drop(open[0].activity.begin());
         sleep(IDLE_GRACE * 2).await;
         assert_eq!(closed(&open), [false, true]);
