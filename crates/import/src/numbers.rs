@@ -156,7 +156,11 @@ impl RawNumber {
         };
         let is_unit =
             unit.chars().count() <= UNIT_LETTERS_MAX && !unit.contains(|letter: char| letter.is_ascii_digit());
-        (is_unit && (-EXPONENT_MAX..=EXPONENT_MAX).contains(&exponent)).then(|| Self { digits, exponent, unit: unit.to_owned() })
+        (is_unit && (-EXPONENT_MAX..=EXPONENT_MAX).contains(&exponent)).then(|| Self {
+            digits,
+            exponent,
+            unit: unit.to_owned(),
+        })
     }
 
     /// Returns what this number reveals about the decimal separator.
@@ -341,7 +345,19 @@ mod tests {
 
     #[test]
     fn invalid_numbers_are_errors() {
-        for text in ["", "n/a", "about 5", "4 x 100", "1,2,3", "12.5.5", "#N/A", "NaN", "1e99", "5 of 10", "1e-9223372036854775808"] {
+        for text in [
+            "",
+            "n/a",
+            "about 5",
+            "4 x 100",
+            "1,2,3",
+            "12.5.5",
+            "#N/A",
+            "NaN",
+            "1e99",
+            "5 of 10",
+            "1e-9223372036854775808",
+        ] {
             assert!(read(text, &[], ';').is_err(), "{text}");
         }
         assert!(read("-5", &[], ';').is_err_and(|error| error.contains("is negative")));

@@ -117,7 +117,9 @@ fn range(text: &str) -> u64 {
     };
     let ends = text.split_once('-').and_then(|(first, last)| split(first).zip(split(last)));
     match ends {
-        Some(((one, first), (other, last))) if one == other && !one.is_empty() && last > first => (last - first).saturating_add(1),
+        Some(((one, first), (other, last))) if one == other && !one.is_empty() && last > first => {
+            (last - first).saturating_add(1)
+        }
         _ => 1,
     }
 }
