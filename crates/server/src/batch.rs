@@ -14,7 +14,7 @@ use counterfoil_proto::convert::{Invalid, Reason};
 use counterfoil_proto::text::hidden_characters;
 use counterfoil_proto::v1 as pb;
 
-/// The request data that is needed to build a response and is not in the commands' records.
+/// The data from a request that its response needs and that the commands' journal records do not contain.
 #[derive(Debug, Default)]
 pub struct RequestMeta {
     /// The commands, in order.

@@ -59,8 +59,8 @@ impl Commands {
         self.sequencer.check_serving()?;
         check_no_cancel_on_disconnect(commands)?;
         if caller.is_subject_to_access_changes() && commands.iter().any(enables_access_control) {
-            // The leader can deny this command from its own state, without a log entry. Catch up first, so that a
-            // deposed leader cannot deny it from stale state.
+            // The leader can deny a command that enables access control from its own state, without a log entry. Catch
+            // up first, so that a deposed leader cannot deny the command from stale state.
             self.freshness.authorize(CatchUp::Always, caller, Permission::AnyRole).await?;
         }
         self.freshness.admit_commands(caller).await
@@ -172,7 +172,8 @@ impl pb::command_service_server::CommandService for Commands {
         if self.forwards(&request) {
             return self.pass_on(request.into_inner(), &caller, permit).await;
         }
-        // A session is valid for one term, so its later requests need no barrier.
+        // Catching up once, here, is enough for all of the session's requests, because a session is valid for only one
+        // term.
         self.freshness.admit_commands(&caller).await?;
         let session = Session::new(request.into_inner(), self.clone(), caller);
         Ok(Response::new(ResponseStream::new(session.responses(), permit)))

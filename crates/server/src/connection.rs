@@ -96,8 +96,8 @@ impl Activity {
         !state.is_kept && state.in_flight == 0 && state.last_ended.is_none()
     }
 
-    /// Returns the connection's rank for eviction, or `None` if it must stay. Unused connections have the lowest ranks,
-    /// followed by those that have been idle for longest.
+    /// Returns the connection's rank for eviction, or `None` if it must stay open. The lowest rank is evicted first:
+    /// connections that never had a request, then those that have been idle for longest.
     fn eviction_rank(&self, accepted: Instant) -> Option<(bool, Instant)> {
         let state = self.lock();
         let (since, grace) = state.last_ended.map_or((accepted, UNUSED_GRACE), |ended| (ended, IDLE_GRACE));
@@ -185,7 +185,7 @@ struct OpenConnections {
 struct Entry {
     link: Link,
     accepted: Instant,
-    /// Has no strong reference once the connection is closed.
+    /// The connection's permit. It can no longer be upgraded once the connection is closed.
     permit: Weak<OwnedSemaphorePermit>,
 }
 

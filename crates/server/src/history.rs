@@ -129,7 +129,7 @@ impl HistoryReader {
         &self.readers.candles
     }
 
-    /// Returns the last event before `time`, capped at `last`, or zero if there is none.
+    /// Returns the sequence of the last event before `time`, capped at `last`, or zero if there is no such event.
     ///
     /// # Errors
     /// Returns an error if the journal cannot be read.

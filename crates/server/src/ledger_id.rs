@@ -45,8 +45,8 @@ impl LedgerId {
         self.0.id.get().cloned()
     }
 
-    /// Returns whether a client that expects ledger `theirs` has reached a different ledger, or one that is still
-    /// empty.
+    /// Returns whether a client that expects ledger `theirs` has reached the wrong ledger: this node's ledger has
+    /// another id, or has no events yet.
     #[must_use]
     pub fn is_other(&self, theirs: &HeaderValue) -> bool {
         self.0.id.get().map_or_else(|| !self.0.has_begun.load(Ordering::Relaxed), |ours| ours != theirs)

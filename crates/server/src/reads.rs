@@ -22,7 +22,8 @@ pub struct Reads {
     leader_wait: Duration,
 }
 
-/// How long to wait for a leadership change before retrying. A known leader may still fail to respond.
+/// The longest wait for a leadership change before a read barrier is retried. The retry happens even without a change,
+/// because the known leader may just have failed to respond.
 const LEADER_PAUSE: Duration = Duration::from_millis(50);
 
 /// A value read from the live state, with the position at which it was read.

@@ -97,8 +97,8 @@ impl ResponseBuilder {
         Ok(results.finish())
     }
 
-    /// Returns a copy of `parts` in which `IdReused` becomes `Duplicate` for commands that the same principal sent
-    /// before. Returns `None` if there is no `IdReused` outcome.
+    /// Returns a copy of `parts` in which `IdReused` becomes `Duplicate` for each command that is a retry by its
+    /// original sender. Returns `None` if there is no `IdReused` outcome.
     ///
     /// At feature level 2, the ledger reports a used id as `IdReused` to any sender that is not currently permitted to
     /// send the command, even to the original sender. The original record identifies that sender. The original sender

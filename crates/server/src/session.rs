@@ -37,7 +37,8 @@ const REQUEST: &str = "/counterfoil.v1.CommandService/Session request";
 /// The resource named in the error when a session is over its limits.
 const IN_FLIGHT: &str = "in-flight requests in this session";
 
-/// A request with at least this many commands waits for room. Its frames exceed 256 bytes, so h2 does not charge them.
+/// A request with at least this many commands waits for room instead of being refused. Its frames exceed 256 bytes, so
+/// leaving them unread does not count toward h2's limit on unread small frames.
 const LARGE_COMMANDS: usize = 8;
 
 /// One session of one client.
@@ -59,8 +60,8 @@ pub struct Session {
     held: Option<pb::SessionRequest>,
     /// The number of `entries` that were refused because of a limit.
     refused: usize,
-    /// Set once a request was refused because of a limit, after which no request is executed. The lane stays open for
-    /// earlier requests, which may not have been proposed yet.
+    /// Set once a request was refused because of a limit, after which no later request is executed. This is separate
+    /// from closing `lane`, which must stay open for earlier requests that have not been proposed yet.
     is_closed: bool,
     /// The time until which error responses are delayed after a rate limit was hit.
     paused_until: Option<Instant>,
@@ -223,8 +224,8 @@ impl Session {
     }
 
     /// Renews the session's cancel-on-disconnect timers without waiting for the result, because the next renewal makes
-    /// up for a lost one. A node that is no longer the leader cannot renew and ends the session. Otherwise an idle
-    /// client would not learn that it must reconnect.
+    /// up for a lost one. A node that is no longer the leader cannot renew the timers. It ends the session, so that
+    /// even an idle client learns that it must reconnect.
     fn call(&mut self) {
         let commands = self.calls.make();
         if let Err(api_error) = self.commands.sequencer.check_serving() {

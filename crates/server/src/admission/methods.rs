@@ -48,7 +48,7 @@ pub enum Kind {
 /// An RPC's path, purpose and kind.
 pub type Rpc = (&'static str, Purpose, Kind);
 
-/// Returns whether a node catches up before it starts this RPC for this caller.
+/// Returns whether a node must apply every acknowledged change before it starts this RPC for this caller.
 pub(super) fn catch_up(&(path, purpose, kind): &Rpc, caller: &Caller) -> CatchUp {
     let is_needed_in_outage = || path.starts_with("/counterfoil.v1.BackupService/") || path.ends_with("/SetLogFilter");
     match (purpose, kind) {
@@ -57,7 +57,8 @@ pub(super) fn catch_up(&(path, purpose, kind): &Rpc, caller: &Caller) -> CatchUp
         // The console identifies its user with this call before each page and each live update.
         (Purpose::Probe, _) if path.ends_with("/GetCaller") => CatchUp::IfConnected,
         (Purpose::Probe | Purpose::ReadStatus, _) => CatchUp::Never,
-        // Reads are authorized again after their own barrier, and commands by the leader.
+        // These calls are checked later: a read is authorized again after it has run, and a command is authorized by
+        // the leader.
         (Purpose::Read | Purpose::Administer | Purpose::Audit | Purpose::Command, Kind::Call) => CatchUp::Never,
         _ if is_needed_in_outage() => CatchUp::IfConnected,
         _ => CatchUp::Always,

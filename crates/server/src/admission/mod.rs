@@ -176,7 +176,7 @@ where
             if let Some(id) = id {
                 response.headers_mut().insert(LEDGER_METADATA, id);
             }
-            // The call has released its permits by the time the pause starts.
+            // Delay a quota error, so that immediate retries cost little. The call has already released its permits.
             if let Some(pause) = pause.filter(|_| code == Code::ResourceExhausted) {
                 tokio::time::sleep(pause).await;
             }
@@ -253,8 +253,8 @@ impl Gate {
         let is_audited = self.principals.access_policy().enforced && !is_forwarded;
         let audited = is_audited.then(|| self.audit.call(rpc, &link.peer, caller.as_ref().ok()));
         let caller = caller.map(|caller| caller.within(span.as_ref().map(OpenSpan::within)));
-        // The node that the client called delays a quota error. A call that waited at the leader would occupy a stream
-        // of the shared forwarding connection.
+        // Only the node that the client called delays a quota error. If the leader delayed a forwarded call, that call
+        // would occupy a stream of the shared forwarding connection.
         let pauses = self.quotas.has_limits() && !is_forwarded && caller.as_ref().is_ok_and(|it| it.name().is_some());
         let pause = pauses.then(|| client_timeout.map_or(QUOTA_PAUSE, |time| QUOTA_PAUSE.min(time / 2)));
         let admission =

@@ -63,7 +63,7 @@ impl Audit {
         std::mem::take(&mut *self.0.notes.lock().unwrap_or_else(PoisonError::into_inner))
     }
 
-    /// Starts auditing a call. A forwarded call is audited by the node that forwarded it instead.
+    /// Starts auditing a call. Do not use this for a forwarded call, which the forwarding node audits.
     pub fn call(&self, rpc: &'static Rpc, peer: &Peer, caller: Option<&Caller>) -> CallAudit {
         let identity = peer.identity().cloned().unwrap_or_default();
         let name = match caller.and_then(Caller::name) {

@@ -162,8 +162,9 @@ impl Caller {
         self.is_node
     }
 
-    /// Returns whether a change of access can affect the caller. Without TLS, no caller can enable access control or
-    /// present a token. With TLS, a caller without a credential is always denied, and a node is always allowed.
+    /// Returns whether a change of access control (roles, tokens, or enabling it) can affect the caller. That is so
+    /// only for a caller with a credential. Without TLS, no caller can enable access control or present a token. With
+    /// TLS, a caller without a credential is always denied, and a node is always allowed.
     #[must_use]
     pub const fn is_subject_to_access_changes(&self) -> bool {
         self.has_credential
@@ -335,7 +336,8 @@ impl Caller {
         let mut changes = self.principals.changes();
         loop {
             changes.mark_unchanged();
-            // An expired certificate passes the check while access control is disabled, and needs no timer then.
+            // Set no timer for a credential that has already expired. It would fire at once and repeatedly, because an
+            // expired certificate passes the check while access control is disabled.
             let left = self.identity_claim.and_then(|it| it.left(&self.principals)).filter(|left| !left.is_zero());
             if let Err(api_error) = self.check(permission) {
                 return api_error;
@@ -398,8 +400,8 @@ pub(super) fn depends_on_access_state(api_error: &ApiError) -> bool {
     }
 }
 
-/// Returns the request's bearer token. Tokens without our prefix belong to another service and have always been
-/// ignored.
+/// Returns the request's bearer token without `TOKEN_PREFIX`. A token without that prefix is meant for another service
+/// and is ignored, as in earlier releases.
 pub(super) fn bearer(headers: &http::HeaderMap) -> Option<&str> {
     let value = headers.get(http::header::AUTHORIZATION)?.to_str().ok()?;
     let (scheme, token) = value.split_once(' ')?;

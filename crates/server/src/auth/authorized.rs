@@ -60,8 +60,9 @@ impl<T: Authorize> Authorized<T> {
         let permission = req.required_permission();
         let responses = responses.map(move |answer| {
             let response = redacted(answer?, &caller);
-            // The permit ends the stream only between messages. This check follows the read and the redaction, so it
-            // sees every change of access up to the message's last event.
+            // Check the permission again, because the stream permit can end the stream only between messages. This
+            // check runs after the message was read and redacted, so it sees every change of access up to the message's
+            // last event.
             caller.check(permission)?;
             Ok(response?)
         });

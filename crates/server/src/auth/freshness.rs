@@ -100,8 +100,9 @@ impl Freshness {
         Ok(())
     }
 
-    /// Catches up after a denial, so that the caller of this function can decide again. That decision is final.
-    /// Concurrent denials share one ReadIndex round, with each other and with reads.
+    /// Applies every acknowledged change after a denial, which may have come from outdated state. Repeat the permission
+    /// check afterwards: its result is final. Concurrent denials share one ReadIndex round, with each other and with
+    /// reads.
     ///
     /// # Errors
     /// Returns `denial` itself if no change of access could reverse it, or a retryable error if the node cannot catch
@@ -136,9 +137,9 @@ impl Freshness {
 
     /// Authorizes a caller to submit commands to this node as the leader.
     ///
-    /// A leader applies a change before it acknowledges it, so it can only miss changes from before its term or its
-    /// last restart. One barrier per term covers those. A deposed leader misses later changes too, but its proposals
-    /// cannot commit.
+    /// A leader applies each change of access before acknowledging the change. Its state can therefore miss only
+    /// changes from before its term or its last restart, and one read barrier per term covers those changes. A deposed
+    /// leader misses later changes too, but its proposals cannot commit.
     ///
     /// # Errors
     /// Same as [`Self::authorize`].

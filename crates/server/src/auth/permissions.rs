@@ -9,8 +9,8 @@ pub trait Authorize {
     /// Returns the required permission.
     fn required_permission(&self) -> Permission;
 
-    /// Returns the queried account and the requested consistency, if a plant's readers may also make this request for
-    /// the plant's locations.
+    /// Returns the queried account and the requested consistency, for a request that a plant's reader may also make if
+    /// the account is one of that plant's stock locations. Returns `None` for other requests.
     fn location(&self) -> Option<(AccountId, Option<&pb::Consistency>)> {
         None
     }

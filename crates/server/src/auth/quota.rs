@@ -43,7 +43,8 @@ pub struct Quota {
     reads: Rate,
 }
 
-/// A rate limiter that allows a burst of one second's worth.
+/// A rate limiter that allows a burst of one second's allowance. Each unit of usage adds a debt of `interval`, which is
+/// paid off as time passes.
 #[derive(Debug)]
 struct Rate {
     /// The cost of one unit in nanoseconds, or 0 if there is no limit.
@@ -112,12 +113,12 @@ impl Quota {
     /// Charges commands to the rate limit.
     ///
     /// # Errors
-    /// Returns [`ApiError::Overloaded`] if earlier commands are not yet paid off.
+    /// Returns [`ApiError::Overloaded`] if earlier commands have used up the allowance.
     pub fn take(&self, commands: usize) -> Result<(), ApiError> {
         self.commands.take(commands).then_some(()).ok_or(ApiError::Overloaded("commands per second for this principal"))
     }
 
-    /// Returns the time until earlier commands are paid off.
+    /// Returns the time until the rate limit admits more commands.
     #[must_use]
     pub fn command_rate_delay(&self) -> Duration {
         self.commands.owed()

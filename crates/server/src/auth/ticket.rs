@@ -22,7 +22,7 @@ use counterfoil_replication::Principals;
 const LIFETIME: Duration = Duration::from_secs(60);
 /// How far cluster time on the node that issued a ticket may be ahead of cluster time on this node.
 const CLOCK_SKEW_MAX: Duration = Duration::from_secs(60);
-/// The BLAKE3 key derivation context. Changing it invalidates tickets between builds.
+/// The BLAKE3 key derivation context. If it changes, nodes of different builds refuse each other's tickets.
 const KEY_CONTEXT: &str = "counterfoil stream ticket v1";
 
 const TICKET_INVALID: ApiError =

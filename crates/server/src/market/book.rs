@@ -150,7 +150,8 @@ impl BookProjection {
                     let resting = RestingOrder { account, side, price, open, hidden: Quantity(0), priority: sequence };
                     let before = self.orders.insert(order, resting);
                     self.touch(order, before);
-                    // Triggering the stop leg of a resting order loses its queue position.
+                    // If the order was already in the book, its stop leg was triggered, and it loses its queue
+                    // position.
                     if before.is_some() {
                         self.requeue(order, sequence);
                     }

@@ -184,8 +184,8 @@ impl Candles {
         self.cache.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Returns a page of candles. A short page may still have a next page. Cursor keys are times in seconds: the start
-    /// of the next page, or its exclusive end when descending.
+    /// Returns a page of candles. A short page may still have a next page. The cursor's key is a time in seconds: the
+    /// start of the next page, or the exclusive end of the next page in descending order.
     pub fn page(
         &self,
         reading: &HistoryReader,

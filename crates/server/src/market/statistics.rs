@@ -99,14 +99,16 @@ impl MarketData {
         let (today, last) = (Interval::DAY.begin_of(now), state_read.sequence);
         let previous_close = self.history.read(move |reading| close_before(reading, market, today, last)).await?;
         let req = CandleQuery::new(market, Interval::DAY, (today, None), last);
-        // The first query may take several steps if the day has many trades from before the node started.
+        // Reading today's candle can require several bounded reads, if the day has many trades from before the node
+        // started.
         let day = loop {
             let (day, is_whole) = self.candles_from(req).await?;
             if is_whole {
                 break day;
             }
         };
-        // The candle may include trades that are newer than the state read above. Its close is then the last price.
+        // The candle may include trades that are newer than the state read above. In that case, report the candle's
+        // closing price as the last price.
         let last_price = day.first().filter(|day| day.last > last).map_or(statistics.last_price, |day| day.close.0);
         let day = day.first().map(to_wire);
         let value = pb::MarketStatistics { day, previous_close, last_price, ..statistics };

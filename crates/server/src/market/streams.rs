@@ -77,7 +77,8 @@ fn inspect(ledger: &Ledger, market: MarketId, left: Option<Range<u32>>) -> Optio
     let (orders, left) = match left {
         None if few => (ledger.market_orders(market).map(taken).collect(), 0..0),
         left => {
-            // New slots are only appended, and orders placed in them arrive through the journal.
+            // Scan only the order slots that existed at the first step. Orders in slots that were added later reach the
+            // stream through the journal.
             let Range { start, end } = left.unwrap_or(0..ledger.order_slot_count());
             let next = start.saturating_add(SCAN_ORDERS_MAX as u32).min(end);
             (ledger.market_orders_in(market, start..next).map(taken).collect(), next..end)
@@ -253,7 +254,8 @@ fn in_parts<T, U>(bids: Vec<T>, asks: Vec<T>, make: impl Fn(Vec<T>, Vec<T>, bool
     }
 }
 
-/// Returns a part's `previous_sequence`: the previous change for the first part, and this change for the other parts.
+/// Returns the `previous_sequence` of one part of a change that is split across messages: the previous change's
+/// sequence for the first part, and this change's sequence for the other parts.
 fn previous_of_part(part: usize, change: &BookChange, previous: Sequence) -> u64 {
     if part == 0 { previous.0 } else { change.sequence.0 }
 }

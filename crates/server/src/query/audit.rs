@@ -40,14 +40,16 @@ impl AuditQuery {
         }
         let filters = [hash64(principal.as_bytes()), from_time, until_time, kind as u64];
         let is_filtered = !principal.is_empty() || filters[1..] != [0; 3];
-        // The page tokens of an unfiltered list are also valid on older nodes that do not support filters.
+        // Omit unset filters from the token's digest, so that the tokens of an unfiltered list are also valid on older
+        // nodes that do not support filters.
         let page = PageQuery::of(page.as_ref(), "audit trail", if is_filtered { &filters } else { &[] })?;
         let until = (until_time != 0).then_some(Timestamp(until_time));
         Ok(Self { page, principal, kind, from: Timestamp(from_time), until })
     }
 
     /// Returns a page of the audit trail up to event `last`. Each record keeps only the audited event and the events of
-    /// a denial. The journal is searched for the period, but scanned for the other filters, so a page may be short.
+    /// a denial. The period is located by a search, but the other filters are applied during a bounded scan, so a page
+    /// may be short.
     ///
     /// # Errors
     /// Returns an error if the journal cannot be read, or the page token is out of range.

@@ -23,7 +23,7 @@ impl Queries {
             return Err(Invalid::not_allowed("at_time", "cannot be combined with at_sequence").into());
         }
         let filters = [requested.account_id, requested.at_sequence, requested.at_time];
-        // Released clients do not send a page, and receive all balances.
+        // Clients of earlier releases send no `page` field, and receive all balances.
         let page = requested.page.as_ref().map(|page| PageQuery::of(Some(page), "balances", &filters)).transpose()?;
         let find = move |ledger: &Ledger| {
             ledger.account(account)?;

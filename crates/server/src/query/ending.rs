@@ -33,7 +33,7 @@ pub fn ending(
     let mut past = PastOrder::accepted(accepted_at, record.stamp.time, accepted);
     match reading.index().scan(HistoryKey::ChangesOf(id), last, Direction::Backward, 1)?.pop() {
         Some(end) => past.take(events.event(end)?.1),
-        // Changes made by the order's own command are not indexed.
+        // The index omits changes made by the command that placed the order, so read them from that command's record.
         None => {
             record.view().events().for_each(|(_, body, _)| past.take(body));
         }

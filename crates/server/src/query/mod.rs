@@ -56,8 +56,9 @@ impl Queries {
         Self { reads, history, freshness, calculations: Arc::new(Semaphore::new(CALCULATIONS_MAX)) }
     }
 
-    /// Returns the permission through which the caller may make a request: the request's own or, for a plant's
-    /// location, the permission to read that plant. Only the ledger knows which plant a location belongs to.
+    /// Returns the permission through which the caller may make a request. This is the permission that the request
+    /// declares or, if the request is about a plant's stock location, the permission to read that plant. Only the
+    /// ledger knows which plant a location belongs to.
     async fn held_permission(&self, req: &(impl Authorize + Sync), caller: &Caller) -> Result<Permission, ApiError> {
         let permission = req.required_permission();
         let Err(denial) = caller.check(permission) else { return Ok(permission) };
@@ -73,7 +74,7 @@ impl Queries {
         Ok(Permission::to_read(Over::Plant(plant)))
     }
 
-    /// Like [`Self::held_permission`], but confirms a denial.
+    /// Like [`Self::held_permission`], but after a denial the node catches up and checks again.
     async fn authorize(&self, req: &(impl Authorize + Sync), caller: &Caller) -> Result<Permission, ApiError> {
         match self.held_permission(req, caller).await {
             Ok(permission) => return Ok(permission),

@@ -22,7 +22,8 @@ use counterfoil_proto::convert::{Invalid, Reason, event, request, state};
 use counterfoil_proto::v1 as pb;
 use counterfoil_store::index::{Direction, HistoryKey};
 
-/// The number of an account's orders that a filtered page scans. A short page may therefore still have a next page.
+/// The number of an account's orders that are scanned for one page of a filtered list. If few of them match, the page
+/// is short but may still have a next page.
 const CANDIDATES_MAX: usize = 4_096;
 
 /// The number of an order's events fetched per index scan.
@@ -155,8 +156,9 @@ impl Queries {
     /// Returns a page of an account's orders, found through the index. The response must reflect at least event
     /// `before`.
     ///
-    /// A bounded number of ids is read from the index, and then a bounded number of open orders from the state. The
-    /// state can advance in between. Any orders entered meanwhile are the account's newest.
+    /// A bounded number of ids is read from the index, and then a bounded number of open orders from the state. Orders
+    /// can be entered between the two reads. They are the account's newest orders, so the read of the state fetches
+    /// them too.
     async fn orders_of(
         &self,
         account: AccountId,
@@ -279,7 +281,7 @@ fn rebuild(
         past.take(body);
         if let EventBody::Trade(trade) = body { on_fill(event::trade(sequence, time, trade)) } else { true }
     };
-    // Changes made by the order's own command are not indexed.
+    // The index omits changes made by the command that placed the order, so read them from that command's record.
     for (sequence, body, _) in record.view().events() {
         let concerns = matches!(body, EventBody::OrderTermsSet(set) if set.order == id)
             || body.executions().any(|execution| execution.order == id);

@@ -182,8 +182,8 @@ fn by_trails(
         let head = if page.descending { heads.last() } else { heads.first() };
         head.map(|(event, _)| *event)
     };
-    // The initial seeks do not count against the page's read limit. Otherwise long seeks would leave room for only one
-    // event.
+    // The initial seeks do not count against the page's read limit. Otherwise long seeks could use up the limit, and
+    // the page would cover only one event.
     let begun = events.events_read();
     let mut listed: Vec<(Cursor, pb::PostingEntry)> = Vec::new();
     while let Some(sequence) = next(&heads).filter(|next| (first..=last).contains(next)) {
@@ -222,7 +222,8 @@ fn by_journal(
     let (mut at, mut read) = (from, 0);
     while at >= least && at <= last && listed.len() <= page.size {
         if read >= LIST_EVENTS_MAX as u64 {
-            // Event `at` has not been scanned yet, and the previous event in scan order has been returned completely.
+            // The read limit is reached. Event `at` has not been scanned yet, so the token marks the previous event in
+            // scan order as completely returned.
             let before = if page.descending { at.0 + 1 } else { at.0 - 1 };
             let token = page.token(Cursor { key: before, offset: u32::MAX });
             return Ok((listed.into_iter().map(|(_, entry)| entry).collect(), token));

@@ -24,8 +24,8 @@ pub struct PostingChain {
 }
 
 impl PostingChain {
-    /// Returns whether iteration from `from` needs no index seek, because the balance's own record shows where the
-    /// iteration starts or that the iteration yields nothing.
+    /// Returns whether iteration from `from` needs no index seek, because the balance's `last_posting` is enough to
+    /// show where the iteration starts or that it yields nothing.
     #[must_use]
     pub fn needs_no_seek(balance: &Balance, from: Sequence, backward: bool) -> bool {
         let has_no_later_posting = if backward { balance.last_posting <= from } else { balance.last_posting < from };

@@ -68,7 +68,7 @@ impl Queries {
                     break;
                 }
             }
-            // A transfer has one posting per account.
+            // A transfer has one posting per account, so offset 1 continues after the transfer's event.
             let end = |(sequence, _): &(u64, _)| Cursor { key: *sequence, offset: 1 };
             let cut = page.cut(&mut found, end);
             let token = if cut.is_empty() { token } else { cut };
@@ -90,7 +90,8 @@ impl Queries {
         let record = record.ok_or_else(|| ApiError::NotFound { what: "command", key: format!("{:032x}", key.id.0) })?;
         let result = result::result(req.id, &Summary::of(record.view()), false);
         let principal_id = record.origin.map_or(0, |origin| origin.by.0);
-        // A write-off may void pending transfers, but is not a command on a transfer.
+        // Only a command in the transfer scope reports a transfer id. A write-off reports none, even if it voided
+        // pending transfers.
         let first = record.events.first().filter(|_| key.scope == Scope::Transfer);
         let transfer_id = first.and_then(|event| transfer_id(&event.body)).map(id_bytes).unwrap_or_default();
         Ok(pb::GetCommandResultResponse {

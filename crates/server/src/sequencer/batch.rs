@@ -57,7 +57,8 @@ impl Batch {
             *self = other;
             return;
         }
-        // A session has one caller, whose principal id may still have been zero for earlier requests.
+        // All requests of a session have the same caller, but its principal id is zero until it is first granted
+        // something. Keep the non-zero id.
         self.by = self.by.max(other.by);
         let start = self.bytes.len();
         self.bytes.extend_from_slice(&other.bytes);

@@ -93,7 +93,7 @@ pub(super) struct Shares(Vec<Share>);
 pub(super) struct Batcher {
     config: SequencerConfig,
     open: VecDeque<PendingRequest>,
-    /// The number of the first open request.
+    /// The number of the request at the front of `open`. Requests are numbered in arrival order.
     first: u64,
     /// The number of the first request that has unproposed commands.
     next: u64,

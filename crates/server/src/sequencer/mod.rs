@@ -341,8 +341,8 @@ impl SequencerTask {
         self.batcher.refuse_unproposed(&api_error);
     }
 
-    /// Returns the ledger's next deadline, unless an in-flight proposal covers it. If that proposal is refused, the
-    /// deadline is returned again once nothing is in flight.
+    /// Returns the ledger's next deadline, unless the timestamp of an in-flight proposal has already reached it. If
+    /// that proposal is refused, the deadline is returned again once nothing is in flight.
     fn next_deadline(&self) -> Option<Timestamp> {
         let published = *self.published.borrow();
         let covered = if self.in_flight.is_empty() { Timestamp(0) } else { self.time.max(published.time) };
@@ -350,12 +350,13 @@ impl SequencerTask {
         deadline.filter(|_| self.leadership.borrow().serving)
     }
 
-    /// Returns the time until a deadline is due. The ledger's time counts too, because it may be ahead of `now`.
+    /// Returns the time until a deadline is due, measured from `now` or from the ledger's time, whichever is later.
     fn time_until(&self, deadline: Timestamp, now: Timestamp) -> Duration {
         Duration::from_nanos(deadline.0.saturating_sub(now.max(self.published.borrow().time).0))
     }
 
-    /// Returns the time until the next check of the deadlines and of the commands that wait for cluster time.
+    /// Returns how long to wait before checking again for due deadlines, and for commands that could not be proposed
+    /// because cluster time was unknown.
     fn next_check(&self) -> Duration {
         if self.batcher.has_commands() && self.has_room() {
             return TICK_RETRY;

@@ -97,7 +97,7 @@ redact_with! {
         Ok(it)
     } }
     GetCommandResultResponse { |mut it, viewer| {
-        // Knowing another principal's command id must not reveal anything.
+        // Another principal's command is reported as not found, so that knowing its id reveals nothing.
         let id = it.result.as_ref().map(|result| hex(&result.id)).unwrap_or_default();
         if !viewer.reads(Owner::Principal(PrincipalId(it.principal_id))) {
             return Err(ApiError::NotFound { what: "command", key: id });

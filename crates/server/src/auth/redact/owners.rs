@@ -71,7 +71,8 @@ pub(super) fn owners(record: &Record, body: &EventBody, postings: &[Posting]) ->
     use Owner::{Account, Location, Plant};
     let posted_to = || postings.iter().map(|posting| Account(posting.account));
     match body {
-        // A rejected command changed nothing, so it is no part of the history of the account that it named.
+        // Only the sender owns a rejection. The command changed nothing, so it is not part of the history of the
+        // account that it named.
         Event::Rejected(_) | Event::RightMissing(_) | Event::CommandDenied(_) | Event::MaterialsMissing(_) => {
             record.origin.iter().map(|origin| Owner::Principal(origin.by)).collect()
         }
@@ -111,8 +112,8 @@ pub(super) fn owners(record: &Record, body: &EventBody, postings: &[Posting]) ->
         Event::CalendarSet(it) => vec![Plant(it.plant)],
         Event::StockPolicySet(it) => vec![Plant(it.key.plant)],
         Event::WorkCentreSet(it) => vec![Plant(it.key.plant)],
-        // A stock count reveals the location's balance. The difference is posted to an issuer account, whose readers
-        // must not learn that balance.
+        // Only the location owns a stock count, because the count reveals the location's balance. The difference is
+        // posted to an issuer account, whose readers must not learn that balance.
         Event::StockMoved(it) if it.counted.is_some() => vec![Location(it.location)],
         Event::StockMoved(it) => vec![Location(it.from), Location(it.to)],
         Event::LotsMoved(it) => it.moves.iter().flat_map(|it| [Location(it.from), Location(it.to)]).collect(),
@@ -141,7 +142,8 @@ pub(super) fn owners(record: &Record, body: &EventBody, postings: &[Posting]) ->
         Event::PurchaseReturned(it) => vec![Plant(it.purchase.plant)],
         Event::PurchaseClosed(it) => vec![Plant(it.purchase.plant)],
 
-        // A lot can pass through any account, and the history of access control is the audit trail.
+        // These events have no owner, so only readers of everything see them: a lot can pass through any account, and
+        // changes of access control belong to the audit trail.
         Event::LotSet(_)
         | Event::LotExpired(_)
         | Event::RoleSet(_)

@@ -108,8 +108,8 @@ impl<'a> RedactedRecord<'a> {
             let postings: Vec<Posting> = all.iter().filter(|it| viewer.reads_account(it.account.0)).copied().collect();
             let is_visible = viewer.reads_event(record, body, all);
             if is_visible || !postings.is_empty() {
-                // A market's readers see other accounts' trades in its market data. Here they get only the trades that
-                // explain a posting that they may read, such as a fee.
+                // A reader of the market already sees this trade in the market data, so its body may be shown. In this
+                // stream, such a reader gets only the trades that explain a visible posting, such as a fee.
                 let is_market_data = matches!(body, EventBody::Trade(it) if viewer.reads(Owner::Market(it.market)));
                 let body = (is_visible || is_market_data).then_some(body);
                 events.push(RedactedEvent { sequence, body, postings, knows_counterparties });
@@ -168,7 +168,7 @@ fn redact_lot_move(moved: &mut pb::LotMove, knows_counterparties: bool, viewer: 
     let reads = |account| viewer.reads(Owner::Location(AccountId(account)));
     let (reads_from, reads_to) = (reads(moved.from_account_id), reads(moved.to_account_id));
     if !reads_to {
-        // This lot is part of the receiver's stock.
+        // `counted_to` names a lot in the receiver's stock, which the caller may not read.
         moved.counted_to.clear();
     }
     if !reads_from && !knows_counterparties {

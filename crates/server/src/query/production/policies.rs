@@ -29,7 +29,7 @@ impl Queries {
                 if listed.len() == page.size || scan_count == SCAN_ITEMS_MAX {
                     return Ok((listed, page.token(last)));
                 }
-                // A 32-bit item id fits in the cursor's `offset`.
+                // The cursor holds the location id as its key, and the 32-bit item id as its offset.
                 last = Cursor { key: key.location.unwrap_or_default().0, offset: key.item.0 };
                 let kept = kept(ledger, key, policy).map_err(|error| too_large(ledger, error))?;
                 listed.extend((!only_wanted || kept.to_replenish > 0).then_some(kept));
@@ -42,7 +42,7 @@ impl Queries {
     }
 }
 
-/// Returns a plant's policies after those of the previous pages.
+/// Returns a plant's stock policies, starting after the last policy of the previous page.
 fn from_page_on<'a>(
     ledger: &'a Ledger,
     plant: PlantId,

@@ -39,7 +39,7 @@ impl Queries {
         }
         let lots = traced.into_iter().map(|lot| recalled(&lot, &account_roles)).collect();
         let response = pb::GetRecallResponse { lots, truncated, position: Some(state_read.position) };
-        // Add the current terms of each lot. A lot found in the history may have none.
+        // Add each lot's current expiry and quarantine status. A lot found in the history may have neither.
         let add_terms = move |ledger: &Ledger| with_terms(ledger, response);
         Ok(self.reads.inspect(consistency, add_terms).await?.value)
     }

@@ -55,7 +55,8 @@ impl Queries {
         let list = move |ledger: &Ledger| -> Result<_, ApiError> {
             let locations = &known_plant(ledger, plant)?.locations;
             let levels = Levels { ledger, plant, locations };
-            // Page by position among all items. Positions are stable, while the set to reorder changes between pages.
+            // The cursor is a position in the list of all items, which is stable. The set of items to reorder can
+            // change between pages.
             let (items, token) = page.filtered_slice(ledger.items(), |item| ledger.is_to_reorder(plant, item));
             Ok((items.into_iter().map(|item| levels.of(item)).collect::<Result<Vec<_>, _>>()?, token))
         };

@@ -45,7 +45,8 @@ impl Queries {
         // A version of a bill of materials is immutable, so any later state can supply it.
         let show = move |ledger: &Ledger| {
             let centres = work_centres(ledger, &past.order);
-            // Operations appear in events only once reported. A work order that was never released has none.
+            // An operation appears in the events only once progress is reported for it, so add the remaining operations
+            // with zero progress. A work order that was never released has no operations.
             let nothing = OperationProgress { good: Quantity(0), scrap: Quantity(0) };
             let unreported = centres.len().saturating_sub(past.operations.len());
             let unreported = if past.order.parts > 0 { unreported } else { 0 };
