@@ -91,7 +91,8 @@ fn calls(service: &Service) -> String {
     )
 }
 
-/// Generates the shapes of all client API messages, for `weight.rs`.
+/// Generates a `Shape` for each client API message: the list of its fields that contain repeated messages. `weight.rs`
+/// uses the shapes to estimate a request's decoded size.
 fn shapes(files: &FileDescriptorSet) -> String {
     let files = files.file.iter().filter(|file| file.package() == CLIENT_PACKAGE);
     let messages: Vec<&DescriptorProto> = files.flat_map(|file| &file.message_type).collect();

@@ -1,7 +1,8 @@
 //! Predicts from a `GetCaller` response whether the caller may make a request.
 //!
-//! Every denied request is recorded in the audit trail. A tool must therefore check here before a lookup that only
-//! improves its output, such as that of a name, so that a permitted action does not look like an attempted intrusion.
+//! Every denied request is recorded in the audit trail. A tool must therefore check here before an optional lookup,
+//! such as fetching a name to display. Otherwise the denied lookup would make a permitted action look like an attempted
+//! intrusion.
 
 use crate::v1::right::Over;
 use crate::v1::{GetCallerResponse, Right, Role};

@@ -83,7 +83,8 @@ fn affects_neighbours(before: &str, character: char, after: &str) -> bool {
             let emoji = before.strip_suffix(EMOJI_SELECTORS).unwrap_or(before).chars().next_back();
             previous.is_some_and(is_virama)
                 || next.is_some_and(is_virama)
-                // Between two letters that join anyway, a joiner has no effect.
+                // A joiner is kept only if exactly one of its neighbours can join. Between two letters that join
+                // anyway, it has no effect.
                 || (previous != Some(JOINER) && joins_forward() != joins_backward())
                 || (emoji.is_some_and(is_pictograph) && next.is_some_and(is_pictograph))
         }

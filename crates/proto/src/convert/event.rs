@@ -330,7 +330,7 @@ pub(super) fn new_order(it: &NewOrder) -> pb::NewOrder {
         expires_at: it.expires_at.map_or(0, |time| time.0),
         post_only: it.post_only,
         self_trade_prevention: wire_number!(it.self_trade_prevention),
-        // A separate event reports any further terms.
+        // The stop and iceberg fields stay unset. A separate `OrderTermsSet` event reports them.
         ..Default::default()
     }
 }

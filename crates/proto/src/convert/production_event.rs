@@ -142,7 +142,8 @@ fn lot_move(moved: &LotMove) -> pb::LotMove {
     }
 }
 
-/// Converts a lot movement for a trace. `cause` is the preceding event, and `before` is that event's sequence.
+/// Converts a lot movement for a lot trace. `cause` is the event that caused the movement and directly precedes it, and
+/// `before` is the sequence of `cause`.
 #[must_use]
 pub fn traced_move(
     sequence: Sequence,

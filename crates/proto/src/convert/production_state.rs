@@ -195,7 +195,8 @@ pub fn lot(lot: &Lot, terms: &LotTerms) -> pb::Lot {
     }
 }
 
-/// Converts a work order with its parts. `work_centres` lists the work centre of each BOM operation, in order.
+/// Converts a work order with its material requirements, by-products and operations. `work_centres` lists the work
+/// centre of each BOM operation, in order.
 #[must_use]
 pub fn work_order_detail<'a>(
     order: &WorkOrder,

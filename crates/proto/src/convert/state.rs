@@ -131,7 +131,7 @@ pub fn side(side: Side) -> i32 {
     wire_number!(side)
 }
 
-/// Converts one holder's part of a reserved balance.
+/// Converts a hold: the part of a reserved balance that is reserved for one purpose, such as an order.
 #[must_use]
 pub fn hold(hold: Hold<'_>, asset: AssetId, amount: Amount) -> pb::Hold {
     use pb::hold::Holder;

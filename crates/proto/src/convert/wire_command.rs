@@ -21,7 +21,7 @@ pub fn command(command: &Command) -> pb::Command {
 
 /// Converts a `CommandDenied` event.
 pub(super) fn denied(denied: &CommandDenied) -> pb::CommandDenied {
-    // The API has one message for orders with and without further terms.
+    // The ledger's `EnterOrder` (an order with extra terms) is also a `NewOrder` in the API.
     let kind = denied.kind_name().replace("EnterOrder", "NewOrder");
     let command =
         denied.command.as_ref().map(|command| pb::Command { body: Some(body(command)), ..Default::default() });
