@@ -36,7 +36,8 @@ pub fn reversal(original: &api::GetTransferResponse) -> Option<api::Transfer> {
     Some(api::Transfer {
         debit_account_id: transfer.credit_account_id,
         credit_account_id: transfer.debit_account_id,
-        // The unreversed remainder would be different in a retry.
+        // Use the full posted amount. The amount not yet reversed changes with the first attempt, so a retry would send
+        // a different command.
         amount: original.posted_amount,
         pending: false,
         expires_at: 0,

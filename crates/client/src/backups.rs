@@ -36,20 +36,22 @@ fn as_cause(problem: &str) -> String {
 #[derive(Debug, Clone)]
 pub struct PendingVerification {
     backup_id: String,
-    /// Verifications dated at or before this time, in milliseconds, are ignored; `None` for a new backup.
+    /// Verifications dated at or before this time, in milliseconds since the Unix epoch, are ignored. `None` for a new
+    /// backup.
     checked_before: Option<u64>,
     /// The earlier failures, which are ignored.
     failed_before: Vec<api::BackupFailure>,
 }
 
 impl PendingVerification {
-    /// Returns the first verification of a backup that [`Client::run_backup`] has just started.
+    /// Returns a handle for awaiting the first verification of a backup that [`Client::run_backup`] has just started.
     #[must_use]
     pub fn first(backup_id: String) -> Self {
         Self { backup_id, checked_before: None, failed_before: Vec::new() }
     }
 
-    /// Returns the next verification of an existing backup. Call this before [`Client::check_backup`].
+    /// Returns a handle for awaiting the next verification of an existing backup. Call this before
+    /// [`Client::check_backup`].
     ///
     /// # Errors
     /// Returns an error if a request fails.

@@ -230,7 +230,7 @@ impl LastFailure {
     fn note(&mut self, endpoint: &str, refusal: &Refusal) {
         let is_reason = !refusal.reason.is_empty() && refusal.code != Code::DeadlineExceeded;
         if is_reason || !self.is_reason {
-            // The real cause is that there is no leader, not that this node is a follower.
+            // If the node knows of no leader, report that. Its own message says only that it is not the leader.
             let leaderless = refusal.reason == "NOT_LEADER" && refusal.leader.is_none();
             let what =
                 if leaderless { "the node knows of no leader [NOT_LEADER]".to_owned() } else { refusal.to_string() };
@@ -316,8 +316,8 @@ where
             return Err(ClientError::Refused(refusal));
         }
         last.note(&endpoint, &refusal);
-        // Other nodes may still report an unresponsive node as the leader. Try the next node, which may know the new
-        // leader.
+        // Other nodes may still name an unresponsive node as the leader. If the named leader has not responded to our
+        // earlier attempt, try the next node instead, which may know the new leader.
         let is_silent = |leader: &String| in_flight.iter().any(|one| one.endpoint == url(leader));
         let knows_leader = if refusal.leader.as_ref().is_some_and(is_silent) {
             nodes.move_on(&endpoint);

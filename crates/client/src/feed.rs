@@ -85,8 +85,8 @@ impl<S: Subscription> Feed<S> {
     /// Returns an error if a node returns a non-retryable error, or no node is reachable before the deadline.
     pub async fn next(&mut self) -> Result<S::Message, ClientError> {
         if let Some(from_sequence) = self.request.start_sequence().filter(|sequence| **sequence == 0) {
-            // Fix the start position here. If the node chose it, trades would be lost when the stream broke before its
-            // first message.
+            // Choose the start sequence on the client. If the node chose it and the stream broke before its first
+            // message, the client would not know where to resume, and trades would be lost.
             *from_sequence = self.client.next_sequence().await?;
         }
         let mut backoff = Backoff::new();
@@ -104,7 +104,7 @@ impl<S: Subscription> Feed<S> {
                 Ok(None) | Err(_) => self.client.nodes.move_on(endpoint),
             }
             self.stream = None;
-            // Every node may accept the stream and end it immediately.
+            // Back off, to avoid a tight loop if every node accepts the stream and then ends it immediately.
             backoff.pause().await;
         }
     }

@@ -152,8 +152,8 @@ pub async fn earlier_result(
     Ok(Some(execute(client, id, placeholder).await?))
 }
 
-/// Returns whether `result` belongs to a command that firmed `plan`. A rejected command can be identified only by its
-/// rejection, and only firming is rejected with `PLAN_OUTDATED`.
+/// Returns whether `result` belongs to a command that firmed `plan`. A rejected command leaves no event that names the
+/// plan, so it counts as firming only if its rejection is `PLAN_OUTDATED`, which no other command can get.
 async fn is_firming_of(client: &Client, plan: &str, result: &api::CommandResult) -> Result<bool, LookupError> {
     if result.rejection != 0 {
         return Ok(result.rejection() == api::Rejection::PlanOutdated);

@@ -163,7 +163,7 @@ impl<'a> Observation<'a> {
             let api::AbsentNode { node_id, raft_endpoint, reason } = absent;
             findings.warning(format!("node {node_id} at {raft_endpoint} is missing: {reason}"));
         }
-        // An unreachable member already explains a missing copy.
+        // Report too few in-sync copies only if all members are reachable. An unreachable member has its own finding.
         let metrics = self.leader().and_then(|leader| leader.figures).unwrap_or_default();
         let (in_sync, wanted) = (metrics.copies_in_sync, metrics.copies_wanted);
         if unreachable.is_empty() && (1..wanted).contains(&in_sync) {
@@ -229,7 +229,7 @@ impl<'a> Observation<'a> {
                 findings.warning(format!("the clock of node {id} is {offset} {direction} cluster time"));
             }
         }
-        // Without a leader, unreachable voters explain the missing agreement.
+        // Report disagreeing clocks only if there is a leader. Without one, the likely cause is unreachable voters.
         let is_disputed = matches!(clock.state(), api::ClockState::Holdover | api::ClockState::LowerBound);
         if is_disputed && self.reference.leader_id != 0 {
             findings.critical("no majority of the voters' clocks agrees: timestamps may be inaccurate".to_owned());

@@ -5,13 +5,13 @@ use counterfoil_core::types::CommandId;
 use crate::api::command::Body;
 use crate::{Client, ClientError, api, derived_id, id_to_bytes};
 
-/// The reason why [`define_with_fine_cost`] has no result.
+/// The reason why [`define_with_fine_cost`] failed.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum FineCostError {
     /// A request failed.
     #[error(transparent)]
     Client(#[from] ClientError),
-    /// The cluster runs below this feature level. Nothing was changed.
+    /// The command requires this feature level, and the cluster runs at a lower one. Nothing was changed.
     #[error("a cost with more decimal places than its currency requires feature level {0}")]
     FeatureLevel(u32),
 }

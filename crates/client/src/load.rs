@@ -145,7 +145,8 @@ impl LoadHistory {
 fn largest_lag(now: &StatusSamples) -> Option<u64> {
     let statuses = now.values().map(|sample| &sample.status);
     let leader = statuses.filter(|status| status.leader_id == status.node_id).max_by_key(|status| status.term)?;
-    // A new leader reports index 0 for a member that has not responded yet. That is not a lag of the whole log.
+    // Skip a member with index 0: a new leader reports 0 until the member responds, which does not mean that the member
+    // lags by the whole log.
     let followers = leader.members.iter().filter(|it| it.node_id != leader.node_id && it.matched_index > 0);
     Some(followers.map(|member| leader.last_log_index.saturating_sub(member.matched_index)).max().unwrap_or(0))
 }

@@ -87,8 +87,9 @@ impl<T> Cache<T> {
         Self { by_id: HashMap::new(), lookups: 0, next_page: Some(String::new()) }
     }
 
-    /// Records a cache miss, and returns the page to fetch before falling back to an individual lookup. Paging saves
-    /// thousands of calls for a large table, and individual lookups avoid loading everything for a small one.
+    /// Records a cache miss. After `SINGLE_LOOKUPS_MAX` misses, returns the next page of the list, to be fetched before
+    /// an individual lookup. Paging saves thousands of calls when many entries are needed, and individual lookups avoid
+    /// loading the whole list when few are needed.
     fn page(&mut self) -> Option<api::Page> {
         self.lookups += 1;
         let token = self.next_page.as_ref().filter(|_| self.lookups > SINGLE_LOOKUPS_MAX)?.clone();
@@ -342,7 +343,8 @@ impl Names {
             let by_name = plants.iter().find(|plant| named.name == Some(&plant.name));
             by_name.or_else(|| plants.iter().find(|plant| named.short_id() == Some(plant.plant_id))).cloned()
         };
-        // Reload unless the name is cached: a new plant's name may equal another plant's id.
+        // Reload the plants unless the key matches a cached name. A match by id is not enough, because a new plant may
+        // have that number as its name, and names take precedence.
         if self.plants.iter().all(|plant| named.name != Some(&plant.name)) {
             self.plants = self.all_plants().await?;
         }

@@ -26,7 +26,7 @@ pub type StatusSamples = BTreeMap<u64, StatusSample>;
 pub struct StatusPoller {
     /// The endpoints that the caller specified.
     given: Vec<String>,
-    /// The advertised endpoints of members that did not respond at a given endpoint.
+    /// The advertised endpoints of the members that could not be reached through any endpoint in `given`.
     learned: BTreeSet<String>,
     clients: BTreeMap<String, Client>,
     began: Instant,

@@ -240,7 +240,8 @@ fn market_rule(rejection: Rejection, market: &Market, order: &api::NewOrder) -> 
                 with_code(rules.notional_max, &market.quote)
             ))
         }
-        // Price bands have no rejection of their own, but they limit what a fill-or-kill order can fill.
+        // An order outside the price bands is not rejected for that reason, but the bands limit how much of a
+        // fill-or-kill order can be filled.
         Rejection::NotFillable => Some(join(format!("The quantity is {quantity}."), price_bands(market))),
         Rejection::MarketHalted | Rejection::OrderNotForPhase if rules.reopens_at != 0 => {
             let until = dates::format_time_ms(rules.reopens_at / 1_000_000);

@@ -207,8 +207,8 @@ impl Driver {
     fn restore_cancel_on_disconnect(&mut self) {
         self.pending.retain(|request| request.request_number != INTERNAL_REQUEST);
         let mut registrations = self.registrations.clone();
-        // A pending request for the same account may already have been applied, and the older registration must not
-        // override it.
+        // Skip accounts that have a pending `CancelAllAfter` command. That command may already have been applied, in
+        // which case its retry has no effect and the older registration would override it.
         for call in self.pending.iter().flat_map(|request| &request.commands).filter_map(cancel_all_after) {
             registrations.remove(&call.account_id);
         }

@@ -34,8 +34,8 @@ impl Watch {
         let mut backoff = Backoff::new();
         loop {
             if self.from_sequence == 0 {
-                // Fix the start position here. If the node chose it, events would be lost when the stream broke before
-                // its first message.
+                // Choose the start sequence on the client. If the node chose it and the stream broke before its first
+                // message, the client would not know where to resume, and events would be lost.
                 self.from_sequence = self.client.next_sequence().await?;
             }
             if self.stream.is_none() {
@@ -57,7 +57,7 @@ impl Watch {
                 }
             }
             self.stream = None;
-            // Every node may accept the stream and end it immediately.
+            // Back off, to avoid a tight loop if every node accepts the stream and then ends it immediately.
             backoff.pause().await;
         }
     }

@@ -32,7 +32,7 @@ impl Change {
     }
 }
 
-/// Returns the change that an event reports, if the audit trail has such events.
+/// Returns the change that an event reports, or `None` if the event is not an audited change.
 pub fn of_event(body: &api::event::Body, labels: &Labels) -> Option<Change> {
     use api::event::Body;
     Some(match body {

@@ -85,7 +85,8 @@ pub fn sentence(body: &Body, labels: &Labels) -> Option<String> {
 /// Describes a request that was not a command.
 fn request(entry: &api::AddAuditEntry) -> String {
     let api::AddAuditEntry { address, what, why, count, node_id, .. } = entry;
-    // A node only counts the requests that do not fit in its buffer.
+    // This is an overflow entry: the requests did not fit in the node's audit buffer, so only their number was
+    // recorded.
     if address.is_empty() && what == "others" {
         let requests = match entry.act() {
             AuditAct::Refused => "denied request",
