@@ -164,7 +164,8 @@ impl HttpError {
     /// Returns the error as JSON.
     pub fn to_json(&self) -> Value {
         let Self { code, reason, field, message, metadata, .. } = self;
-        // Programs for earlier releases expect a service's own spelling in `field`.
+        // `path` always uses JSON names. `field` keeps a service's protobuf names, because programs written for earlier
+        // releases expect them.
         let path = json_style(field);
         let mut json =
             json!({ "code": name(*code), "reason": reason, "path": path, "field": field, "message": message });

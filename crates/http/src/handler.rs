@@ -182,7 +182,7 @@ async fn page(
         Ok(answer) => answer,
         Err(never) => match never {},
     };
-    // The guard is dropped with the body, after the last frame.
+    // The body owns the read timeout's guard, so the timeout is cancelled only after the last frame.
     answer.map(|body| {
         body.map_frame(move |frame| {
             let _ = &written;

@@ -110,7 +110,8 @@ pub async fn serve<S>(
 ) where
     S: AsyncRead + AsyncWrite + Connected<ConnectInfo: Clone + Send + Sync + 'static> + Unpin + Send + 'static,
 {
-    // Load the descriptors on the blocking pool. Loading them on first use would delay responses to other nodes.
+    // Load the protobuf descriptors now, on the blocking pool. Loading them on first use would block a runtime thread
+    // and delay responses to other nodes.
     let _ = machine::blocking(openapi::document).await;
     let handler = Arc::new(Handler::new(config));
     let (stop, mut connections) = (CancellationToken::new(), JoinSet::new());

@@ -115,7 +115,8 @@ impl Decoder for PassThroughCodec {
 mod tests {
     use super::*;
 
-    /// A web page can make a browser send any GET to a node, with the user's certificate (CSRF).
+    /// An RPC that changes state must not accept GET, because a web page can make a browser send any GET to a node,
+    /// with the user's certificate (CSRF).
     #[test]
     fn mutating_rpcs_do_not_accept_get() {
         let changes: Vec<String> = methods().filter(|method| !method.reads()).map(|it| it.path()).collect();

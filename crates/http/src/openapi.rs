@@ -119,7 +119,7 @@ fn field_description(field: &FieldDescriptor, is_in_requests: bool, comments: &C
     format!("{}\n{notation}", comments.of(&field.parent_file(), field.path())).trim().to_owned()
 }
 
-/// Adds a query parameter for every field that one can set, at any depth.
+/// Adds a query parameter for every field that a query string can set, at any depth. Lists of messages are excluded.
 fn add_parameters(message: &MessageDescriptor, before: &str, comments: &Comments, parameters: &mut Vec<Value>) {
     for field in message.fields() {
         let name = format!("{before}{}", field.json_name());

@@ -149,7 +149,8 @@ async fn read(mut body: Incoming, budget: &Budget, bytes_max: usize) -> Result<(
     Ok((text, reservation))
 }
 
-/// Encodes a JSON request as protobuf. A stream that supports `from_sequence` resumes after event `last`.
+/// Encodes a JSON request as protobuf. If `last` is given and the request has a `from_sequence` field, sets that field
+/// so that the stream resumes after event `last`.
 fn encode(
     descriptor: &MessageDescriptor,
     json: &[u8],

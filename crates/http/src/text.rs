@@ -63,8 +63,8 @@ impl Budget {
         machine::blocking(work).await.map_err(|_| HttpError::interrupted())
     }
 
-    /// Returns `text` as bytes that hold their share of the budget until they are written. `written` is dropped at the
-    /// same time.
+    /// Returns `text` as bytes that hold their share of the budget until they are written. The guard `written` is
+    /// dropped when that share is released.
     ///
     /// # Errors
     /// Returns an `OVERLOADED` error if the budget is exhausted.

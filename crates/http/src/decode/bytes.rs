@@ -27,7 +27,7 @@ pub fn parse(field: &FieldDescriptor, text: &str) -> Result<Vec<u8>, HttpError> 
     match from_hexadecimal(text).or_else(|| from_base64(text)) {
         Some(bytes) if bytes.len() == length => Ok(bytes),
         None => Err(invalid()),
-        // The same reason as over gRPC.
+        // Report the same error reason as the gRPC API does for a wrong length.
         Some(_) => Err(invalid().with_reason("WRONG_LENGTH")),
     }
 }

@@ -127,7 +127,7 @@ fn value(field: &FieldDescriptor, json: &RawValue, symbols: &mut Symbols) -> Res
         Kind::Int64 | Kind::Sint64 | Kind::Sfixed64 => Value::I64(integer(field, json, symbols)?),
         Kind::Uint32 | Kind::Fixed32 => Value::U32(integer(field, json, symbols)?),
         Kind::Uint64 | Kind::Fixed64 => Value::U64(integer(field, json, symbols)?),
-        // Only responses have such fields.
+        // Floating-point fields occur only in responses.
         Kind::Double | Kind::Float => return Err(malformed("floating-point fields are not supported in requests")),
     })
 }
@@ -166,7 +166,7 @@ fn enum_number(descriptor: &EnumDescriptor, json: &RawValue) -> Result<i32, Http
     let values: Vec<_> = descriptor.values().filter(|value| !value.name().ends_with("UNSPECIFIED")).collect();
     let names: Vec<_> = values.iter().map(|value| value.name()).collect();
     let error = unexpected(json, &format!("one of {}", names.join(", ")));
-    // An unknown number has the same reason as over gRPC.
+    // An unknown number gets the same error reason as in the gRPC API.
     Err(if number.is_some() { error.with_reason("UNKNOWN_VALUE") } else { error })
 }
 

@@ -5,7 +5,8 @@ use prost_reflect::{FieldDescriptor, Kind};
 /// The last word of the name of a field that holds an asset id. Items are assets.
 const ASSET_NOUNS: [&str; 5] = ["asset", "component", "item", "product", "substitute"];
 
-/// The fields that match a convention but accept only numbers: a sequence, and the ids that a command assigns.
+/// The fields whose names match a naming convention but that accept only numbers: `computed_at` is a sequence, not a
+/// time, and the other two are the ids of an asset and a market that do not exist yet.
 const EXCEPTIONS: [&str; 3] = [
     "counterfoil.v1.FirmPlan.computed_at",
     "counterfoil.v1.CreateAsset.asset_id",

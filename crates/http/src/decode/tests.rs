@@ -128,7 +128,7 @@ fn distinct_keys_never_become_one_id() {
         keys.push(format!("order-2026-12-26-{:05}", random.below(100_000)));
         keys.push(format!("{:022x}", id >> 40));
         for key in keys {
-            // Base64 has its unused bits in character 21.
+            // Often vary the character at index 21, which holds the unused bits of a base64 id.
             let anywhere = random.below(key.len() as u64) as usize;
             let at = *random.pick(&[21, anywhere]);
             let mut texts_by_id = HashMap::new();
