@@ -16,7 +16,7 @@ let source = null;
 let isOver = false; // The user has lost access to the page.
 let usedAt = 0; // When this page last became visible or got the focus.
 let pollAt = 0; // The earliest time for the next poll.
-let channel = null; // Visible pages of this node announce themselves on it.
+let channel = null; // The channel on which the visible pages of this node announce themselves to each other.
 const pageId = Math.random();
 const peers = new Map(); // The other visible pages: their last announcement, by page id.
 

@@ -105,7 +105,8 @@ async fn labels(client: &ApiClient, response: &pb::ListAuditTrailResponse) -> Re
                     let found = client.call_optional(pb::ListPlantsRequest { page, consistency }).await?;
                     labels.plants.extend(found.unwrap_or_default().plants.into_iter().map(|it| (it.plant_id, it.name)));
                 }
-                // The response names every principal that exists.
+                // Nothing to fetch: the plants were loaded above, and the audit trail response already contains the
+                // principals' names.
                 Reference::Plant(_) | Reference::Principal(_) => {}
             }
         }

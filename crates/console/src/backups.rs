@@ -25,7 +25,7 @@ struct Range {
     /// The range starts after this event; 0 is the start of the ledger.
     after_sequence: u64,
     through_sequence: u64,
-    /// In milliseconds since the Unix epoch.
+    /// The start and end of the range, in milliseconds since the Unix epoch.
     from_ms: u64,
     until_ms: u64,
 }

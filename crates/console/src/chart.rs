@@ -13,7 +13,8 @@ const PRICES: (u64, u64) = (600, 7_600);
 const VOLUMES: (u64, u64) = (7_900, 9_200);
 /// The width of the candle area. Price labels are to its right.
 const CANDLES: u64 = 8_800;
-/// The number of intervals between horizontal grid lines, and the number of candles per time label.
+/// The number of intervals between horizontal grid lines (`LINES`), and the number of candles per time label
+/// (`CANDLES_PER_TIME`).
 const LINES: u64 = 4;
 const CANDLES_PER_TIME: usize = 30;
 

@@ -32,7 +32,8 @@ impl ClusterView<'_> {
         std::iter::once(self.status).chain(&self.others)
     }
 
-    /// Returns the input for the health rules. A survey is best effort, so a missing status is not reported.
+    /// Returns the input for the health rules. Polling the other members is best effort, so a member without a status
+    /// is not reported as a problem.
     fn observation(&self) -> Observation<'_> {
         let mut observation = Observation::new(self.status, &self.others);
         observation.set_backup_status(self.backup.as_ref());

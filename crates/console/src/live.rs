@@ -30,8 +30,8 @@ pub const STREAMS_MAX: usize = 128;
 const TICK: Duration = Duration::from_millis(500);
 /// The number of ticks after which a page is re-rendered even without new events.
 const TICKS_QUIET: u32 = 20;
-/// After a render, a page waits this many times the render time. This bounds its share of the node's time, whatever its
-/// size.
+/// After rendering a page, its stream waits for the render time multiplied by this factor. This bounds the share of the
+/// node's time that one page uses, however large the page is.
 const COOLDOWN_FACTOR: u32 = 40;
 /// The upper limit on the wait after a render.
 const COOLDOWN_MAX: Duration = Duration::from_secs(10);
@@ -39,8 +39,8 @@ const COOLDOWN_MAX: Duration = Duration::from_secs(10);
 const TICKS_THROTTLED: u32 = 6;
 /// The number of ticks between renders of a page that shows elapsed times. Faster updates would be unreadable.
 const TICKS_TIME: u32 = 2;
-/// The lifetime of a stream. It ends, and the browser opens another, before the server would close the connection for
-/// exceeding `RESPONSE_READ_TIMEOUT`.
+/// The lifetime of a stream. It is shorter than `RESPONSE_READ_TIMEOUT`, after which the server would close the
+/// connection. When a stream ends, the browser opens another.
 const STREAM_LIFETIME: Duration = Duration::from_secs(RESPONSE_READ_TIMEOUT.as_secs() / 5 * 4);
 
 /// The state of one update stream.
@@ -106,8 +106,8 @@ impl UpdateStream {
         if let Some(error) = &self.error {
             text += &event(if self.is_over { "over" } else { "trouble" }, &json!(error));
         }
-        // This event is also the keep-alive. A page that polls closes its stream when it receives the first `complete`
-        // event.
+        // The `complete` event marks the end of an update and serves as the keep-alive. A browser page that polls
+        // instead of streaming closes its stream when it receives the first one.
         text + &event("complete", &json!(null))
     }
 

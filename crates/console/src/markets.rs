@@ -16,7 +16,7 @@ use crate::table::head;
 const MARKETS_SHOWN: u32 = 50;
 /// Candles per chart.
 const CANDLES_SHOWN: u32 = 90;
-/// Price levels per side: in the depth chart, and in the order book table.
+/// Price levels per side: `LEVELS` in the depth chart, and `LEVELS_SHOWN` in the order book table.
 const LEVELS: u32 = 50;
 const LEVELS_SHOWN: usize = 10;
 /// The number of recent trades listed.

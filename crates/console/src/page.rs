@@ -69,7 +69,7 @@ impl Page {
         Self { title: title.into(), nav_section, refresh: Refresh::Events, parts: Vec::new() }
     }
 
-    /// Sets the page's pace.
+    /// Sets when the page is re-rendered for live updates.
     pub fn at(self, refresh: Refresh) -> Self {
         Self { refresh, ..self }
     }

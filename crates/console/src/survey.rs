@@ -49,8 +49,9 @@ pub struct Surveys {
 }
 
 impl Surveys {
-    /// Requests a new survey and returns the latest one, omitting the other members' status if the survey is still
-    /// stale after [`WAIT`]. A live page keeps the survey fresh, so that page never waits for an unresponsive member.
+    /// Requests a new survey and returns the latest one. If the latest one is still stale after [`WAIT`], the other
+    /// members' status is omitted. A page with live updates requests surveys often enough to keep them fresh, so it
+    /// never waits for an unresponsive member.
     pub(crate) async fn recent(&self) -> Survey {
         self.wanted.notify_one();
         let mut last = self.last.clone();

@@ -97,8 +97,8 @@ async fn boms(client: &ApiClient, product: u32) -> Result<BTreeMap<u32, pb::Bom>
     Ok(boms)
 }
 
-/// Renders the components of one run of a product, recursively. The ledger rejects cycles, but `above` guards against
-/// them anyway.
+/// Renders the components needed for one production run of a product, recursively. `above` holds the products on the
+/// path from the root. It guards against cycles, although the ledger rejects them.
 fn branch(
     boms: &BTreeMap<u32, pb::Bom>,
     product: u32,

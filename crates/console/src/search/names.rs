@@ -18,7 +18,8 @@ const PAGE_SIZE: u32 = 1_000;
 const PAGES_MAX: usize = 10;
 /// The maximum number of results of one kind. Plans and lots can share a name.
 const RESULTS_MAX: usize = 20;
-/// The maximum number of requests for the stock of plants and, separately, of requests for the lots in that stock.
+/// The request limit of a lot search. It applies separately to requests for the plants' stock and to requests for the
+/// lots in that stock.
 const STOCK_REQUESTS_MAX: usize = 200;
 
 /// The results of a search.
