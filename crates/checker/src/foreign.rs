@@ -37,7 +37,8 @@ pub(crate) fn is_rejection(record: &api::Record) -> bool {
     record.events.first().is_some_and(|event| matches!(event.body, Some(Event::Rejected(_))))
 }
 
-/// Returns a command that needs no permission and only takes up this sequence.
+/// Returns a command that needs no permission and emits one event. The replay uses it to skip the event with this
+/// sequence.
 pub(crate) fn filler(sequence: u64) -> Command {
     let (principal, address, what, why) = Default::default();
     let entry = AddAuditEntry { act: AuditAct::Refused, principal, address, what, why, count: 1, node: 0 };
@@ -204,19 +205,20 @@ fn material(moved: api::MaterialMoved) -> api::Material {
 fn from_record(event: &Event, record: &api::Record) -> Option<Body> {
     match event {
         Event::PlanFirmed(firmed) => firm_plan(firmed, record),
-        // Stock movements to the work order may precede this event.
+        // Match on this event, not on the record's first: stock movements to the work order may precede it.
         Event::WorkOrderReleased(it) => {
-            // Use `partial` only if needed: a credit limit may have allowed a full reservation beyond the available
-            // stock.
+            // Set `partial` only if a line is not fully reserved, because a credit limit may have allowed a full
+            // reservation beyond the available stock.
             let partial = it.lines.iter().any(|line| line.issued + line.reserved < line.required);
             let work_order_id = it.work_order.as_ref()?.work_order_id;
             Some(Body::ReleaseWorkOrder(api::ReleaseWorkOrder { work_order_id, partial }))
         }
-        // A write-off may first have cancelled orders and voided transfers.
+        // A write-off's record may start with the order cancellations and voided transfers that the write-off caused.
         Event::StockMoved(it) if is_write_off(it) => stock(it.clone()),
-        // Blocking a lot may first have cancelled orders and voided transfers.
+        // The record of a lot change may start with the order cancellations and voided transfers that blocking the lot
+        // caused.
         Event::LotSet(it) => it.set.clone().map(Body::SetLot),
-        // Later events may belong to other orders that this command's order triggered.
+        // An order with extra terms. Later events of the record may belong to other orders that this order triggered.
         Event::OrderTermsSet(it) => {
             let order = accepted(record)?;
             let api::OrderTermsSet { stop_price, display_quantity, trail, stop_limit_price, stop_worst_price, .. } =
@@ -237,7 +239,7 @@ fn from_record(event: &Event, record: &api::Record) -> Option<Body> {
                 transfer: back.transfer,
             }))
         }
-        // An order that buys a purchase is linked to it on acceptance.
+        // A `BuyPurchase` command places an order and links it to the purchase in the same record.
         Event::PurchaseLinked(it) => {
             let order = Some(accepted(record)?);
             Some(Body::BuyPurchase(api::BuyPurchase { purchase_id: it.purchase.as_ref()?.purchase_id, order }))
@@ -252,7 +254,7 @@ fn from_record(event: &Event, record: &api::Record) -> Option<Body> {
             let (purchase_id, quantity, replace) = (it.purchase.as_ref()?.purchase_id, it.quantity, it.replace);
             Some(Body::ReturnPurchase(api::ReturnPurchase { purchase_id, quantity, lot, reason, replace }))
         }
-        // A receipt through a trade is reconstructed from the order's own events.
+        // If a trade caused the receipt, the command was an order, and is reconstructed from the order's own events.
         Event::PurchaseReceived(_) if record.events.iter().any(is_trade) => None,
         Event::PurchaseReceived(it) => {
             let receipt = record.events.iter().find_map(|event| match event.body.as_ref()? {

@@ -137,7 +137,8 @@ impl Checker {
         }
     }
 
-    /// Finishes a log entry: checks the reads that preceded it, then replays it and compares the records.
+    /// Finishes the current log entry: checks the reads that saw the state before the entry, then replays the entry and
+    /// compares the records.
     fn end_group(&mut self) {
         let group = std::mem::take(&mut self.group);
         let Some(position) = group.first().and_then(|record| record.position) else { return };

@@ -38,7 +38,7 @@ pub(crate) fn check_commands(history: &History, placed: &[Option<JournalPosition
     }
 }
 
-/// The highest sequence acknowledged so far, sorted by response time.
+/// Pairs of a response time and the highest sequence acknowledged up to that time, sorted by time.
 struct HighestByTime(Vec<(Moment, u64)>);
 
 impl HighestByTime {

@@ -123,10 +123,11 @@ impl Replay {
     fn compare_result(&self, received: &api::CommandResult, id: &Bytes, record: RecordView<'_>, report: &mut Report) {
         let mut summary = Summary::of(record);
         if summary.rejection == Some(Rejection::OrderNotOpen) {
-            // The record does not identify the order.
+            // The rejection's record does not identify the order, so take the order id from the received result.
             summary.order = received.order.and_then(|order| self.books.ending(OrderId(order.order_id)));
         }
-        // Nodes of the first release do not report an end reason, and one may be the leader during an upgrade.
+        // Nodes of the first release do not report why an order ended, and such a node may be the leader during an
+        // upgrade.
         if received.order.is_some_and(|order| order.end_reason == 0)
             && let Some(order) = &mut summary.order
         {
