@@ -45,8 +45,8 @@ pub async fn close(
     let end = states.iter().map(|state| state.sequence.0).max().unwrap_or_default();
     let mut hashes = Vec::new();
     for client in &clients[1..] {
-        // Also find the feature level at which the journal starts. Any node's journal will do: if they differ, the test
-        // fails anyway.
+        // While hashing the journal, also find the feature level at which it starts. Any node's journal will do,
+        // because the test fails anyway if the journals differ.
         let first = |record: api::Record| level = raised_from(&record).map_or(level, |from| from.min(level));
         hashes.push(journal(client, end, first).await?);
     }

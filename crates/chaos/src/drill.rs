@@ -120,7 +120,7 @@ impl Drill<'_> {
         self.live.fault(fault.name(), &nodes);
         self.recorder.take_pause();
         let felt = self.inject(fault, indexes).await?;
-        // With all nodes down there is no failover to wait for, so the pause is measured after the restart.
+        // With all nodes down there is no failover to wait for, so the gap in responses is measured after the restart.
         let all_down = fault == Fault::KillAll;
         let gap = if all_down { Duration::ZERO } else { self.recorder.take_pause() };
         for index in indexes {
@@ -176,7 +176,8 @@ impl Drill<'_> {
             }
             Fault::RaiseLevel => {
                 let raised = self.client.upgrade_cluster(api::UpgradeClusterRequest {}).await?;
-                // There is nothing to raise if the old binary already supports the newest level.
+                // Check the resulting level, not whether it changed: the cluster is already at the newest level if the
+                // old binary supports that level.
                 return Ok(raised.feature_level == counterfoil_core::rules::LEVEL_NEWEST);
             }
             _ => {}

@@ -43,9 +43,9 @@ pub use target::{OwnOptions, Templates};
 
 /// The timeout for setup and administrative requests.
 const READY_TIMEOUT: Duration = Duration::from_secs(60);
-/// The minimum rate of acknowledged commands per second. A slower run is void.
+/// The minimum rate of acknowledged commands per second. A slower run is void (inconclusive).
 const RATE_MIN: u64 = 10;
-/// The minimum number of successful reads. A run with fewer is void.
+/// The minimum number of successful reads. A run with fewer is void (inconclusive).
 const READS_MIN: u64 = 100;
 /// The interval between calls to [`Progress::throughput`].
 const THROUGHPUT_PERIOD: Duration = Duration::from_millis(250);
@@ -65,7 +65,7 @@ pub struct Options {
     pub seed: Option<u64>,
     /// The load in addition to the steady transfers.
     pub workload: Workload,
-    /// The number of steady writers, whose responses are used to measure pauses.
+    /// The number of steady writers: clients that continuously send transfers, to measure interruptions of service.
     pub writers: u32,
     /// The commands per second of all steady writers; 0 is unlimited.
     pub rate: u32,

@@ -1,5 +1,6 @@
-//! The clients of a chaos test: steady writers, whose responses are used to measure pauses; traders; manufacturing
-//! clients; a pipelined session; and one reader per node that uses every consistency level.
+//! The clients of a chaos test: traders, manufacturing clients, a pipelined session, one reader per node that uses
+//! every consistency level, and steady writers. A steady writer sends one transfer at a time, and the gaps between its
+//! responses measure how long a fault interrupts service.
 
 mod makers;
 

@@ -21,9 +21,10 @@ pub struct InjectedFault {
     pub felt: bool,
     /// The leader before the fault.
     pub leader: u64,
-    /// The longest interval without a response to a steady writer during the fault.
+    /// The longest interval during the fault in which no steady writer (a client that continuously sends transfers)
+    /// received a response.
     pub gap_ms: u64,
-    /// The longest such interval after the fault was healed.
+    /// Like `gap_ms`, but for the period after the fault was healed.
     pub mend_gap_ms: u64,
     /// The time from healing until the nodes had applied everything that the leader had committed.
     pub rejoin_ms: u64,
@@ -79,11 +80,11 @@ pub struct Outcome {
     pub faults: BTreeMap<String, u64>,
     /// The number of observed leader changes.
     pub leader_changes: u64,
-    /// The spread of [`InjectedFault::gap_ms`] over all faults.
+    /// The median and maximum of [`InjectedFault::gap_ms`] over all faults.
     pub gap_ms: Spread,
-    /// The spread of [`InjectedFault::mend_gap_ms`] over all faults.
+    /// The median and maximum of [`InjectedFault::mend_gap_ms`] over all faults.
     pub mend_gap_ms: Spread,
-    /// The spread of [`InjectedFault::rejoin_ms`] over all faults.
+    /// The median and maximum of [`InjectedFault::rejoin_ms`] over all faults.
     pub rejoin_ms: Spread,
     /// The number of calls that a client gave up on, by reason.
     pub failed_calls: BTreeMap<String, u64>,

@@ -94,7 +94,7 @@ async fn relay(stream: TcpStream, peer: SocketAddr, node: u64, upstream: SocketA
     let Ok(here) = stream.local_addr() else { return };
     let from = links.callers.identify(peer, here).await;
     let (mut there, mut back) = (links.follow(from, node), links.follow(node, from));
-    // A TCP handshake requires both directions to be open.
+    // Wait until neither direction is cut, because a real TCP handshake needs both.
     let open =
         async { there.wait_for(|rule| !rule.cut).await.is_ok() && back.wait_for(|rule| !rule.cut).await.is_ok() };
     if !open.await {

@@ -25,7 +25,8 @@ struct RecorderInner {
     failures: Mutex<BTreeMap<String, u64>>,
 }
 
-/// Tracks the longest interval without a response to any steady writer.
+/// Tracks the longest interval in which no steady writer (a client that continuously sends transfers) received a
+/// response.
 #[derive(Debug)]
 struct Pause {
     last: Instant,

@@ -147,7 +147,7 @@ impl Fault {
             Self::Delay => Act::Network(Network::Delayed(DELAY)),
             Self::Slow => Act::Network(Network::Slow(SLOW_BYTES_PER_SECOND)),
             Self::Break => Act::Network(Network::Broken),
-            // Starting a running node has no effect.
+            // Raising the feature level needs no action on a node. `Start` has no effect on a running node.
             Self::RaiseLevel => Act::Start,
         }
     }

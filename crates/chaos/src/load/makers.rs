@@ -20,8 +20,8 @@ impl Trader {
     /// Moves stock, makes products and sells them.
     pub(super) async fn make(mut self, number: u64) {
         let mut orders: VecDeque<u64> = VecDeque::new();
-        // The work order to which materials were just issued. Some are returned immediately, because later the work
-        // order rarely has any left.
+        // The work order to which the previous command issued materials. The next command returns some of them, because
+        // later the work order rarely has any left to return.
         let mut issued = None;
         while self.is_running() {
             let body = match (issued.take(), self.random.below(16)) {
