@@ -16,7 +16,8 @@ use counterfoil_client::{Client, ClientError, Session, SessionOptions};
 /// The histogram covers 1 µs to two days, twice the longest measurement, with three significant digits.
 const LATENCY_US_MAX: u64 = 2 * 86_400 * 1_000_000;
 
-/// The number of latency values that represent the commands that were never sent.
+/// The maximum number of distinct latency values over which the commands that were never sent are spread in the
+/// histogram.
 const UNSENT_STEPS: u64 = 1_000;
 
 /// The measurement window and the size of the load.
@@ -95,8 +96,8 @@ impl Measurements {
         Ok(Self { latencies, commands: 0, counts: ResultCounts::default(), sent: 0 })
     }
 
-    /// Records commands that were never sent. They are assumed to have been due evenly over the period `late` that ends
-    /// the run, and to have waited until the run ended.
+    /// Records latencies for commands that were never sent. The commands are assumed to have been due at even intervals
+    /// during the last `late` of the run, and to have waited until the run ended.
     pub fn add_unsent(&mut self, commands: u64, late: Duration) {
         let steps = commands.min(UNSENT_STEPS);
         for step in 1..=steps {
@@ -207,7 +208,8 @@ mod tests {
         for due in [50, 30, 5] {
             measured.note(&plan, now - due * MS, 2, ResultCounts::default());
         }
-        // The first was due before the start and the last after the end. None completed during the measurement.
+        // The first request was due before the measurement started, and the last one after it ended. No request
+        // completed during the measurement.
         assert_eq!((measured.latencies.len(), measured.commands), (2, 0));
         assert!(measured.latencies.max() >= 30_000, "{}", measured.latencies.max());
     }

@@ -233,7 +233,7 @@ pub async fn run(
 ) -> Result<Report, BenchError> {
     let options = &options.effective();
     options.validate()?;
-    // Each client has its own connections.
+    // Each client has its own connections, so a run can need many file descriptors.
     machine::raise_open_files_limit();
     measure(options, client, connect, &[], progress).await
 }

@@ -46,7 +46,8 @@ const PRICE: u64 = 10_000;
 const DEPTH: u64 = 50;
 /// How far an aggressive order crosses the mid price: far enough that it usually fills completely.
 const REACH: u64 = 10;
-/// The number of price levels per side for the standing orders, which the load never reaches.
+/// The number of price levels per side for the standing orders: the orders that are placed before the run, at prices
+/// that the load never reaches.
 const STANDING_PRICES: u64 = 1_000;
 /// The maximum number of open orders per client. At the limit, the client cancels orders instead of placing them.
 const OPEN_ORDERS_MAX: usize = 20_000;
