@@ -51,8 +51,8 @@ impl Fixture {
         prepare(client, self.assets().chain(accounts).chain(self.markets())).await
     }
 
-    /// Returns whether the account exists and has a balance in every asset. Accounts are created in order, so all
-    /// earlier accounts then do too.
+    /// Returns whether the account exists and has a balance in every asset. Accounts are created and funded in order,
+    /// so a true result also holds for all earlier accounts.
     async fn has_funds(&self, client: &Client, account_id: u64) -> bool {
         let request = api::ListBalancesRequest { account_id, ..api::ListBalancesRequest::default() };
         let found = client.list_balances(request).await.map_or_else(|_| Vec::new(), |response| response.balances);
@@ -141,7 +141,7 @@ pub async fn prepare(client: &Client, mut commands: impl Iterator<Item = api::Co
             return Ok(());
         }
         let response = client.submit(api::SubmitRequest { commands }).await?;
-        // An earlier version may have created the account with a different command id.
+        // `AccountExists` is not an error: an earlier version may have created the account with a different command id.
         let is_there = |result: &api::CommandResult| {
             [Rejection::Unspecified, Rejection::AccountExists].contains(&result.rejection())
         };

@@ -25,8 +25,8 @@ pub fn start_node_of(program: &Path, config: &Path, log: &Path) -> Result<Child,
     spawn_node(program, config, log, &[])
 }
 
-/// The node gets its own process group, so Ctrl-C in the terminal reaches only the parent process, which then stops its
-/// nodes.
+/// Starts a node in its own process group, so Ctrl-C in the terminal reaches only the parent process, which then stops
+/// its nodes.
 fn spawn_node(program: &Path, config: &Path, log: &Path, settings: &[String]) -> Result<Child, ClusterError> {
     let file = std::fs::OpenOptions::new().create(true).append(true).open(log);
     let file = file.map_err(|source| ClusterError::File { path: log.to_owned(), source })?;

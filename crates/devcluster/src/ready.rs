@@ -22,8 +22,8 @@ pub async fn wait_until_ready(layout: &Layout) -> Result<(Client, u64), ClusterE
             let response = node.get_status(api::GetStatusRequest {}).await;
             match response {
                 Ok(status) if status.leader_id != 0 => break,
-                // A new secure cluster denies requests until it has registered its administrator, so only an insecure
-                // cluster's errors are final.
+                // Fail at once only if the cluster is insecure. A new secure cluster denies requests until it has
+                // registered its administrator, so its errors are retried.
                 Err(ClientError::Refused(refusal)) if !layout.secure => {
                     return Err(ClientError::Refused(refusal).into());
                 }
