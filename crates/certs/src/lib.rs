@@ -295,7 +295,7 @@ mod tests {
     fn certificate_identifies_the_key_of_a_new_or_released_ca() {
         let dir = tempfile::tempdir().expect("a temporary directory");
         let certs = CertDir::at(dir.path());
-        // Version 0.1.0 created this CA for nodes. The CA for clients is new.
+        // The CA for nodes is one that version 0.1.0 created. `prepare` creates a new CA for clients.
         let released = certs.ca_files(Kind::Node);
         write(&released.certificate, include_str!("../testdata/node-ca.pem")).expect("written");
         write(&released.key, include_str!("../testdata/node-ca-key.pem")).expect("written");
