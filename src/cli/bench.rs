@@ -231,7 +231,7 @@ fn print(output: Output, report: &Report) -> Result<(), CliError> {
         let ResultCounts { trades, too_late, .. } = report.counts;
         rows.insert(3, ("trades", format!("{trades}; {too_late} cancels and replacements came too late")));
     }
-    // Ignore up to 1%: some commands are always due just before the end.
+    // Do not report unsent commands up to 1% of the total: a few always become due too close to the end to be sent.
     if report.unsent > report.commands / 100 {
         rows.push(("not sent", format!("{}: the cluster cannot sustain --rate", report.unsent)));
     }

@@ -92,7 +92,7 @@ async fn replay(args: &Args, day: &Day) -> Result<Report, CliError> {
     Ok(report?)
 }
 
-/// Creates a progress bar on standard error. The bar is hidden if that is not a terminal.
+/// Creates a progress bar on standard error. The bar is hidden if standard error is not a terminal.
 fn progress_bar(day: &Day) -> ProgressBar {
     let bar = ProgressBar::new(day.messages.len() as u64);
     let style = ProgressStyle::with_template("{prefix} {wide_bar} {pos}/{len} events {per_sec} {eta} {msg}");

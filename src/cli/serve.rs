@@ -56,7 +56,8 @@ fn end_on_panic() {
 async fn serve(config: Config) -> Result<(), CliError> {
     let mut shutdown_signal = ShutdownSignal::listen()?;
     let node = Node::start(config).await.map_err(|error| CliError::Node(error.to_string()))?;
-    // Do not wait for a leader: an election requires other nodes, whose start may be waiting for this node's.
+    // Report readiness without waiting for a leader. An election requires other nodes, and their startup may be waiting
+    // for this node to become ready.
     notify(NotifyState::Ready);
     tokio::select! {
         stopped = node.stopped() => return stopped.map_err(|error| CliError::Node(error.to_string())),

@@ -45,7 +45,8 @@ pub async fn run(context: &mut Context, args: Args) -> Result<(), CliError> {
         if !response.filters_supported && filter != api::ListAuditTrailRequest::default() {
             return Err(ClientError::Protocol("the node cannot filter the audit trail: upgrade it".to_owned()));
         }
-        // JSON output has the records of all pages, but the other fields of only the last page.
+        // Accumulate the principal names in each response, because JSON output takes every field except the records
+        // from the last page only.
         names.extend(response.principals.drain(..).map(|it| (it.principal_id, it)));
         response.principals.extend(names.values().cloned());
         Ok(response)

@@ -22,8 +22,8 @@ type Fields = Map<String, Value>;
 const PERCENT_SCALE: u32 = 4;
 /// Fields that name the asset an object refers to. The first one present is used.
 const SUBJECTS: [&str; 4] = ["asset_id", "product_id", "component_id", "item_id"];
-/// Object fields whose asset also applies to the other fields of the enclosing object. The first one present is used,
-/// so an order line takes precedence over its order.
+/// Fields that hold a nested object whose asset also sets the scale of the enclosing object's other fields. The first
+/// field present is used, so a line takes precedence over its work order.
 const NEIGHBOURS: [&str; 3] = ["line", "work_order", "purchase"];
 /// Events that create an entity. The entity's id is printed as a number, because the event also contains the entity's
 /// name.
@@ -145,7 +145,7 @@ impl EventFormatter {
         record: &api::Record,
         event: &api::Event,
     ) -> (String, String) {
-        // Access control events read as they do in the audit trail.
+        // Describe access control events with the same sentences as the audit trail.
         if let Some(body) = event.body.as_ref().filter(|body| !matches!(body, api::event::Body::Rejected(_)))
             && kind_of(body) != api::AuditKind::ReferenceData
         {
@@ -210,7 +210,8 @@ impl EventFormatter {
         }
     }
 
-    /// Formats an object as `key value` pairs, omitting the empty and zero values that do not apply.
+    /// Formats an object as `key value` pairs. Omits empty and zero values, which usually mean that a field does not
+    /// apply.
     fn object(&self, above: FormatContext, fields: &Fields, is_new: bool) -> String {
         let about = self.about(above, fields);
         let is_set = |value: &Value| match value {

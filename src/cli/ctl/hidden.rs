@@ -23,7 +23,7 @@ impl HiddenCells {
         Self { is_for_spreadsheet: context.is_for_spreadsheet(), names: Vec::new() }
     }
 
-    /// Returns the cell for the value `name`.
+    /// Returns the cell for the value called `name`, and records the name if the value is hidden.
     pub fn cell(&mut self, name: &'static str, is_hidden: bool, value: String) -> String {
         if is_hidden && !self.names.contains(&name) {
             self.names.push(name);
@@ -31,7 +31,7 @@ impl HiddenCells {
         if is_hidden && !self.is_for_spreadsheet { HIDDEN.to_owned() } else { value }
     }
 
-    /// Completes the row.
+    /// Completes the row. For CSV and XLSX, appends the cell that lists the names of the hidden values.
     pub fn finish(self, mut row: Vec<String>) -> Vec<String> {
         row.extend(self.is_for_spreadsheet.then(|| self.names.join(" ")));
         row

@@ -86,7 +86,8 @@ impl Invocation {
     fn message(&self, refusal: &Refusal) -> String {
         let field = self.option_of(&refusal.field).unwrap_or_else(|| refusal.field.clone());
         let rest = refusal.message.strip_prefix(&refusal.field).unwrap_or(&refusal.message).trim_start();
-        // Protobuf does not distinguish 0 or an empty string from a missing field.
+        // The user did give the option, so its value was 0 or empty: protobuf does not distinguish those values from a
+        // missing field.
         let rest = if rest == "is required" && self.is_typed(&field) { "must not be 0 or empty" } else { rest };
         let other_fields = rest.split(' ').map(|word| {
             let name = word.trim_matches(|letter: char| !letter.is_ascii_alphanumeric());

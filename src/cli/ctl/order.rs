@@ -284,7 +284,8 @@ async fn place_order(context: &mut Context, place: Place) -> Result<(), CliError
             });
         }
     };
-    // An expiry makes a limit or stop order good till date. A plain market order never rests.
+    // An expiry time makes good-till-date the default time in force of a limit or stop order. This does not apply to a
+    // plain market order, which never rests in the book.
     let expires_at = place.expiry.nanoseconds()?;
     let ends = expires_at != 0 && (place.limit.is_some() || place.stop.is_some() || place.trail.is_some());
     let time_in_force = place.tif.or(ends.then_some(TimeInForce::Gtd));

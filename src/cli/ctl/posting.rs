@@ -56,8 +56,8 @@ pub fn moment(text: &str) -> Result<u64, dates::DateError> {
         Ok(_) => dates::parse_time(&format!("{}T00:00:00Z", text.trim())),
         Err(_) => dates::parse_time(text),
     };
-    // The API reads 0 as "no time given". 1 ns after the epoch is equivalent to the epoch, because no client command is
-    // that old.
+    // The API reads 0 as "no time given", so send 1 ns for the epoch itself. The result is the same, because no client
+    // command is that old.
     time.map(|nanoseconds| nanoseconds.max(1))
 }
 

@@ -62,7 +62,8 @@ impl Context {
         key: Key,
         body: api::command::Body,
     ) -> Result<api::CommandResult, CliError> {
-        // Fail before sending: a user who corrects the option and runs the command again must not apply it twice.
+        // Reject an unsupported output format before sending. Otherwise a user who corrects `--output` and runs the
+        // command again would apply it twice.
         self.require_non_spreadsheet()?;
         let id = key.id.unwrap_or_else(random_id);
         let command = api::Command { id: id_to_bytes(id), linked: false, body: Some(body.clone()) };

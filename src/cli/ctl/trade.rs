@@ -42,7 +42,8 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
 
 async fn watch(context: &mut Context, market: &str, from: u64) -> Result<(), CliError> {
     let response = context.names.get_market(market, None).await?;
-    // Choose the start here. If the node chose it, a disconnect before the first message would lose trades.
+    // Choose the start sequence on the client. If the node chose it, a disconnect before the first message would lose
+    // trades.
     let next = response.position.map_or(0, |position| position.sequence) + 1;
     let market_id = response.market.unwrap_or_default().market_id;
     let request = api::StreamTradesRequest { market_id, from_sequence: if from == 0 { next } else { from } };

@@ -27,7 +27,8 @@ const CELL_MAX: u16 = 40;
 /// The maximum number of lines for health findings. If there are more findings, the last line counts the rest.
 const FINDINGS_MAX: usize = 6;
 
-/// The lines that the charts occupy, and the lines that must remain for markets and key bindings.
+/// The number of lines that the charts occupy (`CHARTS_HEIGHT`), and that must remain below them for markets and key
+/// bindings (`BELOW_CHARTS_MIN`).
 const CHARTS_HEIGHT: u16 = 5;
 const BELOW_CHARTS_MIN: u16 = 5;
 

@@ -96,7 +96,8 @@ impl MarketPoller {
         Ok(Self { client, endpoints, names, symbols, markets: Default::default() })
     }
 
-    /// Adds newly discovered members to the client, in case the node that the user specified fails.
+    /// Adds newly discovered members to the client, so that polling continues if the node that the user specified
+    /// fails.
     fn add_members(
         &mut self,
         connection: &Connection,

@@ -146,7 +146,8 @@ pub async fn run(context: &mut Context, import: Import) -> Result<(), CliError> 
     report(context, &counts, None)
 }
 
-/// Returns the mapping that `--columns` spells out or names, and saves it if `--remember-columns` is given.
+/// Returns the column mapping that `--columns` gives, either directly or as the name of a saved mapping. Saves the
+/// mapping if `--remember-columns` is given.
 fn column_mapping(import: &Import) -> Result<ColumnMapping, CliError> {
     let Some(text) = &import.columns else { return Ok(ColumnMapping::default()) };
     let path = || {

@@ -185,8 +185,8 @@ async fn print_costs(context: &mut Context, response: &api::RollUpCostResponse) 
         let mut lot = amount(cost.lot, asset.scale);
         let [mut materials, operations, mut total] =
             [cost.materials, cost.operations, cost.total].map(|it| amount(it, currency.scale));
-        // For a cost more precise than its currency, the response uses a lot of one million units and rounds the unit
-        // cost.
+        // If an item's cost has more decimal places than its currency, the response states the cost of one million
+        // units, from a rounded unit cost. For a purchased item, print the exact cost of one unit instead.
         let whole = 10_u64.pow(asset.scale);
         if cost.lot == whole * 10_u64.pow(FINE_PLACES) {
             let item = context.names.item(cost.asset_id).await?;

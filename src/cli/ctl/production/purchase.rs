@@ -131,8 +131,8 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
     }
 }
 
-/// Returns the item of a closed purchase from the event that planned it, provided that a command with this key was
-/// already applied, later than that event.
+/// Returns the item of a closed purchase, for the retry of a command. The item is read from the event that planned the
+/// purchase. Returns `None` unless a command with this key was already applied after that event.
 async fn planned_item(context: &Context, key: Key, purchase_id: u64) -> Result<Option<u32>, CliError> {
     let earlier = context.earlier_production_result(key).await?.and_then(|result| result.position);
     if earlier.is_none_or(|position| position.sequence <= purchase_id) || purchase_id == 0 {
