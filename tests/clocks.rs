@@ -66,8 +66,8 @@ impl Scenario {
             return None;
         };
         let target = tempfile::tempdir().unwrap();
-        // libfaketime slows the nodes down. With this retention, a full backup other than the newest is kept only while
-        // it is less than a day old.
+        // libfaketime slows the nodes down, so the Raft timeouts are longer. The retention settings keep a full backup
+        // other than the newest only while it is less than a day old.
         let settings = format!(
             "[raft]\nheartbeat_ms = 200\nelection_min_ms = 800\nelection_max_ms = 1600\n\
              [backup]\ntarget = {:?}\nfull = \"0 0 1 1 *\"\ndifferential = \"\"\nincremental = {incremental:?}\n\
@@ -164,7 +164,8 @@ impl Scenario {
         })
         .await;
 
-        // A follower runs the job itself, which includes retention.
+        // Start a backup on a node with a wrong clock. A follower runs the backup job itself, including the removal of
+        // expired backups.
         let started = now();
         let made = self.ctl(nodes[0], &["backup", "run", "full", "--wait", "60"]);
         for time in [&made["begun_ms"], &made["ended_ms"], &made["check"]["at_ms"]] {
@@ -275,7 +276,8 @@ async fn ledger_in_the_future_is_rewound_by_a_restore_without_losing_commands() 
     assert_ne!(hold(&old.channels(), 11).await.rejection, 0, "the expiry time has passed for the ledger");
     let last = execute(&old.channels(), transfer(12)).await.position.unwrap().sequence;
     let original = records_through(&old.channels()[0], last).await;
-    // The first request may join a scheduled backup that started before the last command.
+    // Repeat until a backup includes the last command. The first request may join a scheduled backup that started
+    // before that command.
     while number(&old.ctl(0, &["backup", "run", "full", "--wait", "60"])["last_sequence"]) < last {}
     old.cluster.kill(&[0]);
 

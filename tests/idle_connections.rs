@@ -17,7 +17,7 @@ async fn idle_connections_keep_out_neither_members_nor_clients() {
     let _idle: Vec<_> =
         endpoints.into_iter().map(|endpoint| TcpStream::connect(endpoint).expect("listening")).collect();
 
-    // Both nodes are required for a majority.
+    // A majority requires both nodes, so the command succeeds only if node 0 can connect despite the idle connections.
     cluster.start_node(0);
     let channels = [cluster.channel(1)];
     set_up(&channels).await;

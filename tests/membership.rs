@@ -18,7 +18,7 @@ async fn a_node_that_lost_its_disk_is_refused_under_its_old_id() {
     let (mut cluster, channels) = cluster_of(3, "").await;
     let writers = Writers::start(&cluster.endpoints(), 4, 1);
     writers.more(200).await;
-    // This node would bootstrap the cluster if the cluster did not exist yet.
+    // Use the first node, because it would bootstrap the cluster if the cluster did not exist yet.
     cluster.kill(&[0]);
     writers.more(100).await;
     std::fs::remove_dir_all(&cluster.members[0].dir).expect("a directory");
@@ -330,7 +330,7 @@ fn flip_bits(dir: &Path) {
     }
 }
 
-/// A node that has lost its vote cannot be repaired. It reports this and is replaced by a new node.
+/// A node that has lost its stored Raft vote cannot be repaired. It reports this and is replaced by a new node.
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "slow: .ci/nightly runs it"]
 async fn node_with_corrupt_log_and_vote_names_the_file_and_is_replaced() {

@@ -158,8 +158,8 @@ async fn node_with_read_errors_is_repaired() {
     let (mut cluster, channels) = cluster_of(3, SMALL).await;
     let writers = Writers::start(&cluster.endpoints(), 8, 1);
     writers.more(1_000).await;
-    // A read is attempted three times. The log is read once. The journal is read four times: for the
-    // state, for two snapshots, and to find its corrupt blocks.
+    // Fail enough reads to defeat the retries: each read is attempted three times. The log is read once (3 failures).
+    // The journal is read four times (12 failures): for the state, for two snapshots, and to find its corrupt blocks.
     for (victim, (dir, ending, times)) in [("log", "log", 3), ("journal", "journal", 12)].into_iter().enumerate() {
         cluster.wait_until_caught_up().await;
         let data = cluster.members[victim].dir.clone();
@@ -180,7 +180,8 @@ async fn node_with_read_errors_is_repaired() {
 }
 
 /// Two nodes acknowledge entries that the third never receives. Then one of the two is corrupted and the other is down.
-/// If the corrupt node voted for the third, or won an election with the third's vote, those entries would be lost.
+/// If the corrupt node voted for the lagging node, or won an election with the lagging node's vote, those entries would
+/// be lost.
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "slow: .ci/nightly runs it"]
 async fn node_under_repair_neither_votes_nor_is_elected() {
@@ -308,7 +309,8 @@ async fn corrupt_journal_block_is_repaired_in_place() {
 async fn single_node_keeps_running_with_a_corrupt_journal_block() {
     let (mut cluster, channels) = cluster_of(1, SMALL).await;
     fill_journal(&channels[0]).await;
-    // Store a state that references the index file of the first block.
+    // Wait for an index file that covers the first block. The state stored at shutdown then references that file, so
+    // startup does not read the block.
     let (index, deadline) = (cluster.members[0].dir.join("index"), Instant::now() + TIMEOUT);
     while !files(&index).iter().any(|file| file.extension().is_some_and(|extension| extension == "run")) {
         assert!(Instant::now() < deadline, "no index file was written");

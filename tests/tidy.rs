@@ -202,7 +202,8 @@ fn simulated_code_uses_the_machine_abstraction() {
 
 #[test]
 fn every_queue_has_a_bound() {
-    // The spare thread receives two tasks per log segment that is opened and one per segment that is retired.
+    // The log writer's channels need no explicit bound: the thread that prepares spare segments receives only two tasks
+    // per log segment that is opened, and one per segment that is retired.
     let bounded_otherwise = ["crates/store/src/log/writer.rs"];
     let mut problems = Vec::new();
     for source in sources(&["src", "crates"]).iter().filter(|source| source.is_product()) {

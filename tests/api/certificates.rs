@@ -102,7 +102,7 @@ impl TestPki {
         self.clients.issue(name, &self.dir.path().join(name), &self.nodes)
     }
 
-    /// Issues a node certificate for the members' host.
+    /// Issues a node certificate for `HOST`, the host on which all members run.
     pub fn member(&self) -> TlsFiles {
         self.nodes.issue(HOST, &self.dir.path().join("member"), &self.nodes)
     }

@@ -108,8 +108,8 @@ async fn nodes_agree_after_a_leadership_transfer() {
     cluster.stop().await;
 }
 
-/// If the session did not end, a leader that hangs, or that only the follower cannot reach, would block a forwarded
-/// session for 30 seconds.
+/// A forwarded session must end when the leader changes. Otherwise a leader that hangs, or that only the follower
+/// cannot reach, would block the session for 30 seconds.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_session_through_a_follower_ends_when_the_leader_changes() {
     let cluster = TestCluster::start(3).await;
@@ -206,7 +206,8 @@ async fn health_check_succeeds_under_overload() {
     let consistency = Some(pb::Consistency { level: Some(pb::consistency::Level::AtLeastSequence(1 << 40)) });
     let query = pb::GetAccountRequest { account_id: BOB, consistency };
     let mut queries = node.queries();
-    // Retry if the polling request below took the only permit first.
+    // This query waits for a distant sequence and so occupies the only call permit. Retry it if the polling request
+    // below took the permit first.
     let waiting = tokio::spawn(async move {
         while let Err(status) = queries.get_account(query).await {
             if status.code() != Code::ResourceExhausted {

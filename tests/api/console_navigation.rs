@@ -149,7 +149,8 @@ async fn users_see_only_usable_links_and_leave_no_denials() {
         assert!(visited.contains(&reachable), "{name} reached only {visited:?}");
     }
 
-    // The node records denials in order, so this one comes after any that the pages caused.
+    // Cause one denial as a marker. The node records denials in order, so once the marker is in the audit trail, so is
+    // any denial that the pages caused.
     let eve = web.as_client(&pki, Some("eve"), None);
     let (status, html) = get(&eve, "/").await;
     assert_eq!((status, links(between(&html, "<nav", "</nav>")).len()), (StatusCode::FORBIDDEN, 0));

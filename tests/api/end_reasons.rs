@@ -110,7 +110,7 @@ async fn late_cancel_or_replace_returns_the_final_order_state() {
         cancel(BOB, own),
         // The order belongs to another account, so the result reveals nothing about it.
         cancel(ANN, own),
-        // This sequence belongs to an event that did not accept an order.
+        // Event 1 did not accept an order, so no order has this id.
         cancel(ANN, 1),
     ];
     let outcome = |result: &pb::CommandResult| {

@@ -12,7 +12,7 @@ use tokio::time::timeout;
 
 use super::node::{ANN, BOB, MARKET, TIMEOUT, TestCluster, account, buy, sell};
 
-/// Short, so that the test is quick, and so that the node receives many pings.
+/// The keepalive interval is short, so that the test is quick and the node receives many pings.
 const KEEPALIVE_INTERVAL: Duration = Duration::from_millis(20);
 
 /// Starts a proxy to `node` and returns its endpoint. Once `hung` is true, it keeps connections open and relays nothing.
@@ -49,7 +49,7 @@ async fn quiet_streams_leave_a_hung_node_without_losing_events() {
     };
     let client = || Client::over_with(dial_tcp(), &endpoints, ClientOptions::default(), connection).expect("a client");
 
-    // Only keepalive pings can move this session, because it never stalls.
+    // The stall timeout is longer than the test, so only keepalive pings can move this session to another node.
     let mut session = client().session(SessionOptions { stall: TIMEOUT * 2, ..SessionOptions::default() });
     session.sender.send(vec![account(99, false)]).await.expect("an open session");
     session.receiver.next().await.expect("a response");
@@ -58,7 +58,7 @@ async fn quiet_streams_leave_a_hung_node_without_losing_events() {
     records.next().await.expect("the last record");
     let mut book = client().feed(api::StreamBookRequest { market_id: MARKET });
     book.next().await.expect("a snapshot");
-    // This stream starts "now" and breaks before its first trade.
+    // This stream starts at the next event, and breaks before it delivers its first trade.
     let mut trades = client().feed(api::StreamTradesRequest { market_id: MARKET, from_sequence: 0 });
     while let Ok(message) = timeout(KEEPALIVE_INTERVAL * 75, trades.next()).await {
         assert_eq!(message.expect("the node tolerates pings").trades, []);

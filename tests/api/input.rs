@@ -134,7 +134,7 @@ async fn a_request_for_another_cluster_is_refused() {
     cluster.stop().await;
 }
 
-/// A page token contains a number and identifies its list. A client can change the number.
+/// A page token contains a position and identifies its list. A client can forge a token by changing the position.
 #[tokio::test(flavor = "multi_thread")]
 async fn forged_page_tokens_are_handled_safely() {
     let cluster = TestCluster::exchange().await;

@@ -102,7 +102,8 @@ impl Pods {
         std::fs::remove_dir_all(self.volumes.path().join(ordinal.to_string())).expect("a volume");
     }
 
-    /// Restarts a pod until it has this node id, because its peers may respond too late during the first start.
+    /// Restarts a pod until it runs with this node id. The first start may choose another id if the pod's peers respond
+    /// too late.
     async fn start_as(&mut self, ordinal: usize, id: u64) {
         while self.start(ordinal).await != id {
             self.expect_end(ordinal).await;

@@ -90,7 +90,7 @@ async fn clients_and_followers_reach_a_distant_node_over_tls() {
     let pki = TestPki::new();
     let administrator = dial(pki.client_named("client"));
     let cluster = pki.with_access_control_and(2, |config| {
-        // Only the client ports are distant, so that the election is quick.
+        // Delay only the client ports, so that the election is quick.
         let (known, own) = (config.node.client_listen, free_address());
         tokio::spawn(run_proxy(own, known, DELAY_MAX));
         config.node.client_listen = own;
@@ -98,7 +98,8 @@ async fn clients_and_followers_reach_a_distant_node_over_tls() {
     let cluster = cluster.await;
     let follower = &cluster.nodes[1 - cluster.leader().await];
 
-    // The stub does not follow redirects, so only forwarding can succeed.
+    // The generated gRPC client does not follow redirects to the leader, so the call succeeds only if the follower
+    // forwards it.
     let (request, deadline) = (api::ExecuteRequest { command: Some(account(100, false)) }, Instant::now() + TIMEOUT);
     while let Err(status) = follower.commands().execute(request.clone()).await {
         assert!(Instant::now() < deadline, "the follower cannot forward: {status}");

@@ -138,8 +138,9 @@ async fn allowed_commands(channel: &Channel, objects: &Objects) -> BTreeMap<Stri
             let by_session = found(&reply.results);
             let reply = commands.submit(pb::SubmitRequest { commands: of(bodies) }).await.expect("a batch");
             let by_batch = found(&reply.into_inner().results);
-            // The session may have ended an object, and a command on an ended object requires only that the caller has
-            // the role on some scope.
+            // The batch may be allowed more than the session, but not less. The session's commands may have ended an
+            // object, such as a work order, and a command on an ended object requires only that the caller has the role
+            // on some scope.
             assert!(by_session.iter().all(|(name, allowed)| !allowed || by_batch[name]), "{by_session:?} {by_batch:?}");
             by_session
         }
@@ -284,7 +285,7 @@ async fn permissions_match_the_documented_table() {
         names.push((format!("{role:?}-everything"), "asked", Some((role, Over::Everything(true)))));
     }
     names.push(("administrator".to_owned(), "asked", Some((pb::Role::Administrator, Over::Everything(true)))));
-    // Principals that may close a purchase go last.
+    // Test the principals that may close a purchase last, because the others need the purchase to be open.
     names
         .sort_by_key(|(name, which, _)| (name.starts_with("Planner"), *which == "asked", name.ends_with("everything")));
     let mut matrix = Matrix::new();
@@ -294,7 +295,8 @@ async fn permissions_match_the_documented_table() {
             grant(node, &principal, role, over).await;
         }
         let channel = channel(&pki, &principal, node);
-        // The first principal that is allowed to close the first purchase does so.
+        // The first principal that is allowed to close the first purchase closes it, so principals with a role over
+        // everything use the second purchase.
         let purchase = purchases[usize::from(name.ends_with("everything"))].purchase_id;
         let objects = objects(node, purchase, work_order).await;
         let mut found = every_rpc(&channel, &objects).await;

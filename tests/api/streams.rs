@@ -115,7 +115,8 @@ async fn filtered_watch_reports_progress_without_matches() {
     let result = node.accept(command(Body::Transfer(transfer(ANN, BOB, USD, 1)))).await;
     let last = result.position.expect("a position").sequence;
     let filter = pb::EventFilter { account_ids: vec![FEES], ..Default::default() };
-    // No later event follows that could carry the progress update.
+    // The last event does not match the filter and no later event follows, but the stream must still report its
+    // progress.
     assert!(until(&mut watch(node, last, Some(filter)).await, last).await.is_empty());
     cluster.stop().await;
 }
@@ -277,7 +278,8 @@ async fn stalled_reader_loses_its_stream_and_permit() {
     let cluster = TestCluster::start_with(1, change).await;
     let node = cluster.only();
     super::node::set_up(node).await;
-    // Produce more than one response. If only the last response were unread, the node would have sent everything.
+    // Produce more data than fits in one response. If only the last response were unread, the node would have nothing
+    // left to send and would not be blocked.
     let moves = || (0..8_000).map(|_| command(Body::Transfer(transfer(ANN, BOB, USD, 1)))).collect();
     node.submit(moves()).await;
 
@@ -406,7 +408,7 @@ async fn a_large_book_is_streamed_listed_and_cancelled_in_parts() {
     }
     assert!(parts > 1 && changed as u64 == ORDERS, "{parts} parts, {changed} orders");
 
-    // All orders ended in one record, which is read once rather than once per order.
+    // All orders ended in one large record. Listing them must read that record once, not once per order.
     let page = Some(pb::Page { size: 1_000, token: String::new(), descending: true });
     let query = pb::ListOrdersRequest { account_id: CAT, include_ended: true, page, ..Default::default() };
     let ended = node.queries().list_orders(query).await.expect("a page").into_inner().orders;

@@ -113,7 +113,7 @@ async fn killed_restore_resumes_with_the_same_result() {
         }
         let error = String::from_utf8_lossy(&ended.stderr);
         if error.contains("is not empty") && new.members[0].dir.join("IDENTITY").exists() {
-            // The previous attempt was killed after its last step.
+            // The previous attempt was killed after it had finished the restore.
             break;
         }
         assert!(ended.status.code().is_none(), "the restore failed after {killed} kills: {error}");
@@ -249,7 +249,7 @@ async fn every_corrupt_object_of_a_chain_is_named() {
         for name in objects(index) {
             let whole = std::fs::read(dir.path().join(&name)).unwrap();
             let others = objects((index + 1) % backups.len());
-            // The loss of a chain's last manifest cannot be detected.
+            // Do not delete the chain's last manifest, because that loss cannot be detected.
             let corruptions =
                 CORRUPTIONS.iter().filter(|harm| **harm != "missing" || name != format!("manifests/{last}"));
             for harm in corruptions {

@@ -116,7 +116,8 @@ async fn a_cluster_under_load_is_restored_at_any_sequence_and_time() {
 
     let ending = |record: &Record| record.events.last().unwrap().sequence;
     let index = |record: &Record| record.position.as_ref().unwrap().index;
-    // Skip statuses whose log index is past their last event because of entries that emit no events.
+    // Use only the statuses that were taken at the log entry of their last event. Skip those taken after later entries
+    // that emitted no events.
     let by_sequence = seen.iter().filter(|(sequence, (at, _))| {
         records.iter().any(|record| ending(record) == **sequence && index(record) == *at)
     });

@@ -99,7 +99,7 @@ fn entries_state_what_happened_and_can_be_filtered() {
     let later = cluster.actions(&format!("--from {to} --kind access-change"));
     assert_eq!(later, ["disabled access control", "enabled access control"]);
     assert!(cluster.actions("--principal nobody").is_empty());
-    // Only the first commands of the cluster have no time.
+    // Only the commands that a new cluster applies from its configuration have the timestamp 0.
     let oldest = cluster.trail(None, "--to 1970-01-01");
     assert_eq!(oldest.iter().map(|row| &row[2]).collect::<Vec<_>>(), ["(configuration)"; 2]);
 
@@ -139,11 +139,13 @@ fn permitted_commands_leave_no_denials() {
     cluster.succeed(Some(&trader), &watch);
     cluster.succeed(Some(&planner), "ctl access whoami");
     assert!(cluster.succeed(Some(&planner), &watch).contains("plant WORKS"), "an inherited role permits the lookup");
-    // This rejection is explained with the location's balance, if the caller may read the location.
+    // `ctl` would explain this rejection with the location's balance. It must not request the balance if the caller may
+    // not read the location.
     let scrap = "ctl inventory scrap --location 20 --asset GOLD --quantity 1 --reason LOST";
     assert_eq!(cluster.run(Some(&planner), scrap).status.code(), Some(3));
 
-    // This denial is recorded no earlier than any that the commands above caused.
+    // Cause one denial as a marker. Once the marker is in the audit trail, so is any denial that the commands above
+    // caused.
     let stranger = cluster.principal("zoe", "reader --account 1002");
     assert!(!cluster.run(Some(&stranger), "ctl account get 1001").status.success());
     let deadline = Instant::now() + TIMEOUT;
@@ -160,7 +162,8 @@ fn hidden_characters_are_refused_in_new_principals_and_escaped_elsewhere() {
     let cluster = SecureCluster::start();
     let refused = cluster.run(None, "ctl access grant an\u{200b}n reader --everything");
     assert!(!refused.status.success() && String::from_utf8_lossy(&refused.stderr).contains("U+200B"), "{refused:?}");
-    // These reach the ledger, which has no such principal.
+    // Only creating a principal with such a name is refused. These commands reach the ledger, which has no such
+    // principal.
     for change in ["suspend an\u{200b}n", "revoke an\u{200b}n reader --everything"] {
         let output = cluster.run(None, &format!("ctl access {change}"));
         assert!(matches!(output.status.code(), Some(0 | 3)), "{output:?}");

@@ -79,7 +79,8 @@ fn no_argument_has_the_id_of_a_global_option() {
     check(&Cli::command(), BTreeSet::new());
 }
 
-/// These subcommands have effects that add no event, which the script therefore cannot detect.
+/// These subcommands have effects that add no event, so the script cannot detect whether they took effect despite an
+/// unsupported output format.
 #[test]
 fn cluster_operations_refuse_an_output_format_before_connecting() {
     for arguments in ["cluster transfer", "cluster log-filter info", "backup run full", "backup verify 1"] {
@@ -238,7 +239,7 @@ impl<'a> Runner<'a> {
 
 /// Returns the last event's sequence, and each member with whether it votes.
 async fn state(client: &Client) -> (u64, Vec<(u64, bool)>) {
-    // Unlike the status, this read is linearizable.
+    // Take the sequence from this read, which is linearizable, unlike the status.
     let assets = client.list_assets(api::ListAssetsRequest::default()).await.expect("the cluster responds");
     let members = client.get_status(api::GetStatusRequest {}).await.expect("the cluster responds").members;
     (assets.position.unwrap_or_default().sequence, members.iter().map(|it| (it.node_id, it.voter)).collect())

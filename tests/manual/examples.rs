@@ -77,7 +77,8 @@ fn is_equivalent(expected: &str, actual: &str) -> bool {
     expected.trim_end().lines().map(stable_words).eq(actual.trim_end().lines().map(stable_words))
 }
 
-/// Runs a step and returns its output. It may be rejected only if the page shows output for it.
+/// Runs a step and returns its output. The ledger may reject the step's command only if the page shows output for that
+/// command.
 fn execute(dev: &Dev, Step { command, output }: &Step) -> String {
     let line = command.replace("\\\n", " ");
     let arguments: Vec<&str> = line.split_whitespace().take_while(|word| *word != "#").collect();

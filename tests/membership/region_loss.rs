@@ -52,7 +52,8 @@ async fn old_voters_are_fenced_after_a_learner_is_recovered() {
     let list = || client.list_assets(api::ListAssetsRequest::default());
     list().await.expect("the new cluster responds");
 
-    // Voters that cannot reach the recovered node serve again, but a client that has used the new cluster refuses them.
+    // Old voters that cannot reach the recovered node serve the old cluster again, but a client that has used the new
+    // cluster refuses to use them.
     assert!(cluster.terminate(LEARNER), "the node did not shut down cleanly");
     VOTERS[..2].iter().for_each(|index| cluster.start_in_cluster(*index, "test"));
     assert_eq!(execute(&[cluster.channel(0)], transfer(13)).await.rejection, 0);
@@ -68,7 +69,7 @@ async fn old_voters_are_fenced_after_a_learner_is_recovered() {
         assert!(log.contains("this cluster was superseded by cluster"), "{log}");
     }
 
-    // They stay stopped without it.
+    // A voter that has stopped refuses to start again, even while the recovered node is down.
     assert!(cluster.terminate(LEARNER), "the node did not shut down cleanly");
     cluster.start_in_cluster(0, "test");
     let log = cluster.wait_for_exit(0).await;
@@ -84,7 +85,8 @@ async fn old_voters_are_fenced_after_a_learner_is_recovered() {
 async fn a_drill_without_fencing_leaves_the_old_cluster_running() {
     let mut cluster = cluster_with_a_lagging_learner().await;
     cluster.recover(LEARNER, "drill", &[]).await;
-    // A starting node calls every member before it accepts commands.
+    // Restart the voters. A starting node contacts every member, including the recovered node, before it accepts
+    // commands.
     cluster.kill(&VOTERS);
     VOTERS.into_iter().for_each(|index| cluster.start_in_cluster(index, "test"));
     assert_eq!(execute(&VOTERS.map(|index| cluster.channel(index)), transfer(13)).await.rejection, 0);

@@ -1,4 +1,5 @@
-//! The data directories and backups that a release wrote open with the same digest, events and query results.
+//! Checks that the data directories and backups written by each release still open, with the same digest, events and
+//! query results.
 
 use std::fs::File;
 use std::path::Path;

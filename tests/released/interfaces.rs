@@ -7,7 +7,8 @@ use prost_reflect::{DescriptorPool, FieldDescriptor, MethodDescriptor};
 
 use super::{Names, assert_none_removed, json_keys, pinned};
 
-/// Separates a command from one of its required options. A released command may lose such options, but not gain any.
+/// Separates a command from one of its required options in a pinned line. A released command may stop requiring an
+/// option, but may not require a new one.
 const REQUIRES: &str = " needs ";
 
 fn field(field: &FieldDescriptor) -> String {

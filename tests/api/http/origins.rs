@@ -123,7 +123,7 @@ async fn ticket_opens_only_streams_on_any_node_while_its_token_is_valid() {
     let watch = |account: u64| format!("/v1/EventService/Watch?filter.accountIds={account}&ticket={ticket}");
     let with_symbol = format!("{}&fromSequence=1&filter.assetIds=USD", watch(ANN));
     for index in 0..3 {
-        // A linearizable read makes the node apply the token.
+        // A linearizable read ensures that this node has applied the command that added the token.
         assert_eq!(web.as_client(&pki, Some("client"), None).get(index, MARKETS).await.0, StatusCode::OK);
         let (_, first) = Events::get(&anonymous, index, &with_symbol, None).await.next().await.expect("records");
         assert!(first["records"].is_array(), "{first}");

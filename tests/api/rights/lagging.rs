@@ -30,7 +30,7 @@ use crate::api::node::{ANN, BOB, ISSUER, MARKET, TIMEOUT, TestNode, USD, account
 use crate::api::node::{fresh_id, sell, set_up, transfer};
 use crate::api::partition::{RaftProxies, slow_elections};
 
-/// An account that Ann may read whenever she is admitted at all.
+/// An account that Ann may read whenever she can authenticate and is not suspended.
 const OWN_ACCOUNT: u64 = 12;
 
 /// How long the follower's Raft traffic stays held back after the requests were sent to it.
@@ -169,7 +169,7 @@ impl User {
                 fails_with(Code::FailedPrecondition, BackupServiceClient::new(channel).check_backup(request).await)
             }
             Probe::LogFilter => {
-                // The filter is too long, so that the test's own log filter stays unchanged.
+                // Use an invalid (too long) filter, so that the request does not change the test process's log filter.
                 let request = self.request(pb::SetLogFilterRequest { filter: "x".repeat(10_000) });
                 fails_with(Code::InvalidArgument, ClusterServiceClient::new(channel).set_log_filter(request).await)
             }
@@ -197,7 +197,7 @@ fn permitted(results: &[pb::CommandResult]) -> Result<(), Status> {
     if results[0].rejection() == pb::Rejection::NotAllowed { Err(Status::permission_denied("")) } else { Ok(()) }
 }
 
-/// Treats a failure with `code`, which follows authorization, as a permitted request.
+/// Treats a failure with `code` as a permitted request, because the node returns that error only after authorization.
 fn fails_with<T>(code: Code, reply: Result<T, Status>) -> Result<(), Status> {
     reply.map(drop).or_else(|status| if status.code() == code { Ok(()) } else { Err(status) })
 }

@@ -241,7 +241,8 @@ impl Generator<'_> {
     }
 
     async fn let_a_hold_expire(&mut self) {
-        // On a busy machine, a short timeout can pass before the transfer is applied.
+        // On a busy machine, a short timeout can expire before the transfer is applied. Double it until the transfer is
+        // accepted.
         let mut timeout = Duration::from_millis(50);
         let transfer_id = loop {
             let at = SystemTime::now().duration_since(UNIX_EPOCH).expect("a time after 1970") + timeout;

@@ -93,7 +93,7 @@ fn or_empty<T: Default>(response: Result<Response<T>, Status>) -> T {
     }
 }
 
-/// Returns a page that holds any list of these histories.
+/// Returns a page request that is large enough for any list in these histories.
 fn page() -> Option<pb::Page> {
     Some(pb::Page { size: 1_000, ..Default::default() })
 }
@@ -271,7 +271,8 @@ impl View<'_> {
     }
 
     async fn check_production(&self) {
-        // The state of each work order, the delivered quantity of each plan's only line, and the items.
+        // From the stream, collect each work order's state, the delivered quantity of each plan's only line, and the
+        // item ids.
         let (mut orders, mut plans, mut items) =
             (BTreeMap::<u64, i32>::new(), BTreeMap::<u64, u64>::new(), BTreeSet::<u32>::new());
         for (_, event) in events(&self.records) {
@@ -346,11 +347,12 @@ impl View<'_> {
         assert_eq!(streamed, listed, "{}", self.context);
     }
 
-    /// A filter selects the records that visibly name its market or asset, so it reveals nothing hidden.
+    /// Checks that a filter selects exactly the records whose visible parts name its market or asset, so that filtering
+    /// reveals nothing hidden.
     async fn check_filters(&self) {
         let check = async |filter: pb::EventFilter, field: String| {
             let filtered = watch(&self.principal.channel, Some(filter), self.history.last).await;
-            // The events after a rejection describe the command, which changed nothing.
+            // Rejections never match a filter, even though the events after a rejection may name a market or an asset.
             let is_accepted = |record: &&pb::Record| !matches!(record.events[0].body, Some(Body::Rejected(_)));
             let names_it = |record: &&pb::Record| format!("{record:?}").contains(&field);
             let expected: Vec<&pb::Record> = self.records.iter().filter(is_accepted).filter(names_it).collect();

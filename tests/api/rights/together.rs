@@ -33,7 +33,8 @@ pub async fn together(node: &TestNode, pki: &TestPki, objects: &Objects) -> Comp
 /// Returns the permissions that a command requires. Grants each permission that a rejection names until none is
 /// missing, then checks that each one is necessary.
 async fn required_permissions(node: &TestNode, pki: &TestPki, principal: &str, body: &Body) -> Vec<pb::Right> {
-    // A denial names the owner of a resource only to a caller that may read it.
+    // Let the principal read everything, because a denial names the owner of a resource only to a caller that may read
+    // that owner.
     grant(node, principal, pb::Role::Reader, Over::Everything(true)).await;
     let commands = pb::command_service_client::CommandServiceClient::new(channel(pki, principal, node));
     let missing = async || {

@@ -110,7 +110,7 @@ async fn account_pages_cover_only_readable_accounts() {
     set_up(node).await;
     grant(node, "desk", pb::Role::Trader, Over::AccountId(BOB)).await;
     grant(node, "ann", pb::Role::Reader, Over::AccountId(ANN)).await;
-    // The administrator is principal 1.
+    // The administrator is principal 1, so "desk" is principal 2.
     grant(node, "ann", pb::Role::Trader, Over::SameAsPrincipalId(2)).await;
     let mut queries = pb::query_service_client::QueryServiceClient::new(channel(&pki, "ann", node));
     for (descending, expected) in [(false, [ANN, BOB]), (true, [BOB, ANN])] {
