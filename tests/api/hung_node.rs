@@ -49,7 +49,7 @@ async fn quiet_streams_leave_a_hung_node_without_losing_events() {
     };
     let client = || Client::over_with(dial_tcp(), &endpoints, ClientOptions::default(), connection).expect("a client");
 
-    // The stall timeout is longer than the test, so only keepalive pings can move this session to another node.
+    // The stall timeout exceeds the test's timeout, so only keepalive pings can move this session to another node.
     let mut session = client().session(SessionOptions { stall: TIMEOUT * 2, ..SessionOptions::default() });
     session.sender.send(vec![account(99, false)]).await.expect("an open session");
     session.receiver.next().await.expect("a response");

@@ -91,7 +91,8 @@ fn the_configuration_keeps_its_keys() {
     assert_none_removed("configuration.txt", &json_keys(&[value]));
 }
 
-/// `chaos --old-binary` passes such a configuration to a released build, which rejects unknown sections.
+/// `changes_to_toml` must omit sections that have only default values. `chaos --old-binary` passes its output to a
+/// released build, which rejects unknown sections.
 #[test]
 fn a_configuration_of_changes_omits_unchanged_sections() {
     let mut config = Config::default();

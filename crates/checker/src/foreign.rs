@@ -207,8 +207,8 @@ fn from_record(event: &Event, record: &api::Record) -> Option<Body> {
         Event::PlanFirmed(firmed) => firm_plan(firmed, record),
         // Match on this event, not on the record's first: stock movements to the work order may precede it.
         Event::WorkOrderReleased(it) => {
-            // Set `partial` only if a line is not fully reserved, because a credit limit may have allowed a full
-            // reservation beyond the available stock.
+            // Set `partial` only if a line is not fully reserved. A full release may have used a credit limit to
+            // reserve more than the available stock, which a partial release would not reproduce.
             let partial = it.lines.iter().any(|line| line.issued + line.reserved < line.required);
             let work_order_id = it.work_order.as_ref()?.work_order_id;
             Some(Body::ReleaseWorkOrder(api::ReleaseWorkOrder { work_order_id, partial }))
