@@ -169,8 +169,8 @@ pub trait Encode {
 
 /// A value that can be decoded from its canonical encoding.
 pub trait Decode: Sized {
-    /// The minimum encoded size with fixed-width integers. With a list's count, it gives the minimum length of the
-    /// input. For the dense encoding it is approximate.
+    /// The minimum encoded size with fixed-width integers. Multiplied by a list's element count, it gives the minimum
+    /// input length for that list. For the dense encoding the size is approximate.
     const BYTES_MIN: usize;
 
     /// Decodes one value.
@@ -507,7 +507,7 @@ macro_rules! tagged {
             }
         }
         impl $crate::codec::Decode for $name {
-            // The tag byte plus the smallest variant.
+            // One tag byte plus the minimum size of the smallest variant.
             const BYTES_MIN: usize = 1 + {
                 let mut least = usize::MAX;
                 $(if <$ty as $crate::codec::Decode>::BYTES_MIN < least {

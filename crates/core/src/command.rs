@@ -95,7 +95,7 @@ tagged! {
         23 => MassCancel(MassCancel),
         /// Enters an order that fulfils a planned purchase.
         24 => BuyPurchase(BuyPurchase),
-        /// Enters an order with additional terms.
+        /// Enters an order with additional terms, such as a stop price or an iceberg display quantity.
         25 => EnterOrder(Box<EnterOrder>),
         /// Cancels an account's open orders after a timeout, unless the timer is reset first.
         26 => CancelAllAfter(CancelAllAfter),
@@ -207,7 +207,7 @@ record! {
 }
 
 impl CreateAsset {
-    /// The maximum scale. More decimal places would leave too little of the 63 bits for whole units.
+    /// The maximum scale. With more decimal places, a 63-bit amount could hold too few whole units.
     pub const SCALE_MAX: u8 = 12;
 }
 
@@ -216,7 +216,8 @@ record! {
     pub struct CreateAccount {
         /// The new account's id.
         pub account: AccountId,
-        /// Whether the account may go below zero in every asset. Value enters the ledger through issuers.
+        /// Whether the account is an issuer, which may have a negative balance in any asset. Value enters the ledger
+        /// through issuers.
         pub issuer: bool,
         /// Whether the account may hold only the assets that [`SetAccountAsset`] allows.
         pub restricted: bool,
@@ -370,7 +371,7 @@ record! {
     pub struct ReverseTransfer {
         /// The id of the transfer to reverse.
         pub original: CommandId,
-        /// The immediate transfer from the original credit account to the original debit account.
+        /// The reversing transfer. It is immediate, and goes from the original's credit account to its debit account.
         pub transfer: Transfer,
     }
 }

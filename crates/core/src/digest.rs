@@ -19,8 +19,8 @@ fn mix(state: u64, block: [u8; 16]) -> u64 {
     fold(halves as u64 ^ SECRETS[2] ^ state, (halves >> 64) as u64 ^ SECRETS[3] ^ state.rotate_left(23))
 }
 
-/// Returns `rest`, the tail of `bytes`, padded with zeros. Shifts the last full block if there is one, because a
-/// variable-length copy costs more than hashing a key.
+/// Returns `rest`, the tail of `bytes`, padded with zeros to 16 bytes. If `bytes` has at least 16 bytes, this reads the
+/// last 16 and shifts them, because a variable-length copy would cost more than hashing a whole key.
 fn padded(bytes: &[u8], rest: &[u8]) -> [u8; 16] {
     if let Some(last) = bytes.last_chunk() {
         return (u128::from_le_bytes(*last) >> (8 * (16 - rest.len()))).to_le_bytes();
@@ -30,8 +30,8 @@ fn padded(bytes: &[u8], rest: &[u8]) -> [u8; 16] {
     padded
 }
 
-/// Computes one hash per seed in a single pass, so that the CPU can overlap them. Uses plain loops because the compiler
-/// does not always optimize `array::map` away.
+/// Computes one hash per seed in a single pass, so that the CPU can work on the hashes in parallel. Uses plain loops
+/// because the compiler does not always optimize `array::map` away.
 #[inline]
 fn hash_seeded<const N: usize>(seeds: [u64; N], bytes: &[u8]) -> [u64; N] {
     let mut states = seeds;

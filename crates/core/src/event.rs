@@ -68,15 +68,16 @@ record! {
         pub reserved: Amount,
         /// The number of this posting among those of the balance, starting at 1.
         pub number: u64,
-        /// The distance in events back to the balance's previous posting, or zero if both belong to the same event. A
-        /// balance's first posting points to sequence zero, which does not exist.
+        /// The number of events between this posting and the balance's previous posting: the difference of their
+        /// sequences, which is zero if both belong to the same event. For a balance's first posting, the previous
+        /// sequence counts as zero.
         pub back: u64,
     }
 }
 
 tagged! {
-    /// The payload of an event. Events are moved several times, so variants larger than a [`Trade`] are boxed to keep
-    /// trading fast.
+    /// The payload of an event. Events are copied in memory several times, so variants larger than a [`Trade`] are
+    /// boxed to keep trading fast.
     pub enum EventBody {
         /// The command was rejected, and nothing else changed.
         1 => Rejected(Rejection),
@@ -128,7 +129,7 @@ tagged! {
         110 => MarketScheduleSet(Box<SetMarketSchedule>),
         /// A market's price bands were set.
         111 => PriceBandsSet(SetPriceBands),
-        /// An auction ended. Its orders trade at a single price, if any crossed.
+        /// An auction ended. If any orders crossed, they trade at a single price.
         112 => AuctionEnded(AuctionEnded),
         /// A price band breach started an auction.
         113 => AuctionCalled(AuctionCalled),
@@ -172,7 +173,7 @@ tagged! {
         56 => WorkOrderCompleted(Box<WorkOrderCompleted>),
         /// Goods that a work order had reserved were written off, expired or were quarantined.
         57 => ReservationLost(Box<ReservationLost>),
-        /// The material shortages that caused the preceding release to be rejected.
+        /// The material shortages for which a work order's release was rejected. Follows the rejection event.
         58 => MaterialsMissing(Box<MaterialsMissing>),
         /// A work order's quantity or dates changed.
         59 => WorkOrderReplanned(Box<WorkOrderReplanned>),
@@ -192,7 +193,7 @@ tagged! {
         66 => PurchaseClosed(Box<PurchaseClosed>),
         /// A planned purchase was linked to an order, or unlinked.
         67 => PurchaseLinked(Box<PurchaseLinked>),
-        /// Goods that left a plant in the preceding events consumed demand.
+        /// Goods that left a plant in the preceding events were counted as deliveries against the plant's demand lines.
         68 => DemandDelivered(Box<DemandDelivered>),
         /// A role was granted or revoked.
         70 => RoleSet(Box<RoleSet>),
@@ -208,7 +209,7 @@ tagged! {
         75 => RightMissing(Right),
         /// An action other than a command was recorded in the audit trail.
         76 => AuditEntryAdded(Box<AddAuditEntry>),
-        /// The command that the preceding rejection denied.
+        /// The content of a command that was denied for lack of permission. Follows the rejection event.
         77 => CommandDenied(Box<CommandDenied>),
         /// A reported completion was reversed.
         80 => CompletionUndone(Box<CompletionUndone>),
@@ -309,8 +310,8 @@ record! {
 }
 
 record! {
-    /// The hidden quantity of an iceberg order changed. A trade reduces only the displayed quantity, so the trade
-    /// itself does not emit this event.
+    /// The hidden quantity of an iceberg order changed. A trade alone does not cause this event, because a trade
+    /// reduces only the displayed quantity.
     pub struct OrderDisplayed {
         /// The order.
         pub order: OrderId,
@@ -332,7 +333,8 @@ record! {
     pub struct Trade {
         /// The market.
         pub market: MarketId,
-        /// The maker's price or, in an auction, normally the clearing price.
+        /// The trade price. In continuous trading it is the resting order's price. In an auction it is normally the
+        /// clearing price.
         pub price: Price,
         /// The quantity of the base asset.
         pub quantity: Quantity,

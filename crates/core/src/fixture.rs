@@ -135,7 +135,7 @@ impl Exchange {
         self.ledger.apply(stamp, &proposal, &mut self.used, &mut self.effects);
     }
 
-    /// Returns the id that the n-th command from now will get.
+    /// Returns the id that a future command will get. A `position` of 1 means the next command.
     pub fn id_of_next(&self, position: u128) -> CommandId {
         CommandId(self.last_id + position)
     }

@@ -42,9 +42,9 @@ bugs! {
     ReadTooEarly = "read-too-early",
     /// A cancelled order keeps its reservation.
     ReservationKept = "reservation-kept",
-    /// A lot keeps its quantity when part of it is taken.
+    /// An inventory lot's quantity is not reduced when some of its units are taken.
     LotNotReduced = "lot-not-reduced",
-    /// A backup builds on a backup that was never verified.
+    /// An incremental backup uses a parent backup that was never verified.
     BackupParentUnverified = "backup-parent-unverified",
     /// A snapshot is sent without the tail of its journal.
     SnapshotWithoutTail = "snapshot-without-tail",
@@ -60,7 +60,7 @@ bugs! {
     SessionContinuesAfterError = "session-goes-on",
     /// The feature level is raised without checking that every member supports it.
     LevelUnchecked = "level-unasked",
-    /// A candidate requests votes with a log position that it does not have.
+    /// A Raft candidate requests votes with a last log position that its log does not have.
     LogEndClaimed = "log-end-claimed",
     /// A node that restarts with an empty disk is accepted as the same node.
     DiskUnchecked = "disk-unchecked",

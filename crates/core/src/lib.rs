@@ -1,8 +1,8 @@
 //! The deterministic state machine: the ledger, matching, production and their rules.
 //!
 //! This crate has no clock, randomness, I/O, async code or iteration in hash order. Time and ids arrive with the
-//! commands. The same commands with the same stamps produce bit-identical events on every node and in every test. Any
-//! other crate may depend on this one, and it depends on none.
+//! commands. The same commands with the same log positions and times produce bit-identical events on every node and in
+//! every test. Any other crate may depend on this one, and this crate depends on no other.
 
 pub mod access;
 pub mod codec;

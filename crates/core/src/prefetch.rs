@@ -39,7 +39,7 @@ fn prefetch_line(position: *const i8) {
         _mm_prefetch::<_MM_HINT_T0>(position);
     }
     #[cfg(target_arch = "aarch64")]
-    // SAFETY: as above.
+    // SAFETY: a prefetch has no observable effect and does not fault, whatever the address.
     unsafe {
         std::arch::asm!("prfm pldl1keep, [{}]", in(reg) position, options(nostack, preserves_flags, readonly));
     }

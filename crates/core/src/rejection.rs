@@ -163,8 +163,8 @@ numbered! {
         ReturnAboveIssued = 97,
         /// The work order has no such operation.
         UnknownOperation = 98,
-        /// The quantity exceeds the units that reached the operation or, for a completion, that passed the last
-        /// operation.
+        /// An operation report covers more units than have reached the operation, or a completion covers more units
+        /// than have passed the last operation.
         OperationOutOfOrder = 99,
         /// The quantity exceeds the units that the work order has left to make.
         QuantityAboveOrder = 100,
@@ -202,7 +202,7 @@ numbered! {
         PurchaseNotOrdered = 122,
         /// The returned quantity exceeds the received quantity.
         ReturnAboveReceived = 123,
-        /// The quantity is less than the work order has already made or started.
+        /// The new quantity is less than the quantity that the work order has already made or started.
         QuantityBelowDone = 124,
         /// The quantity to undo exceeds the quantity that was completed, scrapped or lost.
         UndoneAboveDone = 125,

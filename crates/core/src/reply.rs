@@ -25,8 +25,9 @@ pub struct Summary {
     pub cancelled_count: Option<u32>,
     /// The command's work order, after the command.
     pub work_order: Option<WorkOrder>,
-    /// The shortages of work orders after the command. If the command wrote off reserved goods, this is each affected
-    /// order's full shortage of those goods. If a release was rejected, these are the missing materials.
+    /// The material shortages of work orders after the command. If the command wrote off reserved goods, the list has
+    /// each affected work order's total shortage of those goods. If the command was a rejected release, the list has
+    /// the missing materials.
     pub lacking: Vec<Shortage>,
     /// The permission that the caller is missing.
     pub right_missing: Option<Right>,
@@ -66,7 +67,8 @@ impl OrderSummary {
         Self { order, status, filled, notional, fee, trades, open, cancelled: Quantity(0), reason: None }
     }
 
-    /// Creates the summary of an order that ended before the command, either for `reason` or by its last fill.
+    /// Creates the summary of an order that had already ended before the command. The order was cancelled for `reason`,
+    /// or fully filled if `reason` is `None`.
     #[must_use]
     pub fn ended(order: OrderId, reason: Option<CancelReason>) -> Self {
         let status = reason.map_or(OrderStatus::Filled, CancelReason::status);
@@ -151,7 +153,7 @@ fn balances_after(postings: &[Posting], account: Option<AccountId>) -> Vec<Balan
     balances
 }
 
-/// Tracks the command's own order while the record's events are read.
+/// Tracks the order that the command entered, replaced or cancelled while the record's events are read.
 struct OwnOrder {
     summary: OrderSummary,
 }
@@ -249,7 +251,8 @@ mod tests {
             posted: Amount(posted),
             reserved: Amount(reserved),
         };
-        // Reserved: 3 at 110, plus 1% of 1,060, minus the 8 already paid in fees.
+        // The reservation covers the 3 open units at 110, plus the 1% fee on the order's total of 1,060, minus the 8
+        // already paid in fees.
         assert_eq!(result.balances, [left(USD, FUNDS - 738, 333), left(BOLT, FUNDS + 7, 0)]);
     }
 

@@ -25,8 +25,8 @@ pub const CALLERS_SINCE: u32 = 2;
 /// A rule that the first release did not have.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Rule {
-    /// Self-trade prevention also reduces an order's total quantity, so replacing the order with that total does not
-    /// restore the removed quantity.
+    /// Self-trade prevention reduces an order's total quantity as well as its open quantity. Replacing the order with
+    /// its current total therefore does not restore the removed quantity.
     ReducedInTotal,
     /// An order that is replaced down to its filled quantity counts as filled (FIX 4.3, appendix D13). Previously it
     /// was cancelled.
@@ -47,8 +47,8 @@ pub(crate) enum Rule {
     ReportShortages,
     /// A work order that allows over-issue may also produce more than its quantity.
     OverProduction,
-    /// A denied command leaves its id free, is recorded with its content, and reveals nothing about resources that its
-    /// caller may not read (`access/denial.rs`).
+    /// A denied command does not use up its id, and its content is recorded for the audit trail. The denial reveals
+    /// nothing about resources that the caller may not read (`access/denial.rs`).
     PrivateDenials,
 }
 
@@ -130,8 +130,8 @@ impl Ledger {
     }
 }
 
-/// Returns the feature level of a stored state. Check it before restoring, because a newer version may have stored
-/// records that this version cannot read.
+/// Returns the feature level of a stored state. Check the level before restoring the state, because a newer version may
+/// have stored records that this version cannot read.
 pub fn stored_level<'a>(mut records: impl Iterator<Item = (RecordKey, &'a [u8])>) -> Option<u32> {
     let (_, bytes) = records.find(|(key, _)| key.table == Table::Header)?;
     let header = Header::decode(&mut Reader::new(bytes.get(1..)?)).ok()?;

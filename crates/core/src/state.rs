@@ -36,7 +36,7 @@ numbered! {
         Item = 10,
         /// Versions of bills of materials, in the order of definition.
         Bom = 11,
-        /// The parts of bills of materials, grouped by version.
+        /// The parts of bills of materials (lines, by-products and operations), grouped by version.
         BomPart = 12,
         /// Lots. The slots of empty lots are reused.
         Lot = 13,
@@ -137,19 +137,20 @@ pub trait History {
     /// Records a command that was just applied or rejected.
     fn remember(&mut self, key: CommandKey, used: HistoryEntry);
 
-    /// Returns the reversible part of a transfer, as of the previous proposal. A history that stores only ids returns
-    /// `None`.
+    /// Returns the amount of a transfer that can still be reversed, as of the previous proposal. A history that stores
+    /// only ids returns `None`.
     fn reversible(&self, _transfer: CommandId) -> Option<Reversible> {
         None
     }
 
-    /// Returns the caller of the command whose record starts at this sequence, in an earlier proposal. A history that
-    /// stores only ids returns `None`.
+    /// Returns the caller of a command from an earlier proposal, given the sequence at which the command's record
+    /// starts. A history that stores only ids returns `None`.
     fn sender(&self, _record: Sequence) -> Option<PrincipalId> {
         None
     }
 
-    /// Receives the effects of a proposal's commands, for implementations that have no journal to read them from.
+    /// Receives the effects of a proposal's commands. An implementation that has no journal needs them to answer
+    /// [`Self::reversible`] and [`Self::sender`].
     fn applied(&mut self, _effects: &Effects) {}
 }
 

@@ -1,8 +1,9 @@
 //! Hash indexes from keys to record slots, which behave identically on every node.
 //!
-//! An index stores hashes and slots but no keys, so the caller compares the record. An index supports lookups but not
-//! iteration, so hash order is never observable. Clients choose ids, and a secret seed prevents them from choosing many
-//! colliding ids, which would force every node into linear searches. Replicas agree even if their seeds differ.
+//! An index stores hashes and slots but no keys, so the caller must check that the record in a slot has the key. An
+//! index supports lookups but not iteration, so hash order is never observable. Clients choose ids, and a secret seed
+//! prevents them from choosing many colliding ids, which would force every node into linear searches. Replicas agree
+//! even if their seeds differ.
 
 use crate::command::CommandKey;
 use crate::digest::{SECRETS, fold};
@@ -26,8 +27,8 @@ pub struct HashSeed(pub u64, pub u64);
 impl HashSeed {
     fn words(self, low: u64, high: u64) -> u32 {
         let product = fold(low ^ SECRETS[0] ^ self.0, high ^ SECRETS[1] ^ self.1);
-        // Mix again. The low bits select the bucket but depend only on the low bits of both factors, so with some seeds
-        // whole runs of consecutive ids would land in one bucket.
+        // Mix a second time. The hash's low bits select the bucket, but the low bits of a product depend only on the
+        // low bits of its factors. With some seeds, whole runs of consecutive ids would otherwise land in one bucket.
         fold(product ^ SECRETS[2], SECRETS[3]) as u32
     }
 
@@ -257,7 +258,8 @@ mod tests {
     use super::*;
     use std::collections::BTreeMap;
 
-    /// Compares random insertions and removals with a map. Few distinct hashes give long probe chains.
+    /// Applies random insertions and removals to an index and to a standard map, and compares the two. A small number
+    /// of distinct `hashes` produces long probe chains.
     fn against_a_map(hashes: u64) {
         let mut index = Index::default();
         let mut model: BTreeMap<Slot, u32> = BTreeMap::new();
@@ -335,14 +337,15 @@ mod tests {
                 accounts.insert(account, id);
                 balances.insert((account, AssetId(900_001)), id);
             }
-            // Random hashes give 0.8 at this load.
+            // Ideal random hashes give an average distance of 0.8 buckets at this load factor.
             assert!(distance(&accounts).max(distance(&balances)) < 1.0, "{seed:?}");
         }
     }
 
     #[test]
     fn crafted_collisions_disappear_with_another_seed() {
-        // If one factor is zero, the other word has no effect on the hash.
+        // The hash multiplies the two words of a key, each XORed with a constant and the seed. These ids make the first
+        // factor zero under the default seed, so their other word has no effect on the hash.
         let ids = (1..=1_000_u128).map(|high| CommandId(high << 64 | u128::from(SECRETS[0])));
         let hashes = |seed| ids.clone().map(|id| id.hash(seed)).collect::<std::collections::BTreeSet<u32>>().len();
         assert_eq!(hashes(HashSeed::default()), 1);

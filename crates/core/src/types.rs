@@ -50,7 +50,8 @@ newtype! {
     pub struct Quantity(u64);
 }
 newtype! {
-    /// Quote units for one *whole* base unit (10^scale smallest units). See [`notional`].
+    /// A price: the number of smallest units of the quote asset for one *whole* unit of the base asset (10^scale of its
+    /// smallest units). See [`notional`].
     pub struct Price(u64);
 }
 newtype! {
@@ -79,13 +80,14 @@ impl Sequence {
 }
 
 impl FeeRate {
-    /// The denominator of a rate.
+    /// The denominator of a fee rate: this value equals 100%.
     pub const UNIT: i64 = 1_000_000;
 }
 
 record! {
     /// The log position and leader time at which a command is applied. Stamps are the ledger's only source of time.
-    /// Time never runs backwards: the ledger raises an earlier stamp to its own current time.
+    /// Time never runs backwards: if a stamp's time is earlier than the ledger's current time, the ledger uses its
+    /// current time instead.
     #[derive(Copy)]
     pub struct Stamp {
         /// The term of the log entry.
@@ -298,7 +300,8 @@ numbered! {
         BudgetSpent = 8,
         /// The order's budget does not cover one lot.
         BudgetTooSmall = 9,
-        /// When the order was triggered, a total that it contributes to would have overflowed.
+        /// A total that the order contributes to would have overflowed. This can happen when a stop order is triggered,
+        /// or when a sell trades in an auction.
         OutOfRange = 10,
         /// The account's cancel-all timer expired.
         NotCalledAgain = 11,

@@ -3,7 +3,8 @@
 //! A denied command must not affect anyone else, so its id stays free for other commands. The command must still have
 //! one final result: if a delayed copy ran after the caller was granted the role, the caller would have seen a denial
 //! for a command that was executed. The denial is therefore stored under a private key, which only the same command
-//! from the same caller maps to. Before [`Rule::PrivateDenials`], a denied command used its id like any other.
+//! from the same caller maps to. Before [`Rule::PrivateDenials`], a denied command used up its id, as every other
+//! command does.
 
 use crate::codec::Encode as _;
 use crate::command::{AddToken, Body, CommandKey, Scope};
@@ -15,15 +16,17 @@ use crate::rules::Rule;
 use crate::state::{History, HistoryEntry, Table};
 use crate::types::{AccountId, Stamp};
 
-/// Returns the private key of a denied command. Other keys in [`Scope::Admin`] have account zero, so the account field
-/// is free to hold a set top bit, the caller, and 31 bits of the fingerprint. The caller has bits of its own because
-/// fingerprints are not cryptographic: no choice of content may lead to another caller's key.
+/// Returns the key under which a denied command is stored. The key is in [`Scope::Admin`], where ordinary keys have
+/// account zero, so the account field is free to hold a set top bit, the caller's id, and 31 bits of the command's
+/// fingerprint. The caller's id is not simply hashed in, because fingerprints are not cryptographic: a caller must not
+/// be able to craft a command that maps to another caller's key.
 fn private_key(origin: &Origin) -> CommandKey {
     let account = (1 << 63) | (u64::from(origin.by.0) << 31) | (origin.fingerprint >> 33);
     CommandKey { scope: Scope::Admin, account: AccountId(account), id: origin.key.id }
 }
 
-/// Returns the outcome of a command whose key belongs to the earlier command `used`.
+/// Returns the outcome of a command whose key was already used by the earlier command `used`: a duplicate if the
+/// fingerprints match, and otherwise a reused id.
 const fn repeated(origin: &Origin, used: HistoryEntry) -> Outcome {
     let sequence = used.sequence;
     if used.fingerprint == origin.fingerprint {
@@ -34,7 +37,8 @@ const fn repeated(origin: &Origin, used: HistoryEntry) -> Outcome {
 }
 
 impl Ledger {
-    /// Returns the outcome that an earlier command determines for this one, or `None` if the command is new.
+    /// Checks whether the command's id was used before. Returns the outcome (a duplicate or a reused id) if it was, or
+    /// `None` if the command must be treated as new.
     #[inline]
     pub(crate) fn prior_outcome(
         &self,
@@ -55,7 +59,8 @@ impl Ledger {
         if !self.has(Rule::PrivateDenials) {
             return Some(Outcome::IdReused { sequence: used.sequence });
         }
-        // A caller that has lost its permission still gets its own results. It learns nothing of other callers' ids.
+        // A caller that has lost its permission can still retry its own commands and get their results. If another
+        // caller used the id, the command is treated as new, so the response does not reveal that the id is in use.
         let sender = || match effects.record_starting_at(used.sequence) {
             Some(record) => record.origin.map(|first| first.by),
             None => history.sender(used.sequence),
@@ -63,18 +68,19 @@ impl Ledger {
         (used.fingerprint == origin.fingerprint && sender() == Some(origin.by)).then(|| repeated(origin, used))
     }
 
-    /// Returns whether the history can contain a denial of this command's caller.
+    /// Returns whether the history may contain a denied command from the same caller as this command.
     #[inline]
     fn may_have_denials(&self, origin: &Origin) -> bool {
         match self.access.principal(origin.by) {
             Some(caller) => caller.principal.has_denials,
-            // Anonymous callers have no record. Without any principal, access control was never enabled.
+            // An anonymous caller has no principal record to hold the flag. It can have been denied only if access
+            // control was ever enabled, which requires at least one principal.
             None => self.access.principals.len() > 0,
         }
     }
 
-    /// Rejects a new command because its caller does not have the permission `missing`. `None` means that the command
-    /// is permitted, but another command of its chain is not.
+    /// Rejects a new command because its caller does not have the permission `missing`. If `missing` is `None`, this
+    /// command is permitted, but another command of its linked chain is not.
     #[cold]
     pub(crate) fn deny(
         &mut self,

@@ -33,7 +33,7 @@ use crate::types::{AccountId, CommandId, Over, PlantId, PrincipalId, PrincipalNa
 /// A principal with its roles and tokens.
 #[derive(Debug, Clone)]
 pub struct PrincipalEntry {
-    /// The record.
+    /// The principal's stored record.
     pub principal: Principal,
     /// The principal's roles, with the slots of their grant records.
     roles: BTreeMap<(Role, Over), Slot>,

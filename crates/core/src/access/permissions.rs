@@ -46,14 +46,16 @@ impl Ledger {
 
     /// Returns the permission to report if the caller does not meet a requirement.
     ///
-    /// A denial must not reveal who owns a resource that the caller may not read, so such a denial reports the role
-    /// over everything. If the resource does not exist, the caller must have the role over at least one account (for a
-    /// pending transfer) or at least one plant (for other resources). Otherwise a mere reader could use up ids with
-    /// commands that are rejected as unknown.
+    /// A denial must not reveal who owns a resource that the caller may not read, so such a denial names the required
+    /// role with the scope `Over::Everything` instead of the owner. If the resource does not exist, the caller must
+    /// have the role over at least one account (for a pending transfer) or at least one plant (for other resources).
+    /// Without this check, a read-only caller could use up command ids by sending commands that name nonexistent
+    /// resources.
     fn missing(&self, caller: Option<&PrincipalEntry>, required: Required) -> Option<Right> {
         let group = |id| self.access.principal(id);
         let may = |role, over| caller.is_some_and(|caller| caller.may(Right { role, over }, group));
-        // The scope that owns the resource, and a second scope whose readers can see the resource.
+        // `scopes` holds the account or plant that owns the resource, and a second scope whose readers may also see the
+        // resource. It is `None` if the resource does not exist.
         let (role, scopes) = match required {
             Required::Named(right) => return Some(right).filter(|right| !may(right.role, right.over)),
             Required::Payer(id) => {

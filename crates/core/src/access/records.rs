@@ -13,8 +13,8 @@ record! {
         pub name: PrincipalName,
         /// Whether all permissions are denied until the principal is reinstated.
         pub suspended: bool,
-        /// Whether the principal has a denial on record that a retry could refer to. If not, its commands skip the
-        /// lookup of earlier denials.
+        /// Whether a command of this principal was ever denied and stored under a private key (see `denial.rs`). If
+        /// not, the ledger skips the check of whether a command is a retry of a denied command.
         pub has_denials: bool,
     }
 }

@@ -15,7 +15,8 @@ const ROLES_MAX: usize = 1 << 12;
 /// The maximum number of principals.
 const PRINCIPALS_MAX: u32 = 1 << 20;
 
-/// The administrator permission. While access control is enabled, at least one active principal must keep it.
+/// The administrator permission. While access control is enabled, at least one principal that is not suspended must
+/// have this permission.
 const ADMIN_PERMISSION: Right = Right { role: Role::Administrator, over: Over::Everything };
 
 impl Ledger {

@@ -62,8 +62,8 @@ record! {
 }
 
 record! {
-    /// Records an action other than a command in the audit trail. Only nodes submit this command, each for the requests
-    /// that it received.
+    /// Records an action other than a command in the audit trail. Clients cannot submit this command: each node submits
+    /// it for the requests that the node received.
     pub struct AddAuditEntry {
         /// The kind of action.
         pub act: AuditAct,

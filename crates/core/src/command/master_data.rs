@@ -19,7 +19,8 @@ record! {
         pub substitutes: Option<Vec<Substitute>>,
         /// The suppliers. Planning uses the first.
         pub suppliers: Option<Vec<Supplier>>,
-        /// The standard cost in millionths of the currency's smallest unit. It applies until the item is redefined.
+        /// The standard cost of one whole unit, in millionths of the currency's smallest unit. It applies until the
+        /// item is redefined.
         pub fine_cost: Option<u64>,
     }
 }
@@ -52,7 +53,7 @@ record! {
     pub struct Conversion {
         /// The name of the unit.
         pub unit: UnitName,
-        /// The quantity of the item in one such unit.
+        /// The quantity of the item that equals one `unit`.
         pub quantity: Quantity,
     }
 }
@@ -138,8 +139,8 @@ record! {
         pub reorder_point: Quantity,
         /// The level up to which stock is replenished. Zero replenishes only what is needed.
         pub maximum: Quantity,
-        /// The location to replenish from. In a plant's policy it must be in another plant. In a location's policy it
-        /// must be in the same plant.
+        /// The location to replenish from. For a plant's policy, the location must belong to another plant. For a
+        /// location's policy, it must belong to the same plant.
         pub from: Option<AccountId>,
         /// The lead time of a transfer between plants, in working days.
         pub lead_days: u32,
@@ -177,7 +178,8 @@ record! {
     pub struct Capacity {
         /// The working time on each of the plant's working days.
         pub seconds_per_day: u32,
-        /// Exceptions for specific days, in date order. They need not be working days of the plant.
+        /// Days whose working time differs from `seconds_per_day`, in date order. They may include days on which the
+        /// plant does not work.
         pub days: Vec<DayCapacity>,
     }
 }

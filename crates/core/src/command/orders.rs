@@ -79,11 +79,12 @@ tagged! {
         /// The display quantity of an iceberg order (FIX tag 1138). Each new slice goes to the back of the queue at its
         /// price.
         2 => Display(Quantity),
-        /// A trailing distance, instead of a stop price (FIX tag 1094, value 8). The order waits for a trade this far
-        /// below the highest price since its entry (sell), or this far above the lowest (buy).
+        /// A trailing distance, used instead of a stop price (FIX tag 1094, value 8). A sell is triggered by a trade
+        /// this far below the highest price since the order was entered, and a buy by a trade this far above the lowest
+        /// price.
         3 => Trail(Price),
-        /// The stop leg of a one-cancels-the-other order, which rests in the book while it waits. When the stop is
-        /// reached, the order leaves the book and its open quantity re-enters at this price.
+        /// The stop leg of a one-cancels-the-other order. The order rests in the book until a trade reaches its stop
+        /// price. The order then leaves the book, and its open quantity is entered again with this pricing.
         4 => StopLeg(Pricing),
     }
 }

@@ -59,9 +59,9 @@ record! {
     pub struct FirmPlan {
         /// The plan.
         pub plan: PlanId,
-        /// The sequence of the state that the orders were calculated from. The command is rejected if a planning input
-        /// has changed since: an item, its substitutes or suppliers, a bill of materials, a calendar, a stock policy,
-        /// this plan's lines, or a firmed plan's lines or orders, or a firmed plan was closed.
+        /// The sequence of the state that the orders were calculated from. The command is rejected if a firmed plan has
+        /// been closed since then, or if any of these has changed: an item, its substitutes or suppliers, a bill of
+        /// materials, a calendar, a stock policy, this plan's lines, or a firmed plan's lines or orders.
         pub computed_at: Sequence,
         /// The plant location that supplies materials to work orders and receives purchases.
         pub location: AccountId,
@@ -71,7 +71,8 @@ record! {
         pub backflush: bool,
         /// What happens when more is issued than a work order requires.
         pub over_issue: OverIssue,
-        /// The orders, at most [`FirmPlan::ORDERS_MAX`], with at most [`FirmPlan::PEGS_MAX`] pegs.
+        /// The orders: at most [`FirmPlan::ORDERS_MAX`], with at most [`FirmPlan::PEGS_MAX`] pegs (links to demand
+        /// lines) in total.
         pub orders: Vec<OrderToFirm>,
         /// Whether more orders of the same calculation follow.
         pub more: bool,
@@ -100,8 +101,8 @@ record! {
         pub release: Day,
         /// The day on which the goods are due.
         pub due: Day,
-        /// The demand that the order covers. The total is less than `quantity` if a lot rule or safety stock accounts
-        /// for the rest.
+        /// The demand lines that the order covers. The pegged quantities add up to less than `quantity` if the rest of
+        /// the order is due to a lot rule or safety stock.
         pub pegs: Vec<DemandPeg>,
     }
 }
@@ -128,8 +129,8 @@ record! {
 }
 
 record! {
-    /// Records a receipt against a planned purchase. The purchase ends when it is fully received. A purchase that was
-    /// ordered from a supplier instead stays open until it is closed.
+    /// Records a receipt against a planned purchase. A purchase that was ordered from a supplier stays open until it is
+    /// closed. Any other purchase ends when it is fully received.
     pub struct ReceivePurchase {
         /// The purchase.
         pub purchase: PurchaseId,
@@ -158,18 +159,18 @@ record! {
     pub struct BuyPurchase {
         /// The purchase.
         pub purchase: PurchaseId,
-        /// A buy order from the purchase's location, in a market for the purchase's item.
+        /// The buy order. Its account must be the purchase's location, and its market must trade the purchase's item.
         pub order: NewOrder,
     }
 }
 
 record! {
-    /// Links a planned purchase to an open order with which the purchase's location buys the purchased item. Each later
-    /// trade of that order is also a receipt against the purchase; earlier trades are not. To link a new order, use
-    /// [`BuyPurchase`].
+    /// Links a planned purchase to an open buy order. The order must belong to the purchase's location and buy the
+    /// purchase's item. Each later trade of that order is also a receipt against the purchase; earlier trades are not.
+    /// To link a new order, use [`BuyPurchase`].
     ///
-    /// The link is not stored in the order, so order records stay small, and unlinked trading pays only for a check of
-    /// an empty list.
+    /// The link is not stored in the order, so order records stay small, and while no links exist a trade only has to
+    /// check that the list of links is empty.
     pub struct LinkPurchase {
         /// The purchase.
         pub purchase: PurchaseId,

@@ -14,11 +14,11 @@ record! {
         pub plant: PlantId,
         /// A short, unique name.
         pub name: Code,
-        /// The issuer that receives consumed materials and supplies the products.
+        /// The issuer account that receives consumed materials and supplies the products.
         pub production: AccountId,
-        /// The issuer that receives scrap.
+        /// The issuer account that receives scrap.
         pub scrap: AccountId,
-        /// The issuer that count differences and adjustments are posted against.
+        /// The issuer account that count differences and adjustments are posted against.
         pub adjustment: AccountId,
         /// The accounts that hold the plant's stock, at most [`DefinePlant::LOCATIONS_MAX`]. A location belongs to one
         /// plant only and cannot be removed.
@@ -60,8 +60,8 @@ record! {
         pub asset: AssetId,
         /// Whether the item is made or bought.
         pub source: Source,
-        /// The working days from order to receipt for a bought item. A manufactured item takes the duration of its
-        /// operations, but at least this many days.
+        /// The lead time in working days. For a bought item, this is the time from order to receipt. For a manufactured
+        /// item, the lead time is the duration of its operations, but at least this many days.
         pub lead_days: u32,
         /// The lot-sizing rule.
         pub lot_rule: LotRule,
@@ -73,8 +73,8 @@ record! {
         pub standard_cost: Price,
         /// The asset in which the item's cost is measured.
         pub currency: AssetId,
-        /// Whether the item is never stocked. Wherever it is a component, it is replaced by the lines of its own bill
-        /// of materials.
+        /// Whether the item is a phantom, which is never stocked. Where a phantom is a component, the lines of its own
+        /// bill of materials replace it.
         pub phantom: bool,
         /// Whether units are tracked by lot number. Can be set only before any account has held the asset.
         pub lot_tracked: bool,
@@ -82,8 +82,8 @@ record! {
 }
 
 record! {
-    /// Adds a version of a product's bill of materials: the inputs, outputs and operations of one run. Versions are
-    /// immutable.
+    /// Adds a version of a product's bill of materials: the inputs, outputs and operations of one production run.
+    /// Versions are immutable.
     pub struct DefineBom {
         /// The product, which must be an item.
         pub product: AssetId,
@@ -115,7 +115,7 @@ impl DefineBom {
 }
 
 record! {
-    /// The requirement of one run for one component.
+    /// A line of a bill of materials: the quantity of one component that one production run requires.
     #[derive(Copy)]
     pub struct BomLine {
         /// The component, which must be an item.
@@ -287,9 +287,9 @@ record! {
 }
 
 impl CreateWorkOrder {
-    /// The maximum quantity, in the smallest unit, of a work order, planned purchase or demand line. It also limits an
-    /// order's requirement for one component and its yield of one by-product. It is about 1% of the maximum balance, so
-    /// that dozens of such quantities do not overflow the 63-bit sums of a plant's planning.
+    /// The maximum quantity, in the smallest unit, of a work order, planned purchase or demand line. The same limit
+    /// applies to an order's requirement for one component and to its yield of one by-product. The limit is about 1% of
+    /// the maximum balance, so that planning can add dozens of such quantities without overflowing 63 bits.
     pub const QUANTITY_MAX: Quantity = Quantity(100_000_000_000_000_000);
 }
 

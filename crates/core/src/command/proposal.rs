@@ -11,7 +11,8 @@ use crate::types::{PrincipalId, Term, Timestamp};
 pub struct Proposal {
     /// Cluster time when the leader created the proposal.
     pub time: Timestamp,
-    /// The position among the leader's proposals. Without a ticket, the proposal may follow any other.
+    /// The proposal's position in the leader's sequence of proposals. A proposal without a ticket may follow any other
+    /// proposal.
     pub ticket: Option<Ticket>,
     /// If set, raises the [feature level](crate::rules) to this value before anything else is applied.
     pub level: Option<u32>,
@@ -21,11 +22,11 @@ pub struct Proposal {
     pub callers: Vec<CallerRun>,
 }
 
-/// Bits of the flags byte, which marks the optional fields between a proposal's time and its commands. The first
-/// release knows only the first bit, which it treats as an `Option` tag.
+/// The bits of the flags byte. The flags indicate which optional fields are encoded between a proposal's time and its
+/// commands. The first release knows only this first bit, and reads the byte as the tag of an `Option`.
 const HAS_TICKET: u8 = 1;
 const HAS_LEVEL: u8 = 2;
-/// The list of callers follows the commands.
+/// The flag that indicates that a list of callers is encoded after the commands.
 const HAS_CALLERS: u8 = 4;
 
 impl Encode for Proposal {
@@ -55,7 +56,7 @@ impl Decode for Proposal {
 }
 
 impl Proposal {
-    /// Creates a proposal without a ticket, which may follow any other.
+    /// Creates a proposal without a ticket. Such a proposal may follow any other proposal.
     #[must_use]
     pub const fn new(time: Timestamp, commands: Vec<Command>) -> Self {
         Self { time, ticket: None, level: None, commands, callers: Vec::new() }
@@ -151,8 +152,8 @@ record! {
     /// The position of a proposal among those of one leader.
     ///
     /// The leader pipelines proposals, and Raft may drop one proposal and accept the next. That must not reorder
-    /// commands, so a proposal whose predecessor is missing is void. After a failed proposal, the leader starts a new
-    /// run.
+    /// commands, so the ledger ignores a proposal whose predecessor is missing (the proposal is *void*). A *run* is a
+    /// series of consecutively numbered proposals. After a proposal fails, the leader starts a new run.
     #[derive(Copy)]
     pub struct Ticket {
         /// The run number, which is higher than that of the leader's earlier runs.

@@ -30,7 +30,7 @@ record! {
         pub good: Quantity,
         /// The units that were reported as scrap.
         pub scrap: Quantity,
-        /// The units that were reported as lost, other than at an operation.
+        /// The units that were reported as lost in a completion. Units spoilt at an operation do not count.
         pub loss: Quantity,
         /// The lot of the good units. If omitted, lot-tracked goods are taken from the lots that would be issued next.
         pub lot: Option<Code>,
@@ -38,8 +38,8 @@ record! {
 }
 
 record! {
-    /// Changes a released work order's material requirements. The new material is then reserved, issued and planned
-    /// like any other.
+    /// Changes a released work order's material requirements. An added material is then reserved, issued and planned
+    /// like the order's other materials.
     #[derive(Copy)]
     pub struct ChangeMaterials {
         /// The order.
@@ -78,7 +78,7 @@ record! {
     pub struct Disassemble {
         /// The location that holds the products and receives the parts.
         pub location: AccountId,
-        /// The product to disassemble. Blocked lots are allowed.
+        /// The product to disassemble. It may come from a lot that is expired or quarantined.
         pub product: Material,
         /// The recovered parts, with each item listed once.
         pub recovered: Vec<Material>,

@@ -40,7 +40,8 @@ record! {
 }
 
 record! {
-    /// How far from a reference price an order may trade, and what happens if it would trade further away.
+    /// A market's price bands: the maximum distance of a trade from a reference price, and the action to take if an
+    /// order would trade further away.
     #[derive(Copy, Default)]
     pub struct PriceBands {
         /// The maximum distance from the last auction price, in millionths of that price. Zero disables the band.

@@ -69,7 +69,7 @@ record! {
 }
 
 record! {
-    /// The command that the preceding rejection denied.
+    /// The content of a command that was denied for lack of permission. This event follows the rejection event.
     pub struct CommandDenied {
         /// The command's kind, as its [`Body::tag`].
         pub kind: u8,

@@ -28,7 +28,7 @@ pub enum Outcome {
 pub struct Effects {
     /// One outcome per command, in order. Empty if the proposal was void.
     pub outcomes: Vec<Outcome>,
-    /// Whether the proposal was void because its predecessor is missing.
+    /// Whether the proposal was ignored (void) because the leader's preceding proposal is missing from the log.
     pub void: bool,
     starts: Vec<RecordStart>,
     events: Vec<Event>,
@@ -44,7 +44,7 @@ struct RecordStart {
     postings_start: u32,
 }
 
-/// The size of an [`Effects`] at some point, for rolling back to that point.
+/// The lengths of the lists in an [`Effects`] at one moment, used to roll back to that moment.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct EffectsMark {
     starts: usize,
@@ -118,8 +118,8 @@ impl Effects {
         (0..self.starts.len()).map(|index| self.record(index))
     }
 
-    /// Returns whether the postings sum to zero, as double entry requires. Each amount is weighted by its asset, so that
-    /// one pass also detects amounts that balance only across assets.
+    /// Returns whether the postings sum to zero, as double entry requires. Each amount is multiplied by a weight that
+    /// depends on its asset, so a single sum also detects a debit in one asset that is offset by a credit in another.
     #[must_use]
     pub fn is_balanced(&self) -> bool {
         let weighted = |posting: &Posting| posting.amount.0.wrapping_mul(2 * i64::from(posting.asset.0) + 1);

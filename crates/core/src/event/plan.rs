@@ -46,9 +46,10 @@ record! {
 }
 
 record! {
-    /// Goods that left a plant in the preceding events consumed demand of its firmed plans. The receiver's customer
-    /// orders are consumed before other plans. Within each group, lines are consumed by due date, then by the age of
-    /// the plan (oldest first), then by line number.
+    /// Goods that left a plant in the preceding events were counted as deliveries against the demand lines of the
+    /// plant's firmed plans, which *consumes* that demand. The receiving account's customer orders are consumed first,
+    /// then other plans. Within each of these two groups, lines are consumed by due date, then by the age of the plan
+    /// (oldest first), then by line number.
     pub struct DemandDelivered {
         /// The lines, in the order in which they were consumed. At most [`DemandDelivered::LINES_MAX`].
         pub lines: Vec<DeliveredLine>,
@@ -95,8 +96,8 @@ record! {
 }
 
 record! {
-    /// Goods were received against a purchase, by a command or by the preceding trade. The purchase ends when it is
-    /// fully received. A purchase that was ordered from a supplier instead stays open until it is closed.
+    /// Goods were received against a purchase, by a command or by the preceding trade. A purchase that was ordered from
+    /// a supplier stays open until it is closed. Any other purchase ends when it is fully received.
     pub struct PurchaseReceived {
         /// The purchase after the event.
         pub purchase: Purchase,

@@ -18,7 +18,7 @@ record! {
         pub to: AccountId,
         /// The asset.
         pub asset: AssetId,
-        /// The quantity moved. Zero if a count matched the books.
+        /// The quantity moved. Zero if a stock count matched the recorded quantity.
         pub quantity: Quantity,
         /// The counted quantity, for a count.
         pub counted: Option<Quantity>,
@@ -100,7 +100,7 @@ record! {
         pub over: Quantity,
         /// The lot that the command specified.
         pub lot: Option<Code>,
-        /// The cost, in 10⁻¹² of the smallest unit of the product's currency.
+        /// The cost of the quantity, in units of 10⁻¹² of the smallest unit of the product's currency.
         pub cost: i128,
     }
 }
@@ -179,7 +179,8 @@ record! {
 }
 
 record! {
-    /// The material shortages that caused the preceding release to be rejected. This event changes no state.
+    /// The material shortages for which a work order's release was rejected. This event follows the rejection event and
+    /// changes no state.
     pub struct MaterialsMissing {
         /// The order.
         pub work_order: WorkOrderId,

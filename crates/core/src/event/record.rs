@@ -8,8 +8,8 @@
 //!
 //! All other fields use the [dense](crate::codec::dense) encoding, because the journal stores records permanently.
 //! Fields that neighbouring records share come first, so that the journal can omit the common prefix: commands of one
-//! proposal have the same stamp, and time-ordered ids start with the same bytes. An id that is repeated in an event is
-//! xored with the command id, which gives zero.
+//! proposal have the same term, index and time, and time-ordered ids start with the same bytes. Where an event repeats
+//! the command's id, the id is stored XORed with the command id, which gives zero and takes one byte.
 
 use super::{EventBody, OrderAccepted, Posting, Transferred};
 use crate::codec::dense::{DenseOutput, DenseReader};
@@ -27,7 +27,8 @@ pub struct Event {
 }
 
 impl Event {
-    /// The minimum dense size: a body without integers, such as a rejection, plus a posting count of zero.
+    /// The minimum size in the dense encoding: a body that contains no integers, such as a rejection, plus one byte for
+    /// a posting count of zero.
     const BYTES_MIN: usize = EventBody::BYTES_MIN + 1;
 }
 

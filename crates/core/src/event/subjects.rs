@@ -116,7 +116,8 @@ impl EventBody {
             Self::PurchaseOrdered(it) => Subjects::of_ordered(&it.purchase, &it.terms),
             Self::PurchaseConfirmed(it) => Subjects::of_ordered(&it.purchase, &it.terms),
             Self::PurchaseReturned(it) => Subjects::of_ordered(&it.purchase, &it.terms),
-            // These events are attributed only through their postings, if any, and their command.
+            // These events name no account, market or asset here. Only their postings, if any, and their command say
+            // which entities they concern.
             Self::Rejected(_)
             | Self::PlantDefined(_)
             | Self::CalendarSet(_)

@@ -16,7 +16,7 @@ use crate::types::{AccountId, AccountState, Amount, AssetId, CancelReason, Seque
 /// An account in memory, with the lists of its balances, orders and pending transfers.
 #[derive(Debug)]
 pub struct AccountEntry {
-    /// The record.
+    /// The account's stored record.
     pub account: Account,
     /// The account's balances, in the order in which it first used the assets.
     pub balances: List<ACCOUNT_BALANCES>,
@@ -90,9 +90,9 @@ impl Ledger {
         Ok(())
     }
 
-    /// Changes an account's state. Freezing cancels the account's open orders, which could no longer trade, so a
-    /// resting order never belongs to a frozen account. Pending transfers remain and can be voided or expire. They can
-    /// be posted only while both accounts are active.
+    /// Changes an account's state. Freezing cancels the account's open orders, because they could no longer trade. A
+    /// resting order therefore never belongs to a frozen account. Pending transfers remain and can still be voided or
+    /// expire, but they can be posted only while both of their accounts are active.
     pub(super) fn set_account_state(&mut self, set: &SetAccountState, effects: &mut Effects) -> Result<(), Rejection> {
         let slot = self.known_account(set.account)?;
         if self.accounts[slot].account.state == AccountState::Closed {

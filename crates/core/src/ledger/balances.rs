@@ -27,7 +27,7 @@ pub const ACCOUNT_BALANCES: u8 = 1;
 #[derive(Debug)]
 #[repr(align(64))]
 pub struct BalanceEntry {
-    /// The record.
+    /// The balance's stored record.
     pub balance: Balance,
     /// The asset's slot.
     pub asset: Slot,
@@ -52,7 +52,7 @@ pub struct Balances {
     pub entries: KeyedTable<BalanceEntry>,
     /// The links of the per-account balance lists.
     pub of_account: Links<ACCOUNT_BALANCES>,
-    /// The debt of each asset. See the module documentation.
+    /// The debt of each asset: the total by which its available balances are below zero. See the module documentation.
     debts: Vec<u64>,
     /// For each asset, whether it is lot-tracked and how many balances it has.
     lots: Vec<(bool, u32)>,
@@ -149,8 +149,8 @@ impl Balances {
     /// balance's amounts.
     ///
     /// # Panics
-    /// Panics if the balance would overflow. The checks on every command rule this out, so it means that the state is
-    /// corrupt and the node must stop.
+    /// Panics if the balance would overflow. The checks on every command rule this out, so an overflow means that the
+    /// state is corrupt and the node must stop.
     #[inline]
     pub fn post(&mut self, slot: Slot, amount: i64, hold: i64, event: Sequence) -> Posting {
         self.change(slot, amount, hold);

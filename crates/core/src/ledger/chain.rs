@@ -14,9 +14,9 @@ use crate::state::{History, Table};
 use crate::table::Slot;
 use crate::types::{CommandId, Quantity, Stamp};
 
-/// The maximum number of undo steps per chain, which is applied, reported and rolled back as a unit. Inventory lots
-/// account for most steps, because one transfer can move thousands of lots. A chain that moves no lots stays far below
-/// the limit.
+/// The maximum number of undo log entries per linked chain. A chain needs a limit because it is applied, reported and
+/// rolled back as a unit. Inventory lots account for most entries, because one transfer can move thousands of lots. A
+/// chain that moves no lots stays far below the limit.
 const STEPS_MAX: usize = 1 << 17;
 
 /// The undo log of the current chain, for all changes other than balance amounts.
@@ -94,8 +94,8 @@ impl Undo {
 }
 
 impl Ledger {
-    /// Applies a chain. The chain fails if any command is rejected. It also fails if only some of its commands were
-    /// applied before, because then it is not a retry of the original chain.
+    /// Applies a linked chain. The chain fails if any command is rejected. It also fails if some but not all of its
+    /// commands were applied before, because such a chain is not a retry of an earlier chain.
     pub(super) fn apply_chain(
         &mut self,
         stamp: Stamp,
@@ -158,7 +158,8 @@ impl Ledger {
             Body::ReverseTransfer(reverse) => self.reverse_transfer(command.id, reverse, history, effects),
             Body::PostPending(post) => self.post_pending(post, history, effects),
             Body::VoidPending(void) => self.void_pending(void, history, effects),
-            // Request validation already rejects other commands. If one gets through, it changes nothing.
+            // Request validation rejects every other kind of command in a chain. If such a command gets here anyway, it
+            // changes nothing.
             _ => Err(Rejection::LinkedChainFailed),
         }
     }

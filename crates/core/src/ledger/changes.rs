@@ -16,8 +16,8 @@ pub struct Changes {
     pub frozen: Frozen,
 }
 
-/// A two-level bitmap with one bit per slot, and one summary bit per word of slot bits. It finds a few changes in a
-/// large table quickly.
+/// A two-level bitmap with one bit per slot, and one summary bit per word of slot bits. The summary bits let a scan
+/// find a few changed records in a large table quickly.
 #[derive(Debug, Default)]
 struct Marks {
     slots: Vec<u64>,
@@ -51,7 +51,7 @@ impl Changes {
     /// call stopped and wrapping around.
     pub fn take(&mut self, keys: &mut Vec<RecordKey>, enough: usize) {
         let before = keys.len();
-        // Visit the first table twice, to cover the slots before the resume point.
+        // Visit the starting table again at the end, to cover its slots before the point where this scan resumed.
         for _ in 0..=Table::ALL.len() {
             let (table, marks) = (Table::ALL[self.next], &mut self.tables[self.next]);
             let key = |slot: usize| RecordKey { table, slot: slot as Slot };

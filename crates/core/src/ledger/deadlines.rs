@@ -16,7 +16,8 @@ pub struct Deadline {
 /// The action at a deadline, which is usually an expiry.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Due {
-    /// A scheduled phase change. It sorts first, so that day orders take part in the closing auction.
+    /// A scheduled phase change. It sorts before order expiries with the same time, so that day orders take part in the
+    /// closing auction before they expire.
     Phase(MarketId),
     /// The end of an auction that a price band breach started.
     Auction(MarketId),
@@ -37,7 +38,7 @@ impl Ledger {
     /// Returns the next time at which work is due: an expiry, a market change, or the triggering of a stop order.
     #[must_use]
     pub fn next_deadline(&self) -> Option<Timestamp> {
-        // Unfinished auctions and reached stop orders continue with the very next proposal.
+        // An auction with trades left to execute, or a stop order whose stop price was reached, is due immediately.
         let is_now = self.has_reached_stops() || !self.uncrossing.is_empty();
         if is_now { Some(self.header.time) } else { self.deadlines.first().map(|deadline| deadline.at) }
     }
@@ -50,7 +51,7 @@ impl Ledger {
                 self.begin_record(stamp, None, effects);
                 self.uncross(market, effects);
                 self.consume_delivered_demand(effects);
-                // Stop here, because this record can be large.
+                // End this step here, because an auction's record can be large.
                 return true;
             }
             if self.enter_next_reached(stamp, effects) {

@@ -1,9 +1,9 @@
 //! A copy-on-write view of the records, which is read incrementally while commands continue.
 //!
 //! Writing the state requires a consistent view as of one event, but the ledger cannot pause while millions of records
-//! are read. The writer therefore freezes the records: if a frozen record is about to change before it has been read,
-//! its old bytes are copied first. Only the tables in [`Frozen::TABLES`] can be frozen. They are the tables that grow
-//! with the number of accounts and their activity.
+//! are read. The code that writes the state therefore *freezes* the records, which takes a snapshot without copying
+//! them: if a frozen record is about to change before it has been read, its old bytes are copied first. Only the tables
+//! in [`Frozen::TABLES`] can be frozen. They are the tables that grow with the number of accounts and their activity.
 
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -111,7 +111,7 @@ impl Ledger {
         self.changes.mark(table, slot);
     }
 
-    /// Marks a record as changed. Must be called when an empty slot has received a record.
+    /// Marks a record as changed. Must be called after a record is inserted into an empty slot.
     #[inline]
     pub(crate) fn touch_new(&mut self, table: Table, slot: Slot) {
         if self.changes.frozen.must_copy(table, slot) {
@@ -178,7 +178,8 @@ mod tests {
         exchange.accept(Body::Transfer(transfer(SHELF, YARD, GLUE, 4)));
     }
 
-    /// Ends the pending transfers of the previous call and adds two new ones. Also rolls back a failed chain.
+    /// Ends the pending transfers that the previous call to this function added, and adds two new pending transfers.
+    /// Also sends a linked chain that fails and is rolled back.
     fn change_pendings(exchange: &mut Exchange) {
         let before: Vec<CommandId> =
             exchange.ledger.pendings.entries.iter().map(|(_, entry)| entry.pending.id).collect();

@@ -109,7 +109,8 @@ impl Ledger {
         let rate_max = market.market.maker_fee.0.unsigned_abs().max(market.market.taker_fee.0.unsigned_abs());
         let mut accrued_max = u128::from(order.filled_notional.0.unsigned_abs()) * u128::from(rate_max);
         if market.fractions {
-            // Each trade can have been rounded by one unit.
+            // Rounding can change each trade by up to one quote unit, and the order has at most one trade per filled
+            // lot.
             accrued_max += u128::from(order.filled.0 / lot) * u128::from(FeeRate::UNIT.unsigned_abs());
         }
         ensure!(
@@ -120,8 +121,8 @@ impl Ledger {
         );
         let needed = reservation(order, market);
         ensure!(Some(order.reserved) == needed, Order, slot, "reserves {}, requires {needed:?}", order.reserved);
-        // In a fractional market, a partly filled buy can reserve nothing: its earlier fills were rounded up, and that
-        // overpayment may cover the open quantity.
+        // In a market where price × quantity can be a fraction of a quote unit, a partly filled buy may have a
+        // reservation of zero: its earlier fills were rounded up, and that overpayment may cover the open quantity.
         let allows_zero_reservation = market.fractions && order.side == Side::Buy && order.filled > Quantity(0);
         ensure!(order.reserved > Amount(0) || allows_zero_reservation, Order, slot, "order has no reservation");
         let by_ids = [self.orders.slot(order.id), self.orders.slot_by_client_id(order.account, order.client_order_id)];

@@ -70,7 +70,7 @@ pub struct Ledger {
     pub(crate) deadlines: BTreeSet<Deadline>,
     /// Orders whose stop price was reached but that have not been triggered yet.
     pub(crate) reached: BTreeSet<ReachedStop>,
-    /// Markets whose auction has not finished uncrossing.
+    /// The markets whose auction has ended but still has trades to execute (is still uncrossing).
     pub(crate) uncrossing: BTreeSet<MarketId>,
     pub(crate) schedule: Schedule,
     pub(crate) limits: Limits,
@@ -130,7 +130,8 @@ impl Ledger {
     /// Applies one proposal. First processes the deadlines that are due at the stamp's time, then applies the commands
     /// in order. Each command and each linked chain is atomic.
     ///
-    /// A proposal whose predecessor is missing is void: it has no effect and no outcomes, and `effects.void` is set.
+    /// If the leader's preceding proposal is missing from the log, the proposal is void: it has no effect and no
+    /// outcomes, and `effects.void` is set.
     ///
     /// Appends to `effects` without clearing it. Call [`Self::take_changes`] afterwards to get the changed records.
     pub fn apply(&mut self, stamp: Stamp, proposal: &Proposal, history: &mut impl History, effects: &mut Effects) {
@@ -155,8 +156,8 @@ impl Ledger {
         }
     }
 
-    /// Runs the first step of [`Self::apply_fingerprinted`], for callers that drain the effects between steps, because
-    /// a million orders may expire at once.
+    /// Runs the first step of [`Self::apply_fingerprinted`]. A caller can run the steps separately to drain `effects`
+    /// between them, which matters because a million orders may expire at once.
     ///
     /// Returns the stamp for the remaining steps, or `None` if the proposal is void. Call [`Self::end_due`] until
     /// nothing is due, and then [`Self::apply_commands`].
@@ -248,7 +249,8 @@ impl Ledger {
         }
         let record = self.begin_record(stamp, Some(origin), effects);
         self.caller = origin.by;
-        // Stop orders that an earlier command reached do not belong in this command's record.
+        // If stop orders that an earlier command reached are still waiting to be triggered, trigger none here, because
+        // their events do not belong in this command's record.
         let is_busy = self.has_reached_stops();
         match self.execute(command, history, effects) {
             Ok(()) => {

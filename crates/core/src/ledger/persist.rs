@@ -214,7 +214,8 @@ impl Ledger {
 
     fn restore_stops(&mut self, rows: Vec<(Slot, Stop)>) -> Result<(), RestoreError> {
         let mut rows = in_order(Table::Stop, rows)?;
-        // Restore in arrival order, because trailing stops derive their peaks from newer orders.
+        // Restore the stops in order of arrival, because a trailing stop's peak price is derived from the records of
+        // newer orders.
         rows.sort_unstable_by_key(|(_, stop)| stop.order);
         for (slot, stop) in rows {
             let order = self.orders.entries.get(slot).map(|entry| entry.order);
@@ -415,7 +416,7 @@ mod tests {
     fn restore_rejects_duplicate_asset_codes() {
         let mut stored = store(&busy_exchange().ledger);
         let assets: Vec<usize> = (0..stored.len()).filter(|index| stored[*index].0.table == Table::Asset).collect();
-        // The code follows the version and the id.
+        // The byte range of the asset code in the record, after the format version and the asset id.
         let code = 5..5 + crate::types::Code::LEN_MAX;
         let first = stored[assets[0]].1[code.clone()].to_vec();
         stored[assets[1]].1[code].copy_from_slice(&first);

@@ -18,15 +18,16 @@ use crate::table::{Hash, Slot};
 use crate::trading::book::BookSide;
 use crate::types::{AccountId, AssetId, CommandId, MarketId, Side};
 
-/// The number of balances above which the state outgrows one core's caches. Debug builds prefetch at any size, so that
-/// tests verify that prefetching does not affect results.
+/// The number of balances above which prefetching is used, because the state no longer fits in one core's caches. Debug
+/// builds prefetch at any size, so that tests verify that prefetching does not affect results.
 const BALANCES_MIN: u32 = if cfg!(debug_assertions) { 0 } else { 4_000 };
 
 /// The number of prefetch stages per command.
 const STAGES: usize = 3;
 
-/// The distance in commands between two stages, and between the last stage and execution. After that delay of a
-/// microsecond or more, the data has arrived and is still in the L1 cache.
+/// The number of commands that run between two prefetch stages of a command, and between its last stage and its
+/// execution. They take a microsecond or more, after which the prefetched data has arrived and is still in the L1
+/// cache.
 const STAGE_DISTANCE: usize = 4;
 
 /// The size of the ring buffer for commands that have started prefetching but have not run yet.
@@ -91,7 +92,8 @@ impl Ledger {
     /// Advances the pipeline before the command at index `current` runs. Later commands move on by one stage.
     pub(super) fn advance_prefetch(&mut self, commands: &[Command], current: usize, history: &impl History) {
         self.pipeline.current = current;
-        // A long chain runs as a unit, so skip any of its commands that never entered the pipeline.
+        // A linked chain runs as a unit, so `current` can jump past commands that never entered the pipeline. Skip
+        // those commands.
         self.pipeline.next = if current == 0 { 0 } else { self.pipeline.next.max(current) };
         let is_large = self.balances.entries.len() > BALANCES_MIN;
         while is_large && self.pipeline.next <= current + STAGES * STAGE_DISTANCE {

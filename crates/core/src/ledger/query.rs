@@ -7,7 +7,7 @@ use crate::production::records::WorkOrder;
 use crate::trading::BookView;
 use crate::types::{AccountId, Amount, AssetId, Code, CommandId, MarketId, OrderId, Side, Timestamp};
 
-/// The holder of part of a reserved balance.
+/// The order, pending transfer or work order that has reserved part of a balance.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Hold<'a> {
     /// An open order.

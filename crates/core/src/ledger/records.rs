@@ -14,11 +14,11 @@ record! {
     pub struct Header {
         /// The sequence of the last event, or zero if there is none.
         pub sequence: Sequence,
-        /// The time of the latest stamp.
+        /// The time of the most recently applied proposal.
         pub time: Timestamp,
         /// The feature level. See [`rules`](crate::rules).
         pub feature_level: u32,
-        /// The last accepted ticket and its term.
+        /// The ticket of the last accepted proposal that had one, and the Raft term of that proposal.
         pub ticket: Option<TicketInTerm>,
         /// The last event that changed a planning input shared by all plans. See
         /// [`FirmPlan`](crate::command::FirmPlan).
@@ -62,7 +62,7 @@ record! {
         pub id: AccountId,
         /// Whether the account is active, frozen or closed.
         pub state: AccountState,
-        /// Whether the account may go below zero in every asset.
+        /// Whether the account is an issuer, which may have a negative balance in any asset.
         pub issuer: bool,
         /// Whether the account may receive only allowed assets.
         pub restricted: bool,
@@ -91,8 +91,8 @@ record! {
         pub allowed: bool,
         /// The number of postings to this balance.
         pub postings: u64,
-        /// The event of the last posting. [`Posting::back`](crate::event::Posting::back) links it to all earlier
-        /// postings.
+        /// The sequence of the event that contains the last posting. From there,
+        /// [`Posting::back`](crate::event::Posting::back) leads to each earlier posting in turn.
         pub last_posting: Sequence,
     }
 }
@@ -137,8 +137,8 @@ record! {
         pub last_price: Option<Price>,
         /// The price bands.
         pub bands: PriceBands,
-        /// The last trade price as of the end of the last auction. While an auction is uncrossing, this is its clearing
-        /// price.
+        /// The last trade price as of the end of the last auction. While an auction is still executing its trades, this
+        /// is the auction's clearing price.
         pub auction_price: Option<Price>,
         /// The end time of an auction that a price band breach started.
         pub reopens_at: Option<Timestamp>,
@@ -180,7 +180,7 @@ record! {
         pub time_in_force: TimeInForce,
         /// The expiry time, if any.
         pub expires_at: Option<Timestamp>,
-        /// Entered as post-only.
+        /// Whether the order was entered as post-only.
         pub post_only: bool,
         /// The action to take if the order would trade with another order of the same account.
         pub self_trade_prevention: SelfTradePrevention,
@@ -193,9 +193,10 @@ record! {
         pub open: Quantity,
         /// The total notional of the fills, in quote units.
         pub filled_notional: Amount,
-        /// The unrounded fees of the fills, in 10⁻⁶ quote units. In a fractional market (`trading/rounding.rs`) the
-        /// value has extra low-order digits, one per decimal place of the base asset. Those digits hold the fractional
-        /// part of the exact total of the fills.
+        /// The unrounded fees of the fills, in 10⁻⁶ quote units. In a market where price × quantity can be a fraction
+        /// of a quote unit (`trading/rounding.rs`), the field packs two values: `fees × 10^s + fraction`, where `s` is
+        /// the base asset's scale and `fraction` is the fractional part of the fills' exact notional, in 10^-s quote
+        /// units.
         pub fee_accrued: i128,
         /// Fees paid, in quote units; negative is a rebate.
         pub fee_paid: Amount,
@@ -210,7 +211,8 @@ record! {
         pub display: Quantity,
         /// The part of the open quantity that the book does not display.
         pub hidden: Quantity,
-        /// The price of the order's [`Stop::leg`], which a buy's reservation also covers. Zero if there is no stop leg.
+        /// The price of the order's [`Stop::leg`], or zero if there is no stop leg. A buy reserves enough to trade at
+        /// this price too.
         pub leg_price: Price,
     }
 }
@@ -223,12 +225,13 @@ record! {
         pub order: OrderId,
         /// The stop price. Zero while the stop is trailing.
         pub price: Price,
-        /// The sequence of the trade that reached the stop, or zero if none has.
+        /// The sequence of the trade that reached the stop price, or zero if no trade has reached it.
         pub reached: Sequence,
         /// The trailing distance from the best trade price since the order's entry: the highest for a sell, the lowest
         /// for a buy. Zero for a fixed stop, or once the stop is reached.
         pub trail: Price,
-        /// A peak that applies to this order and to all older trailing orders on its side, stored as a height. See
+        /// For a trailing stop: a best trade price (peak) that this order and all older trailing orders on its side
+        /// have seen. The price is encoded so that a higher value is better for the side. See `height` in
         /// `trading/trailing.rs`.
         pub peak: u64,
         /// For an order that rests in the book while it waits, the price at which it re-enters when triggered.
@@ -237,7 +240,7 @@ record! {
 }
 
 impl Pricing {
-    /// Returns the worst acceptable price, or `None` for a budget order.
+    /// Returns the worst acceptable price, or `None` for a market order that is limited by a budget instead.
     #[must_use]
     pub const fn limit(self) -> Option<Price> {
         match self {

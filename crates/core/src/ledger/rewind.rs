@@ -1,6 +1,6 @@
-//! Sets back the time of a ledger that wrong clocks moved into the future.
+//! Sets a ledger's time back after incorrect clocks have moved it into the future.
 //!
-//! This is not a command and never enters the log, where time does not decrease. A restore applies it to the state from
+//! Rewinding is not a command and never enters the log, where time does not decrease. A restore rewinds the state from
 //! which a new cluster starts.
 
 use super::{Deadline, Due, HEADER_SLOT, Ledger};

@@ -8,11 +8,12 @@ use crate::table::{Hash, HashSeed, Index, Key, NO_SLOT, Slot};
 
 /// A table that reaches this size reserves [`RESERVE_BYTES`] of address space, so that it is never reallocated again.
 const LARGE_BYTES: usize = 1 << 20;
-/// More than any table needs. Reserved address space uses no memory until it is touched.
+/// The address space to reserve for a large table, which is more than any table needs. Reserved address space uses no
+/// memory until it is touched.
 const RESERVE_BYTES: usize = 1 << 36;
 
-/// Appends a row. A large table avoids reallocation, because all commands would wait for the copy. If the address space
-/// cannot be reserved, the table grows normally.
+/// Appends a row. A large table reserves address space up front, because all commands would wait while a reallocation
+/// copied the rows. If the address space cannot be reserved, the table grows normally.
 fn push<T>(rows: &mut Vec<T>, row: T) {
     if rows.len() == rows.capacity() && size_of_val(rows.as_slice()) >= LARGE_BYTES {
         let _ = rows.try_reserve_exact(RESERVE_BYTES / size_of::<T>());
@@ -226,8 +227,9 @@ impl Neighbours {
     const NONE: Self = Self { prev: NO_SLOT, next: NO_SLOT };
 }
 
-/// The links of one table's records in the lists tagged `LIST`. They are stored compactly and separately from the
-/// records, because inserting or removing a record updates its neighbours, whose records are scattered in memory.
+/// The previous and next links of one table's records in the lists tagged `LIST`. The links are stored in a compact
+/// array, apart from the records. Inserting or removing a record updates its neighbours' links, and the neighbours'
+/// records are scattered in memory, so links inside the records would cause more cache misses.
 #[derive(Debug, Default)]
 pub struct Links<const LIST: u8> {
     /// Indexed by slot.

@@ -17,7 +17,7 @@ pub const ACCOUNT_PENDINGS: u8 = 2;
 /// A pending transfer in memory.
 #[derive(Debug, Clone, Copy)]
 pub struct PendingEntry {
-    /// The record.
+    /// The pending transfer's stored record.
     pub pending: Pending,
     /// The debit account's slot.
     pub debtor: Slot,
@@ -116,8 +116,8 @@ impl Ledger {
             Some((body, postings)) => body.reversible(original, postings),
             None => history.reversible(original),
         };
-        // A mismatch gets the same rejection as an unknown id, so that callers cannot probe for other accounts'
-        // transfers.
+        // If the accounts or the asset do not match the original transfer, reject as for an unknown id, so that callers
+        // cannot probe for other accounts' transfers.
         let found = found.filter(|it| (it.credit, it.debit, it.asset) == (back.debit, back.credit, back.asset));
         let found = found.ok_or(Rejection::UnknownTransfer)?;
         if back.amount > found.amount {
@@ -129,8 +129,8 @@ impl Ledger {
         Ok(())
     }
 
-    /// Posts a pending transfer. Both accounts must be active now, and the credit account must be allowed to hold the
-    /// asset, regardless of their state when the amount was reserved.
+    /// Posts a pending transfer. Both accounts must be active, and the credit account must be allowed to hold the
+    /// asset. These conditions are checked at the time of posting, even though they held when the amount was reserved.
     pub(super) fn post_pending(
         &mut self,
         post: &PostPending,
