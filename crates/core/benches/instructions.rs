@@ -1,6 +1,7 @@
 //! Runs each case of the `core` benchmark once, for instruction counting. See `benches/instructions`.
 //!
-//! `instructions` lists the cases. `instructions INDEX` runs one case and prints its number of commands.
+//! Without an argument, this program lists the cases. `instructions INDEX` runs one case and prints its number of
+//! commands.
 
 use std::hint::black_box;
 

@@ -32,7 +32,8 @@ impl History for EmptyHistory {
     fn remember(&mut self, _: CommandKey, _: HistoryEntry) {}
 }
 
-/// Generates a sequence without duplicate commands, because detecting those is the store's cost.
+/// Generates a sequence without duplicate commands, because duplicate detection is work of the store, which this
+/// benchmark does not measure.
 fn sequence(seed: u64) -> Vec<(Stamp, Proposal)> {
     let mut generator = Generator::new(seed);
     generator.swarm.weights.retain(|(kind, _)| ![Kind::Resend, Kind::ReuseId, Kind::Chain].contains(kind));

@@ -1,5 +1,5 @@
-//! Builds the same scenario in a ledger, using commands. Measures a calculation that starts from the ledger's state,
-//! and how long it blocks the ledger.
+//! Builds the scenario of `main.rs` in a ledger, using commands. Measures a calculation that starts from the ledger's
+//! state, and how long the calculation blocks the ledger.
 
 use std::time::{Duration, Instant};
 

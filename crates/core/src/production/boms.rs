@@ -163,8 +163,9 @@ impl Ledger {
         Ok(slot)
     }
 
-    /// Rejects components that directly or indirectly contain the product. An item with no more levels below it than
-    /// the product cannot contain the product, so most definitions require no traversal.
+    /// Rejects a new BOM version if one of its components contains the product, directly or indirectly. An item that
+    /// contains the product must have more BOM levels below it than the product has. Other items are skipped, so most
+    /// definitions require no traversal.
     fn check_no_cycle(&self, product: Slot, components: &[Slot]) -> Result<(), Rejection> {
         let items = &self.production.items;
         let mut seen = BTreeSet::new();
@@ -263,7 +264,8 @@ mod tests {
     fn levels_are_counted_from_below_in_any_order_of_definition() {
         let mut shop = Shop::new();
         let parts: Vec<AssetId> = (0..=33).map(|number| part(&mut shop, 100 + number)).collect();
-        // Define top-down, so that every definition increases the depth of all items above it.
+        // Define the BOMs from the top down, so that each definition increases the depth of all items above the newly
+        // defined one.
         for pair in parts[..33].windows(2) {
             shop.accept(Body::DefineBom(bom(pair[0], vec![line(pair[1], 1)])));
         }

@@ -6,11 +6,11 @@
 //! Overproduction consumes more material than the order requires. An order that allows over-issue may therefore also
 //! overproduce, either in one command or after it is completed.
 //!
-//! Every unit that is accounted for yields its by-products, whatever its outcome, just as it consumes materials in a
-//! backflush: machining produces swarf even if it spoils the unit. Systems that model by-products as components with a
-//! negative quantity, such as SAP, also post them with both confirmed yield and scrap. An order's total by-products
-//! therefore do not depend on whether a unit was spoilt at an operation, scrapped or lost, or on which command reported
-//! it.
+//! Every unit yields its by-products, whether it is completed, scrapped or lost, just as every unit consumes materials
+//! in a backflush: machining produces swarf even if it spoils the unit. Systems that model by-products as components
+//! with a negative quantity, such as SAP, also post by-products for both good and scrapped units. An order's total
+//! by-products therefore do not depend on whether a unit was spoilt at an operation, scrapped or lost, or on which
+//! command reported it.
 
 use super::materials::{Issue, sum_of_costs};
 use super::records::{Requirement, WorkOrder};
@@ -26,8 +26,9 @@ use crate::table::Slot;
 use crate::types::{AccountId, AssetId, OverIssue, Quantity, WorkOrderState};
 
 impl Ledger {
-    /// Reports progress on an operation. No more units can reach an operation than passed the previous one. Spoilt
-    /// units always yield their by-products, and consume their materials if the order backflushes.
+    /// Reports progress on an operation. An operation cannot report more units than have passed the previous operation.
+    /// Spoilt units always yield their by-products. They also consume their materials if the order backflushes (issues
+    /// materials automatically).
     pub(crate) fn report_operation(
         &mut self,
         report: &ReportOperation,
@@ -127,9 +128,9 @@ impl Ledger {
         if self.allows_overproduction(order) { CreateWorkOrder::QUANTITY_MAX.0 } else { order.quantity.0 }
     }
 
-    /// Returns the number of units that the command accounts for. The number must be positive, and must exceed neither
-    /// the units that the order may still make nor the units that have passed the last operation but are not accounted
-    /// for yet.
+    /// Returns the number of units that the command reports as good, scrapped or lost. The number must be positive. It
+    /// must not exceed the units that the order may still make, or the units that have passed the last operation and
+    /// have not been reported as good, scrapped or lost yet.
     fn check_units(&self, slot: Slot, order: &WorkOrder, complete: &CompleteWorkOrder) -> Result<u64, Rejection> {
         let CompleteWorkOrder { good, scrap, loss, .. } = *complete;
         let units = good.0.checked_add(scrap.0).and_then(|sum| sum.checked_add(loss.0));
@@ -156,8 +157,8 @@ impl Ledger {
         entry.order.done() - spoilt
     }
 
-    /// Returns the issues that raise each component's issued quantity to the part of its requirement that `done` units
-    /// of the order consume.
+    /// Returns the material issues for a backflush. For each component, the issue brings the total issued quantity up
+    /// to the share of the requirement that `done` units of the order consume.
     fn backflush(&self, order: &WorkOrder, lines: &[Requirement], done: u64) -> Result<Vec<Issue>, Rejection> {
         let mut issues = Vec::new();
         for (index, line) in lines.iter().enumerate() {
@@ -229,8 +230,9 @@ impl Ledger {
         let output = self.active_account(order.output)?;
         for by_product in by_products {
             self.check_allowed(output, by_product.asset)?;
-            // An asset that is both a material and a by-product may increase the asset's debt twice in one event. So
-            // may the product, if a phantom yields it as a by-product.
+            // One event can increase an asset's debt (the total of its negative available balances) twice: if the
+            // by-product is also one of the materials, or if a phantom yields the order's product as a by-product.
+            // Check the sum of these amounts.
             let consumed = issues.iter().find(|issue| issue.moved.component == by_product.asset);
             let consumed = consumed.map_or(0, |issue| issue.moved.quantity.0);
             let made = if by_product.asset == order.product { made } else { 0 };

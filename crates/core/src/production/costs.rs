@@ -26,7 +26,8 @@ pub struct RolledUpCost {
     pub item: AssetId,
     /// The number of BOM levels on the longest path from the product to the item.
     pub level: u32,
-    /// The lot size over which setup is spread. For a bought item, the quantity that the price refers to.
+    /// The lot size over which setup costs are spread. For a bought item, this is the quantity that the price refers
+    /// to.
     pub lot: Quantity,
     /// The material cost. For a bought item, its standard cost.
     pub materials: Amount,
@@ -104,8 +105,8 @@ impl CostInput {
 
 impl Ledger {
     /// Collects the input for a product's cost roll-up: the components of the BOM versions in effect on `day`, down to
-    /// the bought items. Takes time proportional to the number of items below the product. Other versions and optional
-    /// lines are excluded. So are by-products, which carry no cost (see [`mrp`]).
+    /// the bought items. Takes time proportional to the number of items below the product. Other BOM versions, optional
+    /// lines and by-products are excluded. By-products carry no cost (see [`mrp`]).
     ///
     /// # Errors
     /// Returns an error if the product is not an item, or a component is costed in a different currency.
@@ -137,7 +138,8 @@ impl Ledger {
         let mut input = CostInput { items: Vec::new(), purchases: Vec::new(), whole_units: Vec::new(), day };
         for (asset, (planned, item)) in below {
             let whole = self.asset(asset).map_or(1, |asset| 10_u64.pow(asset.scale.into()));
-            // Express a fractional cost as an integer price for a million times the quantity.
+            // If the unit cost is not a whole number of the currency's smallest unit, express it as the integer price
+            // of a million whole units.
             let (price, per) = match item.cost_remainder {
                 0 => (i128::from(item.standard_cost.0), whole),
                 _ => (item.fine_cost(), whole * super::records::Item::FINE_COST_UNIT),

@@ -1,4 +1,5 @@
-//! Customer orders: plans that are firmed from the start and whose demand only one customer consumes.
+//! Customer orders. A customer order is a plan that is firmed from the start, and whose demand is consumed only by
+//! deliveries to that customer.
 //!
 //! Because they are plans, every calculation includes them, the plan commands change and close them, and deliveries are
 //! matched to them automatically.

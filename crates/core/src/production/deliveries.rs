@@ -38,7 +38,8 @@ impl Plant {
 }
 
 impl Ledger {
-    /// Consumes demand for the goods that the current record moved out of plants, and emits an event if there was any.
+    /// Counts the goods that the current record moved out of plants as deliveries against open demand lines. Emits an
+    /// event if any demand was consumed.
     #[inline]
     pub(crate) fn consume_delivered_demand(&mut self, effects: &mut Effects) {
         if !self.production.plans.open_demand.is_empty() && self.has(Rule::DeliveriesConsumeDemand) {
@@ -74,8 +75,8 @@ impl Ledger {
     }
 
     /// Returns an event's net change to each plant's stock of assets that have open demand. Goods that go to a plant's
-    /// own issuers do not count as leaving it. Debits precede credits, so the plant that lost the goods is already
-    /// known when the issuer's credit is reached.
+    /// own issuers do not count as leaving it. An event's debits precede its credits, so when the loop reaches a credit
+    /// to an issuer, it already knows which plant lost the goods.
     fn stock_changes(&self, postings: &[Posting]) -> StockChanges {
         let production = &self.production;
         let mut taken = StockChanges::new();
@@ -105,7 +106,8 @@ impl Ledger {
         postings: &[Posting],
         receivers: &mut BTreeMap<AccountId, i128>,
     ) {
-        // Skip transfers between plants: their demand ends through the receiving plant's purchase.
+        // Skip replenishment transfers to another plant. The demand for such a transfer comes from the receiving
+        // plant's planned purchase, and ends when that purchase is received.
         let is_transfer = |account| self.is_supplied_by(account, asset, plant);
         let plant = self.production.plants.find(plant).map(|entry| &entry.plant);
         let is_own = |account| plant.is_some_and(|it| it.locations.contains(&account) || it.is_own_issuer(account));
@@ -119,7 +121,8 @@ impl Ledger {
         }
     }
 
-    /// Consumes a customer's demand, or general demand if `customer` is `None`. Returns the unused quantity.
+    /// Counts a delivered quantity against a customer's demand lines, or against general demand if `customer` is
+    /// `None`. Returns the part of the quantity for which there was no demand.
     fn consume_demand(
         &mut self,
         of: (AssetId, PlantId),

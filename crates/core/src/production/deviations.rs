@@ -1,7 +1,8 @@
 //! Deviations of a work order from its BOM: substitutes and unplanned parts.
 //!
 //! A deviation changes only the order's requirements. Release, issue, backflush, return and planning then treat the new
-//! line like any other. The order stores each deviation, so it survives a change of the order's quantity.
+//! line like any other. The order stores each deviation, so the deviation still applies after the order's quantity
+//! changes.
 
 use super::records::{Deviation, PieceKey, Requirement, WorkOrder};
 use super::release::{EXPLOSION_MAX, OrderParts};
@@ -108,8 +109,8 @@ impl Ledger {
         if lines.len() > EXPLOSION_MAX { Err(Rejection::BomTooLarge) } else { Ok(()) }
     }
 
-    /// Returns the BOM's material requirements for the order's good units and, unless it has ended, its remaining
-    /// units. Each comes with its current standard cost, in 10⁻¹² of the currency's smallest unit.
+    /// Returns the materials that the BOM requires for the order's good units, plus its remaining units if the order
+    /// has not ended. Each material comes with its current standard cost, in 10⁻¹² of the currency's smallest unit.
     ///
     /// # Errors
     /// Returns a rejection if the BOM cannot be exploded or a cost overflows.

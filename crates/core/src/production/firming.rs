@@ -1,13 +1,13 @@
 //! Firming: turning a plan's calculated orders into planned work orders and planned purchases.
 //!
 //! The calculation does not run here, because it can take seconds and applying a command blocks trading. Instead, the
-//! command carries the result and the sequence of the state that it was calculated from. The command is rejected if the
-//! planning data has changed since: an item, its substitutes or suppliers, a BOM, or a calendar or stock policy of any
-//! plant; the plan's own lines; or the lines, orders or closure of a firmed plan. As a result, two firmings never order
-//! for the same demand, and no order is based on obsolete master data.
+//! command carries the result and the sequence of the state that it was calculated from. The command is rejected if a
+//! firmed plan has been closed since then, or if any of these has changed: an item, its substitutes or suppliers, a
+//! BOM, a calendar or stock policy of any plant, the plan's own lines, or the lines or orders of a firmed plan. As a
+//! result, two firmings never create orders for the same demand, and no order is based on obsolete master data.
 //!
-//! Stock is not part of this check. It changes with every trade, and a plan reserves none. Stock that was used in the
-//! meantime shows up as a shortage in the next calculation, just as if it had been used after firming.
+//! Stock is not part of this check. Stock changes with every trade, and a plan reserves no stock. Stock that was used
+//! in the meantime shows up as a shortage in the next calculation, just as if it had been used after firming.
 
 use super::records::{Firming, ProductionPlan, Purchase};
 use super::work_orders::can_be_ordered;

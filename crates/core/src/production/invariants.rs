@@ -14,10 +14,11 @@ use crate::types::{AssetId, OverIssue, PlanState, Quantity, WorkOrderState};
 impl Ledger {
     /// Checks the following invariants:
     ///
-    /// - A plant's production, scrap and adjustment accounts are issuers. Its locations are not, and belong only to it.
+    /// - A plant's production, scrap and adjustment accounts are issuers. Its locations are not issuers, and belong to
+    ///   no other plant.
     /// - The lots of a tracked balance add up to the balance if it is positive. An issuer has no lots.
     /// - Each unit of a work order is completed, scrapped, lost or still to make, and passes the operations in order.
-    /// - A work order's cost is the sum of its lines' costs, and it reserves no more than is outstanding.
+    /// - A work order's cost is the sum of its lines' costs, and the order reserves no more than it still has to issue.
     /// - A work order's issued lots add up to the issued quantities.
     /// - A plan's lines refer to items, and a planned purchase has an outstanding quantity.
     /// - Item details, stock policies and capacities pass the validation of their commands.
@@ -330,7 +331,8 @@ impl Ledger {
             let units = operation.good.0.checked_add(operation.scrap.0);
             let in_order = units.is_some_and(|units| units <= reached);
             ensure!(in_order, WorkOrder, slot, "more units passed an operation than reached it");
-            // The sum cannot exceed the order's quantity, because spoilt units do not reach the next operation.
+            // No overflow: spoilt units do not reach the next operation, so the sum cannot exceed the units that
+            // reached the first operation.
             spoilt += operation.scrap.0;
             reached = operation.good.0;
         }

@@ -1,13 +1,14 @@
 //! Tracking of the lots issued to a work order.
 //!
-//! A production account is an issuer and tracks no lots, which bounds the state by the stock on hand. But issued
-//! material can be returned, and it must return to its original lot, or a recall would miss it. An open order therefore
-//! records the lots issued to it, minus returns. Consumption is not subtracted: it is not posted unit by unit, and even
-//! a completed order may return unused material.
+//! A plant's production account is an issuer and tracks no lots, so the number of stored lots depends only on the stock
+//! on hand. But issued material can be returned, and it must return to its original lot, or a recall would miss it. An
+//! open order therefore records the lots issued to it, minus returns. Consumed material is not subtracted from this
+//! record, because consumption is not posted unit by unit, and even a completed order may return unused material.
 //!
 //! If a return specifies no lot, lots are returned in reverse order of their last issue, and within one issue the
-//! newest lot first. Leftover material normally comes from the most recent issue. Warehouse systems either require the
-//! lot or take it from the issue being reversed, which is assumed here to be the last one.
+//! newest lot first. Leftover material normally comes from the most recent issue. Other warehouse systems either
+//! require a lot number or use the lot of the issue that is being reversed. This module assumes that a return reverses
+//! the last issue.
 
 use std::cmp::Reverse;
 
@@ -20,8 +21,9 @@ use crate::table::Slot;
 use crate::types::{AccountId, AssetId, Code, Quantity};
 
 impl Ledger {
-    /// Records the lots of a component that were just moved into production. An order tracks as many lots per component
-    /// as a balance does. Further lots are merged into the most recently issued one.
+    /// Records the lots of a component that were just moved into production. The limit on an order's lots per component
+    /// is the same as the limit on lots per balance. Lots beyond the limit are merged into the most recently issued
+    /// lot.
     pub(super) fn remember_lots(&mut self, order: &WorkOrder, production: AccountId, component: AssetId) {
         let moved: Vec<LotPortion> = self.production.lots.moved(component, order.location, production).collect();
         if moved.is_empty() {

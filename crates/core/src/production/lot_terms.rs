@@ -1,9 +1,9 @@
 //! Lot expiry and quarantine, which apply to a lot wherever its units are.
 //!
 //! Lots that expire first are used first, ahead of older lots. An expired or quarantined lot is blocked. Its units stay
-//! in their locations but are unavailable there to every order, transfer and work order, and plans do not count them.
-//! Existing reservations are released as for a [write-off](super::write_off). Blocked units can still be moved, counted
-//! and scrapped by specifying the lot number.
+//! in their locations, but no order, transfer or work order can use them, and plans do not count them. Existing
+//! reservations are released as for a [write-off](super::write_off). Blocked units can still be moved, counted and
+//! scrapped by specifying the lot number.
 //!
 //! Blocking applies only to plant locations. Other accounts belong to third parties, who keep control of their units; a
 //! recall finds them by tracing the lot.
@@ -81,7 +81,8 @@ impl Ledger {
         self.emit(EventBody::LotExpired(Box::new(LotExpired { terms })), effects);
     }
 
-    /// After the ledger's time was set back, marks the lots whose last day has not ended as no longer expired.
+    /// Clears the expired flag of each lot whose last day has not ended. Called after the ledger's time has been set
+    /// back.
     pub(crate) fn unexpire_lots(&mut self) {
         let Terms { entries, by_lot } = &self.production.lots.terms;
         let is_early =
@@ -157,7 +158,8 @@ impl Ledger {
         i64::try_from(self.unreserved(account, asset).max(0)).unwrap_or(i64::MAX)
     }
 
-    /// Returns the amount that an account may spend. This includes its credit limit unless it has blocked stock.
+    /// Returns the amount that an account may spend. The amount includes the account's credit limit, unless the account
+    /// has blocked (expired or quarantined) stock.
     pub(super) fn spendable(&self, account: AccountId, asset: AssetId) -> i128 {
         let credit = match self.blocked_stock(account, asset) {
             0 => self.balance(account, asset).map_or(0, |balance| balance.credit_limit.0),

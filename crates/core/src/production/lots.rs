@@ -7,8 +7,8 @@
 //!
 //! An issuer tracks no lots. Units from an issuer form a new lot, with the number specified in the command or else `L`
 //! followed by the event's sequence. Units sent to an issuer are no longer tracked. A negative balance has no lots
-//! either: units taken from it form a new lot, and units that it receives first cover the deficit. The lots of a
-//! balance therefore add up to its positive part.
+//! either: units taken from it form a new lot, and incoming units are stored in lots only after the deficit is covered.
+//! The lots of a balance therefore add up to the balance if it is positive, and to zero otherwise.
 
 use std::collections::{BTreeMap, VecDeque};
 
@@ -44,12 +44,12 @@ pub struct Lots {
     counts: BTreeMap<Slot, u32>,
     /// The lot numbers specified by the command, by asset.
     named: Vec<(AssetId, Code)>,
-    /// The lots that an issuer is about to return, in order.
+    /// The lots that the next event returns from an issuer account to stock, in order.
     returned_lots: Vec<(AssetId, LotPortion)>,
     /// The units that have been debited but not yet credited. Credits take them in debit order.
     in_transit: VecDeque<TransitLot>,
     moves: Vec<LotMove>,
-    /// The `since` sequence of each movement's lot, parallel to `moves`.
+    /// For each entry of `moves`, the sequence at which its lot entered the ledger (the lot's `since`).
     ages: Vec<Sequence>,
 }
 
@@ -91,8 +91,8 @@ impl Lots {
         self.named.extend(number.map(|number| (asset, number)));
     }
 
-    /// Specifies the lot of the next units that an issuer supplies in the next event. The issuer tracks no lots, so the
-    /// caller must provide them.
+    /// Specifies the lot of the next units that an issuer supplies in the next event. An issuer tracks no lots, so the
+    /// caller must say which lot the units belong to.
     pub fn queue_return(&mut self, asset: AssetId, part: LotPortion) {
         self.returned_lots.push((asset, part));
     }

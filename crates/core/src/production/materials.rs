@@ -103,7 +103,8 @@ impl Ledger {
         Ok(Issue { index, moved, held })
     }
 
-    /// Debits materials from stock. Their lots are in transit until they are credited.
+    /// Debits materials from stock. Their lots stay in the in-transit queue until [`Self::credit_materials`] credits
+    /// the materials.
     pub(super) fn debit_materials(
         &mut self,
         order: &WorkOrder,
@@ -217,7 +218,7 @@ impl Ledger {
 /// Adds the cost of the issues to an order's cost.
 pub fn sum_of_costs(cost: i128, issues: &[Issue]) -> Result<i128, Rejection> {
     let sum = issues.iter().try_fold(cost, |sum, issue| sum.checked_add(issue.moved.cost));
-    // The rounded cost is reported as a currency amount, so it must fit in one.
+    // The rounded cost is reported as an `Amount`, so it must fit in 63 bits.
     sum.filter(|sum| i64::try_from(cost_rounded(*sum)).is_ok()).ok_or(Rejection::Overflow)
 }
 
@@ -328,7 +329,7 @@ mod tests {
                 "{quantity} of {lot}"
             );
         }
-        // The most recently issued lot is returned first and keeps its age.
+        // The most recently issued lot is returned first, and keeps the sequence at which it entered the ledger.
         shop.accept(return_body(id, GLUE, 3, None));
         let lots = |shop: &Shop| -> Vec<(String, u64)> {
             shop.ledger.lots(SHELF, GLUE).map(|lot| (lot.number.to_string(), lot.quantity.0)).collect()

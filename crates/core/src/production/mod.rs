@@ -3,9 +3,9 @@
 //! There is no separate inventory. Materials and products are assets, a plant's locations are accounts, stock is their
 //! balances, and work orders reserve on those balances. Production goes through a plant's issuer accounts, so every
 //! asset sums to zero here as it does elsewhere. Consumed materials move from a location to the production account, and
-//! products come from that account, whose balances therefore show total consumption and output. Goods that are bought,
-//! sold and produced are the same units, and the first reservation wins. Trading depends on production for lots, for
-//! blocked stock, and for orders that are linked to a planned purchase.
+//! products come from that account, whose balances therefore show total consumption and output. Trading and production
+//! share the same balances, so goods go to whichever order or work order reserves them first. Trading depends on
+//! production for lots, for blocked stock, and for orders that are linked to a planned purchase.
 
 mod boms;
 mod complete;

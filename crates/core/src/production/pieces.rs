@@ -1,8 +1,8 @@
 //! Storage of variable-length values in fixed-size records.
 //!
 //! An item's details take from a few bytes to 10,000 bytes. Records sized for the maximum would make the state of a
-//! large catalogue 100 times larger. The encoded value is therefore split into pieces. Each piece is a record that
-//! holds the value's key.
+//! large catalogue 100 times larger. The encoded value is therefore split into pieces. Each piece is one record, which
+//! also holds the key of the whole value.
 
 use std::collections::BTreeMap;
 

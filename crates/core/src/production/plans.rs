@@ -130,7 +130,7 @@ impl Ledger {
                 Some(&at) => {
                     plans.unindex_line(at);
                     let old = plans.lines[at];
-                    // Keep the delivered quantity if only the day or quantity changes, but not the product.
+                    // Keep the delivered quantity unless the line's product changes.
                     let delivered = if old.line.product == line.product { old.delivered } else { row.delivered };
                     plans.lines[at] = PlanLine { delivered, ..row };
                     at
@@ -177,8 +177,8 @@ impl Ledger {
         set.set.iter().try_for_each(|line| self.check_demand(entry.plan.plant, line))
     }
 
-    /// Rejects demand for an item that cannot be procured. Demand due on a non-working day is planned for the preceding
-    /// working day; the first release rejected it.
+    /// Rejects demand for an item that cannot be procured. Demand that is due on a non-working day is planned for the
+    /// preceding working day. At feature level 1, such demand is rejected.
     pub(super) fn check_demand(&self, plant: PlantId, line: &DemandLine) -> Result<(), Rejection> {
         let item = self.known_item(line.product)?;
         let is_made = self.production.items[item].item.source == Source::Make;
@@ -342,7 +342,7 @@ mod tests {
         };
         again(&mut shop, Body::DefineItem(item(WHEEL)));
         again(&mut shop, set(plan, vec![demand(1, CART, 6, 9)], &[]));
-        // Another draft does not affect this plan until it is firmed.
+        // A change to another draft plan does not invalidate this plan's calculation until that draft is firmed.
         let before = shop.ledger.sequence();
         shop.accept(set(other, vec![demand(1, CART, 6, 9)], &[]));
         shop.accept(buy(plan, before));
@@ -369,7 +369,7 @@ mod tests {
         assert_eq!(shop.expect_rejection(Body::FirmPlan(part(at, false))), Rejection::PlanOutdated);
         assert_eq!(shop.expect_rejection(Body::FirmPlan(firm(other, meanwhile, Vec::new()))), Rejection::PlanOutdated);
         assert_eq!(shop.ledger.purchases(PLANT).count(), 3);
-        // A new calculation can take over from an interrupted firming.
+        // If firming stopped after only some of its commands, a new calculation can still be firmed.
         let at = shop.ledger.sequence();
         shop.accept(Body::FirmPlan(part(at, true)));
         shop.accept(Body::DefineItem(item(WHEEL)));

@@ -47,7 +47,7 @@ impl Calendar {
 
 impl Ledger {
     /// Creates or redefines a plant. A redefinition can change the name and accounts and add locations, but cannot
-    /// remove any. Names must be unique, because users refer to plants by name.
+    /// remove a location. Names must be unique, because users refer to plants by name.
     pub(crate) fn define_plant(&mut self, new: &DefinePlant, effects: &mut Effects) -> Result<(), Rejection> {
         for account in [new.production, new.scrap, new.adjustment] {
             let slot = self.active_account(account)?;

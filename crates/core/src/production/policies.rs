@@ -1,8 +1,8 @@
 //! Stock policies: the target stock levels of an item in a plant or location, and its source of replenishment.
 //!
-//! Planning covers a whole plant, because a release moves materials in from any of its locations. A plant's policy
-//! therefore overrides the item's own values, and its locations' stock levels count towards the plant's. A transfer
-//! between plants is a planned purchase for the receiving plant and demand for the supplying plant.
+//! Planning covers a whole plant, because releasing a work order can fetch materials from any of the plant's locations.
+//! A plant's policy therefore overrides the item's own values, and its locations' stock levels count towards the
+//! plant's. A transfer between plants is a planned purchase for the receiving plant and demand for the supplying plant.
 
 use std::ops::RangeBounds;
 
@@ -66,7 +66,8 @@ impl Ledger {
         if !policy.is_whole() {
             return Err(Rejection::Overflow);
         }
-        // An acyclic supply chain cannot be longer than the number of policies.
+        // Follow the chain of replenishment sources. A chain without a cycle has at most as many steps as there are
+        // policies.
         let mut from = policy.from;
         for _ in 0..self.production.policies.len() + 2 {
             let Some(location) = from else { return Ok(()) };

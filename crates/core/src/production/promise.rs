@@ -2,7 +2,7 @@
 //!
 //! ATP is stock plus scheduled receipts, minus the demand of plans, customer orders and work orders. Stock that is free
 //! on a day can be promised only if no later demand needs it. New orders are not considered; a requirements calculation
-//! shows what they could supply.
+//! shows what new orders could supply.
 
 use std::collections::BTreeMap;
 

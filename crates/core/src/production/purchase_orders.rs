@@ -2,8 +2,9 @@
 //!
 //! A planned purchase is only an intention. When it is ordered, it gets [terms](PurchaseTerms): the supplier, the order
 //! number, the price, and the requested quantity and day. An unplanned purchase is ordered in the same way. Once the
-//! supplier confirms a quantity and a day, every calculation uses those. Like a work order, an ordered purchase stays
-//! open until it is closed, because received goods may turn out to be defective and be returned.
+//! supplier confirms a quantity and a day, every requirements calculation uses the confirmed values. Like a work order,
+//! an ordered purchase stays open until it is closed, because received goods may turn out to be defective and be
+//! returned.
 
 use super::items::fits;
 use super::records::{Purchase, PurchaseTerms};

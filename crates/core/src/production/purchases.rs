@@ -91,8 +91,9 @@ impl Ledger {
         Ok(())
     }
 
-    /// Enters an order and links it to a purchase, but only if the order is accepted. This never replaces a link to an
-    /// open order, whose trades would silently stop being receipts. Only an explicit [`LinkPurchase`] can do that.
+    /// Enters an order and, if it is accepted, links it to a purchase. This never replaces the purchase's link to
+    /// another open order, because that order's trades would silently stop counting as receipts. Only an explicit
+    /// [`LinkPurchase`] can replace such a link.
     pub(crate) fn buy_purchase(
         &mut self,
         id: CommandId,
@@ -316,7 +317,7 @@ mod tests {
 
     #[test]
     fn fill_or_kill_counts_receipts_towards_the_step_limit() {
-        // A trade and its receipt count as two of the 65,536 steps allowed per order.
+        // A trade and its purchase receipt each count towards the match limit of 65,536 per incoming order.
         let most = 1 << 15;
         for (quantity, fits) in [(most, true), (most + 1, false)] {
             let (mut shop, market) = with_offers();
@@ -368,7 +369,8 @@ mod tests {
         for order in [&sold, &of_bob, &of_bolts] {
             assert_eq!(shop.expect_rejection(buy(purchase, order.clone())), Rejection::NotThePurchase);
         }
-        // Orders that are rejected in their own right: insufficient funds, and an unknown market.
+        // Orders that would be rejected even without a purchase: one for insufficient funds, and one for an unknown
+        // market.
         let unaffordable = NewOrder { market, ..limit(SHELF, Side::Buy, 1, 100_000) };
         assert_eq!(shop.expect_rejection(buy(purchase, unaffordable)), Rejection::InsufficientAvailable);
         let nowhere = NewOrder { market: MarketId(99), ..limit(SHELF, Side::Buy, 1, 1) };

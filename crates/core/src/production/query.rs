@@ -146,9 +146,9 @@ impl Ledger {
     }
 
     /// Returns the gross requirements for `quantity` of a product by the BOMs in effect on `day`, ignoring stock and
-    /// optional lines. A component of several items is summed before it is exploded, so its attrition, setup and
-    /// rounding apply once. The product comes first, followed by its components level by level. Empty if the product is
-    /// not an item.
+    /// optional lines. If several items use a component, their requirements for it are summed before the component is
+    /// exploded, so the attrition, setup and rounding of its own BOM lines apply once. The product comes first,
+    /// followed by its components level by level. Empty if the product is not an item.
     ///
     /// # Errors
     /// Returns the id of an item whose requirement does not fit in 63 bits.
@@ -214,7 +214,8 @@ impl Ledger {
         self.entries_of(plant).map(|entry| self.work_order_view(entry))
     }
 
-    /// Like [`Self::work_orders`], but without the parts. This is cheaper when most orders are only counted.
+    /// Like [`Self::work_orders`], but without each order's requirements, by-products and operations. This is cheaper
+    /// when most orders are only counted.
     pub fn work_order_heads(&self, plant: PlantId) -> impl Iterator<Item = &WorkOrder> {
         self.entries_of(plant).map(|entry| &entry.order)
     }
@@ -282,8 +283,8 @@ impl Ledger {
     }
 
     /// Returns whether only other plants stock an item. A plant stocks an item if it has a policy for the item, or has
-    /// or once had stock of it. An item that no plant stocks belongs to every plant, because it would otherwise never
-    /// be ordered.
+    /// or once had stock of it. If no plant stocks the item, the result is `false` for every plant, because the item
+    /// would otherwise never be ordered.
     #[must_use]
     pub fn is_stocked_elsewhere(&self, plant: PlantId, asset: AssetId) -> bool {
         let has_balance = |of: &Plant| of.locations.iter().any(|location| self.balance(*location, asset).is_some());

@@ -79,7 +79,7 @@ record! {
 }
 
 impl Item {
-    /// The resolution of a standard cost, in parts per smallest unit of the currency.
+    /// The number of standard cost units in the smallest unit of a currency.
     pub const FINE_COST_UNIT: u64 = 1_000_000;
 
     /// Returns the cost of one whole unit, in millionths of the currency's smallest unit.
@@ -199,8 +199,9 @@ record! {
         pub asset: AssetId,
         /// The lot number.
         pub number: Code,
-        /// The event with which the lot entered the ledger. The value is copied from the sending account when this
-        /// record is created. Among lots with the same expiry, older lots are used first.
+        /// The sequence of the event with which the lot entered the ledger. When units move to an account that does not
+        /// hold the lot yet, its new record copies this value from the sender's record. Among lots with the same
+        /// expiry, older lots are used first.
         pub since: Sequence,
         /// The quantity. Never zero.
         pub quantity: Quantity,
@@ -217,7 +218,7 @@ record! {
         pub number: Code,
         /// The last day on which the lot may be used.
         pub expires: Option<Day>,
-        /// Whether that day has ended.
+        /// Whether the `expires` day has ended.
         pub expired: bool,
         /// Whether the lot is in quarantine.
         pub quarantined: bool,
@@ -239,8 +240,8 @@ impl LotTerms {
 }
 
 record! {
-    /// The quantity of a lot that was issued to a work order and not returned. For a tracked component, these add up to
-    /// the issued quantity.
+    /// The quantity of a lot that was issued to a work order and not returned. For a lot-tracked component, these
+    /// records add up to the component's issued quantity.
     #[derive(Copy)]
     pub struct IssuedLot {
         /// The order.
@@ -249,8 +250,8 @@ record! {
         pub component: AssetId,
         /// The lot number.
         pub number: Code,
-        /// The event with which the lot entered the ledger. The value is copied from the sending account when this
-        /// record is created.
+        /// The sequence of the event with which the lot entered the ledger. The value is copied from the location's lot
+        /// record when this record is created.
         pub since: Sequence,
         /// The event that last issued from the lot. The most recently issued lot is returned first.
         pub issued: Sequence,
@@ -338,7 +339,8 @@ impl WorkOrder {
         cost_rounded(self.cost)
     }
 
-    /// The resolution of costs, in parts per smallest unit of the currency. It is fine enough that no issue is rounded.
+    /// The number of internal cost units in the smallest unit of a currency. The resolution is fine enough that the
+    /// cost of a material issue is never rounded.
     pub const COST_UNIT: i128 = 1_000_000_000_000;
 }
 
@@ -413,7 +415,7 @@ record! {
         pub asset: AssetId,
         /// The quantity of the by-product.
         pub quantity: Quantity,
-        /// The number of order units that yield `quantity`.
+        /// The number of units of the order's product that yield `quantity`.
         pub per: Quantity,
     }
 }
@@ -454,7 +456,8 @@ record! {
         pub lines: u32,
         /// The last event that changed the lines or created the plan.
         pub changed: Sequence,
-        /// The calculation being firmed, while more of its orders are to follow.
+        /// The calculation that is being firmed by several commands. Set only while more of those commands are
+        /// expected.
         pub firming: Option<Firming>,
     }
 }
@@ -489,8 +492,8 @@ record! {
         pub plan: PlanId,
         /// The line.
         pub line: DemandLine,
-        /// The quantity delivered since the plan was firmed. The first release did not have this field, so its records
-        /// decode as zero from their padding.
+        /// The quantity delivered since the plan was firmed. The first release did not have this field. In records that
+        /// it wrote, the field is read from the zero padding and is therefore zero.
         pub delivered: Quantity,
     }
 }

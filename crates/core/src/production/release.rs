@@ -14,8 +14,8 @@ use crate::state::Table;
 use crate::table::Slot;
 use crate::types::{AssetId, Quantity, WorkOrderState};
 
-/// The maximum number of BOM lines, including those of phantoms, and of by-products in one order. This bounds an
-/// order's requirements and yields, and therefore the size of every record about it.
+/// The maximum number of BOM lines in one work order, including the lines of phantoms. The same limit applies to
+/// by-products. It bounds an order's requirements and yields, and therefore the size of every record about the order.
 pub const EXPLOSION_MAX: usize = 512;
 
 /// An order's material requirements and by-products.
@@ -33,8 +33,8 @@ pub(super) struct Hold {
 
 impl Ledger {
     /// Reserves an order's outstanding, unreserved materials. This is all or nothing unless a partial release is
-    /// requested. Releasing again reserves stock that has arrived since. Materials that are short in the order's
-    /// location are [staged](super::staging) from other locations.
+    /// requested. Releasing an order again reserves stock that has arrived since the previous release. Materials that
+    /// are short in the order's location are [staged](super::staging) from other locations.
     pub(crate) fn release_work_order(
         &mut self,
         release: &ReleaseWorkOrder,
@@ -107,10 +107,10 @@ impl Ledger {
     /// Returns an order's by-products and its requirements, one per component, in order of first appearance.
     ///
     /// A phantom is replaced by its lines once its total quantity in the order is known, so its setup and rounding
-    /// apply once. Its by-products belong to the order too: a phantom is never stocked, so its work, and the resulting
-    /// swarf, occur within the order. SAP explodes negative lines through a phantom in the same way, and
-    /// [`mrp`](super::mrp) uses the same rule. A phantom's yield is based on its total quantity in the order, and is
-    /// posted in proportion to the order's units.
+    /// apply once. The phantom's by-products belong to the order too, because a phantom is never stocked and is
+    /// therefore made within the order. SAP treats a phantom's by-products (lines with a negative quantity) in the same
+    /// way, and [`mrp`](super::mrp) uses the same rule. A phantom's yield is based on its total quantity in the order,
+    /// and is posted in proportion to the order's units.
     pub(super) fn requirements(&self, order: &WorkOrder) -> Result<OrderParts, Rejection> {
         let items = &self.production.items;
         let mut lines: Vec<Requirement> = Vec::new();
@@ -381,7 +381,7 @@ mod tests {
         shop.accept(Body::DefineBom(bom(BOX, vec![line(CART, most / 4 + 1)])));
         let of = |version| CreateWorkOrder { product: BOX, version: Some(BomVersion(version)), ..cart(1) };
         assert_eq!(shop.expect_rejection(Body::CreateWorkOrder(of(1))), Rejection::Overflow);
-        // The total exceeds the maximum, but no single component does.
+        // The sum of all lines exceeds the maximum order quantity, but no single component's requirement does.
         let lines = vec![line(CART, most / 4), line(GLUE, most / 2)];
         shop.accept(Body::DefineBom(DefineBom { version: BomVersion(2), from: Day(9), ..bom(BOX, lines) }));
         shop.create(of(2));

@@ -16,8 +16,9 @@ const OPEN: [WorkOrderState; 4] =
     [WorkOrderState::Planned, WorkOrderState::Released, WorkOrderState::InProgress, WorkOrderState::Completed];
 
 impl Ledger {
-    /// Changes an order's quantity and dates. A released order gets the requirements of a new order of that quantity.
-    /// Excess reservations are freed, and additional materials are reserved only when the order is released again.
+    /// Changes an order's quantity and dates. If the order is released, its requirements are recalculated as for a new
+    /// order of the new quantity. Excess reservations are freed, and additional materials are reserved only when the
+    /// order is released again.
     pub(crate) fn replan_work_order(
         &mut self,
         replan: &ReplanWorkOrder,
@@ -127,8 +128,8 @@ impl Ledger {
         order.lost.0 -= loss.0;
         order.state = WorkOrderState::InProgress;
         let (production, scrapped) = (self.production_of(&order), self.scrap_of(&order));
-        // Lost units have no lot. Register the lot number only if a movement will use it, because an unused number
-        // would leak into the next event.
+        // Lost units have no lot. Pass the lot number to the lot tracker only if a movement will use it, because an
+        // unused number would wrongly apply to the next event.
         if good.0 + scrap.0 > 0 {
             self.production.lots.name(order.product, lot);
         }

@@ -4,7 +4,8 @@
 //! - Demand: the undelivered lines of all firmed plans, an optional draft plan, what-if lines, the shortages of
 //!   released work orders, the requirements of planned work orders, and transfers to other plants.
 //! - Stock: the available stock in all the plant's locations, which excludes reservations by orders, pending transfers
-//!   and work orders. A release moves it to the location where it is needed.
+//!   and work orders. Stock in any location counts, because releasing a work order moves materials to the order's
+//!   location.
 //! - Scheduled receipts: the remaining products and by-products of work orders, and outstanding planned purchases.
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -328,7 +329,8 @@ impl Ledger {
         Ok(input)
     }
 
-    /// Rejects demand that requires a phantom without a BOM, because its orders could be neither exploded nor released.
+    /// Rejects demand that requires a phantom without a BOM, because the resulting orders could be neither exploded nor
+    /// released.
     fn check_phantoms(&self, input: &RequirementsInput) -> Result<(), Rejection> {
         let items = &self.production.items;
         let mut seen = vec![false; items.len() as usize];
@@ -356,7 +358,8 @@ impl Ledger {
         planned.expect("a stored calendar is valid")
     }
 
-    /// Applies the plant's policy and the item's first supplier to an item. Returns the item's source, if known.
+    /// Applies the plant's stock policy and the terms of the item's first supplier to the item's planning data. Returns
+    /// where the item is procured from, if known.
     fn adapt(&self, plant: PlantId, item: &mut mrp::Item) -> Option<Procurement> {
         let policy = self.policy_in(plant, self.item(item.id)?);
         (item.safety_stock, item.maximum) = (policy.safety_stock, policy.maximum);
@@ -439,7 +442,8 @@ impl Ledger {
         input.add_receipt(receipt_source, order.product, Quantity(order.left()), order.due);
         let yields = planned.iter().flat_map(|planned| &planned.yields).chain(view.yields.iter().copied());
         for order_yield in yields {
-            // Round the cumulative yield, as the postings do, because fractions add up across completions.
+            // Round the cumulative by-product yield, as completions do when they post it, because fractions of a unit
+            // add up across completions.
             let by = |units: u64| order_yield.of(units).ok_or(Rejection::Overflow);
             let quantity = by(order.quantity.0)?.saturating_sub(by(order.done())?);
             if quantity > 0 {

@@ -22,8 +22,8 @@ pub struct ProposedSubstitute {
     pub by_quantity: Quantity,
 }
 
-/// Proposes substitutes for each item in order of preference, up to their surplus stock. `is_material` returns whether
-/// the demand line at an index is a material requirement of a work order.
+/// Proposes substitutes for each item. The substitutes are tried in order of preference, each up to its surplus stock.
+/// `is_material` returns whether the demand line at an index is a material requirement of a work order.
 pub(super) fn propose(
     plan: &Plan,
     substitutes: &[(AssetId, Vec<Substitute>)],
@@ -54,7 +54,7 @@ pub(super) fn propose(
     proposed
 }
 
-/// Returns the largest shortage on any day if no orders were planned.
+/// Returns the item's largest shortage on any day, not counting planned orders as supply.
 fn shortfall(plan: &Plan, item: AssetId) -> u64 {
     let mut days: BTreeMap<Day, i128> = BTreeMap::new();
     for (_, row) in plan.requirements_of(item) {

@@ -89,8 +89,8 @@ impl UnitCost {
         Self { millionths: item.fine_cost(), scale }
     }
 
-    /// Returns the value of a quantity, rounded down. On overflow the result saturates. It then still exceeds 63 bits,
-    /// so a later conversion to an amount detects the overflow.
+    /// Returns the value of a quantity, rounded down. On overflow the result saturates. A saturated result still
+    /// exceeds 63 bits, so a later conversion to an amount detects the overflow.
     #[must_use]
     pub fn worth(self, quantity: i128) -> Valuation {
         let per = 10_i128.pow(self.scale.into()) * i128::from(Item::FINE_COST_UNIT);
@@ -98,10 +98,11 @@ impl UnitCost {
     }
 }
 
-/// An item's stock at moving average cost. It must be given every change since the beginning.
+/// An item's stock, valued at moving average cost. The caller must record every change of the stock, starting with the
+/// first.
 ///
 /// Purchases are added at their actual cost. All other movements use the current average, or the standard cost if there
-/// is no stock. The last unit takes all remaining value, so none is lost to rounding.
+/// is no stock. The last unit to leave takes all the remaining value, so no value is lost to rounding.
 #[derive(Debug, Clone)]
 pub struct MovingAverage {
     standard: UnitCost,

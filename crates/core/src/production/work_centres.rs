@@ -44,9 +44,9 @@ impl Ledger {
         self.production.capacities.range(all).map(|(key, capacity)| (key.name, capacity))
     }
 
-    /// Returns the remaining work of an order whose demands and receipts have these indexes in a situation. An
-    /// operation includes its setup time until its first report, and is finished once all remaining units have passed
-    /// it.
+    /// Returns the remaining work of a work order. `demands` and `receipts` are the indexes of the order's entries in
+    /// the MRP input. An operation's remaining time includes its setup time until work on the operation is first
+    /// reported. An operation is finished once all remaining units have passed it.
     pub(super) fn work_left(&self, view: &WorkOrderView<'_>, demands: Range<u32>, receipts: Range<u32>) -> OpenOrder {
         let order = view.order;
         let bom = self.bom(order.product, order.version).expect("BOM versions are never deleted");

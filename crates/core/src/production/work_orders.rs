@@ -156,9 +156,10 @@ impl Ledger {
         Ok(bom)
     }
 
-    /// Rejects an order whose requirements or by-products exceed the maximum order quantity, because it would make
-    /// every calculation for its plant fail. The fast path checks the total of all lines in one pass. If that is too
-    /// large or there are phantoms, each component is checked separately, with phantoms expanded.
+    /// Rejects an order whose requirements or by-products exceed the maximum order quantity, because such an order
+    /// would make every requirements calculation for its plant fail. The fast path checks the total of all lines in one
+    /// pass. If the total is too large or there are phantoms, each component is checked separately, with phantoms
+    /// expanded.
     fn check_size(&self, new: &CreateWorkOrder, bom: Slot) -> Result<(), Rejection> {
         let entry = &self.production.boms[bom];
         let is_phantom = |line: &BomLine| self.item(line.component).is_some_and(|item| item.phantom);
@@ -317,8 +318,9 @@ impl Ledger {
     /// Returns the slot of an open work order.
     ///
     /// # Errors
-    /// Returns [`Rejection::WorkOrderNotOpen`] if the order may have existed. The ledger does not keep ended orders, so
-    /// this applies to any id up to the current sequence. Returns [`Rejection::UnknownWorkOrder`] otherwise.
+    /// Returns [`Rejection::WorkOrderNotOpen`] if the order is not open but may have existed. Ids are event sequences
+    /// and the ledger does not keep ended orders, so any id up to the current sequence may have existed. Returns
+    /// [`Rejection::UnknownWorkOrder`] otherwise.
     pub(super) fn find_work_order(&self, id: WorkOrderId) -> Result<Slot, Rejection> {
         let past = id > WorkOrderId(0) && id.0 <= self.sequence().0;
         let missing = if past { Rejection::WorkOrderNotOpen } else { Rejection::UnknownWorkOrder };

@@ -1,10 +1,11 @@
 //! Write-offs of goods that are reserved.
 //!
 //! A count, an adjustment or scrap records a physical fact, so it is posted regardless of reservations. Reservations
-//! that exceed the remaining stock are then released, starting where that does the least harm. Work orders lose theirs
-//! first and stay open with a shortage; the order that starts last goes first, because it has the most time to replace
-//! the goods. Next, orders on markets are cancelled. Finally, pending transfers, which could no longer settle, are
-//! voided. Orders and transfers are each taken newest first.
+//! that exceed the remaining stock are then released, starting where that does the least harm. Work orders lose their
+//! reservations first, and stay open with a shortage. Among them, the work order with the latest start loses its
+//! reservation first, because it has the most time to replace the goods. Next, orders on markets are cancelled.
+//! Finally, pending transfers, which could no longer settle, are voided. Orders on markets and pending transfers are
+//! each ended newest first.
 
 use std::cmp::Reverse;
 
@@ -25,9 +26,9 @@ impl StockMoveKind {
 }
 
 impl Ledger {
-    /// Returns the reserved quantity that must be released to write off `amount`. Blocked stock is written off last.
-    /// The exception is a command that specifies a blocked lot (`blocked`): that lot's units are written off directly,
-    /// and they are never reserved.
+    /// Returns the reserved quantity that must be released to write off `amount`. Blocked (expired or quarantined)
+    /// stock is written off last, unless the command specifies a blocked lot, which `blocked` indicates. That lot's
+    /// units are then written off directly, and no reservation is released because blocked units are never reserved.
     ///
     /// # Errors
     /// Returns a rejection if the account does not have `amount`.
@@ -162,7 +163,8 @@ mod tests {
         let (location, asset, lot) = (SHELF, WHEEL, None);
         shop.accept(Body::AdjustStock(AdjustStock { location, asset, difference, lot, reason }));
         assert_eq!(short(&shop), [8, 3]);
-        // Stock that is found again must be reserved by another release.
+        // When a later count finds the stock again, the lost reservation is not restored until the work order is
+        // released again.
         shop.accept(count(20));
         for work_order in [early, late] {
             shop.accept(Body::ReleaseWorkOrder(ReleaseWorkOrder { work_order, partial: false }));

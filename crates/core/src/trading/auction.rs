@@ -23,7 +23,7 @@ use crate::state::Table;
 use crate::table::Slot;
 use crate::types::{CancelReason, MarketId, Phase, Price, Quantity, SelfTradePrevention, Side};
 
-/// The result that an auction would have.
+/// The price and quantity with which an auction would clear.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Clearing {
     /// The clearing price.
@@ -61,7 +61,7 @@ fn clear(bids: &Levels, asks: &Levels, last: Option<Price>, has_limit: bool) -> 
     let mut best = candidates(bids, asks);
     let quantity = best.iter().map(|it| it.quantity).max().filter(|most| *most > Quantity(0))?;
     best.retain(|it| it.quantity == quantity);
-    // A market order's worst price only protects its owner. It does not indicate a fair price.
+    // The price on a market order only protects its owner against a bad fill. It does not indicate a fair price.
     if has_limit || last.is_none() {
         let least = best.iter().map(|it| it.surplus.abs()).min()?;
         best.retain(|it| it.surplus.abs() == least);
@@ -157,14 +157,15 @@ impl Ledger {
         }
         self.touch(Table::Market, market);
         let entry = &mut self.markets[market].market;
-        // The static band's new reference is the last trade price: the auction may have had no trades.
+        // Use the last trade price as the static band's new reference, not the clearing price, because the auction may
+        // have had no trades.
         (entry.is_uncrossing, entry.auction_price) = (false, entry.last_price);
         self.uncrossing.remove(&id);
     }
 
-    /// Returns the next buy and sell to trade, and their price, which is normally the clearing price. Orders can cross
-    /// at other prices only after self-trade prevention has cancelled an order. They then trade at the earlier order's
-    /// price, as in continuous trading.
+    /// Returns the next buy order and sell order to trade, and their price, which is normally the clearing price. After
+    /// self-trade prevention has cancelled an order, the next two orders may cross each other but not accept the
+    /// clearing price. They then trade at the earlier order's price, as in continuous trading.
     fn next_pair(&self, market: Slot) -> Option<(Price, [Slot; 2])> {
         let entry = &self.markets[market];
         let (bid, buy) = entry.book.side(Side::Buy).first(|_| true)?;
@@ -175,7 +176,8 @@ impl Ledger {
         Some((price.unwrap_or(of_first), [buy, sell]))
     }
 
-    /// Trades two resting orders. Returns the number of additional movements, as [`Self::trade`] does.
+    /// Trades two resting orders. Returns the number of inventory lots moved, plus one if the trade was a purchase
+    /// receipt, as [`Self::trade`] does.
     fn cross(&mut self, market: Slot, [buy, sell]: [Slot; 2], price: Price, effects: &mut Effects) -> u32 {
         let entry = &self.markets[market];
         let [buyer, seller] = [buy, sell].map(|slot| &self.orders.entries[slot]);

@@ -1,7 +1,7 @@
 //! Price bands, which limit how far from the reference prices an order may trade.
 //!
-//! An order is checked against the reference prices from before its arrival, however many orders it matches, so that a
-//! large order cannot drag the band along (Xetra, "Volatility interruption").
+//! All trades of an incoming order are checked against the reference prices from before the order arrived, so that a
+//! large order cannot move the band with its own trades (Xetra, "Volatility interruption").
 
 use std::ops::RangeInclusive;
 
@@ -55,8 +55,8 @@ impl Ledger {
     #[cold]
     pub(super) fn handle_band_breach(&mut self, market: Slot, taker: &mut OrderEntry, effects: &mut Effects) {
         let seconds = self.markets[market].market.bands.auction_seconds;
-        // An order that cannot rest would not take part in the auction. Its owner risks nothing, so the order must not
-        // be able to interrupt trading.
+        // An order that cannot rest in the book would not take part in the auction. Its owner would risk nothing by
+        // causing an auction, so such an order is cancelled instead of interrupting trading.
         if !taker.order.rests() || seconds == 0 {
             self.end_order(taker, CancelReason::PriceBand, effects);
         } else {

@@ -140,8 +140,8 @@ impl BookSide {
         self.best.map(|best| best.price)
     }
 
-    /// Returns the price and slot of the next order to trade, if `accepts` allows its price. Most incoming orders do
-    /// not match, and then no queue is accessed.
+    /// Returns the price and slot of the next order to trade, if `accepts` allows its price. The price is checked
+    /// first, because most incoming orders do not match and then the level's queue need not be read.
     pub fn first(&self, accepts: impl Fn(Price) -> bool) -> Option<(Price, Slot)> {
         let best = self.best.filter(|best| accepts(best.price))?;
         let head = self.levels[best.level].queue.head().expect("a level is never empty");
@@ -260,7 +260,8 @@ impl BookSide {
     }
 
     /// Returns the available quantities in matching order: at each price, first the displayed and then the hidden
-    /// quantities. Each item includes the number of slices that it trades in.
+    /// quantities. Each item includes the number of iceberg slices, and therefore of trades, that the quantity is split
+    /// into.
     pub fn offers<'a>(&'a self, orders: &'a Orders) -> impl Iterator<Item = (Slot, Quantity, u32)> + 'a {
         self.level_slots().flat_map(move |level_slot| {
             let queue =

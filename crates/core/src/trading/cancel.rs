@@ -118,9 +118,9 @@ impl Ledger {
     /// Returns the slot of an account's open order.
     ///
     /// # Errors
-    /// Returns [`Rejection::OrderNotOpen`] if the order may once have existed. The ledger does not store closed orders,
-    /// so any past sequence counts as such an order id. Returns [`Rejection::UnknownOrder`] otherwise, or if the open
-    /// order belongs to another account.
+    /// Returns [`Rejection::OrderNotOpen`] if the order is not open but may once have existed. Order ids are event
+    /// sequences and the ledger does not store closed orders, so any past sequence may have been an order id. Returns
+    /// [`Rejection::UnknownOrder`] otherwise, or if the open order belongs to another account.
     pub(crate) fn find_open(
         &self,
         account: AccountId,

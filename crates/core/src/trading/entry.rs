@@ -99,7 +99,8 @@ impl Ledger {
         if order.time_in_force == TimeInForce::Day {
             order.expires_at = Some(self.closing_time(new.market).ok_or(Rejection::NoClosingTime)?);
         }
-        // Prefetch the index bucket in case the order rests. Its id was not known earlier.
+        // Prefetch the index bucket for the order id, in case the order rests in the book. The prefetch pipeline could
+        // not do this, because the id was not assigned yet.
         self.orders.prefetch(order.id);
         entry.check_phase(&order, waits)?;
         check_terms(entry, &order)?;
@@ -187,9 +188,10 @@ pub(super) fn check_terms(entry: &MarketEntry, order: &Order) -> Result<(), Reje
 /// Rejects a post-only order that would trade, and an order that could overflow a total. Returns the amount to reserve.
 /// `resting` is the quantity that the order already has in the book.
 ///
-/// The totals are the book's open quantity and the order's filled notional. A sell trades at no more than the best bid,
-/// or at its limit as a maker, so its filled notional plus its open quantity at the higher of these prices must fit in
-/// 63 bits. A buy trades at no more than its limit, which its reservation covers.
+/// The totals are the book's open quantity and the order's filled notional. A sell trades at no more than the best bid
+/// as a taker, and at its limit price as a maker. Its filled notional plus the value of its open quantity at the higher
+/// of these two prices must therefore fit in 63 bits. A buy trades at no more than its limit price, so its reservation
+/// already bounds its notional.
 pub(super) fn check_bounds(entry: &MarketEntry, order: &Order, resting: Quantity) -> Result<Amount, Rejection> {
     if order.post_only && entry.book.would_trade(order) {
         return Err(Rejection::PostOnlyWouldTrade);
@@ -200,7 +202,7 @@ pub(super) fn check_bounds(entry: &MarketEntry, order: &Order, resting: Quantity
         let best_bid = entry.book.side(Side::Buy).best_price().filter(|_| order.side == Side::Sell);
         let highest = best_bid.map_or(limit, |bid| bid.max(limit));
         let most = entry.notional(highest, order.open).ok_or(Rejection::Overflow)?;
-        // Each trade can be rounded up by one unit.
+        // Each trade can be rounded up by one quote unit, and the order has at most one trade per open lot.
         let rounded = if entry.fractions { order.open.0 / entry.market.lot.0 } else { 0 };
         let most = most.checked_add_unsigned(rounded).ok_or(Rejection::Overflow)?;
         most.checked_add(order.filled_notional.0).ok_or(Rejection::Overflow)?;

@@ -1,5 +1,5 @@
 //! Trading fees. They accrue per order in 10⁻⁶ quote units and are rounded up once across all fills, so an order that
-//! fills in a hundred parts pays the same as if it filled in one.
+//! fills in a hundred parts pays the same as an order that fills at once.
 //!
 //! At any time, the total that an order has paid is at least its accrued fee, rounded up. A fill of notional `n` at
 //! rate `r` therefore costs at most `⌈nr⌉ ≤ n`, so a sell's proceeds always cover its fee.

@@ -8,8 +8,8 @@ use crate::ledger::Ledger;
 use crate::ledger::records::Order;
 use crate::types::{Quantity, SelfTradePrevention};
 
-/// The number of inventory lots that a trade can split: one on each side, and one shared by the maker and the fee
-/// account.
+/// The number of inventory lots that one trade can split in two: one lot for each side of the trade, and one lot that
+/// is divided between the maker and the fee account.
 const SPLIT_LOTS_PER_TRADE: u32 = 3;
 
 impl Ledger {
@@ -17,8 +17,8 @@ impl Ledger {
     /// the check, unless self-trade prevention would cancel only the resting order.
     pub(super) fn can_fill(&self, market: &MarketEntry, order: &Order, buys_purchase: bool) -> bool {
         let others = market.book.side(order.side.opposite());
-        // Levels are few, so check their totals before examining single orders. Each level has at least one order, so
-        // levels beyond the match limit do not count.
+        // Check the totals of the price levels first, because there are far fewer levels than orders. Each level has at
+        // least one order, so matching cannot reach more levels than the match limit allows orders.
         let mut missing = order.open.0.saturating_sub(others.hidden());
         for level in others.levels().take_while(|level| order.accepts(level.price)).take(MATCHES_MAX as usize) {
             if missing == 0 {
@@ -31,8 +31,8 @@ impl Ledger {
         }
         let mut taker = *order;
         let within_bands = market.price_range();
-        // `match_steps` is an upper bound on what matching will count, including lots and receipts, so matching cannot hit its
-        // limit before the order is filled.
+        // `match_steps` is an upper bound on what real matching counts towards the match limit: orders, inventory lots
+        // and purchase receipts. If the bound is within the limit, matching cannot stop before the order is filled.
         let tracked = [market.base, market.quote].into_iter().any(|asset| self.balances.tracks_lots(asset));
         let given = self.assets[market.given(order.side)].id;
         let own = self.balances.entries.slot((order.account, given));

@@ -12,8 +12,8 @@ use crate::rejection::Rejection;
 use crate::table::Slot;
 use crate::types::Quantity;
 
-/// The maximum number of slices per order. Each slice counts towards the match limit of an order that takes the whole
-/// iceberg.
+/// The maximum number of slices per iceberg order. The limit exists because each slice counts towards the match limit
+/// of an incoming order that trades with the whole iceberg.
 const SLICES_MAX: u64 = 100;
 
 /// Rejects a display quantity that is not a multiple of the lot size, or that would give too many slices.

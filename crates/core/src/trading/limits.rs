@@ -16,7 +16,8 @@ use crate::state::Table;
 use crate::table::Slot;
 use crate::types::{AccountId, Amount, AssetId, Quantity, Side};
 
-/// The maximum number of open orders for an account with a position limit, because each buy scans all of them.
+/// The maximum number of open orders for an account with a position limit. Checking the limit for a buy scans all of
+/// the account's open orders.
 const LIMITED_ORDERS_MAX: usize = 1 << 12;
 
 /// The trading limits of all accounts.

@@ -77,7 +77,8 @@ impl MarketEntry {
         }
     }
 
-    /// Rejects an order that is not valid in the current phase. A waiting stop order does not take part in an auction.
+    /// Rejects an order that is not valid in the current phase. `waits` is whether the order is a stop order that waits
+    /// outside the book. Such an order does not take part in an auction.
     #[inline]
     pub(super) fn check_phase(&self, order: &Order, waits: bool) -> Result<(), Rejection> {
         let is_for_auction = order.time_in_force == TimeInForce::GoodForAuction;

@@ -33,8 +33,8 @@ impl Ledger {
                 return self.handle_band_breach(market, taker, effects);
             }
             let maker = &self.orders.entries[slot];
-            // First check whether the orders would trade at all: a budget that cannot pay for one lot must not trigger
-            // self-trade prevention.
+            // First check whether the orders would trade at all. An order whose budget cannot pay for one lot must not
+            // trigger self-trade prevention.
             let quantity = fill_quantity(entry, &taker.order, price, maker.order.shown());
             if quantity == Quantity(0) {
                 let reason = self.reason_without_budget(&taker.order);
@@ -262,7 +262,7 @@ mod tests {
             self_trade_prevention: prevention,
             ..limit(BOB, Side::Buy, quantity, 105)
         };
-        // Ann 5, Bob 5, Ann 5, in this order.
+        // Three resting orders of 5 units each, from Ann, then Bob, then Ann.
         let book = || {
             let mut exchange = Exchange::new();
             for (account, price) in [(ANN, 100), (BOB, 101), (ANN, 102)] {
@@ -287,7 +287,7 @@ mod tests {
             exchange.enter(limit(ANN, Side::Sell, 10, 100));
             exchange.enter(limit(ANN, Side::Sell, 10, 102));
             let order = NewOrder { time_in_force: TimeInForce::FillOrKill, ..budget(15, money) };
-            // 1,000 + 510, plus a fee of 15.1 rounded up.
+            // The fills cost 1,000 + 510, and the fee of 15.1 is rounded up to 16.
             let record = exchange.send(Body::NewOrder(order));
             assert_eq!(!matches!(record.events[0].body, EventBody::Rejected(_)), is_filled);
         }

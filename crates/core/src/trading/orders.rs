@@ -17,7 +17,7 @@ pub const LEVEL_QUEUE: u8 = 4;
 /// An order in memory: either a resting order, or the incoming order during matching.
 #[derive(Debug, Clone, Copy)]
 pub struct OrderEntry {
-    /// The record.
+    /// The order's stored record.
     pub order: Order,
     /// The account's slot.
     pub owner: Slot,

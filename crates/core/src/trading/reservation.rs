@@ -67,7 +67,7 @@ mod tests {
             let order = exchange.ledger.order(buy).copied();
             assert!(order.is_none_or(|order| order.fee_paid <= Amount(0)), "the maker earns a rebate");
         }
-        // The 0.1% rebate is 3.03, rounded against the maker across all its fills.
+        // The 0.1% rebate across all the maker's fills is 3.03, which is rounded down to 3.
         assert_eq!(exchange.balance(BOB, USD), (FUNDS - 3_030 + 3, 0));
         let (fees, _) = exchange.balance(FEES, USD);
         let (ann, _) = exchange.balance(ANN, USD);
@@ -81,7 +81,8 @@ mod tests {
             exchange.enter(limit(ANN, Side::Sell, 1, 101));
         }
         exchange.enter(limit(BOB, Side::Buy, 10, 101));
-        // One basis point of 1,010 is 0.101: one unit in total, not one for each of the ten trades.
+        // The fee of one basis point on 1,010 is 0.101. It is rounded up to one unit for the whole order, not to one
+        // unit for each of the ten trades.
         assert_eq!(exchange.balance(FEES, USD), (1, 0));
     }
 
@@ -93,8 +94,8 @@ mod tests {
         // Half a unit accrues on each side. The taker pays one unit, and the maker gets nothing yet.
         exchange.enter(limit(BOB, Side::Buy, 1, 50));
         assert_eq!((exchange.balance(FEES, USD), earned(&exchange)), ((1, 0), Some(0)));
-        // This taker pays its unit in its first trade, at 49. Its second trade has no fee, so nothing can fund the
-        // maker's rebate of one unit.
+        // This taker pays its whole fee of one unit in its first trade, at price 49. Its second trade has no fee, so
+        // nothing can fund the maker's rebate of one unit.
         exchange.enter(limit(ANN, Side::Sell, 1, 49));
         exchange.enter(limit(BOB, Side::Buy, 2, 50));
         assert_eq!((exchange.balance(FEES, USD), earned(&exchange)), ((2, 0), Some(0)));
@@ -117,7 +118,7 @@ mod tests {
     fn replaced_order_is_credited_for_rounded_up_fees() {
         let mut exchange = Exchange::with_fees(0, 5_000);
         exchange.enter(limit(ANN, Side::Sell, 1, 100));
-        // Half a unit is due, and one unit is paid.
+        // A fee of half a unit accrues, and is rounded up to one unit.
         let (buy, _) = exchange.enter(limit(BOB, Side::Buy, 2, 100));
         assert_eq!(exchange.balance(FEES, USD), (1, 0));
         exchange.enter(limit(ANN, Side::Sell, 1, 101));

@@ -63,8 +63,8 @@ impl MarketEntry {
         i64::try_from(exact.div_ceil(self.base_unit.into()) - u128::from(part > 0)).ok()
     }
 
-    /// Returns whether an order is worth at least one quote unit at its limit. For a market sell, the limit is only a
-    /// lower bound, so a higher best bid is used instead.
+    /// Returns whether an order is worth at least one quote unit at its limit price. A market sell's limit is only the
+    /// lowest acceptable price, so such an order is valued at the best bid if that is higher.
     pub(super) fn is_worth_a_unit(&self, order: &Order, limit: Price) -> bool {
         if !self.fractions {
             return true;
@@ -81,7 +81,8 @@ impl Ledger {
     #[cold]
     pub(super) fn rounding_refund(&self, market: Slot) -> i64 {
         let market = &self.markets[market];
-        // With a lot-tracked quote asset, a refund would split the lots of one more account. See `fill_or_kill`.
+        // Never refund if the quote asset is lot-tracked: the refund would split an inventory lot of the fee account,
+        // which `fill_or_kill` does not count towards the match limit.
         let can_refund = !self.balances.tracks_lots(market.quote)
             && self.check_spend(market.fee_account, market.quote, ROUNDING_REFUND_MAX).is_ok();
         if can_refund { ROUNDING_REFUND_MAX } else { 0 }
@@ -118,8 +119,8 @@ struct Fill<'a> {
 }
 
 impl Fill<'_> {
-    /// Returns one side's fee, which is at least `least`. A sell never pays more than the trade's proceeds, and the
-    /// rest remains owed.
+    /// Returns one side's fee, which is at least `least`. A sell's fee is capped at the trade's proceeds, and the rest
+    /// of the fee remains owed.
     fn fee(&self, order: &Order, FeeRate(rate): FeeRate, least: i64) -> Fee {
         let unit = u128::from(self.market.base_unit);
         let (fees, part) = self.market.split(order);
@@ -196,7 +197,7 @@ mod tests {
                 }
                 let exact = 100 * LOT * price;
                 let [ann, bob, fees] = usd(&exchange);
-                // The exact total, rounded against the order's owner.
+                // The exact total, rounded up for a buy and down for a sell.
                 let expected = match side {
                     Side::Buy => -(exact.div_ceil(UNIT) as i64),
                     Side::Sell => (exact / UNIT) as i64,

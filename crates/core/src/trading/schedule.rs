@@ -110,7 +110,8 @@ impl Ledger {
         Ok(())
     }
 
-    /// Moves a market to another phase. The orders of an auction are uncrossed when the market then opens or closes.
+    /// Moves a market to another phase. If the market opens or closes after an auction, the collected orders trade
+    /// first.
     pub(super) fn change_phase(&mut self, market: Slot, phase: Phase, effects: &mut Effects) {
         self.touch(Table::Market, market);
         let entry = &mut self.markets[market];
@@ -122,7 +123,7 @@ impl Ledger {
         let id = entry.market.id;
         self.emit(EventBody::MarketPhaseSet(SetMarketPhase { market: id, phase }), effects);
         let ends_auction = match phase {
-            // A halt may have interrupted the auction.
+            // The book may also hold orders from an auction that a halt interrupted.
             Phase::Continuous => before == Phase::Auction || self.markets[market].has_collected(),
             Phase::Closed => before == Phase::Auction,
             Phase::Halted | Phase::Auction => false,

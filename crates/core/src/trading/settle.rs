@@ -96,8 +96,8 @@ impl Ledger {
     }
 
     /// Posts the quote debits for the special cases of a fractional market: a fill that the buyer has already paid for
-    /// through rounding, and a refund from the fee account. It is kept out of line so that other markets do not pay for
-    /// the code.
+    /// through rounding, and a refund from the fee account. The function is not inlined, so that it does not slow down
+    /// settlement in other markets.
     #[cold]
     #[inline(never)]
     fn settle_fraction(

@@ -1,8 +1,9 @@
 //! Stop orders (FIX tag 99).
 //!
-//! A waiting stop order reserves its maximum cost but is not in the book. A trade at or beyond its stop price *reaches*
-//! it. The order is then *triggered* after the command that caused the trade. Reached orders are triggered in the order
-//! in which the market passed their stop prices, and then oldest first. Their trades can reach further stops.
+//! A waiting stop order reserves its maximum cost but is not in the book. A trade at or beyond the stop price *reaches*
+//! the order. The order is then *triggered* (matched as an incoming order) after the command that caused the trade.
+//! Reached orders are triggered in the order in which the market passed their stop prices, and then oldest first. Their
+//! trades can reach further stops.
 //!
 //! A limited number of orders are triggered within the command's own record. The rest are triggered at the start of the
 //! next proposal, each in its own record. If the market is not in continuous trading when an order's turn comes, that
@@ -24,8 +25,8 @@ use crate::state::Table;
 use crate::table::Slot;
 use crate::types::{CancelReason, OrderId, Phase, Price, Quantity, Sequence, Side, Stamp, TimeInForce};
 
-/// The approximate maximum number of events that triggered orders add to the record of the command that reached them.
-/// It keeps the record small enough to store and send.
+/// The approximate maximum number of events that triggered stop orders add to the record of the command whose trades
+/// reached their stop prices. The limit keeps the record small enough to store and send.
 const TRIGGERED_EVENTS_MAX: u64 = 1 << 12;
 
 /// The waiting stop orders of one market.
@@ -122,7 +123,8 @@ impl Ledger {
                 Side::Sell => last <= price,
             });
         if terms.waits() {
-            // A waiting order is in no queue yet. When triggered, it is queued after all earlier orders.
+            // A waiting order has no time priority yet. It gets its priority when it is triggered, after all orders
+            // that are in the book by then.
             entry.order.priority = Sequence(0);
         }
         let (slot, leg) = (self.register_order(entry), terms.stop_leg);
@@ -192,13 +194,14 @@ impl Ledger {
         }
     }
 
-    /// Returns whether any reached orders have not been triggered yet.
+    /// Returns whether any orders whose stop price was reached have not been triggered yet.
     #[inline]
     pub(crate) fn has_reached_stops(&self) -> bool {
         !self.reached.is_empty()
     }
 
-    /// Triggers the orders that the current command reached, within the command's record.
+    /// Triggers the orders whose stop prices the current command's trades reached. Their events go into the command's
+    /// record.
     #[cold]
     pub(crate) fn trigger_reached_stops(&mut self, effects: &mut Effects) {
         let begun = self.sequence();
@@ -210,7 +213,8 @@ impl Ledger {
         }
     }
 
-    /// Triggers one order that an earlier command reached, in its own record. Returns whether there was such an order.
+    /// Triggers one order whose stop price an earlier command reached, in a record of its own. Returns whether there
+    /// was such an order.
     pub(crate) fn enter_next_reached(&mut self, stamp: Stamp, effects: &mut Effects) -> bool {
         let Some(next) = self.reached.first().copied() else { return false };
         let enters = self.market_of(next).1 == Phase::Continuous;
@@ -218,7 +222,7 @@ impl Ledger {
             self.begin_record(stamp, None, effects);
         }
         self.enter_reached(next, effects);
-        // An order that goes back to waiting has no record.
+        // If the order only goes back to waiting for its stop price, nothing is emitted, so no record is started.
         if enters {
             self.consume_delivered_demand(effects);
         }

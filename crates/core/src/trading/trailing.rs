@@ -1,11 +1,12 @@
-//! Trailing stops. A sell is reached by a trade that is the trailing distance below the highest price since its entry,
-//! and a buy by a trade that distance above the lowest price.
+//! Trailing stops. A sell's stop is reached by a trade at least the trailing distance below the highest price since the
+//! order's entry. A buy's stop is reached by a trade at least that distance above the lowest price. That highest or
+//! lowest price is the order's *peak*.
 //!
-//! One trade can move the stops of all orders, but its cost must not be proportional to the number of orders. An older
-//! order has seen every price that a newer order has, so peaks never increase with the order id. Orders with the same
-//! peak are therefore adjacent and form a *cohort*, and a new peak merges the newest cohorts into one. For the same
-//! reason, a new peak is stored only in the record of the newest order: an order's peak is the maximum [`Stop::peak`]
-//! of itself and all newer orders.
+//! One trade can move the stops of all orders, but the cost of the trade must not be proportional to the number of
+//! orders. An older order has seen every price that a newer order has, so peaks never increase with the order id.
+//! Orders with the same peak are therefore adjacent and form a *cohort*, and a new peak merges the newest cohorts into
+//! one. For the same reason, a new peak is stored only in the record of the newest order: an order's peak is the
+//! maximum [`Stop::peak`] of itself and all newer orders.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -15,8 +16,9 @@ use crate::state::Table;
 use crate::table::Slot;
 use crate::types::{OrderId, Price, Side};
 
-/// Maps a price to a *height*, where higher is better for the side. The function is its own inverse. A peak of zero
-/// means that the order has seen no trade.
+/// Maps a price to a *height*, so that the same code handles both sides: a sell's height rises with the price, and a
+/// buy's height rises as the price falls. The function is its own inverse. Peaks are stored as heights, and a peak of
+/// zero means that the order has seen no trade.
 pub(super) const fn height(side: Side, price: u64) -> u64 {
     match side {
         Side::Buy => u64::MAX - price,
@@ -141,7 +143,8 @@ impl Ledger {
         Some(Price(height(order.side, cohort.peak.checked_sub(stop.trail.0)?)))
     }
 
-    /// Updates the trailing stops after a trade. Those that the trade reaches become fixed stops.
+    /// Updates the trailing stops after a trade. A trailing stop that the trade reaches becomes a fixed stop at its
+    /// current stop price.
     pub(super) fn follow_trade(&mut self, market: Slot, price: Price) {
         for side in [Side::Buy, Side::Sell] {
             let at = height(side, price.0);

@@ -192,7 +192,8 @@ numbered! {
     pub enum WorkOrderChange {
         /// Starts the order. Reporting work also starts it.
         Start = 1,
-        /// Puts the order on hold and keeps its reservations. Until it is resumed, it can only be ended.
+        /// Puts the order on hold and keeps its reservations. An order on hold can only be resumed, closed or
+        /// cancelled.
         Hold = 2,
         /// Resumes the order.
         Resume = 3,

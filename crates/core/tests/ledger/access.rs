@@ -39,7 +39,7 @@ fn caller(proposal: &Proposal) -> PrincipalId {
     proposal.callers.first().map_or(PrincipalId(0), |run| run.by)
 }
 
-/// Returns a command that does nothing but take up one sequence.
+/// Returns a command whose only effect is to use up one event sequence number.
 fn filler(sequence: u64) -> Command {
     let (principal, address, what, why) = Default::default();
     let entry = AddAuditEntry { act: AuditAct::Refused, principal, address, what, why, count: 1, node: 1 };
@@ -50,7 +50,8 @@ fn filler(sequence: u64) -> Command {
     }
 }
 
-/// If the denied commands had never been sent, every other command would have had the same record.
+/// Denied commands have no side effects: if they had never been sent, every other command would have had the same
+/// record.
 #[test]
 fn denied_commands_affect_no_other_command() {
     for_all_sequences(|session| {
@@ -78,8 +79,8 @@ fn denied_commands_affect_no_other_command() {
                     };
                     assert!(matches!(record.events[0].body, EventBody::Rejected(_)), "{record:?}");
                     if record.origin.unwrap().key == command.key() {
-                        // The caller has linked a permitted command to a denied one of its own, which fails that
-                        // command. Compare the histories up to here.
+                        // The caller linked a permitted command to a denied command, so the permitted command failed
+                        // too. The two histories differ from here on, so compare them only up to this point.
                         break 'proposals;
                     }
                     commands.extend(record.view().events().map(|(sequence, ..)| filler(sequence.0)));

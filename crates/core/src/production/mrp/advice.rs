@@ -1,9 +1,9 @@
 //! Rescheduling advice for open orders that are late, early, too large or not needed.
 //!
-//! Netting takes open orders as given and plans a new order if one arrives too late. Expediting the open order would
-//! make the new one unnecessary. The advice therefore matches only stock and scheduled receipts, without planned
-//! orders, against the item's requirements. A receipt is needed on the day of the requirement that its first unit
-//! covers. The needed quantity is the part of the receipt that covers any requirement.
+//! Netting does not change open orders: if an open order arrives too late, netting plans a new order. Expediting the
+//! open order would make the new order unnecessary. The advice therefore matches only stock and scheduled receipts,
+//! without planned orders, against the item's requirements. A receipt is needed on the day of the requirement that its
+//! first unit covers. The needed quantity is the part of the receipt that covers any requirement.
 
 use super::calendar::{Calendar, Day};
 use super::network::Network;
@@ -48,7 +48,8 @@ impl Plan {
                     match needed.filter(|_| used > 0) {
                         None => advice.push((receipt, Advice::Cancel)),
                         Some(needed) => {
-                            // Advise a reduction only if a new order under the lot rule and maximum would be smaller.
+                            // Advise a reduction only if a new order for the needed quantity, sized by the item's lot
+                            // rule and maximum stock, would be smaller than this receipt.
                             let wanted = Quantity(used + node.maximum.saturating_sub(node.safety_stock));
                             let least = node.lot.orders_for(wanted).map(|(count, size)| count.saturating_mul(size.0));
                             if least.is_ok_and(|least| least < quantity) {

@@ -95,7 +95,8 @@ impl Plan {
         }
         for bucket in &mut record {
             on_hand += bucket.scheduled.0 + bucket.planned_receipts.0;
-            // This cannot underflow: each day's requirements are covered on that day, and so are each bucket's.
+            // This cannot underflow: the plan has enough supply for each day's requirements by that day, so it also has
+            // enough for each bucket's requirements by the end of the bucket.
             on_hand -= bucket.gross.0;
             bucket.projected = Quantity(on_hand);
         }

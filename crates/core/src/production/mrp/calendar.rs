@@ -8,7 +8,7 @@ pub use crate::types::Day;
 pub type Week = [bool; WEEK];
 
 const WEEK: usize = 7;
-/// The number of days from the preceding Monday to day zero.
+/// The number of days from the preceding Monday to day zero (Thursday, 1970-01-01).
 const MONDAY_TO_EPOCH: i64 = 3;
 
 /// The reason why a calendar is invalid.
@@ -33,8 +33,9 @@ impl std::error::Error for CalendarError {}
 
 /// The working days and the working time per day.
 ///
-/// Working weekdays are numbered consecutively across all weeks. Each holiday among them reduces the numbers of all
-/// later days by one, so converting between a day and its number is a binary search in either direction.
+/// Working days are numbered consecutively across all weeks. A day's number is first calculated from the weekly
+/// pattern, and then reduced by one for each earlier holiday. Converting between a day and its number therefore takes
+/// one binary search over the holidays, in either direction.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Calendar {
     seconds_per_day: u32,
@@ -43,7 +44,8 @@ pub struct Calendar {
     week: Week,
     /// The working weekdays, with 0 for Monday.
     worked: Vec<i64>,
-    /// The holidays that fall on working weekdays, numbered as if there were no holidays. Ascending.
+    /// The holidays that fall on working weekdays, in ascending order. Each is stored as the working-day number that it
+    /// would have in a calendar without holidays.
     holidays: Vec<i64>,
     /// For each of `holidays`: the number of actual working days before it. Ascending.
     worked_before_holiday: Vec<i64>,

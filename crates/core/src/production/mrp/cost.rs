@@ -38,7 +38,8 @@ pub struct PurchaseCost {
 pub struct StandardCost {
     /// The item.
     pub item: AssetId,
-    /// The lot size over which setup is spread. For a bought item, the quantity that the price refers to.
+    /// The lot size over which setup costs are spread. For a bought item, this is the quantity that the price refers
+    /// to.
     pub lot: Quantity,
     /// The material cost.
     pub materials: Cost,
@@ -256,7 +257,7 @@ mod tests {
     fn oversized_fractions_are_rounded_up() {
         // Coprime denominators of 89 and 61 bits.
         let (small, large) = (cost(1, (1 << 89) - 1), cost(7, (1 << 61) - 1));
-        // In units of 2⁻⁶⁴, these are slightly more than 56 and slightly more than 0.
+        // In units of 2⁻⁶⁴, `small` is slightly more than 0 and `large` is slightly more than 56.
         assert_eq!(small.plus(large), Ok(cost(59, 1 << 64)));
         let half = cost((1 << 125) + 1, (1 << 126) - 1);
         assert_eq!(half.times(1 << 62).and_then(|cost| cost.of(Quantity(1))), Ok(Amount((1 << 61) + 1)));

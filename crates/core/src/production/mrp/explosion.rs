@@ -50,9 +50,10 @@ pub struct Use {
 }
 
 impl Network {
-    /// Returns the gross requirements for `quantity` of an item by the BOMs in effect on `day`, level by level. A
-    /// component of several items is summed before it is exploded, so its attrition, setup and rounding apply once. The
-    /// item itself comes first, followed by the others in order of low-level code.
+    /// Returns the gross requirements for `quantity` of an item by the BOMs in effect on `day`, level by level. If
+    /// several items use a component, their requirements for it are summed before the component is exploded, so the
+    /// attrition, setup and rounding of its own BOM lines apply once. The item itself comes first, followed by the
+    /// others in order of low-level code.
     ///
     /// # Errors
     /// Returns an error if the item is unknown or a quantity overflows.

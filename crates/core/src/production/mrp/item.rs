@@ -117,7 +117,8 @@ pub struct Operation {
     pub cost_per_hour: Amount,
 }
 
-/// A quantity does not fit in 63 bits. The caller knows which item it belongs to.
+/// An error that indicates that a quantity does not fit in 63 bits. It names no item, because the caller knows the
+/// item.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Overflow;
 

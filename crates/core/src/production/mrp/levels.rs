@@ -1,10 +1,10 @@
-//! Low-level codes: the order in which items are netted. A component of several items is visited once, after all its
-//! requirements are known (Orlicky, Material Requirements Planning, 1975).
+//! Low-level codes: the order in which items are netted. A component that several items use is visited once, after all
+//! its requirements are known (Orlicky, Material Requirements Planning, 1975).
 //!
-//! A by-product is netted after the item that yields it, and becomes available when that item's order does. Neither
-//! dependency may form a cycle: the yielding item must not require the by-product, or have to be netted after it, even
-//! through other by-products. A by-product on such a cycle is not counted as supply until it is in stock. The set of
-//! these by-products does not depend on the order of the input.
+//! A by-product is netted after the item that yields it, and becomes available when that item's order is completed.
+//! Each of these two dependencies can form a cycle, possibly through other by-products: the yielding item may require
+//! the by-product, or may have to be netted after it. A by-product on such a cycle is not counted as supply until it is
+//! in stock. The set of these by-products does not depend on the order of the input.
 
 /// An edge from a product to one of its components or by-products.
 #[derive(Debug, Clone, Copy)]
@@ -41,8 +41,9 @@ pub(super) struct Levels {
 }
 
 impl Levels {
-    /// Computes the levels of `count` nodes, or returns the nodes of a component cycle as the error. If the orders of
-    /// several items yield the same by-product of a BOM, it counts as supply from all of those items or from none.
+    /// Computes the levels of `count` nodes. If the component edges form a cycle, returns the cycle's nodes as the
+    /// error. One by-product of a BOM can be yielded by the orders of several items (if the BOM is a phantom's). That
+    /// by-product counts as supply either from all of those items or from none.
     pub(super) fn new(count: usize, components: &[Edge], yields: &[Yield]) -> Result<Self, Vec<u32>> {
         let (levels, settled) = Graph::new(count, components.iter().copied()).longest_paths();
         if settled < count {
@@ -60,7 +61,8 @@ impl Levels {
                 counted[*by_product as usize] &= scc[edge.from as usize] != scc[edge.to as usize];
             }
         }
-        // Every cycle has lost its by-product edges, and the component edges alone are acyclic.
+        // The remaining graphs are acyclic: the component edges alone have no cycle, and every by-product edge that lay
+        // on a cycle is now excluded.
         let left = || yields.iter().filter(|of| counted[of.by_product as usize]).map(|of| of.edge);
         let down = Graph::new(count, components.iter().copied().chain(left())).longest_paths().0;
         let up = Graph::new(count, components.iter().copied().chain(left().map(Edge::reversed))).longest_paths().0;

@@ -1,14 +1,14 @@
-//! The downward pass. In order of low-level code, each item's requirements are netted against its supply. The remainder
-//! becomes planned orders, which create requirements for their components.
+//! The downward pass of MRP, from products to components. In order of low-level code, each item's requirements are
+//! netted against its supply. The remainder becomes planned orders, which create requirements for their components.
 //!
 //! Netting works on days; buckets are only a view of the result. An item's orders are found in one sweep over its
 //! requirements by day, using cumulative quantities:
 //!
 //! net = requirements + safety stock − available − receipts and by-products − planned orders
 //!
-//! Safety stock counts from the day on which an order placed on the planning date could arrive. Before that day,
-//! requirements may consume the safety stock, which exists for such cases. An earlier order for safety stock alone
-//! would always be late, and would hide the orders that really are late.
+//! Safety stock is required only from the first day on which a new order could arrive, if it were placed on the
+//! planning date. Before that day, requirements may consume the safety stock, which exists for such cases. An earlier
+//! order for safety stock alone would always be late, and would hide the orders that really are late.
 //!
 //! If an item has a maximum, an order covers the net requirement and then fills the stock up to the maximum.
 
@@ -28,7 +28,8 @@ struct PendingRequirement {
     need: Need,
 }
 
-/// A supply that exists without a planned order for it.
+/// A supply of an item that does not come from a planned order for that item: stock, a scheduled receipt or a
+/// by-product.
 #[derive(Debug, Clone, Copy)]
 struct ExistingSupply {
     quantity: u64,
@@ -212,7 +213,8 @@ impl<'a> Netting<'a> {
         version.map_or(Ok(node.lead_days), |version| node.days_to_make(version, size, &self.situation.calendar))
     }
 
-    /// Plans orders for a day's net requirement plus `room` up to the maximum. Returns their total quantity.
+    /// Plans orders for a day's net requirement plus `room`, the extra quantity that fills the stock up to the item's
+    /// maximum. Returns the total quantity of the orders.
     fn order(&mut self, item: usize, day: Day, net: u64, room: u64) -> Result<u64, PlanError> {
         let (network, calendar) = (self.network, &self.situation.calendar);
         let id = network.nodes[item].id;

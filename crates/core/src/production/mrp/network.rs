@@ -83,7 +83,8 @@ pub struct Network {
     pub(super) levels: Vec<u32>,
     /// The items in netting order: each after all items that use it.
     pub(super) order: Vec<u32>,
-    /// The items in upward order: each after its components and, for a by-product, after the items that yield it.
+    /// The items in the order of the upward pass: each item comes after its components, and a by-product also comes
+    /// after the items that yield it.
     pub(super) upwards: Vec<u32>,
     /// The index of each item in `order`.
     pub(super) rank: Vec<u32>,
@@ -113,7 +114,8 @@ impl Node {
         !self.versions.is_empty()
     }
 
-    /// Returns an order's lead time in working days: that of its operations, but at least the item's minimum.
+    /// Returns an order's lead time in working days: the time that its operations take, but at least the item's minimum
+    /// lead time.
     pub(super) fn days_to_make(&self, by: &Version, size: Quantity, calendar: &Calendar) -> Result<u32, PlanError> {
         let worked = by.work.lead_days(size, by.output, calendar);
         worked.map(|days| days.max(self.lead_days)).map_err(|Overflow| PlanError::NoSuchDay(self.id))

@@ -66,8 +66,8 @@ pub(super) enum Flow<'a> {
 /// Reusable state for exploding orders.
 #[derive(Debug, Default)]
 pub(super) struct Explosion {
-    /// The phantoms still to be expanded, keyed by rank. Each is expanded once its total quantity in the order is
-    /// known, so its setup and rounding apply once.
+    /// The phantoms still to be expanded, keyed by their position in the netting order. A phantom is expanded only
+    /// after its total quantity in the order is known, so the setup and rounding of its BOM lines apply once.
     phantoms: BTreeMap<u32, Quantity>,
 }
 

@@ -1,8 +1,9 @@
-//! Bounded pegging of a whole plan in one pass. For each order, the first causes on its item's quantity axis are exact,
-//! and all others are combined into one remainder.
+//! Pegging of a whole plan in one pass, with bounded memory. Pegging divides each order's quantity among its *causes*:
+//! demand lines, safety stock and lot rules. For each order, the causes that are served first are listed exactly, and
+//! all other causes are combined into one remainder.
 //!
 //! An order for thousands of demand lines has thousands of causes, and so does each order for its components. Storing
-//! all causes for all orders would exhaust memory. The remainder stays part of the partition, so the shares of every
+//! all causes for all orders would exhaust memory. The remainder is kept as a share of its own, so the shares of every
 //! order and requirement still add up to its quantity. [`Plan::causes_of_order`] returns all causes of a single order.
 
 use std::collections::BTreeSet;
@@ -10,7 +11,8 @@ use std::collections::BTreeSet;
 use super::plan::{OrderIndex, Plan, RequirementIndex};
 use super::trace::{Cause, Cuts, Share, push, shares};
 
-/// The number of segments stored per order for each listed cause. A cause can occur in several segments.
+/// The number of segments that an order may store for each cause that it may list. A segment is a contiguous part of
+/// the order's quantity that has one cause, and one cause can have several segments.
 const PARTS_PER_CAUSE: usize = 4;
 /// The maximum number of segments stored in total, about 300 MB.
 const PARTS_MAX: usize = 20_000_000;
@@ -58,8 +60,8 @@ impl Pegging<'_> {
     }
 }
 
-/// Merges everything after the first `parts_max` segments, or after the segments of the first `causes_max` causes, into
-/// one remainder.
+/// Truncates `cuts` to at most `parts_max` segments and `causes_max` distinct causes, and merges the removed segments
+/// into one remainder.
 fn bound(cuts: &mut Cuts, causes_max: usize, parts_max: usize) {
     let Some(&(end, _)) = cuts.last() else { return };
     let mut seen = BTreeSet::new();

@@ -35,10 +35,10 @@ pub struct PlannedOrder {
     pub quantity: Quantity,
     /// The part of the quantity that covers the net requirement. The rest is due to the lot rule or the item's maximum.
     pub net: Quantity,
-    /// The day on which the order must start, based only on its lead time. A day before the planning date is
-    /// infeasible.
+    /// The day on which the order must start, based only on its lead time. If this day is before the planning date, the
+    /// order cannot be finished on time.
     pub release: Day,
-    /// The due day: the last working day on or before the requirement.
+    /// The due day: the last working day on or before the day of the requirement.
     pub due: Day,
     /// The earliest completion day, allowing for the order's materials. Never before `due`.
     pub ready: Day,
@@ -244,7 +244,8 @@ impl Plan {
         ((index.0 as usize) < self.orders.len()).then(|| self.show_order(index.0))
     }
 
-    /// Returns the orders that cannot start on time. They cause every shortage, except those of overdue demand.
+    /// Returns the orders that cannot start on time. Every shortage is caused by such an order, unless the demand
+    /// itself is already overdue.
     pub fn past_due_orders(&self) -> impl Iterator<Item = (OrderIndex, PlannedOrder)> {
         self.orders().filter(|(_, order)| order.release < self.planning_date)
     }
@@ -399,7 +400,8 @@ impl Plan {
         }
     }
 
-    /// Returns the day on which a requirement's last pegged supply is available, even if that is before it is needed.
+    /// Returns the day on which the last of a requirement's pegged supplies becomes available. The result can be
+    /// earlier than the day of the requirement.
     pub(super) fn ready_of_row(&self, row: usize) -> Day {
         let ready = self.lots_over(row, self.span_of_row(row)).map(|(lot, _)| self.lots[lot as usize].ready).max();
         ready.unwrap_or(self.planning_date)

@@ -1,9 +1,9 @@
-//! The upward pass: when each planned order can actually be finished, given that nothing starts before the planning
-//! date, and therefore when each requirement can be met.
+//! The upward pass of MRP, from components to products. It calculates when each planned order can actually be finished,
+//! given that nothing starts before the planning date, and from that, when each requirement can be met.
 //!
 //! If all of an item's requirements can be met on time, the item keeps the pegs from netting, which are the easiest to
-//! explain. Otherwise the earliest supply goes to the earliest requirement, and safety stock gets what is left, because
-//! it exists to cover such delays. No other assignment reduces the delay of an earlier requirement.
+//! explain. Otherwise the earliest supply goes to the earliest requirement, and the safety stock is served last,
+//! because safety stock exists to cover such delays. No other assignment reduces the delay of an earlier requirement.
 //!
 //! This pass visits an item after everything that it waits for: its components and the items that yield it as a
 //! by-product.

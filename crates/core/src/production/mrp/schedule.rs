@@ -4,7 +4,7 @@
 //! Netting assumes infinite capacity. The scheduler uses a single greedy rule. It takes orders by due day, each after
 //! the orders that make its materials. An order starts on its planned day, or later when its materials are available.
 //! Each operation takes the first free time on its work centre after the previous operation. An order never displaces
-//! one that is already scheduled.
+//! an order that is already scheduled.
 
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -163,8 +163,8 @@ impl Plan {
         let mut open: Vec<(Job, bool)> = jobs.by_due_day().into_iter().rev().map(|job| (job, false)).collect();
         while let Some((job, is_next)) = open.pop() {
             if is_next {
-                // If work orders depend on each other in a cycle, the first to be scheduled assumes that the others are
-                // on time.
+                // If work orders depend on each other in a cycle, the first order to be scheduled is scheduled as if
+                // the others finished on time.
                 let available_on = |supply: Supply| match jobs.maker(&supply).and_then(|maker| *visited.get(&maker)?) {
                     Some(position) => orders[position].ready,
                     None => jobs.bought_by(&supply),
@@ -298,7 +298,8 @@ impl<'a> Centres<'a> {
         Self { calendar, bounds, usual, own: own.collect(), taken: BTreeMap::new(), planned: BTreeMap::new() }
     }
 
-    /// Allocates working time to a job. Allocates none if `materials` is `None`, which means beyond the horizon.
+    /// Allocates working time to a job. `materials` is the day on which the job's materials are available. If it is
+    /// `None`, they arrive after the scheduling horizon, and no time is allocated.
     fn allocate(&mut self, job: Job, work: &Work, materials: Option<Day>) -> ScheduledJob {
         let (calendar, usual) = (self.calendar, &self.usual);
         run_steps(calendar, work.start, &work.steps, |step, from| {

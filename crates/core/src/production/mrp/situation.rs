@@ -72,8 +72,8 @@ pub enum PlanError {
     Overflow(AssetId),
     /// An order for the item would start or end outside the range of representable days.
     NoSuchDay(AssetId),
-    /// There would be more than [`ORDERS_MAX`] orders. This item has the most: each lot is an order, and its fixed lot
-    /// size is too small for its requirements.
+    /// The plan would have more than [`ORDERS_MAX`] orders. The named item has the most orders: each lot is a separate
+    /// order, and the item's fixed lot size is too small for its requirements.
     TooManyOrders(AssetId),
     /// The number of requirements and by-products exceeded [`REQUIREMENTS_MAX`] at this item.
     TooManyRequirements(AssetId),

@@ -69,7 +69,8 @@ impl Bookings {
         let around = self.0.range(..=from).next_back().filter(|(_, end)| **end >= from);
         let (start, first) = around.map_or((from, from), |(start, end)| (*start, *end));
         let mut end = first.saturating_add(seconds);
-        // Merge each interval encountered into this one, so that no interval is skipped over twice.
+        // Merge every booked interval that the search passes into the new booking, so that later searches skip them all
+        // in one step.
         while let Some((&next, &next_end)) = self.0.range(first..end).next() {
             self.0.remove(&next);
             end = end.saturating_add(next_end - next);

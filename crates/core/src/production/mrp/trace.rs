@@ -1,9 +1,10 @@
 //! Exact multi-level pegging: the demand lines that an order serves, and the supplies that a demand line uses.
 //!
-//! An order's product is divided among its consumers, and its materials are divided in the same proportion. If a
-//! product quantity `q` is cut at `p`, a material quantity `r` is cut at ⌊r·p/q⌋. Applying these cuts top-down through
-//! all levels partitions every requirement and order among the causes. Both directions agree: a demand's share of an
-//! order equals the order's share for that demand. Nothing is counted twice or lost to rounding.
+//! An order's product is divided among its consumers, and its materials are divided in the same proportion. If the
+//! product quantity `q` is divided (*cut*) at offset `p`, a material quantity `r` is cut at ⌊r·p/q⌋. Applying these
+//! cuts top-down through all levels partitions every requirement and order among its causes, such as demand lines.
+//! Tracing down from a demand line and tracing up from an order give the same share of that order. Nothing is counted
+//! twice or lost to rounding.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
@@ -36,7 +37,8 @@ pub struct Share {
 /// The part of a supply, at any level, that serves a demand line.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Contribution {
-    /// The requirement served: either the demand's own or that of an order made for it.
+    /// The requirement that the supply serves: either the demand line itself, or a material requirement of an order
+    /// that is made for the demand line.
     pub requirement: RequirementIndex,
     /// The supply.
     pub supply: SupplyIndex,
@@ -44,7 +46,8 @@ pub struct Contribution {
     pub quantity: Quantity,
 }
 
-/// A partition of a quantity among causes. Each entry holds a segment's end; it starts where the previous one ends.
+/// A partition of a quantity into segments, each with one cause. Each entry holds a segment's end offset. A segment
+/// starts where the previous segment ends.
 pub(super) type Cuts = Vec<(u64, Cause)>;
 /// Looks up the cuts of a parent order by its index.
 type Above<'a> = dyn Fn(u32) -> Option<&'a Cuts> + 'a;
@@ -205,7 +208,8 @@ impl Downward<'_> {
         taken.contributions
     }
 
-    /// Returns the chain of supplies that delays a demand line: its latest supply, then that order's latest material,
+    /// Returns the chain of supplies that delays a demand line. The chain starts with the line's last supply to become
+    /// available. If that supply is an order, the chain continues with the order's last material to become available,
     /// and so on down to a supply that nothing else in the plan delays. Empty if there is no such line.
     #[must_use]
     pub fn critical_path(&self, demand: usize) -> Vec<SupplyIndex> {
@@ -240,7 +244,7 @@ impl Downward<'_> {
 struct ContributionCollector<'a> {
     plan: &'a Plan,
     contributions: Vec<Contribution>,
-    /// The ranges used of the orders whose materials have not been visited yet.
+    /// For each order whose materials have not been visited yet, the ranges of its quantity that serve the demand line.
     orders: BTreeMap<u32, Vec<Range<u64>>>,
 }
 

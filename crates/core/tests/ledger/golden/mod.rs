@@ -169,7 +169,7 @@ impl Transcript {
         let rejected = |position: usize| matches!(self.bench.records[position].events[0].body, EventBody::Rejected(_));
         let nothing_done = (first..self.bench.records.len()).all(rejected);
         if nothing_done && !outcomes.is_empty() {
-            // A principal's record notes its first denial.
+            // A principal's first denial sets a flag in the principal's record, so that record may change too.
             let is_bookkeeping = |key: &RecordKey| matches!(key.table, Table::Header | Table::Principal);
             assert!(self.bench.changed().iter().all(is_bookkeeping), "a rejected command must change nothing");
         }

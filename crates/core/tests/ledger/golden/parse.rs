@@ -202,7 +202,7 @@ impl<'a, 'n> Parser<'a, 'n> {
         }))
     }
 
-    /// `schedule AAPL/USD 10s auction 20s continuous`.
+    /// Parses the arguments of `schedule AAPL/USD 10s auction 20s continuous`.
     fn schedule(&mut self) -> Result<Body> {
         let (market, mut changes) = (self.known_market()?.id, Vec::new());
         while self.peek().is_some_and(|word| word != "as") {
@@ -211,7 +211,7 @@ impl<'a, 'n> Parser<'a, 'n> {
         Ok(Body::SetMarketSchedule(Box::new(SetMarketSchedule { market, changes })))
     }
 
-    /// `bands AAPL/USD static 10% dynamic 2% auction 30`.
+    /// Parses the arguments of `bands AAPL/USD static 10% dynamic 2% auction 30`.
     fn bands(&mut self) -> Result<Body> {
         let market = self.known_market()?.id;
         let [static_band, dynamic_band] = [self.percent("static")?, self.percent("dynamic")?];
@@ -220,7 +220,7 @@ impl<'a, 'n> Parser<'a, 'n> {
         Ok(Body::SetPriceBands(SetPriceBands { market, bands }))
     }
 
-    /// `limits ann USD order 1000 open 5000 position 100`.
+    /// Parses the arguments of `limits ann USD order 1000 open 5000 position 100`.
     fn limits(&mut self) -> Result<Body> {
         let (account, Asset { id: asset, scale }) = (self.known_account()?, self.known_asset()?);
         let mut limit = |key| self.keyed(key, scale, 0).map(|amount| Amount(amount as i64));
@@ -237,7 +237,7 @@ impl<'a, 'n> Parser<'a, 'n> {
         Ok(number(text, 4)? as u32)
     }
 
-    /// `taker 2.5bp`: a fee in basis points. A `FeeRate` counts hundredths of a basis point.
+    /// Parses a fee in basis points, such as `taker 2.5bp`. A `FeeRate` counts hundredths of a basis point.
     fn fee(&mut self, key: &str) -> Result<FeeRate> {
         if !self.eat(key) {
             return Ok(FeeRate(0));
@@ -321,7 +321,7 @@ impl<'a, 'n> Parser<'a, 'n> {
         })
     }
 
-    /// `s1` is a client order id, `#12` an order id.
+    /// Parses an order reference: a client order id such as `s1`, or an order id such as `#12`.
     fn order_ref(&mut self) -> Result<OrderRef> {
         let Some(text) = self.peek().and_then(|word| word.strip_prefix('#')) else {
             return Ok(OrderRef::ClientOrderId(self.label()?));

@@ -45,7 +45,7 @@ impl Parser<'_, '_> {
         Ok(self.names.plan(label))
     }
 
-    /// `1: 12 CART due 15 2: 3 BOX due 18`.
+    /// Parses numbered demand lines, such as `1: 12 CART due 15 2: 3 BOX due 18`.
     fn lines(&mut self) -> Result<Vec<DemandLine>> {
         let mut lines = Vec::new();
         while let Some(line) = self.peek().and_then(|word| word.strip_suffix(':')) {
@@ -73,7 +73,7 @@ impl Parser<'_, '_> {
         Ok(Body::SetPlanLines(SetPlanLines { plan, set: Vec::new(), remove }))
     }
 
-    /// Firms the result of the last `requirements` query.
+    /// Builds the command that firms the result of the last `requirements` query.
     fn firm(&mut self) -> Result<Body> {
         let plan = self.known_plan()?;
         let location = self.keyed_account("from")?;
@@ -91,14 +91,15 @@ impl Parser<'_, '_> {
         Ok((PurchaseId(id), scale))
     }
 
-    /// `spring.5 b1`, or `spring.5` alone.
+    /// Parses a purchase and the order to link it to, such as `spring.5 b1`. A purchase alone, such as `spring.5`,
+    /// removes the link.
     fn link_purchase(&mut self) -> Result<Body> {
         let (purchase, _) = self.known_purchase()?;
         let order = if self.peek().is_some_and(|word| word != "as") { Some(self.label()?) } else { None };
         Ok(Body::LinkPurchase(LinkPurchase { purchase, order }))
     }
 
-    /// `sell SO-1 for WEST to bob 1: 3 CART due 18`.
+    /// Parses a customer order, such as `sell SO-1 for WEST to bob 1: 3 CART due 18`.
     fn place_customer_order(&mut self) -> Result<Body> {
         let number = Code::new(self.next("a number")?).ok_or("a bad number")?;
         if !self.eat("for") {
@@ -110,6 +111,7 @@ impl Parser<'_, '_> {
         Ok(Body::PlaceCustomerOrder(PlaceCustomerOrder { plant, customer, number, lines: self.lines()? }))
     }
 
+    /// Parses a purchase order, such as
     /// `buy PO-7 for WEST into shelf from supplier: 4 WHEEL due 18 at 2.50 10 AXLE due 20 for spring.3`.
     fn place_purchase_order(&mut self) -> Result<Body> {
         let number = Code::new(self.next("a number")?).ok_or("a bad number")?;
@@ -133,7 +135,7 @@ impl Parser<'_, '_> {
         Ok(Body::PlacePurchaseOrder(PlacePurchaseOrder { plant, location, supplier, number, lines }))
     }
 
-    /// `confirm PO-7.1 4 by 20`.
+    /// Parses a supplier's confirmation, such as `confirm PO-7.1 4 by 20`.
     fn confirm_purchase(&mut self) -> Result<Body> {
         let (purchase, scale) = self.known_purchase()?;
         let quantity = Quantity(number(self.next("a quantity")?, scale)?);
@@ -143,7 +145,7 @@ impl Parser<'_, '_> {
         Ok(Body::ConfirmPurchase(ConfirmPurchase { purchase, quantity, due: self.day()? }))
     }
 
-    /// `give-back PO-7.1 2 CRACKS lot L-1 replace`.
+    /// Parses a return to the supplier, such as `give-back PO-7.1 2 CRACKS lot L-1 replace`.
     fn return_purchase(&mut self) -> Result<Body> {
         let (purchase, scale) = self.known_purchase()?;
         let quantity = Quantity(number(self.next("a quantity")?, scale)?);
@@ -166,7 +168,7 @@ impl Parser<'_, '_> {
     }
 }
 
-/// `WEST on 10 [plan p1] [what-if 1: 12 CART due 15 …] [version CART 2 …]`.
+/// Parses a requirements query: `WEST on 10 [plan p1] [what-if 1: 12 CART due 15 …] [version CART 2 …]`.
 pub fn question(line: &str, names: &mut Names) -> Result<RequirementsQuery> {
     let mut parser = Parser::new(line, names);
     let plant = parser.next("a plant")?;
@@ -195,7 +197,7 @@ pub fn question(line: &str, names: &mut Names) -> Result<RequirementsQuery> {
     Ok(question)
 }
 
-/// `CART of WEST on 10`.
+/// Parses an available-to-promise query, such as `CART of WEST on 10`.
 pub fn promise(line: &str, names: &mut Names) -> Result<(AssetId, RequirementsQuery)> {
     let mut parser = Parser::new(line, names);
     let item = parser.known_asset()?.id;

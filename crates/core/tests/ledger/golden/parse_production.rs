@@ -67,7 +67,7 @@ impl Parser<'_, '_> {
         if self.eat(key) { self.small(key) } else { Ok(default) }
     }
 
-    /// `12.5 GLUE`.
+    /// Parses a quantity and an asset, such as `12.5 GLUE`.
     pub fn goods(&mut self) -> Result<(Quantity, Asset)> {
         let text = self.next("a quantity")?;
         let asset = self.known_asset()?;
@@ -94,7 +94,8 @@ impl Parser<'_, '_> {
         Ok(Body::DefinePlant(DefinePlant { plant, name, production, scrap, adjustment, locations }))
     }
 
-    /// `calendar WEST 1111100 but 15512`: Monday first.
+    /// Parses a calendar, such as `calendar WEST 1111100 but 15512`. The digits mark the working weekdays, starting
+    /// with Monday, and holidays follow `but`.
     fn calendar(&mut self) -> Result<Body> {
         let name = self.next("a plant")?;
         let plant = self.names.plant(name);
@@ -136,7 +137,7 @@ impl Parser<'_, '_> {
         }))
     }
 
-    /// `lots of 50`, or `lots from 20 by 10`.
+    /// Parses a lot rule: `lots of 50` for a fixed size, or `lots from 20 by 10` for a minimum and a multiple.
     fn lot_rule(&mut self, asset: Asset) -> Result<LotRule> {
         if !self.eat("lots") {
             return Ok(LotRule::LotForLot);
@@ -148,6 +149,7 @@ impl Parser<'_, '_> {
         Ok(LotRule::Multiple { minimum, multiple: Quantity(self.keyed("by", asset.scale, 1)?) })
     }
 
+    /// Parses a bill of materials, such as
     /// `bom CART 1 makes 1 needs 4 WHEEL 1 GLUE loss 5% yields 3 DUST steps SAW PAINT days 1`.
     fn bom(&mut self) -> Result<Body> {
         let product = self.known_asset()?;
@@ -239,7 +241,7 @@ impl Parser<'_, '_> {
         })
     }
 
-    /// `lot GLUE A-1 expires 15512`, `lot GLUE A-1 quarantine CRACKS`.
+    /// Parses a change to a lot, such as `lot GLUE A-1 expires 15512` or `lot GLUE A-1 quarantine CRACKS`.
     fn set_lot(&mut self) -> Result<Body> {
         let asset = self.known_asset()?.id;
         let lot = self.code("a lot")?;
@@ -324,7 +326,7 @@ impl Parser<'_, '_> {
         Ok(Body::ReportOperation(ReportOperation { work_order, operation, good, scrap }))
     }
 
-    /// `replan w1 to 8 CART start 3 due 9`.
+    /// Parses a change to a work order's quantity and dates, such as `replan w1 to 8 CART start 3 due 9`.
     fn replan(&mut self) -> Result<Body> {
         let work_order = self.known_work_order()?;
         if !self.eat("to") {

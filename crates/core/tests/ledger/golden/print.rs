@@ -51,7 +51,7 @@ struct Printer<'a> {
 }
 
 impl Printer<'_> {
-    /// `bob s1`, or `bob #12` when the order has no label.
+    /// Formats an order as its account and label, such as `bob s1`. An order without a label uses its id: `bob #12`.
     fn order(&self, id: OrderId) -> String {
         let (account, command, _) = self.orders[&id];
         let label = self.names.command_label(command).unwrap_or(format!("#{id}"));

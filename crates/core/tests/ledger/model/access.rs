@@ -12,7 +12,7 @@ use counterfoil_core::{Encode, Rejection};
 
 use super::{Expected, Model};
 
-/// The level from which a denied command does not use its id.
+/// The first feature level at which a denied command does not use up its id.
 const PRIVATE_DENIALS: u32 = 3;
 
 #[derive(Debug, Clone, Default)]

@@ -14,7 +14,8 @@ impl Model {
         }
     }
 
-    /// Returns whether the account collects a market's fees in this asset. It must remain able to receive them.
+    /// Returns whether the account collects a market's fees in this asset. Such an account must remain able to receive
+    /// the asset.
     fn collects_fees(&self, set: &SetAccountAsset) -> bool {
         self.markets.iter().any(|(market, _)| market.fee_account == set.account && market.quote == set.asset)
     }

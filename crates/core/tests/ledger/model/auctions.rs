@@ -1,4 +1,5 @@
-//! Models market phases, auctions, price bands and trading limits. An auction tries every price.
+//! Models market phases, auctions, price bands and trading limits. The model finds an auction's clearing price by
+//! trying every price.
 
 use std::ops::RangeInclusive;
 

@@ -44,7 +44,7 @@ impl Model {
             return;
         }
         if Self::keeps_priority(old, &order) && !needs_more {
-            // At a lower price a waiting order can buy more, so check its limits again.
+            // A waiting stop order with a lower price can buy more, so check the account's trading limits again.
             return if old.terms.waits() {
                 self.check_limits(&order, rejections)
             };

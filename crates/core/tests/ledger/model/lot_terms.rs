@@ -69,7 +69,7 @@ impl Model {
         events
     }
 
-    /// Stores a lot's terms. A lot that becomes blocked can no longer back reservations.
+    /// Stores a lot's terms. If the lot becomes expired or quarantined, its units can no longer cover reservations.
     fn put_terms(&mut self, terms: LotTerms) -> Vec<EventBody> {
         let (asset, number) = (terms.asset, terms.number);
         let was_bad = self.is_blocked_lot(asset, number);
