@@ -1,8 +1,9 @@
 //! One-minute candles, and an in-memory cache of the most recent ones.
 //!
-//! Adding a trade to a candle costs a few instructions at apply time, but thousands if the trade is read back from the
-//! journal. Following busy markets from the journal would use 10% of a node's time. The newest candles are therefore
-//! built at apply time and cached. They are not part of the state and are never persisted.
+//! Adding a trade to a candle costs a few instructions when the trade is applied, but thousands if the trade is read
+//! back from the journal. Building the candles of busy markets from the journal would use 10% of a node's time. The
+//! newest candles are therefore built as trades are applied, and cached. They are not part of the state and are never
+//! persisted.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -140,8 +141,8 @@ impl RecentCandles {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Clears the cache because the events up to `since` bypassed [`Self::note`], which would leave a gap after the
-    /// cached candles.
+    /// Clears the cache, which then covers only the trades after the event `since`. Used when the events up to `since`
+    /// were not passed to [`Self::note`], so that the cached candles would be followed by a gap.
     pub(crate) fn reset_after(&self, since: Sequence) {
         let mut cache = self.cache();
         *cache = CandleCache { since, markets: BTreeMap::new(), creation_order: VecDeque::new(), ..*cache };
@@ -160,8 +161,8 @@ impl RecentCandles {
         }
     }
 
-    /// Returns a market's trades after the event `through` and before the minute `end`. `through` must not fall between
-    /// two trades of a cached candle.
+    /// Returns the candles of a market's trades after the event `through` and before the minute `end`. `through` must
+    /// not fall between two trades of a cached candle.
     #[must_use]
     pub fn behind(&self, market: MarketId, through: Sequence, end: Timestamp) -> CandleLookup {
         let cache = self.cache();

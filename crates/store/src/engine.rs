@@ -76,17 +76,19 @@ const EFFECTS_POOL_SIZE: usize = 64;
 /// The size of unwritten journal blocks, in bytes, at which the persister is woken.
 const WRITE_OUT_BYTES: usize = 4 << 20;
 
-/// The maximum number of changed records hashed at once (1-2 ms) before a state write. If more have changed, each
-/// applied entry first hashes a batch of them.
+/// The maximum number of changed records that are hashed in one step (1-2 ms). A state write must hash all changed
+/// records first. If more than this many have changed, the write is postponed, and one batch of this size is hashed
+/// after each applied entry.
 const HASH_BATCH_MAX: usize = 1 << 13;
 
-/// The maximum number of state parts queued for writing. No more are produced at this limit.
+/// The maximum number of parts (batches of pages) of a state write that may be queued. At this limit, the engine builds
+/// no further parts.
 const PARTS_MAX: usize = 4;
 
 /// How long an idle apply thread may wait before it calls [`Engine::idle`].
 const IDLE_INTERVAL: Duration = Duration::from_millis(500);
 
-/// The same limit while a state write is in progress.
+/// Replaces [`IDLE_INTERVAL`] while a state write is in progress, or is due but waiting for records to be hashed.
 const IDLE_INTERVAL_WRITING: Duration = Duration::from_millis(1);
 
 /// The ledger and its storage. Owned by the apply thread.
@@ -228,16 +230,17 @@ impl Engine {
         Ok(effects)
     }
 
-    /// Sets the ledger's time back ([`Ledger::rewind_time`]). The changed state gets the position of an added blank
-    /// entry, so that no state stored earlier has the same position. Only a restore may do this, before the directory
-    /// has a log.
+    /// Sets the ledger's time back ([`Ledger::rewind_time`]). Also applies a blank entry, so that the changed state has
+    /// a new log position and cannot be confused with a state stored earlier. Only a restore may do this, before the
+    /// directory has a log.
     pub(crate) fn rewind_time(&mut self, to: Timestamp) -> Result<(), StoreError> {
         let Some(last) = self.position else { return Ok(()) };
         self.ledger.rewind_time(to);
         self.apply(Position { index: LogIndex(last.index.0 + 1), ..last }, Payload::Blank).map(drop)
     }
 
-    /// Returns an empty buffer. Reuses the most recent unreferenced one, which is the most likely to be in CPU cache.
+    /// Returns an empty `Effects` buffer. Reuses the most recent pooled buffer that nothing else references, because
+    /// that buffer is the most likely to be in the CPU cache.
     fn take_effects(&mut self) -> Arc<Effects> {
         let unused = self.effects.iter_mut().rposition(|effects| Arc::get_mut(effects).is_some());
         let mut taken = unused.and_then(|pool_index| self.effects.remove(pool_index)).unwrap_or_default();
@@ -258,7 +261,8 @@ impl Engine {
         let time = if injected_bugs::is_active(Bug::OwnClock) { local_clock_time() } else { proposal.time };
         let stamp = Stamp { term: position.term, index: position.index, time };
         let Some(stamp) = self.ledger.begin(stamp, &proposal, effects) else { return Ok(proposal.time) };
-        // Flush expirations in batches: no client waits for their results, and they may not all fit in memory.
+        // Write the records of expirations to the journal in batches: no client waits for these records, and they may
+        // not all fit in memory.
         while self.ledger.end_due(stamp, effects) {
             self.journal.append_all(effects.records());
             let full = self.index.index_guard().note(effects);
@@ -273,7 +277,8 @@ impl Engine {
         index_guard.check()?;
         assert_eq!(effects.outcomes.len(), proposal.commands.len(), "every command must have one outcome");
         assert!(effects.is_balanced(), "the postings of entry {position} must sum to zero");
-        // Append before releasing the index lock, so that a reader who finds a command there can read its record.
+        // Append to the journal before releasing the index lock, so that a reader that finds a command in the index can
+        // also read the command's record.
         self.journal.append_all(effects.records());
         if let Some(full) = index_guard.note(effects) {
             self.persister.push(Job::Table(full));
@@ -357,14 +362,14 @@ impl Engine {
         }
     }
 
-    /// Queues the requested snapshots for which the most recently queued state is new enough.
+    /// Queues each requested snapshot whose minimum log position the most recent state write has reached.
     fn queue_requested_snapshots(&mut self) {
         while let Some((_, copy)) =
             self.requested_snapshots.pop_front_if(|(position, _)| *position <= self.last_state_write.1)
         {
             self.writer.push(state_writer::Job::Copy(copy));
-            // Write out the index too. Once the log is purged up to the snapshot, a corrupt journal block that is not
-            // indexed yet can no longer be regenerated from the log.
+            // Also write the index memtable. After the log is purged up to the snapshot, a corrupt journal block can no
+            // longer be regenerated from the log, so the block's command ids must already be in the index files.
             self.index.freeze().into_iter().for_each(|table| self.persister.push(Job::Table(table)));
         }
     }
@@ -398,8 +403,8 @@ impl Engine {
         }
     }
 
-    /// Latches an error. After a failure the in-memory state may be ahead of the reported results, so it must not be
-    /// used again.
+    /// Stores the error in `result`, if any, so that every later call fails too. After a failure the in-memory state
+    /// may be ahead of the reported results, so that state must not be used again.
     fn latch_error<T>(&mut self, result: Result<T, StoreError>) -> Result<T, StoreError> {
         if let Err(error) = &result {
             self.failed = Some(error.clone());
@@ -531,8 +536,8 @@ impl Engine {
         // Any write in progress belongs to the old state, so finish it first.
         self.finish_write()?;
         let checkpoint = received.checkpoint();
-        // Write the journal first. Startup truncates records after the old state's sequence, so a crash before the
-        // snapshot is renamed into place leaves the old state.
+        // Write the journal first. If the process crashes before the snapshot is renamed into place, startup uses the
+        // old state and truncates the journal to that state's sequence.
         received.for_each_record(|record| self.append_received(&record))?;
         let (have, need) = (self.journal.last_sequence(), checkpoint.sequence);
         if have != need {

@@ -1,17 +1,18 @@
-//! The two files that keep a cluster from serving after `counterfoil recover` has replaced it.
+//! The two files that keep an old cluster from serving after `counterfoil recover` has replaced it with a new cluster.
 //!
-//! The recovered node lists the clusters that it replaced in `PREDECESSORS`. A node of such a cluster that learns of
-//! the recovery writes `SUPERSEDED`, so that it stays stopped even if the recovered node is unreachable later.
+//! The recovered node lists the old clusters in its `PREDECESSORS` file. When a node of an old cluster learns of the
+//! recovery, it writes a `SUPERSEDED` file, so that it stays stopped even if it cannot reach the recovered node later.
 
 use std::path::Path;
 
 use crate::identity::ClusterId;
 use crate::{Disk, StoreError};
 
-/// Holds one cluster id per line, in hexadecimal.
+/// The file that lists the replaced clusters: one cluster id per line, in hexadecimal.
 const PREDECESSORS: &str = "PREDECESSORS";
 
-/// Holds the reason as text. Only its existence matters.
+/// The file that marks a data directory's cluster as superseded. It holds the reason as text, but only its existence
+/// matters.
 const SUPERSEDED: &str = "SUPERSEDED";
 
 /// Returns the clusters that this data directory was recovered from.
@@ -24,7 +25,7 @@ pub fn predecessors(disk: &Disk, dir: &Path) -> Result<Vec<ClusterId>, StoreErro
     Ok(String::from_utf8_lossy(&bytes).lines().filter_map(parse).collect())
 }
 
-/// Prepares a data directory for a new cluster, which supersedes `predecessor` if one is given.
+/// Adds `predecessor`, if given, to the list of clusters that this data directory's new cluster supersedes.
 ///
 /// # Errors
 /// Returns an error if I/O fails.
@@ -42,7 +43,8 @@ pub fn mark_superseded(disk: &Disk, dir: &Path, reason: &str) -> Result<(), Stor
     disk.replace_file(&dir.join(SUPERSEDED), format!("{reason}\n").as_bytes())
 }
 
-/// Removes the mark, once the data directory belongs to a new cluster. The caller must sync the directory.
+/// Removes the `SUPERSEDED` file, once the data directory belongs to a new cluster. The caller must fsync the
+/// directory.
 ///
 /// # Errors
 /// Returns an error if I/O fails.

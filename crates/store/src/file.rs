@@ -112,7 +112,8 @@ impl fmt::Debug for DirLock {
     }
 }
 
-/// The number of `EIO` errors in one read at which the data is treated as lost. Network storage can fail transiently.
+/// The number of `EIO` errors in one read after which the data is treated as lost. The read is retried until then,
+/// because network storage can fail transiently.
 const READ_FAILURES_MAX: u32 = 3;
 
 /// The name of the lock file in a locked directory.
@@ -169,7 +170,7 @@ impl Disk {
     }
 
     /// Renames a file or directory and fsyncs the parent of `to`. If `from` has a different parent, the caller must
-    /// fsync that one.
+    /// fsync the parent of `from`.
     pub fn rename(&self, from: &Path, to: &Path) -> Result<(), StoreError> {
         self.system.rename(from, to).map_err(|error| StoreError::io("rename", from, error))?;
         self.sync_dir(&parent_of(to))
@@ -190,8 +191,8 @@ impl Disk {
         self.system.sync_dir(path).map_err(|error| StoreError::io("sync", path, error))
     }
 
-    /// Locks a directory exclusively and fsyncs it. The fsync covers entries that a previous process created but did
-    /// not live to sync, which the new lock holder will rely on.
+    /// Locks a directory exclusively and fsyncs it. A previous process may have created directory entries and exited
+    /// before it synced them; the fsync makes those entries durable before the new lock holder relies on them.
     ///
     /// # Errors
     /// Returns [`StoreError::Locked`] if the directory is already locked.
@@ -241,8 +242,8 @@ impl File {
     /// Reads into `buf` from `offset`. Returns the number of bytes read, which is short only at end of file.
     ///
     /// # Errors
-    /// Returns [`StoreError::Corrupt`] if the read repeatedly fails with `EIO`. Unreadable data is as lost as corrupt
-    /// data, and is repaired in the same way.
+    /// Returns [`StoreError::Corrupt`] if the read repeatedly fails with `EIO`. Unreadable data is reported as corrupt
+    /// so that it is repaired in the same way.
     pub fn read_at(&self, buf: &mut [u8], offset: u64) -> Result<usize, StoreError> {
         let (mut done, mut read_failures) = (0, 0);
         while done < buf.len() {
@@ -293,8 +294,8 @@ impl File {
         self.raw.begin_write_out(offset, len);
     }
 
-    /// Drops the synced pages from the page cache. Use this for data that is rarely read again. Writers then reuse the
-    /// freed pages, which is cheaper than faulting in new ones, especially in a virtual machine.
+    /// Drops the synced pages from the page cache. Use this for data that is rarely read again. Later writes then reuse
+    /// the freed pages, which is cheaper than faulting in new ones, especially in a virtual machine.
     pub fn evict(&self) {
         self.raw.evict();
     }
@@ -428,7 +429,8 @@ impl LockedFile {
 
 impl Drop for LockedFile {
     fn drop(&mut self) {
-        // Closing is not enough: a child process that is being spawned briefly shares the descriptor.
+        // Unlock explicitly. Closing the file is not enough, because a child process that is being spawned briefly
+        // shares the descriptor and would keep the lock held.
         let _ = self.0.unlock();
     }
 }

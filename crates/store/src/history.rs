@@ -7,7 +7,8 @@ use counterfoil_core::event::Reversible;
 use counterfoil_core::types::{AccountId, CommandId, PrincipalId, Sequence};
 use counterfoil_core::{History, HistoryEntry};
 
-/// The index and the journal. Both end at the same record, the last one before the proposal's commands.
+/// The index and the journal, as the ledger's history. Both end at the last record before the current proposal's
+/// commands.
 pub struct StoredHistory<'a, 'j> {
     pub index: IndexGuard<'a>,
     pub journal: &'j Journal,

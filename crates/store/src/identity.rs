@@ -3,8 +3,8 @@
 //! A node that started on the directory of another node or cluster would vote based on state that is not its own. The
 //! directory therefore records its owner, and startup fails on a mismatch.
 //!
-//! On first startup the identity is written last, after the log has been created. From then on a missing log means data
-//! loss, not a fresh node: a node that has lost its log must not rejoin under its old id.
+//! On first startup the identity is written last, after the log has been created. So if a directory has an identity but
+//! no log, the log was lost, and the node is not new. A node that has lost its log must not rejoin under its old id.
 
 use std::path::Path;
 

@@ -8,7 +8,8 @@ use counterfoil_core::codec::{Decode as _, DecodeError, Encode as _, Reader};
 use counterfoil_core::digest::RecordDigest;
 use counterfoil_core::{Ledger, RecordKey, StateDigest, Table};
 
-/// The maximum size of an encoded page in bytes. sled would store a larger value as a blob file, which it never fsyncs.
+/// The maximum size of an encoded page in bytes. sled (the state database) would store a larger value in a separate
+/// blob file, and sled never fsyncs those files.
 pub const PAGE_BYTES_MAX: usize = 4096;
 
 /// The version of the page format.
@@ -206,7 +207,7 @@ impl PageSums {
         self.pages.iter().map(|count| *count as usize).sum()
     }
 
-    /// Returns the digest and the count of their records.
+    /// Returns the digest and the count of the records in the pages added so far.
     #[must_use]
     pub fn sums(&self) -> (StateDigest, u64) {
         (self.digest, self.records)

@@ -5,7 +5,7 @@ use std::time::UNIX_EPOCH;
 use counterfoil_core::types::Timestamp;
 use counterfoil_machine as machine;
 
-/// On average, one in this many changes is dropped.
+/// On average, the injected bug drops one in this many changes.
 const LOST_ONE_IN: u64 = 100;
 
 /// Decides at random whether to drop a change.

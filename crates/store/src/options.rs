@@ -20,8 +20,8 @@ pub struct EngineOptions {
     /// The interval between state writes.
     pub sync_interval: Duration,
     /// The minimum time between the starts of two state writes, as a multiple of the earlier write's duration. The
-    /// resulting pause is at most one minute. Widespread changes are then written in bulk, not page by page for every
-    /// command.
+    /// resulting pause is at most one minute. When commands change many pages, this spacing lets each write cover the
+    /// changes of many commands.
     pub sync_pause: u32,
     /// The maximum size of changed pages in one atomic batch. Above it, all pages are written in parts to a new
     /// database.
@@ -35,7 +35,7 @@ pub struct EngineOptions {
     /// The size of the journal's read cache.
     pub journal_cache_bytes: usize,
     /// Whether to regenerate a corrupt journal block that is not indexed yet, by replaying the log from an older state.
-    /// The alternative, fetching the block from another node, is cheaper.
+    /// Fetching the block from another node is cheaper, where that is possible.
     pub replay_corrupt_journal: bool,
 }
 

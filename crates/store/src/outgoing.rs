@@ -1,27 +1,28 @@
-//! A state write in progress, capturing the ledger at one point in time.
+//! A state write in progress: it produces the pages of the ledger as they were when the write began.
 //!
-//! Pages are built in parts, so the ledger never pauses for all of them and few are in memory at once. The ledger keeps
-//! applying commands between parts, and preserves the old value of each record that the commands change, until this
-//! write has read that record.
+//! Pages are built in batches called *parts*, so the ledger never pauses to build all pages, and few pages are in
+//! memory at once. The ledger keeps applying commands between parts. When a command changes a record that this write
+//! has not read yet, the ledger preserves the record's old value for the write.
 
 use crate::image::{Page, PageKey, slots_per_page};
 use crate::state_writer::{Part, State};
 use counterfoil_core::Ledger;
 
-/// The number of pages per part, chosen so that a part delays a proposal no longer than another proposal would. A large
-/// state uses larger parts, because the longer the write takes, the more records change and are held in memory in both
-/// their old and new versions.
+/// The minimum and maximum number of pages per part. A part of the minimum size delays a proposal no longer than
+/// another proposal would. A large state uses larger parts to finish sooner, because the longer the write takes, the
+/// more records change and must be held in memory in both their old and new versions.
 const PART_PAGES_MIN: usize = 32;
 const PART_PAGES_MAX: usize = 256;
 
-/// The number of parts for a medium-sized state.
+/// The number of parts into which a write is split, unless the limits on the part size require more or fewer.
 const PARTS: usize = 128;
 
 /// The pages that have not yet been passed to the state writer.
 #[derive(Debug)]
 pub struct Outgoing {
     whole: bool,
-    /// Pages of tables that cannot be frozen.
+    /// Pages that were built when the write began, because the ledger cannot preserve old record values for their
+    /// tables.
     built: std::vec::IntoIter<Page>,
     frozen: std::vec::IntoIter<PageKey>,
     state: Option<State>,

@@ -16,8 +16,8 @@ use counterfoil_machine::{self as machine, Instant};
 /// The number of index entries merged per step, which takes a few milliseconds.
 const MERGE_ENTRIES: usize = 20_000;
 
-/// After each step, merging pauses for this multiple of the step's duration to free the CPU. A merge is not urgent, and
-/// would otherwise delay proposals on all nodes at the same time.
+/// After each step, merging pauses for this many times as long as the step took, to free the CPU. A merge is not
+/// urgent, and without pauses it would delay proposals on all nodes at the same time.
 const MERGE_PAUSE_FACTOR: u32 = 2;
 
 /// The maximum pause, so that one slow disk operation does not stall a merge.
@@ -47,7 +47,8 @@ impl Persister {
     /// # Errors
     /// Returns the first failure, which the engine's next call also returns. The node must stop.
     pub fn run(self) -> Result<(), StoreError> {
-        // Dropped after the files, so that the directory can be reopened as soon as the exit is signalled.
+        // This guard signals the thread's exit. It is declared first so that it is dropped after the files are closed:
+        // the directory can then be reopened as soon as the exit is signalled.
         let _ending = ExitGuard(Arc::clone(&self.link));
         let Self { link, mut index, journal, state } = self;
         let (state_link, directory) = (Arc::clone(&state.link), state.directory.clone());
@@ -60,8 +61,9 @@ impl Persister {
             .map_err(|error| StoreError::io("start the writer thread for", &directory, error))
             .inspect_err(|error| link.note_fault(error))?;
         let result = work(&link, &mut index, &journal, true).inspect_err(|error| link.note_fault(error));
-        // Join the state writer, so that a caller waiting for this thread can reopen the directory. Record its error,
-        // so that the engine sees the failure with its file name instead of only learning that this thread has exited.
+        // Wait for the state writer thread, so that a caller waiting for this thread can reopen the directory. Record
+        // the state writer's error, so that the engine reports the actual failure and its file name, and not only that
+        // this thread has exited.
         result.and(state_link.join()).inspect_err(|error| link.note_fault(error))
     }
 
@@ -74,8 +76,8 @@ impl Persister {
     }
 }
 
-/// A guard held by the state writer thread. When that thread exits, normally or on failure, the guard also stops the
-/// persister thread, which the node monitors.
+/// A guard held by the state writer thread. When the state writer exits, normally or on failure, the guard stops the
+/// persister thread too. The node monitors the persister thread, and so notices the exit.
 struct CloseOnDrop(Arc<WorkerQueue<Job>>);
 
 impl Drop for CloseOnDrop {

@@ -1,14 +1,14 @@
 //! Startup recovery: builds a consistent state from the contents of the data directory.
 //!
 //! Recovery starts from the state database, after verifying it. If the database fails a check or is older than the
-//! newest snapshot (sled can roll back silently), it is quarantined and the snapshot is used instead. Without a
-//! snapshot, recovery starts from an empty state, provided that the log has never been purged. The journal is then
-//! truncated to the state's sequence, and the index is brought up to that sequence. Replaying the log brings all three
-//! up to date.
+//! newest snapshot (sled can roll back silently), the database is quarantined (renamed and no longer used) and the
+//! snapshot is used instead. Without a snapshot, recovery starts from an empty state, provided that the log has never
+//! been purged. The journal is then truncated to the state's sequence, and the index is brought up to that sequence.
+//! Replaying the log brings all three up to date.
 //!
 //! A corrupt journal block that is not indexed yet cannot be skipped, because the ids of its commands would be lost and
 //! retries would execute them again. Recovery can instead start from a state before that block, so that replaying the
-//! log rewrites it.
+//! log rewrites the block.
 
 use std::path::{Path, PathBuf};
 
@@ -63,7 +63,7 @@ pub(crate) struct RecoveredStore {
     pub ledger: Ledger,
     pub tracker: Tracker,
     pub checkpoint: Checkpoint,
-    /// `None` if the database must be rewritten.
+    /// The state database, or `None` if a new database must be written.
     pub store: Option<StateStore>,
     pub journal: Journal,
     pub index: IndexWriter,
@@ -76,7 +76,8 @@ pub(crate) struct RecoveredStore {
 /// A candidate state to recover from.
 #[derive(Default)]
 struct Base {
-    /// Built only after this base is chosen, unless verifying the base already required it.
+    /// The ledger built from this state. It is built only after this candidate is chosen, unless verifying the
+    /// candidate already required the ledger.
     ledger: Option<Ledger>,
     image: Image,
     checkpoint: Checkpoint,
@@ -93,7 +94,7 @@ pub(crate) fn recover(dirs: &DataDirs, options: &EngineOptions) -> Result<Recove
     let lock = disk.lock_dir(&dirs.state)?;
     let snapshots = Snapshots::open(disk, &dirs.snapshots, options.cluster)?;
     let (mut base, mut journal) = choose(dirs, options, &snapshots)?;
-    // Each round starts at an older state.
+    // If indexing finds a corrupt journal block, the next iteration starts from a state before that block.
     loop {
         let Base { ledger, image, checkpoint, stored } = base;
         let ledger = ledger.map_or_else(|| restore(&image, &dirs.snapshots), Ok)?;
@@ -146,7 +147,7 @@ fn replayable_base(options: &EngineOptions, snapshots: &Snapshots, upto: Sequenc
     Ok(from_snapshot(snapshots, fits)?.or_else(|| options.log_purged.is_none().then(Base::default)))
 }
 
-/// Returns the newest intact state that the journal reaches, and the journal truncated to that state.
+/// Returns the newest intact state whose events are all in the journal, and the journal truncated to that state.
 fn choose(dirs: &DataDirs, options: &EngineOptions, snapshots: &Snapshots) -> Result<(Base, Journal), StoreError> {
     let state = from_state(dirs, options)?;
     let snapshot = match &state {
@@ -184,7 +185,7 @@ fn choose(dirs: &DataDirs, options: &EngineOptions, snapshots: &Snapshots) -> Re
     start_older(dirs, options, snapshots, shortage)
 }
 
-/// Falls back to an older snapshot that the journal still reaches, or to the start of the log.
+/// Falls back to an older snapshot whose events are all in the journal, or to an empty state at the start of the log.
 fn start_older(
     dirs: &DataDirs,
     options: &EngineOptions,
@@ -292,7 +293,8 @@ fn index_journal(
     let mut records_max = REBUILD_RECORDS;
     while index.last() < sequence {
         let records = match reader.read(index.last().plus(1), records_max, REBUILD_BYTES) {
-            // A read spans several blocks. Approach the corrupt one record by record.
+            // A read spans several blocks, so the corrupt block may not be the first. Continue one record at a time, to
+            // index every record before that block.
             Err(StoreError::Corrupt { .. }) if records_max > 1 => {
                 records_max = 1;
                 continue;
@@ -305,8 +307,8 @@ fn index_journal(
         for record in &records {
             if let Some(full) = index.note_record(record.view()) {
                 files.write_table(&full)?;
-                // Merge during a full rebuild, which would otherwise create too many files. Runs that a stored state
-                // references must stay unchanged.
+                // Merge only during a full rebuild, which would otherwise create too many files. In any other case, a
+                // stored state references the runs, so they must stay unchanged.
                 while is_rebuilt && files.merge_step(usize::MAX)? {}
             }
         }

@@ -1,10 +1,11 @@
-//! The persistent record of a node's repair from its peers: the fact that its log has lost acknowledged entries,
-//! the location of the corrupt files, and the outcome.
+//! The persistent record of a node's repair from its peers. It records that the node's log has lost acknowledged
+//! entries, where the corrupt files were moved, and how the repair ended.
 //!
 //! A node's log, journal or state may be too corrupt to rebuild from its own data directory. If the node still knows
 //! its vote, it quarantines the corrupt files and restarts with that vote and an empty log. Until its log again holds
-//! everything that it acknowledged, it must not lead, and may vote only if [`Mark::last`] is known. The repair marker
-//! therefore persists across restarts. The marker is written before any file is moved, and each step is idempotent:
+//! every entry that the node acknowledged, the node must not become leader, and may vote only if [`Mark::last`] is
+//! known. The repair marker therefore persists across restarts. The marker is written before any file is moved, and
+//! each step is idempotent:
 //!
 //! 1. *moving*: files are moved one by one to the quarantine directory (`damaged-…/`);
 //! 2. *creating*: the log directory is emptied, and a log that contains only the vote is created;
@@ -95,7 +96,8 @@ record! {
         pub case: Case,
         /// The vote to restart with.
         pub vote: Vec<u8>,
-        /// The last entry of the old log, if that log was intact. The node acknowledged nothing after it.
+        /// The last entry of the old log, if that log was intact. Before the repair, the node acknowledged no later
+        /// entry.
         pub last: Option<Position>,
         /// Whether corruption recurred during the repair. If so, files are deleted instead of quarantined.
         again: bool,
@@ -169,7 +171,7 @@ pub struct CorruptionReport {
     pub scope: Scope,
     /// The corrupt file and the location within it.
     pub cause: String,
-    /// The vote, which must be known with certainty.
+    /// The node's last vote. A repair may start only if this vote is known with certainty.
     pub vote: Bytes,
     /// The last entry in the log, if the log is intact.
     pub last: Option<Position>,
@@ -322,11 +324,12 @@ const LOG: &str = "log";
 
 fn quarantine_dir_name(number: u64, now_ms: u64) -> String {
     let time = i64::try_from(now_ms).ok().and_then(DateTime::from_timestamp_millis).unwrap_or_default();
-    // The number keeps names unique when two repairs have the same timestamp.
+    // The number keeps the directory names unique when two repairs have the same timestamp.
     format!("{QUARANTINE_PREFIX}{}-{number}", time.format("%Y%m%dT%H%M%SZ"))
 }
 
-/// Returns the directories whose files are quarantined. Data that can be rebuilt is excluded.
+/// Returns the directories whose files are moved to the quarantine directory. The index and the state are not among
+/// them, because they can be rebuilt.
 fn dirs(dir: &Path, scope: Scope) -> Vec<(&'static str, PathBuf)> {
     let DataDirs { journal, snapshots, .. } = DataDirs::of(dir);
     let mut dirs = vec![(LOG, dir.join(LOG))];
@@ -368,7 +371,8 @@ fn quarantine(disk: &Disk, dir: &Path, mark: &Mark) -> Result<(), StoreError> {
     }
     if mark.scope == Scope::Everything {
         let DataDirs { state, index, .. } = DataDirs::of(dir);
-        // The database is renamed within the state directory, because the store does not move sled's files one by one.
+        // The state database is quarantined by renaming its directory within the state directory, because the store
+        // does not move sled's files one by one.
         if disk.exists(&state)? {
             state::quarantine(disk, &state)?;
         }

@@ -2,8 +2,9 @@
 //!
 //! A segment is a fixed-size file that is zero-filled before its first use and recycled after its entries are purged,
 //! because fsyncing overwritten blocks is several times cheaper than fsyncing a growing file. It contains a header
-//! (generation, size), any *head records* written at creation, groups of records, and a final *seal* record. The first
-//! group repeats the vote, the purge position and the commit mark.
+//! (generation, size), any *head records* written at creation, groups of records, and a final *seal* record. A group is
+//! the records that were written with one fsync. Each segment's first group repeats the vote, the purge position and
+//! the commit mark.
 //!
 //! Rotation follows this order:
 //!
@@ -18,10 +19,10 @@
 //! of the file and misdirected writes therefore never decode as records.
 //!
 //! Each record also stores the offset up to which the segment was durable when the record was written
-//! ([`Record::synced_before`]). This distinguishes corruption from a torn tail. Invalid bytes that a later record
-//! reports as durable are corrupt, whereas an unsynced group may reach the disk partially and in any order. No later
-//! record covers the last group, so its durability is recorded in a `Mark` record when the log is idle, and also in the
-//! header when the log is closed or opened ([`note_durable`]).
+//! ([`Record::synced_before`]). This offset distinguishes corruption from a torn tail. If a later record reports
+//! invalid bytes as durable, those bytes are corrupt. Otherwise they may belong to an unsynced group, which can reach
+//! the disk partially and in any order. The last group has no later record, so its durability is recorded in a `Mark`
+//! record when the log is idle, and also in the header when the log is closed or opened ([`note_durable`]).
 
 use std::path::Path;
 
@@ -52,7 +53,7 @@ pub(crate) enum Kind {
     Entry = 1,
     /// The vote.
     Vote = 2,
-    /// The commit mark.
+    /// The commit mark: the encoded id of the last committed entry.
     Committed = 3,
     /// Removes all entries after this position.
     Truncate = 4,
@@ -89,7 +90,8 @@ pub(crate) struct Record<'a> {
     pub kind: Kind,
     /// The position of the entry that the record refers to, or zero if not applicable.
     pub position: Position,
-    /// The offset up to which the segment was durable when the record was written. Zero in a head record.
+    /// The offset up to which the segment was durable when the record was written. Zero in a head record (a record
+    /// written together with the segment header).
     pub synced_before: u64,
     /// The payload.
     pub payload: &'a [u8],
@@ -208,7 +210,7 @@ pub(crate) fn encode_header(generation: u64, bytes: u64, heads: &[Record<'_>]) -
 /// The decoded fields of a segment header.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct Header {
-    /// The end offset of the head records.
+    /// The end offset of the head records, which were written together with the header.
     pub heads_end: u64,
     /// The offset up to which the segment was durable when the log was last opened or closed. Initially zero.
     pub durable: u64,

@@ -5,8 +5,9 @@
 //! `sync_file_range`, which calls fdatasync and which the linker prefers to the C library's. [`calls`] counts the
 //! calls: at startup the state store checks that sled uses the override, and refuses to run otherwise.
 //!
-//! sled syncs the same file from several threads at once. Any fdatasync that starts after a call satisfies that call,
-//! so calls are coalesced and only one fdatasync per file runs at a time. This reduces the delay for the log's fsyncs.
+//! sled syncs the same file from several threads at once. A sync request is satisfied by any fdatasync that starts
+//! after the request, so requests are coalesced and only one fdatasync per file runs at a time. Fewer fdatasyncs mean
+//! less delay for the write-ahead log's fsyncs.
 
 // This module needs unsafe code. Each use has a SAFETY comment.
 #![allow(unsafe_code)]
@@ -40,7 +41,8 @@ struct Syncs {
 static SYNCS: Mutex<BTreeMap<RawFd, Syncs>> = Mutex::new(BTreeMap::new());
 static ENDED: Condvar = Condvar::new();
 
-/// Returns after a `sync` of the file that started after this call has finished.
+/// Waits until the file has been synced by a sync that started after this call. Runs `sync` unless another thread
+/// starts such a sync first.
 fn sync_together(file: RawFd, sync: impl FnOnce() -> Result<(), Errno>) -> Result<(), Errno> {
     let mut all = SYNCS.lock().unwrap_or_else(PoisonError::into_inner);
     let own = all.entry(file).or_default().begun + 1;
@@ -91,7 +93,7 @@ pub extern "C" fn sync_file_range(file: RawFd, _offset: i64, _bytes: i64, _flags
 /// Starts writeback of the dirty pages in a byte range without waiting. Errors surface at the next fsync.
 ///
 /// This needs the real `sync_file_range(2)`, which the override above hides, so it makes the system call directly.
-/// `posix_fadvise` also starts writeback, but makes every CPU drain its page lists on each call.
+/// `posix_fadvise` would also start writeback, but it makes every CPU drain its page lists on each call.
 pub fn begin_write_out(file: BorrowedFd<'_>, offset: u64, bytes: u64) {
     use nix::libc::{SYNC_FILE_RANGE_WRITE, SYS_sync_file_range, syscall};
     // SAFETY: the descriptor is borrowed for the duration of the call, which accesses no process memory.

@@ -37,16 +37,17 @@ const CACHE_BYTES: u64 = 16 << 20;
 /// The interval of sled's segment cleanup, in milliseconds.
 const CLEAN_EVERY_MS: u64 = 1_000;
 
-/// The ratio of disk usage to live data above which the database is rewritten.
+/// The database is rewritten when its disk usage exceeds this multiple of the size of its live data.
 const REWRITE_FACTOR: u64 = 6;
 
-/// The size in bytes below which a database is never rewritten for bloat.
+/// A database smaller than this many bytes is never rewritten to reclaim space.
 const REWRITE_BYTES_MIN: u64 = 256 << 20;
 
 /// The first key byte of the meta record's parts.
 const META_PREFIX: u8 = 0;
 
-/// The key written at startup to probe how sled syncs. No table has this number.
+/// The key that startup writes to test whether sled's syncs are durable. No table has this number, so it cannot collide
+/// with a page's key.
 const PROBE_PREFIX: u8 = u8::MAX;
 
 record! {
@@ -232,8 +233,8 @@ impl StateStore {
             batch.insert(&page_key(page.key), bytes.as_slice());
         }
         if let Some(meta) = meta {
-            // Trailing parts of an earlier, longer record may remain. They are harmless because the record is
-            // length-prefixed.
+            // If the previous meta record was longer, its trailing parts remain in the database. They are harmless,
+            // because the record is length-prefixed.
             for (chunk, part) in encode_meta(meta).chunks(META_PART_BYTES).zip(0_u16..) {
                 let [high, low] = part.to_be_bytes();
                 batch.insert(&[META_PREFIX, high, low], chunk);
@@ -283,7 +284,8 @@ impl StateStore {
 
 fn open_sled(disk: &Disk, database: &Path) -> Result<sled::Db, StoreError> {
     if disk.exists(database)? {
-        // An open on a full disk leaves these files behind, and sled treats them as corruption.
+        // sled leaves these temporary files behind if it opens a database on a full disk, and later treats them as
+        // corruption.
         for name in disk.list(database)?.iter().filter(|name| name.ends_with(".generating")) {
             disk.remove_file(&database.join(name))?;
         }
@@ -317,8 +319,8 @@ fn guarded<T>(database: &Path, work: impl FnOnce() -> Result<T, StoreError>) -> 
     })
 }
 
-/// The number of flushes within which sled must sync at least once. A flush writes nothing if the tip of sled's log is
-/// at the end of a segment.
+/// The maximum number of test flushes. sled must sync in at least one of them. A single flush is not enough, because a
+/// flush writes nothing if sled's own log ends exactly at a segment boundary.
 const PROBES_MAX: u64 = 8;
 
 /// Returns an error if sled does not sync through this crate's `sync_file_range`. Each probe writes a new value,
@@ -335,7 +337,8 @@ fn check_override(store: &StateStore) -> Result<(), StoreError> {
             return Ok(());
         }
     }
-    // This is a build error, not corruption, so the database must not be quarantined.
+    // The cause is the way the program was built, not corruption, so return an error that does not get the database
+    // quarantined.
     let reason = "sled does not use this program's sync_file_range override: the link order is wrong";
     Err(StoreError::io("sync", &store.database, std::io::Error::new(std::io::ErrorKind::Unsupported, reason)))
 }

@@ -79,7 +79,8 @@ pub(crate) struct StateWriter {
     pub journal: JournalFlusher,
     pub snapshots: Snapshots,
     pub store: Option<StateStore>,
-    /// The state on disk. Holding it keeps the files of its index runs alive until the next state is durable.
+    /// The state on disk. Holding this value keeps the files of the state's index runs from being deleted until the
+    /// next state is durable.
     pub stored: Option<State>,
     pub pending_write: PendingWrite,
     /// The lock on the state directory. Declared last so that it is released after the database closes.
@@ -172,13 +173,13 @@ impl StateWriter {
 
     fn copy(&self, copy: &Arc<OnceLock<Unverified>>) -> Result<(), StoreError> {
         if Arc::strong_count(copy) == 1 {
-            // The requester has dropped the job.
+            // The requester has dropped the job, so the snapshot is no longer needed.
             return Ok(());
         }
         let (Some(store), Some(state)) = (&self.store, &self.stored) else { return Err(StoreError::Closed) };
         let pages = store.pages().map(|page| {
             self.link.note_progress();
-            // The state is already durable, so shutdown does not wait for the snapshot.
+            // Abort the snapshot at shutdown. No data is lost, because the state is already durable.
             if self.link.is_closing() { Err(StoreError::Closed) } else { page }
         });
         let written = match self.snapshots.write(&state.checkpoint, (state.pages, pages)) {

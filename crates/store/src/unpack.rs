@@ -15,7 +15,8 @@ pub fn unpack(stored: &[u8], raw_len: usize) -> io::Result<Vec<u8>> {
         return zstd::bulk::decompress(stored, raw_len);
     }
     let mut decoder = zstd::stream::read::Decoder::with_buffer(stored)?;
-    // One-shot compression uses a window no larger than the input.
+    // Limit the decoder's window, and so its memory use. Valid chunks are compressed in one call, which uses a window
+    // no larger than the input.
     decoder.window_log_max(raw_len.next_power_of_two().ilog2())?;
     let mut raw = Vec::with_capacity(INITIAL_CAPACITY_BYTES);
     decoder.take(raw_len as u64 + 1).read_to_end(&mut raw)?;

@@ -27,7 +27,7 @@ const RECORDS: usize = 4_096;
 /// The maximum number of journal or log bytes per read.
 const BYTES: usize = 4 << 20;
 
-/// The number of reported problems after which further ones are dropped, except for corruption errors.
+/// The maximum number of problems reported. Further problems are dropped, except for corruption errors.
 const PROBLEMS_MAX: usize = 100;
 
 /// A problem found by verification.
@@ -173,8 +173,8 @@ pub fn verify_data_dir(disk: &Disk, dir: &Path) -> Result<VerifyReport, StoreErr
         report.add(&dirs.snapshots, "no intact snapshot covers the purged part of the log");
     }
     let state = check_state(&mut report, disk, &dirs.state);
-    // Startup uses the newer of the stored state and the snapshots. A snapshot is newer if it was installed just before
-    // shutdown.
+    // Startup uses the stored state or the newest snapshot, whichever is newer. The snapshot is newer if it was
+    // installed just before shutdown.
     let snapshots = report.snapshots.iter().map(|snapshot| Sequence(snapshot.sequence)).max();
     let needed = state.as_ref().map(|(ledger, _)| ledger.sequence()).max(snapshots);
     let Some(journal) = check_journal(&mut report, &dry, &dirs.journal, needed) else { return Ok(report) };
@@ -340,7 +340,8 @@ struct JournalTotals {
     commands: u64,
 }
 
-/// Sums the journal's postings up to `upto`, and counts the expected index entries up to `indexed`.
+/// Sums the journal's postings up to the event `upto`, and counts the index entries expected for the events up to
+/// `indexed`.
 fn fold(
     report: &mut VerifyReport,
     journal: &JournalReader,

@@ -21,7 +21,8 @@ const MAGIC: [u8; 8] = *b"CFOILVTE";
 const FORMAT_VERSION: u32 = 1;
 /// The number of copies in the file.
 const COPIES: usize = 2;
-/// The size of one copy, and so the offset of the second. A disk loses data a page at a time.
+/// The size of one copy, which is also the offset of the second copy. It is one page, because a disk loses data a page
+/// at a time.
 const COPY_BYTES: usize = 4096;
 
 /// The file's name in the data directory.

@@ -121,7 +121,8 @@ impl<J> WorkerQueue<J> {
                 return Ok(());
             }
             state = self.lock();
-            // A notification missed between the check and this wait costs one timeout, not a hang.
+            // If a notification arrives between the check and this wait, it is missed. The timeout limits the resulting
+            // delay.
             state = self.changed.wait_for(&self.state, state, Duration::from_millis(2)).0;
         }
     }

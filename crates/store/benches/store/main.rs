@@ -1,7 +1,8 @@
 //! Benchmarks of the store's components: `cargo bench --bench store`.
 //!
-//! They run on the disk that holds the temporary directory, with the same fsyncs as in production. A node splits
-//! journal and index work across two threads; here one thread does both halves, so each timing is the total cost.
+//! The benchmarks run on the disk that holds the temporary directory, with the same fsyncs as in production. A node
+//! splits journal and index work across two threads; here one thread does both halves, so each timing is the total
+//! cost.
 
 mod parts;
 
@@ -18,7 +19,7 @@ use criterion::{Criterion, Throughput, criterion_group, criterion_main};
 use counterfoil_testkit::flow::PER_PROPOSAL;
 use parts::{Index, Journaling, Node, RunningLog, transfers};
 
-/// The number of pregenerated proposals. A longer run restarts in a new directory.
+/// The number of proposals generated in advance. A benchmark that needs more starts over in a new directory.
 const AHEAD: usize = 3_000;
 
 /// Realistic log entry sizes: 1 transfer, 100 transfers, and the maximum for one proposal.

@@ -118,7 +118,7 @@ impl Journaling {
     }
 }
 
-/// An index and its unwritten full memtables.
+/// An index, and its full memtables that are not written yet.
 pub struct Index {
     writer: IndexWriter,
     files: IndexFiles,

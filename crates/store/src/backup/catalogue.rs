@@ -6,9 +6,9 @@ use super::plan::Catalogue;
 use super::vault::{MANIFESTS, Vault};
 use crate::identity::ClusterId;
 
-/// Returns the complete backups in a vault, optionally only those of one cluster, and an error for each invalid
-/// manifest and each missing parent manifest. Manifests in `cached` are not read again, because manifests are
-/// immutable.
+/// Returns the complete backups in a vault, optionally only those of one cluster. Also returns an error for each
+/// invalid manifest and for each missing parent manifest. Manifests in `cached` are not read again, because manifests
+/// are immutable.
 ///
 /// # Errors
 /// Returns [`BackupError::Target`], or [`BackupError::Key`] if no manifest can be decrypted.
@@ -39,7 +39,8 @@ pub fn read_catalogue(
             Err(error) => problems.push(error),
         }
     }
-    // The key is wrong only if no manifest could be read. Otherwise a key mismatch indicates a corrupt manifest.
+    // Report a wrong encryption key only if no manifest could be read. If the key decrypted another manifest, the key
+    // is right, and a manifest that does not match it is corrupt.
     if let Some(wrong) =
         problems.iter().find(|problem| matches!(problem, BackupError::Key { .. })).filter(|_| read == 0)
     {
@@ -49,7 +50,8 @@ pub fn read_catalogue(
     let mut missing: Vec<String> = catalogue.missing().map(|(parent, _)| Manifest::object(parent)).collect();
     missing.sort_unstable();
     missing.dedup();
-    // A listed manifest that was not loaded is not missing: it is corrupt, or has just been deleted.
+    // Do not report a manifest as missing if the vault lists it but it could not be loaded: that manifest is corrupt,
+    // or has just been deleted.
     missing.retain(|part| all.iter().all(|listed| listed.name != *part));
     problems.extend(missing.into_iter().map(|part| BackupError::Missing { part }));
     Ok((catalogue, problems))

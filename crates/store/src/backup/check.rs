@@ -48,8 +48,9 @@ pub struct Scratch<'a> {
     pub scratch_dir: &'a Path,
     /// The disk that holds the directory.
     pub disk: &'a Disk,
-    /// A state with a larger estimated size in bytes is not built in memory. The log is then not replayed, but only
-    /// checked to be contiguous from the image to the end.
+    /// The memory limit for the restored state, in bytes. If the state's estimated size is larger, the test restore
+    /// does not build the state or replay the log. It only checks that the log has no gap from the image (the backup's
+    /// snapshot) to the end of the backup.
     pub state_bytes_max: u64,
 }
 
@@ -72,7 +73,7 @@ pub struct Finding {
     pub log_applied: bool,
     /// The number of events that the backup should restore.
     pub events: u64,
-    /// The number of those events that cannot be restored from this backup or earlier ones.
+    /// The number of those events that cannot be restored from this backup or from earlier backups.
     pub events_lost: u64,
 }
 
@@ -113,7 +114,7 @@ impl Finding {
     }
 }
 
-/// Presents the parts of an image as one contiguous file.
+/// Presents the parts of an image (a backup's snapshot file) as one contiguous file.
 struct ImageParts<'a> {
     vault: &'a dyn Vault,
     manifest: &'a Manifest,
@@ -283,7 +284,7 @@ pub fn trial(
     Ok(applies)
 }
 
-/// Returns an error if the test restore could fill the disk, which the node itself needs.
+/// Returns an error if the test restore could fill the disk, because the running node needs space on the same disk.
 fn check_room(plan: &Plan<'_>, applies: bool, scratch_dir: &Path, disk: &Disk) -> Result<(), BackupError> {
     let bytes = |manifest: &Manifest| {
         let written = manifest.parts.iter().filter(|part| applies || part.holds != PartKind::Log);
@@ -317,7 +318,7 @@ fn state_bytes(plan: &Plan<'_>) -> u64 {
 pub struct Survey {
     /// The backups with corrupt or missing parts.
     pub corrupt_backups: Vec<(String, BackupError)>,
-    /// The newest point that can be restored without them.
+    /// The newest point that can be restored without the backups in `corrupt_backups`.
     pub newest: Option<Mark>,
 }
 

@@ -9,7 +9,8 @@ use counterfoil_machine as machine;
 /// The longest sleep between checks for cancellation.
 const SLEEP_STEP: Duration = Duration::from_millis(50);
 
-/// The control block of one backup, check or restore, shared by the worker and its supervisor.
+/// The cancellation flag, rate limit and progress counter of one backup, check or restore. Shared by the thread that
+/// does the work and the code that supervises it.
 #[derive(Debug, Default)]
 pub struct Control {
     stop: AtomicBool,
@@ -31,7 +32,7 @@ impl Control {
         self.stop.store(true, Ordering::Relaxed);
     }
 
-    /// Suspends or restores the rate limit.
+    /// Suspends the rate limit if `unthrottled` is true, and enforces it again otherwise.
     pub fn unthrottled(&self, unthrottled: bool) {
         self.unthrottled.store(unthrottled, Ordering::Relaxed);
     }

@@ -1,5 +1,5 @@
-//! Backup errors. The node reports them and keeps running. If the node's own files are corrupt, it stops instead, and
-//! repairs the files from its peers after a restart.
+//! Backup errors. A node reports a backup error and keeps running. The exception is corruption in the node's own files:
+//! the node then stops, and repairs those files from its peers after a restart.
 
 use crate::StoreError;
 use counterfoil_core::types::{LogIndex, Sequence};
@@ -53,7 +53,7 @@ pub enum BackupError {
         /// The backup id.
         id: String,
     },
-    /// The node lags behind the existing backups.
+    /// This node has not yet caught up with the end of the existing backups.
     #[error("this node has not caught up: {reason}")]
     NotCaughtUp {
         /// The cause.
@@ -62,7 +62,8 @@ pub enum BackupError {
     /// There is nothing to back up yet.
     #[error("nothing has been applied yet, so there is nothing to back up")]
     Empty,
-    /// The first entry that the backup needs has been purged from the log, so the next backup must include an image.
+    /// The first entry that the backup needs has been purged from the log, so the next backup must include an image (a
+    /// snapshot of the state).
     #[error("the backup needs log entry {need}, but the log has been purged and starts at entry {have}")]
     LogPurged {
         /// The first entry still in the log.

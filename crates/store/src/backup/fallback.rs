@@ -1,8 +1,8 @@
 //! Restore with fallback around corrupt backups.
 //!
 //! Backups overlap, so another backup may hold the same data as a corrupt one. Backups that failed a check are avoided
-//! from the start. If the restore itself finds corruption, it starts again with a different chain. The restore point
-//! never changes. If no chain reaches it, the restore fails with the corruption error.
+//! from the start. If the restore itself finds corruption, it starts again with a different chain of backups. The
+//! restore point never changes. If no chain reaches it, the restore fails with the corruption error.
 
 use std::path::Path;
 
@@ -55,7 +55,7 @@ pub fn restore_with_fallback(
             Ok(restored) => return Ok((rest, restored)),
             Err(error) => error,
         };
-        // An interrupted restore may already have fallen back to a different chain.
+        // The directory may hold an interrupted restore that had already fallen back to a different chain of backups.
         let is_begun = matches!(error, BackupError::Store(StoreError::Unfinished { .. }));
         if !error.is_corruption() && !is_begun {
             return Err(error);

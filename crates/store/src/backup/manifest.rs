@@ -21,7 +21,8 @@ pub const FORMAT: u32 = 1;
 
 const MARK: &str = "counterfoil backup manifest";
 
-/// The longest time for which a timestamped command is assumed to have been in flight when a backup's end was chosen.
+/// The assumed upper bound for the time from a command's timestamp to its commit, in milliseconds. A command stamped
+/// less than this long before a backup was requested may be missing from that backup.
 const IN_FLIGHT_MS: u64 = 1_000;
 
 /// The maximum length of a backup id or part name.
@@ -31,9 +32,10 @@ const NAME_BYTES_MAX: usize = 128;
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Kind {
-    /// An image and the whole journal.
+    /// An image (a snapshot of the state) and the whole journal.
     Full,
-    /// Everything since the last full backup, plus an image if the log no longer reaches back that far.
+    /// The journal and the log since the last full backup. Also an image, if the node has already purged part of that
+    /// log.
     Differential,
     /// Journal and log since the last backup of any kind.
     Incremental,
@@ -165,7 +167,7 @@ pub struct ImageFacts {
     pub bytes: u64,
 }
 
-/// The journal's hash chain at the last full block of a backup.
+/// The digest of the journal's hash chain at the last full journal block in a backup.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct ChainFacts {
@@ -195,11 +197,12 @@ pub struct Manifest {
     pub version: String,
     /// The ledger's feature level at the end of the backup.
     pub feature_level: u32,
-    /// The start time, in milliseconds since the Unix epoch by the node's clock.
+    /// The start time, in milliseconds since the Unix epoch. It is cluster time if the node knew it, and otherwise the
+    /// node's own clock.
     pub begun_ms: u64,
     /// The completion time, by the same clock.
     pub ended_ms: u64,
-    /// The image, if any.
+    /// The image (a snapshot of the state), if the backup has one.
     pub image: Option<ImageFacts>,
     /// The backup's journal starts after this event.
     pub journal_after: u64,
@@ -260,8 +263,9 @@ impl Manifest {
         parse_hex128(&self.end_digest).map(StateDigest::from_u128)
     }
 
-    /// Returns the time up to which the backup is complete, even if no event occurred that late. The id contains the
-    /// time of the request, and the end was chosen afterwards to include everything committed by then.
+    /// Returns the time up to which the backup contains every event. This can be later than the backup's last event:
+    /// the backup id records when the backup was requested, and the backup includes everything that was committed by
+    /// then.
     #[must_use]
     pub fn complete_until(&self) -> Timestamp {
         let requested_ms = super::begun_ms(&self.id).unwrap_or(0).saturating_sub(IN_FLIGHT_MS);
@@ -326,7 +330,7 @@ impl Manifest {
         Ok(manifest)
     }
 
-    /// Validates the fields. A correct digest does not make the content trustworthy.
+    /// Validates the fields, because a manifest with a correct digest can still hold invalid values.
     fn check(&self, object: &str) -> Result<(), String> {
         let named = |name: &str| {
             let fine = |byte: u8| byte.is_ascii_alphanumeric() || byte == b'-';

@@ -6,11 +6,11 @@
 //! digests in the manifests. This allows point-in-time recovery to any event between two backups, and any mismatch
 //! fails the restore.
 //!
-//! [`write`](mod@write) creates a backup, [`plan`] selects the backups for a restore, [`point`] computes where it ends,
-//! and [`mod@restore`] builds the directory. [`fallback`] works around corrupt backups, [`check`] verifies backups, and
-//! [`retention`] removes old ones. [`vault`] is the storage interface, [`encryption`] adds encryption, and [`objects`]
-//! implements it for a directory or an object store. All calls block, and a failed backup does not by itself stop the
-//! node.
+//! [`write`](mod@write) creates a backup, [`plan`] selects the backups for a restore, [`point`] computes where the
+//! restore ends, and [`mod@restore`] builds the directory. [`fallback`] works around corrupt backups, [`check`]
+//! verifies backups, and [`retention`] removes old ones. [`vault`] is the storage interface, [`encryption`] adds
+//! encryption, and [`objects`] implements it for a directory or an object store. All calls block, and a failed backup
+//! does not by itself stop the node.
 
 mod catalogue;
 pub mod check;
@@ -47,7 +47,8 @@ use crate::identity::NodeId;
 use counterfoil_core::types::Timestamp;
 use counterfoil_machine as machine;
 
-/// The size in bytes at which a part is closed. A part and its pending input are held in memory.
+/// The size in bytes at which a part is closed. The part being built, and the data waiting to be added to it, are held
+/// in memory.
 pub const PART_BYTES: usize = 32 << 20;
 
 /// The maximum number of journal or log bytes per read.

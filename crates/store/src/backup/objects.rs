@@ -1,8 +1,8 @@
 //! A vault in a local directory or an S3-compatible object store.
 //!
 //! The `object_store` crate is asynchronous, but the store's threads are not. Each vault therefore owns a
-//! single-threaded runtime on which calls block. Calls do not wait for each other, which matters because a call on a
-//! dead connection takes minutes to fail.
+//! single-threaded tokio runtime, and each call blocks on that runtime. Concurrent calls do not wait for each other,
+//! which matters because a call on a dead connection takes minutes to fail.
 
 use std::collections::BTreeMap;
 use std::path::{Path as FilePath, PathBuf};

@@ -183,7 +183,7 @@ pub(super) fn is_part(bytes: &[u8], part: &Part) -> bool {
 pub(super) fn fetch(vault: &dyn Vault, manifest: &Manifest, part: &Part) -> Result<Bytes, BackupError> {
     let object = manifest.part_object(part);
     let bytes = match vault.get(&object) {
-        // The same key decrypted the manifest, so the part is at fault.
+        // The same key decrypted the manifest, so the key is right and the part is corrupt.
         Err(BackupError::Key { reason }) => return Err(BackupError::Corrupt { part: object, reason }),
         found => found?,
     };
@@ -331,8 +331,8 @@ impl<'a> Records<'a> {
         Self { pieces, next: first.map_or(wanted, Sequence), peeked: None }
     }
 
-    /// Returns the first sequence of each part that has events at or after `first`, skipping parts that earlier ones
-    /// cover.
+    /// Returns the first sequence of each journal part that has events at or after `first`. Skips a part if earlier
+    /// parts already contain all its events.
     pub fn part_starts(manifests: &[&Manifest], first: Sequence) -> Vec<Sequence> {
         let parts = manifests.iter().flat_map(|manifest| manifest.parts_of(PartKind::Journal));
         let mut reached = 0;

@@ -1,9 +1,9 @@
-//! Selects the backups needed to restore a point: the newest image before that point, the journal up to that image, and
-//! the journal and log from there on.
+//! Selects the backups needed to restore a point: the newest image (state snapshot) before that point, the journal up
+//! to that image, and the journal and log after the image.
 //!
-//! Backups are possibly overlapping ranges of one history. A chain is therefore not followed through parent links, but
-//! built greedily from the available ranges, taking the one that reaches furthest at each step. Other backups can then
-//! cover for a lost one.
+//! Each backup holds a range of one history, and the ranges may overlap. The chain of backups for a restore is
+//! therefore not found by following parent links. It is built greedily: each step takes the available range that
+//! reaches furthest. If a backup is lost, overlapping backups can then replace it.
 
 use std::collections::BTreeMap;
 
@@ -18,7 +18,8 @@ pub enum Goal {
     Newest,
     /// The end of this backup.
     Backup(String),
-    /// Just after the command or expiry that produced this event, or after the command's whole linked chain.
+    /// Just after the command or expiry that produced this event. If the command is part of a linked chain, just after
+    /// the whole chain.
     Sequence(Sequence),
     /// Just after the last event at or before this time.
     Time(Timestamp),
@@ -85,8 +86,8 @@ impl<'a> Plan<'a> {
     }
 }
 
-/// Selects the fewest ranges that cover `start` to `end`, with the least overshoot past the end. On failure, returns
-/// the start of the gap.
+/// Selects the fewest ranges that cover `start` to `end`, extending as little as possible past `end`. If the ranges
+/// leave a gap, returns the start of the gap as the error.
 fn cover<'a>(pieces: &[(u64, u64, &'a Manifest)], start: u64, end: u64) -> Result<Vec<&'a Manifest>, u64> {
     let mut chosen = Vec::new();
     let mut at = start;
@@ -141,8 +142,8 @@ impl Catalogue {
         Self { backups: self.backups.iter().filter(|manifest| manifest.id != id).cloned().collect() }
     }
 
-    /// Returns a copy without the backups that satisfy `is_corrupt`, and without those that cannot be restored as a
-    /// result.
+    /// Returns a copy without the backups that satisfy `is_corrupt`, and without the backups that cannot be restored
+    /// once the corrupt ones are left out.
     #[must_use]
     pub fn restorable(&self, is_corrupt: impl Fn(&str) -> bool) -> Self {
         let whole = |manifest: &&Manifest| !is_corrupt(&manifest.id);
@@ -157,7 +158,8 @@ impl Catalogue {
         Self { backups: rest.backups.iter().filter(leads).cloned().collect() }
     }
 
-    /// Returns the id of each missing parent, with its child. Retention never removes a parent before its children.
+    /// Returns the id of each missing parent backup, with the backup that depends on it. A missing parent was lost,
+    /// because retention never removes a parent before its children.
     pub fn missing(&self) -> impl Iterator<Item = (&str, &Manifest)> {
         self.backups.iter().filter_map(|manifest| {
             let parent = manifest.parent.as_deref()?;
@@ -174,7 +176,7 @@ impl Catalogue {
         self.backups.iter().map(|manifest| (manifest.journal_after, manifest.end.sequence, manifest)).collect()
     }
 
-    /// Returns the newest point that a complete chain reaches.
+    /// Returns the newest point that an unbroken chain of backups can restore.
     #[must_use]
     pub fn newest_restorable(&self) -> Option<Mark> {
         let ends = self.backups.iter().rev();
@@ -225,15 +227,16 @@ impl Catalogue {
             Goal::Time(time) => {
                 let (later, earlier): (Vec<_>, Vec<_>) =
                     all.backups.iter().partition(|manifest| manifest.end.time() >= *time);
-                // A backup is complete up to `time` if it contains an event at or after `time`. For the other backups,
-                // rely on the time at which they started.
+                // A backup with an event at or after `time` covers `time`. A backup whose last event is earlier also
+                // covers `time` if the backup was requested late enough, because the ledger was then idle in between.
                 let quiet = earlier.into_iter().filter(|manifest| manifest.complete_until() >= *time);
                 self.build_first_chain(later.into_iter().chain(quiet), Until::Time(*time))
             }
         }
     }
 
-    /// Returns the plan for the first of `ends` that a complete chain reaches.
+    /// Tries the backups in `ends` in order, and returns the plan for the first one whose end an unbroken chain of
+    /// backups reaches.
     fn build_first_chain<'a>(
         &self,
         ends: impl Iterator<Item = &'a Manifest>,
@@ -313,7 +316,7 @@ mod tests {
     }
 
     /// Returns two full backups with three incremental backups between them, and a differential backup that covers the
-    /// first two of those.
+    /// first two incremental backups.
     fn catalogue() -> Catalogue {
         Catalogue::new(vec![
             backup("full-1", Some(8), Some(8), 0, 10),

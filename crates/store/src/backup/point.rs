@@ -1,7 +1,7 @@
 //! Computes the last event that a plan restores, and its time, without performing the restore.
 //!
-//! Between the ends of two backups, only the journal has this information, so the journal part that contains the point
-//! is read.
+//! Manifests record the last event and its time only for the end of each backup. For any other point, this module reads
+//! the journal part that contains the point.
 
 use super::BackupError;
 use super::part::{ArchivedRecord, Entries, Records};
@@ -40,7 +40,8 @@ pub fn of_plan(vault: &dyn Vault, plan: &Plan<'_>) -> Result<Point, BackupError>
     Ok(found.unwrap_or(start))
 }
 
-/// Returns the end of the atomic unit that contains the event: its whole linked chain, or all expirations of one entry.
+/// Returns the end of the atomic unit that contains the event `wanted`. A unit is a command, a whole linked chain of
+/// commands, or all expirations of one log entry.
 fn after_event(vault: &dyn Vault, plan: &Plan<'_>, wanted: Sequence) -> Result<Option<Point>, BackupError> {
     let mut records = Records::around(vault, &plan.records, wanted);
     let mut group: Vec<ArchivedRecord> = Vec::new();

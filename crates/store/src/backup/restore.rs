@@ -1,12 +1,14 @@
 //! Restores a backup into a new data directory.
 //!
-//! The image becomes a snapshot, the journal is rewritten up to it, and the engine opens the directory as it would
-//! after a crash. The log is then replayed. The resulting records must match the archived journal byte for byte, and at
-//! the end of each backup the state digest must match that backup's manifest. Any mismatch fails the restore.
+//! The backup's image is installed as a snapshot, the journal is written up to that snapshot, and the engine opens the
+//! directory as it would after a crash. The log is then replayed. The resulting records must match the archived journal
+//! byte for byte, and at the end of each backup the state digest must match that backup's manifest. Any mismatch fails
+//! the restore.
 //!
 //! An interrupted restore can be resumed: each step detects and keeps the work already completed. Until the restore
-//! finishes, a marker file prevents a node from starting on the directory. A restore that rewinds the time cannot be
-//! resumed and starts from the beginning, because its files may no longer match the backups.
+//! finishes, a marker file prevents a node from starting on the directory. A restore that sets the ledger's time back
+//! is the exception: it restarts from the beginning, because it may already have changed timestamps, so that its files
+//! no longer match the backups.
 
 use std::path::Path;
 
@@ -37,7 +39,7 @@ const RESTORING: &str = "RESTORING";
 /// The temporary file for the image while it is downloaded.
 const FETCHED: &str = "image.fetched";
 
-/// The journal backlog in bytes at which blocks are written and cancellation is checked.
+/// The size of the unwritten journal blocks, in bytes, at which the restore writes them and checks for cancellation.
 const BATCH_BYTES: usize = 4 << 20;
 
 /// Restore configuration.
@@ -47,8 +49,8 @@ pub struct RestoreOptions {
     pub disk: Disk,
     /// The new cluster id. It must differ from the old one so that the two clusters cannot be confused.
     pub cluster: ClusterId,
-    /// If the restored ledger's time is later than this, it is set back to this time, as is every timestamp in the
-    /// journal that is later than this.
+    /// The latest allowed time. If the restored ledger's time is later, the restore sets it back to this time, and
+    /// replaces every later timestamp in the journal with this time.
     pub rewind_to: Option<Timestamp>,
 }
 
@@ -65,7 +67,7 @@ pub struct Restored {
     pub digest: StateDigest,
     /// The number of records in the state.
     pub records: u64,
-    /// The first administrator, if access control is enabled. There is always one in that case.
+    /// The first administrator, if access control is enabled. A ledger with access control always has an administrator.
     pub administrator: Option<PrincipalName>,
 }
 
@@ -174,7 +176,8 @@ pub(super) fn restore_without_state(
     Ok(())
 }
 
-/// Removes the output of a failed restore, so that a different chain to the same point can be tried.
+/// Removes the output of a failed restore, so that the restore can be retried to the same point with a different chain
+/// of backups.
 pub(super) fn clear(disk: &Disk, dir: &Path) -> Result<(), StoreError> {
     let _lock = disk.lock_dir(dir)?;
     remove_output(disk, dir)?;
@@ -196,7 +199,8 @@ fn begin(dir: &Path, plan: &Plan<'_>, options: &RestoreOptions) -> Result<DirLoc
     let RestoreOptions { disk, cluster, rewind_to } = options;
     let journal: Vec<&str> = plan.journal.iter().map(|manifest| manifest.id.as_str()).collect();
     let image = plan.image.map_or("none", |manifest| manifest.id.as_str());
-    // The marker omits the log chain, because any chain to the same point produces the same directory.
+    // The marker does not list the backups that supply the log, because the restored directory is the same whichever
+    // backups supply it.
     let mut mark =
         format!("cluster {:032x}\nimage {image}\njournal {}\nuntil {:?}\n", cluster.0, journal.join(" "), plan.until);
     if rewind_to.is_some() {
@@ -329,7 +333,7 @@ fn administrator(ledger: &Ledger) -> Option<PrincipalName> {
     found.filter(|_| ledger.access_control_enabled()).map(|entry| entry.principal.name)
 }
 
-/// The replay of the log on the engine of the new directory.
+/// The progress of replaying the backed-up log on the new directory's engine.
 struct Run<'a> {
     vault: &'a dyn Vault,
     plan: &'a Plan<'a>,
@@ -402,7 +406,8 @@ impl Run<'_> {
         }
     }
 
-    /// Handles running out of entries, which is valid only when restoring to a time.
+    /// Called when the backups have no more log entries. Returns an error unless the restore point is a time, because
+    /// any other restore point must be reached before the entries run out.
     fn check_end(&self, object: &str) -> Result<(), BackupError> {
         match self.plan.until {
             Until::Time(_) => Ok(()),
@@ -414,8 +419,8 @@ impl Run<'_> {
         }
     }
 
-    /// Applies an entry, or only the needed prefix of the final entry, and compares the result with its archived
-    /// records, `group`.
+    /// Applies a log entry and compares the resulting records with `group`, the entry's archived records. If the
+    /// restore point is inside the entry, applies only the commands up to that point.
     fn apply_entry(&mut self, entry: &Entry, group: &[ArchivedRecord], object: &str) -> Result<(), BackupError> {
         let (cut, wanted) = match (self.plan.until, &entry.proposal) {
             (Until::Sequence(sequence), Some(proposal)) => cut(proposal, group, sequence, object)?,
@@ -424,7 +429,8 @@ impl Run<'_> {
         let bytes = cut.as_deref().or(entry.proposal.as_deref());
         let payload = bytes.map_or(Payload::Blank, Payload::Commands);
         let effects = self.engine.apply(entry.position, payload)?;
-        // After a mass expiry, the effects hold only the last batch of records. Read the earlier ones from the journal.
+        // When many items expire at once, the effects hold only the last batch of the entry's records. Read the earlier
+        // records from the journal.
         let (in_journal, in_effects) = wanted.split_at(wanted.len().saturating_sub(effects.record_count()));
         self.compare_journal(in_journal)?;
         compare(effects.records(), in_effects)
@@ -475,9 +481,9 @@ fn compare<'a>(made: impl Iterator<Item = RecordView<'a>>, archived: &[ArchivedR
     }
 }
 
-/// Returns the prefix of a proposal that produces the records up to the one containing the event `last`, along with
-/// those records. `None` means the whole proposal. A linked chain is never split, and neither are the expirations of
-/// one entry.
+/// Cuts an entry's proposal at the restore point: keeps the commands up to the one that produced the event `last`.
+/// Returns the shortened proposal, or `None` if the whole proposal is needed, and the archived records that it must
+/// produce. A linked chain is never split, and neither are the expirations of one entry.
 pub(super) fn cut<'a>(
     proposal: &[u8],
     group: &'a [ArchivedRecord],
@@ -495,7 +501,8 @@ pub(super) fn cut<'a>(
         proposal.commands.clear();
         return Ok((Some(proposal.to_bytes()), &group[..ended]));
     };
-    // Two callers can send the same command in one entry, and each has a record if the first is denied.
+    // Match the caller as well as the command. Two callers can send the same command in one entry, and if the first
+    // caller is denied, both commands have a record.
     let callers = proposal.callers.iter().flat_map(|run| std::iter::repeat_n(run.by, run.commands as usize));
     let callers = callers.chain(std::iter::repeat(PrincipalId(0)));
     let first =

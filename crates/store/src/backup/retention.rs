@@ -1,9 +1,9 @@
 //! Backup retention: selects and removes expired backups.
 //!
-//! Retention keeps the configured number of the newest verified full backups, with their dependents. It also keeps all
-//! backups that end after the newest verified full backup or are below the minimum age, and every backup that a kept
-//! backup depends on. A backup is removed after its dependents, and its manifest before its parts, so that an
-//! interrupted removal leaves no listed backup without its parent or its parts.
+//! Retention keeps the configured number of the newest verified full backups, and the backups that depend on them. It
+//! also keeps every backup that ends after the newest verified full backup, every backup younger than the minimum age,
+//! and every backup that a kept backup depends on. A backup is removed after its dependents, and its manifest before
+//! its parts, so that an interrupted removal leaves no listed backup without its parent or its parts.
 
 use std::collections::BTreeSet;
 
@@ -37,7 +37,7 @@ pub fn expired(
     let fulls: Vec<&Manifest> = fulls.take(keep.full.max(1)).collect();
     let Some(newest) = fulls.first() else { return Vec::new() };
     let roots: BTreeSet<&str> = fulls.iter().map(|manifest| manifest.id.as_str()).collect();
-    // Backups after the newest verified full backup may still pass verification.
+    // Also keep the backups that end after the newest verified full backup, because they may still pass verification.
     let young = |manifest: &Manifest| {
         manifest.ended_ms.saturating_add(keep.ms) > now_ms || manifest.end.next_index() > newest.end.next_index()
     };
@@ -86,7 +86,8 @@ pub fn remove_unfinished(vault: &dyn Vault, listed: impl Fn(&str) -> bool, now_m
     let mut removed = 0;
     for object in vault.list(PARTS)? {
         let id = object.name.split('/').nth(1).unwrap_or_default();
-        // The id holds cluster time, whereas the object's time comes from the clock of one machine.
+        // Prefer the time in the backup id, which is cluster time, to the object's write time, which comes from the
+        // clock of a single machine.
         let begun_ms = super::begun_ms(id).unwrap_or(object.written_ms);
         if !listed(id) && begun_ms.saturating_add(UNFINISHED_MS) < now_ms {
             vault.remove(&object.name)?;

@@ -1,7 +1,7 @@
 //! Rewrites the journal of a restored ledger whose time was in the future.
 //!
-//! Queries by time, candles, point-in-time restores and clients all rely on timestamps that never decrease. Before the
-//! ledger's time can be set back, no record may therefore be later than the new time. The backups keep the original
+//! Queries by time, candles, point-in-time restores and clients all rely on timestamps that never decrease. So when the
+//! ledger's time is set back, every record with a later timestamp must be set back too. The backups keep the original
 //! records.
 
 use std::path::Path;

@@ -25,8 +25,9 @@ const ENVIRONMENT: &str = "AWS_";
 /// Environment variables that specify CA certificates to use instead of the system's.
 const CA_VARIABLES: [&str; 2] = ["SSL_CERT_FILE", "SSL_CERT_DIR"];
 
-/// How long a failed request is retried. This exceeds the request timeout, so that a dead connection costs a retry and
-/// not the backup. It is below the 15 minutes for which S3 accepts the original request's signature.
+/// How long a failed request is retried. This is longer than the request timeout, so that a request on a dead
+/// connection is retried instead of failing the backup. It is shorter than the 15 minutes for which S3 accepts the
+/// original request's signature.
 const RETRY_TIMEOUT: Duration = Duration::from_secs(10 * 60);
 
 /// A group of related options, which comes either entirely from the configuration or entirely from the environment.
@@ -112,10 +113,11 @@ pub(super) fn open(
     let endpoint = [Key::S3Endpoint, Key::Endpoint].iter().find_map(|key| builder.get_config_value(key));
     let is_plain = endpoint.is_some_and(|endpoint| endpoint.starts_with("http://"));
     let built = builder.clone().build().or_else(|error| match is_plain {
-        // On a system without CA certificates, building a client fails unless their use is turned off. Plain HTTP needs
-        // no certificates.
+        // On a system without CA certificates, building a client fails unless the system's certificates are disabled. A
+        // plain HTTP endpoint needs no certificates, so disable them.
         true => builder.with_config(Key::Client(ClientConfigKey::NoSystemCertificates), "true").build(),
-        // Explicitly configured CAs rule out the fallback, even if their file is missing.
+        // If CAs are configured explicitly, do not fall back to the built-in CAs, even if the configured file is
+        // missing.
         false if has_explicit_cas => Err(error),
         false => configured(built_in_cas()?).build(),
     });

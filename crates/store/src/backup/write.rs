@@ -1,9 +1,9 @@
 //! Writes an online backup from a running node.
 //!
-//! All data is read from files and from the journal; the ledger and its pages are not accessed. The newest snapshot
-//! file is opened first and becomes the image. Only then is the end chosen. The end is an applied position, so it is
-//! never before the image, however soon the next snapshot is taken, and the history up to it is immutable. The range
-//! between the image and the end is stored as log entries.
+//! A backup reads only files and the journal, never the in-memory ledger or its pages. It first opens the newest
+//! snapshot file, which becomes the backup's *image*. It then chooses the applied log position as its end. Because of
+//! this order, the end is never before the image, even if the node takes another snapshot in between. The history up to
+//! an applied position never changes. The backup stores the range between the image and the end as log entries.
 
 use super::control::Control;
 use super::manifest::{ChainFacts, FORMAT, ImageFacts, Kind, Manifest, Mark, PartKind, hex128, hex256};
@@ -50,7 +50,7 @@ pub struct Origin<'a> {
     pub cluster: ClusterId,
     /// This node.
     pub node: NodeId,
-    /// The newest snapshot that existed before the end was chosen.
+    /// The newest snapshot that existed before the backup's end position was chosen.
     pub image: Option<&'a (SnapshotMeta, Outbox)>,
     /// The journal.
     pub journal: &'a JournalReader,
@@ -71,7 +71,7 @@ pub struct BackupSpec<'a> {
     pub id: String,
     /// The requested kind.
     pub kind: Kind,
-    /// The newest complete backup. If possible, the new backup's log starts where that backup ends.
+    /// The newest complete backup. If possible, the new backup's log starts where this existing backup ends.
     pub newest: Option<&'a Manifest>,
     /// The newest complete full backup.
     pub full: Option<&'a Manifest>,
@@ -159,7 +159,8 @@ fn check_history(origin: &Origin<'_>, before: &Manifest) -> Result<(), BackupErr
     let found = origin.journal.digest_at(sequence)?;
     let written = origin.journal.chain_before(Sequence(u64::MAX))?.map_or(Sequence(0), |(written, _)| written);
     if found.is_none() && written < sequence && Some(sequence) <= origin.journal.last() {
-        // This node has the block, but has not written it to disk yet.
+        // This node has the journal block at which the earlier backup's hash chain ends, but has not written the block
+        // to disk yet, so the digests cannot be compared.
         return Err(BackupError::NotCaughtUp { reason: format!("backup {} ends in a later block", before.id) });
     }
     if found.is_none() || found != chain.digest() { Err(other()) } else { Ok(()) }
@@ -218,8 +219,8 @@ fn scope<'a>(
         (None, Some(base)) => base.end,
         (None, None) => Mark::default(),
     };
-    // Start at the end of the newest backup if the log still reaches it, so that every point in between stays
-    // restorable.
+    // Start at the end of the newest backup if the log still has the entries from there on, so that every point between
+    // the two backups stays restorable.
     let log_after = match order.newest.map(|newest| newest.end).filter(reached) {
         Some(end) if end.next_index() < needed.next_index() => end,
         _ => needed,

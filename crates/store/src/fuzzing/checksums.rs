@@ -1,7 +1,7 @@
 //! Recomputes the checksums and lengths in mutated input, as far as its structure can still be parsed.
 //!
-//! Valid input must stay unchanged. A test checks this for each function, so that a format change cannot be missed
-//! here.
+//! These functions must leave valid input unchanged. A test checks that for each function, so it fails if a file format
+//! changes and this module is not updated.
 
 use super::seeds;
 use crate::image::page_len;

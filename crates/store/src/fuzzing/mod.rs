@@ -57,7 +57,8 @@ pub fn log_segment(bytes: &[u8]) {
     });
 }
 
-/// One in this many records is also read individually. A section holds more records than this.
+/// One in this many records is also read individually. Each section of a journal block holds more records than this, so
+/// every section is covered.
 const RECORDS_APART: usize = 16;
 
 /// Verifies and opens a journal segment, then reads all records in batches and some individually.

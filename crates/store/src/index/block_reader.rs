@@ -1,7 +1,8 @@
 //! Reads the blocks of a run, entry by entry.
 //!
-//! The block locations (fence pointers) are stored in the run's file, in *fence pages*. A lookup reads only the fence
-//! page that it needs; memory holds just one fence per fence page.
+//! A *fence* is the location of a block and a key that bounds the block's entries from below. The fences are stored in
+//! the run's file, in *fence pages*. A lookup reads only the fence page that it needs; memory holds just one fence per
+//! fence page.
 
 use super::footer::{Fence, Fences};
 use super::key::{ENTRY_BYTES_MAX, Entry};
@@ -100,8 +101,8 @@ impl BlockReader {
         self.fences.get(self.number % FENCES_PER_PAGE)
     }
 
-    /// Returns the block's fence key: the shortest prefix of its first entry that distinguishes it from the previous
-    /// entry.
+    /// Returns the block's fence key: the shortest prefix of the block's first entry that differs from the last entry
+    /// of the previous block.
     #[must_use]
     pub fn key(&self) -> &[u8] {
         self.fences.key(self.number % FENCES_PER_PAGE)
@@ -136,9 +137,10 @@ impl BlockReader {
 
     /// Skips the block's leading entries that are below `key`, without decoding them. Returns whether any were skipped.
     ///
-    /// Each entry stores the length of the prefix that it shares with the previous entry. If that is longer than the
-    /// prefix that the previous entry shares with the key, the entry is also below the key; if it is shorter, the entry
-    /// is above the key. Most entries are therefore classified by this one number.
+    /// Each entry stores `shared`, the length of the prefix that it shares with the previous entry. The previous entry
+    /// is below the key, and shares `with_key` bytes with the key. If `shared` is greater than `with_key`, the entry is
+    /// also below the key; if `shared` is smaller, the entry is above the key. Bytes need to be compared only if the
+    /// two numbers are equal.
     pub fn skip_below(&mut self, key: &[u8]) -> bool {
         // The length of the prefix that the previous entry shares with the key.
         let mut with_key = 0;
@@ -155,7 +157,8 @@ impl BlockReader {
             }
             self.at += 2 + rest.len();
         }
-        // The prefix that the next entry takes from the previous one is also a prefix of the key.
+        // The next entry copies a prefix from the previous entry, which was skipped. The key has the same prefix, so
+        // the key can stand in for the skipped entry.
         self.entry = Entry::of(&key[..with_key]);
         self.at > CHECKSUM_BYTES
     }

@@ -1,9 +1,10 @@
 //! Writes, merges and opens the index's run files.
 //!
-//! The runs cover all events from the first one, without gaps. Runs of one level are merged into one run of the next
-//! level in small steps, so that journal writes never wait long. A level is merged after few runs if the lookup of a
-//! new id would have to probe many of them. If ids increase over time, such a lookup probes no run, and the level is
-//! merged only after many runs. The list of live runs is stored with the state; startup removes any other file.
+//! A *run* is an immutable sorted file of index entries. Together the runs cover all events from the first one, without
+//! gaps. Runs of one level are merged into one run of the next level in small steps, so that journal writes never wait
+//! long. If the id ranges of a level's runs overlap, the lookup of a new id must probe each run, so the level is merged
+//! after a few runs. If ids increase over time, that lookup probes no run, so the level is merged only after many runs.
+//! The list of live runs is stored with the state; startup removes any other file.
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -15,15 +16,16 @@ use super::{IndexWriter, Memtable, SharedParts, read, write};
 use crate::{Disk, StoreError};
 use counterfoil_core::types::Sequence;
 
-/// A level is merged when this many of its runs overlap the id range of its newest run, counting that run. This is the
-/// number of filters that a new id probes in the level.
+/// A level is merged when this many of its runs, including the newest, overlap the id range of the newest run. The
+/// lookup of a new id must probe the Bloom filter of each overlapping run.
 const PROBED_RUNS_MAX: usize = 8;
 
-/// A level is always merged at this many runs, which bounds the number of runs that a history is spread over. More runs
-/// can accumulate during a merge. Merging is no longer throttled once there are [`LAG_FACTOR`] times as many.
+/// A level is always merged when it has this many runs, which bounds the number of runs that a history query must read.
+/// More runs can accumulate during a merge. When a level has [`LAG_FACTOR`] times this many runs, merging is no longer
+/// throttled.
 const MERGE_RUNS: usize = 32;
 
-/// Merging is lagging when a level has this multiple of the run count that triggers a merge.
+/// Merging counts as lagging when a level has this many times the number of runs that triggers a merge.
 const LAG_FACTOR: usize = 2;
 
 /// Writes the index's files, on the persister thread.
@@ -33,7 +35,7 @@ pub struct IndexFiles {
     directory: PathBuf,
     shared: SharedParts,
     merge: Option<Merge>,
-    /// Merged runs whose files have not yet been deleted.
+    /// The input runs of completed merges, whose files have not been deleted yet.
     merged: Vec<Arc<Run>>,
 }
 
@@ -63,7 +65,8 @@ impl IndexFiles {
         Self { disk: disk.clone(), directory: directory.to_owned(), shared, merge: None, merged: Vec::new() }
     }
 
-    /// Writes a frozen memtable as a run, which replaces it. Memtables must be passed in order.
+    /// Writes a frozen (read-only) memtable as a run, and replaces the memtable with that run in the index. Memtables
+    /// must be passed in order.
     ///
     /// # Errors
     /// Returns an error if the file cannot be written.
@@ -120,7 +123,7 @@ impl IndexFiles {
         Ok(())
     }
 
-    /// Deletes the files of merged runs that are no longer referenced by a state or a reader.
+    /// Deletes the files of runs that were merged into another run, once no stored state and no reader references them.
     fn remove_merged(&mut self) -> Result<(), StoreError> {
         let free = self.merged.extract_if(.., |run| Arc::strong_count(run) == 1);
         for run in free {
@@ -130,7 +133,7 @@ impl IndexFiles {
     }
 }
 
-/// Returns the runs of the first level that has reached `times` times a merge threshold.
+/// Returns the runs of the first level that is due for a merge, with both merge thresholds multiplied by `times`.
 fn due(runs: &[Arc<Run>], times: usize) -> Option<&[Arc<Run>]> {
     runs.chunk_by(|a, b| a.name().level == b.name().level).find(|same| {
         let newest = same[same.len() - 1].ids();

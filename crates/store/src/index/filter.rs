@@ -1,10 +1,11 @@
-//! A run's partitioned Bloom filter: one page per fixed number of used commands, in key order.
+//! A run's Bloom filter, partitioned into pages. Each page covers a fixed number of used commands (commands whose ids
+//! are taken), in key order.
 //!
-//! A lookup probes only the page that covers its key. Ids that increase over time therefore probe the page at the end
-//! of their range, regardless of other ids, so only one or two pages of each old filter stay in memory however long the
-//! history is. Random ids eventually probe every page. A page is loaded on its first probe; that one read is the
-//! longest that the apply thread waits for the disk here. Each page is written as soon as it is full, so a merge holds
-//! only one in memory.
+//! A lookup probes only the page that covers its key. If a client's ids increase over time, its new ids all probe the
+//! page at the end of that client's id range, whatever ids other clients use. Only one or two pages of each old filter
+//! then stay in memory, however long the history is. Random ids eventually probe every page. A page is loaded on its
+//! first probe, so the apply thread waits for at most one disk read per filter probe. Each page is written as soon as
+//! it is full, so a merge holds only one page in memory.
 
 use std::sync::OnceLock;
 
@@ -136,7 +137,8 @@ pub struct Walk<'a> {
 }
 
 impl Walk<'_> {
-    /// Returns whether the next key, whose hash is `hash`, is in the page that a lookup would probe.
+    /// Probes the next key, whose hash is `hash`. Returns whether the filter page that a lookup would use contains the
+    /// key.
     ///
     /// # Errors
     /// Returns an error if the page is unreadable or corrupt.

@@ -14,8 +14,9 @@ pub struct Fence {
     key_start: u32,
 }
 
-/// The locations and fence keys of a sequence of blocks or pages. A fence key is the shortest prefix of the first entry
-/// that distinguishes it from the previous entry. Any entry below a fence key is in an earlier block.
+/// The locations and fence keys of a sequence of blocks or pages. A block's fence key is the shortest prefix of its
+/// first entry that differs from the entry before it. Any entry below a block's fence key is therefore in an earlier
+/// block.
 #[derive(Debug, Default)]
 pub struct Fences {
     fences: Vec<Fence>,
@@ -113,7 +114,7 @@ pub struct Footer {
     pub name: RunName,
     /// The number of entries.
     pub entries: u64,
-    /// The number of entries that are used commands.
+    /// The number of entries that record a used command id.
     pub commands: u64,
     /// The last entry.
     pub last: Vec<u8>,

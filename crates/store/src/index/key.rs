@@ -1,8 +1,9 @@
-//! The encoding of index entries, which puts all lookups in one byte order.
+//! The encoding of index entries. All kinds of entry sort in one byte order, so one sorted file serves every kind of
+//! lookup.
 //!
-//! An entry is `key ‖ sequence (8, big-endian)`, followed for a used command by `fingerprint (8, little-endian)`. A key
-//! is a kind byte and fixed-width big-endian fields, so the entries of one key are adjacent and sorted by sequence. The
-//! kind numbers are part of the file format.
+//! An entry is `key ‖ sequence (8, big-endian)`. The entry of a *used command* (a command whose id is taken) also ends
+//! with the command's `fingerprint (8, little-endian)`. A key is a kind byte and fixed-width big-endian fields, so the
+//! entries of one key are adjacent and sorted by sequence. The kind numbers are part of the file format.
 
 use std::cmp::Ordering;
 use std::collections::BTreeSet;
@@ -28,19 +29,22 @@ pub const SEQUENCE_BYTES: usize = 8;
 /// The size of the fingerprint that follows a used command's sequence.
 pub const FINGERPRINT_BYTES: usize = 8;
 
-/// Kinds below this are used commands; the kind is the scope's number.
+/// The first kind byte of history keys. Lower kind bytes denote used commands, and equal the number of the command id's
+/// scope.
 const HISTORY_KINDS: u8 = 10;
 
 /// Identifies a history: a list of events that can be paged through.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub enum HistoryKey {
     /// Every [`POSTINGS_APART`]th posting to this account's balance of this asset. Each posting links to the previous
-    /// one, so the others are reached from these or from the latest posting.
+    /// posting, so a reader reaches the unindexed postings by following links from an indexed posting or from the
+    /// latest posting.
     PostingMarks(AccountId, AssetId),
     /// The events that accepted this account's orders; their sequences are the order ids.
     OrdersOf(AccountId),
-    /// The events of an order that later commands caused: trades, changes and its closing. The order id is the sequence
-    /// of the acceptance event, and that event's record also holds the immediate results.
+    /// The events of an order that were caused by commands after the one that placed it: trades, changes and its
+    /// closing. The order's immediate results need no entry: they are in the same record as its acceptance event, whose
+    /// sequence is the order id.
     ChangesOf(OrderId),
     /// The trades in a market.
     TradesIn(MarketId),
@@ -57,14 +61,14 @@ pub enum HistoryKey {
     /// The audit trail: changes to permissions and reference data, denied requests, cluster operations (such as
     /// backups), and reads of the audit trail.
     AuditTrail,
-    /// The reversals of this transfer, which record the remaining reversible amount.
+    /// The reversals of this transfer. Each reversal records the amount that can still be reversed.
     ReversalsOf(CommandId),
     /// The event that placed this purchase order with a supplier.
     OrderingOf(PurchaseId),
 }
 
-/// The number of a balance's postings per index entry. Seeking into the middle of a history reads at most this many
-/// postings, for each balance that the query covers.
+/// Only one in this many postings to a balance gets an index entry. Seeking into the middle of a history therefore
+/// reads at most this many postings for each balance that the query covers.
 pub const POSTINGS_APART: u64 = 8;
 
 /// The hash of a lot number, used because a lot number does not fit in a key. Lots with the same hash share one
@@ -107,8 +111,8 @@ impl KeyBytes {
 }
 
 impl From<&CommandKey> for KeyBytes {
-    /// Puts the id before the account, so that ids that increase over time also increase through a run, whichever
-    /// accounts send them.
+    /// Encodes the command id before the account. Ids that increase over time are then stored in that order in a run,
+    /// whichever accounts send them.
     fn from(key: &CommandKey) -> Self {
         Self::new(key.scope.number()).with(&key.id.0.to_be_bytes()).with(&key.account.0.to_be_bytes())
     }
@@ -224,8 +228,9 @@ record! {
     }
 }
 
-/// The smallest and largest command id in each scope. If clients use ids that increase over time, a new id is above the
-/// range of every part of the index except the newest, so those parts need not be probed.
+/// The smallest and largest command id in each scope, for one part of the index (a memtable or a run). If clients use
+/// ids that increase over time, a new id is above the range of every part except the newest, so the older parts need
+/// not be probed.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct IdSpans {
     spans: [Option<Span>; Scope::ALL.len()],
@@ -432,8 +437,8 @@ pub fn sequence_of(entry: &[u8], key: &KeyBytes) -> Option<Sequence> {
     Some(Sequence(u64::from_be_bytes(rest.try_into().ok()?)))
 }
 
-/// Returns whether an event caused by principal `by` belongs in the audit trail. A change to reference data is included
-/// only if it has a principal. Changes from before callers were identified have none.
+/// Returns whether an event caused by principal `by` belongs in the audit trail. A change to reference data belongs
+/// there only if its principal is known. Changes made before the cluster identified its callers have no principal.
 fn is_audited(body: &EventBody, by: PrincipalId) -> bool {
     match body {
         EventBody::RoleSet(_)

@@ -1,8 +1,9 @@
 //! The memtable: the newest part of the index, held in memory until it is written as a run.
 //!
-//! Rows are append-only, so a command costs mostly sequential writes, and a memtable is freed as a few large
-//! allocations. Every command looks up used commands, so those have a compact hash index. Histories serve interactive
-//! queries, which scan the one-byte tags of all events.
+//! Rows are append-only, so adding a command costs mostly sequential writes, and a memtable is freed as a few large
+//! allocations. Every new command must check whether its id is already used, so the used commands have a compact hash
+//! index. Histories are read only by interactive queries, so they have no index: a query scans a one-byte hash (tag) of
+//! every event's history key.
 
 use std::hash::{BuildHasher as _, RandomState};
 
@@ -12,7 +13,7 @@ use counterfoil_core::event::RecordView;
 use counterfoil_core::types::Sequence;
 use counterfoil_core::{HashSeed, HistoryEntry, Index, Slot};
 
-/// A used command.
+/// A used command: a command whose id is taken.
 #[derive(Debug, Clone, Copy)]
 struct Command {
     key: CommandKey,
@@ -37,7 +38,7 @@ pub struct Memtable {
     row_index: Index,
     ids: IdSpans,
     events: Vec<Event>,
-    /// The history tag of each event.
+    /// For each event, the one-byte hash of its history key.
     tags: Vec<u8>,
 }
 
@@ -124,8 +125,8 @@ impl Memtable {
     /// Adds a used command.
     pub fn note_command(&mut self, key: CommandKey, used: HistoryEntry) {
         let row = Slot::try_from(self.commands.len()).expect("a memtable is frozen long before this overflows");
-        // Copy field by field. Copying the whole key also reads its padding and stalls on store forwarding from the
-        // narrower writes just made.
+        // Copy field by field. Copying the whole key would also read its padding with a load wider than the writes that
+        // just stored the fields, which defeats the CPU's store forwarding and stalls.
         let CommandKey { scope, account, id } = key;
         self.commands.push(Command { key: CommandKey { scope, account, id }, used });
         self.row_index.insert(key, row);
@@ -184,14 +185,15 @@ impl Memtable {
     }
 }
 
-/// Sorts events by history, preserving the order within each history. Sorting one integer per event takes less than
-/// half the time of sorting the full keys. The key prefix separates most histories, and groups with equal prefixes are
-/// sorted again.
+/// Sorts events by history, preserving the order within each history. First sorts one integer per event (a prefix of
+/// the history key, then the row number), which takes less than half the time of sorting the full keys. The prefix
+/// separates most histories. Events with equal prefixes are then sorted by the full key.
 fn sorted(events: &[Event]) -> Vec<Event> {
     let numbered = events.iter().zip(0_u128..);
     let mut ranks: Vec<u128> = numbered.map(|(event, row)| event.history.prefix() << Slot::BITS | row).collect();
     ranks.sort_unstable();
-    // Another thread wrote the events, so expect cache misses. In a loop that only gathers them, the misses overlap.
+    // Another thread wrote the events, so expect cache misses. Copy the events in a loop that does nothing else, so
+    // that the CPU can overlap the misses.
     let mut sorted: Vec<Event> = ranks.into_iter().map(|rank| events[rank as Slot as usize]).collect();
     for alike in sorted.chunk_by_mut(|one, next| one.history.prefix() == next.history.prefix()) {
         alike.sort_by_key(|event| event.history);

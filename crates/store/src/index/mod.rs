@@ -1,4 +1,5 @@
-//! The index: the set of used command ids, and the journal locations of each history's events.
+//! The index: the set of used command ids, and the events of each history (such as one account's orders or one market's
+//! trades).
 //!
 //! The index is derived from the journal and can be rebuilt from it. It is a log-structured merge tree: new entries go
 //! to a [`memtable`], full memtables become immutable sorted files ([`run`]), and runs are merged as they accumulate
@@ -64,7 +65,7 @@ struct Parts {
     frozen: Vec<Arc<Memtable>>,
     /// Runs, oldest first.
     runs: Runs,
-    /// The id ranges of all runs combined. An id outside them needs no run lookup.
+    /// The id ranges of all runs combined. An id outside these ranges is in no run.
     run_ids: IdSpans,
 }
 
@@ -128,7 +129,8 @@ impl IndexReader {
     /// # Errors
     /// Returns an error if a run is unreadable or corrupt.
     pub fn find(&self, key: &CommandKey) -> Result<Option<HistoryEntry>, StoreError> {
-        // Readers release the lock before disk I/O. Only the apply thread holds it while searching runs.
+        // Release the lock before searching the runs, which reads from disk. Only the apply thread searches the runs
+        // while it holds the lock.
         let runs = {
             let parts = read(&self.shared);
             match parts.find_in_memory(key) {
@@ -270,13 +272,14 @@ impl IndexWriter {
         read(&self.shared).frozen.len()
     }
 
-    /// Locks the index for applying one proposal. The ledger uses the guard to look up and record commands; their
-    /// records must then be passed to [`IndexGuard::note`]. Readers block in the meantime.
+    /// Locks the index for applying one proposal. The ledger uses the guard to look up and record commands. The caller
+    /// must then pass the proposal's effects to [`IndexGuard::note`]. Readers block until the guard is dropped.
     pub fn index_guard(&mut self) -> IndexGuard<'_> {
         IndexGuard { parts: write(&self.shared), table_entries: self.table_entries, fault: OnceCell::new() }
     }
 
-    /// Adds the entries for one record. If this fills the memtable, returns it for [`IndexFiles::write_table`].
+    /// Adds the entries for one record. If this fills the memtable, returns the memtable for
+    /// [`IndexFiles::write_table`].
     pub fn note_record(&mut self, record: RecordView<'_>) -> Option<Arc<Memtable>> {
         let mut parts = write(&self.shared);
         parts.active.note(std::iter::once(record));
@@ -336,7 +339,7 @@ impl IndexGuard<'_> {
     }
 
     /// Adds the history entries for the proposal's effects; `remember` has already added its commands. If this fills
-    /// the memtable, returns it for [`IndexFiles::write_table`].
+    /// the memtable, returns the memtable for [`IndexFiles::write_table`].
     pub fn note(mut self, effects: &Effects) -> Option<Arc<Memtable>> {
         self.parts.active.note_histories(effects.records());
         self.parts.freeze_at(self.table_entries)

@@ -1,7 +1,7 @@
 //! A *piece* is a checksummed unit of a run file: a block, a fence page or a filter page.
 //!
-//! It starts with a CRC32C (u32) over the run's name, the piece's offset and its body. Without the name and offset, a
-//! misdirected read or write would pass the check and could report a used id as unused.
+//! A piece starts with a CRC32C (u32) over the run's name, the piece's offset and the piece's body. Without the name
+//! and offset, a misdirected read or write would pass the check, and a used id could be reported as unused.
 
 /// The size of the checksum in bytes.
 pub const CHECKSUM_BYTES: usize = size_of::<u32>();

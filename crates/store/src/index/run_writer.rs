@@ -15,8 +15,8 @@ use counterfoil_core::codec::Encode as _;
 /// The size in bytes at which a block is closed.
 const BLOCK_BYTES: usize = 8 * 1024;
 
-/// The block size for merged runs. They hold nearly all blocks but receive few lookups, so doubling the size halves the
-/// space for fences at little cost.
+/// The block size for runs produced by a merge. These runs hold nearly all blocks but receive few lookups. Doubling
+/// their block size therefore halves the space used by fences (block locations) at little cost.
 const OLD_BLOCK_BYTES: usize = 2 * BLOCK_BYTES;
 
 /// The extension of a run file that is not yet complete.
@@ -119,7 +119,8 @@ impl RunWriter {
         Ok(())
     }
 
-    /// Adds a command to the filter. `differing` is the shortest prefix that distinguishes it from the previous entry.
+    /// Adds a command to the Bloom filter. `differing` is the shortest prefix of the command's entry that differs from
+    /// the previous entry.
     fn push_command(&mut self, key: &[u8], differing: &[u8]) {
         if self.hashes.len() == PAGE_KEYS {
             self.close_filter_page();

@@ -54,7 +54,7 @@ impl Scan {
         self.is_exhausted = number >= self.run.block_count();
         if !self.is_exhausted {
             self.block.load(&self.run, number)?;
-            // No block is empty.
+            // No block is empty, so this moves to the block's first entry.
             self.block.advance(&self.run)?;
         }
         Ok(())

@@ -21,7 +21,8 @@ pub(super) const BLOCK_RAW_BYTES: usize = 64 << 10;
 pub(super) const BLOCK_RAW_BYTES_MAX: usize = 256 << 20;
 /// Size of a block's header, in bytes.
 pub(super) const BLOCK_HEADER_BYTES: usize = 128;
-/// The record size assumed when preallocating, in bytes. A transfer's record has 101.
+/// The record size in bytes that is assumed when preallocating the list of record offsets. For comparison, a transfer's
+/// record is 101 bytes long.
 const RECORD_BYTES_USUAL: usize = 64;
 /// Size of the length before each record, in bytes.
 const LENGTH_BYTES: usize = 4;
@@ -195,7 +196,8 @@ impl Block {
         let first = self.locate(from)?;
         let begin = self.starts[first].offset as usize;
         let limit = begin.saturating_add(bytes_max);
-        // A record ends where the next starts, so all but the last of the records that start within the limit fit.
+        // Count the records that end within the limit. A record ends where the next one starts, so of the records that
+        // start within the limit, only the last extends past it.
         let fitting = match self.raw.len() <= limit {
             true => self.starts.len(),
             false => self.starts.partition_point(|start| start.offset as usize <= limit) - 1,
@@ -362,8 +364,8 @@ impl BlockHeader {
         }
     }
 
-    /// Locates the section that contains `event`. `bytes` starts after the header and must cover the maximum table size
-    /// or the whole block.
+    /// Locates the section of this block that contains `event`. `bytes` starts after the block header, and must be at
+    /// least as long as the largest possible section table or else hold the rest of the block.
     ///
     /// # Errors
     /// Returns [`StoreError::Corrupt`] if a check fails.

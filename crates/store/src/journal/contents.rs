@@ -1,5 +1,5 @@
-//! The block index (`.contents` file) of a full segment. With it, startup need not read every block header of a long
-//! history, and block locations need not stay in memory.
+//! The block index (`.contents` file) of a full segment. The block index saves startup from reading every block header
+//! of a long history, and lets the block locations stay on disk instead of in memory.
 //!
 //! The file is written next to the segment when the segment becomes full. It holds a summary, which is all that startup
 //! reads, and the block locations. It is derived data: if it is missing, corrupt or does not match the segment, the
@@ -120,8 +120,9 @@ fn summary_of(bytes: &[u8], segment: &File, number: u64) -> Result<Option<Summar
     Ok((last == expected && scan::is_segment(segment, number)?).then_some(summary))
 }
 
-/// Uses the block index to advance the cursor past the full segment that starts at the cursor, and returns the
-/// segment's first block. Returns `None` if there is no matching index or the segment ends after `limit`.
+/// Advances the cursor past the full segment that starts at the cursor, using the segment's block index. Returns the
+/// location of the segment's first block. Returns `None` if the segment has no matching block index or ends after the
+/// event `limit`.
 ///
 /// # Errors
 /// Returns an error if the segment cannot be read.

@@ -58,8 +58,9 @@ impl BlockLocations {
         }
     }
 
-    /// If `next` fills its segment, returns all of that segment's blocks. Write them to the block index before
-    /// [adding](Self::push) `next`, or a reader would fall back to scanning the headers.
+    /// If the block `next` fills its segment, returns the locations of all blocks in that segment. The caller must
+    /// write them to the block index before it [adds](Self::push) `next`; otherwise a reader would find no block index
+    /// and scan the block headers.
     pub(super) fn filled_by(&self, next: BlockLocation) -> Option<Vec<BlockLocation>> {
         let fills = self.rest.len() as u64 + 1 == BLOCKS_PER_SEGMENT;
         fills.then(|| [&self.rest[..], &[next]].concat())

@@ -4,9 +4,9 @@
 //! packs and writes full blocks on another thread, and at each sync writes the open block to a tail file.
 //! [`JournalReader`] sees a record as soon as it is appended.
 //!
-//! The journal is fsynced before the state that refers to it, but the state decides where the journal ends: startup
-//! passes the state's sequence, and everything after it is truncated, whether intact or torn. Recovery therefore never
-//! guesses about torn tails. Either the required records are intact, or opening fails.
+//! The journal is fsynced before the state that refers to it, and the state determines where the journal ends: startup
+//! truncates everything after the state's last event, whether intact or torn. Recovery therefore never guesses about
+//! torn tails. Either the required records are intact, or opening fails.
 //!
 //! `block` defines a block's bytes, `packed` their on-disk form, and `files` the file formats. `locations` tracks block
 //! locations, and `contents` stores them for full segments. `shared` holds the in-memory state. `output` writes,
@@ -69,7 +69,7 @@ pub struct Journal {
     reader: JournalReader,
 }
 
-/// A handle for writing appended records to disk from a background thread.
+/// A handle through which a background thread writes the appended records to disk.
 #[derive(Debug, Clone)]
 pub struct JournalFlusher {
     shared: Arc<JournalInner>,
@@ -81,7 +81,8 @@ impl Journal {
     ///
     /// # Errors
     /// Returns [`StoreError::JournalShort`] if the journal ends before `keep` or no record ends exactly there, or
-    /// [`StoreError::Corrupt`] if corruption is the cause. Also returns [`StoreError::Locked`] or an I/O error.
+    /// [`StoreError::Corrupt`] if records up to `keep` are missing because of corruption. Also returns
+    /// [`StoreError::Locked`] or an I/O error.
     pub fn open(dir: &Path, options: JournalOptions, keep: Sequence) -> Result<Self, StoreError> {
         Self::recover(dir, &options, recovery::KeepRange::UpTo(keep))
     }
@@ -131,7 +132,8 @@ impl Journal {
         records.for_each(|record| inner.push(record));
     }
 
-    /// Appends records that [`JournalReader::read_encoded`] returned on another node. Returns the last sequence.
+    /// Appends records that [`JournalReader::read_encoded`] returned on another node. Returns the sequence of the last
+    /// event.
     ///
     /// # Errors
     /// Returns [`StoreError::Malformed`] or [`StoreError::RecordOutOfOrder`] without appending anything.

@@ -69,7 +69,7 @@ impl std::fmt::Debug for OutputState {
 enum RemainingWork {
     /// More blocks became full in the meantime and must be written.
     MoreBlocks,
-    /// None: the written blocks contain all requested events.
+    /// No work remains: the written blocks contain all requested events.
     Nothing,
     /// These records must be written to a tail file.
     Tail(Block),
@@ -179,7 +179,8 @@ impl OutputState {
         Ok(BlockLocation::of(&header, offset))
     }
 
-    /// Evicts the segment that has just left the cached window from the page cache. Errors are ignored.
+    /// Evicts from the page cache the newest segment that is no longer among the [`SEGMENTS_CACHED`] most recent full
+    /// segments. Errors are ignored.
     fn evict_old(&self) {
         let old = (self.number / BLOCKS_PER_SEGMENT).checked_sub(1 + SEGMENTS_CACHED);
         let old = old.map(|old| self.disk.open(&files::segment_path(&self.dir, old), Access::Read));
@@ -213,8 +214,8 @@ impl OutputState {
                 rest => break rest,
             }
         };
-        // Fsync the blocks first: the tail file about to be overwritten may hold the only durable copy of their first
-        // records.
+        // Fsync the blocks before writing the tail. The tail file about to be overwritten may hold the only durable
+        // copy of the first records in those blocks.
         self.sync_blocks()?;
         self.synced = self.synced.max(shared.lock().written);
         if let RemainingWork::Tail(records) = rest {

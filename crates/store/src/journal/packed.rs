@@ -8,8 +8,8 @@
 //! ```
 //!
 //! An account's recent postings are typically each in a different block, so a point lookup reads and unpacks only about
-//! [`SECTION_RAW_BYTES`] instead of the whole block. Prefix compression is used because it is nearly free: every node
-//! packs everything that it applies, on the same cores.
+//! [`SECTION_RAW_BYTES`] instead of the whole block. Sections use prefix compression because it costs almost no CPU
+//! time. That matters because every node packs every record, on the same cores that apply the commands.
 
 use std::ops::Range;
 
@@ -100,7 +100,8 @@ fn shared_prefix(one: &[u8], other: &[u8]) -> usize {
     alike + one[alike..].iter().zip(&other[alike..]).take_while(|(byte, other)| byte == other).count()
 }
 
-/// Computes a table's checksum. Including the digest rejects a stale table from a block previously at this offset.
+/// Computes a section table's checksum. The checksum covers the block's digest, so a stale table, left by a block that
+/// was previously at this offset, fails the check.
 fn checksum_of(table: &[u8], digest: &BlockDigest) -> u32 {
     crc32c::crc32c_append(crc32c::crc32c(digest), table)
 }

@@ -132,7 +132,8 @@ impl JournalReader {
         StoreError::corrupt(&path, offset, format!("the record of event {sequence}: {error}"))
     }
 
-    /// Returns the block that contains an event. Returns only part of it if `bytes_max` is small or the block is open.
+    /// Returns the block that contains an event. Returns only part of the block if `bytes_max` is small or the block is
+    /// still being filled.
     fn block_of(&self, event: Sequence, bytes_max: usize) -> Result<Option<Arc<Block>>, StoreError> {
         if let Some(block) = self.shared.lock().in_memory(event, bytes_max) {
             return Ok(Some(block));

@@ -68,8 +68,8 @@ pub(super) fn recover(disk: &Disk, dir: &Path, keep: KeepRange) -> Result<Recove
         new_names: false,
         unsynced_bytes: 0,
     };
-    // Make the tail durable before truncating the block that the tail's records may come from. Write the tail even if
-    // it is empty, to supersede the older tail.
+    // Make the tail durable before truncating the segments, because the tail's records may have been copied from a
+    // block that is about to be truncated. Write the tail even if it is empty, so that it supersedes the older tail.
     output.write_tail(&open)?;
     output.segment = cut(disk, dir, &numbers, &cursor)?;
     Ok(RecoveredJournal { inner, output })
@@ -144,8 +144,9 @@ fn open_tails(disk: &Disk, dir: &Path) -> Result<[File; 2], StoreError> {
 
 /// Returns the newest intact tail, if it continues from the last block, and the counter for the next tail write.
 ///
-/// Only the newest tail is used: the other is stale, or holds records that a later startup truncated. An unreadable
-/// tail is recorded but is not an error by itself, because a crash can tear the tail being written.
+/// Only the newest tail is used: the older tail is stale, or holds records that a startup has since truncated. An
+/// unreadable tail is recorded in `found` but is not an error by itself, because a crash can tear the tail being
+/// written.
 fn read_tails(tails: &[File; 2], found: &mut SegmentScan) -> Result<(Option<Tail>, u64), StoreError> {
     let mut newest: Option<Tail> = None;
     for file in tails {
@@ -163,7 +164,8 @@ fn read_tails(tails: &[File; 2], found: &mut SegmentScan) -> Result<(Option<Tail
     Ok((newest.filter(|tail| tail.block == cursor.number && tail.previous == cursor.digest), next))
 }
 
-/// Returns the records to keep after the last full block, from the boundary block or the tail, whichever has more.
+/// Returns the records to keep after the last kept full block. They come from the block that extends past the
+/// truncation point or from the tail, whichever has more records up to `limit`.
 fn choose_open(found: &mut SegmentScan, tail: Option<Tail>, limit: Sequence) -> Block {
     let sources = found.boundary.take().into_iter().chain(tail.map(|tail| tail.records));
     let expected = found.cursor.last.plus(1);
@@ -204,7 +206,7 @@ fn cut(disk: &Disk, dir: &Path, numbers: &[u64], cursor: &Cursor) -> Result<Opti
             disk.sync_dir(dir)?;
         }
     }
-    // The retained data may so far exist only in the page cache.
+    // Fsync the kept segments, because their data may so far exist only in the page cache.
     for &number in numbers.iter().filter(|&&number| number < cursor.segment()) {
         disk.open(&files::segment_path(dir, number), Access::Write)?.sync()?;
     }

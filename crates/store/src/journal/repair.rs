@@ -1,12 +1,12 @@
 //! Detects corrupt journal blocks, remembers them across a restart, and repairs them from another node's records.
 //!
 //! Startup reads the block headers of segments that have no block index, but not the bodies of old blocks, so a flipped
-//! bit in an old block is detected only when the block is read. The node then writes a marker file. It also stops,
-//! unless it has no peer to repair the block from. The next startup verifies all blocks.
+//! bit in an old block is detected only when the block is read. The node then writes a marker file. If the node has a
+//! peer to repair the block from, it also stops. The next startup verifies all blocks.
 //!
 //! The journal is identical on every node. If a block's header is intact, its digest authenticates the records:
-//! replacement records that match the digest are the lost ones, whichever node sent them. Block boundaries and packing
-//! are deterministic, so the repaired block also fits exactly in place.
+//! replacement records that match the digest are identical to the lost records, whichever node sent them. Block
+//! boundaries and packing are deterministic, so the repaired block also fits exactly in place.
 
 use std::path::{Path, PathBuf};
 
@@ -19,8 +19,8 @@ use counterfoil_core::types::Sequence;
 /// The marker file that records that a corrupt block was found.
 const SUSPECT: &str = "SUSPECT";
 
-/// Writes the marker for the next startup, unless it exists. Most callers then stop the node, whether or not the write
-/// succeeded.
+/// Writes the `SUSPECT` marker file, unless it exists, so that the next startup verifies all blocks. Most callers then
+/// stop the node, whether or not the write succeeded.
 pub(super) fn note_suspect(disk: &Disk, dir: &Path, error: &StoreError) {
     let note = dir.join(SUSPECT);
     if disk.exists(&note).unwrap_or(false) {

@@ -180,7 +180,8 @@ impl BlockCache {
 
     /// Returns the cached block that contains this event. Returns a partial block only if `accept_partial` is set.
     pub(super) fn get(&mut self, event: Sequence, accept_partial: bool) -> Option<Arc<Block>> {
-        // Only the block's own sections can start between the block's start and the event, which bounds the search.
+        // Search backwards from the event. Between the start of the event's block and the event, the cache can hold
+        // only sections of that same block, so the number of keys to visit is bounded.
         let near = self.blocks.range_mut(..=(event, true)).rev().take(SECTIONS_MAX + 1);
         let mut fitting =
             near.filter(|((_, is_part), cached)| event <= cached.block.last() && (accept_partial || !is_part));
@@ -193,7 +194,7 @@ impl BlockCache {
     }
 
     pub(super) fn put(&mut self, block: Arc<Block>, is_part: bool) {
-        // An oversized block would evict all others and then itself.
+        // Do not cache a block larger than the cache: it would evict all other blocks and then be evicted itself.
         if block.raw().len() > self.bytes_max {
             return;
         }

@@ -31,8 +31,8 @@ pub struct JournalReport {
 /// records are counted as far as a tail file holds them.
 ///
 /// Trailing bytes that are not a block are reported as torn, not as an error, because only the state's sequence can
-/// show whether a crash left them or data is missing. If that sequence is given as `needed`, invalid data after that
-/// event never causes an error: a power failure can leave a block with only its header written.
+/// show whether a crash left them or data is missing. If the caller passes the state's sequence as `needed`, invalid
+/// data after that event never causes an error, because a power failure can leave a block with only its header written.
 ///
 /// # Errors
 /// Returns [`StoreError::Corrupt`] at the first failed check, or an I/O error.

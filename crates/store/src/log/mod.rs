@@ -71,8 +71,8 @@ pub struct LogOptions {
     pub queue_bytes_max: usize,
     /// The payload size in bytes at which a group is closed, written and fsynced.
     pub group_bytes_max: usize,
-    /// The number of purged segments kept for reuse; the rest are deleted. This should match the number that one
-    /// snapshot frees, so that a busy node recycles segments and never has to zero-fill a new one.
+    /// The number of purged segments kept for reuse; the rest are deleted. This should match the number of segments
+    /// that are purged after one snapshot, so that a busy node recycles segments and never has to zero-fill a new one.
     pub spares_max: usize,
     /// Whether to create the log if it does not exist.
     pub create: bool,
@@ -165,7 +165,8 @@ impl Log {
         self.shared().lock().view.vote.clone()
     }
 
-    /// Returns the last commit mark saved. After a crash this may be an older mark.
+    /// Returns the last saved commit mark (the encoded id of the last committed entry). After a crash this may be an
+    /// older mark.
     #[must_use]
     pub fn committed(&self) -> Option<Bytes> {
         self.shared().lock().view.committed.clone()
@@ -180,8 +181,8 @@ impl Log {
         });
     }
 
-    /// Saves the commit mark with the next group, without an fsync of its own. Does nothing if the mark is longer than
-    /// [`MARK_BYTES_MAX`] or the log has stopped.
+    /// Saves the commit mark (the encoded id of the last committed entry) with the next group of writes, without an
+    /// fsync of its own. Does nothing if the mark is longer than [`MARK_BYTES_MAX`] or the log has stopped.
     pub fn save_committed(&self, committed: Bytes) {
         let mut inner = self.shared().lock();
         if inner.ended.is_none() && committed.len() <= MARK_BYTES_MAX {
@@ -208,7 +209,7 @@ impl Log {
         &self.shared().dir
     }
 
-    /// Returns the disk space used by segments, excluding spares, in bytes.
+    /// Returns the disk space used by segments, in bytes. Spare segment files that are not yet in use are not counted.
     #[must_use]
     pub fn disk_bytes(&self) -> u64 {
         self.shared().lock().view.segments.len() as u64 * self.segment_bytes
@@ -220,8 +221,8 @@ impl Log {
         self.entry_bytes_max
     }
 
-    /// Returns whether more than [`LogOptions::queue_bytes_max`] bytes are queued. Producers of entries must then wait
-    /// or be rejected. The log itself applies no backpressure, because a blocked append stalls openraft, including its
+    /// Returns whether more than [`LogOptions::queue_bytes_max`] bytes are queued. The caller must then delay or reject
+    /// new entries. The log itself applies no backpressure, because a blocked append stalls openraft, including its
     /// heartbeats.
     #[must_use]
     pub fn is_full(&self) -> bool {

@@ -25,13 +25,13 @@ struct SegmentScan {
     index_max: Option<LogIndex>,
     /// The end offset of the valid records, excluding a trailing `Mark` record.
     tail: u64,
-    /// Whether the valid records end with a seal.
+    /// Whether the valid records end with a `Seal` record, which means that the log continues in the next segment.
     sealed: bool,
     /// Whether the segment has been written to after its creation.
     used: bool,
     /// Whether a `Mark` record confirms that the log ends here.
     has_end_mark: bool,
-    /// The start offset of the last group.
+    /// The start offset of the last group (the records that were written with one fsync).
     group: u64,
     leftovers: Leftovers,
     /// The reason why the scan stopped at `tail`.
@@ -89,7 +89,7 @@ pub(super) fn open(dir: &Path, options: LogOptions) -> Result<LogWriter, StoreEr
     Ok(LogWriter { shared, options, spares, segments, tail, marks, marks_due: true, vote_file, buffer })
 }
 
-/// Creates the first segment, with the vote, if any, as a head record.
+/// Creates the first segment. The vote, if any, is written together with the segment header.
 pub(super) fn create_first(
     disk: &Disk,
     dir: &Path,
@@ -103,7 +103,7 @@ pub(super) fn create_first(
     spares::begin(disk, &spare, 1, segment_bytes, &marks.records())
 }
 
-/// Returns the spares that have the right size and deletes the others.
+/// Returns the spare segment files that have the right size, and deletes the other spares.
 fn valid_spares(
     disk: &Disk,
     dir: &Path,
@@ -159,8 +159,9 @@ fn scan_all(
         }
         if scanned.sealed {
             if at + 2 == generations.len() {
-                // The process may have exited between writing the seal and fsyncing it. Losing the seal later would
-                // lose everything appended after it.
+                // The process may have exited after writing the seal (the segment's final record) but before fsyncing
+                // it. Make the seal durable now: if it were lost later, so would be everything appended to the
+                // following segments.
                 write_group_again(&scanned)?;
                 scanned.segment.file.sync()?;
             }
@@ -189,7 +190,8 @@ fn check_unused_successor(
     let unused = count == 2
         && match disk.open(&path, Access::Read).and_then(|file| scan(file, generation + 1, &mut Replay::default())) {
             Ok(successor) => !successor.used,
-            // The successor holds no log data: its first record would have been written after a seal.
+            // The next segment is corrupt, but cannot hold log data: a `Mark` record shows that the log ends in the
+            // unsealed segment, and records are written to the next segment only after a seal.
             Err(error) if error.is_corruption() && unsealed.has_end_mark => true,
             Err(error) => return Err(error),
         };
@@ -283,7 +285,8 @@ fn repair_tail(scanned: &SegmentScan) -> Result<Tail, StoreError> {
     let file = &scanned.segment.file;
     write_group_again(scanned)?;
     if scanned.leftovers.end > scanned.tail {
-        // Zero the torn group, or one of its intact records could reappear when the log grows up to it.
+        // Overwrite the torn group with zeroes. Otherwise an intact record in that group could become part of the log
+        // again when new records end exactly where it starts.
         file.write_at(&vec![0; (scanned.leftovers.end - scanned.tail) as usize], scanned.tail)?;
     }
     file.sync()?;

@@ -44,7 +44,7 @@ pub(super) struct LogState {
     pub view: View,
     pub queue: VecDeque<Job>,
     pub queue_bytes: usize,
-    /// A commit mark to write with the next group.
+    /// A commit mark (the encoded id of the last committed entry) to write with the next group.
     pub committed: Option<Bytes>,
     /// The reason why the log has stopped accepting operations: a failure, or [`StoreError::Closed`].
     pub ended: Option<StoreError>,

@@ -1,9 +1,9 @@
 //! Spare segments: zero-filled or recycled files that are ready for use.
 //!
-//! A background thread creates spares so that the log thread does not wait for one. This also reserves disk space in
-//! advance. The same thread turns a spare into the next segment well before the log needs it, because writing the
-//! header, renaming the file, and fsyncing the file and its directory take several times as long as committing a group
-//! of entries.
+//! A background thread creates spares, so that the log thread does not have to wait for a new file. Spares also reserve
+//! disk space in advance. The same thread turns a spare into the next segment well before the log needs it, because
+//! writing the header, renaming the file, and fsyncing the file and its directory take several times as long as
+//! committing a group of entries.
 
 use std::collections::VecDeque;
 use std::path::{Path, PathBuf};
@@ -22,8 +22,9 @@ use counterfoil_machine::{self as machine, Instant};
 /// the log's own small fsyncs, and with them the responses to clients.
 const ZERO_CHUNK_BYTES: usize = 512 << 10;
 
-/// After each chunk, zero-filling pauses for this multiple of the chunk's duration to leave the disk to other writers.
-/// The pause is capped at [`PAUSE_MAX`], because the log may start waiting for the spare in the meantime.
+/// After each chunk, zero-filling pauses for this many times as long as the chunk took to write, to leave the disk to
+/// other writers. The pause is capped at [`PAUSE_MAX`], because the log thread may start waiting for the spare in the
+/// meantime.
 const ZERO_PAUSE_FACTOR: u32 = 2;
 const PAUSE_MAX: Duration = Duration::from_millis(50);
 
@@ -76,8 +77,8 @@ impl SpareWorker {
             Task::Make { path } => match make(disk, &path, bytes, |took| self.pause_after(took)) {
                 Ok(()) => TaskResult::Ready(path),
                 Err(error) => {
-                    // Free the partial file, or a full disk would stay full. If this fails, the next startup removes
-                    // it.
+                    // Delete the partial file, or a full disk would stay full. If the deletion fails, the next startup
+                    // removes the file.
                     let _ = disk.remove_file(&path.with_extension(files::UNFINISHED));
                     TaskResult::CreationFailed(error)
                 }
@@ -115,8 +116,8 @@ fn parent_dir(path: &Path) -> &Path {
     path.parent().unwrap_or(Path::new("."))
 }
 
-/// Creates a spare by writing zeroes, because blocks that are only allocated are slow to fsync. Calls `sleep` after
-/// each chunk, with the time that it took to write and fsync.
+/// Creates a spare by writing zeroes, because the first fsync is slow for blocks that were allocated but never written.
+/// Calls `sleep` after each chunk, with the time that the chunk took to write and fsync.
 pub(super) fn make(disk: &Disk, path: &Path, segment_bytes: u64, sleep: impl Fn(Duration)) -> Result<(), StoreError> {
     debug_assert!(segment_bytes <= segment::SEGMENT_BYTES_MAX);
     let unfinished = path.with_extension(files::UNFINISHED);
@@ -348,8 +349,8 @@ impl Spares {
         }
     }
 
-    /// Recycles or deletes a purged segment. It is recycled only if `whole` is set, meaning that it has the right size
-    /// and no remaining readers.
+    /// Recycles a purged segment as a spare, or deletes it. The segment is recycled only if more spares are needed and
+    /// `whole` is set, which means that the segment has the right size and no remaining readers.
     ///
     /// # Errors
     /// Returns any error from the spare thread.

@@ -501,8 +501,8 @@ fn a_torn_group_is_discarded_permanently() {
     running.append(entries(1, 0..3));
     running.append(entries(1, 3..5));
     running.stop().expect("clean shutdown");
-    // Simulate a crash: the last group loses its first sector, and neither the mark after it nor the durable offset in
-    // the header was written.
+    // Simulate a crash: the start of the last group is lost, and neither the `Mark` record after the group nor the
+    // durable offset in the segment header was written.
     let path = files::segment_path(Path::new("/log"), 1);
     let file = sim.disk().open(&path, crate::file::Access::Write).expect("opens");
     file.write_at(&crate::segment::encode_header(1, SEGMENT_BYTES, &[]), 0).expect("written");
@@ -513,8 +513,8 @@ fn a_torn_group_is_discarded_permanently() {
     file.sync().expect("synced");
     let running = open();
     assert_eq!(running.all(), entries(1, 0..3));
-    // Append an entry as long as the lost one, so that the log ends where the torn group's second entry starts. Then
-    // fail before anything is written after it.
+    // Append an entry as long as the lost entry, so that the log ends where the torn group's second entry starts. Then
+    // make the disk fail before anything is written after the new entry.
     sim.fail_after(2, std::io::ErrorKind::Other);
     let other = LogEntry { position: at(2, 3), bytes: Bytes::from(vec![9; entry(1, 3).bytes.len()]) };
     running.append(vec![other.clone()]);

@@ -103,7 +103,8 @@ impl View {
         }
     }
 
-    /// Returns whether the entry exists but has no location, which it receives after its fsync.
+    /// Returns whether the entry is in the log but not durable yet. An entry gets its on-disk location only after its
+    /// fsync.
     pub(super) fn is_unsynced(&self, position: Position) -> bool {
         self.slot(position.index.0).is_some_and(|slot| slot.term == position.term && slot.location.is_none())
     }

@@ -68,8 +68,8 @@ pub struct LogWriter {
     pub(super) segments: VecDeque<LiveSegment>,
     pub(super) tail: Tail,
     pub(super) marks: Marks,
-    /// Whether the next group must repeat `marks`. A crash may have torn the active segment's first group, which
-    /// contained them.
+    /// Whether the next group must write `marks` again. Set at startup, because a crash may have torn the active
+    /// segment's first group, which held that segment's copy of the marks.
     pub(super) marks_due: bool,
     /// The vote's second copy, if configured.
     pub(super) vote_file: Option<VoteFile>,
@@ -242,8 +242,8 @@ impl LogWriter {
             waiting.drain(..).for_each(|done| done(Ok(())));
         }
         self.sync()?;
-        // Write the vote's second copy after the log's fsync, so that a newer vote in the copy proves that the log lost
-        // data.
+        // Write the vote's second copy only after the log's fsync. If the copy is ever newer than the log, that proves
+        // that the log lost data.
         match (&mut self.vote_file, &self.marks.vote) {
             (Some(file), Some(vote)) if voted => file.write(vote),
             _ => Ok(()),
@@ -315,7 +315,8 @@ impl LogWriter {
         let segment = Arc::new(Segment { generation, bytes: self.options.segment_bytes, file });
         self.shared.lock().view.segments.insert(generation, Arc::clone(&segment));
         self.segments.push_back(LiveSegment { segment, index_max: None });
-        // Repeat the metadata in the new segment before the older segments that hold it can be released.
+        // Write the vote, commit mark and purge position again in the new segment, so that they survive when the older
+        // segments are released.
         let marks = self.marks.clone();
         for Record { kind, position, payload, .. } in marks.records() {
             self.encode(kind, position, payload);

@@ -96,8 +96,9 @@ pub fn check(disk: &Disk, path: &Path) -> Result<(Header, u64), StoreError> {
     check_source(&OnDisk::new(disk.open(path, Access::Read)?)?)
 }
 
-/// Verifies only the chunk checksums and the file digest. The pages were already [checked](check) before the snapshot
-/// was renamed into place, and checking them takes many times longer. Returns the same values as [`check`].
+/// Verifies only the chunk checksums and the file digest, not the pages. Checking the pages takes many times longer,
+/// and they were already [checked](check) before the snapshot was renamed into place. Returns the same values as
+/// [`check`].
 ///
 /// # Errors
 /// Same as [`read`].

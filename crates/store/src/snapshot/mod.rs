@@ -131,7 +131,8 @@ impl Snapshots {
         let number = files.fetch_add(1, Ordering::Relaxed);
         let path = directory.join(format!("{number}.{UNFINISHED}"));
         let written = file::write(disk, &path, *cluster, checkpoint, pages).inspect_err(|_| {
-            // The node is about to stop. If the disk is full, this file is part of the cause.
+            // Remove the partial file before the node stops: if the write failed because the disk is full, this file is
+            // part of the cause.
             let _ = disk.remove_file(&path);
         });
         let (file, bytes) = written?;
@@ -202,7 +203,8 @@ impl Snapshots {
         for (_, old) in self.files()?.into_iter().skip(RETAINED_SNAPSHOTS) {
             self.shared.disk.remove_file(&old)?;
         }
-        // An intact snapshot now exists, so delete the corrupt ones that were kept for salvage.
+        // An intact snapshot now exists, so delete the corrupt snapshots, which were kept only in case data had to be
+        // salvaged from them.
         for name in self.shared.disk.list(&self.shared.directory)?.iter().filter(|name| name.ends_with(CORRUPT_SUFFIX))
         {
             self.shared.disk.remove_file(&self.shared.directory.join(name))?;
@@ -335,11 +337,11 @@ impl SnapshotJob {
     /// failed, or that verification failed; the node must stop.
     pub fn run(self) -> Result<SnapshotMeta, StoreError> {
         let Self { snapshots, written, writer } = self;
-        // Once this function returns, the log may be purged up to the snapshot: the stored state and the journal are at
-        // least as new.
+        // Once this function returns, the log may be purged up to the snapshot. That is safe because the snapshot is
+        // copied from the stored state, so the stored state and the journal are at least as new as the snapshot.
         writer.wait_until(|| written.get().is_some() || writer.has_ended())?;
         let Some(Unverified { path, file, checkpoint, bytes }) = written.get() else {
-            // The writer may have failed between two polls. Prefer its error, which names the file.
+            // The state writer exited without writing the file. If it failed, return its error, which names the file.
             writer.check()?;
             return Err(StoreError::Closed);
         };

@@ -46,7 +46,8 @@ pub struct Inbox {
 }
 
 impl Inbox {
-    /// Starts a transfer. The file names are numbered so that an abandoned transfer cannot write into the next one.
+    /// Starts a transfer. Each transfer has its own numbered file names, so that an abandoned transfer cannot write
+    /// into the files of the next transfer.
     pub(super) fn begin(
         disk: &Disk,
         directory: &Path,

@@ -29,7 +29,7 @@ pub fn quarantine(disk: &Disk, directory: &Path) -> Result<Option<PathBuf>, Stor
     let mut moved = None;
     for number in numbers {
         let (from, to) = (database_path(directory, number), directory.join(format!("damaged-{number}")));
-        // It may have been moved already, before a crash.
+        // The database may have been moved already, before a crash.
         if disk.exists(&from)? {
             if disk.exists(&to)? {
                 disk.remove_dir_all(&to)?;
@@ -99,7 +99,8 @@ pub fn remove_unfinished(disk: &Disk, directory: &Path) -> Result<(), StoreError
     }
     match current(disk, directory) {
         Ok(number) => remove_others(disk, directory, number.unwrap_or(0)),
-        // The current database is unknown, so delete nothing. Opening the state quarantines them.
+        // The `CURRENT` file is corrupt, so any database may be the current one. Delete nothing: opening the state
+        // quarantines all databases.
         Err(StoreError::Corrupt { .. }) => Ok(()),
         Err(error) => Err(error),
     }
@@ -119,8 +120,9 @@ pub(super) fn remove_others(disk: &Disk, directory: &Path, keep: u64) -> Result<
     disk.sync_dir(directory)
 }
 
-/// Persists a count of unfinished attempts to open this database, and fails at the limit. sled can panic or hang on
-/// corrupt data, and in a release build a panic aborts the process.
+/// Counts an attempt to open this database in a file, and returns a corruption error if too many earlier attempts never
+/// finished. The count is needed because sled can panic or hang on corrupt data, and in a release build a panic aborts
+/// the process.
 pub(super) fn note_attempt(disk: &Disk, directory: &Path, number: u64) -> Result<(), StoreError> {
     let path = directory.join(OPENING);
     let before = disk.read_file(&path)?.filter(|bytes| bytes.len() == 9 && bytes[..8] == number.to_le_bytes());

@@ -1,5 +1,5 @@
-//! A simulated in-memory disk for tests. It can fail with a chosen error from a chosen operation on, and can simulate a
-//! power failure that keeps an arbitrary subset of the unsynced sectors.
+//! A simulated in-memory disk for tests. It can fail every operation after a given number of operations with a chosen
+//! error. It can also simulate a power failure that keeps an arbitrary subset of the unsynced sectors.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;

@@ -152,7 +152,7 @@ fn halt(index: u64) -> Vec<Command> {
 
 fn command(numbers: &mut Rng, index: u64, nth: u64) -> Command {
     let id = u128::from(index) << 64 | u128::from(nth) << 8 | 1;
-    // The first command of an entry uses a predictable account, so that later entries can refer to it.
+    // The first command of an entry uses a predictable account, so that later entries can refer to that command.
     let first_by = |index: u64| AccountId(1 + index % ACCOUNTS);
     let account = if nth == 0 { first_by(index) } else { AccountId(1 + numbers.below(ACCOUNTS)) };
     let other = AccountId(1 + account.0 % ACCOUNTS);

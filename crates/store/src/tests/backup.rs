@@ -124,7 +124,7 @@ impl Node {
     }
 }
 
-/// The newest snapshot, and the end that was chosen after it.
+/// A backup's starting data: the newest snapshot, and the end position that was chosen after opening the snapshot.
 struct StartedBackup {
     image: Option<(SnapshotMeta, Outbox)>,
     end: Point,
@@ -191,7 +191,8 @@ fn reference(last: u64) -> Reference {
             let mut effects = Effects::default();
             ledger.apply(stamp, &Proposal { commands, ..whole.clone() }, &mut ids, &mut effects);
             tracker.follow(&mut ledger);
-            // Keep the first digest. A later step that only advances the time is after the restore point.
+            // Keep the first digest for each event. A later step may advance the time without producing an event, but a
+            // restore to that event stops before such a step.
             reference.digests.entry(ledger.sequence()).or_insert(tracker.sums().0);
             for record in effects.records() {
                 reference.times.insert(record.stamp.time, record.last_sequence());
@@ -510,7 +511,7 @@ fn a_replay_mismatch_is_detected_despite_valid_checksums() {
     let plan = whole.plan(&goal).expect("exists");
     let refused = restore(&vault, &plan, dir.path(), &restore_options(), &Control::default());
     assert!(matches!(refused, Err(BackupError::OtherState { .. })), "{refused:?}");
-    // A manifest that references another backup's journal, with no other backup to substitute.
+    // Give a manifest the journal parts of another backup, and leave no other backup that could replace it.
     let parts = |manifest: &Manifest, holds| manifest.parts_of(holds).cloned().collect::<Vec<_>>();
     let all = catalogue(&vault).backups;
     let mut swapped = Catalogue::new(all[..2].to_vec());

@@ -7,7 +7,7 @@ const WORKLOAD: Workload = Workload(51);
 const SNAPSHOT: u64 = 300;
 const LAST: u64 = 1_200;
 
-/// Returns options with which no memtable fills up.
+/// Returns the options of a node without peers. The index memtable is large enough that it never fills up.
 fn alone(log_purged: Option<Position>) -> EngineOptions {
     EngineOptions { index_table_entries: 1_000_000, log_purged, replay_corrupt_journal: true, ..options() }
 }
@@ -52,7 +52,8 @@ fn a_corrupt_block_before_the_snapshot_is_already_indexed() {
     assert_eq!(running.engine.applied().sequence, facts.sequence);
     running.close();
 
-    // Without the index, only the complete log can supply the ids of the block's commands.
+    // Without the index, the ids of the corrupt block's commands can be recovered only by replaying the log from its
+    // start.
     std::fs::remove_dir_all(dir.path().join("index")).expect("removed");
     assert!(matches!(Running::open_with(dir.path(), alone(purged)), Err(StoreError::Corrupt { .. })));
     let mut running = Running::open_with(dir.path(), alone(None)).expect("opens");

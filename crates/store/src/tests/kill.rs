@@ -49,8 +49,8 @@ fn a_killed_process_loses_nothing() {
             .stderr(Stdio::inherit())
             .spawn()
             .expect("started");
-        // Kill every third child without waiting for it to finish startup. Three such kills in a row would mark the
-        // database as corrupt, which is not under test here.
+        // Kill every third child without waiting for it to finish startup. Not every child is killed that early,
+        // because three interrupted startups in a row mark the database as corrupt, which is not under test here.
         if kill % 3 != 2 {
             let lines = BufReader::new(child.stdout.take().expect("piped")).lines();
             assert!(lines.map_while(Result::ok).any(|line| line.ends_with(OPEN)), "the child failed to start");

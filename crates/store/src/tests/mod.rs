@@ -99,7 +99,8 @@ impl Running {
         self.persister.join().expect("no panic").expect("no error");
     }
 
-    /// Returns the values that must be identical however this index was reached.
+    /// Returns the values that must be identical whatever restarts or faults occurred on the way to the current log
+    /// index.
     fn facts(&mut self) -> Facts {
         facts_of(&mut self.engine).expect("readable")
     }
@@ -149,7 +150,7 @@ impl Alone {
     }
 }
 
-/// The values that must be identical however a given index was reached.
+/// The values that must be identical at a given log index, whatever restarts or faults occurred on the way there.
 #[derive(Debug, PartialEq)]
 struct Facts {
     digest: StateDigest,

@@ -53,7 +53,7 @@ fn a_lagging_node_installs_a_snapshot_and_continues() {
     let mut behind = Running::open(two.path()).expect("opens");
     behind.apply_to(WORKLOAD, 200).expect("applied");
     let received = ship(&ahead.engine, &behind.engine).expect("verified");
-    // Previously committed entries are still applied during the transfer.
+    // The receiver keeps applying committed entries from its own log during the transfer.
     behind.apply_to(WORKLOAD, 300).expect("applied");
     behind.engine.install(received).expect("installed");
     assert_eq!(behind.engine.applied().position.map(|position| position.index.0), Some(1_500));

@@ -23,7 +23,8 @@ const EVENTS_OF_FIRMING: u64 = PURCHASES_OF_PLAN + 1;
 /// A Monday.
 const DUE: Day = Day(4);
 
-/// Returns commands that create the plans and their demand. Each produces one event, after `before` earlier events.
+/// Returns commands that create the plans and their demand. Each command produces one event. `before` is the number of
+/// events in the ledger before the first command.
 pub fn setup(before: u64) -> Vec<Body> {
     let create = (0..PLANS).map(|_| Body::CreatePlan(CreatePlan { plant: PLANT, name: code("SPRING") }));
     let lines = (0..PLANS).map(|nth| set_lines(PlanId(before + 1 + nth), 1, 5, Vec::new()));
@@ -40,8 +41,8 @@ fn set_lines(plan: PlanId, line: u32, quantity: u64, remove: Vec<PlanLineId>) ->
     Body::SetPlanLines(SetPlanLines { plan, set: vec![line], remove })
 }
 
-/// Returns commands that firm the plans created after event `plans_before`. Their events follow `before` earlier
-/// events.
+/// Returns commands that firm the plans created after event `plans_before`. `before` is the number of events in the
+/// ledger before the first command.
 pub fn firm(plans_before: u64, before: u64) -> Vec<Body> {
     let order = |item, plan| OrderToFirm {
         item,

@@ -25,8 +25,8 @@ const DUST: AssetId = AssetId(6);
 const WORK_ORDERS: u64 = 24;
 
 /// Returns the setup that all later entries depend on: money, an issuer, and the plant with its plans, orders and
-/// materials. Each command before the firming produces one event, so a plan's or order's id equals its position in the
-/// list.
+/// materials. Each command before those that firm the plans produces exactly one event. The id of a plan or work order,
+/// which is the sequence of its creation event, therefore equals its command's position in the list.
 pub(super) fn setup() -> Vec<Body> {
     let mut bodies = definitions();
     bodies.extend(planning::setup(plans_before()));

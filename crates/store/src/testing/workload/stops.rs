@@ -20,7 +20,7 @@ pub fn stops() -> Vec<Command> {
         pricing: Pricing::Limit(Price(3 * PRICE)),
         ..order(&mut Rng::new(1), account)
     };
-    // This order takes the remaining liquidity, after which only the order at three times the price is left.
+    // This order takes the liquidity left in the book, except for the order priced at three times `PRICE`.
     let beyond = NewOrder { side: Side::Buy, quantity: Quantity(20 * LOT), account: ISSUER, ..order.clone() };
     let terms = vec![OrderTerm::Stop(Price(2 * PRICE)), OrderTerm::Display(Quantity(LOT))];
     let bands = PriceBands { static_band: 500_000, dynamic_band: 1, auction_seconds: 60 };

@@ -84,7 +84,8 @@ fn expect_corruption_is_reported(raw: &MemoryVault, vault: &dyn Vault) {
             spoil(raw, &object, corruption);
             let (found, problems) = read_catalogue(vault, None, &Catalogue::default()).expect("listed");
             assert!(found.find(&manifest.id).is_none(), "{object} {corruption:?}");
-            // A deleted manifest at the end of a chain leaves no trace, because no other backup references it.
+            // A deleted manifest is noticed only if another backup references it, which is not the case at the end of a
+            // chain.
             let trace = !matches!(corruption, Corruption::Missing) || manifest.kind == Kind::Full;
             let named = problems.iter().any(|problem| problem.to_string().contains(&object));
             assert_eq!(named, trace, "{object} {corruption:?}: {problems:?}");

@@ -41,7 +41,7 @@ fn a_point_in_a_corrupt_backup_is_restored_from_another() {
         let dir = tempfile::tempdir().expect("temp dir");
         let (passed, restored) = any_way(&vault, &Goal::Sequence(wanted), dir.path()).expect("another chain");
         assert_eq!(Some((restored.sequence, restored.digest)), expected);
-        // The restore does not read every part.
+        // The restore does not read every part, so it may not encounter the corrupt part at all.
         assert!(passed.len() <= 1 && passed.iter().all(|problem| problem.contains(&name)), "{passed:?}");
         detours += passed.len();
         vault.put(&name, good).expect("written");

@@ -161,7 +161,7 @@ impl FileSystem for Faulty {
         self.system().create_dir(path)
     }
     fn rename(&self, from: &Path, to: &Path) -> io::Result<()> {
-        // Rename errors report the old name.
+        // Count a rename as a change to the new name, but report a failure under the old name, as rename errors do.
         if (self.rules.concerns)(to) {
             self.rules.change(from, Change::Write)?;
         }

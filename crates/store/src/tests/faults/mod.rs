@@ -86,7 +86,7 @@ const SNAPSHOT: Kind = Kind {
     name: "snapshot",
     concerns: |path| is(path, "snapshots", |name| name.ends_with(".snapshot") || name.ends_with(".unfinished")),
 };
-/// A snapshot from another node, until it is installed. See [`received`].
+/// A snapshot received from another node and not yet installed. See [`received`].
 const RECEIVED: Kind = Kind {
     name: "received snapshot",
     concerns: |path| is(path, "snapshots", |name| name.starts_with("incoming-") || name.ends_with(".snapshot")),
@@ -461,7 +461,8 @@ fn failing(kind: Kind, fault: Fault, may: AllowedOutcome, count: u64) {
     live(healthy.path(), &RunConfig { votes_alone, ..RunConfig::on(&counting) }).1.expect("no error");
     let changes = counting.changes();
     assert!(changes > 0, "{}: never written", kind.name);
-    // Test each position twice, with and without losing unsynced data. A power failure has many possible outcomes.
+    // Limit the count to the distinct cases. Each change is failed twice, with and without losing unsynced data, or
+    // `OUTCOMES` times for a power failure, which has many possible outcomes.
     let count = count.min(changes * if fault == Fault::PowerCut { OUTCOMES } else { 2 });
     let mut outcome_counts = OutcomeCounts::default();
     for position in 0..count {

@@ -339,7 +339,7 @@ pub(super) fn live(dir: &Path, life: &RunConfig<'_>) -> (DurableProgress, Result
 /// The parameters of one run of a node.
 pub(super) struct RunConfig<'a> {
     pub faulty: &'a Faulty,
-    /// The disk fails only while a vote is saved.
+    /// Whether faults are injected only while a vote is being saved.
     pub votes_alone: bool,
     pub writes: Writes,
     /// Whether the node is closed cleanly at the end.
