@@ -25,7 +25,8 @@ use counterfoil_store::engine::{self, Engine, Payload, Readers};
 use counterfoil_store::snapshot::{ReceivedSnapshot, SnapshotJob, Snapshots};
 use counterfoil_store::{Position, StoreError};
 
-/// Capacity of the job queue. It is never reached, because there are few callers and each awaits its result.
+/// Capacity of the job queue. The queue never fills, because there are few callers and each caller awaits the result of
+/// its job.
 const JOBS_MAX: usize = 64;
 
 /// Maximum number of reads that run before the next job.
@@ -72,8 +73,8 @@ struct ApplyInner {
     bytes_since_snapshot: AtomicU64,
 }
 
-/// The applied membership, and every id that has ever been a member. It is derived from the log alone, so it is the
-/// same on every node.
+/// The applied membership, and every id that has ever been a member. Both are derived from the log alone, so they are
+/// the same on every node.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub(crate) struct MemberIds {
     pub members: BTreeSet<NodeId>,
@@ -174,8 +175,8 @@ impl std::fmt::Debug for ApplyThread {
     }
 }
 
-/// Moves the engine into an apply thread body, which the caller must run, and returns the body with its handle. At most
-/// `reads_max` reads may be queued.
+/// Creates the apply thread's body, which owns the engine, and a handle to it. The caller must run the body on a
+/// thread. At most `reads_max` reads may be queued.
 #[must_use]
 pub fn apply_thread(mut engine: Engine, reads_max: usize, faults: FaultCell) -> (ApplyHandle, ApplyThread) {
     let principals = Principals::default();
@@ -231,8 +232,9 @@ impl ApplyThread {
     }
 
     fn serve(&mut self) -> Result<(), Fault> {
-        // When the engine last had a chance to write its state. Applying entries gives it such a chance. Reads and
-        // other jobs do not, and they may keep arriving indefinitely.
+        // When the engine last had a chance to start a due state write. The engine has that chance whenever it applies
+        // entries, but not during reads and other jobs. Those may keep arriving indefinitely, so the idle timeout must
+        // not restart for them.
         let mut since = Instant::now();
         loop {
             let idle_timeout = self.engine.idle_timeout();
@@ -280,7 +282,8 @@ impl ApplyThread {
             Job::Install(received, done) => {
                 let snapshot_membership = received.checkpoint().membership.clone();
                 let result = self.engine.install(*received).map_err(Fault::Store);
-                // Raft continues with the membership it was given. A mismatch here would only show after a restart.
+                // Raft keeps using the membership from the snapshot's metadata. Without this assertion, a different
+                // membership in the engine would go unnoticed until a restart.
                 assert!(
                     result.is_err() || self.engine.applied().membership == snapshot_membership,
                     "the applied membership must match the snapshot"
@@ -326,14 +329,16 @@ impl ApplyThread {
                     let bytes = proposal.proposal();
                     self.shared.bytes_since_snapshot.fetch_add(bytes.len() as u64, Ordering::Relaxed);
                     let effects = self.engine.apply(position, Payload::Commands(bytes))?;
-                    // The ledger never lets time run backwards, so its time is the effective one.
+                    // Report the ledger's time, not the proposal's timestamp: the ledger ignores a timestamp that would
+                    // move its time backwards.
                     let time = self.engine.ledger().time();
                     let stamp = Stamp { term: position.term, index: position.index, time };
                     Reply(Some(Applied { stamp, effects }))
                 }
             };
             self.shared.principals.follow(&mut self.engine);
-            // Publish before responding, so that a client with a response can read its own write.
+            // Publish the applied position before responding, so that a client that has the response can read its own
+            // write.
             self.publish(position.term, position.index);
             if let Some(responder) = responder {
                 responder.send(reply);

@@ -10,7 +10,8 @@ use counterfoil_store::identity::ClusterId;
 /// Maximum payload bytes of log entries read, sent or applied in one step. A step has at least one entry.
 pub const ENTRIES_BYTES_MAX: usize = 1 << 20;
 
-/// Maximum size of a proposal, in bytes. A linked chain as long as the largest batch fits.
+/// Maximum size of a proposal, in bytes. It is large enough for a linked chain with as many commands as the largest
+/// batch.
 pub const PROPOSAL_BYTES_MAX: usize = 4 << 20;
 
 /// Maximum size of a message between nodes, in bytes: the entries of one step, the last of which may be a proposal of
@@ -20,8 +21,8 @@ pub const MESSAGE_BYTES_MAX: usize = ENTRIES_BYTES_MAX + PROPOSAL_BYTES_MAX + (6
 /// Maximum bytes of snapshot file or journal records in one message.
 pub const SNAPSHOT_PART_BYTES_MAX: usize = 1 << 20;
 
-/// Maximum size of a batch of journal records that a snapshot receiver reassembles. It fits the largest possible
-/// record, which is that of a mass cancel.
+/// Maximum size of a batch of journal records that a snapshot receiver reassembles. It is large enough for the largest
+/// possible record, which a mass cancel produces.
 pub const JOURNAL_BATCH_BYTES_MAX: usize = 257 << 20;
 
 /// Maximum total size of the proposals in flight, in bytes.
@@ -85,7 +86,8 @@ pub struct ReplicationConfig {
     pub transfer_timeout: Duration,
     /// Interval between requests for the peers' state digests.
     pub digest_interval: Duration,
-    /// Maximum offset of a wall clock from cluster time at which that clock agrees with it.
+    /// Maximum offset of a wall clock from cluster time. A clock within this offset counts as agreeing with cluster
+    /// time.
     pub clock_offset_max: Duration,
     /// Number of log entries after which a snapshot is taken.
     pub snapshot_entries: u64,
@@ -96,7 +98,8 @@ pub struct ReplicationConfig {
     /// Whether the log is retained for backups. If so, only [`Replica::purge_log_loop`](crate::Replica::purge_log_loop)
     /// purges it.
     pub hold_log: bool,
-    /// The clusters that this node was recovered from, whose nodes it fences.
+    /// The old clusters that this node was recovered from. This node makes their nodes stop when they contact it
+    /// (fencing).
     pub predecessors: Vec<ClusterId>,
     /// Maximum number of entries in one message.
     pub append_entries_max: u64,
@@ -217,17 +220,19 @@ impl ReplicationConfig {
             election_timeout_max: millis(self.election_max),
             install_snapshot_timeout: millis(self.install_timeout),
             max_payload_entries: self.append_entries_max,
-            // A follower must not get a snapshot unless the entries that it needs are purged, so make this threshold
-            // unreachable.
+            // Make this threshold unreachable, so that a follower gets a snapshot only if the entries that it needs
+            // have been purged, never merely because it lags.
             replication_lag_threshold: u64::MAX / 2,
             snapshot_policy: SnapshotPolicy::LogsSinceLast(self.snapshot_entries),
             max_in_snapshot_log_to_keep: if self.hold_log { u64::MAX } else { self.keep_entries },
             purge_batch_size: (self.keep_entries / 8).max(1),
             api_channel_size: Some(PROPOSALS_MAX as u64 * 2),
-            // A follower under repair restarts with an empty log. If any other follower has lost acknowledged entries,
-            // the roster hides that follower's responses from openraft.
+            // A follower under repair restarts with an empty log, so openraft must accept that a follower's log can
+            // shrink. If any other follower has lost acknowledged entries, the transport hides that follower's
+            // responses from openraft.
             allow_log_reversion: Some(true),
-            // Leadership is only won by election: a restarted leader has no valid lease.
+            // A restarted leader must win a new election instead of resuming its leadership, because it has no valid
+            // lease.
             enable_leader_restore: Some(false),
             enable_pre_vote: Some(true),
             backoff: "20ms 40ms 80ms ...400ms".to_owned(),

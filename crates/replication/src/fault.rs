@@ -92,8 +92,8 @@ impl FaultCell {
         }
     }
 
-    /// Keeps the node running although part of its history is corrupt. There is no other node to repair it from, so the
-    /// node would otherwise stop every time a client reads that part.
+    /// Keeps the node running although part of its journal is corrupt. Used when there is no other node to repair the
+    /// journal from, because the node would otherwise stop every time a client reads the corrupt part.
     pub fn tolerate_corrupt_history(&self) {
         self.tolerates_corruption.store(true, Ordering::Relaxed);
     }

@@ -83,7 +83,7 @@ impl Future for Pending {
     }
 }
 
-/// Bytes per permit of the in-flight semaphore.
+/// The number of proposal bytes that one permit of the semaphore for in-flight proposals stands for.
 const UNIT_BYTES: usize = 1 << 10;
 
 /// Minimum permits per proposal, so that at most [`PROPOSALS_MAX`] proposals are in flight.
@@ -105,9 +105,10 @@ pub(crate) struct ReplicaInner {
     pub stopping: AtomicBool,
     /// Whether requests from peers are served. Cleared shortly before Raft stops.
     serves_peers: watch::Sender<bool>,
-    /// Whether the cluster's initial feature level is set, so that commands may be accepted.
+    /// Whether the cluster's initial feature level is set. Commands are not accepted before that.
     pub level_settled: AtomicBool,
-    /// Whether the other members have had a chance to report that the cluster is superseded.
+    /// Whether this node has asked the other members if a recovery has superseded the cluster. Commands are not
+    /// accepted before that.
     pub members_polled: AtomicBool,
     read_index: ReadIndex,
     receiver: Receiver,
@@ -134,8 +135,8 @@ impl Replica {
     /// # Errors
     /// Returns a fault if the data on disk is unreadable or inconsistent.
     pub fn open(peers: Peers, log: Log, apply: ApplyHandle, repair: Repair) -> BoxFuture<'static, Result<Self, Fault>> {
-        // An `async fn` is compiled in the crate that polls it. Boxing it here compiles openraft once, in this crate,
-        // which is optimised even in debug builds.
+        // An `async fn` is compiled in the crate that polls it. Boxing the future here compiles openraft once, in this
+        // crate, which is optimised even in debug builds.
         Self::start_raft(peers, log, apply, repair).boxed()
     }
 
@@ -245,8 +246,8 @@ impl Replica {
 
         let (responder, reply) = ProgressResponder::complete_only();
         let write = self.shared.raft.client_write_ff(ProposalBytes::new(&proposal), Some(responder));
-        // Queueing only waits if openraft's queue is full, which the limit above prevents. So one poll is enough,
-        // provided that tokio's cooperative budget does not interrupt it.
+        // Queueing only waits if openraft's queue is full, which the limit on in-flight proposals prevents. So one poll
+        // is enough. `unconstrained` keeps tokio's cooperative scheduling from interrupting that poll.
         match unconstrained(write).now_or_never() {
             Some(Ok(())) => Ok(Pending(Box::pin(self.clone().reply(reply, term, permit)))),
             Some(Err(_)) => Err(ProposeError::ShuttingDown),
@@ -254,7 +255,7 @@ impl Replica {
         }
     }
 
-    /// Waits for a proposal's result, for as long as this node can still learn it.
+    /// Waits for a proposal's result. Returns an error once this node can no longer learn the result.
     async fn reply(
         self,
         reply: oneshot::Receiver<ClientWriteResult<TypeConfig>>,
@@ -281,7 +282,8 @@ impl Replica {
             leadership.wait_for(|now| !now.serving || now.term != term).await.map(|now| not_serving_error(&now, me));
         let Ok(error) = lost else { return ProposeError::ShuttingDown };
         if let ProposeError::NotLeader { .. } = error {
-            // The new leader may have the entry, in which case the result arrives with the next entries.
+            // Wait before giving up. The new leader may have the proposal's entry, in which case this node soon applies
+            // the entry and gets the result.
             sleep(self.shared.peers.config().election_max).await;
             return ProposeError::NotLeader { leader: status::leader(&self.shared.raft) };
         }
@@ -384,7 +386,8 @@ impl Replica {
         loop {
             sleep(left()).await;
             if left().is_zero() {
-                // A process that was paused may not have handled its pending heartbeats yet.
+                // Wait once more and check again: a process that was paused may not have handled its pending heartbeats
+                // yet.
                 sleep(peers.config().election_max).await;
                 if left().is_zero() {
                     return;
@@ -422,7 +425,8 @@ impl Replica {
     /// Shuts down gracefully: transfers leadership if this node has it, lets in-flight proposals finish, then stops
     /// Raft, the apply thread (which writes its state) and the log thread.
     pub async fn shutdown(&self) {
-        // Transfer first, so that this node accepts proposals for as long as it is the leader.
+        // Transfer leadership before setting `stopping`, so that this node accepts proposals for as long as it is the
+        // leader.
         match self.transfer_leadership(None).await {
             Ok(leader) => tracing::info!(leader, "leadership transferred"),
             Err(error) => tracing::info!(%error, "stopping without a leadership transfer"),

@@ -20,7 +20,7 @@ pub struct Failure {
     pub reason: String,
     /// The time of the failure, in milliseconds since the Unix epoch.
     pub at_ms: u64,
-    /// Whether no job has succeeded since.
+    /// Whether the failure is unresolved: no job on this node has succeeded since.
     pub stands: bool,
 }
 
@@ -41,8 +41,8 @@ impl Failures {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Records a failure and returns whether it is new. A repeat of the last failure is not new, even for another
-    /// backup.
+    /// Records a failure and returns whether it is new. A failure is not new if it repeats the last, still unresolved
+    /// failure, even for a different backup id.
     pub fn note(&self, failure: Failure) -> bool {
         let mut all = self.lock();
         let is_new = all.back().is_none_or(|last| !last.stands || last.text() != failure.text());

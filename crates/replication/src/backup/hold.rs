@@ -2,8 +2,8 @@
 //!
 //! By default openraft purges the entries that a snapshot covers. With backups enabled, the log must be kept until the
 //! next backup has copied it, or points between two backups could not be restored. So openraft is configured to keep
-//! everything, and this module triggers the purges. It purges what openraft would, but keeps the entries that still
-//! need a backup. Once the log exceeds its size limit, those entries are purged too.
+//! everything, and this module triggers the purges. This module purges what openraft would, except for the entries that
+//! are not backed up yet. Once the log exceeds its size limit, even those entries are purged.
 
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::time::Duration;
@@ -30,8 +30,8 @@ pub struct Hold {
 }
 
 impl Hold {
-    /// Creates a hold that retains the whole log until the first log index that the next backup needs is known. The
-    /// hold is ignored while the log is larger than `bytes_max`.
+    /// Creates a hold. It retains the whole log until the caller reports which entries the next backup needs. The hold
+    /// is ignored while the log is larger than `bytes_max`.
     #[must_use]
     pub fn new(bytes_max: u64) -> Self {
         Self { from: AtomicU64::new(0), writing: AtomicBool::new(false), bytes_max }
@@ -66,7 +66,8 @@ impl Hold {
         waits && log_bytes > self.bytes_max / 2
     }
 
-    /// Returns the exclusive end of the range that may be purged. It is at most `snapshot_end` minus `kept` entries.
+    /// Returns the exclusive end of the range of entries that may be purged. The result is at most `snapshot_end -
+    /// kept`.
     fn purge_end(&self, snapshot_end: u64, kept: u64, log_bytes: u64) -> u64 {
         let free = snapshot_end.saturating_sub(kept);
         if log_bytes > self.bytes_max {

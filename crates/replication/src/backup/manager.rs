@@ -61,7 +61,8 @@ pub struct BackupManagerOptions {
     pub log_bytes_max: u64,
     /// A scratch directory for test restores, removed after each one.
     pub scratch: PathBuf,
-    /// A test restore does not build a state in memory that exceeds roughly this many bytes.
+    /// The approximate size limit, in bytes, for the state that a test restore builds in memory. A larger state is not
+    /// built.
     pub trial_state_bytes_max: u64,
     /// The disk that holds the scratch directory.
     pub disk: Disk,
@@ -184,7 +185,7 @@ impl BackupManager {
     fn clear_abandoned(&self, catalogue: &Catalogue) {
         let vault = self.shared.options.vault.as_ref();
         let abandoned = self.manager_state().abandoned.clone();
-        // A backup with a manifest did complete: only the target's response was lost.
+        // If the backup has a manifest, it did complete and only the target's response was lost, so keep it.
         let is_settled = |id: &&String| catalogue.find(id).is_some() || abandon(vault, id).is_ok();
         for id in abandoned.iter().filter(is_settled) {
             self.manager_state().abandoned.remove(id);
@@ -224,7 +225,8 @@ impl BackupManager {
         let next = self.manager_state().catalogue.newest().map(|newest| newest.end.next_index());
         match next.filter(|_| !self.shared.options.schedule.is_empty()) {
             Some(next) => self.shared.hold.keep_from(next),
-            // The first backup starts from a snapshot.
+            // No entries need to be retained: either no backups are scheduled, or none exists yet and the first backup
+            // starts from a snapshot.
             None => self.shared.hold.release(),
         }
     }
@@ -286,7 +288,8 @@ impl BackupManager {
                 .filter(|(_, peer)| near(peer.matched.map(|matched| matched.0)))
                 .map(|(id, peer)| (*id, peer.node.clone()))
                 .collect();
-            // Prefer the previous assignee: if it is still running this job, it will not start a duplicate.
+            // Prefer the node that was assigned the previous job: if that node is still running this job, it will not
+            // start a duplicate.
             let before = self.manager_state().assigned.as_ref().map(|(_, node, _)| *node);
             eligible.sort_by_key(|(id, _)| (Some(*id) != before, *id));
             for (id, node) in eligible {
@@ -405,8 +408,9 @@ impl BackupManager {
         self.remove_expired(&catalogue)
     }
 
-    /// Returns the backups that a new one may build on. First checks each backup that has no check result because its
-    /// job was interrupted: if that backup were corrupt, the new one would pass verification but could not be restored.
+    /// Returns the backups that a new backup may build on. First checks each existing backup that has no check result
+    /// because its job was interrupted. If such a backup were corrupt, a new backup built on it would pass verification
+    /// but could not be restored.
     fn verified_backups(&self, control: &Control) -> Result<Catalogue, BackupError> {
         let (catalogue, mut unusable) = (self.read_catalogue()?, Vec::new());
         for Manifest { id, .. } in &catalogue.backups {
@@ -456,7 +460,8 @@ impl BackupManager {
         if made.is_err() {
             self.manager_state().abandoned.insert(id.to_owned());
         }
-        // Stop on local corruption: the next start repairs it from other nodes. Until then this node cannot back up.
+        // Stop the node if its own files are corrupt. It cannot create backups until the next startup has repaired the
+        // files from other nodes.
         if let Err(BackupError::Store(error @ StoreError::Corrupt { .. })) = &made
             && replica.status().members.len() > 1
         {

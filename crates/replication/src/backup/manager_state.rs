@@ -37,7 +37,8 @@ impl ManagerState {
         self.findings.values().map(|(_, finding)| finding.clone()).collect()
     }
 
-    /// Detects lost backups. Retention always keeps a backup, so a target that became empty was replaced or wiped.
+    /// Detects lost backups. Retention always keeps at least one backup, so a target that became empty was replaced or
+    /// wiped.
     pub fn compare(&mut self, found: &Catalogue) {
         let old = &self.catalogue.backups;
         if found.backups.is_empty() && !old.is_empty() {

@@ -38,7 +38,8 @@ pub fn create_cluster(
     locked_dir.check(cluster, id)?;
     let log_dir = dir.join("log");
     if locked_dir.identity.is_none() && disk.exists(&log_dir)? {
-        // Left over from an interrupted attempt. No node can have started from it.
+        // This log is left over from an interrupted attempt. The directory has no identity yet, so no node can have
+        // used the log.
         disk.remove_dir_all(&log_dir)?;
     }
     if locked_dir.identity.is_none() {

@@ -1,7 +1,8 @@
 //! Decides when backups are due, from cron expressions (in UTC) and the contents of the target.
 //!
-//! There is no state besides the target. A backup is due if a scheduled time has passed since the start of the last
-//! backup of the same or a more complete kind. A missed run is therefore made up, once.
+//! The schedule keeps no state of its own. A backup is due if a scheduled time has passed since the start of the last
+//! backup of the same or a more complete kind. If one or more scheduled runs were missed, a single backup is therefore
+//! made to catch up.
 
 use std::str::FromStr as _;
 use std::time::Duration;
@@ -50,7 +51,8 @@ impl CronExpr {
 /// Number of fields in a cron expression.
 const FIELDS: usize = 5;
 
-/// 2026-01-01. Any expression that can match has matched before this time.
+/// 2026-01-01, in milliseconds since the Unix epoch. An expression is tested by searching backwards from this time: if
+/// it can match at all, it has an earlier match.
 const REFERENCE_MS: i64 = 1_767_225_600_000;
 
 /// A backup or check that is dated further in the future than this was made with a wrong clock.
@@ -89,8 +91,8 @@ impl ScheduleInput<'_> {
         self.findings.iter().find(|finding| finding.backup == id)
     }
 
-    /// Returns whether the time of a backup or check is plausible. A time in the future must not count, because nothing
-    /// would be due until then.
+    /// Returns whether the time of a backup or check is plausible. A time in the future must be ignored, because
+    /// otherwise no job would be due until that time.
     pub fn is_past(&self, time_ms: u64) -> bool {
         time_ms <= self.now_ms.saturating_add(FUTURE_TOLERANCE_MS)
     }
@@ -141,8 +143,9 @@ impl Schedule {
         late.or_else(forced_by_log_size).or_else(|| self.due_test_restore(input, &restorable))
     }
 
-    /// Returns the most complete kind that is overdue by at least `grace`: no backup of that kind, or of a more
-    /// complete one, has started since it was due. If `good` is set, only verified backups count.
+    /// Returns the most complete kind of backup that is overdue by at least `grace`. A kind is overdue if no backup of
+    /// that kind, or of a more complete kind, has started since its scheduled time. If `good` is set, only verified
+    /// backups count.
     fn late(&self, input: &ScheduleInput<'_>, restorable: &Catalogue, grace: Duration, good: bool) -> Option<Kind> {
         let by = input.now_ms.saturating_sub(u64::try_from(grace.as_millis()).unwrap_or(u64::MAX));
         let late = |(kind, cron_expr): &(Kind, Option<&CronExpr>)| {

@@ -1,17 +1,17 @@
 //! Computes cluster time from samples of the members' wall clocks. It reads no clock and performs no I/O.
 //!
-//! A peer reads its wall clock at some moment between a request and the response. That confines the difference between
-//! the peer's wall clock and this node's *monotonic* clock to an interval as wide as the round trip (Cristian,
-//! "Probabilistic clock synchronization", 1989). Cluster time is such a difference too, so no wall clock is read
-//! between two evaluations.
+//! A peer reads its wall clock at some moment between a request and the response. The difference between the peer's
+//! wall clock and this node's *monotonic* clock therefore lies in an interval as wide as the round trip (Cristian,
+//! "Probabilistic clock synchronization", 1989). Cluster time is also kept as a difference from the monotonic clock, so
+//! no wall clock is read between two evaluations.
 //!
-//! While only a minority of the voters has a wrong clock, every quorum contains a correct one. Therefore:
+//! As long as only a minority of the voters has a wrong clock, every quorum contains a correct clock. Therefore:
 //!
-//! 1. A time that all clocks of a quorum have reached is not later than a correct clock. The latest such time and its
-//!    counterpart, the earliest time that a quorum has not passed, enclose the candidates for cluster time (Marzullo,
-//!    "Tolerating failures of continuous-valued sensors", 1990).
-//! 2. A time within the maximum offset of all clocks of a quorum is within that offset of a correct clock. A quorum
-//!    *agrees* with such a time.
+//! 1. If all clocks of a quorum have reached a time, a correct clock has reached it too. The candidates for cluster
+//!    time lie between the latest time that a quorum has reached and the earliest time that a quorum has not passed
+//!    (Marzullo, "Tolerating failures of continuous-valued sensors", 1990).
+//! 2. If a time is within the maximum offset of all clocks of a quorum, it is within that offset of a correct clock.
+//!    The quorum is then said to *agree* with that time.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -20,7 +20,7 @@ use crate::types::NodeId;
 /// A time or a difference between times, in nanoseconds. No sum of a few 64-bit clock values overflows it.
 pub(super) type Nanos = i128;
 
-/// The origin of a node's cluster time.
+/// How a node obtained its current cluster time.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub enum ClockState {
     /// There is no cluster time, because too few voters have responded.
@@ -28,10 +28,11 @@ pub enum ClockState {
     Unknown,
     /// A quorum agrees with the time.
     Agreed,
-    /// No quorum agrees now. The last agreed time advances by this node's monotonic clock.
+    /// No quorum agrees now. Cluster time is the last agreed time plus the time elapsed since then on this node's
+    /// monotonic clock.
     Holdover,
-    /// No quorum has agreed yet. The time is the latest that a quorum has reached, so it may lag behind the true time
-    /// but is never ahead of it.
+    /// No quorum has agreed yet. Cluster time is the latest time that the clocks of a quorum have reached, so it may
+    /// lag behind the true time but is never ahead of it.
     LowerBound,
 }
 
@@ -72,7 +73,8 @@ impl VoterClocks {
         }
     }
 
-    /// Returns whether a quorum is within `offset_max` of `time`, wherever in its interval each clock is.
+    /// Returns whether the clocks of a quorum are all within `offset_max` of `time`. A clock counts only if its whole
+    /// measured interval is within that offset.
     fn agree_with(&self, time: Nanos, offset_max: Nanos) -> bool {
         let is_near = |clock: &&Interval| time - clock.earliest <= offset_max && clock.latest - time <= offset_max;
         self.intervals.iter().filter(is_near).count() >= self.quorum
@@ -96,7 +98,8 @@ pub(super) struct Estimator {
     state: ClockState,
     /// Cluster time minus monotonic time, from the last evaluation that had a result.
     base: Option<Nanos>,
-    /// Whether a full quorum agreed with `base`. During a rolling upgrade, fewer clocks may have.
+    /// Whether a full quorum agreed with `base`. During a rolling upgrade, `base` may rest on fewer clocks, because
+    /// nodes that run an older release report no clock.
     is_confirmed: bool,
     evaluated_at: Nanos,
 }
@@ -136,7 +139,8 @@ impl Estimator {
     pub fn evaluate(&mut self, now: Nanos) {
         let age_max = self.age_max;
         self.samples.retain(|_, sample| now - sample.sent <= age_max);
-        // After a gap, either the process was paused or the monotonic clock jumped. Holdover cannot be trusted then.
+        // If the last evaluation has expired, either the process was paused or the monotonic clock jumped. The last
+        // agreed time then cannot be extrapolated (holdover).
         let can_hold_over = self.is_confirmed && self.is_current(now);
         self.evaluated_at = now;
         (self.state, self.base) = match self.measure() {
@@ -158,7 +162,8 @@ impl Estimator {
         self.voters.iter().all(|voters| reported(voters) >= majority(voters.len()))
     }
 
-    /// Returns what the current samples alone show, or `None` if no quorum has responded.
+    /// Computes cluster time from the current samples alone, ignoring earlier evaluations. Returns `None` if no quorum
+    /// has responded.
     fn measure(&self) -> Option<(ClockState, Nanos)> {
         let sets: Vec<VoterClocks> = self.voters.iter().map(|voters| self.clocks_of(voters)).collect::<Option<_>>()?;
         let enclosing = |one: Interval, other: Interval| Interval {
@@ -215,8 +220,8 @@ impl Estimator {
         self.base.map(|base| base + now)
     }
 
-    /// Returns the offset of each measured clock from cluster time: the smallest one that its sample allows. A clock
-    /// that is ahead has a positive offset.
+    /// Returns the offset of each measured clock from cluster time. A sample gives a range of possible offsets; this is
+    /// the one closest to zero. A clock that is ahead has a positive offset.
     pub fn offsets(&self) -> impl Iterator<Item = (NodeId, Nanos)> {
         let base = self.base.filter(|_| self.state != ClockState::Unknown);
         self.samples.iter().filter_map(move |(id, sample)| {

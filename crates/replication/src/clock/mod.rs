@@ -38,7 +38,7 @@ const NANOS_PER_MS: u64 = 1_000_000;
 /// One node's view of the cluster's clocks.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct ClockStatus {
-    /// The origin of cluster time.
+    /// How cluster time was obtained.
     pub state: ClockState,
     /// Cluster time, if it is known.
     pub time: Option<Timestamp>,
@@ -47,7 +47,8 @@ pub struct ClockStatus {
     pub offsets_ms: BTreeMap<NodeId, i64>,
     /// The largest tolerated offset.
     pub offset_max: Duration,
-    /// How far the ledger's time is ahead of cluster time. Zero if tolerated offsets explain the difference.
+    /// How far the ledger's time is ahead of cluster time. Zero if the difference is at most twice the largest
+    /// tolerated offset.
     pub ledger_ahead: Duration,
 }
 
@@ -74,7 +75,7 @@ struct ClockInner {
 
 impl Clock {
     pub(crate) fn new(me: NodeId, config: &ReplicationConfig) -> Self {
-        // A sample outlives one failed round of sampling.
+        // Keep a sample long enough that it is still valid if the next round of sampling fails.
         let age_max = (SAMPLE_INTERVAL + config.call_timeout) * 2;
         let estimator = RwLock::new(Estimator::new(me, nanos(config.clock_offset_max), nanos(age_max)));
         Self(Arc::new(ClockInner { me, offset_max: config.clock_offset_max, origin: Instant::now(), estimator }))
@@ -144,7 +145,7 @@ impl Clock {
         self.now_ms()
     }
 
-    /// Returns the origin of cluster time.
+    /// Returns how the current cluster time was obtained.
     #[must_use]
     pub fn state(&self) -> ClockState {
         self.estimator().state()
@@ -154,10 +155,11 @@ impl Clock {
     pub(crate) fn status(&self, ledger_time: Timestamp) -> ClockStatus {
         let (estimator, offset_max) = (self.estimator(), self.0.offset_max);
         let (state, time) = (estimator.state(), estimator.time(self.monotonic(Instant::now())).map(timestamp));
-        // A lower bound may be far behind a correct ledger time.
+        // If cluster time is only a lower bound, it may be far behind a correct ledger time, so do not compare the two.
         let reliable = time.filter(|_| state != ClockState::LowerBound);
         let ahead = reliable.map(|time| Duration::from_nanos(ledger_time.0.saturating_sub(time.0)));
-        // The leader's time and this node's may deviate from a correct clock in opposite directions.
+        // Allow twice the maximum offset: the leader's time and this node's time may deviate from a correct clock in
+        // opposite directions.
         let ledger_ahead = ahead.filter(|ahead| *ahead > offset_max * 2).unwrap_or_default();
         // Clock values have 64 bits of nanoseconds, so the milliseconds fit.
         let in_ms = |(id, offset): (NodeId, Nanos)| (id, (offset / Nanos::from(NANOS_PER_MS)) as i64);

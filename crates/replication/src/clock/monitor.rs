@@ -1,8 +1,8 @@
 //! The clock monitor: samples the clocks of all peers, logs problems, and makes a leader with a wrong clock step down.
 //!
-//! Heartbeats give samples only to the leader, but followers need cluster time too. A leader with a wrong clock keeps
-//! stamping commands with cluster time, so the leadership transfer is only a precaution and can be delayed until a
-//! transfer is safe.
+//! Heartbeats give clock samples only to the leader, but followers need cluster time too, so every node polls its
+//! peers. A leader with a wrong clock keeps stamping commands with cluster time. Its leadership transfer is therefore
+//! only a precaution, and can be delayed until a transfer is safe.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -96,8 +96,8 @@ impl Problems {
         *self = Self { previous: current, confirmed };
     }
 
-    /// Returns whether the leader `me` should step down. Without an agreeing quorum, no other node is known to be a
-    /// better leader.
+    /// Returns whether the leader `me` should step down because of its clock. It does not if no quorum agrees on the
+    /// time, because no other node is then known to have a better clock.
     fn should_step_down(&self, me: NodeId, last_transfer: Option<Duration>) -> bool {
         self.confirmed.contains(&Problem::Outlier(me))
             && !self.previous.contains(&Problem::NoAgreement)

@@ -32,7 +32,7 @@ impl Fixture {
         Self { estimator, now: 0, epoch: 56 * YEAR }
     }
 
-    /// Samples a clock that is wrong by `error`, with these delays of the request and the response.
+    /// Samples a clock that is wrong by `error`. The request is delayed by `there`, and the response by `back`.
     fn sample(&mut self, node: NodeId, error: Nanos, (there, back): (Nanos, Nanos)) {
         let wall = self.epoch + self.now - back + error;
         self.estimator.record(node, (self.now - back - there, self.now), Some(wall));

@@ -16,8 +16,8 @@ const WINDOW: usize = 200;
 /// Minimum number of samples for an estimate.
 const SAMPLES_MIN: usize = 8;
 
-/// The standard deviation is assumed to be at least the mean divided by this. Otherwise, with perfectly regular
-/// messages, the first late one would yield a huge φ.
+/// The standard deviation is assumed to be at least the mean divided by this number. Otherwise, after perfectly regular
+/// messages, the first late message would yield a huge φ.
 const DEVIATION_MIN_PARTS: f64 = 4.0;
 
 /// The largest φ reported. Beyond it, floating-point precision runs out.
@@ -37,7 +37,7 @@ pub(crate) enum SignalKind {
 pub(crate) struct Detector {
     signal_kind: SignalKind,
     last: Instant,
-    /// Recent inter-arrival times, in seconds, followed by their sum and the sum of their squares.
+    /// Recent inter-arrival times, in seconds. The next two fields are their sum and the sum of their squares.
     times: VecDeque<f64>,
     sum: f64,
     squares: f64,
@@ -49,8 +49,9 @@ impl Detector {
         Self { signal_kind, last: at, times: VecDeque::with_capacity(WINDOW), sum: 0.0, squares: 0.0 }
     }
 
-    /// Records a signal. The detector switches to heartbeats immediately. It falls back to digest responses once
-    /// heartbeats have been missing for `fallback_after`, as after a leader change.
+    /// Records a signal. The detector uses one kind of signal at a time, and switches to heartbeats as soon as one
+    /// arrives. It falls back to digest responses once heartbeats have been missing for `fallback_after`, for example
+    /// after a leader change.
     pub fn record_contact(&mut self, signal_kind: SignalKind, at: Instant, fallback_after: Duration) {
         if signal_kind != self.signal_kind {
             if signal_kind < self.signal_kind && at.saturating_duration_since(self.last) < fallback_after {

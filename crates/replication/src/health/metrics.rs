@@ -17,7 +17,7 @@ use counterfoil_store::log::SyncTimes;
 /// Maximum lag behind the leader's log, in entries, at which a replica counts as in sync.
 pub const IN_SYNC_LAG_MAX: u64 = 100;
 
-/// The window in which recent leaderless periods are counted, and the highest count.
+/// The time window in which recent leaderless periods are counted, and the limit of that count.
 const LEADERLESS_WINDOW: Duration = Duration::from_secs(60 * 60);
 const LEADERLESS_RECENT_MAX: usize = 1_000;
 
@@ -58,7 +58,7 @@ pub struct PeerLiveness {
 pub struct ReplicaMetrics {
     /// Periods without a leader: leader changes, and gaps between heartbeats longer than the leader lease.
     pub leaderless: DurationStats,
-    /// Number of those periods that ended in the last hour.
+    /// Number of leaderless periods that ended in the last hour.
     pub leaderless_last_hour: usize,
     /// Time since the last contact with a leader, if that exceeds the leader lease.
     pub leaderless_now: Option<Duration>,
@@ -135,7 +135,8 @@ struct ClusterMetricsState {
     round_trips: BTreeMap<NodeId, (u32, Duration)>,
 }
 
-/// Number of samples for a round-trip estimate. The first includes connection setup, and any may hit a busy node.
+/// Number of samples for a round-trip estimate. Several are needed, because the first sample includes connection setup
+/// and any sample may be delayed by a busy node.
 const ROUND_TRIPS: u32 = 3;
 
 /// Collects the metrics. Shared by all code that observes peer activity.
@@ -181,7 +182,8 @@ impl ClusterMetrics {
         );
     }
 
-    /// Records the latency of a small request. Returns the round-trip estimate once, when enough samples are in.
+    /// Records the latency of a small request. Returns the round-trip estimate (the shortest latency) exactly once per
+    /// peer, on the call that supplies the last required sample.
     pub fn record_round_trip(&self, peer: NodeId, time: Duration) -> Option<Duration> {
         let mut inner = self.lock();
         let (count, fastest) = inner.round_trips.entry(peer).or_insert((0, Duration::MAX));

@@ -30,7 +30,8 @@ impl fmt::Display for NotReadyReason {
     }
 }
 
-/// Returns why a node cannot serve, if it cannot. `is_led` means that it is, or follows, a leader with a quorum.
+/// Returns the reason why a node cannot serve, or `None` if it can. `is_led` means that the node is, or follows, a
+/// leader with a quorum.
 fn unready(role: Role, is_under_repair: bool, is_led: bool) -> Option<NotReadyReason> {
     match role {
         Role::Stopped => Some(NotReadyReason::Stopping),

@@ -34,7 +34,7 @@ pub enum Role {
 pub struct Leadership {
     /// The term.
     pub term: Term,
-    /// Whether this node accepts proposals: it is the leader, and a quorum confirmed that recently.
+    /// Whether this node accepts proposals: it is the leader, and a quorum recently confirmed its leadership.
     pub serving: bool,
     /// The leader and its addresses.
     pub leader: Option<(NodeId, Node)>,
@@ -49,8 +49,8 @@ pub struct PeerStatus {
     pub voter: bool,
     /// The last index at which its log is known to match the leader's. Only set on the leader.
     pub matched: Option<LogIndex>,
-    /// Whether it reported being under repair, during which it does not vote. Known to the leader and to candidates
-    /// that requested its vote.
+    /// Whether the member reported being under repair, during which it does not vote. Only the leader, and candidates
+    /// that requested the member's vote, know this.
     pub under_repair: bool,
 }
 
@@ -63,7 +63,7 @@ pub struct Status {
     pub role: Role,
     /// Its term.
     pub term: Term,
-    /// The leader. `None` as soon as there has been no contact with it for longer than its lease.
+    /// The leader. `None` as soon as this node has had no contact with the leader for longer than the leader lease.
     pub leader: Option<(NodeId, Node)>,
     /// The last entry in its log.
     pub last: Option<LogIndex>,
@@ -81,9 +81,9 @@ pub struct Status {
     pub members: BTreeMap<NodeId, PeerStatus>,
     /// This node's metrics.
     pub measured: ReplicaMetrics,
-    /// This node's own repairs.
+    /// The status of the repairs of this node's data directory.
     pub repair: RepairStatus,
-    /// Nodes that are missing.
+    /// The members and configured nodes that are unreachable or not yet part of the cluster.
     pub absent: BTreeMap<NodeId, MissingNode>,
 }
 
@@ -104,7 +104,7 @@ pub(crate) fn leader(raft: &Raft) -> Option<(NodeId, Node)> {
 }
 
 /// Returns the leader, and whether this node may accept proposals: it must be the leader, and a quorum must have
-/// confirmed that within `quorum_loss`.
+/// confirmed its leadership within `quorum_loss`.
 pub(crate) fn leadership(raft: &Raft, quorum_loss: Duration) -> Leadership {
     let metrics = raft.metrics();
     let metrics = metrics.borrow_watched();

@@ -12,7 +12,7 @@ use crate::replica::Replica;
 
 impl Replica {
     /// Supervises Raft until the node shuts down. An openraft leader stays leader when it loses its quorum; this loop
-    /// makes it stop serving and notifies pending proposals.
+    /// makes such a leader stop accepting proposals, and notifies the callers of pending proposals.
     ///
     /// # Errors
     /// Returns the fault that requires the node to stop.
@@ -37,7 +37,8 @@ impl Replica {
             }
             cluster_metrics.keep(|id| shared.peers.roster().node(id).is_some());
             cluster_metrics.sample(status::followers(&shared.raft, config.quorum_loss).as_ref(), members);
-            // A new leader is confirmed by the first heartbeat responses, so wake up for those.
+            // A new leader starts serving once a quorum has responded to its heartbeats. Until then, also wake this
+            // loop when those responses arrive.
             let unconfirmed = !now.serving && now.leader.as_ref().is_some_and(|(id, _)| *id == shared.peers.me());
             shared.leadership.send_if_modified(|published_leadership| {
                 let changed = *published_leadership != now;

@@ -1,9 +1,9 @@
 //! CheckQuorum: a leader that gets no responses from a quorum lets the other nodes elect a new one.
 //!
-//! An openraft leader does not step down in that case. It keeps sending heartbeats, plus one for each linearizable
-//! read. If the network delivers the heartbeats but drops the responses, the followers never time out, and the cluster
-//! has no working leader for as long as that lasts. So the leader stops sending for long enough that the others can
-//! hold an election. It then resumes its heartbeats, in case they could not elect a leader either.
+//! An openraft leader does not step down in that case. It keeps sending periodic heartbeats, and an extra heartbeat for
+//! each linearizable read. If the network delivers the heartbeats but drops the responses, the followers never time
+//! out, and the cluster has no working leader for as long as that lasts. So the leader stops sending for long enough
+//! that the others can hold an election. It then resumes its heartbeats, in case they could not elect a leader either.
 
 use crate::fault::Fault;
 use crate::health::status::Leadership;
@@ -26,8 +26,9 @@ impl Replica {
             let has_lost_quorum = |now: &Leadership| leads(now) && !now.serving;
             let alone = has_lost_quorum(&leadership.borrow_and_update());
             if alone {
-                // Wait first: a new leader is not confirmed yet, and a leader that stalled briefly will soon be
-                // confirmed again. An election would cost more than it gains.
+                // Wait before pausing the heartbeats. A new leader may not have received its first responses yet, and a
+                // leader that stalled briefly will soon receive responses again. In both cases an election would only
+                // cause a longer outage.
                 let regained = leadership.wait_for(|now| !has_lost_quorum(now));
                 if tokio::time::timeout(config.quorum_loss, regained).await.is_err() {
                     self.shared.peers.set_quorum_lost(true);
@@ -36,7 +37,8 @@ impl Replica {
             } else {
                 self.shared.peers.set_quorum_lost(false);
             }
-            // A stopping node publishes no more changes. This task is then aborted by its supervisor.
+            // A stopping node publishes no more leadership changes. The loop need not detect that, because the
+            // supervisor then aborts this task.
             let _ = tokio::time::timeout(config.quorum_loss, leadership.changed()).await;
         }
     }

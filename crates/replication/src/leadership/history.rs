@@ -10,7 +10,8 @@ use counterfoil_core::types::Term;
 /// Number of terms kept. The oldest is evicted first.
 const TERMS_MAX: usize = 256;
 
-/// The leader of a term. Times are milliseconds since the Unix epoch, by this node's clock.
+/// The leader of a term. Times are milliseconds since the Unix epoch: cluster time if this node knew it, and otherwise
+/// this node's own clock.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct TermLeader {
     /// The term.

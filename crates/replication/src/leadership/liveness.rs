@@ -1,11 +1,11 @@
 //! Detects the death of the leader's process immediately, without waiting for an election timeout.
 //!
-//! Every node keeps a liveness stream open to the leader, on which nothing is ever sent. When a process dies, its
-//! connections close: the stream ends and its port refuses connections. That does not prove that the leader is dead,
-//! and safety does not require proof. The observation only makes this node drop the leader lease that it granted and
-//! start a PreVote (Raft thesis section 9.6). The PreVote reaches a quorum only if each of those voters has also seen
-//! the leader's connections close, or the lease that it granted has expired. No read or acknowledgement relies on a
-//! lease, so dropping one too early can cause an election but never a wrong result.
+//! Every node keeps a liveness stream open to the leader, on which nothing is ever sent. When the leader's process
+//! dies, the stream ends and the leader's port refuses connections. That does not prove that the leader is dead, but
+//! safety does not require proof. This node only drops the leader lease (its promise not to vote for another node) and
+//! starts a PreVote (Raft thesis section 9.6). Another voter grants the PreVote only if it has also seen the leader's
+//! connections close, or if its own lease has expired. No read or acknowledgement relies on a lease, so dropping a
+//! lease too early can cause an election but never a wrong result.
 //!
 //! A leader that is paused or partitioned keeps the stream open. The election timeout covers those cases.
 
@@ -23,8 +23,8 @@ use crate::transport::peers::Client;
 use crate::types::{Node, NodeId, Vote};
 use counterfoil_proto::raft::v1 as pb;
 
-/// Number of consecutive connections that must fail immediately, without being refused outright, before the leader is
-/// presumed dead.
+/// Number of consecutive probes that must fail with a broken connection before the leader is presumed dead. A single
+/// refused connection is enough on its own.
 const FAILURES: usize = 3;
 
 /// Pause between probes of a leader whose liveness stream ended.
@@ -33,7 +33,7 @@ const PROBE_PAUSE: Duration = Duration::from_millis(10);
 /// Maximum number of probes.
 const PROBES_MAX: usize = 10;
 
-/// Extra election delay for each voter with a lower id.
+/// A node delays its election by this much for each voter that has a lower id, to avoid split votes.
 const STAGGER: Duration = Duration::from_millis(25);
 
 /// Pause between PreVote rounds.
@@ -151,14 +151,15 @@ impl Replica {
         let me = self.shared.peers.me();
         let voters = metrics.membership_config.voter_ids();
         let before = voters.filter(|id| *id != dead && *id < me).count() as u32;
-        // On a leadership transfer to node 0, which cannot exist, openraft drops the lease and does nothing else.
+        // Drop the leader lease by simulating a leadership transfer to node 0. No node has that id, so openraft drops
+        // the lease and does nothing else.
         let release = TransferLeaderRequest::new(vote, 0, None);
         let released = self.shared.raft.handle_transfer_leader(release).await;
         released.map_err(|fatal| stopped(&fatal))?.ok();
         let config = self.shared.peers.config();
         let until = Instant::now() + config.election_max * 2;
         let mut leadership = self.leadership();
-        // Even the first node pauses, to give the others time to notice the leader's death.
+        // Even the node with the lowest id pauses, to give the other nodes time to notice the leader's death.
         let mut pause = PROBE_PAUSE + STAGGER * before;
         while Instant::now() < until {
             let other = |now: &Leadership| now.leader.as_ref().is_some_and(|(id, _)| *id != dead);

@@ -130,7 +130,8 @@ async fn confirm_anywhere(raft: Raft, here: Arc<Rounds>, peers: Peers) -> ReadIn
         Some((id, node)) => {
             let request = pb::GetReadIndexRequest { header: Some(peers.route(id).header()) };
             let request_peer = |mut client: Client| async move { client.get_read_index(request).await };
-            // The leader itself waits at most one lease for its quorum.
+            // Allow at least one leader lease (`election_max`), because the leader may wait that long for its quorum to
+            // respond.
             let limit = peers.config().call_timeout.max(peers.config().election_max);
             let reply = timeout(limit, peers.request_peer(id, &node, limit, request_peer)).await;
             match reply {

@@ -8,7 +8,7 @@ use crate::health::status;
 use crate::replica::Replica;
 use crate::types::{Node, NodeId};
 
-/// Number of failed transfer attempts after which a leader that still has a quorum stops its node.
+/// A leader stops its own node after this many leadership transfer attempts have failed while it still had a quorum.
 const TRIES: u32 = 3;
 
 /// The reason a leadership transfer failed.

@@ -1,9 +1,10 @@
 //! Automatic bootstrap of a cluster from its configured members.
 //!
-//! The configured member with the lowest id initializes the cluster, once. It must be pristine (never part of a
-//! cluster), and enough *other* members to form a majority (or all others, if there are too few) must report that they
-//! are pristine too. An existing cluster was agreed on by a majority, so at least one of those members would know about
-//! it. A member that lost its disk therefore cannot bootstrap a second cluster. The other members wait to be contacted.
+//! The configured member with the lowest id initializes the cluster, once. That member must be pristine (never part of
+//! a cluster). Enough *other* members to form a majority (or all others, if there are too few) must report that they
+//! are pristine too. If a cluster already existed, a majority would have agreed on it, so at least one of those other
+//! members would know about it. A member that lost its disk therefore cannot bootstrap a second cluster. The other
+//! members wait to be contacted.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -53,7 +54,7 @@ impl Replica {
                          ledger"
                     ),
                     Ok(()) => tracing::info!(members = count, "cluster formed"),
-                    // Lost a race: the next iteration finds this node initialized.
+                    // This node became part of a cluster in the meantime. The next iteration detects that and returns.
                     Err(MembershipError::Refused(reason)) => {
                         tracing::info!(reason, "this node did not initialize the cluster")
                     }

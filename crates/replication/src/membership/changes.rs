@@ -1,9 +1,9 @@
 //! Membership changes: those that an operator requests, and the follow-up changes that the leader makes itself.
 //!
 //! A change is validated against the leader's applied state, and is proposed only if the membership has not changed
-//! since. It is refused, with an explanation, if the reachable voters could not commit it or would not form a quorum
-//! afterwards. Voters change by joint consensus. If a leader dies halfway through a change, the next leader completes
-//! it.
+//! since. A change is refused, with an explanation, if the reachable voters could not commit it or would not form a
+//! quorum afterwards. Voters change by joint consensus. If a leader dies halfway through a change, the next leader
+//! completes the change.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -130,8 +130,8 @@ impl Replica {
         }
         let contact = match view.check_addresses(id, &node) {
             Ok(()) => self.reach(id, &node).await?,
-            // A new node may take over both addresses of one member. If the new node responds at that address, the
-            // member no longer runs there.
+            // A new node may take over both addresses of an existing member, provided that the new node responds there.
+            // Its response shows that the old member no longer runs at those addresses.
             Err(taken) if view.has_member_at(&node) => self.reach(id, &node).await.map_err(|_| taken)?,
             Err(taken) => return Err(taken),
         };
@@ -170,7 +170,7 @@ impl Replica {
         self.change(&view, ChangeMembers::AddVoterIds([id].into())).await
     }
 
-    /// Removes a member. Its id is never reused. If the member is this leader, it only transfers its leadership and
+    /// Removes a member. Its id is never reused. If the member is this leader, the call only transfers leadership and
     /// returns [`MembershipError::NotLeader`]; the caller must retry on the new leader.
     ///
     /// # Errors
@@ -257,7 +257,8 @@ impl Replica {
             let set_by = *metrics.membership_config.log_id();
             let joint = membership.get_joint_config().len() > 1;
             let change = if joint && joint_since == Some(set_by) {
-                // The task that started this change would have completed it by now.
+                // The same joint configuration was already in effect at the previous check. The task that started the
+                // change would have completed it by now, so it was interrupted. Complete the change here.
                 let goal = membership.get_joint_config().last().cloned().unwrap_or_default();
                 Some(ChangeMembers::ReplaceAllVoters(goal))
             } else if joint {

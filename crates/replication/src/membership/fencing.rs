@@ -1,8 +1,8 @@
 //! Fencing: stops the nodes of a cluster that [recovery](super::recover) has replaced.
 //!
-//! The old nodes still count the recovered node as a member, and poll it like any other. The recovered node responds
-//! that their cluster is superseded, and they stop. The recovered node never calls them, so recovering a *copy* of a
-//! data directory at another address cannot stop a healthy cluster.
+//! The old nodes still count the recovered node as a member, and poll it like any other member. The recovered node
+//! responds that their cluster is superseded, and they stop. The recovered node never calls the old nodes, so
+//! recovering a *copy* of a data directory at another address cannot stop a healthy cluster.
 
 use std::sync::atomic::Ordering;
 
@@ -26,7 +26,8 @@ impl Peers {
     pub(crate) fn check_not_predecessor(&self, header: Option<&pb::Header>) -> Result<(), Status> {
         let mut predecessors = self.config().predecessors.iter().filter(|cluster| **cluster != self.cluster());
         let route = predecessors.find_map(|cluster| check_header(header, *cluster, self.me()).ok());
-        // An unrelated cluster may reuse the old name, but cannot have this disk as a member.
+        // Also require the request to name this node's disk id. An unrelated cluster may reuse the old cluster's name,
+        // and so its id, but cannot have this disk as a member.
         let Some(route) = route.filter(|route| route.target_disk == Some(self.disk())) else { return Ok(()) };
         tracing::warn!(node = route.source, "fenced a node of the cluster that this node was recovered from");
         let mut status = Status::failed_precondition(format!(
@@ -34,7 +35,7 @@ impl Peers {
             self.cluster().0,
             self.me()
         ));
-        // Older versions know only the second key, which also stops them.
+        // Set both keys. Older versions recognize only the identity error, which also makes them stop.
         for key in [SUPERSEDED_METADATA, IDENTITY_ERROR_METADATA] {
             status.metadata_mut().insert(key, MetadataValue::from_static("1"));
         }
@@ -43,19 +44,21 @@ impl Peers {
 }
 
 impl Replica {
-    /// Calls every other member once, and then lets this node accept commands as leader. Otherwise the voters of a
-    /// superseded cluster could accept commands between their election and their first poll of the recovered node.
+    /// Calls every other member once, to learn whether a recovery has superseded this cluster. Only then may this node
+    /// accept commands as leader. Without this check, the leader of a superseded cluster could accept commands between
+    /// its election and its first poll of the recovered node.
     ///
     /// # Errors
     /// Returns the fault if a member refuses this node.
     pub async fn check_not_superseded(&self) -> Result<(), Fault> {
         let shared = &self.shared;
-        // Raft has published its stored membership by the time it responds.
+        // This call is made only to wait for Raft: by the time Raft responds, it has published its stored membership.
         shared.raft.is_initialized().await.map_err(|fatal| Fault::Raft(fatal.to_string()))?;
         let membership = status::metrics(&shared.raft).membership_config;
         shared.peers.roster().set_members(membership.membership());
         let others = membership.nodes().filter(|(id, _)| **id != shared.peers.me());
-        // Opening the liveness stream only checks the header, so the response does not wait for the peer's Raft.
+        // Use the liveness stream for the call. The peer only checks the header when it opens that stream, so it can
+        // respond without waiting for its Raft task.
         let calls = others.map(|(id, node)| {
             let request = pb::AttendRequest { header: Some(shared.peers.route(*id).header()) };
             let call = |mut client: Client| async move { client.attend(request).await };

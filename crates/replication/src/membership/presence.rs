@@ -1,9 +1,9 @@
 //! Detects members that are unreachable, and configured nodes that are not members.
 //!
 //! Each node logs once when a peer goes missing, and again when the peer returns. The status lists the nodes that are
-//! currently missing. A cluster forms as soon as enough of its members are running, so a node that is absent from
-//! another node's configuration can wait indefinitely to be added. Only the waiting node, and the nodes whose
-//! configuration lists it, can report this.
+//! currently missing. If the nodes' configured member lists differ, the cluster can form without one of the nodes,
+//! which then waits indefinitely to be added. Only the waiting node, and the nodes whose configuration lists it, can
+//! report that problem.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -20,7 +20,8 @@ use crate::types::{Node, NodeId};
 /// Interval between checks.
 const CHECK_INTERVAL: Duration = Duration::from_secs(1);
 
-/// Number of digest requests that a member may miss before it counts as missing. Every node polls every other node.
+/// Number of consecutive requests for state digests that a member may leave without a response before it counts as
+/// missing. Every node sends these requests to every other node.
 const MISSED_RESPONSES_MAX: u32 = 5;
 
 /// Grace period for nodes that start together to find each other.
@@ -77,7 +78,7 @@ impl Replica {
         let me = self.shared.peers.me();
         let others = configured.iter().filter(|(id, _)| **id != me);
         let replies = join_all(others.map(|(&id, node)| async move { (id, node, self.contact(id, node).await) })).await;
-        // This node may have been added in the meantime.
+        // This node may have been added to a cluster while it waited for the responses.
         if status::metrics(&self.shared.raft).membership_config.nodes().next().is_some() {
             return BTreeMap::new();
         }

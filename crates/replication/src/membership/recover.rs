@@ -1,9 +1,8 @@
 //! Offline recovery from quorum loss, an operator's last resort. When a majority is permanently lost, one surviving
 //! data directory becomes the only voter of a new cluster.
 //!
-//! The new cluster has its own id, so that an old node that reappears is refused, and stops (`fencing`).
-//! Acknowledged entries that never reached this directory are lost. Only the operator can decide that this is
-//! acceptable.
+//! The new cluster has its own id, so an old node that reappears is refused and stops (see `fencing`). Acknowledged
+//! entries that never reached this directory are lost. Only the operator can decide that this loss is acceptable.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
@@ -130,7 +129,8 @@ impl Survivor {
             wait(|done| log.save_vote(vote, done))?;
             wait(|done| log.append(vec![entry], done))
         })?;
-        // No other leader exists to complete a repair, and no other node can vote.
+        // Abandon any repair in progress. A repair needs another node as leader, and this node, now the only voter,
+        // must be able to vote.
         repair::abandon(&disk, &dir)?;
         fencing::clear_superseded(&disk, &dir)?;
         disk.remove_file(&founding)?;

@@ -45,7 +45,7 @@ struct RosterState {
     members: BTreeMap<NodeId, Node>,
     /// Observed disk ids that the membership does not record yet.
     observed_disks: BTreeMap<NodeId, DiskId>,
-    /// The last entry that each follower acknowledged to this node as leader, with the term.
+    /// The last entry that each follower acknowledged to this node as leader, and the term in which it did so.
     acknowledged: BTreeMap<NodeId, Acknowledgement>,
     /// Members that reported being under repair.
     under_repair: BTreeMap<NodeId, FollowerRepair>,
@@ -54,11 +54,13 @@ struct RosterState {
 /// The tracked state of a member under repair.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 struct FollowerRepair {
-    /// The term in which this node, as leader, learned of the repair; 0 if it learned of it as a candidate.
+    /// The term in which this node, as leader, learned of the repair; 0 if this node learned of the repair as a
+    /// candidate.
     term: u64,
     /// The number of the repair attempt.
     repair: u64,
-    /// The last index of this leader's log when it learned of the repair.
+    /// The log index that the member must reach to complete its repair: the last index of this leader's log when the
+    /// leader learned of the repair.
     goal: u64,
 }
 
@@ -128,9 +130,9 @@ impl Roster {
 
     /// Records that a follower is under repair: it may have lost acknowledged entries, which are replicated again.
     ///
-    /// `last` is the last index of this leader's log. Up to that index, the log holds every entry that the follower
-    /// acknowledged to this leader or an earlier one and that is or will be committed. So `last` becomes the goal that
-    /// the follower must reach before it votes again.
+    /// `last` is the last index of this leader's log. Consider the entries that the follower acknowledged, to this
+    /// leader or an earlier one, and that are or will be committed: this leader's log holds all of them at or before
+    /// `last`. So `last` becomes the goal that the follower must reach before it votes again.
     pub fn under_repair(&self, id: NodeId, term: u64, repair: u64, last: u64) {
         let mut inner = self.lock();
         let recorded =
@@ -179,8 +181,8 @@ impl Roster {
         self.lock().under_repair.keys().copied().collect()
     }
 
-    /// Returns whether a follower that reports `conflict` as missing had already acknowledged it, which Raft assumes to
-    /// be impossible. Logs the first occurrence.
+    /// Returns whether a follower has lost an acknowledged entry, which Raft assumes to be impossible. `conflict` is
+    /// the entry that the follower reports as missing. Logs the first occurrence.
     pub fn reverted(&self, id: NodeId, term: u64, conflict: LogId) -> bool {
         let mut inner = self.lock();
         let Some(recorded) = inner.acknowledged.get_mut(&id) else { return false };

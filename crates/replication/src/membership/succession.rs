@@ -1,5 +1,5 @@
-//! Automatic replacement: a node that lost its disk returns at its old address under a new id, as the *successor* of
-//! its former member.
+//! Automatic replacement: a node that lost its disk returns at its old address under a new id. The new id is the
+//! *successor* of the node's old id.
 //!
 //! The new id is the configured id plus a multiple of [`SUCCESSOR_STEP`]: node 3 becomes 103, then 203. Nodes that lose
 //! their disks at the same time therefore choose different ids without coordination. Safety does not depend on this
@@ -23,7 +23,8 @@ use crate::types::{Node, NodeId};
 use counterfoil_proto::raft::v1 as pb;
 use counterfoil_store::identity::DiskId;
 
-/// The difference between a member's id and its successor's. With `node.host`, configured ids must be lower.
+/// The difference between a member's id and its successor's id. If nodes are identified by `node.host`, the configured
+/// ids must be lower than this number.
 pub const SUCCESSOR_STEP: u64 = 100;
 
 /// Interval between discovery rounds.
@@ -38,7 +39,8 @@ pub fn is_successor_of(new: NodeId, old: NodeId) -> bool {
 /// Chooses the id for a node that has an empty log on `disk` and currently uses `id`.
 fn choose(id: NodeId, disk: DiskId, discovery: &pb::DiscoverResponse) -> NodeId {
     let disk = wire::disk(disk);
-    // A cluster of five can form without one of its members, whose disk id is then unknown.
+    // A member without a recorded disk id may be this node: a cluster of five can form without one of its members,
+    // whose disk id is then unknown.
     let is_mine = |member: &pb::KnownMember| member.disk.is_empty() || member.disk == disk;
     let is_free = |id: &NodeId| match discovery.members.iter().find(|member| member.node == *id) {
         Some(member) => is_mine(member),

@@ -57,23 +57,24 @@ impl Replica {
         self.raise(supported_level, &[]).await
     }
 
-    /// Starts a new cluster at the highest level that all members support, and applies the commands in `first` before
-    /// any others are accepted. If that level is level 1, nothing is proposed and `first` is not applied. A cluster
-    /// that already has events keeps its level until an operator raises it.
+    /// Sets a new cluster's feature level to the highest that all members support, and applies the commands in `first`
+    /// before any other commands are accepted. If that level is 1, nothing is proposed and `first` is not applied. A
+    /// cluster that already has events keeps its level until an operator raises it.
     pub async fn settle(&self, first: &[Command]) {
         let pace = self.shared.peers.config().heartbeat;
         let mut published = self.published();
         loop {
             let metrics = status::metrics(&self.shared.raft);
-            // A leader must apply the entries that it inherited before it can tell whether there are events.
+            // A new leader must apply the entries of earlier terms before it can tell whether the cluster has any
+            // events.
             if metrics.state == ServerState::Leader && self.barrier().await.is_ok() {
                 let sequence = self.state().read(|ledger| ledger.sequence()).await;
                 if sequence.is_ok_and(|sequence| sequence > Sequence(0)) {
                     break;
                 }
                 let own = self.shared.peers.config().level_known;
-                // A member that does not respond was configured with the others, so assume that it runs the same
-                // version.
+                // Ignore a member that does not respond. It was set up together with the other members, so assume that
+                // it runs the same version.
                 let levels = self.levels(metrics.membership_config.membership()).await;
                 let level = levels.into_iter().filter_map(|(_, level)| level).fold(own, u32::min);
                 match self.raise(level, first).await {

@@ -9,7 +9,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use crate::types::Vote;
 use counterfoil_store::Position;
 
-/// What this node has promised so far.
+/// The vote and the commit position that this node has recorded so far. Neither may move backwards.
 #[derive(Debug, Default)]
 struct Promises {
     vote: Option<Vote>,
@@ -31,7 +31,7 @@ impl Invariants {
         self.0.as_ref().map(|promises| promises.lock().unwrap_or_else(PoisonError::into_inner))
     }
 
-    /// Terms never decrease, and within a term a node votes for one candidate and follows one leader.
+    /// Asserts that terms never decrease, and that within a term a node votes for one candidate and follows one leader.
     pub fn vote(&self, vote: &Vote) {
         let Some(mut promises) = self.promises() else { return };
         if let Some(last) = &promises.vote {
@@ -43,7 +43,7 @@ impl Invariants {
         promises.vote = Some(*vote);
     }
 
-    /// The commit position never moves backwards.
+    /// Asserts that the commit position never moves backwards.
     pub fn commit(&self, position: Position) {
         let Some(mut promises) = self.promises() else { return };
         if let Some(last) = promises.committed.replace(position) {
@@ -52,7 +52,8 @@ impl Invariants {
         }
     }
 
-    /// New entries follow the log's `last` entry, and none is from a term that this node has not reached.
+    /// Asserts that new entries follow the log's `last` entry, and that none is from a term that this node has not
+    /// reached.
     pub fn append(&self, last: Option<Position>, entries: impl Iterator<Item = Position>) {
         let Some(promises) = self.promises() else { return };
         if let Some(newest) = assert_consecutive(last, entries).filter(|newest| Some(*newest) != last) {
@@ -61,14 +62,15 @@ impl Invariants {
         }
     }
 
-    /// Entries are read back without gaps, and their terms never decrease.
+    /// Asserts that entries are read back without gaps, and that their terms never decrease.
     pub fn read(&self, entries: impl Iterator<Item = Position>) {
         if self.0.is_some() {
             assert_consecutive(None, entries);
         }
     }
 
-    /// A committed entry is never removed. `keep` is the last entry that remains, and `last` the last one now.
+    /// Asserts that a truncation removes no committed entry. `keep` is the last entry that will remain, and `last` is
+    /// the last entry before the truncation.
     pub fn truncate(&self, keep: Option<Position>, last: Option<Position>) {
         let Some(committed) = self.promises().and_then(|promises| promises.committed) else { return };
         let (keep, last) = (keep.map(|keep| keep.index), last.map(|last| last.index));
@@ -78,7 +80,7 @@ impl Invariants {
         );
     }
 
-    /// Only committed entries are applied.
+    /// Asserts that only committed entries are applied.
     pub fn apply(&self, position: Position) {
         let Some(promises) = self.promises() else { return };
         let covers = |committed: Position| {

@@ -201,7 +201,8 @@ impl RaftLogStorage<TypeConfig> for LogStore {
     async fn read_committed(&mut self) -> io::Result<Option<LogId>> {
         let read = |bytes: bytes::Bytes| codec::decode_log_id(&bytes).map_err(io::Error::other);
         let committed = self.log.committed().map(read).transpose()?;
-        // At startup openraft applies up to this entry, and fails if an entry is missing.
+        // Limit the commit position to the end of the log. At startup openraft applies the entries up to this position,
+        // and fails if one is missing.
         let committed = committed.min(self.log.bounds().last.map(codec::log_id));
         committed.into_iter().for_each(|id| self.invariants.commit(codec::position(id)));
         Ok(committed)

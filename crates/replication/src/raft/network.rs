@@ -45,7 +45,8 @@ impl Peer {
         self.peers.route(self.target)
     }
 
-    /// Returns the peer's current address. openraft keeps the address from when the stream was created.
+    /// Returns the peer's current address. The address that openraft supplied when it created this client may be out of
+    /// date.
     fn node(&self) -> Node {
         self.peers.roster().node(self.target).unwrap_or_else(|| self.node.clone())
     }
@@ -122,7 +123,7 @@ impl NetStreamAppend<TypeConfig> for Peer {
 }
 
 impl Peer {
-    /// Parses a vote response, and records for the status whether the voter is under repair.
+    /// Parses a vote response, and records whether the voter is under repair, for display in the cluster status.
     fn read_ballot(&self, answer: Option<pb::BallotAnswer>) -> Result<VoteResponse<TypeConfig>, RPCError<TypeConfig>> {
         let under_repair = answer.as_ref().is_some_and(|answer| answer.under_repair);
         self.peers.roster().note_repair(self.target, under_repair);

@@ -35,8 +35,8 @@ pub enum SnapshotData {
     Received(Box<Received>),
 }
 
-/// A received snapshot and its transfer lock. A new transfer deletes the files of the previous one, so the lock makes
-/// the new transfer wait until this snapshot is installed.
+/// A received snapshot, with the lock that allows only one transfer at a time. A new transfer deletes the files of the
+/// previous transfer, so the lock makes it wait until this snapshot is installed.
 #[derive(Debug)]
 pub struct Received {
     /// The snapshot.
@@ -235,8 +235,9 @@ impl RaftStateMachine<TypeConfig> for StateMachine {
 
     async fn get_current_snapshot(&mut self) -> io::Result<Option<RaftSnapshot>> {
         let applied = self.apply.applied().await?;
-        // After a crash the stored state can be older than the newest snapshot. Replaying the log brings the state up
-        // to date. Installing the snapshot instead would cost more and lose the journal records in between.
+        // Hide a snapshot that is newer than the applied state, which can happen after a crash. Replaying the log
+        // brings the state up to date. If openraft installed the snapshot instead, that would cost more and lose the
+        // journal records between the state and the snapshot.
         let latest = self.apply.snapshots().latest().filter(|meta| Some(meta.position) <= applied.position);
         latest.map(|meta| self.snapshot(meta)).transpose()
     }

@@ -22,8 +22,9 @@ use counterfoil_proto::raft::v1 as pb;
 use counterfoil_store::Disk;
 use counterfoil_store::journal::{CorruptBlock, JournalReader, rewrite_block};
 
-/// How long to try fetching the records of all blocks. After a timeout the journal is still corrupt. If the node can
-/// start without those blocks, it does so instead of discarding its log and state, and retries at the next start.
+/// How long to try fetching the records of all corrupt blocks. After a timeout the journal is still corrupt. If the
+/// node can start without those blocks, it starts instead of discarding its log and state, and retries the repair at
+/// the next startup.
 const TIMEOUT: Duration = Duration::from_secs(20);
 
 /// Pause between rounds of requests.

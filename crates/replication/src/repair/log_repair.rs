@@ -2,10 +2,10 @@
 //!
 //! The node's log no longer holds every entry that it acknowledged (see [`counterfoil_store::repair`]). Raft's safety
 //! proof requires a node to hold those entries only at the moment it votes (section 5.4.1). So until its log holds
-//! those entries again, the node neither votes nor campaigns. It accepts entries from a leader and acknowledges only
-//! what it really has. Its vote was preserved, so it never votes twice in a term, and never follows a leader older than
-//! one it has already followed. Alagappan et al., "Protocol-Aware Recovery for Consensus-Based Storage" (FAST '18), use
-//! the same rule.
+//! those entries again, the node neither votes nor campaigns. It accepts entries from a leader, and acknowledges only
+//! the entries that are actually in its log. Its vote was preserved, so it never votes twice in a term, and never
+//! follows a leader older than one it has already followed. Alagappan et al., "Protocol-Aware Recovery for
+//! Consensus-Based Storage" (FAST '18), use the same rule.
 //!
 //! **When repair completes.** Each repair attempt (each start of the process) has a number, which the node includes in
 //! every response to a leader. When a leader first sees a number, it sets the *goal* to its last log index at that
@@ -13,19 +13,21 @@
 //! that this node acknowledged and that is or will be committed:
 //!
 //! 1. Entries acknowledged to this leader were already in its log.
-//! 2. Entries acknowledged to earlier leaders are there by Raft's election restriction: it holds for every other member
-//!    of the quorum that elected this leader, and this node has not voted since its log became corrupt.
+//! 2. Entries acknowledged to earlier leaders are in this leader's log because of Raft's election restriction. The
+//!    restriction holds for every other member of the quorum that elected this leader, and this node has not voted
+//!    since its log became corrupt.
 //!
 //! Repair therefore completes when the node accepts a heartbeat that carries the node's current attempt number and
 //! shows that the node's log matches the leader's up to the goal. The goal of an earlier attempt is not sufficient,
 //! because the node may have acknowledged more entries since that goal was set.
 //!
-//! **An exception.** If the log itself was intact and only the state was lost, the log's last entry is known. The node
-//! then votes for candidates whose log is at least as up to date, as a voter with that log would.
+//! **An exception.** If the log itself was intact and only the state was lost, the last entry of the discarded log is
+//! known. The node then votes for candidates whose log is at least as up to date as the discarded log, just as it would
+//! have before the repair.
 //!
 //! If two of three voters are under repair and the exception applies to neither, no leader can be elected, because it
-//! is impossible to tell whether the third log holds every acknowledged entry. The two then recover only if the third
-//! node is already the leader.
+//! is impossible to tell whether the third voter's log holds every acknowledged entry. The two voters under repair then
+//! recover only if the third node is already the leader.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
@@ -67,7 +69,7 @@ pub struct UnderRepair {
     pub begun_ms: u64,
     /// The log index that the node must reach. `None` until a leader has set it.
     pub goal: Option<u64>,
-    /// The log index that the node is known to have reached.
+    /// The log index up to which the node's log is known to match the leader's.
     pub matched: u64,
 }
 
@@ -124,7 +126,8 @@ pub(crate) struct Heartbeat {
     pub leader: NodeId,
     /// The index up to which the heartbeat's consistency check showed that the node's log matches the leader's.
     pub matched: u64,
-    /// The repair goal, if the leader knows about the repair.
+    /// The log index that completes the repair, with the attempt number that it applies to. `None` if the leader does
+    /// not know about the repair yet.
     pub goal: Option<pb::RepairGoal>,
 }
 

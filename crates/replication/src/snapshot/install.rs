@@ -1,8 +1,9 @@
 //! Installs a received snapshot, and acknowledges it only when everything that it covers is durable.
 //!
 //! openraft skips a snapshot whose entries this node already knows to be committed, and responds at once. Those entries
-//! may still be queued for the log. The leader would count them as stored here, although a crash could lose them. A
-//! duplicate of a snapshot that is still being installed does not reach openraft: it waits in [`super::receive`].
+//! may still be waiting to be written to this node's log. The leader would then count them as stored on this node,
+//! although a crash could lose them, so this module waits for the log's fsync. A duplicate of a snapshot that is still
+//! being installed does not reach openraft: the duplicate waits in [`super::receive`].
 
 use openraft::raft::SnapshotResponse;
 use tokio::sync::oneshot;

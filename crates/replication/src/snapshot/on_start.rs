@@ -1,9 +1,10 @@
 //! Takes a snapshot at startup if the state is ahead of the node's own log.
 //!
 //! A node may apply an entry and store the resulting state as soon as a majority has the entry on disk. A node with a
-//! slow disk need not be part of that majority. If it is killed at that point, it restarts with a state beyond the end
-//! of its log. openraft then treats the log as purged up to the state, as after a snapshot. So a snapshot must exist at
-//! that position. Otherwise a lagging follower would be sent an older snapshot, after which the log has a gap.
+//! slow disk need not be part of that majority. If such a node is killed before it has written the entry, it restarts
+//! with a state beyond the end of its log. openraft then treats the log as purged up to the state's position, as after
+//! a snapshot. So a snapshot must exist at that position. Otherwise this node, as leader, would send a lagging follower
+//! an older snapshot, and would not have the entries that follow that snapshot.
 
 use crate::apply::ApplyHandle;
 use crate::fault::Fault;
@@ -21,7 +22,8 @@ pub(crate) async fn cover(log: &Log, apply: &ApplyHandle) -> Result<(), Fault> {
     let newest = apply.snapshots().latest().map(|meta| meta.position.index);
     let bounds = log.bounds();
     let [purged, last] = [bounds.purged, bounds.last].map(|position| position.map(|position| position.index));
-    // If a newer snapshot was found corrupt, the remaining one may end before the log starts.
+    // Also check that the snapshot reaches the start of the log. If a newer snapshot was found corrupt, the remaining
+    // snapshot may end before the log starts.
     if purged <= newest && (applied <= last || applied <= newest) {
         return Ok(());
     }

@@ -1,5 +1,6 @@
-//! The receiving side of a snapshot transfer. Only one transfer runs at a time. A new transfer aborts an incomplete
-//! one, whose connection may have broken unnoticed, but waits for a complete one to be installed.
+//! The receiving side of a snapshot transfer. Only one transfer runs at a time. A new transfer aborts a transfer that
+//! is still receiving data, because that transfer's connection may have broken unnoticed. If the previous transfer has
+//! received all its data, the new transfer waits until that snapshot is installed.
 
 use std::sync::Arc;
 
@@ -26,7 +27,7 @@ use counterfoil_store::snapshot::{Inbox, Incoming};
 pub(crate) struct CompleteTransfer {
     vote: Vote,
     meta: SnapshotMeta,
-    /// `None` if the state was already at least as new as the snapshot.
+    /// The received files, or `None` if this node's state was already at least as new as the snapshot.
     inbox: Option<Inbox>,
     transfer_lock: OwnedMutexGuard<()>,
 }
@@ -83,7 +84,8 @@ impl Receiver {
         });
         let mut newer = self.newest.subscribe();
         let transfer_lock = Arc::clone(&self.transfer_lock).lock_owned().await;
-        // The previous transfer may have installed this snapshot after its sender stopped waiting.
+        // Skip the data if the state is already this new. The previous transfer may have installed the same snapshot
+        // after its sender stopped waiting.
         if self.apply.position() >= incoming.position {
             return Ok(CompleteTransfer { vote, meta, inbox: None, transfer_lock });
         }

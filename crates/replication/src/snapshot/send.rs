@@ -1,4 +1,5 @@
-//! The sending side of a snapshot transfer: the offer, the file, then the journal records that the receiver is missing.
+//! The sending side of a snapshot transfer. It sends the offer (the snapshot's metadata), then the snapshot file, then
+//! the journal records that the receiver is missing.
 //!
 //! An interrupted transfer restarts from the offer. Records already in the receiver's journal are not resent.
 
@@ -141,7 +142,8 @@ impl TransferProgress {
 enum Stage {
     Begin(pb::OfferSnapshotRequest),
     File(Arc<Outbox>, u64),
-    /// The next event, and the remainder of a batch that was split.
+    /// Sending journal records. Holds the next event to read, and the unsent remainder of a batch that was too large
+    /// for one message.
     Journal(Sequence, Bytes),
     Done,
 }

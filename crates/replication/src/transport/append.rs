@@ -21,7 +21,7 @@ use counterfoil_proto::raft::v1 as pb;
 #[derive(Debug, Default)]
 struct InFlight {
     count: u64,
-    /// Since when the next response has been outstanding. Meaningless if no request is in flight.
+    /// The time at which the wait for the next response began. Meaningless if no request is in flight.
     since: Option<Instant>,
 }
 
@@ -53,10 +53,10 @@ impl Progress {
 }
 
 /// Opens a stream that sends `input` without waiting for responses, which arrive in order. The stream fails if the
-/// follower takes too long to respond, so that a paused follower does not pin the leader's log.
+/// follower takes too long to respond, so that a paused follower does not keep the leader from purging its log.
 ///
-/// The first request is awaited before the follower is called, because openraft applies its backoff before it yields
-/// that request. Otherwise a refused connection would be retried without a pause.
+/// This function waits for the first request from `input` before it calls the follower, because openraft delays that
+/// request by its retry backoff. Otherwise a refused connection would be retried without a pause.
 pub(crate) async fn open<'s, S>(
     mut client: Client,
     peers: Peers,
@@ -71,8 +71,8 @@ where
     let (route, term) = (peers.route(target), first.vote.leader_id.term);
     let progress = Progress::default();
     let sent = progress.clone();
-    // Only the first request carries the follower's last acknowledgement. After that, the stream's own responses are
-    // the acknowledgements.
+    // Only the first request carries the last entry that the follower acknowledged, so that the follower can check that
+    // it still has that entry. Later acknowledgements are this stream's own responses and need no such check.
     let mut acknowledged = peers.roster().acknowledged(target, term);
     let input = commit_piggyback::piggyback_commits(input, peers.commit_flush().clone());
     let requests = futures::stream::iter([first]).chain(input).map(move |request| {
@@ -103,11 +103,12 @@ struct ResponseStream {
 
 type AppendOutcome = Result<StreamAppendResult<TypeConfig>, RPCError<TypeConfig>>;
 
-/// Parses a follower's response to an append, and hides it from openraft if it is unsafe.
+/// Parses a follower's response to an append. Returns an error instead if the response shows that the follower has
+/// unexpectedly lost entries.
 ///
 /// Only a follower under repair may be missing entries that it acknowledged. openraft would accept such a loss from any
-/// follower, so a response that shows one becomes an error unless the follower is under repair. `last` is the last
-/// index of this leader's log.
+/// follower, so this function must not pass on such a response from any other follower. `last` is the last index of
+/// this leader's log.
 pub(crate) fn read_response(
     response: pb::AppendResponse,
     roster: &Roster,
@@ -141,7 +142,8 @@ async fn next_response(state: Option<ResponseStream>) -> Option<(AppendOutcome, 
             return Some((Err(unreachable(&"the follower does not respond")), None));
         };
         match timeout(left, state.replies.message()).await {
-            // There may be no request in flight, so check the deadline again.
+            // A timeout is not a failure by itself, because there may be no request in flight. Check the deadline
+            // again.
             Err(_) => {}
             Ok(Ok(None)) => return None,
             Ok(Ok(Some(response))) => {

@@ -1,10 +1,10 @@
 //! Commit piggybacking: delays a commit notification so that the next entries can carry it.
 //!
 //! openraft sends the commit index to a follower as soon as it advances, in an empty AppendEntries if there are no
-//! entries to send. When commands arrive one at a time, that is half of all requests and responses between nodes. So an
-//! empty request is delayed briefly, and dropped if a later request supersedes it. The follower applies entries later
-//! by that delay, which its readers and watchers could notice. A linearizable read on a follower flushes the delayed
-//! request immediately.
+//! entries to send. When commands arrive one at a time, these empty requests and their responses are half of all
+//! messages between nodes. So an empty request is delayed briefly, and dropped if a later request supersedes it. The
+//! follower applies entries later by that delay, which its readers and watchers could notice. A linearizable read on a
+//! follower flushes the delayed request immediately.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -22,8 +22,8 @@ type Request = AppendEntriesRequest<TypeConfig>;
 /// Maximum delay of an empty request.
 const DELAY_MAX: Duration = Duration::from_millis(1);
 
-/// Filters a stream's requests, dropping empty ones that the next request supersedes. `flush` flushes a delayed
-/// request.
+/// Filters a stream's requests: delays each empty request, and drops it if the next request supersedes it. Notifying
+/// `flush` sends a delayed request immediately.
 pub(crate) fn piggyback_commits<S>(requests: S, flush: Arc<Notify>) -> impl Stream<Item = Request> + Send + 'static
 where
     S: Stream<Item = Request> + Send + Unpin + 'static,

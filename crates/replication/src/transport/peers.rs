@@ -1,7 +1,7 @@
 //! Outgoing connections to peers.
 //!
-//! There are three connections to each peer, so that heartbeats and votes never queue behind entries, nor entries
-//! behind a snapshot. Connections are opened on first use and reconnect automatically.
+//! There are three connections to each peer, so that heartbeats and votes never wait for entries to be sent, and
+//! entries never wait for a snapshot. Connections are opened on first use and reconnect automatically.
 
 use std::collections::BTreeMap;
 use std::future::Future;
@@ -235,7 +235,8 @@ impl Peers {
                 Status::invalid_argument(format!("invalid address of node {target}, {}: {error}", node.raft))
             })?
             .connect_timeout(self.shared.config.connect_timeout)
-            // Resets are counted over the connection's lifetime, so any limit would eventually close it.
+            // Disable the limit on HTTP/2 stream resets. Resets are counted over the connection's lifetime, so any
+            // limit would eventually close a healthy connection.
             .http2_max_local_error_reset_streams(None)
             .initial_stream_window_size(STREAM_WINDOW_BYTES)
             .initial_connection_window_size(CONNECTION_WINDOW_BYTES)

@@ -76,7 +76,8 @@ impl Service {
             .http2_keepalive_interval(Some(alive))
             .http2_keepalive_timeout(Some(alive))
             .max_concurrent_streams(Some(STREAMS_PER_CONNECTION_MAX))
-            // Timeouts cancel heartbeats, many at once after a pause. That must not count as a rapid-reset attack.
+            // A peer cancels each heartbeat that times out, and cancels many at once after this node was paused. Raise
+            // the limit so that HTTP/2 does not treat this as a rapid-reset attack.
             .http2_max_pending_accept_reset_streams(Some(RESET_STREAMS_MAX))
             .initial_stream_window_size(STREAM_WINDOW_BYTES)
             .initial_connection_window_size(CONNECTION_WINDOW_BYTES)
@@ -139,7 +140,8 @@ impl Service {
         if still_has(acknowledged, last, applied) {
             return Ok(());
         }
-        // A newer leader may have truncated the entry without this older leader knowing.
+        // If this node has seen a later term, the leader of that term may have legitimately truncated the entry without
+        // the sender's knowledge.
         let vote = self.log.vote().and_then(|bytes| codec::decode_vote(&bytes).ok());
         if vote.is_some_and(|vote| vote.leader_id.term > term) {
             return Ok(());
@@ -202,7 +204,8 @@ fn requests(
         };
         match service.parse_append(message) {
             Ok(request) => {
-                // Apply backpressure here: if openraft waited, it could not respond to heartbeats.
+                // Wait here until the log's write queue has room. If openraft had to wait for the log instead, it could
+                // not respond to heartbeats.
                 while !request.entries.is_empty() && service.log.is_full() {
                     sleep(BACKPRESSURE_POLL).await;
                 }
@@ -246,7 +249,9 @@ impl RaftService for Service {
                         "entry {matched} is acknowledged before its fsync"
                     );
                 }
-                // A conflict may have been detected before the repair completed.
+                // Report a conflict with the repair attempt number from when the stream was opened. The conflict may
+                // have been detected during a repair that has since completed, and without the number the leader would
+                // treat it as an unexpected loss of entries.
                 let number = if answer.is_ok() { repair.number() } else { begun };
                 Ok(wire::encode_append_response(answer, number))
             }
@@ -263,8 +268,8 @@ impl RaftService for Service {
         let append = request.into_inner().append.ok_or(wire::WireError("missing append"))?;
         let source = append.header.as_ref().map_or(0, |header| header.source);
         let (goal, leads) = (append.repair_goal, !append.without_majority);
-        // Read the repair attempt number first: a conflict may be detected before the repair completes and reported
-        // after it.
+        // Read the repair attempt number before handling the heartbeat. A conflict may be detected during a repair but
+        // reported after the repair has completed, and the response must still carry the number.
         let repair = self.repair.number();
         let append = self.parse_append(append)?;
         if !append.entries.is_empty() {
@@ -364,8 +369,8 @@ impl RaftService for Service {
         let check = |header: Option<&pb::Header>| self.check(header).map(|from| source = from);
         let arrived = self.receiver.receive(request.into_inner(), check).await?;
         let Self { receiver, repair, raft, log, .. } = self.clone();
-        // Use a separate task, so that installation continues if the leader stops waiting. If it were cancelled, every
-        // retry would take just as long and be cancelled too.
+        // Use a separate task, so that installation continues if the leader stops waiting. If the installation were
+        // cancelled, every retry would take just as long and be cancelled too.
         let installing = tokio::spawn(async move {
             let (vote, snapshot) = receiver.verify(arrived).await?;
             if let SnapshotData::Received(received) = &snapshot.snapshot {
@@ -446,7 +451,8 @@ impl RaftService for Service {
             let reason = "this node is under repair".to_owned();
             return Ok(Response::new(pb::AssignBackupWorkResponse { reason, ..Default::default() }));
         }
-        // Respond before the leader's call times out.
+        // Wait at most half the call timeout for cluster time, so that the response arrives before the leader's call
+        // times out.
         let now_ms = self.peers.clock().wait_ms(self.config.call_timeout / 2).await;
         let answer = match self.backup_jobs.put(work, now_ms) {
             // If the same job is already running or queued, the request counts as accepted.

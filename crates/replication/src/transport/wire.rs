@@ -191,7 +191,8 @@ pub(crate) fn heartbeat_response(answer: AppendEntriesResponse<TypeConfig>, prev
         (AppendEntriesResponse::PartialSuccess(upto), _) => Ok(upto),
         (AppendEntriesResponse::HigherVote(higher), _) => Err(StreamAppendError::HigherVote(higher)),
         (AppendEntriesResponse::Conflict, Some(previous)) => Err(StreamAppendError::Conflict(previous)),
-        // Without a previous entry there can be no conflict.
+        // A heartbeat without a previous entry cannot conflict with the log, so treat this as a success that matched no
+        // entry.
         (AppendEntriesResponse::Conflict, None) => Ok(None),
     }
 }
@@ -376,7 +377,7 @@ mod tests {
         assert!(parse_append(request(None, &[(1, 1)])).is_err(), "not the first entry");
     }
 
-    /// Parses a message of the first release and encodes it again.
+    /// Parses a message that was captured from Counterfoil's first release, and encodes it again.
     fn written_again(message: &str, bytes: &[u8]) -> Vec<u8> {
         const CLUSTER: ClusterId = ClusterId(0x6883_a5a2_9f91_8234_8806_ceb9_1212_9d01);
         fn read<T: Message + Default>(bytes: &[u8]) -> T {
@@ -422,7 +423,8 @@ mod tests {
         }
     }
 
-    /// The messages were captured in a cluster of that release, during leader changes and a catch-up by snapshot.
+    /// The messages were captured in a cluster that ran Counterfoil's first release, during leader changes and a
+    /// catch-up by snapshot.
     #[test]
     fn first_release_messages_round_trip() {
         for line in include_str!("../../../../tests/released/9098fec/raft-messages.txt").lines() {
