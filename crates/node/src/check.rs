@@ -7,8 +7,8 @@ use counterfoil_machine as machine;
 use counterfoil_net::tls::{Credentials, TlsError};
 use counterfoil_store::backup::objects::check_target;
 
-/// Checks whether a new node could start with this configuration. Returns any problem with its certificate that would
-/// let the node start but make the other nodes refuse it.
+/// Checks whether a new node could start with this configuration. Returns `Ok(Some(_))` if the node could start, but
+/// the other nodes would refuse its certificate.
 ///
 /// # Errors
 /// Returns the error with which startup would fail.

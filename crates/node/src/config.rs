@@ -61,8 +61,8 @@ pub struct Config {
 pub struct NodeConfig {
     /// The node id: unique in the cluster, non-zero and never reused.
     pub id: u64,
-    /// Alternative to `id`: the host of this node's `raft_endpoint` in the member list, with or without the domain.
-    /// Such a node picks a new id after losing its disk.
+    /// Alternative to `id`: the host of this node's `raft_endpoint` in the member list, with or without the domain. A
+    /// node that is identified by its host picks a new id after losing its disk.
     pub host: String,
     /// The data directory. It is created if it does not exist.
     pub data_dir: PathBuf,
@@ -232,7 +232,8 @@ impl RaftConfig {
             "snapshot_entries" => "raft.snapshot_entries",
             "keep_entries" => "raft.kept_entries",
             "clock_offset_max" => "raft.clock_offset_max_ms",
-            // The other validated settings derive from the maximum election timeout, or have no key.
+            // Every other validated setting is either derived from the maximum election timeout or has no configuration
+            // key.
             _ => "raft.election_max_ms",
         }
     }
@@ -342,8 +343,8 @@ impl Config {
         toml::to_string(&self.to_table()).unwrap_or_default()
     }
 
-    /// Returns only the non-default values as TOML, so that an older build can read the result unless a key that the
-    /// older build does not know has a non-default value.
+    /// Returns only the non-default values, as TOML. An older build can then read the result, as long as every key that
+    /// it does not know has its default value.
     #[must_use]
     pub fn changes_to_toml(&self) -> String {
         let (mut table, defaults) = (self.to_table(), Self::default().to_table());

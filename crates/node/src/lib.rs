@@ -88,7 +88,8 @@ pub struct Node {
     parts: Tasks,
     backup_manager: Option<BackupManager>,
     ended: tokio::sync::Mutex<mpsc::Receiver<NodeError>>,
-    /// Keeps alive the weak references through which certificate checks look up the members.
+    /// Certificate checks look up the members through weak references to this `Arc`. This field keeps those references
+    /// valid.
     _members: Arc<Replica>,
     // Holds the lock on the data directory until the node is dropped.
     _locked_dir: DataDir,
@@ -187,7 +188,8 @@ impl Node {
             log_filter: telemetry::change_filter,
             tracer,
         })?;
-        // Hand out weak references only: otherwise the replica would keep itself alive through its connections.
+        // Give the certificate checks only weak references to the replica. The replica owns the connections that run
+        // those checks, so a strong reference would form a cycle.
         let members = Arc::new(replica.clone());
         if let Some(nodes) = &links.nodes {
             nodes.restrict_to_hosts(links::member_hosts(&config, Arc::downgrade(&members)));

@@ -70,8 +70,8 @@ fn hosts_of(member: &MemberConfig) -> [String; 2] {
     [host(&member.raft_endpoint), host(&member.client_endpoint)]
 }
 
-/// Returns a lookup of the hosts of the current and the configured members. A node that is waiting to be added knows no
-/// hosts, and accepts any certificate from the node CA.
+/// Returns a function that lists the hosts of the current and the configured members. A node that is waiting to be
+/// added knows no hosts, and accepts any certificate from the node CA.
 pub(crate) fn member_hosts(config: &Config, replica: Weak<Replica>) -> Box<Hosts> {
     let founders = if config.cluster.join { &[][..] } else { &config.cluster.members };
     let founders: Vec<String> = founders.iter().flat_map(hosts_of).collect();
@@ -98,7 +98,8 @@ pub(crate) async fn renew(credentials: Vec<Credentials>) {
         tokio::time::sleep(RENEW_EVERY).await;
         let renewing = credentials.clone();
         let renewed = machine::blocking(move || {
-            // Reload each set independently, so that an error in one does not keep the other from loading new CAs.
+            // Reload each set of credentials independently, so that an error in one set does not keep the other set
+            // from loading new CAs.
             let renewed: Vec<_> = renewing.iter().map(Credentials::renew).collect();
             renewed.into_iter().try_fold(false, |any, renewed| Ok::<_, TlsError>(renewed? || any))
         });

@@ -1,7 +1,7 @@
-//! A bounded queue between the threads that log and the one thread that writes the log.
+//! A bounded queue between the threads that emit log lines and the one thread that writes those lines.
 //!
-//! Raft logs from the tasks that run elections, so a sink that blocks, such as a full pipe, must not block its callers.
-//! A full queue drops its oldest lines, because the newest ones explain why a node stopped.
+//! Raft emits log lines from the tasks that run elections, so those tasks must not block when the output does, for
+//! example on a full pipe. A full queue drops its oldest lines, because the newest lines explain why a node stopped.
 
 use std::collections::VecDeque;
 use std::io::{self, Write};
@@ -61,8 +61,8 @@ impl LogQueue {
         }
     }
 
-    /// Writes lines to `sink` until the process exits. Once the sink has caught up after lines were dropped, calls
-    /// `report` with their number.
+    /// Writes lines to `sink` until the process exits. If lines were dropped, calls `report` with the number of dropped
+    /// lines once the sink has caught up.
     pub fn write_to(&self, mut sink: impl Write, report: impl Fn(u64)) {
         let mut reported = 0;
         loop {

@@ -2,8 +2,8 @@
 //!
 //! The store repairs what it can from local data. For anything else, a node that can catch up from other nodes starts a
 //! repair here, during the same startup. See [`counterfoil_store::repair`] for the procedure, and
-//! [`counterfoil_replication::repair::log_repair`] for the safety argument. A repair starts only if two conditions
-//! certainly hold: the node's vote is known, and there are other voters. Otherwise startup fails with an error that
+//! [`counterfoil_replication::repair::log_repair`] for the safety argument. A repair starts only if two conditions are
+//! known to hold: the node's vote is known, and there are other voters. Otherwise startup fails with an error that
 //! names the file and the offset. The exception is a corrupt journal block: a node without peers continues without the
 //! block if it is indexed, and otherwise regenerates it from the log.
 
@@ -26,8 +26,8 @@ use counterfoil_store::repair::{self, CorruptionReport, RepairHistory, Scope, St
 use counterfoil_store::vote::{self, VoteCopy};
 use counterfoil_store::{self as store, Disk, Position, StoreError, backup, fencing};
 
-/// Maximum rounds of moving corrupt files aside in one startup: the log, then everything, then one for further
-/// failures.
+/// Maximum number of times that one startup moves corrupt files aside: once for the log, once for all data, and once
+/// more for a further failure.
 const ROUNDS_MAX: usize = 3;
 
 /// How many times, and at what interval, opening is retried while sled's threads still hold the lock of an earlier
@@ -52,7 +52,7 @@ struct Opening<'a> {
     config: &'a Config,
     disk: Disk,
     cluster: ClusterId,
-    /// Whether a journal block that the previous run found corrupt makes opening fail.
+    /// Whether opening fails if a journal block that the previous run found corrupt is still corrupt.
     fail_on_corruption: bool,
     /// Whether the journal has corrupt blocks and there is no node to repair them from.
     corrupt_history: bool,
@@ -63,7 +63,8 @@ struct OpenFailure {
     scope: Scope,
     /// The log, if it is intact. It stays readable as long as its writer exists.
     log: Option<(Log, LogWriter)>,
-    /// Whether the only problem is a journal block that startup does not need.
+    /// Whether the only problem is a corrupt journal block that the previous run found, and that startup does not need
+    /// to read.
     suspected: bool,
     error: StoreError,
 }
@@ -91,8 +92,8 @@ pub(crate) enum OpenOutcome {
     BlocksRepairable(Vec<CorruptBlock>, BTreeMap<u64, Node>),
 }
 
-/// Opens this node's data directory. Corrupt journal blocks are first repaired from the other nodes, which `peers`
-/// connects to once the directory's identity is known.
+/// Opens this node's data directory. Corrupt journal blocks are first repaired from the other nodes. `peers` creates
+/// the connections to those nodes, once the directory's identity is known.
 ///
 /// # Errors
 /// Returns an error if the directory belongs to another node, is in use, or is corrupt beyond repair.
@@ -147,7 +148,8 @@ fn open_store(
     directory.check(cluster, node)?;
     // Do this first: on a full disk, even opening the log would fail.
     store::remove_unfinished(&disk, dir)?;
-    // Do not discard an intact log and state because no peer could supply old blocks. The next startup retries.
+    // If no peer could supply the corrupt blocks, start anyway instead of discarding an intact log and state. The next
+    // startup retries the block repair.
     let fail_on_corruption = block_repair != BlockRepair::Failed;
     let mut opening = Opening { config, disk: disk.clone(), cluster, fail_on_corruption, corrupt_history: false };
     let mut history = repair::resume_repair(&disk, dir, repair::read(&disk, dir)?, opening.segment_bytes())?;
@@ -156,8 +158,8 @@ fn open_store(
         let broken = match opening.open(&mut directory, &history) {
             Ok((log, log_writer, engine, persister)) => {
                 let repair = Repair::new(disk, dir, history);
-                // After a failed block repair, the corruption is not tolerated, because peers may still have the
-                // blocks: reading a corrupt block stops the node, and the next startup retries the repair.
+                // This flag stays unset after a failed block repair, because peers may still have the blocks. Reading a
+                // corrupt block then stops the node, and the next startup retries the repair.
                 let corrupt_history = opening.corrupt_history;
                 let store = Store { directory, log, log_writer, engine, persister, repair, corrupt_history };
                 return Ok(OpenOutcome::Ready(Box::new(store)));
@@ -187,8 +189,8 @@ fn open_store(
                      leader until it has caught up from the other nodes"
                 );
             }
-            // Continue: the block is regenerated from the log if possible. If not, the only failures are reads of that
-            // part of the history.
+            // No other node can repair the journal block, so open the directory again and tolerate the corruption. The
+            // block is regenerated from the log if possible. Otherwise only reads of that block fail.
             None if (suspected || is_in_journal) && opening.fail_on_corruption => {
                 (opening.fail_on_corruption, opening.corrupt_history) = (false, true);
             }
@@ -229,7 +231,8 @@ impl Opening<'_> {
         let (log, log_writer) = Log::open(&self.dir().join("log"), options).map_err(in_log)?;
         directory.claim(self.cluster, NodeId(self.config.node.id), DiskId::random()).map_err(in_log)?;
         let bounds = log.bounds();
-        // During a log repair, an empty log does not mean that history starts here: the state covers earlier entries.
+        // If a repair discarded only the log, the log is empty although the state has applied entries. Treat the log as
+        // purged, so that recovery does not assume that it can replay the log from an empty state.
         let empty = bounds.last.is_none() && keeps_state(history);
         let options = EngineOptions {
             disk: self.disk.clone(),
@@ -269,8 +272,8 @@ impl Opening<'_> {
         };
         let intact_log = log.as_ref().map(|(log, _)| log);
         let stored_members = others(&self.disk, &self.dir().join("snapshots"), intact_log, self.config.node.id)?;
-        // A joining node with no stored membership is still waiting to be added, so other voters exist. If it had
-        // become the only voter, it would have stored that membership.
+        // A node configured to join that has no stored membership is still waiting to be added, so other voters exist.
+        // If this node had become the only voter, it would have stored that membership.
         let is_joining = stored_members.is_none() && self.config.cluster.join;
         let others = stored_members.unwrap_or_else(|| self.configured_others());
         if !others.values().any(|(_, votes)| *votes) && !is_joining {
@@ -299,7 +302,8 @@ impl Opening<'_> {
                  must be replaced with a new node",
             );
         };
-        // A log that was recreated during this repair does not show what was acknowledged before.
+        // If a repair is already in progress, the log was recreated, so its last entry does not show what the node
+        // acknowledged before the repair.
         let last = intact_log.and_then(|log| log.bounds().last).filter(|_| history.mark.is_none());
         Ok(Some(Remedy::Repair(CorruptionReport { scope, cause: error.to_string(), vote, last })))
     }

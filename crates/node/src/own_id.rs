@@ -26,7 +26,8 @@ pub fn adopt_stored_id(config: &mut Config, disk: &Disk) -> Result<(), StoreErro
     Ok(())
 }
 
-/// Assigns a new id to a directory that has never voted or acknowledged anything, if its id belonged to another disk.
+/// Assigns a new node id if the cluster associates the current id with another disk. Does nothing unless the node has
+/// never voted or acknowledged an entry.
 pub(crate) async fn renew(
     config: &mut Config,
     store: &mut Store,
@@ -49,8 +50,8 @@ pub(crate) async fn renew(
     Ok(())
 }
 
-/// Stops the node if its id turns out to be taken. The nodes that know of the conflict may have been down when this
-/// node started.
+/// Stops the node if its id turns out to belong to another disk. The check at startup can miss this, because the nodes
+/// that know of the conflict may have been down then.
 pub(crate) async fn watch(peers: Peers, replica: Replica, others: BTreeMap<u64, Node>) -> Result<(), NodeError> {
     while replica.status().members.is_empty() {
         if peers.discover_own_id(&others).await != peers.me() {

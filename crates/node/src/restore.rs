@@ -162,7 +162,8 @@ impl<'a> Restore<'a> {
     ) -> Result<Self, RestoreError> {
         let node = own_addresses(config)?;
         check_single_cluster(&catalogue)?;
-        // With the old name, the old nodes would accept this node as a member of their cluster.
+        // Require a new cluster name. With the old name, the old nodes would accept this node as a member of their
+        // cluster.
         let cluster = cluster_id(config);
         if catalogue.backups.iter().any(|manifest| manifest.cluster() == Some(cluster)) {
             let reason = "the backup was made by a cluster with this name; the restored cluster needs a new one";
@@ -244,7 +245,8 @@ impl Recovery {
             let reason = format!("the directory belongs to node {}, but node.id is {}", identity.node, config.node.id);
             return Err(RestoreError::Setting { key: "node.data_dir", reason });
         }
-        // With the old name, the old nodes would take this node back, including what it acknowledges from now on.
+        // Require a new cluster name. With the old name, the old nodes would accept this node as a member again,
+        // although its log diverges from theirs from now on.
         if identity.cluster == cluster && survivor.interrupted_cluster != Some(cluster) {
             let reason = "the data directory already belongs to this cluster; a recovery needs a new name".to_owned();
             return Err(RestoreError::Setting { key: "cluster.name", reason });

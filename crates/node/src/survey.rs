@@ -28,19 +28,22 @@ use counterfoil_server::mark_forwarded;
 use counterfoil_store::Disk;
 use counterfoil_store::identity::ClusterId;
 
-/// The history file in the data directory. Each line has a term, its leader, and the first and last time it was seen.
+/// The history file in the data directory. Each line has a term, the term's leader, and the first and last time at
+/// which that leader was observed.
 pub(crate) const LEADERS_FILE: &str = "LEADERS";
 
 /// Minimum timeout of a status request to a member.
 const TIMEOUT_MIN: Duration = Duration::from_millis(900);
-/// Interval between surveys, and between checks of the current leader.
+/// Interval between surveys (polls of all members' status), and between checks of the current leader.
 const PAUSE: Duration = Duration::from_secs(1);
-/// Interval between samples of the load. Surveys run at least this often, even if no page is open.
+/// Interval between samples of the cluster's load. The members are polled at least this often, even if no console page
+/// is open.
 const SAMPLE_INTERVAL: Duration = Duration::from_secs(10);
-/// Write interval while the leader is unchanged. If all nodes crash at once, up to this much of a term's end is lost.
+/// Interval between writes of the history file while the leader is unchanged. If all nodes crash at once, the recorded
+/// end of the last term is too early by at most this much.
 const WRITE_EVERY: Duration = Duration::from_secs(15);
 
-/// Runs the surveys of one node.
+/// Polls the status of all members on behalf of one node's console. One such poll is a *survey*.
 pub(crate) struct Surveyor {
     cluster: ClusterId,
     replica: Replica,
@@ -69,8 +72,8 @@ impl Surveyor {
         });
         let terms = read(&String::from_utf8_lossy(&kept.unwrap_or_default()));
         let last = watch::Sender::new(Survey { terms, ..Survey::default() });
-        // A request on a new TLS connection takes three round trips. The connect timeout covers more than two round
-        // trips.
+        // A request on a new TLS connection takes three round trips. The connect timeout is longer than two round
+        // trips, so 1.5 times that timeout is enough.
         let timeout = TIMEOUT_MIN.max(connect_timeout * 3 / 2);
         Self { cluster, replica, service, disk, file, timeout, wanted: Arc::default(), last }
     }
@@ -96,7 +99,8 @@ impl Surveyor {
     async fn survey(&self) {
         let mut channels = BTreeMap::new();
         let mut history = LoadHistory::new(SAMPLE_INTERVAL);
-        // Sample times are Unix times, but do not follow later steps of the clock.
+        // Derive sample times from the Unix time at startup plus the monotonic clock, so that later steps of the wall
+        // clock do not affect them.
         let (started, started_unix) = (Instant::now(), Duration::from_millis(machine::unix_ms()));
         loop {
             let _ = timeout(SAMPLE_INTERVAL - PAUSE, self.wanted.notified()).await;
@@ -142,11 +146,12 @@ impl Surveyor {
             let own = self.replica.status().measured.terms.last().map(|it| it.term);
             let is_new = std::mem::replace(&mut newest, own) != own;
             if is_new {
-                // This node may have been down. The other nodes know the leaders of that period.
+                // This node has seen a new term, and may have missed earlier terms while it was down. Request a survey,
+                // because the other nodes know the leaders of those terms.
                 self.wanted.notify_one();
             }
             let terms = self.terms();
-            // Ignore the last term, whose end time keeps advancing.
+            // When checking for changes, ignore the last term, because its end time keeps advancing.
             let ended = &terms[..terms.len().saturating_sub(1)];
             if is_new || past != ended || written_at.elapsed() >= WRITE_EVERY {
                 let written = self.write(&terms).await;

@@ -1,4 +1,4 @@
-//! Supervision of a node's threads and tasks. One that ends unexpectedly stops the node.
+//! Supervision of a node's threads and tasks. If a thread or task ends unexpectedly, the node stops.
 
 use std::sync::Mutex;
 use std::time::Duration;

@@ -21,7 +21,8 @@ const FLUSH_TIMEOUT: Duration = Duration::from_secs(2);
 /// The queue of this process, set when logging starts.
 static QUEUE: OnceLock<Arc<LogQueue>> = OnceLock::new();
 
-/// Crates that used to be modules of one crate. Older filters still name them as modules.
+/// The crates that were once modules of a single crate. Older log filters still name them as modules, such as
+/// `counterfoil::store`.
 const LAYERS: [&str; 11] =
     ["checker", "client", "core", "http", "machine", "net", "node", "proto", "replication", "server", "store"];
 
@@ -118,7 +119,8 @@ pub fn start(config: &TelemetryConfig) -> Result<(), NodeError> {
     let is_terminal = std::io::IsTerminal::is_terminal(&std::io::stderr());
     let writer = move || EscapingWriter { inner: queue, has_colours: is_terminal };
     let lines = tracing_subscriber::fmt().with_env_filter(filter).with_writer(writer).with_ansi(is_terminal);
-    // A failure to write a log line cannot be logged either: the attempt would abort the process.
+    // Do not report a failure to write a log line. The report would go to the same failing output, and that attempt
+    // would abort the process.
     let lines = lines.log_internal_errors(false);
     macro_rules! start {
         ($lines:expr) => {{

@@ -57,8 +57,8 @@ pub(crate) fn service<L: Listener, F: Future<Output = ()> + Send + 'static>(
     http::serve(http, incoming, stopping)
 }
 
-/// Hides the client certificate from the services if a page from another origin caused the request. The certificate
-/// belongs to the browser's user, who did not give it to that page.
+/// Hides the client certificate from the services if a web page from another origin caused the request. The browser
+/// presents its user's certificate automatically, but the user did not authorize that page to use it.
 fn ignore_ambient_certificate(mut request: Request<Body>) -> Request<Body> {
     let extensions = request.extensions_mut();
     if extensions.get::<http::CrossOrigin>().is_some()

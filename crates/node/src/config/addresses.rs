@@ -5,7 +5,8 @@ use std::net::SocketAddr;
 use super::{Config, ConfigError, require};
 
 impl Config {
-    /// Checks that no two services share an address, and that the console is not exposed without TLS by accident.
+    /// Checks that no two services share an address, and that the console listens on a non-loopback address only with
+    /// TLS or with `console.unprotected`.
     pub(super) fn check_addresses(&self) -> Result<(), ConfigError> {
         let (clients, nodes) = (self.node.client_listen, self.node.raft_listen);
         let is_free = |address: SocketAddr, others: &[SocketAddr]| address.port() == 0 || !others.contains(&address);

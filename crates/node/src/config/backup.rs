@@ -27,7 +27,8 @@ pub struct BackupConfig {
     pub incremental: String,
     /// The schedule of test restores of the newest backup.
     pub trial: String,
-    /// A test restore does not build a state larger than about this many MiB in the node's memory.
+    /// The approximate size limit, in MiB, for the state that a test restore builds in the node's memory. A larger
+    /// state is not built.
     pub trial_state_mib: u64,
     /// How long a backup may be overdue before an alarm is raised, in minutes.
     pub alarm_minutes: u64,

@@ -14,11 +14,11 @@ const CORS_ORIGINS_MAX: usize = 100;
 #[derive(Debug, Clone, PartialEq, Default, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct ConsoleConfig {
-    /// The listen address, such as `127.0.0.1:7700`. Empty disables both.
+    /// The listen address, such as `127.0.0.1:7700`. Empty disables both the console and the HTTP API.
     pub listen: String,
     /// Whether a non-loopback address is allowed without TLS.
     pub unprotected: bool,
-    /// The host names that a node without TLS accepts in addition to those of the members.
+    /// The host names that a node without TLS accepts in HTTP requests, in addition to the members' host names.
     pub hosts: Vec<String>,
     /// The origins whose web pages may call the HTTP API, such as `https://app.example.com`.
     pub cors_origins: Vec<String>,

@@ -29,7 +29,7 @@ impl Config {
         })
     }
 
-    /// Returns whether this node lost the disk of its configured member and now runs under a new id.
+    /// Returns whether this node runs under a new id because it lost the disk that it had under its configured id.
     pub(crate) fn is_successor(&self) -> bool {
         self.this_member().is_some_and(|member| member.id != self.node.id)
     }

@@ -16,8 +16,8 @@ pub struct ServerConfig {
     pub calls: usize,
     /// Maximum number of open sessions, watches and market data streams, across all connections.
     pub streams: usize,
-    /// A stream is ended if its client leaves a response unread for this long, in milliseconds. After twice this time
-    /// the connection is closed.
+    /// A stream is ended if its client leaves a response unread for this long, in milliseconds. If the response is
+    /// still unread after twice this time, the connection is closed.
     pub slow_reader_ms: u64,
     /// Maximum number of commands that are queued or in a proposal. Further commands fail with `RESOURCE_EXHAUSTED`.
     pub queued_commands: usize,

@@ -39,8 +39,8 @@ impl TlsConfig {
         self.keys().iter().any(|(_, path)| !path.as_os_str().is_empty())
     }
 
-    /// If TLS is enabled, checks that all files are set and that the node CA and client CA files differ. With one CA
-    /// for both, a client would be accepted as a node.
+    /// If TLS is enabled, checks that all files are set and that the node CA and client CA files differ. If one CA
+    /// issued both kinds of certificate, a client would be accepted as a node.
     pub(super) fn check(&self) -> Result<(), ConfigError> {
         if !self.is_on() {
             return Ok(());
@@ -61,7 +61,8 @@ impl TlsConfig {
         self.files([&self.node_ca_file].into_iter(), hosts, false)
     }
 
-    /// Returns the TLS files for the client API. It also accepts nodes, because they forward requests to the leader.
+    /// Returns the TLS files for the client API. The client API also accepts the certificates of nodes, because nodes
+    /// forward requests to the leader.
     #[must_use]
     pub fn for_clients(&self, hosts: Vec<String>) -> TlsFiles {
         self.files([&self.node_ca_file, &self.client_ca_file].into_iter(), hosts, self.admit_tokens)

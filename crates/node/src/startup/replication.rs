@@ -13,8 +13,8 @@ use counterfoil_replication::{self as replication, Replica};
 use counterfoil_server::connection::{self, Link};
 use counterfoil_server::load::Pool;
 
-/// The bounds of the Raft port's connection limit, which is 1/16 of the open file limit. Each peer uses three
-/// connections.
+/// The minimum and maximum for the Raft port's connection limit. Between them, the limit is 1/16 of the open file
+/// limit. Each peer uses three connections.
 const CONNECTIONS_MIN: usize = 32;
 const CONNECTIONS_MAX: usize = 1_024;
 
@@ -36,7 +36,8 @@ pub fn spawn_replication<L: Listener>(
         .collect();
     let (watching, configured) = (replica.clone(), members.clone());
     parts.task("member presence monitor", async move { watching.watch_presence(&configured).await });
-    // A peer's connections are never evicted. Keepalive pings close them if the peer is lost.
+    // Once a connection has called the Raft service, it belongs to a peer and is never evicted to make room for another
+    // connection. Keepalive pings close it if the peer is lost.
     let router = replica.service().router(|request| {
         if let Some(link) = request.extensions().get::<Link>() {
             link.activity.keep();
@@ -82,7 +83,7 @@ pub fn spawn_replication<L: Listener>(
 }
 
 /// Returns the first commands of a new cluster, which appoint the administrator and enable access control. Several
-/// nodes may propose them at once; their ids are deterministic, so each is applied once.
+/// nodes may propose these commands at once. Every node derives the same command ids, so each command is applied once.
 fn first_commands(config: &Config) -> Vec<Command> {
     let Some(principal) = config.administrator() else { return Vec::new() };
     let administers = SetRole { principal, role: Role::Administrator, over: Over::Everything, granted: true };

@@ -22,7 +22,7 @@ pub fn server_config(config: &Config, open_files: usize) -> ServerConfig {
     let server = &config.server;
     let defaults = ServerConfig::default();
     ServerConfig {
-        // Leave half of the file descriptors to the store, which stops the node if it cannot open a file.
+        // Leave half of the file descriptors to the store, because the node stops if the store cannot open a file.
         connections_max: defaults.connections_max.min(open_files / 2),
         request_bytes_max: server.message_mib << 20,
         streams_per_connection_max: server.streams_per_connection,
