@@ -1,8 +1,9 @@
 //! Write coalescing.
 //!
 //! HTTP/2 writes as soon as it has data: a request's headers, then its body, then the next response. Each write costs a
-//! system call, a packet and a wakeup of the reader, and data from other ready tasks follows a moment later. So the
-//! first small write of each read-write cycle yields to those tasks, and is then sent together with their data.
+//! system call, a packet and a wakeup of the reader, although other ready tasks often add more data a moment later. So
+//! before the first small write of each read-write cycle, the connection's task yields to those tasks, and then sends
+//! their data in the same write.
 
 use std::io::{self, IoSlice};
 use std::pin::Pin;

@@ -49,7 +49,8 @@ fn tcp(endpoint: &Endpoint) -> HttpConnector {
 /// Checks whether a node could listen on `address` now.
 ///
 /// The socket is bound but does not listen. A child process that another thread forks at this moment holds a copy of
-/// the socket until it calls exec, and a listening copy would keep the node from binding the port.
+/// the socket until it calls exec, and if the socket were listening, that copy would keep the node from binding the
+/// port.
 ///
 /// # Errors
 /// Returns an error if the address is in use or is not local.
@@ -83,7 +84,8 @@ pub trait Listener: Send + Sync + Sized + 'static {
         Peer::default()
     }
 
-    /// Disables write coalescing on a connection, because the layer above it coalesces.
+    /// Disables write coalescing on a connection. Used when a layer on top of the connection, such as TLS, coalesces
+    /// writes itself.
     fn without_coalescing(stream: Self::Stream) -> Self::Stream {
         stream
     }

@@ -36,7 +36,7 @@ impl Peer {
     }
 
     pub(crate) fn set(&self, identity: Identity) {
-        // A connection has one handshake.
+        // The identity is set only once, because a connection has only one handshake.
         let _ = self.0.set(identity);
     }
 }

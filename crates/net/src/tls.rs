@@ -38,8 +38,8 @@ use crate::{Coalescing, Dial, Listener, Peer, tcp};
 
 /// Timeout of a TLS handshake on an incoming connection, and on an outgoing one without a connect timeout.
 const HANDSHAKE_MAX: Duration = Duration::from_secs(5);
-/// The number of connect timeouts allowed for an outgoing handshake. It takes one round trip, or two through a TCP proxy,
-/// which accepts a connection before it has reached the node.
+/// The timeout of an outgoing TLS handshake, as a multiple of the connect timeout. The handshake takes one round trip,
+/// or two through a TCP proxy, because a proxy accepts the connection before it has connected to the node.
 const HANDSHAKE_ROUND_TRIPS: u32 = 2;
 
 /// Returns a connector for mutual TLS over TCP. The server's certificate must be valid for the dialled host.
@@ -65,7 +65,8 @@ fn dial_by(client: impl Fn() -> Arc<ClientConfig> + Clone + Send + Sync + 'stati
     Arc::new(move |endpoint| {
         let (tcp, client, refusals) = (tcp(&endpoint), client.clone(), refusals.clone());
         let (limit, endpoint) = match endpoint.get_connect_timeout() {
-            // tonic applies the endpoint's timeout to both handshakes together.
+            // tonic applies the endpoint's connect timeout to the TCP and TLS handshakes together, so extend it by the
+            // time allowed for TLS.
             Some(connect) => {
                 let limit = connect.saturating_mul(HANDSHAKE_ROUND_TRIPS);
                 (limit, endpoint.connect_timeout(connect.saturating_add(limit)))
@@ -153,7 +154,7 @@ pub struct IncomingStream<S: Connected> {
     refusals: HandshakeLog,
 }
 
-/// Returns the remote address without the port, which differs for each connection.
+/// Returns the remote address without the port. The port is omitted because it differs for each connection.
 fn from(info: &(impl std::fmt::Debug + 'static)) -> String {
     let address = (info as &dyn Any).downcast_ref::<TcpConnectInfo>().and_then(TcpConnectInfo::remote_addr);
     address.map_or_else(|| format!("{info:?}"), |address| address.ip().to_string())

@@ -1,8 +1,8 @@
 //! Reads the X.509 certificate fields that rustls does not expose: the validity period and the subject's name.
 //!
 //! The structures of RFC 5280, 4.1 are declared here and decoded by the `der` crate. Fields that are not needed stay
-//! opaque, so every certificate that rustls verifies can be read. The complete types of `x509-cert` would reject some,
-//! such as a certificate with a UUID-based extension or a non-ASCII email address.
+//! opaque, so every certificate that rustls verifies can be read. The complete types of `x509-cert` would reject some
+//! valid certificates, such as a certificate with a UUID-based extension or a non-ASCII email address.
 
 use der::asn1::{AnyRef, BitStringRef, GeneralizedTime, UtcTime};
 use der::oid::ObjectIdentifier;
@@ -134,7 +134,7 @@ mod tests {
         params.distinguished_name = DistinguishedName::new();
         let organization = DnValue::UniversalString("a bank".try_into().expect("valid text"));
         params.distinguished_name.push(DnType::OrganizationName, organization);
-        // rcgen keeps one value per attribute type, so a second common name needs another spelling of the type.
+        // rcgen keeps one value per attribute type, so the second common name is added under the type's numeric OID.
         for (kind, name) in [DnType::CommonName, DnType::CustomDnType(vec![2, 5, 4, 3])].into_iter().zip(common_names) {
             params.distinguished_name.push(kind, name.clone());
         }
@@ -180,7 +180,8 @@ mod tests {
 
     #[test]
     fn names_are_neither_truncated_nor_converted() {
-        // A principal name cannot contain NUL, so the first three identify no principal.
+        // The first three names keep their NUL bytes. A principal name cannot contain NUL, so they identify no
+        // principal.
         assert_eq!(name_of(&[], &["ann\0.evil".into()]).as_deref(), Some("ann\0.evil"));
         assert_eq!(name_of(&[(DNS, b"ann\0.evil")], &["ann".into()]).as_deref(), Some("ann\0.evil"));
         let bmp = DnValue::BmpString("ann".try_into().expect("valid text"));

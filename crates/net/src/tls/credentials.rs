@@ -1,7 +1,8 @@
 //! The certificate, key and trusted CAs of one side of a connection, reloaded when their files change.
 //!
-//! New CAs are always adopted. A new certificate is not adopted if peers would refuse it but accept the old one: that
-//! is, if it has expired, is not valid yet, comes from an untrusted CA, or is for another host.
+//! A reload always adopts new CAs. It does not adopt a new certificate that peers would refuse while they still accept
+//! the old one. Peers refuse a certificate that has expired, is not valid yet, comes from an untrusted CA, or is for
+//! another host.
 
 use std::collections::HashSet;
 use std::path::{Path, PathBuf};
@@ -74,7 +75,8 @@ impl TlsFiles {
             for certificate in &found {
                 roots.add(certificate.clone()).map_err(|error| TlsError::new(path, error))?;
             }
-            // Use the latest expiry: a CA left over from a rotation may have expired.
+            // Report the latest expiry among the file's CAs, because the file may still contain an expired CA from
+            // before a rotation.
             expiries.push((path.clone(), found.iter().filter_map(until).max()));
             loaded_cas.extend(found);
         }
@@ -91,7 +93,8 @@ impl TlsFiles {
         let server = server.map_err(unfit)?.with_client_cert_verifier(verifier);
         let mut server = server.with_single_cert(chain.clone(), key.clone_key()).map_err(unfit)?;
         server.alpn_protocols = vec![PROTOCOL.to_vec()];
-        // Disable session resumption, so that a returning peer presents its certificate again. It may have expired.
+        // Disable session resumption, so that a returning peer must present its certificate again. The certificate may
+        // have expired in the meantime.
         server.send_tls13_tickets = 0;
         let client = ClientConfig::builder_with_provider(Arc::clone(&provider)).with_protocol_versions(&[&TLS13]);
         let client = client.map_err(unfit)?.with_root_certificates(Arc::clone(&roots));
@@ -209,7 +212,7 @@ struct CredentialState {
 }
 
 impl CredentialState {
-    /// Keeps using the previous certificate.
+    /// Replaces the newly loaded certificate with the one in `before`, but keeps the newly loaded CAs.
     fn keep_certificate(&mut self, before: &Self) {
         self.read = before.read;
         self.chain.clone_from(&before.chain);
@@ -259,8 +262,8 @@ impl Credentials {
         worse.map_or(Ok(true), |reason| Err(TlsError::new(&files.certificate, reason)))
     }
 
-    /// Returns the reason why peers would currently refuse this certificate, if any. Only meaningful for a node, which
-    /// trusts its own CA.
+    /// Returns the reason why peers would currently refuse this certificate, if any. Only meaningful for a node,
+    /// because the check uses this side's trusted CAs, and only a node trusts the CA of its own certificate.
     #[must_use]
     pub fn fault(&self) -> Option<TlsError> {
         let files = &self.0.files;

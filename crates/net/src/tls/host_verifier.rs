@@ -1,8 +1,9 @@
 //! Client certificate verification that also checks the host name.
 //!
-//! A trusted CA does not establish what a certificate is for: a company's root CA may issue node certificates and,
-//! through intermediates, certificates for clients or anything else. So between nodes, a certificate must also be valid
-//! for the host of a member. Every node has such a certificate, or no peer could connect to it.
+//! A signature from a trusted CA does not show that a certificate belongs to a node: a company's root CA may issue node
+//! certificates and, through intermediates, certificates for clients or anything else. So between nodes, a certificate
+//! must also be valid for the host of a member. Every node's certificate meets this requirement, because otherwise no
+//! peer could connect to that node.
 
 use std::fmt;
 use std::sync::{Arc, OnceLock};

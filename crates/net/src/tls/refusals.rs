@@ -62,7 +62,7 @@ impl HandshakeLog {
 }
 
 /// An outgoing connection. In TLS 1.3 the server verifies the client's certificate after the client has finished its
-/// handshake, so its alert only arrives on the first read.
+/// handshake, so a refusal (a TLS alert) arrives only on the client's first read.
 #[derive(Debug)]
 pub struct OutgoingStream<S> {
     stream: S,
