@@ -56,7 +56,8 @@ pub fn spawn(name: &'static str, body: impl FnOnce() + Send + 'static) -> io::Re
     }
 }
 
-/// Returns the environment variables that are valid Unicode. Others are not Counterfoil's, so they are ignored.
+/// Returns the environment variables that are valid Unicode. Any other variable cannot be a Counterfoil setting, so it
+/// is ignored.
 pub fn environment() -> impl Iterator<Item = (String, String)> {
     std::env::vars_os().filter_map(|(name, value)| Some((name.into_string().ok()?, value.into_string().ok()?)))
 }
@@ -184,7 +185,8 @@ pub fn receive<T>(receiver: &Receiver<T>) -> Result<T, RecvError> {
     }
 }
 
-/// Locks a mutex whose holder may block on the disk.
+/// Locks a mutex whose holder may block on disk I/O. A simulated thread yields while it waits, so that the holder can
+/// run.
 pub fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
     let Some(turns) = turns() else { return mutex.lock().unwrap_or_else(PoisonError::into_inner) };
     loop {
