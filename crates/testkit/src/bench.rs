@@ -39,12 +39,13 @@ impl Bench {
         Self::default()
     }
 
-    /// Creates a harness that resumes from the stored state and used ids of another.
+    /// Creates a harness that resumes from the stored state and used ids of the harness `other`.
     pub fn restored_from(other: &Self) -> Self {
         let records = other.pages.iter().map(|(key, bytes)| (*key, bytes.as_slice()));
         let ledger = Ledger::restore(records, HashSeed::default()).expect("the stored records are valid");
         let mut bench = Self { ledger, history: other.history.clone(), ..Self::default() };
-        // The restored records are already stored. The restored ledger must have the same state.
+        // Take over the stored records of `other` and rebuild their digest. The restored ledger's state must equal
+        // these records.
         for (table, bytes) in other.pages.iter().map(|(key, bytes)| (key.table, bytes)) {
             bench.digest.replace(RecordDigest::NONE, RecordDigest::of(table.number(), bytes));
         }
@@ -94,7 +95,8 @@ impl Bench {
         self.ledger.take_changes(&mut self.changes, usize::MAX);
         self.changed_keys.extend(&self.changes);
         let (ledger, pages, digest) = (&self.ledger, &mut self.pages, &mut self.digest);
-        // A record that a chain changed and rolled back is marked, but its bytes are unchanged.
+        // A record that a linked chain changed and then rolled back is marked as changed, although its bytes are the
+        // same.
         self.changes.retain(|key| {
             let new = Some(encoded(ledger, *key)).filter(|bytes| bytes.iter().any(|byte| *byte != 0));
             let old = pages.remove(key);
@@ -113,7 +115,8 @@ impl Bench {
         &self.changes
     }
 
-    /// Asserts that the stored state equals the ledger's, which means that every change was marked.
+    /// Asserts that the stored state equals the ledger's state, which proves that the ledger marked every record that
+    /// it changed.
     pub fn check_every_change_was_marked(&self) {
         let empty = |key: &RecordKey| vec![0; key.table.record_len()];
         for key in &self.changed_keys {

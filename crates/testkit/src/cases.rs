@@ -30,8 +30,8 @@ enum Act {
     Trade,
 }
 
-/// The constructors of all cases. Each takes the number of proposals, and uses a tenth of that number if the full
-/// number would change the shape of the book.
+/// The constructors of all cases. Each takes the number of proposals to generate. A case generates only a tenth of that
+/// number if the full number would change the shape of the order book.
 pub const ALL: [fn(usize) -> Case; 20] = [
     |count| transfers(ACCOUNTS, count),
     |count| transfers_with_access_control(10, count),
@@ -122,8 +122,8 @@ fn resting(rng: &mut Rng, away: u64) -> Body {
     Body::NewOrder(order(rng, ACCOUNTS, 1, Side::Buy, away as i64))
 }
 
-/// Creates a ledger whose book has one order at each of `depth` prices, plus `further` orders at random ones of those
-/// prices. Also returns the further orders.
+/// Creates a ledger whose book has one order at each of `depth` prices, plus `further` orders, each at a randomly
+/// chosen one of those prices. Also returns those `further` orders.
 fn with_book(depth: u64, further: usize) -> (Driver, Vec<(OrderId, AccountId)>) {
     let mut rng = Rng::new(2);
     let mut driver = Driver::new(ACCOUNTS, 1);

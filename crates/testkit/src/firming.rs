@@ -1,4 +1,5 @@
-//! Stands in for a client that firms a plan. The product does this in `counterfoil_client::firming`, from an API response.
+//! Converts a calculation into the orders of a firming command, as a client would. The real client does this in
+//! `counterfoil_client::firming`, from an API response.
 
 use counterfoil_core::command::{DemandPeg, FirmPlan, OrderToFirm};
 use counterfoil_core::production::mrp::{Cause, PlannedOrder};

@@ -148,12 +148,14 @@ pub fn any_transfer(rng: &mut Rng, accounts: u64) -> Body {
     Body::Transfer(transfer(debit, credit, QUOTE, 1 + rng.below(100) as i64))
 }
 
-/// Attributes one command to trader number `caller`. Principal 1 is the administrator.
+/// Attributes one command to the trader with the zero-based number `caller`. Traders start at principal 2, because
+/// principal 1 is the administrator.
 pub fn one_by(caller: u32) -> CallerRun {
     CallerRun { by: PrincipalId(caller + 2), commands: 1 }
 }
 
-/// Returns a good-till-cancel order `away` ticks from the mid price. A positive distance is on the passive side.
+/// Returns a good-till-cancel order `away` ticks from the mid price. A positive distance is below the mid price for a
+/// buy, and above it for a sell.
 pub fn order(rng: &mut Rng, accounts: u64, market: u32, side: Side, away: i64) -> NewOrder {
     let price = match side {
         Side::Buy => MID.saturating_add_signed(-away),

@@ -1,4 +1,5 @@
-//! An independent audit that rebuilds the state by folding the journal records, without reading the ledger.
+//! An independent audit, called the *fold*, that rebuilds the state by applying the journal records in order, without
+//! reading the ledger.
 //!
 //! The fold panics on any inconsistent record. Its result is the expected value of every balance, order and pending
 //! transfer.
@@ -83,7 +84,8 @@ pub struct Order {
     pub held: i64,
     /// Price × quantity of its fills, in the smallest units of both assets.
     pub exact: i128,
-    /// Rate × notional of its fills. For a sell, this includes the shortfall of its proceeds against that notional.
+    /// The unrounded fees: the sum of rate × notional over the order's fills. For a sell, this also includes the amount
+    /// by which rounding made its proceeds less than the notional.
     pub fee_exact: i128,
     /// The fees paid.
     pub fee_paid: i64,
@@ -92,7 +94,8 @@ pub struct Order {
     pub shown: Option<u64>,
     /// The event that set its time priority; zero while it waits for its stop price.
     pub priority: Sequence,
-    /// Its terms. The stop and stop leg are cleared when triggered. A trailing stop has its current price.
+    /// The order's additional terms. The stop and stop leg are cleared when the order is triggered. For a trailing
+    /// stop, the terms include the current stop price.
     pub terms: OrderTerms,
     /// The expiry time.
     pub expires_at: Option<Timestamp>,
@@ -167,12 +170,13 @@ pub struct Fold {
 impl Fold {
     /// Adds one record. `command` is the command that produced it, if any.
     pub fn add(&mut self, record: &Record, command: Option<&Command>) {
-        // A record without a command comes from a timer. A mass cancel means that a cancel-all timer expired.
+        // A record without a command comes from a timer. If such a record ends with a mass cancel, an account's
+        // cancel-all timer has expired.
         if let (None, Some(EventBody::MassCancelled(mass))) = (command, record.events.last().map(|event| &event.body)) {
             let due = self.accounts.get_mut(&mass.account).expect("known").cancel_all_at.take();
             assert!(due.is_some_and(|due| due <= record.stamp.time), "{record:?}");
         }
-        // Other timer records change a market's phase.
+        // A timer record that starts with a phase change comes from a market's schedule or from the end of an auction.
         if let (None, Some(EventBody::MarketPhaseSet(set))) = (command, record.events.first().map(|event| &event.body))
         {
             self.pass(set, record.stamp.time);
@@ -181,7 +185,8 @@ impl Fold {
         assert_eq!(record.origin.is_some(), command.is_some());
         if let (Some(origin), Some(command)) = (record.origin, command) {
             assert_eq!(origin.key.id, command.id);
-            // A denied command has a private key.
+            // The record has the command's own key, unless the command was denied: a denied command is stored under a
+            // different key.
             assert!(origin.key == command.key() || matches!(record.events[0].body, EventBody::Rejected(_)));
             assert_eq!(origin.fingerprint, command.fingerprint());
         }
@@ -213,7 +218,8 @@ impl Fold {
         self.assert_deliveries_reported();
     }
 
-    /// Checks a timed phase change, which must be due to the schedule or to the end of an auction.
+    /// Checks a phase change that a timer caused. It must come from the market's schedule or from the end of an
+    /// auction.
     fn pass(&mut self, set: &SetMarketPhase, now: Timestamp) {
         let next = self.schedule.iter().find(|((market, _), _)| *market == set.market);
         let next = next.map(|(key, phase)| (key.1, *phase)).filter(|(at, _)| *at <= now);
@@ -254,8 +260,8 @@ impl Fold {
         }
     }
 
-    /// Asserts that a restricted account may hold the asset. This applies on admission only: an admitted operation
-    /// settles even if the asset is disallowed later.
+    /// Asserts that a restricted account may hold the asset. The rule applies only when an operation is accepted: an
+    /// accepted operation settles even if the asset is disallowed later.
     fn check_allowed(&self, account: AccountId, asset: AssetId) {
         let entry = &self.accounts[&account];
         let allowed = entry.terms.get(&asset).is_some_and(|(_, allowed)| *allowed);

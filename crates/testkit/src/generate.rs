@@ -83,7 +83,8 @@ impl Generator {
             Kind::MarketToPrice => self.market_to_price(rng),
             Kind::Stop => self.stop(rng),
             Kind::Iceberg => self.iceberg(rng),
-            // Time advances by nanoseconds here, so the timer rarely expires unless the clock jumps.
+            // The generator's clock normally advances by nanoseconds, so this timer rarely expires unless the clock
+            // jumps.
             Kind::CancelAllAfter => {
                 let seconds = if rng.chance(80) { 1 } else { 0 };
                 Body::CancelAllAfter(CancelAllAfter { account: self.account(rng), seconds })

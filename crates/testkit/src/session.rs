@@ -42,7 +42,7 @@ pub struct Session {
 pub enum ResultPosition {
     /// The command's record starts at this sequence.
     At(u64),
-    /// The command has no record: its id belongs to the command at this sequence.
+    /// The command has no record, because its id was already used by the command whose record starts at this sequence.
     Taken(u64),
 }
 
@@ -254,9 +254,10 @@ impl Session {
                     }
                 }
                 Table::Header | Table::Asset | Table::Pending => {}
-                // Checked by the access control properties, which restore the ledger from these records.
+                // These tables are checked by the access control property tests, which restore the ledger from these
+                // records.
                 Table::Principal | Table::Grant | Table::Token => {}
-                // Checked at the end of a sequence.
+                // These tables are checked at the end of a sequence.
                 Table::Plant | Table::Calendar | Table::Item | Table::Bom | Table::BomPart | Table::Piece => {}
             }
         }
@@ -285,7 +286,7 @@ impl Session {
         let place = row.index as usize;
         match row.part {
             Progress::Line(line) => assert_eq!(open.lines[place], line),
-            // The ledger chooses the order of the by-products.
+            // The ledger may store the by-products in any order, so check only that this one is among them.
             Progress::Yield(OrderYield { asset, quantity, per }) => {
                 assert!((open.lines.len()..open.lines.len() + open.yields.len()).contains(&place));
                 assert!(open.yields.contains(&(asset, quantity.0, per.0)));

@@ -150,7 +150,8 @@ impl Swarm {
         let huge = rng.chance(10);
         let mut weights = Kind::ALL.to_vec();
         let production = rng.chance(50).then(|| rng.next());
-        // Sequences are short, so with more kinds enabled fewer workflows run to completion.
+        // Enable fewer of these kinds when production commands are enabled too. Sequences are short, so with too many
+        // kinds, few multi-step workflows would run to completion.
         let kept = if production.is_some() { 25 } else { 60 };
         weights.retain(|(kind, _)| *kind == Kind::Limit || rng.chance(kept));
         if production.is_some() {
@@ -182,7 +183,8 @@ impl Swarm {
         // Use a separate random stream, so that this choice does not affect the others.
         let fractions = Rng::new(seed.wrapping_mul(3)).chance(25);
         let [coins, bits] = if fractions { [(30, 7), (9, 20)] } else { [(100, 10), (50, 20)] };
-        // The share is the base asset of one market and the quote asset of another, so both kinds of hold meet in it.
+        // The share is the base asset of one market and the quote asset of another, so both buy and sell orders reserve
+        // on the same balances.
         let mut markets = vec![
             market(1, "AAPL/USD", AAPL, USD, tick, lot),
             market(2, "BTC/USD", BTC, USD, coins.0, coins.1),

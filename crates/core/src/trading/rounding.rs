@@ -89,8 +89,8 @@ impl Ledger {
     }
 }
 
-/// Returns a trade's notional and the taker's and maker's fees. `rounding_refund` is the amount that the fee account can
-/// refund.
+/// Returns a trade's notional and the taker's and maker's fees. `rounding_refund` is the amount that the fee account
+/// can refund.
 #[cold]
 #[inline(never)]
 pub(super) fn terms(

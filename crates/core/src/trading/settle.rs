@@ -124,8 +124,8 @@ impl Ledger {
     }
 }
 
-/// Returns a trade's notional and the taker's and maker's fees. `rounding_refund` is the amount that the fee account can
-/// refund (see [`rounding`]).
+/// Returns a trade's notional and the taker's and maker's fees. `rounding_refund` is the amount that the fee account
+/// can refund (see [`rounding`]).
 #[inline]
 pub(super) fn terms(
     market: &MarketEntry,

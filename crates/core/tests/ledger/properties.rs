@@ -1,7 +1,7 @@
 //! Property tests of the core over thousands of generated command sequences.
 //!
 //! `PROPTEST_CASES` sets the number of sequences. A failure is shrunk to the fewest proposals and printed as a seed and
-//! a list of words, from which [`Session::run`] reproduces it.
+//! a list of random 64-bit words, one per proposal, from which [`Session::run`] reproduces it.
 
 use std::cell::RefCell;
 
@@ -25,7 +25,8 @@ use counterfoil_testkit::session::{ResultPosition, Session};
 /// The maximum number of proposals per sequence.
 const STEPS_MAX: usize = 48;
 
-/// Runs `property` over generated sequences, each given as a seed for its configuration and one word per proposal.
+/// Runs `property` over generated sequences. Each sequence is given as a seed for its configuration and one random
+/// 64-bit word per proposal, which seeds that proposal.
 fn for_all_sequences(property: impl Fn(u64, &[u64])) {
     let config = Config { cases: cases(), failure_persistence: None, max_shrink_iters: 2_000, ..Config::default() };
     let sequences = (any::<u64>(), prop::collection::vec(any::<u64>(), 1..=STEPS_MAX));
@@ -49,8 +50,9 @@ fn invariants_hold_after_every_command() {
     let total = total.into_inner();
     total.demand(scaled(200), interesting().iter().map(String::as_str));
     total.demand(scaled(100), interesting_in_production().iter().map(String::as_str));
-    // A reused id produces an outcome but no record. Short sequences do not reach the limits on orders, lots, depth or
-    // plans, and rarely combine items of two currencies. These sequences have no access control; see access.rs.
+    // The rejections that these sequences are not expected to produce. A reused id produces an outcome but no record.
+    // Short sequences do not reach the limits on orders, lots, depth or plans, and rarely combine items of two
+    // currencies. These sequences have no access control; see access.rs.
     let never = [
         Rejection::IdReused,
         Rejection::OpenOrdersAboveMax,
@@ -263,7 +265,7 @@ fn rejected_command_changes_nothing() {
     });
 }
 
-/// Every record round-trips through its encoding, and appending to effects preserves their records.
+/// Every record round-trips through its encoding, and appending to an `Effects` preserves the records already in it.
 #[test]
 fn records_round_trip() {
     for_all_sequences(|seed, words| {

@@ -34,7 +34,7 @@ impl Production {
     }
 
     /// Returns an order's component requirements and by-products, sorted by asset id. A phantom is exploded only after
-    /// everything that can require it, and its by-products are added to the order's.
+    /// all phantoms that can require it, and its by-products are added to the order's by-products.
     pub(super) fn explode(&self, bom: &DefineBom, order: &WorkOrder) -> (Vec<(AssetId, u64)>, Yields) {
         let mut required: Vec<(AssetId, u64)> = Vec::new();
         let own = bom.by_products.iter().map(|by| ((by.asset, bom.output.0), by.quantity.0));

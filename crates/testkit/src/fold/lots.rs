@@ -90,7 +90,7 @@ impl Fold {
         assert!(given.values().all(|sum| *sum == 0), "every unit debited must belong to a lot: {lots:?}, {postings:?}");
     }
 
-    /// Asserts that the lots of each balance sum to its positive part.
+    /// Asserts that the lots of each balance add up to the balance if it is positive, and to zero otherwise.
     pub(super) fn check_lots(&self) {
         let mut sums: BTreeMap<(AccountId, AssetId), u64> = BTreeMap::new();
         for ((account, asset, _), quantity) in &self.production.lots {

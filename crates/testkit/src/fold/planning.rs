@@ -223,7 +223,8 @@ impl Fold {
         }
     }
 
-    /// Returns the demand that the removed stock consumes: first the receivers' own orders, then other firmed plans.
+    /// Returns the demand lines that the stock which left plants is delivered against: first the receiving accounts'
+    /// customer orders, then other firmed plans.
     fn consumed_demand(&self) -> Vec<((PlanId, PlanLineId), u64)> {
         let mut used = Vec::new();
         for (of, receivers) in &self.planning.taken {
@@ -271,7 +272,8 @@ impl Fold {
         self.planning.taken.clear();
     }
 
-    /// Checks a firming. An outdated calculation must have been rejected, so it must not appear here.
+    /// Checks a `PlanFirmed` event. Its calculation must be up to date, because the ledger must reject the firming of
+    /// an outdated calculation.
     fn firmed(&mut self, sequence: Sequence, firmed: &PlanFirmed) {
         let unreported = std::mem::take(&mut self.planning.unreported);
         assert_eq!(unreported.len(), firmed.orders as usize, "{firmed:?}");

@@ -350,7 +350,8 @@ impl Fold {
         assert!(matches!(open.order.state, WorkOrderState::InProgress | WorkOrderState::Completed));
         let line = open.lines.iter_mut().find(|line| line.component == moved.component).expect("required");
         let kept = line.issued.0.checked_sub(moved.quantity.0).expect("a return must not exceed the issue");
-        // The remaining material keeps its share of the cost, rounded down. The returned material takes the rest.
+        // The material that stays issued keeps its share of the cost, rounded down. The returned material takes the
+        // rest of the cost.
         let (kept_of, issued) = (i128::from(kept), i128::from(line.issued.0));
         let cost = line.cost / issued * kept_of + line.cost % issued * kept_of / issued;
         assert_eq!((moved.cost, moved.over.0), (line.cost - cost, 0));

@@ -76,7 +76,8 @@ impl Fold {
                     (terms.waits(), it.open.0),
                     "the order must have been waiting"
                 );
-                // The last trade may be a later one, on the other side of the stop price.
+                // Do not compare the last price with the stop price. More trades may have followed the trade that
+                // reached the stop, and moved the price back.
                 assert!(terms.stop.is_some() && terms.trail.is_none() && last > Price(0));
                 (order.priority, order.shown) = (sequence, None);
                 order.pricing = terms.stop_leg.unwrap_or(order.pricing);

@@ -42,7 +42,7 @@ impl Generator {
             bodies.push(set_role(principal, Role::Reader, Over::SameAs(ROOT), false));
         }
         if rng.chance(50) {
-            // This principal has enough open orders for a suspension to cancel.
+            // Let this principal trade everywhere, so that it has enough open orders for a suspension to cancel.
             bodies.push(set_role(PRINCIPALS[1], Role::Trader, Over::Everything, true));
         }
         for _ in 0..rng.below(16) {
@@ -53,8 +53,8 @@ impl Generator {
         bodies.into_iter().map(|body| self.command(body)).collect()
     }
 
-    /// Returns the next proposals. The same commands often come from two callers, in either order, so that one caller
-    /// may be denied an id that the other needs or has used.
+    /// Returns the next proposals. Two callers often send the same commands, in either order. This tests that one
+    /// caller's command can be denied under an id that the other caller uses before or afterwards.
     pub fn access_proposals(&mut self, rng: &mut Rng, fold: &Fold) -> Vec<SentProposal> {
         let (time, commands) = if rng.chance(20) {
             let body = self.access_change(rng, fold);

@@ -64,7 +64,7 @@ impl Generator {
     }
 
     fn policy(&self, rng: &mut Rng, fold: &Fold) -> Body {
-        // The second plant, if it exists, has the restricted account.
+        // If a second plant exists, its location is the restricted account.
         let has_other = fold.production.plants.len() > 1;
         let plant = if rng.chance(if has_other { 50 } else { self.swarm.typos }) { PlantId(2) } else { PLANT };
         let key =

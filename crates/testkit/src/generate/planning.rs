@@ -22,7 +22,8 @@ impl Generator {
         let (planning, taken) = (&fold.planning, taken_orders(fold));
         match rng.below(20) {
             _ if planning.plans.is_empty() && rng.chance(80) => self.create_plan(rng),
-            // Few sequences reach these two states, so favour the commands that must be rejected in them.
+            // Few sequences get as far as linking a purchase to an order. Once one does, favour the two commands that
+            // must then be rejected: buying the purchase again, and linking the order to another purchase.
             _ if bought_purchase(fold).is_some() && rng.chance(20) => self.buy_purchase(rng, fold),
             _ if !taken.is_empty() && rng.chance(20) => {
                 let (purchase, order) = *rng.pick(&taken);

@@ -198,7 +198,8 @@ impl Generator {
         }
     }
 
-    /// Requests a blocked lot that is in stock, or blocks one. Few sequences would do both by chance.
+    /// Returns a command that tries to use a blocked (expired or quarantined) lot in stock or, if there is no such lot,
+    /// a command that blocks a lot. Few sequences would do both by chance.
     fn blocked_lot(&self, rng: &mut Rng, fold: &Fold) -> Option<Body> {
         let production = &fold.production;
         let stocked = || production.lots.keys().filter(|(account, ..)| account.0 == FIRST_TRADER);
@@ -389,7 +390,8 @@ impl Generator {
             }),
             3..6 => {
                 let asset = if rng.chance(70) { self.stocked_asset(rng) } else { USD };
-                // Usually cost USD in AAPL, so that USD cannot be a component of an item that is costed in USD.
+                // If the item is USD itself, usually give it AAPL as its cost currency. An item that is costed in USD
+                // then cannot have USD as a component, because the currencies differ.
                 let currency = if (asset == USD) != rng.chance(10) { AAPL } else { USD };
                 let standard_cost = Price(rng.below(20));
                 let lot_tracked = rng.chance(50);

@@ -112,14 +112,15 @@ pub struct Model {
     pub lots: Vec<Lot>,
     /// The terms of each lot.
     pub lot_terms: BTreeMap<(AssetId, Code), LotTerms>,
-    /// The balance changes of the next event. `named` has the lots that its command names.
+    /// The balance changes of the next event. The `named` field holds the lot numbers that the event's command
+    /// specifies.
     pub movements: Vec<Movement>,
     /// The stock that the current command has removed from plants so far, by receiver.
     pub taken: BTreeMap<(AssetId, PlantId), BTreeMap<AccountId, i128>>,
     pub named: Vec<(AssetId, Code)>,
     /// The lots being returned from production, each with the event that created it.
     pub coming_back: Vec<(AssetId, Code, u64, i128)>,
-    /// Every command that used its id, with the sequence of its first event and its caller.
+    /// Every command that used up its id, with the sequence of its first event and its caller.
     pub results_by_key: BTreeMap<CommandKey, (Command, u64, PrincipalId)>,
     pub access: access::Access,
     /// The caller of the current commands.
@@ -142,7 +143,7 @@ enum Due {
 pub enum Expected {
     /// A duplicate of the command at this sequence.
     Duplicate(u64),
-    /// Its id belongs to a different command at this sequence.
+    /// The command's id was already used by a different command, whose record starts at this sequence.
     IdReused(u64),
     /// Rejected for one of these reasons. A rejected release also reports the missing materials.
     Rejected(Vec<Rejection>, Option<EventBody>),
@@ -160,7 +161,7 @@ impl Model {
             match due {
                 Due::Phase(market) => {
                     let phase = self.schedule.remove(&(market, at)).expect("the phase change is scheduled");
-                    // A schedule can end a halt only by closing the market.
+                    // A scheduled phase change can end a halt only by closing the market.
                     let is_halted = self.market(market).is_some_and(|(_, now)| *now == Phase::Halted);
                     let phase = if is_halted && phase != Phase::Closed { Phase::Halted } else { phase };
                     self.change_phase(market, phase, &mut events);
@@ -499,7 +500,7 @@ impl Model {
         if !issuer && balance.posted - balance.reserved + balance.credit < amount {
             rejections.push(Rejection::InsufficientAvailable);
         }
-        // Credit cannot be used while the account holds blocked stock.
+        // An account cannot use its credit limit while it holds blocked (expired or quarantined) stock.
         let blocked = self.blocked(account, asset);
         if blocked > 0 && amount > 0 && self.unheld(account, asset) < amount {
             rejections.push(Rejection::InsufficientAvailable);

@@ -70,7 +70,8 @@ impl Model {
         }
     }
 
-    /// Applies the stock removed from plants to demand: first the receivers' own orders, then the other plans.
+    /// Counts the stock that left plants as deliveries against demand: first against the receiving accounts' customer
+    /// orders, then against the other plans.
     pub(super) fn deliver(&mut self, events: &mut Vec<EventBody>) {
         let mut emitted = Vec::new();
         for (of, receivers) in std::mem::take(&mut self.taken) {
@@ -206,7 +207,8 @@ impl Model {
         EventBody::PurchaseLinked(Box::new(PurchaseLinked { purchase: *purchase }))
     }
 
-    /// Checks that the order buys the purchase's item for its location, and that no other open order is linked to it.
+    /// Checks that the order buys the purchase's item for the purchase's location, and that no other open order is
+    /// linked to the purchase.
     pub(super) fn check_buy(&self, buy: &BuyPurchase, rejections: &mut Vec<Rejection>) {
         match self.purchase(buy.purchase) {
             None => rejections.push(Rejection::UnknownPurchase),
@@ -301,7 +303,8 @@ impl Model {
         let Some(OpenPlan { plan, .. }) = self.open_plan(firm.plan) else {
             return rejections.push(Rejection::UnknownPlan);
         };
-        // The only change allowed since the calculation is an earlier part of the same firming.
+        // The only planning change allowed since the calculation is an earlier `FirmPlan` command for the same
+        // calculation.
         let changed = self.planning_changed.max(plan.changed.0);
         let fresh = (changed..=self.sequence).contains(&firm.computed_at.0);
         let next = plan.firming == Some(Firming { computed_at: firm.computed_at, last: Sequence(changed) });

@@ -95,7 +95,8 @@ impl Model {
         Some(events)
     }
 
-    /// Removes the next order to enter. If its market is not trading, an order waits for another trade instead.
+    /// Removes and returns the next stop order to trigger. If that order's market is not in continuous trading, the
+    /// order goes back to waiting for a trade instead.
     fn next_reached(&mut self) -> Option<Order> {
         loop {
             let (_, id) = self.orders.iter().filter_map(|it| Some((it.reached?, it.id))).min()?;

@@ -25,12 +25,14 @@ pub struct Order {
     pub fee_paid: i128,
     pub held: i128,
     pub priority: Sequence,
-    /// Its trigger conditions, until it is triggered. A trailing stop has its current price.
+    /// The order's stop conditions, until it is triggered. For a trailing stop, they include the current stop price.
     pub terms: OrderTerms,
-    /// The display quantity of an iceberg order. `shown` is the quantity displayed now, which for other orders is all.
+    /// The display quantity of an iceberg order. `shown` is the quantity displayed now. Other orders display their
+    /// whole open quantity.
     pub display: Option<i128>,
     pub shown: i128,
-    /// Its rank among triggered orders: by triggering trade, then by stop price.
+    /// The order's position among the stop orders to trigger: first by the trade that reached the stop, then by stop
+    /// price.
     pub reached: Option<(usize, i128)>,
 }
 
@@ -64,7 +66,8 @@ impl Order {
             && matches!(self.new.pricing, Pricing::Limit(_))
     }
 
-    /// Returns the cost of one more fill of a buy. The sum of all its fills is rounded up.
+    /// Returns the cost of one more fill of a buy. Rounding up applies to the total of all the order's fills, not to
+    /// each fill.
     fn cost(&self, price: Price, quantity: i128, unit: i128) -> i128 {
         let up = |exact: i128| (exact + unit - 1) / unit;
         up(self.exact + i128::from(price.0) * quantity) - up(self.exact)
@@ -190,7 +193,8 @@ impl Model {
         self.check_terms(market, &order, rejections);
         rejections.extend(new.expires_at.filter(|at| *at <= self.time).map(|_| Rejection::AlreadyExpired));
         self.check_allowed(new.account, if new.side == Side::Buy { market.base } else { market.quote }, rejections);
-        // The core validates the stop leg last.
+        // The core validates the stop leg after the entry checks, so an order with a stop leg can fail those checks
+        // even if its terms are invalid too.
         if rejections.is_empty() || terms.stop_leg.is_some() {
             self.check_entry(&order, rejections);
         }
@@ -206,7 +210,8 @@ impl Model {
         if order.new.post_only && self.best_maker(order).is_some() {
             rejections.push(Rejection::PostOnlyWouldTrade);
         }
-        // Whether a waiting stop order can be filled is not known yet.
+        // Skip the fill-or-kill check for a waiting stop order, because it is not known yet whether the order can be
+        // filled.
         if order.new.time_in_force == TimeInForce::FillOrKill && !order.terms.waits() {
             // Execute on a copy. Any quantity left open or removed counts as not filled.
             let (mut copy, mut order, quantity) = (self.clone(), order.clone(), order.new.quantity);
@@ -391,7 +396,8 @@ impl Model {
         let [buyer, seller] =
             if taker.new.side == Side::Buy { [&mut *taker, &mut maker] } else { [&mut maker, &mut *taker] };
         let paid = buyer.cost(price, quantity, unit);
-        // The seller receives the sum of its fills rounded down. Any shortfall on this fill counts as a fee.
+        // The seller receives the exact total of its fills, rounded down. If that gives the seller less for this fill
+        // than the buyer pays, the difference counts as a fee.
         let earned = (seller.exact + exact) / unit - seller.exact / unit;
         seller.fee_exact += (paid - earned) * MILLION;
         // The fee account can refund a unit that rounding withheld earlier.

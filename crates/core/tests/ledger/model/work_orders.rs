@@ -192,8 +192,8 @@ impl Model {
     }
 
     /// Returns an order's component requirements and by-products, or `None` if a phantom has no bill of materials. A
-    /// phantom is exploded only after everything that can require it. Its lines follow the existing ones, and its
-    /// by-products are proportional to the order's quantity.
+    /// phantom is exploded only after all phantoms that can require it. The phantom's lines are appended to the order's
+    /// existing lines, and its by-products are proportional to the order's quantity.
     pub(super) fn required(&self, order: &WorkOrder) -> Option<(Vec<Requirement>, Vec<OrderYield>)> {
         let mut lines: Vec<(AssetId, u64)> = Vec::new();
         let mut yields: Vec<OrderYield> = Vec::new();
@@ -391,7 +391,7 @@ impl Model {
         let Material { component, quantity, lot } = give.material;
         let open = self.open_mut(give.work_order);
         let line = open.lines.iter_mut().find(|line| line.component == component).expect("checked");
-        // The remaining material keeps its share of the cost, rounded down.
+        // The material that stays issued keeps its share of the cost, rounded down.
         let stays = i128::from(line.issued.0 - quantity.0) * line.cost / i128::from(line.issued.0);
         let cost = line.cost - stays;
         line.issued.0 -= quantity.0;
@@ -405,7 +405,7 @@ impl Model {
         EventBody::MaterialsReturned(Box::new(MaterialsReturned { order, material }))
     }
 
-    /// Returns whether the order may overproduce, which it may if it allows over-issue.
+    /// Returns whether the order may make more than its quantity. An order that allows over-issue may do so.
     fn makes_more(&self, order: &WorkOrder) -> bool {
         self.level >= 2 && order.over_issue == OverIssue::Warn
     }

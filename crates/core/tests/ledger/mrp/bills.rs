@@ -90,7 +90,8 @@ fn order_content_lists_materials_and_by_products() {
         content,
         Ok(Some(OrderContent {
             version: 1,
-            // Each lamp needs a quarter of each line, and three shades need nine screws.
+            // One run makes four lamps, so ten lamps need 2.5 times each BOM line, rounded up. The three shades are
+            // phantoms, so their nine screws are listed instead.
             materials: vec![pair(STAND, 3), pair(WIRE, 5), pair(SCREW, 9)],
             by_products: vec![pair(WIRE, 2)],
             lead_days: 1,
@@ -155,7 +156,7 @@ fn invalid_networks_are_errors() {
     };
     assert!(path == [id(2), id(3)] || path == [id(3), id(2)], "{path:?}");
     assert_eq!(error(vec![made(1, 0, &[(1, 1)])]), Some(NetworkError::Cycle(vec![id(1)])));
-    // An unselected optional line counts, because it can be selected later.
+    // An optional line that is not selected still forms a cycle, because the line can be selected later.
     let mut left_out = made(1, 0, &[(1, 1)]);
     bill(&mut left_out).lines[0].presence = Presence::LeftOut;
     assert_eq!(error(vec![left_out]), Some(NetworkError::Cycle(vec![id(1)])));

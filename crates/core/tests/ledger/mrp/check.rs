@@ -1,5 +1,5 @@
-//! The invariants of every plan, under any rules. Everything is recomputed from the items and the situation in the
-//! simplest way.
+//! Checks the invariants that every plan must satisfy, with or without lot, loss and rounding rules. The expected
+//! values are recomputed from the items and the situation in the simplest way.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -281,7 +281,8 @@ impl<'a> Checker<'a> {
             assert!(up_to(&there, *day) >= up_to(&needed, *day), "{} is not covered on day {day}", item.id);
             let ordered: u128 = expected.iter().map(|(_, size, _)| size).sum();
             let mut missing = up_to(&needed, *day).saturating_sub(up_to(&given, *day) + ordered);
-            // The order raises the stock to the maximum, which includes the safety stock once that applies.
+            // The order raises the stock to the item's maximum. Any safety stock that is already required by this day
+            // counts towards that maximum.
             let rows =
                 self.plan.requirements_of(item.id).filter(|(_, row)| row.need == Need::SafetyStock && row.day <= *day);
             let room = item.maximum.0.saturating_sub(rows.map(|(_, row)| row.quantity.0).sum());
@@ -299,7 +300,7 @@ impl<'a> Checker<'a> {
     }
 
     /// Checks the order of allocation. If nothing is late, supplies serve requirements by day, including the safety
-    /// stock. Otherwise no requirement waits for a supply that a less urgent one received.
+    /// stock. Otherwise, no requirement may wait while an earlier supply goes to a less urgent requirement.
     fn earliest_requirement_is_served_first(&self, item: &Item) {
         let rows: Vec<_> = self.plan.requirements_of(item.id).collect();
         let mut pegs = Vec::new();
@@ -318,8 +319,8 @@ impl<'a> Checker<'a> {
             assert!(rows.is_sorted_by_key(|(_, row)| key(row)), "{}: requirements are out of order", item.id);
             assert!(pegs.is_sorted_by_key(|(_, supply)| supply.ready), "{}: supplies are out of order", item.id);
         } else if rows.is_sorted_by_key(|(_, row)| urgency(row)) {
-            // Supplies are used by planned day, or by ready day if the former would make a requirement late, for
-            // example with a by-product of a late order.
+            // Supplies are used in order of planned day. If that order would make a requirement late, for example with
+            // a by-product of a late order, they are used in order of ready day instead.
             let by_day = pegs.is_sorted_by_key(|(_, supply)| supply.day);
             let by_ready = pegs.is_sorted_by_key(|(_, supply)| supply.ready);
             assert!(by_day || by_ready, "{}: supplies are out of order", item.id);
@@ -454,8 +455,9 @@ impl<'a> Checker<'a> {
         assert_eq!(of_requirements, expected, "upward and downward traces of requirements must agree");
     }
 
-    /// Checks that pegging the whole plan agrees with tracing each row alone. With a limit on causes it distinguishes
-    /// fewer of them, never overstates one, and still sums to the total together with the "others" share.
+    /// Checks that pegging the whole plan gives the same causes as tracing each order or requirement separately. With a
+    /// limit on the number of causes, pegging may list fewer causes, but it must never overstate a cause's share, and
+    /// the listed shares plus the "others" share must still add up to the total.
     fn pegging_agrees_within_bounds(&self) {
         let agrees = |reported: Vec<Share>, all: Vec<Share>, causes_max: usize| {
             let sum = |shares: &[Share]| shares.iter().map(|share| u128::from(share.quantity.0)).sum::<u128>();

@@ -37,7 +37,8 @@ fn stock_and_receipts_reduce_component_requirements() {
         ..idle()
     };
     let plan = plan(&bikes(), &situation);
-    // 6 bikes. 12 wheels less 5 and 2; the receipt of 100 is too late. 150 spokes less 1.
+    // Bikes: 10 less 4 in stock. Wheels: 12 less 5 in stock and a receipt of 2; the receipt of 100 is too late. Spokes:
+    // 150 less 1 in stock.
     assert_eq!((ordered(&plan, BIKE), ordered(&plan, FRAME), ordered(&plan, WHEEL)), (6, 6, 5));
     assert_eq!(ordered(&plan, SPOKE), 149);
     assert_eq!(pegs(&plan, BIKE), ["4 of stock for demand 7", "6 ordered for 20 for demand 7"]);
@@ -48,8 +49,8 @@ fn stock_and_receipts_reduce_component_requirements() {
     assert!(shortages(&plan).is_empty());
 }
 
-/// Three assemblies use a part that is partly in stock. A planner that nets it separately for each assembly, counting
-/// the stock each time or at the wrong level, orders 33.
+/// Three assemblies use a part that is partly in stock. The part must be netted once, after all three requirements are
+/// known: 33 are required and 15 are in stock, so 18 are ordered.
 #[test]
 fn a_part_of_several_assemblies_is_netted_once() {
     let (top, left, right, deep, bolt) = (1, 2, 3, 4, 9);
@@ -122,7 +123,8 @@ fn lead_times_skip_weekends_and_holidays() {
         demands: vec![demand(1, 1, 1, MONDAY.0 + 12)],
         ..idle()
     };
-    // Three working days before Friday (day 11), skipping the holiday, is Monday (day 7). Two before that is Thursday.
+    // Three working days before Friday (day 11), skipping the holiday, is Monday (day 7). Two working days before that
+    // Monday is Thursday.
     let day = |days: i32| MONDAY.0 + days;
     assert_eq!(
         orders(&plan(&items, &situation)),
@@ -313,7 +315,8 @@ fn shortage_reports_available_quantity_and_completion_day() {
     assert_eq!(path, [BIKE, WHEEL, SPOKE], "wheels are as late as frames, and come last in the bill");
 }
 
-/// An order for demand 1 would arrive on day 20. A receipt intended for demand 2 arrives earlier.
+/// A new order for demand 1 would arrive on day 20. A scheduled receipt arrives earlier, so the receipt must serve
+/// demand 1 and the order must serve the later demand 2.
 #[test]
 fn earliest_supply_serves_earliest_demand() {
     let situation = Situation {
@@ -423,7 +426,7 @@ fn item_record_lists_quantities_by_bucket() {
         })
         .collect();
     let expected = [
-        // gross, scheduled, projected, net, planned receipts, planned releases
+        // The columns are: gross, scheduled, projected, net, planned receipts, planned releases.
         [20, 0, 25, 0, 0, 0],
         [40, 50, 35, 0, 0, 50],
         [30, 0, 55, 5, 50, 0],

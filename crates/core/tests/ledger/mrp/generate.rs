@@ -56,7 +56,7 @@ fn shuffle<T>(items: &mut [T], rng: &mut Rng) {
 struct CaseBuilder<'a> {
     rng: &'a mut Rng,
     shape: Shape,
-    /// The id of each item. `depths` has the number of levels above it.
+    /// The id of each item. `depths` holds the number of BOM levels above each item.
     ids: Vec<AssetId>,
     depths: Vec<u64>,
     planning_date: Day,

@@ -1,7 +1,7 @@
-//! Enters a network and its situation into a ledger by indirect means: stock in boxes and at two locations, safety
-//! stock through policies, lead times and lots through suppliers, receipts as amended orders, and demand as transfers
-//! to another plant and as work orders with substitutes. The ledger's plan must equal the reference planner's plan for
-//! the plain network.
+//! Enters a generated network and its situation into a ledger, using indirect features where possible. Stock is entered
+//! in boxes and at two locations, safety stock through stock policies, lead times and lot rules through suppliers,
+//! receipts as amended orders, and demand as transfers to another plant and as work orders with substitutes. The
+//! ledger's plan must equal the reference planner's plan for the original network.
 
 use std::cell::RefCell;
 use std::collections::BTreeMap;
@@ -32,7 +32,7 @@ const MONEY: AssetId = AssetId(1);
 /// The product of the work orders that represent demand. It is made from `BLANK`.
 const JIG: AssetId = AssetId(2);
 const BLANK: AssetId = AssetId(4);
-/// A decoy value that no plan may use.
+/// A decoy value, given to settings that are later overridden or corrected. It must not affect any plan.
 const DECOY: u32 = 77;
 
 struct Scenario {
@@ -199,7 +199,8 @@ impl Scenario {
                 locations,
             }));
         }
-        // The holidays of a generated calendar are near the planning date.
+        // A generated calendar has holidays only near the planning date, so a week far in the future shows its working
+        // weekdays.
         let works = |day: &Day| situation.calendar.is_working(*day);
         let weekdays = (1_000..1_007).map(Day).filter(works).map(|day| 1 << day.weekday()).sum();
         let holidays = (-20..70).map(Day).filter(|day| !works(day)).collect();
@@ -340,8 +341,8 @@ impl Scenario {
         }
     }
 
-    /// Creates a work order that substitutes the item for four of its blanks, then changes the order's day and reduces
-    /// it to those four.
+    /// Creates demand for the item `by` through a work order. The item is substituted for four of the order's `BLANK`
+    /// components. The order is then moved to the day `start` and reduced to those four units.
     fn substituted(&mut self, by: AssetId, quantity: Quantity, start: Day) {
         let (location, far) = (LOCATIONS[0], Day(400));
         let (version, backflush, optional, over_issue) = (None, false, false, OverIssue::Refuse);
@@ -398,7 +399,8 @@ fn agrees(rules: bool) {
         case.situation.stocked_elsewhere.clear();
         let expected = |case: &Case| match rules {
             false => reference::orders(&case.items, &case.situation),
-            // With rules, compare with the direct calculation, which is checked against those rules separately.
+            // The reference planner does not support lot, loss and rounding rules. With those rules, compare with
+            // `calculate` on the original network, which other tests check.
             true => orders(&calculate(network, &case.situation).expect("generated numbers are small")),
         };
         let (scenario, today) = (Scenario::of(&case, plan.requirement_count() as u64), case.situation.planning_date);

@@ -59,7 +59,7 @@ fn plan_matches_reference_planner() {
     assert!((0..=8).all(|depth| depths.get(&depth).is_some_and(|count| *count as u64 >= scaled(50))), "{depths:?}");
 }
 
-/// Coverage counters, which show that no property holds vacuously.
+/// Coverage counters, which show that the generated cases actually exercise each property.
 #[derive(Debug, Default)]
 struct CoverageCounts {
     orders: usize,
@@ -111,7 +111,7 @@ fn a_plan_does_not_depend_on_the_order_of_its_input() {
     });
 }
 
-/// Makes a component contain one of its own parents, at every distance.
+/// Creates a cycle by making a component contain an item above it, for every number of levels between the two.
 #[test]
 fn cycle_is_detected_and_reported() {
     let found = RefCell::new(0);

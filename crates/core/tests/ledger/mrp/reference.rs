@@ -98,7 +98,8 @@ impl Reference<'_> {
                     *there -= taken;
                     missing -= taken;
                 }
-                // The components were counted for exactly the gross requirement. Correct them to the net requirement.
+                // The components' requirements were exploded from this item's gross requirement. Correct them by the
+                // difference between the item's net and gross requirements.
                 self.explode_below(id, missing - gross, day);
                 if missing > 0 {
                     let calendar = &self.situation.calendar;
@@ -170,8 +171,8 @@ fn boms(item: &Item) -> &[Bom] {
 
 /// Returns the by-products that count as supply and are planned after the item that yields them. A by-product counts if
 /// it is on no cycle in either of two graphs: one with edges from a product to its components and by-products, and one
-/// with edges from a product to its components and from a by-product to its producer. A phantom's by-products belong to
-/// its parents.
+/// with edges from a product to its components and from a by-product to its producer. A phantom's by-products count as
+/// by-products of the items that use the phantom.
 pub fn counted_by_products(items: &[Item]) -> BTreeSet<(AssetId, AssetId)> {
     let yielders = |of: &Item| -> Vec<AssetId> {
         let mut found = vec![of.id];
@@ -230,7 +231,7 @@ pub fn bom_on(item: &Item, day: Day) -> Option<&Bom> {
     begun.or_else(|| boms.iter().min_by_key(|bom| bom.effective_from))
 }
 
-/// Returns the lead time in working days of an order whose size does not affect it.
+/// Returns an order's lead time in working days, assuming that the lead time does not depend on the order's size.
 fn lead_days(item: &Item, due: Day, calendar: &Calendar) -> u32 {
     match &item.source {
         Source::Buy { lead_days } => *lead_days,

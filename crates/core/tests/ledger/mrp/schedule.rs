@@ -15,7 +15,8 @@ use crate::mrp::shop::centre;
 use counterfoil_rng::Rng;
 use counterfoil_testkit::scale::scaled;
 
-/// Plans with more orders or more work are too slow for the reference scheduler.
+/// The maximum number of orders in a tested plan. Plans with more orders or more work are too slow for the reference
+/// scheduler.
 const ORDERS_MAX: usize = 40;
 const SECONDS_MAX: u64 = 200 * 3_600;
 /// Every plan within these limits finishes within this many days.
@@ -57,7 +58,8 @@ impl ReferenceScheduler<'_> {
         there.max()
     }
 
-    /// Books work from the given day and second, and advances both to its end. Returns the first day of work.
+    /// Books `seconds` of work, starting at the given day and second, and advances the day and second to the end of the
+    /// work. Returns the first day of work.
     fn work(&mut self, name: Code, seconds: u64, (day, second): &mut (Day, u64)) -> Day {
         let (mut left, mut first) = (seconds, None);
         while left > 0 {
