@@ -176,7 +176,8 @@ impl Catalogue {
         for Usage { line, part, mut quantity, unit, optional, mut loss } in needs {
             let component = match self.parts.contains_key(&own_key(&part)) {
                 true => own_key(&part),
-                // This occurs only for the assemblies of a list that has an assembly multiplier column.
+                // A component is missing under its own key only if it is an assembly from a list that has an assembly
+                // multiplier column (`Field::Times`).
                 false => self.find(&part)?.unwrap_or_else(|| own_key(&part)),
             };
             self.part(&component, &part, 0)?;
@@ -288,7 +289,7 @@ impl Catalogue {
         let differs = |reason: String| differs(fact.line, &part.name, reason);
         let (mut counted, mut minimum) = (fact.counted, fact.minimum);
         if let Some(to) = Converter::to_first(&fact.unit, &part.unit) {
-            // Convert a zero too, so that incompatible units are detected in a row without quantities.
+            // Also convert a dummy zero, so that incompatible units are detected even in a row without quantities.
             for value in [&mut Some(Decimal::default()), &mut counted, &mut minimum].into_iter().flatten() {
                 *value = to.quantity(*value).map_err(differs)?;
             }
@@ -321,7 +322,7 @@ impl Catalogue {
         Ok(())
     }
 
-    /// Names the parts that have no name: InvenTree identifies an assembly only by its id.
+    /// Gives a name to each part that has none. An InvenTree export identifies an assembly only by its id.
     pub fn name_the_rest(&mut self, product: Option<&str>) {
         let mut unnamed: Vec<(&PartKey, &mut Part)> =
             self.parts.iter_mut().filter(|(_, part)| part.name.is_empty()).collect();

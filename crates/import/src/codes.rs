@@ -1,5 +1,5 @@
-//! Generates asset codes for parts. An asset has a code of 1 to 24 printable ASCII characters and no name, so the code
-//! preserves as much of the part's name as possible.
+//! Generates asset codes for parts. An asset has no name, only a code of 1 to 24 printable ASCII characters, so the
+//! code preserves as much of the part's name as possible.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -71,7 +71,7 @@ fn candidates(key: &PartKey, part: &Part) -> [String; 4] {
     [name, second, last, numbered]
 }
 
-/// Returns whether an import, including one by the first release, could have given this code to the part.
+/// Returns whether an import could have given this code to the part, in this release or in the first release.
 pub fn is_of(code: &str, key: &PartKey, part: &Part) -> bool {
     let (name, number) = (written_before(&part.name), written_before(&key.1));
     let renamed = code.strip_suffix(&number).is_some_and(|before| before.ends_with('.'));

@@ -8,12 +8,14 @@ use crate::table::{Cell, Row, Table};
 
 /// The number of rows searched for the header, which may be preceded by titles.
 const ROWS_BEFORE: usize = 100;
-/// A `KiCad` script lists every part individually, then lists them again, grouped, below this title.
+/// The title of the second section in the output of a `KiCad` script, which first lists every part individually and
+/// then lists the same parts again in groups.
 const LISTED_AGAIN: &str = "Collated Components";
 /// The maximum number of column names in an error message.
 const COLUMNS_LISTED_MAX: usize = 20;
 
-/// Fields that use a single column. Two equally good candidates are an error that the user must resolve.
+/// The fields that must map to exactly one column. If two columns match such a field equally well, the import fails and
+/// the user must choose.
 const ONE_ONLY: &[Field] = &[
     Field::ParentNumber,
     Field::ParentName,
@@ -68,7 +70,8 @@ impl Columns {
             }
         }
         let filled = |row: &&Row| row.cells.iter().filter(|cell| !cell.is_blank()).count();
-        // Among equally full rows, report the first, because the header precedes the data.
+        // The error lists the headings of the row with the most non-blank cells. If several rows tie, use the first,
+        // because the header precedes the data.
         let header =
             table.rows.iter().take(ROWS_BEFORE).rev().max_by_key(filled).map(list_headings).unwrap_or_default();
         let missing = |(_, wanted): &&(Field, String)| {
@@ -241,8 +244,8 @@ fn settle_by_values(
     }
 }
 
-/// Given both `Item` and `Item name`, treats `Item` as the part number, provided that each of its values has only one
-/// name.
+/// If the header has both `Item` and `Item name`, treats `Item` as the part number, provided that each `Item` value
+/// always appears with the same name.
 fn take_codes(candidates: &mut [(Field, usize, usize)], below: &[Row]) {
     let column = |wanted: usize| {
         candidates.iter().find(|(field, rank, _)| *field == Field::Name && *rank == wanted).map(|it| it.2)

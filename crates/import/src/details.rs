@@ -25,7 +25,7 @@ pub fn fine_cost(part: &Part, before: Option<&api::Item>, currency: &api::Asset)
 /// the part only by its number.
 pub fn unknown(part: &Part, asset_id: u32, before: Option<&api::Item>) -> api::DescribeItem {
     fn new<const MAX: usize>(known: &str, imported: &str) -> Option<Line<MAX>> {
-        // A cell can contain line breaks.
+        // Replace control characters, because a cell can contain line breaks but the ledger stores a single line.
         (known.is_empty() && !imported.is_empty()).then(|| Line::cut(&imported.replace(char::is_control, " ")))
     }
     let known = before.and_then(|item| item.details.clone()).unwrap_or_default();

@@ -33,7 +33,8 @@ pub fn text<'a>(bytes: &'a [u8], named: Option<&'static Encoding>) -> Result<Cow
     let guess = detector.guess(None, Utf8Detection::Deny);
     let (western, _) = WINDOWS_1252.decode_without_bom_handling(bytes);
     let (guessed, _) = guess.decode_without_bom_handling(bytes);
-    // Many characters are the same in all these code pages. If both decodings agree, the choice does not matter.
+    // Many characters are the same in windows-1252 and in the guessed code page. If both decode the text identically,
+    // the choice does not matter.
     if guess == WINDOWS_1252 || western == guessed {
         return Ok(western);
     }

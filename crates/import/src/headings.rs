@@ -85,7 +85,7 @@ pub fn named(field: Field) -> &'static str {
     NAMED.iter().find(|(_, other)| *other == field).map_or("part", |(name, _)| name)
 }
 
-/// The export format of a program whose headings differ from their usual meaning.
+/// The export format of a specific program, whose headings do not have their usual meanings.
 pub struct Program {
     /// Groups of headings. The format matches if the header has a heading from every group.
     needs: &'static [&'static [&'static str]],
@@ -147,7 +147,8 @@ const PROGRAMS: &[Program] = &[
         ],
         continues: false,
     },
-    // InvenTree stock items, new and old format. Their parents are stock items, not assemblies.
+    // InvenTree stock items, in the new and the old format. A parent column in these files refers to a stock item, not
+    // to an assembly.
     Program {
         needs: &[&["part"], &["partname"], &["partipn", "partdescription"], &["quantity"]],
         columns: &[

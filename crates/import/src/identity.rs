@@ -5,8 +5,9 @@
 //! created by the command whose id is derived from the part. If a part's id is taken, the part gets the next id in its
 //! derived sequence.
 //!
-//! The first release created assets with random command ids. If such an asset's code does not match the part's name,
-//! the import searches for other part numbers that derive the same asset id.
+//! The first release created assets with random command ids. If such an asset has the part's derived id but its code
+//! does not match the part's name, the part may have been renamed, or the id may belong to another part. To tell the
+//! two cases apart, the import searches for other part numbers that derive the same asset id (the *collision search*).
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -22,9 +23,11 @@ use crate::known::{LedgerState, QUERIES_IN_FLIGHT};
 
 /// The number of derived ids probed for each part. Fewer than about 1 in 10,000 parts needs its second id.
 const IDS_PROBED: u32 = 8;
-/// The minimum and maximum number of part numbers tried in the collision search.
+/// The minimum and maximum number of part numbers tried in the search for another part number that derives the same
+/// asset id.
 const NUMBERS_TRIED: std::ops::RangeInclusive<u64> = 1 << 16..=1 << 23;
-/// The collision search covers this multiple of the highest part number in question.
+/// The search for colliding part numbers tries the numbers from 1 up to this multiple of the highest part number among
+/// the unmatched parts.
 const NUMBERS_ABOVE: u64 = 4;
 /// The number of consecutive characters that two names must share to be treated as the same part.
 const LETTERS_SHARED: usize = 3;
@@ -110,7 +113,8 @@ pub fn account_creation(account_id: u64) -> CommandId {
     derived_id(&[b"import account", &account_id.to_le_bytes()])
 }
 
-/// Returns account ids for a new plant. Each id is either unused or was created by an interrupted import of that plant.
+/// Returns account ids for a new plant. Each id either is unused, or belongs to an account that was created by an
+/// interrupted import of that plant.
 pub async fn plant_accounts<const COUNT: usize>(
     client: &Client,
     known: &LedgerState,
@@ -185,10 +189,11 @@ impl<'a> Search<'a> {
         ids.filter(|(_, id)| could_be(id)).map(|(key, id)| (key.clone(), id)).collect()
     }
 
-    /// Completes the matching. An unresolved candidate at a part's first derived id may have been created by the first
-    /// release.
+    /// Completes the matching. If a part is still unmatched and an asset has the part's first derived id, the first
+    /// release may have created that asset for the part, so it is considered as a match.
     fn finish(mut self) -> Result<Parts, ImportError> {
-        // A part identified by name cannot have been renamed.
+        // Exclude parts that are identified by name: their id is derived from the name, so a different code cannot be
+        // the result of a rename.
         let could_be = |(key, id): &Candidate| key.0 != BY_NAME && *id == asset_id(key, 0);
         let candidates: Vec<Candidate> = self.candidates().into_iter().filter(could_be).collect();
         let others = led_to_by_others(&candidates);
@@ -256,7 +261,8 @@ impl<'a> Search<'a> {
     }
 }
 
-/// Returns the candidate asset ids that a different part number also derives.
+/// Returns the candidate asset ids that can also be derived from a different part number. Such an asset may belong to
+/// another part.
 fn led_to_by_others(candidates: &[Candidate]) -> BTreeSet<u32> {
     let Some(highest) = candidates.iter().map(|((_, text), _)| text.parse().unwrap_or(0)).max() else {
         return BTreeSet::new();
@@ -343,7 +349,8 @@ mod tests {
         let made = known(&[(screw, "Screw.7"), (other, "Old-name")]);
         let parts = catalogue(INVENTREE, &[("7", "M3 screw"), ("8", "New name")]);
         assert_eq!(ids(&parts, &made), [screw, other]);
-        // First the same part under a similar name, then an unrelated part whose derived id is taken.
+        // The existing asset matches the same part number with a similar name. With an unrelated name, the match is
+        // ambiguous and is an error.
         let number = (BY_NUMBER, "B-11/20".to_owned());
         let channel = known(&[(asset_id(&number, 0), "2-Hole-U-channel")]);
         assert_eq!(ids(&catalogue(BY_NUMBER, &[("B-11/20", "Uchannel")]), &channel), [asset_id(&number, 0)]);

@@ -110,7 +110,8 @@ impl Step {
         Self { about: about.into(), id: random_id(), body }
     }
 
-    /// Returns the same command under its retry id, because an id permanently keeps its first result.
+    /// Returns the same command with a new id for a retry. The old id cannot be used again, because it permanently
+    /// returns its first result.
     fn with_retry_id(&self) -> Self {
         Self { about: self.about.clone(), id: retry_id(self.id), body: self.body.clone() }
     }
@@ -255,7 +256,8 @@ impl Planner {
                 continue;
             }
             steps.push(Step::new(&part.name, Body::DefineItem(item)));
-            // Defining an item clears its fine cost, so set the fine cost again.
+            // Defining an item clears its fine cost (the cost in millionths of the currency's smallest unit), so set
+            // the fine cost again.
             let description =
                 Some(api::DescribeItem { fine_cost, ..description }).filter(|description| *description != nothing);
             described.extend(

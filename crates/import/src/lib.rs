@@ -10,8 +10,8 @@
 //!
 //! Imports are idempotent. Asset ids are derived from each part's number or name, so importing the same files again
 //! changes nothing. Only a stock count cannot be recognized from the ledger's state, so its idempotency key is derived
-//! from the label and the bytes of all stock files. The same set of stock files is counted once; if any of them
-//! changes, all are counted again.
+//! from [`Options::label`] and the bytes of all stock files. The same set of stock files is counted once; if any of
+//! them changes, all are counted again.
 //!
 //! All files are read and validated before the first command is sent. If the ledger still rejects a command, the error
 //! reports the progress so far, and importing the same files again resumes from there.

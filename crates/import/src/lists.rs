@@ -10,7 +10,7 @@ use crate::numbers::{Decimal, DecimalMark, Number, Style};
 use crate::table::{self, Cell, Row, Table};
 use crate::tree;
 
-/// The scale that converts a percentage to millionths.
+/// The number of decimal places at which a percentage is parsed to give millionths: 5% becomes 50,000.
 const PER_CENT: u32 = 4;
 /// The spellings of true and false in spreadsheets and forms.
 const YES: &[&str] = &["true", "yes", "y", "1", "x", "wahr", "ja", "vrai", "oui", "verdadero", "sí", "si", "vero"];
@@ -196,7 +196,8 @@ fn rows<'a>(table: &'a Table, columns: &Columns, notes: &mut Vec<String>) -> Res
     let says_something = |cell: &Cell| cell.text.contains(char::is_alphanumeric);
     let has_digit = |cell: &Cell| cell.text.contains(|letter: char| letter.is_ascii_digit());
     for row in &table.rows[columns.header + 1..] {
-        // A worksheet can have remarks next to the table. In a text file, extra cells indicate a stray separator.
+        // In a worksheet, cells beyond the header's columns can be remarks. In a text file, they indicate a stray
+        // separator.
         let excess = row.cells.iter().skip(columns.width()).any(|cell| !cell.is_blank());
         if excess && table.separator.is_some() {
             return Err(FileError::Fields { line: row.line, found: row.cells.len(), expected: columns.width() });
@@ -232,7 +233,7 @@ struct Reader<'a> {
 }
 
 impl Reader<'_> {
-    /// Returns whether the row only starts an assembly whose parts follow.
+    /// Returns whether the row only names an assembly, whose parts are in the following rows.
     fn begins_only(&self, row: &Row) -> bool {
         let parts = [Field::Number, Field::Name, Field::Quantity];
         self.columns.continues && parts.iter().all(|field| self.columns.cell(row, *field).is_blank())
@@ -309,7 +310,8 @@ impl Reader<'_> {
             _ => column.as_deref(),
         };
         let counted = &self.options.currency;
-        // Skip the check if the currency is a finer variant such as USD-FINE, or is given by id.
+        // Compare only if the import's currency is a plain currency code. It can also be a variant with more decimal
+        // places, such as USD-FINE, or an asset id.
         match written {
             Some(code) if is_code(counted) && code != counted => {
                 let reason = format!(
@@ -383,8 +385,8 @@ impl Reader<'_> {
             naming::parent(self.columns, row).map_err(|(field, reason)| self.columns.invalid(row, field, reason))
         };
         let products = entries.iter().map(parent).collect::<Result<Vec<_>, _>>()?;
-        // In a file that names each assembly only in its first row, a repeated name starts a second bill of materials
-        // for the same product.
+        // Some files name each assembly only in its first row. In such a file, a second row that names the same
+        // assembly starts a second bill of materials for it.
         let begins = self.columns.continues && products.iter().any(Option::is_none);
         let mut bills: Vec<Bill> = Vec::new();
         let mut places: BTreeMap<PartName, usize> = BTreeMap::new();

@@ -245,8 +245,9 @@ pub struct Style {
 }
 
 impl Style {
-    /// Infers the format from all numbers in a file. In a comma-separated file, an ambiguous point is a decimal point,
-    /// because decimal commas would require every such number to be quoted.
+    /// Infers the format from all numbers in a file. In a comma-separated file, the point in an ambiguous number such
+    /// as `1.234` is taken as a decimal point. Such files rarely use decimal commas, because every fractional number
+    /// would have to be quoted.
     pub fn of<'a>(
         specified: Option<DecimalMark>,
         separator: Option<char>,

@@ -39,6 +39,7 @@ pub struct Options {
     pub lot_tracked: bool,
     /// The first day on which new bills of materials are in effect, in days since 1970-01-01.
     pub from_day: i32,
-    /// Part of the idempotency keys of stock counts. The same file is counted again under a different label.
+    /// A label that is part of the idempotency keys of stock counts. To count the same files again, use a different
+    /// label.
     pub label: String,
 }

@@ -26,8 +26,8 @@ fn rejected(about: &str, rejection: api::Rejection, detail: &str) -> ImportError
 
 async fn check_permissions(client: &Client, work: &Work) -> Result<(), ImportError> {
     let caller = client.get_caller(api::GetCallerRequest {}).await?;
-    // Permissions inherited from another principal cannot be evaluated here. The first command will reveal a missing
-    // role.
+    // Skip the check if the caller inherits permissions from another principal, because those cannot be evaluated here.
+    // The ledger's response to the first command then reveals a missing role.
     let is_plain = |right: &api::Right| !matches!(right.over, Some(api::right::Over::SameAsPrincipalId(_)));
     if !caller.enabled || !caller.rights.iter().all(is_plain) {
         return Ok(());

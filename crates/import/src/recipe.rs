@@ -2,7 +2,8 @@
 //! comes from the previous version.
 //!
 //! No file format has by-products or operations, and few have losses, so these are carried over. If a component's
-//! quantity is finer than its asset's scale, the run size is multiplied until all quantities are representable.
+//! quantity is finer than its asset's scale, the bill's output quantity (its run size) and all component quantities are
+//! multiplied until all quantities are representable.
 
 use std::collections::BTreeMap;
 

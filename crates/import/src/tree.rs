@@ -45,7 +45,8 @@ fn parents(columns: &Columns, rows: &[&Row]) -> Result<Vec<Option<usize>>, FileE
     }
     let unnumbered = rows.iter().find(|row| item(row).is_empty());
     if let Some(row) = unnumbered.filter(|_| rows.iter().any(|row| !item(row).is_empty())) {
-        // Some programs indent the parts of an assembly instead of numbering them.
+        // Some programs leave the parts of an assembly unnumbered and only indent them. The nesting of such a list
+        // cannot be determined from the numbers.
         let reason =
             "is empty but other rows are numbered: number the parts of an assembly 1.1, 1.2, or remove the column";
         return Err(columns.invalid(row, Field::ItemNumber, reason));

@@ -45,7 +45,7 @@ impl<'a> Converter<'a> {
         })
     }
 
-    /// Fails if there is a price, because it could be per either unit.
+    /// Fails if the row has a price, because the price could be per the row's unit or per the part's stock unit.
     pub fn price(&self, price: Option<Decimal>) -> Result<(), String> {
         let (from, to) = (self.from, self.kept_in());
         price.map_or(Ok(()), |price| {

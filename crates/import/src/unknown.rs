@@ -23,8 +23,8 @@ pub enum UnknownParts {
 /// Matches unknown stock rows to existing assets with similar codes, and applies `choice` to the rest. Without a
 /// choice, remaining unknown parts are an error.
 ///
-/// Two cases need no choice: `InvenTree` ids, which cannot be misspelled, and a stock-only import in which every part
-/// is new.
+/// No choice is required for parts with `InvenTree` ids, which cannot be misspelled, or for an import that has only
+/// stock files and in which every part is new.
 pub fn settle(
     catalogue: &mut Catalogue,
     parts: &mut Parts,

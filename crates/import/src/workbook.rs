@@ -52,7 +52,8 @@ fn open(bytes: &[u8]) -> Result<Sheets<Cursor<&[u8]>>, FileError> {
     if !bytes.starts_with(BEGINNINGS[0]) {
         return Xls::new(Cursor::new(bytes)).map(Sheets::Xls).map_err(wrong);
     }
-    // Report the XLSX error, because XLSX is the most common format.
+    // If the file is not valid XLSX, try the other formats. If they fail too, report the XLSX error, because XLSX is
+    // the most common format.
     let other = |error| calamine::open_workbook_auto_from_rs(Cursor::new(bytes)).map_err(|_| wrong(error));
     Xlsx::new(Cursor::new(bytes)).map(Sheets::Xlsx).or_else(other)
 }
@@ -60,7 +61,8 @@ fn open(bytes: &[u8]) -> Result<Sheets<Cursor<&[u8]>>, FileError> {
 fn sheet(book: &mut Sheets<Cursor<&[u8]>>, name: String) -> Result<Table, FileError> {
     let mut cells = Cells::default();
     if let Sheets::Xlsx(book) = book {
-        // Read cell by cell, because one stray cell in a far corner would make a dense range of billions of cells.
+        // Read cell by cell instead of as one rectangular range, because one stray cell in a far corner would make that
+        // range billions of cells.
         let mut reader = book.worksheet_cells_reader(&name).map_err(wrong)?;
         while let Some(cell) = reader.next_cell().map_err(wrong)? {
             let (row, column) = cell.get_position();
@@ -97,7 +99,7 @@ impl Cells {
             return Ok(());
         }
         let column = column as usize;
-        // The blank cells before this one take up memory too.
+        // Count the blank cells to the left of this cell towards the limit, because they take up memory too.
         self.count += (column + 1).saturating_sub(self.rows.get(&row).map_or(0, Vec::len));
         if self.count > CELLS_MAX || column >= COLUMNS_MAX || row as usize >= ROWS_MAX {
             return Err(FileError::TooManyCells);

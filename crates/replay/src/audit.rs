@@ -1,7 +1,8 @@
 //! Checks the ledger's invariants record by record during a replay with random orders, independently of the ledger's
 //! code.
 //!
-//! - The postings of an event sum to zero per asset, and each continues from the previous posting of its balance.
+//! - The postings of an event sum to zero per asset, and each posting's resulting balance follows from the previous
+//!   posting of that balance.
 //! - An account reserves exactly what its open orders could cost. The market has no fees.
 //! - A trade is within the limit prices of both orders and reduces both by its quantity.
 //! - An iceberg order displays no more than its display quantity.

@@ -37,9 +37,9 @@ pub struct Counts {
     pub executions_known: u64,
     /// The number of executions of other orders.
     pub executions_unknown: u64,
-    /// The number of known executions in which the cluster matched only the order that Nasdaq executed.
+    /// The number of executions of recorded orders in which the cluster matched exactly the order that Nasdaq executed.
     pub makers_equal: u64,
-    /// The number of remaining known executions.
+    /// The number of executions of recorded orders in which the cluster matched differently from Nasdaq.
     pub makers_differ: u64,
     /// The number of records in the market that this replay did not cause.
     pub foreign_records: u64,
@@ -112,7 +112,8 @@ impl<'a> Checker<'a> {
     /// Processes a record that this replay did not cause.
     pub fn foreign(&mut self, record: &api::Record) {
         let refused = |event: &api::Event| matches!(event.body, Some(api::event::Body::Rejected(_)));
-        // The auctions that random price bands trigger end on a timer, in a record without a command.
+        // A record without a command is expected if the replay has random orders: their price bands start auctions,
+        // which end on a timer.
         let is_due = record.command_id.is_empty() && self.audit.is_some();
         if !is_due && !record.events.iter().all(refused) {
             self.counts.foreign_records += 1;

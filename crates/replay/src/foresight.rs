@@ -37,7 +37,8 @@ impl Foresight {
                 level.entry(message.order).or_default().push((event, message.size.0));
             }
         }
-        // Orders entered at the recording's first timestamp may be of any age.
+        // Skip the orders that were entered at the recording's first timestamp, because their ids may have been
+        // assigned at any earlier time.
         let opening = entering().next().map(|message| message.time);
         let first_new = entering().find(|message| Some(message.time) != opening);
         Self { last_mention, unseen, first_new: first_new.map_or(NasdaqOrder(0), |message| message.order) }

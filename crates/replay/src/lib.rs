@@ -1,8 +1,8 @@
 //! Replays a recorded trading day into a market through a pipelined session, and checks the result.
 //!
 //! [`lobster`] reads the file, [`plan`] decides which commands reproduce it, and [`stage`] turns the plan into API
-//! commands. [`run()`] sends them. [`check`] and [`book`] compare the cluster's records with the recording. [`random`] adds
-//! other order types, and [`audit`] checks the ledger's invariants in such a run.
+//! commands. [`run()`] sends them. [`check`] and [`book`] compare the cluster's records with the recording. [`random`]
+//! adds other order types, and [`audit`] checks the ledger's invariants in such a run.
 
 pub mod audit;
 pub mod book;

@@ -4,7 +4,8 @@
 //! The recording shows a window of the top price levels. Every change inside the window is a recorded event and becomes
 //! an equivalent command. Changes outside the window, or before the recording starts, show only when the window moves.
 //! A level that becomes visible is reconciled with the recording: seed orders add missing quantity, and cancels remove
-//! excess. Nothing else is corrected, so a level that stays visible is purely the result of the replayed events.
+//! excess. Nothing else is corrected, so the content of a level that stays visible results only from the replayed
+//! events.
 
 use std::cmp::Reverse;
 use std::collections::HashMap;
@@ -146,7 +147,8 @@ impl<'a> Planner<'a> {
         }
     }
 
-    /// Enters an order. If the model has drifted so far that the order crosses the book, it trades first.
+    /// Enters an order. If the local model of the book has diverged from the recording so far that the order crosses
+    /// it, the order trades before it rests.
     fn enter(&mut self, side: Side, price: Price, quantity: Quantity, nasdaq: Option<NasdaqOrder>, seed: bool) -> Step {
         let step = self.push(Action::Enter { side, price, quantity, seed });
         let filled = self.book.take(side.opposite(), price, quantity.0);
@@ -188,8 +190,9 @@ impl<'a> Planner<'a> {
         }
     }
 
-    /// Adds `missing` quantity to a level as seed orders: individual orders for those that a later message refers to,
-    /// oldest first, and one order for the rest.
+    /// Adds `missing` quantity to a level as seed orders, which stand in for orders whose entry was not recorded. Each
+    /// such order that a later message refers to gets its own seed order, oldest first. One anonymous seed order holds
+    /// the rest.
     fn seed(&mut self, side: Side, price: Price, missing: u64) {
         let mut left = missing;
         let unseen: Vec<_> = self.foresight.unseen(side, price, self.newest, self.event).collect();

@@ -71,10 +71,11 @@ impl<'a> RandomOrders<'a> {
 
     /// Returns the random command to send after the commands of `event`, if any.
     pub fn after(&mut self, event: u32) -> Option<api::Command> {
-        // This number cannot collide with a planned step.
+        // No planned step has this number, so the random command's id cannot collide with a planned command's id.
         let step = Step { event, number: u32::MAX };
         let body = if event as usize + 1 == self.day.rows.len() {
-            // Resume continuous trading, so that no auction ends while the result is being checked.
+            // After the last event, resume continuous trading, so that no auction ends on its timer while the result is
+            // being checked.
             self.reopening()
         } else if self.random.below(EVENTS_EACH) == 0 {
             self.draw(step, Quote::of(self.day.rows.get(event as usize)?)?)
@@ -87,7 +88,8 @@ impl<'a> RandomOrders<'a> {
     fn draw(&mut self, step: Step, quote: Quote) -> Body {
         match self.random.below(20) {
             0 => self.bands(quote),
-            // End auctions early: they last at least 1 s, in which much of a day is replayed.
+            // End any auction early. An auction lasts at least 1 s of real time, in which the replay would cover much
+            // of the trading day.
             1..4 => self.reopening(),
             4 => self.replacement().unwrap_or_else(|| self.reopening()),
             _ => self.cancel().unwrap_or_else(|| self.order(step, quote)),

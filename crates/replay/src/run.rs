@@ -96,7 +96,8 @@ async fn flush(
     let Batch { items, commands } = std::mem::take(batch);
     let has_commands = !commands.is_empty();
     let to_check = Batch { items, commands: Vec::new() };
-    // If the receiving side has failed, wait here so that its error is the one reported.
+    // If the task that checks the results has failed, never return, so that the replay reports that task's error
+    // instead of a closed channel.
     if batches.send(to_check).await.is_err() {
         return std::future::pending().await;
     }

@@ -1,7 +1,7 @@
 //! A seeded pseudorandom number generator for tests, the simulation and load generators.
 //!
-//! A seed produces the same sequence on every platform and in every release, which `rand` does not promise for its small
-//! generators. Do not use it for secrets.
+//! A seed produces the same sequence on every platform and in every release, which `rand` does not promise for its
+//! small generators. Do not use it for secrets.
 
 const GOLDEN_RATIO: u64 = 0x9e37_79b9_7f4a_7c15;
 
@@ -24,8 +24,9 @@ impl Rng {
 
     /// Creates an xorshift64* generator (Vigna, "An experimental exploration of Marsaglia's xorshift generators").
     ///
-    /// `bench`, `chaos` and `replay` were released with this sequence. They must keep it, because their command ids follow
-    /// from the seed, and the ledger rejects a different command under a used id.
+    /// `bench`, `chaos` and `replay` were released with this sequence. They must keep it, because their command ids are
+    /// derived from the seed. With another sequence, a rerun would send different commands under ids that are already
+    /// used, and the ledger would reject them.
     #[must_use]
     pub const fn xorshift(seed: u64) -> Self {
         // A state of zero would produce only zeros.
