@@ -33,8 +33,8 @@ pub struct Args {
     source: ConfigSource,
     #[command(flatten)]
     point: Point,
-    /// If the ledger's time is in the future, set it, and every record timestamp that is in the future, back to this
-    /// machine's time. No command is lost
+    /// If the ledger's time is in the future, set it back to this machine's time. Records with a future timestamp get
+    /// this machine's time too. No command is lost
     #[arg(long)]
     rewind_time: bool,
     /// Only print which backups would be read and which point would be reached

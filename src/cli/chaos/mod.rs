@@ -106,13 +106,13 @@ pub struct Args {
     /// Stop after this many faults instead of after --seconds
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(1..))]
     kills: Option<u64>,
-    /// Load to run in addition to the steady transfers
+    /// Load to run in addition to the transfers that --writers send
     #[arg(long, value_enum, default_value = "all")]
     workload: Workload,
-    /// Number of steady writers, whose responses are used to measure pauses
+    /// Number of clients that send transfers throughout the run. Gaps between their responses are reported as pauses
     #[arg(long, default_value_t = 16, value_parser = clap::value_parser!(u32).range(1..=1_024))]
     writers: u32,
-    /// Commands per second over all steady writers; 0 is unlimited
+    /// Transfers per second that all --writers send together; 0 is unlimited
     #[arg(long, default_value_t = 1_000)]
     rate: u32,
     /// How long a client waits for one node before it tries another, in milliseconds

@@ -124,10 +124,11 @@ pub struct Place {
     /// (buy)
     #[arg(long, group = "trigger", value_name = "DISTANCE")]
     trail: Option<String>,
-    /// One-cancels-the-other: rest at --limit until --stop or --trail triggers, then re-enter with this limit price
+    /// Make this a one-cancels-the-other order: it rests at --limit until --stop or --trail triggers, and then its
+    /// remainder is entered again with this limit price
     #[arg(long, group = "leg", requires = "trigger", value_name = "PRICE")]
     then_limit: Option<String>,
-    /// Like --then-limit, but re-enter as a market order with this worst price
+    /// Like --then-limit, but the remainder is entered as a market order with this worst price
     #[arg(long, group = "leg", requires = "trigger", value_name = "PRICE")]
     then_worst: Option<String>,
     /// Iceberg order: display only this quantity in the book at a time

@@ -36,7 +36,7 @@ pub struct Keep {
     /// Replenish up to this level; 0 replenishes only the quantity needed
     #[arg(long, default_value = "0")]
     maximum: String,
-    /// Location to replenish from: in another plant for a plant's policy, in the same plant for a location's policy
+    /// Location to replenish from. With --location, it must belong to the same plant; otherwise, to another plant
     #[arg(long, value_name = "LOCATION")]
     from: Option<u64>,
     /// Lead time of a transfer between plants, in working days

@@ -38,8 +38,8 @@ pub struct Import {
     /// Stock-on-hand file (repeatable)
     #[arg(long = "stock", value_name = "FILE")]
     stocks: Vec<PathBuf>,
-    /// Name of the product that a parts list makes; required for a flat list. The default applies only to a list with
-    /// an assembly multiplier column
+    /// Name of the product that a parts list makes; required for a flat list. The default is used only if the list has
+    /// a column that says how many of each assembly the product contains
     #[arg(long, default_value = DEFAULT_PRODUCT, value_name = "NAME")]
     product: String,
     /// Show what would be created, changed or left unchanged, without changing anything

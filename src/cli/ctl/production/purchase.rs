@@ -35,16 +35,16 @@ pub enum Verb {
         #[command(flatten)]
         fresh: ConsistencyArgs,
     },
-    /// Record a receipt against a purchase. The purchase closes when it is fully received, unless it was ordered from a
-    /// supplier
+    /// Record a receipt against a purchase. The purchase closes when it is fully received, unless it is part of a
+    /// purchase order
     Receive {
         /// Purchase id
         purchase: u64,
         /// Quantity received
         #[arg(long)]
         quantity: String,
-        /// Also move the goods into stock from this account, such as a supplier's. Omit it if they are already in
-        /// stock, from a separate receipt or the trades of an unlinked order
+        /// Also move the goods into stock from this account, such as a supplier's. Omit it if the goods are already
+        /// in stock, for example because you received them separately or bought them in a market
         #[arg(long)]
         from: Option<u64>,
         /// Lot number [default: generated for lot-tracked goods from an issuer]
