@@ -101,7 +101,7 @@ fn ranges(backups: &[pb::Backup]) -> Vec<Range> {
     ranges
 }
 
-/// Reads a range's start time from the journal.
+/// Reads a range's start time from the journal. Returns the range's end time if the record cannot be read.
 async fn start_time(client: &ApiClient, range: &Range) -> Result<u64, PageError> {
     let from_sequence = range.after_sequence.max(1);
     let mut records = client.watch(pb::WatchRequest { from_sequence, filter: None }).await?;

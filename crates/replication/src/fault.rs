@@ -35,7 +35,7 @@ pub enum Fault {
         reason: String,
     },
     /// A recovered cluster has replaced this node's cluster.
-    #[error("{0}. This node will not start again on its data directory")]
+    #[error("{0}. This node cannot be restarted with this data directory")]
     Superseded(String),
     /// An entry that this node acknowledged is missing from its log.
     #[error(

@@ -39,7 +39,7 @@ pub struct Caller {
     identity_claim: Option<Identity>,
     /// The caller connected over TLS but presented neither a certificate nor a token.
     is_anonymous_tls: bool,
-    /// The caller presented a certificate, with or without a name, or a token.
+    /// The caller presented a certificate, with or without a name, or a token. False for a node acting on its own behalf.
     has_credential: bool,
     /// The caller is a cluster node acting on its own behalf.
     is_node: bool,

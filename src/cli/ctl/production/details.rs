@@ -41,11 +41,11 @@ pub struct Describe {
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, clap::ValueEnum)]
 enum List {
-    /// Additional units
+    /// Clear the additional units
     Conversions,
-    /// Substitute items
+    /// Clear the substitute items
     Substitutes,
-    /// Suppliers and their prices
+    /// Clear the suppliers and their prices
     Suppliers,
 }
 
