@@ -104,7 +104,7 @@ impl IndexFiles {
         Ok(due(&read(&self.shared).runs, 1).is_some())
     }
 
-    /// Returns whether runs are being created faster than they are merged.
+    /// Returns whether merging lags: a level has at least [`LAG_FACTOR`] times the number of runs that triggers a merge.
     #[must_use]
     pub fn is_behind(&self) -> bool {
         due(&read(&self.shared).runs, LAG_FACTOR).is_some()
