@@ -77,7 +77,7 @@ pub struct Args {
     /// Number of clients, each with its own session and connections
     #[arg(long, default_value_t = 8, value_parser = clap::value_parser!(u32).range(1..=1_024))]
     clients: u32,
-    /// Requests that each client keeps in flight; with --rate, the maximum
+    /// Number of requests that each client keeps in flight; with --rate, this is an upper limit
     #[arg(long, default_value_t = 8, value_parser = clap::value_parser!(u32).range(1..=4_096))]
     in_flight: u32,
     /// Commands per request
@@ -86,7 +86,7 @@ pub struct Args {
     /// Send each command in its own call instead of a session
     #[arg(long, conflicts_with = "batch")]
     unary: bool,
-    /// Nodes that serve the reads and postings workloads
+    /// Nodes to read from in the `reads` and `postings` workloads
     #[arg(long, value_enum, value_name = "NODES", default_value = "leader")]
     read_from: ReadFrom,
     /// Run an open loop at this many commands or reads per second, over all clients
@@ -95,7 +95,8 @@ pub struct Args {
     /// Number of accounts
     #[arg(long, default_value_t = 10_000, value_parser = clap::value_parser!(u64).range(2..=90_000_000))]
     accounts: u64,
-    /// Skew the choice of accounts (Zipf): the n-th is used 1/n^EXPONENT times as often as the first; 0 is uniform
+    /// Skew the choice of accounts (Zipf): the n-th account is used 1/n^EXPONENT times as often as the first; 0 is
+    /// uniform
     #[arg(long, default_value_t = 0.0, value_name = "EXPONENT", value_parser = exponent)]
     zipf: f64,
     /// Number of markets, for workloads that send orders

@@ -26,7 +26,7 @@ pub(super) struct Args {
     /// Format of the file
     #[arg(long, value_enum)]
     format: Format,
-    /// Compare the order book after each event, and the maker of each execution, with the recording
+    /// Check the market against the recording: the order book after each event, and the resting order of each trade
     #[arg(long)]
     check: bool,
     /// Add random stop orders, iceberg orders and price bands from this seed. The market then diverges from the

@@ -109,7 +109,8 @@ pub struct Args {
     /// Load to run in addition to the transfers that --writers send
     #[arg(long, value_enum, default_value = "all")]
     workload: Workload,
-    /// Number of clients that send transfers throughout the run. Gaps between their responses are reported as pauses
+    /// Number of clients that send transfers throughout the run. A period in which none of them gets a response is
+    /// reported as a pause
     #[arg(long, default_value_t = 16, value_parser = clap::value_parser!(u32).range(1..=1_024))]
     writers: u32,
     /// Transfers per second that all --writers send together; 0 is unlimited
@@ -136,7 +137,7 @@ pub struct Args {
     /// Configuration of the started nodes, such as timeouts
     #[command(flatten)]
     source: ConfigSource,
-    /// Executable of an earlier version that the started nodes run at first
+    /// Executable of an earlier version; the nodes that the test starts run it at first
     #[arg(long, value_name = "FILE", conflicts_with_all = ["dev", "compose", "endpoint"])]
     old_binary: Option<PathBuf>,
     /// Test the running `counterfoil dev` cluster in this directory

@@ -108,7 +108,8 @@ pub struct Over {
     /// Scope the role to one plant (name or id)
     #[arg(long)]
     plant: Option<String>,
-    /// Use the scopes that another principal has for the same role, so that the other principal acts as a group
+    /// Scope the role to every scope in which this other principal has the same role; the other principal acts as a
+    /// group
     #[arg(long, value_name = "NAME")]
     same_as: Option<String>,
 }

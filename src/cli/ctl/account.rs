@@ -14,7 +14,7 @@ pub enum Verb {
         /// Id of the new account: any unused number above 0
         #[arg(long)]
         account_id: u64,
-        /// Make it an issuer: an account that may go below zero in every asset, through which value enters the ledger
+        /// Make the account an issuer. An issuer may go below zero in every asset, which is how value enters the ledger
         #[arg(long)]
         issuer: bool,
         /// Restrict the account to the assets allowed with `set-asset`

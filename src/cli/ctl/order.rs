@@ -120,8 +120,8 @@ pub struct Place {
     /// Stop order: trigger on a trade at or above this price (buy), or at or below it (sell)
     #[arg(long, group = "trigger")]
     stop: Option<String>,
-    /// Trailing stop: trigger on a trade this far below the highest price since placement (sell), or above the lowest
-    /// (buy)
+    /// Trailing stop: trigger on a trade this far below the highest price since placement (sell), or this far above the
+    /// lowest price (buy)
     #[arg(long, group = "trigger", value_name = "DISTANCE")]
     trail: Option<String>,
     /// Make this a one-cancels-the-other order: it rests at --limit until --stop or --trail triggers, and then its

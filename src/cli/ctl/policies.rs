@@ -36,7 +36,8 @@ pub struct Keep {
     /// Replenish up to this level; 0 replenishes only the quantity needed
     #[arg(long, default_value = "0")]
     maximum: String,
-    /// Location to replenish from. With --location, it must belong to the same plant; otherwise, to another plant
+    /// Location to replenish from. The source must be in the same plant if --location is given, and in another plant
+    /// otherwise
     #[arg(long, value_name = "LOCATION")]
     from: Option<u64>,
     /// Lead time of a transfer between plants, in working days

@@ -38,8 +38,8 @@ pub struct Import {
     /// Stock-on-hand file (repeatable)
     #[arg(long = "stock", value_name = "FILE")]
     stocks: Vec<PathBuf>,
-    /// Name of the product that a parts list makes; required for a flat list. The default is used only if the list has
-    /// a column that says how many of each assembly the product contains
+    /// Name of the product that a parts list describes. A flat list requires this option. The default name applies only
+    /// to a list with a `times` column, which gives the quantity of each assembly in the product
     #[arg(long, default_value = DEFAULT_PRODUCT, value_name = "NAME")]
     product: String,
     /// Show what would be created, changed or left unchanged, without changing anything
@@ -60,7 +60,7 @@ pub struct Import {
     /// Character encoding of a text file that is not UTF-8, such as windows-1251
     #[arg(long, value_parser = encoding_by_name, value_name = "NAME")]
     encoding: Option<&'static Encoding>,
-    /// How to handle stock of parts that are neither in a bill of materials nor existing items
+    /// How to handle a part in a stock file that is not an existing item and is in no bill of materials
     #[arg(long, value_enum, value_name = "CHOICE")]
     unknown_parts: Option<UnknownPartsChoice>,
     /// Lead time of new purchased items, in working days

@@ -52,8 +52,8 @@ pub struct Define {
     /// Whether the item is made or bought
     #[arg(long, ignore_case = true, value_enum)]
     source: Source,
-    /// Lead time in working days. For a manufactured item, this is the minimum; the total of its operations applies if
-    /// longer
+    /// Lead time in working days. For a manufactured item, planning uses this value or the duration of the item's
+    /// operations, whichever is longer
     #[arg(long, default_value_t = 0)]
     lead_days: u32,
     /// Standard cost per whole unit, with up to six more decimal places than the currency

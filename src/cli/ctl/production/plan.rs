@@ -28,8 +28,8 @@ pub enum Verb {
     Add {
         /// Plan name or id
         plan: String,
-        /// A demand line, such as LAMP=10,due=2027-02-01. With line=7 it creates or replaces line 7; otherwise it is
-        /// appended (repeatable)
+        /// A demand line, such as LAMP=10,due=2027-02-01. Add line=7 to create or replace line 7; without a number, the
+        /// line is appended (repeatable)
         #[arg(long, value_name = "ITEM=QUANTITY,due=DATE[,line=NUMBER]", required = true)]
         demand: Vec<String>,
         #[command(flatten)]

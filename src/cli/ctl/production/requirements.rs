@@ -36,7 +36,7 @@ pub struct RequirementsArgs {
     /// Length of a time bucket, in days
     #[arg(long, default_value_t = 7)]
     bucket_days: u32,
-    /// Number of time buckets. Requirements after the last bucket are added to it; work centre load after it is omitted
+    /// Number of time buckets. The last bucket also includes all later requirements, but not later work centre load
     #[arg(long, default_value_t = 26)]
     buckets: u32,
     /// Maximum number of demand sources (pegs) listed per order or bucket
