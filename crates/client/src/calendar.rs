@@ -51,7 +51,7 @@ pub enum CalendarError {
     #[error("a schedule holds at most {} phase changes: choose an earlier last day", SetMarketSchedule::CHANGES_MAX)]
     TooManyChanges,
     /// The schedule has no phase changes.
-    #[error("the market never opens on or before the schedule's last day")]
+    #[error("the market never opens between now and the end of the schedule's last day")]
     NeverOpens,
 }
 
