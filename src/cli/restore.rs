@@ -49,7 +49,8 @@ pub struct Args {
 #[derive(Debug, clap::Args)]
 #[group(multiple = false)]
 struct Point {
-    /// Stop after the command that produced this event
+    /// Stop after the command that produced this event. A linked chain is restored in full, and so are expiries that
+    /// happened together
     #[arg(long, value_name = "SEQUENCE")]
     to_sequence: Option<u64>,
     /// Stop after the last event at or before this time: 2026-05-04T03:02:01Z, or nanoseconds since 1970
