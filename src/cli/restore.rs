@@ -22,7 +22,7 @@ use crate::store::backup::{BackupError, Control, parse_time};
 /// Restore a backup, fully or to a point in time, as the first node of a new cluster
 ///
 /// Pass the new node's configuration. It must have a new `cluster.name`, so that old and new nodes cannot be mixed up,
-/// and a data directory that does not exist yet. Afterwards, start the node with that configuration and add more nodes
+/// and a data directory that is new or empty. Afterwards, start the node with that configuration and add more nodes
 /// with `ctl cluster add`. An interrupted restore resumes when you run it again; with `--rewind-time`, it starts from
 /// the beginning.
 #[derive(Debug, clap::Args)]

@@ -127,7 +127,7 @@ pub enum LobsterError {
         value: String,
     },
     /// The two files have different numbers of lines.
-    #[error("{messages} messages, but {rows} books")]
+    #[error("the message file has {messages} lines, but the order book file has {rows}")]
     Uneven {
         /// The number of lines in the message file.
         messages: usize,

@@ -34,7 +34,8 @@ pub enum Verb {
         #[command(flatten)]
         key: Key,
     },
-    /// Compare a work order's actual material cost with the standard cost of its good units
+    /// Compare a work order's actual material cost with the standard cost of its good units and, while it is open,
+    /// its remaining units
     Cost {
         /// Work order id
         work_order: u64,
