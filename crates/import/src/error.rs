@@ -65,8 +65,8 @@ pub enum FileError {
     /// The file uses a legacy code page that cannot be determined.
     #[error("is not UTF-8 and could be {0}: save it as UTF-8, or specify --encoding")]
     Encoding(String),
-    /// The file is neither text nor a workbook.
-    #[error("is neither text nor a workbook: save it as CSV or XLSX")]
+    /// The file is not a workbook, and is not valid text in its encoding.
+    #[error("is neither a workbook nor valid text in its encoding: check --encoding, or save it as UTF-8 CSV or XLSX")]
     NotText,
     /// The workbook cannot be parsed.
     #[error("cannot be read as a workbook: {0}")]

@@ -16,13 +16,13 @@ pub struct Args {
     /// Exit after the event with this sequence number [default: run until interrupted]
     #[arg(long, value_name = "SEQUENCE")]
     to: Option<u64>,
-    /// Show only events of these accounts (comma-separated ids)
+    /// Show only the commands and expiries that involve these accounts (comma-separated ids)
     #[arg(long, value_delimiter = ',')]
     account: Vec<u64>,
-    /// Show only events of these markets (comma-separated symbols or ids)
+    /// Show only the commands and expiries that involve these markets (comma-separated symbols or ids)
     #[arg(long, value_delimiter = ',')]
     market: Vec<String>,
-    /// Show only events of these assets (comma-separated codes or ids)
+    /// Show only the commands and expiries that involve these assets (comma-separated codes or ids)
     #[arg(long, value_delimiter = ',')]
     asset: Vec<String>,
 }

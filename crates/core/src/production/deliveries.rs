@@ -22,7 +22,8 @@ use crate::types::{AccountId, AssetId, Day, PlanId, PlanLineId, PlantId, Quantit
 /// The sort key of a demand line: asset, plant, customer, due day, plan and line number.
 pub type DemandKey = (AssetId, PlantId, Option<AccountId>, Day, PlanId, PlanLineId);
 
-/// The lines of firmed plans that are not fully delivered, in the order in which they are consumed.
+/// The lines of firmed plans that are not fully delivered. Deliveries consume the lines of one asset, plant and customer
+/// in key order, which is earliest due day first.
 pub type OpenDemand = BTreeMap<DemandKey, Slot>;
 
 /// The net stock change per asset and plant.

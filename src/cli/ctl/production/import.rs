@@ -72,7 +72,7 @@ pub struct Import {
     /// First day on which new bills of materials are in effect
     #[arg(long, value_parser = day, value_name = "DATE", default_value = "1970-01-01")]
     from: i32,
-    /// Label included in the idempotency keys of stock counts; use a new label to count the same file again
+    /// Label included in the idempotency keys of stock counts; use a new label to count the same files again
     #[arg(long, default_value = "", hide_default_value = true)]
     label: String,
 }
