@@ -368,7 +368,7 @@ mod tests {
         assert!(
             error("Part,Qty,Quantity\nBolt,4,5\n").contains("(Qty, Quantity): choose one with --columns quantity=")
         );
-        assert!(error("Foo,Bar\nBolt,4\n").contains("no recognized part or quantity column among Foo, Bar"));
+        assert!(error("Foo,Bar\nBolt,4\n").contains("at least one was not recognized among Foo, Bar"));
         assert_eq!(find("", Kind::Bill), Err(FileError::Empty));
     }
 }

@@ -103,7 +103,7 @@ pub enum FileError {
     },
     /// No row contains the required headings.
     #[error(
-        "has no recognized part or quantity column among {0}: specify them, \
+        "needs a part column and a quantity column, but at least one was not recognized among {0}: specify them, \
          as in --columns part=Article,quantity=Pieces"
     )]
     UnknownColumns(String),

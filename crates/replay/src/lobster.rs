@@ -106,7 +106,7 @@ pub enum LobsterError {
     #[error("failed to read the zip archive: {0}")]
     Zip(#[from] zip::result::ZipError),
     /// One of the CSV files is missing from the archive.
-    #[error("the zip holds no file with {0:?} in its name")]
+    #[error("the zip holds no .csv file with {0:?} in its name")]
     Missing(&'static str),
     /// A CSV file in the archive exceeds the size limit.
     #[error("{0} unpacks to more than {max} bytes", max = MEMBER_BYTES_MAX)]

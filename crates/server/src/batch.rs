@@ -90,7 +90,7 @@ pub fn batch(wire: Vec<pb::Command>, commands_max: usize, caller: &Caller) -> Re
         let command = command(&item).map_err(in_list)?;
         check_new_name(&command, caller).map_err(in_list)?;
         if chained && command.key().scope != Scope::Transfer {
-            let message = "cannot be part of a linked chain: only transfers, posts and voids can";
+            let message = "cannot be part of a linked chain: only transfers, posts, voids and reversals can";
             return Err(in_list(Invalid::not_allowed("body", message)).into());
         }
         chained = command.linked;

@@ -89,8 +89,8 @@ pub enum ApiError {
     /// The request is addressed to another ledger that was formed separately under the same cluster name. Another node
     /// may belong to the intended ledger.
     #[error(
-        "this node belongs to another ledger with the same cluster name: it was started with a configuration that \
-         does not list the other nodes, and formed its own cluster"
+        "this node belongs to another ledger than the request is for: it may have been started with a configuration \
+         that does not list the other nodes, and formed its own cluster"
     )]
     WrongLedger,
     /// The caller is not allowed to perform this action.
@@ -130,8 +130,8 @@ pub enum ApiError {
         /// The sequence from which to resume.
         resume_from: Sequence,
     },
-    /// No voter can become the leader.
-    #[error("no voter is eligible to become the leader")]
+    /// The requested node cannot become the leader, or no node was requested and no voter can.
+    #[error("cannot transfer leadership: the new leader must be another voter that is reachable and not under repair")]
     NoCandidate,
     /// The membership change is invalid, or is not possible at the moment.
     #[error("{0}")]

@@ -119,7 +119,7 @@ pub struct Args {
     /// How long a client waits for one node before it tries another, in milliseconds
     #[arg(long, default_value_t = 500, value_parser = clap::value_parser!(u64).range(10..))]
     attempt_ms: u64,
-    /// Duration of a pause or network fault, in milliseconds
+    /// Duration of a pause or network fault, in milliseconds; `flap` lasts twice as long
     #[arg(long, default_value_t = 5_000, value_parser = clap::value_parser!(u64).range(100..))]
     hold_ms: u64,
     /// Fault-free interval before and after each fault, in milliseconds

@@ -53,7 +53,7 @@ pub enum Verb {
     /// Create an access token to use instead of a client certificate. The token is printed only once, as plain
     /// text in every output format
     Token {
-        /// Name of the principal that the token authenticates; it must have a role
+        /// Name of the principal that the token authenticates; it must have, or have had, a role
         name: String,
         /// Days until the token expires [default: never]
         #[arg(long, value_name = "DAYS", value_parser = clap::value_parser!(u64).range(1..=36_500))]

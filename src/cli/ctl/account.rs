@@ -17,7 +17,7 @@ pub enum Verb {
         /// Make the account an issuer. An issuer may go below zero in every asset, which is how value enters the ledger
         #[arg(long)]
         issuer: bool,
-        /// Restrict the account to the assets allowed with `set-asset`
+        /// Let the account receive only the assets allowed with `set-asset`
         #[arg(long)]
         restricted: bool,
         /// Application-defined value: up to 32 hexadecimal digits
@@ -80,14 +80,14 @@ pub enum Verb {
         #[command(flatten)]
         key: Key,
     },
-    /// Set an account's credit limit for an asset, and whether it may hold the asset
+    /// Set an account's credit limit for an asset, and whether it may receive the asset
     SetAsset {
         /// Account id
         account: u64,
         /// Asset code or id
         #[arg(long)]
         asset: String,
-        /// Forbid a restricted account to hold the asset [default: allow]
+        /// Forbid a restricted account to receive the asset; it keeps its balance [default: allow]
         #[arg(long)]
         forbid: bool,
         /// Credit limit: how far below zero the available balance may go

@@ -35,7 +35,7 @@ impl Kind {
 pub enum Verb {
     /// Show the backup status, as reported by the first node that responds
     Status,
-    /// Start a backup now, on a follower if there is one
+    /// Start a backup now, preferably on a follower
     Run {
         /// Kind of backup
         #[arg(ignore_case = true, value_enum)]

@@ -178,7 +178,8 @@ pub struct ItemLocation {
 /// The lot that a stock movement applies to.
 #[derive(Debug, clap::Args)]
 pub struct Lot {
-    /// Lot number [default: take from the lots that expire first, then from the oldest]
+    /// Lot number [default: take from the lots that expire first, then from the oldest; a count or adjustment that adds
+    /// stock creates a new lot]
     #[arg(long, default_value = "", hide_default_value = true)]
     lot: String,
 }

@@ -134,7 +134,7 @@ pub struct Place {
     /// Iceberg order: display only this quantity in the book at a time
     #[arg(long, value_name = "QUANTITY")]
     display: Option<String>,
-    /// Time in force [default: gtc; gtd if an expiry is given; ioc for a market order]
+    /// Time in force [default: gtc; gtd if an expiry is given; ioc for a market order without --stop or --trail]
     #[arg(long, ignore_case = true, value_enum)]
     tif: Option<TimeInForce>,
     #[command(flatten)]

@@ -26,7 +26,7 @@ pub struct Keep {
     /// Account id of the location that the policy applies to [default: the whole plant]
     #[arg(long)]
     location: Option<u64>,
-    /// Safety stock, which planning does not use to cover demand
+    /// Safety stock, which planning replenishes in addition to demand
     #[arg(long, default_value = "0")]
     safety_stock: String,
     /// Replenish when available plus on-order stock is at or below this level; with 0, replenish only below the safety

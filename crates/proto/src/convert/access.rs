@@ -46,7 +46,8 @@ fn right(wire: Option<&pb::Right>) -> Validated<Right> {
 pub(super) fn set_role(wire: &pb::SetRole) -> Validated<Box<SetRole>> {
     let Right { role, over } = right(wire.right.as_ref())?;
     if wire.granted && role == Role::Administrator && !matches!(over, Over::Everything | Over::SameAs(_)) {
-        return Err(Invalid::not_allowed("right.over", "must be everything for the administrator role"));
+        let message = "must be everything or same_as_principal_id for the administrator role";
+        return Err(Invalid::not_allowed("right.over", message));
     }
     Ok(Box::new(SetRole { principal: principal(&wire.principal)?, role, over, granted: wire.granted }))
 }

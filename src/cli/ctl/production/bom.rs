@@ -74,7 +74,7 @@ pub struct Define {
     /// Version number to define
     #[arg(long, default_value_t = 1)]
     bom_version: u32,
-    /// First day on which this version is in effect
+    /// First day on which this version is in effect. A product's earliest version also applies before its first day
     #[arg(long, value_parser = day, value_name = "DATE", default_value = "1970-01-01")]
     from: i32,
     /// Quantity of the product that one run makes

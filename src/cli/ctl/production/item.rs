@@ -71,7 +71,7 @@ pub struct Define {
     /// Round order quantities up to a multiple of this quantity
     #[arg(long)]
     lot_multiple: Option<String>,
-    /// Safety stock, which planning does not use to cover demand
+    /// Safety stock, which planning replenishes in addition to demand
     #[arg(long, default_value = "0")]
     safety_stock: String,
     /// List the item in `inventory reorder` when available plus on-order stock is at or below this level; 0 means no

@@ -13,7 +13,7 @@ const WEEKDAYS: [&str; 7] = ["mon", "tue", "wed", "thu", "fri", "sat", "sun"];
 
 #[derive(Debug, clap::Subcommand)]
 pub enum Verb {
-    /// Define or redefine a plant
+    /// Define or redefine a plant; a redefinition cannot remove a location
     Define {
         /// Plant id: any number above 0
         #[arg(long)]

@@ -113,7 +113,7 @@ pub enum Verb {
     Hold(Change),
     /// Resume a work order that is on hold
     Resume(Change),
-    /// Close a work order with the quantity completed so far
+    /// Close a work order that is in progress or completed, with the quantity completed so far
     Close(Change),
     /// Cancel a work order before it is completed
     Cancel(Change),
