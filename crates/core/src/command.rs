@@ -71,7 +71,7 @@ tagged! {
         2 => CreateAccount(CreateAccount),
         /// Freezes, unfreezes or closes an account.
         3 => SetAccountState(SetAccountState),
-        /// Sets whether an account may hold an asset, and its credit limit in that asset.
+        /// Sets whether an account may receive an asset, and its credit limit in that asset.
         4 => SetAccountAsset(SetAccountAsset),
         /// Creates a market.
         5 => CreateMarket(CreateMarket),
@@ -219,7 +219,7 @@ record! {
         /// Whether the account is an issuer, which may have a negative balance in any asset. Value enters the ledger
         /// through issuers.
         pub issuer: bool,
-        /// Whether the account may hold only the assets that [`SetAccountAsset`] allows.
+        /// Whether the account may receive only the assets that [`SetAccountAsset`] allows.
         pub restricted: bool,
         /// A client-defined value, such as a customer's id in another system.
         pub user_data: u128,
@@ -243,7 +243,7 @@ record! {
         pub account: AccountId,
         /// The asset.
         pub asset: AssetId,
-        /// Whether the account may hold the asset, if the account is restricted.
+        /// Whether the account may receive the asset, if the account is restricted.
         pub allowed: bool,
         /// How far the available balance may go below zero. Must not be negative.
         pub credit_limit: Amount,

@@ -37,7 +37,7 @@ numbered! {
         AccountClosed = 23,
         /// The account cannot be closed: a balance is not zero.
         AccountNotEmpty = 24,
-        /// The restricted account may not hold the asset.
+        /// The restricted account may not receive the asset.
         AssetNotAllowed = 25,
         /// The account collects a market's fees, so it must stay active and be allowed to hold the quote asset.
         AccountInUse = 26,
