@@ -77,7 +77,8 @@ impl Plan {
         shares(&self.cuts_of_row(requirement.0 as usize, &|order| above.get(&order)))
     }
 
-    /// Returns the cuts of these orders and of all their direct and indirect parent orders.
+    /// Partitions each order's quantity among its causes, such as demand lines. Returns the partitions of these orders
+    /// and of all their direct and indirect parent orders.
     fn cuts_of_orders(&self, mut open: BTreeSet<u32>) -> BTreeMap<u32, Cuts> {
         let mut all = BTreeSet::new();
         // Parent orders have lower indexes.
