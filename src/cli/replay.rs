@@ -36,7 +36,7 @@ pub(super) struct Args {
     /// Symbol of the market to create and replay into [default: TICKER.LOBSTER, or TICKER.R followed by the seed]
     #[arg(long, value_name = "SYMBOL")]
     market: Option<String>,
-    /// Speed as a multiple of real time, or max
+    /// Speed as a whole multiple of real time, or max
     #[arg(long, default_value = "max", value_parser = speed)]
     speed: Speed,
     /// Output format

@@ -153,6 +153,6 @@ pub enum FileError {
     #[error("refers to {0:?}, which matches several parts: use the part number")]
     SeveralParts(String),
     /// A part's total quantity overflows.
-    #[error("has a total quantity of {0} that is too large")]
+    #[error("has too large a total quantity for part {0:?}: check the quantities in its rows")]
     TooMany(String),
 }

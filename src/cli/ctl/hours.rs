@@ -40,7 +40,7 @@ pub struct Args {
     /// Last day of the schedule [default: one year from now]
     #[arg(long, value_name = "DATE", value_parser = date, requires = "open")]
     until: Option<Date>,
-    /// Remove the schedule, so that the phase changes only manually
+    /// Remove the schedule. The phase then changes only manually or through a price band auction
     #[arg(long, conflicts_with_all = ["open", "until"])]
     none: bool,
     #[command(flatten)]
