@@ -214,7 +214,7 @@ fn backups(page: &mut Page, status: &BackupStatus) {
         page.gauges("backup_recovery_rate", help, [(vec![], Value::Real(rate))]);
     }
     let alarm = u64::from(status.alarm.is_some());
-    page.gauge("backup_alarm", "1 if a backup is overdue or failed verification", alarm);
+    page.gauge("backup_alarm", "1 if a backup is overdue, unreadable or failed verification", alarm);
     page.gauge("backup_working", "1 if this node is running a backup job", u64::from(status.work.is_some()));
     let failed = u64::from(status.last_problem.is_some());
     page.gauge("backup_failed", "1 if this node's last backup job failed", failed);

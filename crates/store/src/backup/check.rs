@@ -73,7 +73,7 @@ pub struct Finding {
     pub log_applied: bool,
     /// The number of events that the backup should restore.
     pub events: u64,
-    /// The number of those events that cannot be restored from this backup or from earlier backups.
+    /// The number of this backup's events that no intact backup, earlier or later, can restore.
     pub events_lost: u64,
 }
 
