@@ -172,7 +172,7 @@ async fn set(context: &mut Context, right: Right, key: Key, granted: bool) -> Re
 /// Reports the effect of a suspension. One command cancels a bounded number of orders, so some may remain open.
 async fn report_suspension(context: &Context, name: &str, result: &api::CommandResult) -> Result<(), CliError> {
     if !context.client.get_caller(api::GetCallerRequest {}).await?.enabled {
-        let reason = "access control is disabled, so this has no effect until you run `ctl access enable`";
+        let reason = "access control is disabled, so its requests are still accepted until you run `ctl access enable`";
         return Err(CliError::Check(format!("{name} is suspended, but {reason}")));
     }
     let sequence = result.position.map_or(0, |position| position.sequence);
