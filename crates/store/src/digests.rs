@@ -38,7 +38,7 @@ impl Digests {
 
 /// Decides when changed records are hashed. A state digest is taken after the first proposal of each time interval, and
 /// requires that all changed records be hashed first. A busy node therefore hashes a frequently changed record only
-/// about once per interval, and an idle node still produces its digest on time.
+/// about once per interval, and a lightly loaded node still produces its digest on time.
 ///
 /// The schedule uses the timestamp in the log entry, not the ledger's time, so a node whose state has diverged takes
 /// its digests at the same indexes as the other nodes. The first proposal after startup never gets a digest.

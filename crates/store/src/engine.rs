@@ -431,8 +431,8 @@ impl Engine {
         self.latch_error(result)
     }
 
-    /// Writes everything and stops the writer threads. This is not required for safety, but makes the next startup
-    /// faster. Callers waiting for a snapshot that is not yet written get [`StoreError::Closed`].
+    /// Writes the state and the journal, and stops the writer threads. This is not required for safety, but makes the
+    /// next startup faster. Callers waiting for a snapshot that is not yet written get [`StoreError::Closed`].
     ///
     /// # Errors
     /// Same as [`Engine::apply`].

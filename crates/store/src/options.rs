@@ -20,8 +20,8 @@ pub struct EngineOptions {
     /// The interval between state writes.
     pub sync_interval: Duration,
     /// The minimum time between the starts of two state writes, as a multiple of the earlier write's duration. The
-    /// resulting pause is at most one minute. When commands change many pages, this spacing lets each write cover the
-    /// changes of many commands.
+    /// resulting pause after the end of the earlier write is at most one minute. When commands change many pages, this
+    /// spacing lets each write cover the changes of many commands.
     pub sync_pause: u32,
     /// The maximum size of changed pages in one atomic batch. Above it, all pages are written in parts to a new
     /// database.

@@ -17,7 +17,8 @@ use counterfoil_machine::{self as machine, Instant};
 const MERGE_ENTRIES: usize = 20_000;
 
 /// After each step, merging pauses for this many times as long as the step took, to free the CPU. A merge is not
-/// urgent, and without pauses it would delay proposals on all nodes at the same time.
+/// urgent, and without pauses it would delay proposals on all nodes at the same time. There is no pause while merging
+/// lags ([`IndexFiles::is_behind`]).
 const MERGE_PAUSE_FACTOR: u32 = 2;
 
 /// The maximum pause, so that one slow disk operation does not stall a merge.

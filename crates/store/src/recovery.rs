@@ -175,7 +175,7 @@ fn choose(dirs: &DataDirs, options: &EngineOptions, snapshots: &Snapshots) -> Re
                 return Ok((base, journal));
             }
             Err(error @ (StoreError::JournalShort { .. } | StoreError::Corrupt { .. })) => {
-                tracing::error!(%error, sequence = %base.checkpoint.sequence, "the journal ends before the state");
+                tracing::error!(%error, sequence = %base.checkpoint.sequence, "the journal is too short or corrupt");
                 shortage = Some(error);
             }
             Err(error) => return Err(error),
@@ -255,7 +255,8 @@ fn open_journal(dirs: &DataDirs, options: &EngineOptions, keep: Sequence) -> Res
     Journal::open(&dirs.journal, journal, keep)
 }
 
-/// Opens the index runs on disk, up to `sequence`. Also returns whether they differ from the runs in `names`.
+/// Opens the index runs on disk, up to `sequence`. Uses the runs in `names` if possible, and otherwise salvages the
+/// intact runs in the directory. Also returns whether it had to salvage.
 fn open_index(
     dirs: &DataDirs,
     options: &EngineOptions,

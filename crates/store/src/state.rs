@@ -34,7 +34,7 @@ const META_PART_BYTES: usize = 3 * 1024;
 /// ledger holds the same data in memory.
 const CACHE_BYTES: u64 = 16 << 20;
 
-/// The interval of sled's segment cleanup, in milliseconds.
+/// The interval of sled's background flush and segment cleanup, in milliseconds.
 const CLEAN_EVERY_MS: u64 = 1_000;
 
 /// The database is rewritten when its disk usage exceeds this multiple of the size of its live data.

@@ -106,7 +106,7 @@ pub struct VerifyReport {
     pub state: Option<StateFacts>,
     /// The index.
     pub index: Option<IndexFacts>,
-    /// The intact snapshots, newest first.
+    /// The snapshots whose files passed their checksums, newest first. A listed snapshot may still have problems.
     pub snapshots: Vec<StateFacts>,
     /// The number of balances that were compared with the sum of their postings.
     pub balances_compared: u64,

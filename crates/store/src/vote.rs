@@ -130,8 +130,9 @@ impl VoteFile {
     /// Checks the file against `log`, the last vote in the log, and then writes that vote to the file. `tail` is the
     /// log's last segment and the end offset of its records.
     ///
-    /// # Errors Returns [`StoreError::Corrupt`], naming the log's segment, if the file holds a newer vote than the log,
-    /// because the log must then have lost that vote. Also returns I/O errors.
+    /// # Errors
+    /// Returns [`StoreError::Corrupt`], naming the log's segment, if the file holds a newer vote than the log, because
+    /// the log must then have lost that vote. Also returns I/O errors.
     pub fn open(disk: &Disk, copy: &VoteCopy, log: Option<&Bytes>, tail: (&Path, u64)) -> Result<Self, StoreError> {
         let mut this = Self { disk: disk.clone(), path: copy.path.clone(), file: None, serial: 0 };
         let found = match read_newest(disk, &copy.path) {

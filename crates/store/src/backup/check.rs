@@ -49,8 +49,8 @@ pub struct Scratch<'a> {
     /// The disk that holds the directory.
     pub disk: &'a Disk,
     /// The memory limit for the restored state, in bytes. If the state's estimated size is larger, the test restore
-    /// does not build the state or replay the log. It only checks that the log has no gap from the image (the backup's
-    /// snapshot) to the end of the backup.
+    /// does not build the state or replay the log. It still writes and verifies the image (the backup's snapshot) and
+    /// the journal up to the image, and checks that the log has no gap from there to the end of the backup.
     pub state_bytes_max: u64,
 }
 

@@ -32,7 +32,8 @@ const NAME_BYTES_MAX: usize = 128;
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Kind {
-    /// An image (a snapshot of the state) and the whole journal.
+    /// The whole journal, an image (a snapshot of the state), and at least the log after that image. If the node has no
+    /// snapshot yet, there is no image and the log starts at its first entry.
     Full,
     /// The journal and the log since the last full backup. Also an image, if the node has already purged part of that
     /// log.

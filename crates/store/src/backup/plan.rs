@@ -18,8 +18,8 @@ pub enum Goal {
     Newest,
     /// The end of this backup.
     Backup(String),
-    /// Just after the command or expiry that produced this event. If the command is part of a linked chain, just after
-    /// the whole chain.
+    /// Just after the command that produced this event, or after its whole linked chain. If the event is an expiry,
+    /// just after all expirations of the same log entry.
     Sequence(Sequence),
     /// Just after the last event at or before this time.
     Time(Timestamp),
@@ -58,7 +58,7 @@ pub struct Plan<'a> {
 pub enum Until {
     /// After this entry.
     Entry(LogIndex),
-    /// After the record that contains this event.
+    /// After the command, linked chain or group of expirations that produced this event (see [`Goal::Sequence`]).
     Sequence(Sequence),
     /// Before the first record later than this time.
     Time(Timestamp),
@@ -79,7 +79,7 @@ impl<'a> Plan<'a> {
         self.image.and_then(|manifest| manifest.image.as_ref()).map_or_else(Mark::default, |image| image.at)
     }
 
-    /// Returns an upper bound for the number of bytes read.
+    /// Returns the total size in bytes of the plan's backups, including parts that the restore does not read.
     #[must_use]
     pub fn bytes(&self) -> u64 {
         self.backups().iter().map(|manifest| manifest.bytes()).sum()
@@ -142,8 +142,8 @@ impl Catalogue {
         Self { backups: self.backups.iter().filter(|manifest| manifest.id != id).cloned().collect() }
     }
 
-    /// Returns a copy without the backups that satisfy `is_corrupt`, and without the backups that cannot be restored
-    /// once the corrupt ones are left out.
+    /// Returns a copy without the backups that satisfy `is_corrupt`, and without the backups that can be restored only
+    /// with their help. A backup that was already not restorable is kept.
     #[must_use]
     pub fn restorable(&self, is_corrupt: impl Fn(&str) -> bool) -> Self {
         let whole = |manifest: &&Manifest| !is_corrupt(&manifest.id);

@@ -482,8 +482,8 @@ fn compare<'a>(made: impl Iterator<Item = RecordView<'a>>, archived: &[ArchivedR
 }
 
 /// Cuts an entry's proposal at the restore point: keeps the commands up to the one that produced the event `last`.
-/// Returns the shortened proposal, or `None` if the whole proposal is needed, and the archived records that it must
-/// produce. A linked chain is never split, and neither are the expirations of one entry.
+/// Returns the shortened proposal, or `None` if the entry's records end before `last`, and the archived records that it
+/// must produce. A linked chain is never split, and neither are the expirations of one entry.
 pub(super) fn cut<'a>(
     proposal: &[u8],
     group: &'a [ArchivedRecord],

@@ -25,7 +25,8 @@ pub struct RetentionPolicy {
     pub ms: u64,
 }
 
-/// Returns the expired backups in removal order: dependents before the backups that they depend on.
+/// Returns the expired backups in removal order: dependents before the backups that they depend on. `good` returns
+/// whether a backup is verified. Nothing expires if there is no verified full backup.
 #[must_use]
 pub fn expired(
     catalogue: &Catalogue,

@@ -148,7 +148,8 @@ fn ship(
     Ok(manifest)
 }
 
-/// Checks that an earlier backup's journal is a prefix of this node's journal.
+/// Checks that an earlier backup's journal is a prefix of this node's journal, up to the last block that the backup's
+/// hash chain covers. Later records are not compared.
 fn check_history(origin: &Origin<'_>, before: &Manifest) -> Result<(), BackupError> {
     let other = || BackupError::OtherHistory { id: before.id.clone() };
     if before.cluster() != Some(origin.cluster) {

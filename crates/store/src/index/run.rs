@@ -219,8 +219,9 @@ impl Run {
 
     #[cold]
     fn quarantine(&self) {
-        // The node is about to stop. The next startup finds the run's file missing and rebuilds the run from the
-        // journal. If the rename fails, the next lookup detects the same corruption again.
+        // The node usually stops now; an open run stays readable if it does not. The next startup finds the run's file
+        // missing and rebuilds the run from the journal. If the rename fails, the next lookup detects the same
+        // corruption again.
         let _ = self.disk.rename(self.path(), &self.path().with_extension(CORRUPT_SUFFIX));
     }
 

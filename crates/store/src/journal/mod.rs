@@ -6,7 +6,8 @@
 //!
 //! The journal is fsynced before the state that refers to it, and the state determines where the journal ends: startup
 //! truncates everything after the state's last event, whether intact or torn. Recovery therefore never guesses about
-//! torn tails. Either the required records are intact, or opening fails.
+//! torn tails. Opening fails if required records are missing. It does not verify the bodies of the full blocks that the
+//! state covers; corruption there is detected when a block is read.
 //!
 //! `block` defines a block's bytes, `packed` their on-disk form, and `files` the file formats. `locations` tracks block
 //! locations, and `contents` stores them for full segments. `shared` holds the in-memory state. `output` writes,

@@ -162,7 +162,8 @@ impl Snapshots {
     }
 
     /// Finds the newest snapshot that satisfies `fits` and makes it the latest. `read` returns a file's header, its
-    /// length and a value for the caller. Corrupt snapshots are renamed so that they are not tried again.
+    /// length and a value for the caller. Corrupt snapshots are renamed so that they are not tried again. A snapshot of
+    /// another cluster is an error.
     fn newest<T>(
         &self,
         read: impl Fn(&Path) -> Result<(file::Header, u64, T), StoreError>,
