@@ -166,7 +166,7 @@ async fn dead_follower_logs_one_line_and_clean_shutdown_logs_no_error() {
     }
     cluster.start_node(follower);
     for index in &others {
-        cluster.expect_logged(*index, &format!("a missing node is back node={id}")).await;
+        cluster.expect_logged(*index, &format!("a node is no longer missing node={id}")).await;
     }
     cluster.wait_until_caught_up().await;
     for index in [leader, follower, 3 - leader - follower] {

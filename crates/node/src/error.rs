@@ -43,7 +43,7 @@ pub enum NodeError {
     /// A certificate cannot be used.
     #[error("certificates: {0}")]
     Tls(#[from] TlsError),
-    /// The backup target is invalid.
+    /// The backup target, its options or its encryption key cannot be used.
     #[error("backup.target: {0}")]
     Backup(#[from] BackupError),
     /// The configuration, such as the backup schedule, is invalid.

@@ -189,8 +189,9 @@ fn open_store(
                      leader until it has caught up from the other nodes"
                 );
             }
-            // No other node can repair the journal block, so open the directory again and tolerate the corruption. The
-            // block is regenerated from the log if possible. Otherwise only reads of that block fail.
+            // No other node can repair the journal block, so open the directory again and tolerate the corruption. If
+            // the block is already indexed, only reads of that block fail. Otherwise it is regenerated from the log,
+            // and startup fails if that is impossible.
             None if (suspected || is_in_journal) && opening.fail_on_corruption => {
                 (opening.fail_on_corruption, opening.corrupt_history) = (false, true);
             }
@@ -298,8 +299,8 @@ impl Opening<'_> {
         };
         let Some(vote) = vote.filter(|vote| is_vote(vote)) else {
             return stop(
-                "the log is corrupt, and this node's vote is not known for certain: it might vote twice, so it \
-                 must be replaced with a new node",
+                "the data directory is corrupt, and this node's vote is not known for certain: it might vote twice, \
+                 so it must be replaced with a new node",
             );
         };
         // If a repair is already in progress, the log was recreated, so its last entry does not show what the node

@@ -234,8 +234,8 @@ impl Recovery {
     /// Opens `node.data_dir`. If the node is identified by its host, sets `node.id` to the stored id.
     ///
     /// # Errors
-    /// Returns an error if the node is not in `cluster.members`, if the directory cannot be opened or belongs to another
-    /// node, or if `cluster.name` has not been changed.
+    /// Returns an error if the node is not in `cluster.members`, if the directory cannot be opened or belongs to
+    /// another node, or if `cluster.name` has not been changed.
     pub fn open(config: &mut Config) -> Result<Self, RestoreError> {
         adopt_stored_id(config, &Disk::real())?;
         let node = own_addresses(config)?;

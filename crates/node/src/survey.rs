@@ -34,7 +34,7 @@ pub(crate) const LEADERS_FILE: &str = "LEADERS";
 
 /// Minimum timeout of a status request to a member.
 const TIMEOUT_MIN: Duration = Duration::from_millis(900);
-/// Interval between surveys (polls of all members' status), and between checks of the current leader.
+/// Minimum pause between surveys (polls of all members' status), and the interval between checks of the current leader.
 const PAUSE: Duration = Duration::from_secs(1);
 /// Interval between samples of the cluster's load. The members are polled at least this often, even if no console page
 /// is open.

@@ -36,7 +36,7 @@ pub struct AccessPolicy {
     pub enforced: bool,
     /// The feature level. Requests that need a higher level are not accepted yet.
     pub level: u32,
-    /// A counter that increases whenever any principal's permissions change.
+    /// A counter that increases whenever a principal, `enforced` or `level` changes.
     pub changes: u64,
 }
 

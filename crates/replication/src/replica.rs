@@ -130,7 +130,8 @@ impl std::fmt::Debug for Replica {
 impl Replica {
     /// Starts Raft from the data on disk. The log, persister and apply threads must be running, because entries known
     /// to be committed are applied before this returns. The node must then run [`Self::supervise`],
-    /// [`Self::exchange_digests`] and the service's [`Service::router`].
+    /// [`Self::exchange_digests`] and the service's [`Service::router`]. Proposals are refused until
+    /// [`Self::check_not_superseded`] and, in a new cluster, [`Self::settle`] have finished.
     ///
     /// # Errors
     /// Returns a fault if the data on disk is unreadable or inconsistent.

@@ -35,13 +35,15 @@ pub enum ApiError {
     /// The message exceeds the size limit.
     #[error("{0}")]
     MessageTooLarge(String),
-    /// This node is not the leader. Send the request to the leader, or retry shortly.
+    /// This node is not the leader, or no leader could confirm a linearizable read. Send the request to the leader, or
+    /// retry shortly.
     #[error("this node is not the leader{}", leader.as_ref().map(|at| format!("; try {at}")).unwrap_or_default())]
     NotLeader {
         /// The leader's client endpoint, if this node knows it.
         leader: Option<String>,
     },
-    /// The leader, or a stream's node, cannot reach a majority (quorum). The commands may still be applied. Retry with the same ids.
+    /// The leader, or a stream's node, cannot reach a majority (quorum). The commands may still be applied. Retry with
+    /// the same ids.
     #[error("no majority of the cluster can be reached")]
     NoMajority,
     /// The leader could not be reached, or the connection to it was lost. Retry with the same ids.
@@ -145,7 +147,8 @@ pub enum ApiError {
     /// The result cannot be calculated from the current definitions.
     #[error("{0}")]
     Incalculable(String),
-    /// The node cannot read its own history and is stopping.
+    /// The node cannot read its own history, or found it inconsistent. After a storage fault the node also stops,
+    /// unless it tolerates a corrupt journal because there is no peer to repair it from.
     #[error("the node failed to read its journal or index")]
     Faulty,
 }

@@ -2,7 +2,8 @@
 //!
 //! A semaphore limits concurrent reads, and further reads wait for a permit. A read is cancelled when its caller stops
 //! waiting, because the deadline expired or the client disconnected. A storage fault is reported to the node, which
-//! then stops, so corrupt data is never served.
+//! then stops, unless it tolerates a corrupt journal because there is no peer to repair it from. Corrupt data is never
+//! served.
 
 use std::sync::Arc;
 
@@ -56,7 +57,8 @@ impl History {
     /// Runs `inspect` on the blocking pool. Dropping the future cancels the read at its next step.
     ///
     /// # Errors
-    /// Returns the error of `inspect`, or [`ApiError::Faulty`] after a storage fault, which also stops the node.
+    /// Returns the error of `inspect`, or [`ApiError::Faulty`] after a storage fault, which is also reported to the
+    /// node.
     pub async fn read<T: Send + 'static>(
         &self,
         inspect: impl FnOnce(&HistoryReader) -> Result<T, ReadFault> + Send + 'static,
@@ -179,8 +181,9 @@ impl<'a> EventReader<'a> {
     /// Returns the record that contains this event.
     ///
     /// # Errors
-    /// Returns an error if the read was cancelled or the journal cannot be read. A missing event is a fault too,
-    /// because callers take the sequence from the index or know that it is not after the last event.
+    /// Returns an error if the read was cancelled or the journal cannot be read. A missing event is an error too
+    /// ([`ApiError::Faulty`], without stopping the node), because callers take the sequence from the index or know that
+    /// it is not after the last event.
     pub fn record(&mut self, sequence: Sequence) -> Result<&Record, ReadFault> {
         self.reading.check()?;
         let holds = |record: &Record| record.sequence <= sequence && sequence <= record.view().last_sequence();

@@ -96,7 +96,7 @@ pub struct ForwardConfig {
     pub connect_timeout: Duration,
     /// The maximum number of concurrent forwarded calls. Further calls are refused.
     pub calls_max: usize,
-    /// How long a call waits for a new leader after a leader failure or a leadership transfer.
+    /// How long a call is retried after a leader failure or a leadership transfer, measured from the start of the call.
     pub failover_timeout: Duration,
 }
 
@@ -168,7 +168,7 @@ pub const STREAM_MESSAGE_ITEMS_MAX: usize = STREAM_MESSAGE_BYTES_MAX / 64;
 /// The number of journal events after which a list query finishes its current item and ends the page, which may then be
 /// short. It is a few times the size of the largest record that one command can produce.
 pub const LIST_EVENTS_MAX: usize = 400_000;
-/// The maximum number of open orders scanned in one read of the live state.
+/// The maximum number of open orders, work orders, plans or purchases scanned in one read of the live state.
 pub const SCAN_ORDERS_MAX: usize = 20_000;
 /// The maximum number of items scanned in one read of the live state.
 pub const SCAN_ITEMS_MAX: usize = 20_000;
@@ -188,7 +188,8 @@ pub const STATE_ITEMS_MAX: usize = 1_000;
 pub const TRACE_LOTS_MAX: usize = 1_000;
 /// The maximum number of lot movements in one response.
 pub const TRACE_MOVES_MAX: usize = 20_000;
-/// The maximum number of concurrent requirements calculations. Further ones wait. Each uses a core and up to 1 GB.
+/// The maximum number of concurrent requirements calculations and cost roll-ups. Further ones wait. Each uses a core
+/// and up to 1 GB.
 pub const CALCULATIONS_MAX: usize = 2;
 /// The maximum number of demand lines, and of BOM versions, in one what-if calculation.
 pub const WHAT_IF_MAX: usize = 1_000;
@@ -200,7 +201,8 @@ pub const BUCKET_DAYS_MAX: usize = 366;
 pub const BUCKETS_DEFAULT: usize = 26;
 /// Requirements: the maximum number of buckets.
 pub const BUCKETS_MAX: usize = 366;
-/// Requirements: the maximum number of buckets in one response, summed over all items.
+/// Requirements: the maximum number of buckets in one response, summed over all items. Also limits the rows of work
+/// centre load, and those of the schedule.
 pub const REQUIREMENT_ROWS_MAX: usize = 50_000;
 
 /// The size at which a page of items ends. 1,000 items with long details would exceed the default limit of gRPC
@@ -211,7 +213,8 @@ pub const ITEM_PAGE_BYTES: usize = 1 << 20;
 pub const VALUE_DAYS_MAX: usize = 50_000;
 /// Requirements: the maximum number of planned orders in one response.
 pub const REQUIREMENT_ORDERS_MAX: usize = 100_000;
-/// Requirements: the maximum number of demand lines with a shortage in one response.
+/// Requirements: the maximum number of demand lines with a shortage in one response. Also limits the advice, and the
+/// proposed substitutes.
 pub const REQUIREMENT_SHORTAGES_MAX: usize = 10_000;
 /// Requirements: the default number of pegs listed separately for a row or an order.
 pub const PEGS_DEFAULT: usize = 10;
@@ -236,8 +239,8 @@ pub const LOG_FILTER_BYTES_MAX: usize = 1_000;
 /// How long the error for a principal that is over its quota is delayed, so that immediate retries cost little. The
 /// principal loses no throughput, because the unused allowance of a second is available as a burst.
 pub const QUOTA_PAUSE: Duration = Duration::from_millis(500);
-/// The maximum delay of a quota error in a session. Up to this maximum, the delay lasts until the rate limit allows
-/// commands again. The maximum is below the 2 s after which clients consider a silent session dead.
+/// The maximum delay of a quota error in a session. Between [`QUOTA_PAUSE`] and this maximum, the delay lasts until the
+/// rate limit allows commands again. The maximum is below the 2 s after which clients consider a silent session dead.
 pub const QUOTA_PAUSE_MAX: Duration = Duration::from_millis(1_500);
-/// The maximum number of ids in each list of an event filter.
+/// The maximum number of ids in each list of an event filter, and in the item filter of a requirements request.
 pub const FILTER_IDS_MAX: usize = 1_000;

@@ -75,8 +75,8 @@ impl Reads {
         }
     }
 
-    /// Waits like [`Self::wait_for_consistency`], then runs `inspect` on the live state. Keep `inspect` short, because it blocks the apply
-    /// thread.
+    /// Waits like [`Self::wait_for_consistency`], then runs `inspect` on the live state. Keep `inspect` short, because
+    /// it blocks the apply thread.
     ///
     /// # Errors
     /// Same as [`Self::wait_for_consistency`]. Also fails if too many reads are queued.

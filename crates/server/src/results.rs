@@ -35,7 +35,8 @@ pub struct ResponseBuilder {
 }
 
 impl ResponseBuilder {
-    /// Creates a builder that reads from `history` and the `recent` cache, and counts the results in `request_counters`.
+    /// Creates a builder that reads from `history` and the `recent` cache, and counts the results in
+    /// `request_counters`.
     #[must_use]
     pub fn new(history: History, reads: Reads, recent: EndedOrders, request_counters: RequestCounters) -> Self {
         Self { history, reads, recent, request_counters }
@@ -98,7 +99,7 @@ impl ResponseBuilder {
     }
 
     /// Returns a copy of `parts` in which `IdReused` becomes `Duplicate` for each command that is a retry by its
-    /// original sender. Returns `None` if there is no `IdReused` outcome.
+    /// original sender. Returns `None` if there is no `IdReused` outcome, or if the caller has no principal id.
     ///
     /// At feature level 2, the ledger reports a used id as `IdReused` to any sender that is not currently permitted to
     /// send the command, even to the original sender. The original record identifies that sender. The original sender

@@ -9,7 +9,8 @@
 //! Requests that arrive together are queued as one batch. An invalid request gets an error response and the session
 //! continues, but undecodable bytes end it. After a server-side error (not the leader, overloaded), every later request
 //! is refused too, so that none overtakes the retry. A caller over its command rate limit gets the error after a pause.
-//! No large request is read during the pause, because the client would have to retry all of them.
+//! During the pause, reading stops at the first large request, because the client would have to retry everything that
+//! is read.
 
 use std::collections::VecDeque;
 

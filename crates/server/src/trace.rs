@@ -1,8 +1,8 @@
 //! Distributed tracing: where a call spends its time, on each node that handles it.
 //!
-//! A call is traced if its client requests that with a `traceparent` header (W3C Trace Context), or if it is sampled (1
-//! in n). A forwarding node propagates its span to the leader. With tracing disabled, a call costs one check of an
-//! [`Option`]. Spans are exported through [`Spans`], and are dropped if the exporter falls behind.
+//! A call with a valid `traceparent` header (W3C Trace Context) is traced if the header's sampled flag is set. Other
+//! calls are sampled (1 in n). A forwarding node propagates its span to the leader. With tracing disabled, a call costs
+//! one check of an [`Option`]. Spans are exported through [`Spans`], and are dropped if the exporter falls behind.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};

@@ -10,7 +10,7 @@ pub struct ServerConfig {
     pub message_mib: usize,
     /// Timeout of a unary call, in milliseconds.
     pub request_timeout_ms: u64,
-    /// Maximum number of concurrent streams on one connection.
+    /// Maximum number of concurrent calls and streams on one connection.
     pub streams_per_connection: u32,
     /// Maximum number of calls in flight, not counting health checks.
     pub calls: usize,

@@ -82,8 +82,8 @@ pub fn spawn_replication<L: Listener>(
     });
 }
 
-/// Returns the first commands of a new cluster, which appoint the administrator and enable access control. Several
-/// nodes may propose these commands at once. Every node derives the same command ids, so each command is applied once.
+/// Returns the first commands of a new cluster, which appoint the administrator and enable access control. Successive
+/// leaders may each propose these commands. Every node derives the same command ids, so each command is applied once.
 fn first_commands(config: &Config) -> Vec<Command> {
     let Some(principal) = config.administrator() else { return Vec::new() };
     let administers = SetRole { principal, role: Role::Administrator, over: Over::Everything, granted: true };

@@ -20,7 +20,7 @@ pub struct Failure {
     pub reason: String,
     /// The time of the failure, in milliseconds since the Unix epoch.
     pub at_ms: u64,
-    /// Whether the failure is unresolved: no job on this node has succeeded since.
+    /// Whether the failure is unresolved: no job has succeeded since on the node where it occurred.
     pub stands: bool,
 }
 

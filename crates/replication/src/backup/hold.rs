@@ -66,8 +66,8 @@ impl Hold {
         waits && log_bytes > self.bytes_max / 2
     }
 
-    /// Returns the exclusive end of the range of entries that may be purged. The result is at most `snapshot_end -
-    /// kept`.
+    /// Returns the exclusive end of the range of entries that may be purged. `snapshot_end` is the index after the
+    /// newest snapshot, and the `kept` entries before it are never purged.
     fn purge_end(&self, snapshot_end: u64, kept: u64, log_bytes: u64) -> u64 {
         let free = snapshot_end.saturating_sub(kept);
         if log_bytes > self.bytes_max {

@@ -31,8 +31,8 @@ pub enum ClockState {
     /// No quorum agrees now. Cluster time is the last agreed time plus the time elapsed since then on this node's
     /// monotonic clock.
     Holdover,
-    /// No quorum has agreed yet. Cluster time is the latest time that the clocks of a quorum have reached, so it may
-    /// lag behind the true time but is never ahead of it.
+    /// No quorum agrees, and there is no earlier agreed time to continue from. Cluster time is the latest time that the
+    /// clocks of a quorum have reached, so it may lag behind the true time but is never ahead of it.
     LowerBound,
 }
 

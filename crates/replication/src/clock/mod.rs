@@ -48,7 +48,7 @@ pub struct ClockStatus {
     /// The largest tolerated offset.
     pub offset_max: Duration,
     /// How far the ledger's time is ahead of cluster time. Zero if the difference is at most twice the largest
-    /// tolerated offset.
+    /// tolerated offset, or if cluster time is unknown or only a lower bound.
     pub ledger_ahead: Duration,
 }
 
@@ -109,7 +109,8 @@ impl Clock {
         self.update(|estimator| estimator.record(peer, round_trip, clock_ns.map(Nanos::from)));
     }
 
-    /// Returns cluster time, or `None` until a quorum has responded. Consecutive results may decrease.
+    /// Returns cluster time, or `None` while it is unknown: before a quorum has responded, or when the samples have
+    /// expired and there is no agreed time to continue from. Consecutive results may decrease.
     #[must_use]
     pub fn now(&self) -> Option<Timestamp> {
         if injected_bugs::is_active(Bug::ClockUnchecked) {

@@ -34,7 +34,8 @@ pub enum Role {
 pub struct Leadership {
     /// The term.
     pub term: Term,
-    /// Whether this node accepts proposals: it is the leader, and a quorum recently confirmed its leadership.
+    /// Whether this node accepts proposals: it is the leader, a quorum recently confirmed its leadership, the cluster's
+    /// initial feature level is set, and the startup check for a superseding recovery has finished.
     pub serving: bool,
     /// The leader and its addresses.
     pub leader: Option<(NodeId, Node)>,
@@ -49,8 +50,8 @@ pub struct PeerStatus {
     pub voter: bool,
     /// The last index at which its log is known to match the leader's. Only set on the leader.
     pub matched: Option<LogIndex>,
-    /// Whether the member reported being under repair, during which it does not vote. Only the leader, and candidates
-    /// that requested the member's vote, know this.
+    /// Whether the member reported being under repair, during which it cannot become leader and normally does not vote.
+    /// Only the leader, and candidates that requested the member's vote, know this.
     pub under_repair: bool,
 }
 
@@ -103,7 +104,7 @@ pub(crate) fn leader(raft: &Raft) -> Option<(NodeId, Node)> {
     Some((id, node.clone()))
 }
 
-/// Returns the leader, and whether this node may accept proposals: it must be the leader, and a quorum must have
+/// Returns the leadership according to Raft alone: `serving` is set if this node is the leader, and a quorum has
 /// confirmed its leadership within `quorum_loss`.
 pub(crate) fn leadership(raft: &Raft, quorum_loss: Duration) -> Leadership {
     let metrics = raft.metrics();

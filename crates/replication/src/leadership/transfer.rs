@@ -33,7 +33,7 @@ pub enum TransferError {
 
 impl Replica {
     /// Transfers leadership to the voter `to`, or else to the voter with the most complete log, and waits until it has
-    /// taken over. Returns the new leader.
+    /// taken over. Returns the new leader, which may differ from `to`.
     ///
     /// A leader that has started a transfer accepts no more proposals, and openraft cannot abort a transfer. So the
     /// transfer continues even if the caller stops waiting. If the target does not take over, the transfer is retried

@@ -65,7 +65,7 @@ impl MissingNodes {
             }
         }
         for id in before.keys().filter(|id| !now.contains_key(id)) {
-            tracing::info!(node = id, "a missing node is back");
+            tracing::info!(node = id, "a node is no longer missing");
         }
     }
 }

@@ -123,7 +123,7 @@ impl NetStreamAppend<TypeConfig> for Peer {
 }
 
 impl Peer {
-    /// Parses a vote response, and records whether the voter is under repair, for display in the cluster status.
+    /// Parses a vote response, and records whether the voter is under repair.
     fn read_ballot(&self, answer: Option<pb::BallotAnswer>) -> Result<VoteResponse<TypeConfig>, RPCError<TypeConfig>> {
         let under_repair = answer.as_ref().is_some_and(|answer| answer.under_repair);
         self.peers.roster().note_repair(self.target, under_repair);

@@ -42,7 +42,8 @@ impl StreamPermit {
     }
 
     /// Waits until the stream must end: the service is stopping, the caller has lost the required permission, or the
-    /// node has lost its quorum. Without a quorum, the stream would stay silent while the rest of the cluster continues.
+    /// node has lost its quorum. Without a quorum, the stream would stay silent while the rest of the cluster
+    /// continues.
     pub async fn ended(self) -> ApiError {
         let Self { caller, permission, freshness, stopping, .. } = self;
         tokio::select! {

@@ -3,7 +3,7 @@
 //! The ledger records commands itself. While access control is enabled, each node buffers the other actions as it
 //! responds and submits them as commands of its own, so they enter the log and the hash chain like any other command.
 //! Identical entries are merged and counted, so that a flood of denied requests cannot fill the journal. A node that
-//! crashes loses the entries of its last second.
+//! crashes loses the entries that it has not submitted: those of its last second, or more if there was no leader.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, PoisonError};
@@ -96,7 +96,8 @@ pub struct CallAudit {
 }
 
 impl CallAudit {
-    /// Records the outcome if the call was denied, operated the cluster or read the audit trail.
+    /// Records the outcome if the call was denied, or if it succeeded and operated the cluster or read the audit trail.
+    /// Other failures are not recorded.
     pub fn end(self, response: &http::Response<Body>) {
         let Self { audit, rpc, principal, address } = self;
         let refused = Status::from_header_map(response.headers());

@@ -1,4 +1,6 @@
-//! The permission that each request requires. Every request type must be listed here, or its handler does not compile.
+//! The permission that each read request requires. Every query and read-only stream must be listed here, or its handler
+//! does not compile. Commands and cluster operations are authorized by the RPC's purpose (`admission`), and commands
+//! also by the ledger.
 
 use crate::auth::authenticate::Permission;
 use counterfoil_core::types::{AccountId, MarketId, Over, PlantId};

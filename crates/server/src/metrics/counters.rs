@@ -278,7 +278,7 @@ impl RequestCounters {
         })
     }
 
-    /// Returns the latency histogram of each method that has been called.
+    /// Returns the latency histogram of each unary method that has admitted a call.
     pub fn calls(&self) -> impl Iterator<Item = (&'static str, HistogramSnapshot)> {
         let methods = RPCS.iter().zip(&self.0.methods);
         methods.map(|((path, ..), method)| (*path, method.times.read())).filter(|(_, times)| times.count() > 0)

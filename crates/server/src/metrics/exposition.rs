@@ -200,7 +200,7 @@ fn commands(page: &mut Page, load: &Load, principals: &Principals) {
         let name = id.map_or_else(|| Some("(others)".to_owned()), name).unwrap_or_default();
         (vec![("principal", name)], count)
     });
-    let help = "Commands by principal, with access control enabled; the first 1,000 principals are counted separately";
+    let help = "Commands by principal, with access control enabled; the first 999 principals are counted separately";
     page.counts("principal_commands", help, by);
 }
 

@@ -167,8 +167,8 @@ impl PageQuery {
         (listed.into_iter().map(|(_, item)| item).collect(), token)
     }
 
-    /// Returns the token for a page of [`Self::slice`] or [`Self::filtered_slice`] that ends early, before the item at index
-    /// `offset` of the whole list.
+    /// Returns the token for a page of [`Self::slice`] or [`Self::filtered_slice`] that ends early, before the item at
+    /// index `offset` of the whole list.
     #[must_use]
     pub fn token_before(&self, offset: usize) -> String {
         // A key is the 1-based position of the last item returned.

@@ -59,8 +59,8 @@ pub(super) fn check_exists(
     Ok(())
 }
 
-/// Returns a page of the events indexed under `key` up to event `last`, filtered and converted by `convert_event`. A short page
-/// may still have a next page.
+/// Returns a page of the events indexed under `key` up to event `last`, filtered and converted by `convert_event`. A
+/// short page may still have a next page.
 pub(in crate::query) fn page_of<T>(
     reading: &HistoryReader,
     key: HistoryKey,

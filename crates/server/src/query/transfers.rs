@@ -137,7 +137,7 @@ pub(super) fn command_record(
     }
 }
 
-/// Returns the record of the transfer, post or void with this id, if it is at or before event `last`.
+/// Returns the record of the transfer, post, void or reversal with this id, if it is at or before event `last`.
 fn transfer_record(reading: &HistoryReader, id: CommandId, last: Sequence) -> Result<Option<Record>, ReadFault> {
     command_record(reading, &CommandKey { scope: Scope::Transfer, account: AccountId(0), id }, last)
 }

@@ -2,8 +2,8 @@
 //!
 //! A session pipelines its requests. If one fails because the node is briefly not the leader, later requests must not
 //! be executed: the client will retry the failed request, which would then be applied out of order. A lane is therefore
-//! valid for one term of one leader, and the first such error closes it. Tickets preserve the order of commands that
-//! are already proposed.
+//! valid for one term of one leader, and the first such error closes it. The tickets of proposals (see [`super`])
+//! preserve the order of commands that are already proposed.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};

@@ -1,12 +1,14 @@
-//! Response redaction. Every response type must implement [`Redact`], or its handler does not compile.
+//! Response redaction. The response of every ledger query and read-only stream must implement [`Redact`], or its
+//! handler does not compile.
 //!
-//! **The rule: all data has owners, and a caller sees exactly the data for which it may read at least one owner, through
-//! every interface.** A posting, a balance, an order and a side of a trade belong to their account. A transfer and a
-//! stock movement belong to both accounts, a work order, a plan and a purchase to their plant, and the result of a
-//! command to its sender. The `owners` module has the table for events.
+//! **The rule: all data has owners, and a caller sees exactly the data for which it may read at least one owner,
+//! through every interface.** A posting, a balance, an order and a side of a trade belong to their account. A transfer
+//! and a stock movement belong to both accounts, a work order, a plan and a purchase to their plant, and the result of
+//! a command to its sender. The `owners` module has the table for events.
 //!
 //! Lists and streams omit an item that is wholly invisible, and a lookup of it returns `NOT_FOUND`. In an item that is
-//! partly visible, each hidden value is cleared and marked as hidden. Filters and page tokens depend only on visible data.
+//! partly visible, each hidden value is cleared and marked as hidden. Filters and page tokens depend only on visible
+//! data.
 
 mod owners;
 mod records;

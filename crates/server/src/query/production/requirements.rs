@@ -1,5 +1,5 @@
-//! Material requirements. The state is copied in one read and the calculation runs off the apply thread, so only the
-//! copy delays trading.
+//! Material requirements and available-to-promise quantities. For requirements, the state is copied in one read and the
+//! calculation runs off the apply thread, so only the copy delays trading. A promise is computed within the read.
 
 use super::mrp_request::{MrpRequest, answer, mrp_request};
 use super::plans::known_plan;
