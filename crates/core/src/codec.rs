@@ -12,7 +12,8 @@ pub mod dense;
 pub enum DecodeError {
     /// The input ended inside the named value.
     Truncated(&'static str),
-    /// A tag or flag of the named type is not recognized.
+    /// A tag or flag of the named type is not recognized. Also used for invalid text and an invalid record header,
+    /// where the number is not a tag.
     UnknownTag(&'static str, u8),
     /// A dense integer of the named type is not in its shortest form, or is out of range.
     NotCanonical(&'static str),

@@ -1,7 +1,7 @@
 //! The commands that clients submit to the ledger.
 //!
-//! A command that is invalid in every state (a zero id, an amount below one) is never constructed: the service
-//! validates each field when it converts the request. Checks that depend on the state are made by the ledger, and fail
+//! A malformed command (a zero id, an amount below one) never reaches the ledger: the service validates each field when
+//! it converts the request. The ledger makes all other checks, including those that depend on the state, and they fail
 //! with a [`Rejection`](crate::Rejection).
 
 mod access;
@@ -268,8 +268,8 @@ record! {
         pub lot: Quantity,
         /// The fee rate of the resting order, as a fraction of the notional.
         pub maker_fee: FeeRate,
-        /// The fee rate of the incoming order, as a fraction of the notional. The sum of both rates must not be
-        /// negative.
+        /// The fee rate of the incoming order, as a fraction of the notional. Neither this rate nor the sum of both
+        /// rates may be negative.
         pub taker_fee: FeeRate,
         /// The account that collects the fees.
         pub fee_account: AccountId,

@@ -310,8 +310,8 @@ record! {
 }
 
 record! {
-    /// The hidden quantity of an iceberg order changed. A trade alone does not cause this event, because a trade
-    /// reduces only the displayed quantity.
+    /// An iceberg order displayed a new slice, or its hidden quantity was reduced. A trade that leaves part of the
+    /// slice does not cause this event.
     pub struct OrderDisplayed {
         /// The order.
         pub order: OrderId,
@@ -329,7 +329,8 @@ record! {
 }
 
 record! {
-    /// Two orders traded. The trade settles in this event's postings.
+    /// Two orders traded. The trade settles in this event's postings. In an auction, the later of the two orders counts
+    /// as the incoming order (the taker).
     pub struct Trade {
         /// The market.
         pub market: MarketId,
@@ -338,7 +339,8 @@ record! {
         pub price: Price,
         /// The quantity of the base asset.
         pub quantity: Quantity,
-        /// Price × quantity, in quote units.
+        /// Price × quantity, in quote units. If that can be a fraction of a unit in this market, it is the rounded
+        /// amount that the buyer pays before fees.
         pub notional: Amount,
         /// The incoming order's side.
         pub taker_side: Side,

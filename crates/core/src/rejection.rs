@@ -7,7 +7,8 @@ numbered! {
     pub enum Rejection {
         /// A different command already used this id.
         IdReused = 1,
-        /// Another command in the linked chain was rejected.
+        /// Another command in the linked chain was rejected, or the chain repeats an id or contains one that was
+        /// already used.
         LinkedChainFailed = 2,
         /// The caller does not have the required permission.
         NotAllowed = 3,
@@ -42,19 +43,21 @@ numbered! {
         /// The account collects a market's fees, so it must stay active and be allowed to hold the quote asset.
         AccountInUse = 26,
 
-        /// The debit and credit accounts are the same.
+        /// The source and destination accounts are the same, or an item lists a supplier twice.
         SameAccount = 30,
         /// The available balance is insufficient.
         InsufficientAvailable = 31,
-        /// A balance, a notional or a sum would not fit in 63 bits.
+        /// A balance, a notional or a sum would not fit in 63 bits, or a quantity or count is outside its allowed
+        /// range.
         Overflow = 32,
         /// No such pending transfer. For a reversal: no such transfer moved this asset between these accounts.
         UnknownTransfer = 33,
-        /// The pending transfer was already posted, voided or expired.
+        /// The id is in use, but not by a pending transfer. For example, the transfer was posted, was voided or
+        /// expired, or it was immediate or rejected.
         TransferNotPending = 34,
         /// The amount exceeds the pending amount.
         AmountExceedsPending = 35,
-        /// The expiry time is in the past.
+        /// The expiry time, or the time of a scheduled phase change, is not in the future.
         AlreadyExpired = 36,
         /// The total reversed amount would exceed the amount of the transfer.
         ReversalAboveTransfer = 37,
@@ -63,12 +66,13 @@ numbered! {
         UnknownMarket = 40,
         /// The market id or symbol is already in use.
         MarketExists = 41,
-        /// Base and quote are the same asset.
+        /// Base and quote are the same asset. For a bill of materials: a by-product is listed twice or is the product
+        /// itself.
         SameAsset = 42,
         /// The tick or lot size is zero. At feature level 1, also returned if tick × lot is not a multiple of 10^s,
         /// where s is the base asset's scale, because a fill could then require rounding.
         TickLotInexact = 43,
-        /// A fee rate exceeds 100%, or the maker's rebate exceeds the taker's fee.
+        /// A fee rate exceeds 100%, the taker's rate is negative, or the maker's rebate exceeds the taker's fee.
         FeeOutOfRange = 44,
         /// The market is halted.
         MarketHalted = 45,
@@ -81,7 +85,7 @@ numbered! {
         QuantityNotInLots = 51,
         /// The quantity exceeds the market's maximum.
         QuantityAboveMax = 52,
-        /// Price × quantity exceeds the market's maximum.
+        /// Price × quantity, or a market order's budget, exceeds the market's maximum.
         NotionalAboveMax = 53,
         /// A post-only order would trade on entry.
         PostOnlyWouldTrade = 54,
@@ -89,7 +93,8 @@ numbered! {
         NotFillable = 55,
         /// No such order, or the order belongs to another account.
         UnknownOrder = 56,
-        /// The order is filled, cancelled or expired.
+        /// The order is filled, cancelled or expired. Ended orders are not stored, so any other past sequence or used
+        /// client order id also gets this reason.
         OrderNotOpen = 57,
         /// The account has reached the maximum number of open orders.
         OpenOrdersAboveMax = 58,
@@ -111,7 +116,8 @@ numbered! {
         NotAnIssuer = 71,
         /// The account is an issuer, so it cannot be a stock location.
         IssuerAsLocation = 72,
-        /// The account is a location of another plant, or the command would remove it from this plant.
+        /// The account is a location of another plant or is listed twice, or the command would remove it from this
+        /// plant.
         LocationInUse = 73,
         /// The account is not a location, or not a location of this plant.
         NotALocation = 74,
@@ -147,7 +153,8 @@ numbered! {
 
         /// No such work order.
         UnknownWorkOrder = 90,
-        /// The work order is closed or cancelled.
+        /// The work order is closed or cancelled. Ended orders are not stored, so any other past sequence also gets
+        /// this reason.
         WorkOrderNotOpen = 91,
         /// The work order is on hold.
         WorkOrderOnHold = 92,
@@ -155,9 +162,10 @@ numbered! {
         WorkOrderInOtherState = 93,
         /// The work order does not require the component.
         UnknownComponent = 94,
-        /// The command lists a component twice.
+        /// The command lists a component or substitute twice, or lists an item as its own substitute or recovered part.
         ComponentTwice = 95,
-        /// The issued quantity would exceed the work order's requirement.
+        /// The issued quantity would exceed the work order's requirement, because the command issues too much or lowers
+        /// the requirement too far.
         OverIssue = 96,
         /// The returned quantity exceeds the issued quantity.
         ReturnAboveIssued = 97,
@@ -190,9 +198,10 @@ numbered! {
         /// The order is already linked to another planned purchase.
         OrderLinked = 117,
         /// The order does not match the planned purchase: it is a sell, is for another item, or does not belong to the
-        /// purchase's location.
+        /// purchase's location. For a purchase order line: the plant or the item differs.
         NotThePurchase = 118,
-        /// The planned purchase is already linked to another open order.
+        /// The planned purchase is already linked to another open order. A purchase order is rejected for any link,
+        /// even if the linked order has ended.
         PurchaseLinked = 119,
         /// The lot has expired or is in quarantine.
         LotBlocked = 120,

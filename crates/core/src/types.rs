@@ -46,7 +46,7 @@ newtype! {
     pub struct Amount(i64);
 }
 newtype! {
-    /// A quantity of a market's base asset in its smallest unit.
+    /// A non-negative quantity of an asset, such as a market's base asset or a stock item, in its smallest unit.
     pub struct Quantity(u64);
 }
 newtype! {
@@ -286,7 +286,8 @@ numbered! {
         Requested = 1,
         /// A mass cancel included the order.
         MassCancel = 2,
-        /// There was no more liquidity for an immediate-or-cancel or market order.
+        /// There was no more liquidity for an immediate-or-cancel or market order, a triggered fill-or-kill order could
+        /// not be filled, or a good-for-auction order's auction ended.
         NotFilled = 3,
         /// Self-trade prevention.
         SelfTrade = 4,

@@ -1,5 +1,5 @@
-//! The wire format: the messages and services that build.rs generates from proto/, and [`convert`], the only code that
-//! converts between them and the core types.
+//! The wire format: the messages and services that build.rs generates from proto/, and [`convert`], which converts
+//! between them and the core types.
 //!
 //! Only the conversion, the gRPC services and the clients use the generated types; lower layers do not. This crate
 //! depends on the core crate for its types.

@@ -1,8 +1,9 @@
 //! Makes invisible and direction-changing characters visible, so that user-supplied text cannot pose as other text.
 //!
-//! A character is hidden if it is a control character or has the Unicode property `Default_Ignorable_Code_Point`, which
-//! includes the bidirectional controls. Some of these are part of correct spelling, and are kept where they have a
-//! visible effect: joiners in Persian and Indic words (RFC 5892, appendix A), and the parts of emoji (UTS #51).
+//! A character is hidden if it is a control character, a line or paragraph separator, an annotation mark or the blank
+//! Braille pattern, or has the Unicode property `Default_Ignorable_Code_Point`, which includes the bidirectional
+//! controls. Some of these are part of correct spelling, and are kept where they have a visible effect: joiners in
+//! Persian and Indic words (RFC 5892, appendix A), and the parts of emoji (UTS #51).
 
 use std::borrow::Cow;
 use std::fmt::Write as _;

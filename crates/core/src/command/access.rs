@@ -6,7 +6,7 @@ use crate::types::{AuditAct, CommandId, Over, PrincipalId, PrincipalName, Role, 
 record! {
     /// Grants or revokes a role.
     pub struct SetRole {
-        /// The principal, which is created if it does not exist.
+        /// The principal. A grant creates it if it does not exist.
         pub principal: PrincipalName,
         /// The role.
         pub role: Role,

@@ -31,9 +31,11 @@ record! {
         pub quantity: Quantity,
         /// The order type and price.
         pub pricing: Pricing,
-        /// The time in force. Market orders are [`TimeInForce::ImmediateOrCancel`] or [`TimeInForce::FillOrKill`].
+        /// The time in force. A market order without a stop is [`TimeInForce::ImmediateOrCancel`] or
+        /// [`TimeInForce::FillOrKill`], or [`TimeInForce::GoodForAuction`] if it has a worst price.
         pub time_in_force: TimeInForce,
-        /// The expiry time of a [`TimeInForce::GoodTillDate`] order. `None` for all other orders.
+        /// The expiry time of a [`TimeInForce::GoodTillDate`] order. `None` for all other orders, except that the event
+        /// that accepts a day order holds the market's closing time here.
         pub expires_at: Option<Timestamp>,
         /// Whether the order is rejected if it would trade on entry.
         pub post_only: bool,

@@ -59,9 +59,10 @@ record! {
     pub struct FirmPlan {
         /// The plan.
         pub plan: PlanId,
-        /// The sequence of the state that the orders were calculated from. The command is rejected if a firmed plan has
-        /// been closed since then, or if any of these has changed: an item, its substitutes or suppliers, a bill of
-        /// materials, a calendar, a stock policy, this plan's lines, or a firmed plan's lines or orders.
+        /// The sequence of the state that the orders were calculated from. The command is rejected if, since then, a
+        /// plan was firmed (other than by the earlier commands of this calculation), a customer order was placed, a
+        /// firmed plan was closed, or any of these changed: an item's definition, substitutes or suppliers, a bill of
+        /// materials, a calendar, a stock policy, or the lines of this plan or of a firmed plan.
         pub computed_at: Sequence,
         /// The plant location that supplies materials to work orders and receives purchases.
         pub location: AccountId,

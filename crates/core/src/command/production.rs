@@ -188,7 +188,7 @@ record! {
         pub quantity: Quantity,
         /// The receiving account.
         pub to: AccountId,
-        /// The lot to issue from. If omitted, the lots that expire first are used, then the oldest.
+        /// The lot to issue from. If omitted, the usable lots that expire first are taken, then the oldest.
         pub lot: Option<Code>,
     }
 }
@@ -234,7 +234,8 @@ record! {
         pub asset: AssetId,
         /// The quantity, at least 1.
         pub quantity: Quantity,
-        /// The lot to scrap from. If omitted, the lots that expire first are used, then the oldest.
+        /// The lot to scrap from. If omitted, the usable lots that expire first are taken, then the oldest. Expired and
+        /// quarantined lots are taken last.
         pub lot: Option<Code>,
         /// The reason code.
         pub reason: Code,
@@ -252,7 +253,8 @@ record! {
         pub asset: AssetId,
         /// The quantity, at least 1.
         pub quantity: Quantity,
-        /// The lot to move from. If omitted, the lots that expire first are used, then the oldest.
+        /// The lot to move from. If omitted, the usable lots that expire first are taken, then the oldest. Expired and
+        /// quarantined lots move only if named.
         pub lot: Option<Code>,
     }
 }
@@ -322,7 +324,7 @@ record! {
         pub component: AssetId,
         /// The quantity, at least 1.
         pub quantity: Quantity,
-        /// The lot to use. If omitted, the lots that expire first are used, then the oldest.
+        /// The lot to use. If omitted, the usable lots that expire first are taken, then the oldest.
         pub lot: Option<Code>,
     }
 }

@@ -44,7 +44,8 @@ record! {
     /// order would trade further away.
     #[derive(Copy, Default)]
     pub struct PriceBands {
-        /// The maximum distance from the last auction price, in millionths of that price. Zero disables the band.
+        /// The maximum distance from the last trade price as of the end of the last auction, in millionths of that
+        /// price. The band does not apply before the first auction. Zero disables the band.
         pub static_band: u32,
         /// The maximum distance from the last trade price before the order arrived, in millionths of that price. Zero
         /// disables the band.

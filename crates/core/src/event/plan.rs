@@ -48,8 +48,8 @@ record! {
 record! {
     /// Goods that left a plant in the preceding events were counted as deliveries against the demand lines of the
     /// plant's firmed plans, which *consumes* that demand. The receiving account's customer orders are consumed first,
-    /// then other plans. Within each of these two groups, lines are consumed by due date, then by the age of the plan
-    /// (oldest first), then by line number.
+    /// then plans that are not customer orders. Within each of these two groups, lines are consumed by due date, then
+    /// by the age of the plan (oldest first), then by line number.
     pub struct DemandDelivered {
         /// The lines, in the order in which they were consumed. At most [`DemandDelivered::LINES_MAX`].
         pub lines: Vec<DeliveredLine>,

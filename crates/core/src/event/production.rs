@@ -24,7 +24,7 @@ record! {
         pub counted: Option<Quantity>,
         /// The lot that the command specified.
         pub lot: Option<Code>,
-        /// The reason code, for an adjustment, a count or scrap.
+        /// The reason code, for an adjustment, a count, scrap or a return to a supplier.
         pub reason: Option<Code>,
     }
 }
@@ -46,8 +46,8 @@ record! {
         pub asset: AssetId,
         /// The lot number.
         pub lot: Code,
-        /// The source account. Issuers do not track lots: goods from an issuer are new, and goods sent to one are no
-        /// longer tracked.
+        /// The source account. Issuers do not track lots: goods from an issuer are new, unless a work order returns
+        /// them, and goods sent to one are no longer tracked.
         pub from: AccountId,
         /// The destination account.
         pub to: AccountId,

@@ -94,8 +94,8 @@ impl Undo {
 }
 
 impl Ledger {
-    /// Applies a linked chain. The chain fails if any command is rejected. It also fails if some but not all of its
-    /// commands were applied before, because such a chain is not a retry of an earlier chain.
+    /// Applies a linked chain. The chain fails if any command is rejected. It also fails if it repeats an id, or if
+    /// some but not all of its commands were applied before, because such a chain is not a retry of an earlier chain.
     pub(super) fn apply_chain(
         &mut self,
         stamp: Stamp,

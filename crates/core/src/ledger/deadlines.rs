@@ -44,7 +44,8 @@ impl Ledger {
     }
 
     /// Processes the deadlines that are due at the time of a [started](Self::begin) proposal, each in its own record.
-    /// Processes at most a few thousand per call, and returns whether more are due.
+    /// Unfinished auctions and reached stop orders come first. Processes at most a few thousand per call, and returns
+    /// whether more may be due.
     pub fn end_due(&mut self, stamp: Stamp, effects: &mut Effects) -> bool {
         for _ in 0..DEADLINES_PER_STEP {
             if let Some(market) = self.uncrossing.first().copied() {

@@ -308,7 +308,7 @@ impl Order {
     }
 
     /// Applies an execution, for code that reconstructs an order from its events. It does not update the reservation,
-    /// which executions do not report.
+    /// the priority, the hidden quantity or a triggered stop leg's price, which executions do not report.
     pub fn follow(&mut self, execution: &Execution) {
         self.open = execution.open;
         match execution.exec {

@@ -1,8 +1,9 @@
 //! Order entry. All checks run before anything changes.
 //!
-//! The checks run in this order, and the first failure is the rejection reason: account, market and phase, closing
-//! time, quantity, price, size, expiry, whether the account may hold the received asset, number of open orders,
-//! post-only, overflow of totals, buying power or stock, trading limits, fill-or-kill.
+//! The checks run in this order, and the first failure is the rejection reason: account, market (unknown, halted or
+//! closed), closing time, whether the phase accepts the order, quantity, price, size, expiry, whether the account may
+//! hold the received asset, number of open orders, post-only, overflow of totals, buying power or stock, trading
+//! limits, stop terms, display quantity, fill-or-kill.
 
 use super::iceberg::check_display;
 use super::markets::MarketEntry;

@@ -16,8 +16,8 @@ use crate::state::Table;
 use crate::table::Slot;
 use crate::types::{AccountId, Amount, AssetId, Quantity, Side};
 
-/// The maximum number of open orders for an account with a position limit. Checking the limit for a buy scans all of
-/// the account's open orders.
+/// A buy that is subject to a position limit is rejected if its account already has more open orders than this, because
+/// the check scans all of them.
 const LIMITED_ORDERS_MAX: usize = 1 << 12;
 
 /// The trading limits of all accounts.

@@ -98,7 +98,7 @@ impl MarketEntry {
     }
 }
 
-/// Rejects fee rates above 100%, and a rebate that exceeds the taker's fee.
+/// Rejects fee rates above 100%, a negative taker rate, and a rebate that exceeds the taker's fee.
 fn check_fees(maker: FeeRate, taker: FeeRate) -> Result<(), Rejection> {
     let (maker, taker) = (i64::from(maker.0), i64::from(taker.0));
     let in_range = (-FeeRate::UNIT..=FeeRate::UNIT).contains(&maker) && (0..=FeeRate::UNIT).contains(&taker);

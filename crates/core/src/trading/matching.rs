@@ -13,7 +13,8 @@ use crate::table::Slot;
 use crate::types::{CancelReason, Price, Quantity, SelfTradePrevention};
 
 /// The match limit of one incoming order: the resting orders that it matches, plus the inventory lots that its trades
-/// move. All of its events form one record, which must stay small enough to store and send.
+/// move and the purchase receipts that they record. All of its events form one record, which must stay small enough to
+/// store and send.
 pub(super) const MATCHES_MAX: u32 = 1 << 16;
 
 impl Ledger {

@@ -201,7 +201,8 @@ impl Ledger {
     }
 
     /// Triggers the orders whose stop prices the current command's trades reached. Their events go into the command's
-    /// record.
+    /// record. Stops after about [`TRIGGERED_EVENTS_MAX`] events, and triggers nothing while an auction still has
+    /// trades to execute.
     #[cold]
     pub(crate) fn trigger_reached_stops(&mut self, effects: &mut Effects) {
         let begun = self.sequence();

@@ -1,6 +1,6 @@
 //! Trailing stops. A sell's stop is reached by a trade at least the trailing distance below the highest price since the
 //! order's entry. A buy's stop is reached by a trade at least that distance above the lowest price. That highest or
-//! lowest price is the order's *peak*.
+//! lowest price is the order's *peak*. It starts at the last trade price before the order's entry.
 //!
 //! One trade can move the stops of all orders, but the cost of the trade must not be proportional to the number of
 //! orders. An older order has seen every price that a newer order has, so peaks never increase with the order id.
@@ -132,7 +132,7 @@ impl Trailing {
 
 impl Ledger {
     /// Returns an open order's current stop price. Returns `None` if the order has no stop, or has a trailing stop and
-    /// has seen no trade.
+    /// the market has had no trade or the stop price would be out of range.
     #[must_use]
     pub fn stop_price(&self, id: OrderId) -> Option<Price> {
         let (order, stop) = (self.order(id)?, self.orders.stops.get(&self.orders.slot(id)?)?);

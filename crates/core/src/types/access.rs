@@ -111,7 +111,8 @@ pub enum Over {
     Market(MarketId),
     /// A plant.
     Plant(PlantId),
-    /// Every resource over which another principal has the same role. That principal acts as a group.
+    /// Every resource over which another principal was directly granted the same role. That principal acts as a group.
+    /// Groups do not nest.
     SameAs(PrincipalId),
 }
 

@@ -197,7 +197,8 @@ numbered! {
         Hold = 2,
         /// Resumes the order.
         Resume = 3,
-        /// Closes the order with the quantity made so far, and releases its reservations.
+        /// Closes an order that is in progress or completed, with the quantity made so far, and releases its
+        /// reservations.
         Close = 4,
         /// Cancels the order before completion, and releases its reservations.
         Cancel = 5,

@@ -79,7 +79,7 @@ pub fn trading_limits(set: &SetTradingLimits) -> pb::SetTradingLimits {
     pb::SetTradingLimits { account_id: set.account.0, asset_id: set.asset.0, limits }
 }
 
-/// Converts price bands to protobuf. Returns `None` if no band is set.
+/// Converts price bands to protobuf. Returns `None` if all fields are zero.
 #[must_use]
 pub fn price_bands(bands: PriceBands) -> Option<pb::PriceBands> {
     let PriceBands { static_band, dynamic_band, auction_seconds } = bands;

@@ -1,4 +1,5 @@
-//! Conversion between protobuf messages and core types. No other code converts between them.
+//! Conversion between protobuf messages and core types. The server builds some query responses itself, such as planning
+//! results.
 //!
 //! Incoming messages ([`command`], [`request`]) are validated here, once. An error identifies the field path and a
 //! reason ([`Invalid`]). A command that passes is well-formed, although the ledger may still reject it. Outgoing
