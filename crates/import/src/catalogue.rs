@@ -133,7 +133,8 @@ impl Catalogue {
     }
 
     /// Adds bills of materials. Add the parts of all files first, because an assembly is often used in one file and
-    /// defined in another.
+    /// defined in another. Two different bills for one assembly are merged if they have the same output and no
+    /// component in common, and are an error otherwise.
     pub fn add_bills(&mut self, bills: Vec<Bill>) -> Result<(), FileError> {
         for Bill { product, output, kit, needs } in bills {
             let key = match self.find(&product)? {

@@ -14,8 +14,8 @@ const LISTED_AGAIN: &str = "Collated Components";
 /// The maximum number of column names in an error message.
 const COLUMNS_LISTED_MAX: usize = 20;
 
-/// The fields that must map to exactly one column. If two columns match such a field equally well, the import fails and
-/// the user must choose.
+/// The fields that must map to exactly one column. If two columns match such a field equally well and their values
+/// differ, the import fails and the user must choose.
 const ONE_ONLY: &[Field] = &[
     Field::ParentNumber,
     Field::ParentName,
@@ -140,8 +140,8 @@ impl Columns {
             fields.extend(columns.into_iter().take(count).map(|column| (field, column)));
         }
         let has = |any: &[Field]| fields.iter().any(|(field, _)| any.contains(field));
-        // Override the specified kind: a minimum stock column indicates a stock list, and assembly columns indicate a
-        // bill of materials.
+        // Override the specified kind: a minimum stock column without assembly columns indicates a stock list, and an
+        // assembly id or multiplier column indicates a bill of materials.
         let has_parents = has(&[Field::ParentId, Field::ParentNumber, Field::ParentName]);
         let kind = match kind {
             Kind::Bill if has(&[Field::Minimum]) && !has_parents => Kind::Stock,

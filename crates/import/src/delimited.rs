@@ -12,7 +12,7 @@ const SAMPLE_BYTES: usize = 64 << 10;
 /// The prefix of a first line that declares the separator, as in Excel.
 const NAMED_BY: &str = "sep=";
 
-/// Returns the separator for which `fits` recognizes the most columns.
+/// Returns the separator that a `sep=` line declares, or else the one for which `fits` recognizes the most columns.
 pub fn separator(text: &str, fits: impl Fn(&Table) -> Result<usize, FileError>) -> char {
     if let Some(named) = text.strip_prefix(NAMED_BY).and_then(|text| text.chars().next()) {
         return named;
@@ -25,7 +25,7 @@ pub fn separator(text: &str, fits: impl Fn(&Table) -> Result<usize, FileError>) 
         (fits(&table).unwrap_or(0), widest)
     };
     let widths = SEPARATORS.map(|separator| (columns(separator), separator));
-    // Ties go to the earlier separator.
+    // Ties go to the separator that gives the widest row, then to the earlier separator.
     widths.into_iter().rev().max_by_key(|(columns, _)| *columns).map_or(SEPARATORS[0], |(_, separator)| separator)
 }
 

@@ -29,7 +29,8 @@ const NUMBERS_TRIED: std::ops::RangeInclusive<u64> = 1 << 16..=1 << 23;
 /// The search for colliding part numbers tries the numbers from 1 up to this multiple of the highest part number among
 /// the unmatched parts.
 const NUMBERS_ABOVE: u64 = 4;
-/// The number of consecutive characters that two names must share to be treated as the same part.
+/// The number of consecutive letters or digits that a part's name must share with the code of an asset that has the
+/// part's derived id, for the part to be treated as renamed.
 const LETTERS_SHARED: usize = 3;
 
 /// The assets that correspond to the parts in the files.

@@ -109,8 +109,8 @@ impl PreparedImport {
     /// Returns what [`Self::execute`] would report, and what it would create, change and keep.
     ///
     /// # Errors
-    /// Returns an error if a query fails, or if the import would be rejected for a missing permission or a frozen or
-    /// closed account.
+    /// Returns an error if a query fails, or if the import would be rejected for a frozen or closed account or for a
+    /// missing permission to create or define something.
     pub async fn dry_run(&self, client: &Client) -> Result<(Counts, Vec<Entry<'_>>), ImportError> {
         preflight::check(client, &self.work).await?;
         let open = preflight::open_counts(client, &self.work).await?;

@@ -294,7 +294,8 @@ impl Reader<'_> {
         }
     }
 
-    /// Returns the unit price. A currency symbol or code must match the import's currency.
+    /// Returns the unit price. A currency code or one of the symbols €, £ and ₹ must match the import's currency. Other
+    /// symbols, such as $, are not checked.
     fn price(&self, row: &Row) -> Result<Option<Decimal>, FileError> {
         if NOTHING.contains(&self.columns.cell(row, Field::Price).text.as_str()) {
             return Ok(None);
@@ -386,7 +387,7 @@ impl Reader<'_> {
         };
         let products = entries.iter().map(parent).collect::<Result<Vec<_>, _>>()?;
         // Some files name each assembly only in its first row. In such a file, a second row that names the same
-        // assembly starts a second bill of materials for it.
+        // assembly would start a second bill of materials for it, which is an error.
         let begins = self.columns.continues && products.iter().any(Option::is_none);
         let mut bills: Vec<Bill> = Vec::new();
         let mut places: BTreeMap<PartName, usize> = BTreeMap::new();

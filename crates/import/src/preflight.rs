@@ -12,7 +12,8 @@ use crate::identity::was_applied;
 use crate::known::{QUERIES_IN_FLIGHT, on_hand};
 use crate::ledger::{Step, Work, created};
 
-/// Fails if the caller is missing a required role, or if a stock count would change a frozen or closed account.
+/// Fails if the caller is missing a role required to create or define something, or if a stock count would change a
+/// frozen or closed account. The permission to count stock is not checked.
 pub async fn check(client: &Client, work: &Work) -> Result<(), ImportError> {
     check_permissions(client, work).await?;
     frozen(client, work).await

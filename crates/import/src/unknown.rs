@@ -20,8 +20,8 @@ pub enum UnknownParts {
     Skip,
 }
 
-/// Matches unknown stock rows to existing assets with similar codes, and applies `choice` to the rest. Without a
-/// choice, remaining unknown parts are an error.
+/// Matches unknown stock rows to existing assets whose codes differ only in case, spaces, hyphens or underscores, and
+/// applies `choice` to the rest. Without a choice, remaining unknown parts are an error.
 ///
 /// No choice is required for parts with `InvenTree` ids, which cannot be misspelled, or for an import that has only
 /// stock files and in which every part is new.

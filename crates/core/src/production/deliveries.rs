@@ -2,8 +2,9 @@
 //!
 //! Goods that leave a plant's locations for an account outside the plant count as delivered, whether by an issue, a
 //! transfer, a trade or a move to another plant. Goods that go to the plant's own issuers were consumed, scrapped or
-//! written off instead. Deliveries are derived from a record's postings when its command is applied, so a new way of
-//! moving goods cannot bypass the plans.
+//! written off instead. Returns to a supplier are not deliveries either, and neither are moves to a plant whose stock
+//! policy sources the item from this plant. Deliveries are derived from a record's postings when its command is
+//! applied, so a new way of moving goods cannot bypass the plans.
 //!
 //! A delivery first consumes the receiver's customer orders. Any excess consumes the demand in other plans, earliest
 //! due day first, as sales consume a forecast. A quantity beyond all demand has no effect. Returned goods do not
@@ -123,7 +124,7 @@ impl Ledger {
     }
 
     /// Counts a delivered quantity against a customer's demand lines, or against general demand if `customer` is
-    /// `None`. Returns the part of the quantity for which there was no demand.
+    /// `None`. Returns the quantity left over when the demand runs out or `lines` reaches its limit.
     fn consume_demand(
         &mut self,
         of: (AssetId, PlantId),

@@ -2,8 +2,8 @@
 //!
 //! Lots that expire first are used first, ahead of older lots. An expired or quarantined lot is blocked. Its units stay
 //! in their locations, but no order, transfer or work order can use them, and plans do not count them. Existing
-//! reservations are released as for a [write-off](super::write_off). Blocked units can still be moved, counted and
-//! scrapped by specifying the lot number.
+//! reservations are released as for a [write-off](super::write_off). Blocked units can still be moved, counted,
+//! adjusted, scrapped, disassembled and returned to the supplier by specifying the lot number.
 //!
 //! Blocking applies only to plant locations. Other accounts belong to third parties, who keep control of their units; a
 //! recall finds them by tracing the lot.

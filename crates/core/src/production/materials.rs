@@ -1,7 +1,7 @@
 //! Issuing materials from stock to work orders, and returning them.
 //!
 //! An issue uses the order's reservation first, then available stock. It is valued at the current standard cost without
-//! rounding, so many small issues cost no more than one large issue.
+//! rounding to the currency's smallest unit, so many small issues cost no more than one large issue.
 
 use super::items::fits;
 use super::records::{Item, Requirement, WorkOrder, cost_rounded};

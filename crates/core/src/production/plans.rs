@@ -177,8 +177,9 @@ impl Ledger {
         set.set.iter().try_for_each(|line| self.check_demand(entry.plan.plant, line))
     }
 
-    /// Rejects demand for an item that cannot be procured. Demand that is due on a non-working day is planned for the
-    /// preceding working day. At feature level 1, such demand is rejected.
+    /// Rejects demand for an unknown item or a made item without a BOM, and demand with an invalid quantity. Demand
+    /// that is due on a non-working day is planned for the preceding working day. At feature level 1, such demand is
+    /// rejected.
     pub(super) fn check_demand(&self, plant: PlantId, line: &DemandLine) -> Result<(), Rejection> {
         let item = self.known_item(line.product)?;
         let is_made = self.production.items[item].item.source == Source::Make;

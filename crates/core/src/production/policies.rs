@@ -1,7 +1,7 @@
 //! Stock policies: the target stock levels of an item in a plant or location, and its source of replenishment.
 //!
 //! Planning covers a whole plant, because releasing a work order can fetch materials from any of the plant's locations.
-//! A plant's policy therefore overrides the item's own values, and its locations' stock levels count towards the
+//! A plant's policy therefore overrides the item's own values, and its locations' safety stocks count towards the
 //! plant's. A transfer between plants is a planned purchase for the receiving plant and demand for the supplying plant.
 
 use std::ops::RangeBounds;

@@ -190,7 +190,8 @@ tagged! {
 }
 
 record! {
-    /// The part of a balance that belongs to one lot. The lots of a tracked balance add up to the balance.
+    /// The part of a balance that belongs to one lot. The lots of a positive tracked balance add up to the balance.
+    /// Issuers and negative balances have no lots.
     #[derive(Copy)]
     pub struct Lot {
         /// The account that holds the units.
@@ -339,8 +340,8 @@ impl WorkOrder {
         cost_rounded(self.cost)
     }
 
-    /// The number of internal cost units in the smallest unit of a currency. The resolution is fine enough that the
-    /// cost of a material issue is never rounded.
+    /// The number of internal cost units in the smallest unit of a currency. The cost of a material issue is exact at
+    /// this resolution, unless the item has both a `cost_remainder` and more than six decimal places.
     pub const COST_UNIT: i128 = 1_000_000_000_000;
 }
 
@@ -522,7 +523,7 @@ record! {
         pub item: AssetId,
         /// The quantity to buy.
         pub quantity: Quantity,
-        /// The quantity received so far.
+        /// The quantity received so far, minus returns to the supplier.
         pub received: Quantity,
         /// The day on which the goods must be ordered.
         pub release: Day,

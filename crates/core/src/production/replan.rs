@@ -173,7 +173,7 @@ impl Ledger {
         Ok(())
     }
 
-    /// Rejects taking more than the unreserved stock of a location or, for a blocked lot, more than is on hand.
+    /// Rejects taking more than a location may spend. Blocked stock counts only if `lot` is a blocked lot.
     fn check_taken(
         &self,
         location: AccountId,

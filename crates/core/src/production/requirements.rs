@@ -3,9 +3,9 @@
 //!
 //! - Demand: the undelivered lines of all firmed plans, an optional draft plan, what-if lines, the shortages of
 //!   released work orders, the requirements of planned work orders, and transfers to other plants.
-//! - Stock: the available stock in all the plant's locations, which excludes reservations by orders, pending transfers
-//!   and work orders. Stock in any location counts, because releasing a work order moves materials to the order's
-//!   location.
+//! - Stock: the available stock in the plant's active locations, which excludes blocked lots and reservations by
+//!   orders, pending transfers and work orders. Stock in any of these locations counts, because releasing a work order
+//!   moves materials to the order's location.
 //! - Scheduled receipts: the remaining products and by-products of work orders, and outstanding planned purchases.
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -98,7 +98,7 @@ pub enum ReceiptSource {
 /// An error from a requirements calculation.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum RequirementsError {
-    /// The parameters refer to something that does not exist.
+    /// The parameters refer to something that does not exist, or the demand requires a phantom that has no BOM.
     Rejected(Rejection),
     /// A work order's requirements or output cannot be determined.
     WorkOrder {
@@ -188,7 +188,8 @@ pub struct Requirements {
     pub plan: mrp::Plan,
     /// The source of each demand line.
     pub demand_sources: Vec<DemandSource>,
-    /// The scheduled receipts.
+    /// The scheduled receipts. A receipt that `advice` recommends expediting has the advised day as its due day,
+    /// whether or not the calculation assumed expediting.
     pub receipts: Vec<Receipt>,
     /// The source of each scheduled receipt.
     pub receipt_sources: Vec<ReceiptSource>,
@@ -267,7 +268,8 @@ impl Ledger {
     /// orders. The calculation itself then runs without the ledger.
     ///
     /// # Errors
-    /// Returns an error if the parameters refer to something that does not exist.
+    /// Returns an error if the parameters refer to something that does not exist, the demand requires a phantom that
+    /// has no BOM, a work order's requirements cannot be determined, or an item's stock overflows.
     pub fn requirements_input(&self, mrp_query: &RequirementsQuery) -> Result<RequirementsInput, RequirementsError> {
         self.known_plant(mrp_query.plant)?;
         let mut items = self.items_to_plan(mrp_query)?;
@@ -461,8 +463,8 @@ impl Ledger {
 }
 
 impl RequirementsInput {
-    /// Adds a demand line. Lines due on the same day are served in the order added: open orders, then plans, then
-    /// what-if lines.
+    /// Adds a demand line. Lines due on the same day are served in the order added: work orders, then transfers to
+    /// other plants, then plans, then what-if lines.
     fn add_demand(&mut self, demand_source: DemandSource, item: AssetId, quantity: Quantity, due: Day) {
         if quantity > Quantity(0) {
             let id = self.demand_sources.len() as u64;

@@ -137,7 +137,8 @@ impl Ledger {
         Ok(StockMoved { kind, location, from, to, asset, quantity, counted, lot, reason: Some(reason) })
     }
 
-    /// Rejects taking more than an account's unreserved stock. Units of a `blocked` lot are never reserved.
+    /// Rejects taking more than an account may spend. Expired or quarantined stock counts only if `blocked` is set,
+    /// which means that the command specifies such a lot.
     pub(super) fn check_withdrawal(
         &self,
         from: AccountId,

@@ -11,7 +11,7 @@ use super::plan::{Origin, Plan};
 use super::situation::Situation;
 use crate::types::Quantity;
 
-/// The minimum number of days that an order must be early before postponing it is advised.
+/// The minimum number of calendar days that an order must be early before postponing it is advised.
 pub const EARLY_DAYS: i32 = 7;
 
 /// A recommended change to a scheduled receipt.

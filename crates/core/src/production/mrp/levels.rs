@@ -2,9 +2,9 @@
 //! its requirements are known (Orlicky, Material Requirements Planning, 1975).
 //!
 //! A by-product is netted after the item that yields it, and becomes available when that item's order is completed.
-//! Each of these two dependencies can form a cycle, possibly through other by-products: the yielding item may require
-//! the by-product, or may have to be netted after it. A by-product on such a cycle is not counted as supply until it is
-//! in stock. The set of these by-products does not depend on the order of the input.
+//! Each of these two dependencies can form a cycle, possibly through other by-products: the by-product may require the
+//! yielding item, or the yielding item may require the by-product. A by-product on such a cycle is not counted as
+//! supply until it is in stock. The set of these by-products does not depend on the order of the input.
 
 /// An edge from a product to one of its components or by-products.
 #[derive(Debug, Clone, Copy)]

@@ -216,7 +216,7 @@ impl Network {
     }
 
     /// Returns the pairs of product and by-product where the by-product is not counted as supply until it is in stock.
-    /// This happens if the product requires the by-product, directly or through other by-products.
+    /// This happens if either of the two requires the other, directly or through other by-products.
     pub fn uncounted_by_products(&self) -> impl Iterator<Item = (AssetId, AssetId)> {
         self.versions.iter().flat_map(|version| {
             let parent = self.nodes[version.item as usize].id;

@@ -66,7 +66,7 @@ pub struct Requirement {
     pub quantity: Quantity,
     /// The day on which the quantity is needed. Never before the planning date.
     pub day: Day,
-    /// The day on which the pegged supplies are all available.
+    /// The day on which the pegged supplies are all available, or `day` if that is later.
     pub ready: Day,
     /// The source of the requirement.
     pub need: Need,

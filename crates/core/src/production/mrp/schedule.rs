@@ -2,9 +2,9 @@
 //! centre exceeds its capacity.
 //!
 //! Netting assumes infinite capacity. The scheduler uses a single greedy rule. It takes orders by due day, each after
-//! the orders that make its materials. An order starts on its planned day, or later when its materials are available.
-//! Each operation takes the first free time on its work centre after the previous operation. An order never displaces
-//! an order that is already scheduled.
+//! the orders that make its materials. An order starts on its planned day (less [`Scheduling::ahead_days`]), or later
+//! if its materials are not available by then. Each operation takes the first free time on its work centre after the
+//! previous operation. An order never displaces an order that is already scheduled.
 
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -86,7 +86,8 @@ pub struct ScheduledJob {
     pub job: Job,
     /// The due day.
     pub due: Day,
-    /// The working day after the order's last work, or `None` if that is more than ten years away.
+    /// The working day after the order's last work and any remaining lead time, or `None` if the work ends more than
+    /// ten years away.
     pub ready: Option<Day>,
     /// The operations that require working time and end within those ten years.
     pub steps: Vec<ScheduledStep>,
