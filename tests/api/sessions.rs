@@ -127,3 +127,27 @@ async fn orders_are_cancelled_when_their_session_disconnects() {
     node.accept(call(false)).await;
     cluster.stop().await;
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn other_requests_do_not_disturb_the_renewal_of_a_timer() {
+    let cluster = TestCluster::exchange().await;
+    let node = cluster.only();
+    let arm = |account_id| {
+        command(Body::CancelAllAfter(pb::CancelAllAfter { account_id, seconds: 2, while_connected: true }))
+    };
+    let mut session = TestSession::open(node).await;
+    session.send(1, vec![arm(BOB), buy(BOB, 1, 90)]).await;
+    assert_eq!(session.next().await.results.len(), 2);
+    session.send(2, vec![arm(0)]).await;
+    assert!(session.next().await.error.is_some(), "0 is not an account");
+    // Set another account's timer more often than renewals are due, for longer than Bob's timeout.
+    for number in 3..18 {
+        session.send(number, vec![arm(ANN)]).await;
+        session.next().await;
+        tokio::time::sleep(Duration::from_millis(200)).await;
+    }
+    let query = pb::ListOrdersRequest { account_id: BOB, ..Default::default() };
+    assert_eq!(node.queries().list_orders(query).await.expect("a list").into_inner().orders.len(), 1);
+    drop(session);
+    cluster.stop().await;
+}

@@ -18,6 +18,7 @@ const RENEWALS_PER_TIMEOUT: u32 = 3;
 pub struct CancelTimers {
     /// The timeout in seconds, by account id.
     seconds: BTreeMap<u64, u32>,
+    /// A time at or before the latest renewal of every timer.
     last: Option<Instant>,
 }
 
@@ -26,15 +27,26 @@ pub fn is_requested(command: &pb::Command) -> bool {
     matches!(&command.body, Some(Body::CancelAllAfter(set)) if set.while_connected)
 }
 
+/// Returns the commands of a request that set or clear a timer.
+pub fn timer_commands(commands: &[pb::Command]) -> Vec<pb::CancelAllAfter> {
+    let timer = |command: &pb::Command| match command.body {
+        Some(Body::CancelAllAfter(set)) => Some(set),
+        _ => None,
+    };
+    commands.iter().filter_map(timer).collect()
+}
+
 impl CancelTimers {
-    /// Starts or stops renewals according to the `CancelAllAfter` commands of a request.
-    pub fn note(&mut self, commands: &[pb::Command]) {
-        for command in commands {
-            let Some(Body::CancelAllAfter(set)) = &command.body else { continue };
+    /// Starts or stops renewals. Pass only the commands of a valid request, because one invalid command would
+    /// invalidate every later batch of renewals.
+    pub fn note(&mut self, commands: &[pb::CancelAllAfter]) {
+        for set in commands {
             self.seconds.remove(&set.account_id);
+            if self.seconds.is_empty() {
+                self.last = Some(Instant::now());
+            }
             if set.while_connected && set.seconds > 0 {
                 self.seconds.insert(set.account_id, set.seconds);
-                self.last = Some(Instant::now());
             }
         }
     }

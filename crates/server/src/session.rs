@@ -19,7 +19,7 @@ use tonic::{Code, Status, Streaming};
 
 use crate::auth::authenticate::Caller;
 use crate::batch::{RequestMeta, batch};
-use crate::cancel_on_disconnect::CancelTimers;
+use crate::cancel_on_disconnect::{CancelTimers, timer_commands};
 use crate::commands::Commands;
 use crate::errors::{ApiError, of_transport};
 use crate::limits::{QUOTA_PAUSE, QUOTA_PAUSE_MAX, ServerConfig};
@@ -54,7 +54,7 @@ pub struct Session {
     /// The number of commands in `entries`.
     in_flight: usize,
     coalesced: CoalescedRequests,
-    calls: CancelTimers,
+    timers: CancelTimers,
     /// Batches submitted to the sequencer, oldest first.
     queued: VecDeque<QueuedBatch>,
     /// A large request that is waiting for room.
@@ -112,7 +112,7 @@ impl Session {
             entries: VecDeque::new(),
             in_flight: 0,
             coalesced: CoalescedRequests::default(),
-            calls: CancelTimers::default(),
+            timers: CancelTimers::default(),
             queued: VecDeque::new(),
             held: None,
             refused: 0,
@@ -159,7 +159,7 @@ impl Session {
             tokio::select! {
                 biased;
                 outcome = outcome(self.queued.front_mut()) => self.settle(outcome),
-                () = self.calls.due() => self.call(),
+                () = self.timers.due() => self.renew_timers(),
                 () = end_of(self.paused_until) => self.paused_until = None,
                 request = self.requests.message(), if reads => {
                     self.take(request);
@@ -227,8 +227,8 @@ impl Session {
     /// Renews the session's cancel-on-disconnect timers without waiting for the result, because the next renewal makes
     /// up for a lost one. A node that is no longer the leader cannot renew the timers. It ends the session, so that
     /// even an idle client learns that it must reconnect.
-    fn call(&mut self) {
-        let commands = self.calls.make();
+    fn renew_timers(&mut self) {
+        let commands = self.timers.make();
         if let Err(api_error) = self.commands.sequencer.check_serving() {
             self.ended.get_or_insert(Err(api_error.into()));
             return;
@@ -242,12 +242,13 @@ impl Session {
         let number = request.request_number;
         let span = self.commands.tracer.request(REQUEST, Some(Code::Cancelled));
         let span = span.map(|span| span.with_commands(request.commands.len()));
-        self.calls.note(&request.commands);
+        let timers = timer_commands(&request.commands);
         // The ledger checks the principal's roles, but does not know which token the session uses.
         let commands_max = self.commands.config.batch_commands_max;
         let validated = self.caller.check_token().and_then(|()| batch(request.commands, commands_max, &self.caller));
         let (meta, answer) = match validated {
             Ok((batch, meta)) => {
+                self.timers.note(&timers);
                 self.coalesced.batch.append(batch);
                 self.coalesced.requests += 1;
                 (meta, None)
