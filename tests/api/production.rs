@@ -379,6 +379,29 @@ fn trace(asset_id: u32, lot: &str, direction: pb::TraceDirection) -> pb::TraceLo
     pb::TraceLotRequest { asset_id, lot: lot.to_owned(), direction: direction.into(), consistency: None }
 }
 
+#[tokio::test(flavor = "multi_thread")]
+async fn a_trace_that_omits_movements_is_marked_as_truncated() {
+    let cluster = shop().await;
+    let node = cluster.only();
+    let receive = async |count| {
+        let (location_id, from_account_id, lot) = (SHELF, SUPPLIER, "G-9".to_owned());
+        let goods = pb::ReceiveStock { location_id, asset_id: GLUE, quantity: 1, from_account_id, lot };
+        node.submit((0..count).map(|_| command(Body::ReceiveStock(goods.clone()))).collect()).await;
+    };
+    let traced = async || {
+        let found = client(node).trace_lot(trace(GLUE, "G-9", pb::TraceDirection::Forward)).await;
+        let found = found.expect("a trace").into_inner();
+        (found.lots[0].moves.len(), found.truncated)
+    };
+    for _ in 0..20 {
+        receive(1_000).await;
+    }
+    assert_eq!(traced().await, (20_000, false));
+    receive(1).await;
+    assert_eq!(traced().await, (20_000, true));
+    cluster.stop().await;
+}
+
 /// Two lots of glue go into carts. One cart is sold to Ann on a market, and two go into a fleet.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_lot_is_traced_through_work_orders_and_trades() {

@@ -200,8 +200,9 @@ impl<'a> Trace<'a> {
         Ok(found)
     }
 
-    /// Returns the sequences indexed under `key`, up to the last event that the response reflects.
-    fn sequences(&self, key: HistoryKey) -> Result<Vec<Sequence>, ReadFault> {
+    /// Returns the sequences indexed under `key`, up to the last event that the response reflects. Marks the trace
+    /// as truncated if it omits any.
+    fn sequences(&mut self, key: HistoryKey) -> Result<Vec<Sequence>, ReadFault> {
         let mut all = Vec::new();
         let mut from = Sequence(0);
         loop {
@@ -209,9 +210,12 @@ impl<'a> Trace<'a> {
             let step = self.reading.index().scan(key, from, Direction::Forward, EVENTS_STEP)?;
             all.extend(step.iter().copied().filter(|sequence| *sequence <= self.last));
             match step.last() {
-                Some(end) if step.len() == EVENTS_STEP && *end < self.last && all.len() < TRACE_MOVES_MAX => {
-                    from = end.plus(1);
+                _ if all.len() > TRACE_MOVES_MAX => {
+                    self.truncated = true;
+                    all.truncate(TRACE_MOVES_MAX);
+                    return Ok(all);
                 }
+                Some(end) if step.len() == EVENTS_STEP && *end < self.last => from = end.plus(1),
                 _ => return Ok(all),
             }
         }
