@@ -124,8 +124,11 @@ impl StateStore {
             return Err(StoreError::Missing { path: database, reason: "the CURRENT file refers to it" });
         }
         note_attempt(disk, directory, number)?;
-        let opened = guarded(&database, || Self::open_database(disk, directory, number)?.load())?;
-        disk.remove_file(&directory.join(OPENING))?;
+        let opened = guarded(&database, || Self::open_database(disk, directory, number)?.load());
+        // The count is for attempts that never return. An error such as a full disk must not add up to corruption.
+        let cleared = disk.remove_file(&directory.join(OPENING));
+        let opened = opened?;
+        cleared?;
         remove_others(disk, directory, number)?;
         Ok(Some(opened))
     }
@@ -519,6 +522,21 @@ mod tests {
         let aside = quarantine(&Disk::real(), dir.path()).expect("moved").expect("a database existed");
         assert!(aside.ends_with("damaged-1"));
         assert!(reopen(dir.path()).expect("readable").is_none());
+    }
+
+    #[test]
+    fn opens_that_return_an_error_do_not_mark_a_database_corrupt() {
+        let dir = tempfile::tempdir().expect("temp dir");
+        written(dir.path());
+        let (file, aside) = (database_path(dir.path(), 1).join("db"), dir.path().join("aside"));
+        std::fs::rename(&file, &aside).expect("moved");
+        std::fs::create_dir(&file).expect("created");
+        for _ in 0..OPEN_ATTEMPTS_MAX {
+            assert!(reopen(dir.path()).is_err());
+        }
+        std::fs::remove_dir(&file).expect("removed");
+        std::fs::rename(&aside, &file).expect("moved back");
+        assert!(reopen(dir.path()).expect("intact").is_some());
     }
 
     #[test]
