@@ -13,7 +13,7 @@ pub struct Args {
     /// Sequence number to start from [default: the next event]
     #[arg(long, default_value_t = 0, hide_default_value = true, value_name = "SEQUENCE")]
     from: u64,
-    /// Exit after the event with this sequence number [default: run until interrupted]
+    /// Exit after the command or expiry that produced this event [default: run until interrupted]
     #[arg(long, value_name = "SEQUENCE")]
     to: Option<u64>,
     /// Show only the commands and expiries that involve these accounts (comma-separated ids)

@@ -82,7 +82,7 @@ pub enum Verb {
     Replan {
         /// Work order id
         work_order: u64,
-        /// New total quantity, including the units already finished [default: unchanged]
+        /// New total quantity, including the units already completed, scrapped or lost [default: unchanged]
         #[arg(long)]
         quantity: Option<String>,
         /// New start date [default: unchanged]
