@@ -36,7 +36,7 @@ pub enum CliError {
     /// The configuration is invalid.
     #[error(transparent)]
     Config(#[from] ConfigError),
-    /// A node stopped because of a fault.
+    /// A node failed to start, or stopped because of a fault.
     #[error("the node stopped: {0}")]
     Node(String),
     /// A file or directory could not be read or written.
@@ -53,7 +53,7 @@ pub enum CliError {
     /// Standard output could not be written.
     #[error("failed to write the output: {0}")]
     Output(#[from] std::io::Error),
-    /// A check found a problem.
+    /// Any other failure, with its complete message: for example, a check found a problem.
     #[error("{0}")]
     Check(String),
     /// A library operation failed.

@@ -17,7 +17,8 @@ use crate::store::identity::ClusterId;
 /// This is the last resort after a majority of the voters is permanently lost. Commands that the other nodes
 /// acknowledged but this node never received are lost. Run it on the node with the most recent log (`--dry-run` prints
 /// the last entry), with a configuration that has a new `cluster.name`. Then start the node with that configuration and
-/// add new nodes. With `--fence`, nodes of the old cluster stop permanently when they reach this node at its old address.
+/// add new nodes. With `--fence`, nodes of the old cluster stop permanently when they reach this node at its old
+/// address.
 #[derive(Debug, clap::Args)]
 pub struct Args {
     #[command(flatten)]

@@ -1,7 +1,7 @@
 //! A load generator that measures a cluster's throughput and latency.
 //!
-//! In a closed loop, each client keeps a fixed number of requests in flight and sends the next request when it receives a
-//! response. In an open loop ([`Options::rate`]), requests are due at fixed times, however fast the cluster responds.
+//! In a closed loop, each client keeps a fixed number of requests in flight and sends the next request when it receives
+//! a response. In an open loop ([`Options::rate`]), requests are due at fixed times, however fast the cluster responds.
 //! Each client has its own connections. Measurement starts after the warm-up.
 
 mod accounts;
@@ -172,8 +172,8 @@ pub struct Report {
     /// The rejections and trades among the results.
     #[serde(flatten)]
     pub counts: ResultCounts,
-    /// The number of commands that were due during the measurement but never sent, because the cluster could not sustain
-    /// the rate.
+    /// The number of commands that were due during the measurement but never sent, because the cluster could not
+    /// sustain the rate.
     pub unsent: u64,
     /// The latency of the commands that were due during the measurement.
     pub latency_us: Latency,
@@ -240,8 +240,8 @@ pub async fn run(
 
 /// Starts three nodes in a temporary directory under `parent`, measures them, and stops them.
 ///
-/// # Errors
-/// As [`run`]. Also returns an error if the load would overflow a node's queue, a node exits, or `shutdown` completes first.
+/// # Errors As [`run`]. Also returns an error if the load would overflow a node's queue, a node exits, or `shutdown`
+/// completes first.
 pub async fn run_spawned(
     options: &Options,
     parent: &Path,

@@ -1,8 +1,8 @@
 //! Issues and renews TLS certificates for nodes and clients.
 //!
 //! A certificate directory holds two certificate authorities (CAs), one for nodes and one for clients, the certificates
-//! that they issued, and an index of those certificates that is used for renewal. Anyone with a CA's key can impersonate
-//! any node or client. Only issuing requires that key; running nodes and clients do not.
+//! that they issued, and an index of those certificates that is used for renewal. Anyone with a CA's key can
+//! impersonate any node or client. Only issuing requires that key; running nodes and clients do not.
 
 use std::fs::Permissions;
 use std::io::Write as _;
@@ -167,8 +167,8 @@ impl CertDir {
         }
         let mut params = until(CertificateParams::new(hosts).map_err(CertError::Generate)?, days);
         params.distinguished_name = named(name);
-        // RFC 5280 requires the authority key identifier (4.2.1.1), and recommends the subject key identifier (4.2.1.2),
-        // which rcgen writes together with the basic constraints.
+        // RFC 5280 requires the authority key identifier (4.2.1.1), and recommends the subject key identifier
+        // (4.2.1.2), which rcgen writes together with the basic constraints.
         params.use_authority_key_identifier_extension = true;
         params.is_ca = IsCa::ExplicitNoCa;
         params.key_usages = vec![KeyUsagePurpose::DigitalSignature];
@@ -230,7 +230,8 @@ fn day(days: u64) -> String {
     date(days).date_naive().to_string()
 }
 
-/// Sets the validity to start yesterday, to tolerate slow clocks, and to end in `days` days.
+/// Sets the validity to start yesterday, to tolerate slow clocks, and to end `days` days from today. Both times are
+/// midnight UTC at the start of the day.
 fn until(mut params: CertificateParams, days: u64) -> CertificateParams {
     let at = |date: DateTime<Utc>| date_time_ymd(date.year(), date.month() as u8, date.day() as u8);
     params.not_before = at(date(0).checked_sub_days(Days::new(1)).unwrap_or_default());

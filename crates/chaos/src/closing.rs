@@ -69,7 +69,7 @@ async fn wait_until_idle(nodes: &Nodes) -> Result<Vec<NodeState>, ChaosError> {
             return Ok(after);
         }
         if Instant::now() > deadline {
-            return Err(ChaosError::Check("the cluster keeps producing events; another client is using it".to_owned()));
+            return Err(ChaosError::Check("the cluster keeps producing events; is another client active?".to_owned()));
         }
     }
 }

@@ -26,14 +26,15 @@ const BREAK_PERIOD: Duration = Duration::from_millis(300);
 pub struct Pace {
     /// The fault-free interval before and after each fault.
     pub calm: Duration,
-    /// The duration of a pause or network fault. Flapping lasts twice as long.
+    /// The duration of a pause or network fault. Flapping lasts twice as long. A killed or stopped node stays down for
+    /// this long, but for at most 2 seconds.
     pub hold: Duration,
 }
 
 /// The condition that ends a test.
 #[derive(Debug, Clone, Copy)]
 pub enum Until {
-    /// After this many faults.
+    /// After at least this many faults. A rolling restart is always completed, and counts once per node.
     Faults(u64),
     /// After this duration, once each kind of fault has been injected.
     Elapsed(Duration),

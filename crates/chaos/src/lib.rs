@@ -1,9 +1,9 @@
 //! Chaos tests: kills, pauses and partitions nodes under load, then checks that no acknowledged command was lost.
 //!
-//! The target ([`TargetOptions`]) is a cluster that the test starts itself, a running `counterfoil dev`, a Docker Compose
-//! project, or any nodes that user-supplied shell commands can control. `load` generates traffic and records the clients'
-//! history, `drill` injects the faults, `closing` waits for the cluster to become idle and runs the history checker, and
-//! `outcome` holds the result. No other client may use the cluster during a test.
+//! The target ([`TargetOptions`]) is a cluster that the test starts itself, a running `counterfoil dev`, a Docker
+//! Compose project, or any nodes that user-supplied shell commands can control. `load` generates traffic and records
+//! the clients' history, `drill` injects the faults, `closing` waits for the cluster to become idle and runs the
+//! history checker, and `outcome` holds the result. No other client may use the cluster during a test.
 
 mod callers;
 mod closing;

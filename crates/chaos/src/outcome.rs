@@ -22,7 +22,7 @@ pub struct InjectedFault {
     /// The leader before the fault.
     pub leader: u64,
     /// The longest interval during the fault in which no steady writer (a client that continuously sends transfers)
-    /// received a response.
+    /// received a response. For `kill-all`, it equals `mend_gap_ms`, which then includes the downtime.
     pub gap_ms: u64,
     /// Like `gap_ms`, but for the period after the fault was healed.
     pub mend_gap_ms: u64,

@@ -5,7 +5,8 @@
 //! which node opened a connection.
 //!
 //! A cut holds bytes back, like a network without a route: the sender gets neither a response nor an error, and the
-//! bytes are delivered when the cut is healed. A break closes the connections.
+//! bytes are delivered when the cut is healed. If either side closes a connection, the proxy closes it at once, even
+//! during a cut, and discards the bytes that it holds. A break closes the connections.
 
 use std::collections::BTreeMap;
 use std::net::SocketAddr;

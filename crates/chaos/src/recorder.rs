@@ -112,7 +112,7 @@ impl Recorder {
         longest
     }
 
-    /// Returns the number of commands acknowledged so far.
+    /// Returns the number of results received so far. A command that was acknowledged twice counts twice.
     pub fn acknowledged(&self) -> u64 {
         self.shared.acknowledged.load(Ordering::Relaxed)
     }

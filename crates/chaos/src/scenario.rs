@@ -44,7 +44,7 @@ pub enum Scenario {
     /// Do a rolling upgrade from --old-binary to this build, a rollback and a second upgrade; then raise the feature
     /// level and kill all nodes.
     Upgrade,
-    /// Inject every fault that the target supports, in random order.
+    /// Inject every fault that the target supports, except the upgrade, in random order.
     All,
 }
 

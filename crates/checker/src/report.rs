@@ -90,7 +90,7 @@ pub enum Violation {
     FutureRead {
         /// The last event that the read saw.
         saw: Sequence,
-        /// The first event of the command that was sent later.
+        /// The first event of the command that was sent later, or the first event after the end of the journal.
         sent_later: Sequence,
     },
     /// A read shows a state that never existed.
@@ -121,7 +121,7 @@ pub enum Violation {
         /// A description of the broken invariant.
         what: String,
     },
-    /// A node does not have the whole journal once the cluster is idle.
+    /// A node's last event is not the journal's last event once the cluster is idle.
     #[error("node {node} is at {sequence} with the cluster idle, but the journal ends at {end}")]
     NodeBehind {
         /// The node id.

@@ -19,8 +19,8 @@ pub enum FineCostError {
 /// Defines an item and, if that succeeds, sets its cost in millionths of the currency's smallest unit with a second
 /// command. Returns the second command's result if that command is rejected, and otherwise the definition's.
 ///
-/// # Errors
-/// Returns an error if the cluster's feature level is too low or a request fails. It is safe to retry with the same `id`.
+/// # Errors Returns an error if the cluster's feature level is too low or a request fails. It is safe to retry with the
+/// same `id`.
 pub async fn define_with_fine_cost(
     client: &Client,
     id: CommandId,

@@ -120,8 +120,8 @@ impl LoadHistory {
         }
     }
 
-    /// Divides the history into `count` columns. A short history gets one column per interval, with empty columns at the
-    /// start.
+    /// Divides the history into `count` columns. A short history gets one column per interval, with empty columns at
+    /// the start.
     #[must_use]
     pub fn chart(&self, count: u16) -> LoadChart {
         let until = self.samples.back().map_or(Duration::ZERO, |(_, until, _)| *until);
@@ -214,8 +214,8 @@ mod tests {
 
     const INTERVAL: Duration = Duration::from_secs(10);
 
-    /// Returns the response of a leader that has executed `commands` commands in 1 to 2 ms each, and whose follower lags
-    /// by `lag` entries.
+    /// Returns the response of a leader that has executed `commands` commands in 1 to 2 ms each, and whose follower
+    /// lags by `lag` entries.
     fn poll(seconds: u64, node_id: u64, commands: u64, lag: u64) -> StatusSamples {
         let bucket = |up_to_us, count| api::TimesWithin { up_to_us, count };
         let command_times = vec![bucket(1_000, 0), bucket(2_000, commands), bucket(0, 0)];

@@ -31,7 +31,8 @@ const INTERNAL_COMMANDS_MAX: usize = 1_000;
 /// The limits and timeouts of a session.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct SessionOptions {
-    /// The maximum number of requests in flight. [`SessionSender::send`] applies backpressure beyond it.
+    /// The maximum number of requests in flight. The same number again can be queued before [`SessionSender::send`]
+    /// applies backpressure.
     pub in_flight: usize,
     /// The time without a response after which the session switches to another node.
     pub stall: Duration,

@@ -92,7 +92,8 @@ pub fn lines(it: &api::StockValue, by_day: bool) -> Vec<(Line, i64, i64)> {
     lines
 }
 
-/// Returns the total value of each row over all items, by the asset id of the currency. `by_day` must match the request.
+/// Returns the total value of each row over all items, by the asset id of the currency. `by_day` must match the
+/// request.
 #[must_use]
 pub fn totals(values: &[api::StockValue], by_day: bool) -> BTreeMap<u32, BTreeMap<Line, i128>> {
     let mut totals = BTreeMap::<u32, BTreeMap<Line, i128>>::new();

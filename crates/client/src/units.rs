@@ -7,8 +7,8 @@ use counterfoil_proto::convert::master_data;
 use crate::amounts::{self, AmountError};
 use crate::{ClientError, api};
 
-/// SI symbols that differ from a built-in unit only in case. Case is otherwise ignored, which would turn a megagram into
-/// a milligram.
+/// SI symbols that differ from a built-in unit only in case. Case is otherwise ignored, which would turn a megagram
+/// into a milligram.
 const MEGA_UNITS: [&str; 4] = ["Mg", "Ml", "Mm", "Mm2"];
 
 /// The reason why a quantity could not be parsed.

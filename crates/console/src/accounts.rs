@@ -351,14 +351,15 @@ fn history(list: &pb::ListPostingsResponse, assets: &Assets, query: &Query, acco
     }
 }
 
-/// Renders a link to a command's result. A posting without a command was caused by an expiry.
+/// Renders a link to a command's result. A posting without a command was caused by a timer: an expiry, or the scheduled
+/// end of an auction.
 fn command(entry: &pb::PostingEntry, account_id: u64) -> Markup {
     let id = hex(&entry.command_id);
     html! {
         @if entry.command_id_hidden {
             (hidden())
         } @else if id.is_empty() {
-            span.quiet { "expiry" }
+            span.quiet { "timer" }
         } @else {
             a href=(format!("/search?q={id}&account={account_id}")) title=(id) {
                 code { "…" (id.get(id.len().saturating_sub(8)..).unwrap_or(&id)) }
@@ -379,9 +380,9 @@ mod tests {
         };
         let expiry = pb::PostingEntry { transfer_id: vec![7; 16].into(), ..Default::default() };
         let text = render(expiry.clone());
-        assert!(text.contains("/transfers/0707") && text.contains("expiry") && !text.contains(">hidden<"), "{text}");
+        assert!(text.contains("/transfers/0707") && text.contains("timer") && !text.contains(">hidden<"), "{text}");
         let text = render(pb::PostingEntry { command_id_hidden: true, counterparties_hidden: true, ..expiry });
-        assert_eq!((text.matches(">hidden<").count(), text.contains("expiry")), (2, false), "{text}");
+        assert_eq!((text.matches(">hidden<").count(), text.contains("timer")), (2, false), "{text}");
     }
 
     #[test]

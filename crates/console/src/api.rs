@@ -121,8 +121,8 @@ impl ApiClient {
         T::send(self.api.clone(), self.request(message)).await
     }
 
-    /// Like [`ApiClient::of`], but returns `None` if the data is not found, not permitted or not provided by this node. A
-    /// denied request is not repeated for the same page, because each denial adds an entry to the audit trail.
+    /// Like [`ApiClient::of`], but returns `None` if the data is not found, not permitted or not provided by this node.
+    /// A denied request is not repeated for the same page, because each denial adds an entry to the audit trail.
     ///
     /// # Errors
     /// Returns the API's error if the call fails for any other reason.

@@ -54,7 +54,7 @@ pub async fn page(client: &ApiClient, query: &Query, now_ms: u64) -> Result<Page
         return Ok(page.part("restore", body));
     }
     let Some(list) = client.call_cached(pb::ListBackupsRequest {}).await else {
-        let why = "The backup target is not responding, so the restorable ranges are unknown.";
+        let why = "Listing the backups failed or timed out, so the restorable ranges are unknown.";
         return Ok(page
             .part(
                 "restore",

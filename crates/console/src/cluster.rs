@@ -252,7 +252,7 @@ fn node(status: &pb::GetStatusResponse) -> Markup {
                 ", feature level "
                 (status.feature_level)
             }
-            dt { "Last command" }
+            dt { "Last applied log entry" }
             dd { (time(status.time)) " UTC" }
             dt { "Raft log" }
             dd { (status.applied_index) " of " (status.committed_index) " committed entries applied" }

@@ -2,8 +2,8 @@
 //!
 //! A form leads to a confirmation page, which submits the command through the same API call as any other client. The
 //! confirmation page carries the command id, so a form that is submitted twice takes effect once. There are two
-//! defences against cross-site request forgery: the browser must report the console as the form's origin ([`is_same_origin`]),
-//! and the token cookie is `SameSite=Strict`.
+//! defences against cross-site request forgery: the browser must report the console as the form's origin
+//! ([`is_same_origin`]), and the token cookie is `SameSite=Strict`.
 
 use std::time::Duration;
 
@@ -145,7 +145,7 @@ pub fn stock(viewer: &Viewer, plant: &pb::Plant) -> Option<Markup> {
                 }
                 label {
                     "Lot"
-                    input name="lot" placeholder="Oldest first";
+                    input name="lot" placeholder="Automatic";
                 }
                 datalist id="locations" {
                     @for id in &plant.location_ids {

@@ -6,8 +6,8 @@
 //! and no page has a second path to its data. The one exception is the cluster page, which also shows the status of the
 //! other members (`survey`).
 //!
-//! `route` maps URLs to pages, `page` has the shared layout, `permissions` decides which tabs and links a user sees, and
-//! `format` formats values. This crate may call the API through `counterfoil_http`, and the client library for
+//! `route` maps URLs to pages, `page` has the shared layout, `permissions` decides which tabs and links a user sees,
+//! and `format` formats values. This crate may call the API through `counterfoil_http`, and the client library for
 //! formatting and health rules.
 
 mod accounts;

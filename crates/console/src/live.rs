@@ -31,7 +31,7 @@ const TICK: Duration = Duration::from_millis(500);
 /// The number of ticks after which a page is re-rendered even without new events.
 const TICKS_QUIET: u32 = 20;
 /// After rendering a page, its stream waits for the render time multiplied by this factor. This bounds the share of the
-/// node's time that one page uses, however large the page is.
+/// node's time that one page uses, unless the wait reaches [`COOLDOWN_MAX`].
 const COOLDOWN_FACTOR: u32 = 40;
 /// The upper limit on the wait after a render.
 const COOLDOWN_MAX: Duration = Duration::from_secs(10);

@@ -23,7 +23,7 @@ pub struct AssetCache(Mutex<HashMap<u32, pb::Asset>>);
 pub struct Assets(HashMap<u32, pb::Asset>);
 
 impl ApiClient {
-    /// Returns the assets with these ids, omitting any that do not exist.
+    /// Returns the assets with these ids, omitting any that do not exist or cannot be read.
     ///
     /// # Errors
     /// Returns the API's error if fetching an asset fails.

@@ -140,7 +140,7 @@ fn cancel_explanation(reason: i32) -> Option<&'static str> {
         Reason::SelfTrade => "The order would have traded with another order of the same account.",
         Reason::Expired => "The order's time in force expired.",
         Reason::AccountFrozen => "The account was frozen.",
-        Reason::MatchLimit => "The order matched 65,536 resting orders, the limit for one command.",
+        Reason::MatchLimit => "The order reached the limit of 65,536 matching steps for one command.",
         Reason::BudgetSpent => "The order spent its budget and counts as filled.",
         Reason::BudgetTooSmall => "The order's budget was too small to buy one lot.",
         Reason::OutOfRange => "The stop was triggered, but entering the order would have overflowed a total.",

@@ -39,7 +39,7 @@ const SECTIONS: [(Section, &str, &str); 7] = [
 pub enum Refresh {
     /// Never: the page is static.
     Never,
-    /// As soon as there are new events.
+    /// As soon as there are new events, and occasionally without any.
     Events,
     /// After new events, but at a reduced rate, because the page is expensive to render.
     Throttled,

@@ -27,7 +27,7 @@ use crate::text::Budget;
 use crate::ticket::{self, IssueTicket};
 use crate::{Api, Config, Names, Pages, openapi};
 
-/// The time allowed for reading a response of any size. A slower client loses its connection.
+/// The time allowed for reading a response of any size, except an API stream. A slower client loses its connection.
 pub const RESPONSE_READ_TIMEOUT: Duration = Duration::from_secs(300);
 
 /// The maximum size of a message from the services. It is unlimited here: the services and the JSON conversion have
@@ -55,8 +55,8 @@ impl Handler {
         Self { api, reader, cors: Cors(cors_origins), issue_ticket, names, pages }
     }
 
-    /// Handles a request. `connection_info` holds the connection's information for the services, and `disconnect` closes the
-    /// connection.
+    /// Handles a request. `connection_info` holds the connection's information for the services, and `disconnect`
+    /// closes the connection.
     pub async fn answer(
         &self,
         request: Request<Incoming>,

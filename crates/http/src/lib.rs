@@ -2,8 +2,9 @@
 //!
 //! A request is converted to the message that a gRPC client would send (`request`, `decode`, `query`), and passed
 //! in-process to the same services through the same admission control (`handler`, `method`). The response is converted
-//! to JSON or to server-sent events (`response`, [`json`]), and so are errors (`error`). `cors` and `ticket` serve pages
-//! from other origins. `text` bounds the memory that conversions use, and `openapi` generates the OpenAPI document.
+//! to JSON or to server-sent events (`response`, [`json`]), and so are errors (`error`). `cors` and `ticket` serve
+//! pages from other origins. `text` bounds the memory that conversions use, and `openapi` generates the OpenAPI
+//! document.
 //!
 //! This crate knows messages only by their protobuf descriptors, not by their meaning. [`Config::pages`] serves the
 //! paths outside `/v1/`.
@@ -80,8 +81,8 @@ pub struct Config {
     pub issue_ticket: Box<IssueTicket>,
     /// The maximum size of a request body, in bytes.
     pub request_bytes_max: usize,
-    /// The host names that the node accepts in addition to its address, for nodes without a certificate. `None` accepts
-    /// any name.
+    /// The host names that the node accepts in addition to `localhost` and any IP address, for nodes without a
+    /// certificate. `None` accepts any name.
     ///
     /// This prevents DNS rebinding. A web page can point its own name at a node's address, after which the browser
     /// treats the node as the same origin and lets the page send and read anything. Those requests still carry the

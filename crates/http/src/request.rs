@@ -31,7 +31,7 @@ const BODY_TIMEOUT: Duration = Duration::from_secs(60);
 const DRAIN_FACTOR: usize = 4;
 
 /// The maximum number of JSON objects in a request: several per command of the largest batch. An object needs only 2
-/// bytes of text, but up to 2,000 bytes of memory during parsing.
+/// bytes of text, but up to 2,000 bytes of memory during parsing. Every `{` is counted, even inside a string.
 const OBJECTS_MAX: usize = 100_000;
 
 /// The headers that are passed on to the services.

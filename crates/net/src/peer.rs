@@ -14,7 +14,7 @@ pub struct Identity {
     pub name: Option<String>,
     /// Whether the peer presented a certificate.
     pub is_certified: bool,
-    /// The certificate's expiry time, in seconds since the Unix epoch.
+    /// The earliest expiry time in the certificate chain, in seconds since the Unix epoch; 0 without a certificate.
     pub valid_until: u64,
     /// Whether the peer is a node of the cluster.
     pub is_member: bool,

@@ -41,7 +41,7 @@ pub struct Counts {
     pub makers_equal: u64,
     /// The number of executions of recorded orders in which the cluster matched differently from Nasdaq.
     pub makers_differ: u64,
-    /// The number of records in the market that this replay did not cause.
+    /// The number of records in the market that this replay did not cause, excluding rejections.
     pub foreign_records: u64,
 }
 

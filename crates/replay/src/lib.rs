@@ -86,7 +86,8 @@ pub struct Report {
 }
 
 impl Report {
-    /// Checks for differences that gaps in the recording cannot explain.
+    /// Checks for differences that gaps in the recording cannot explain. Book sides and makers that differ from the
+    /// recording are only counted, and do not fail this check.
     ///
     /// # Errors
     /// Returns [`ReplayError::Check`] if there is such a difference, which is a failure of the cluster.

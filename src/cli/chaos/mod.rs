@@ -49,7 +49,7 @@ enum Scenario {
     /// Do a rolling upgrade from --old-binary to this build, a rollback and a second upgrade; then raise the feature
     /// level and kill all nodes
     Upgrade,
-    /// Inject every fault that the target supports, in random order
+    /// Inject every fault that the target supports, except the upgrade, in random order
     All,
 }
 
@@ -250,7 +250,7 @@ fn target(args: &Args) -> Result<TargetOptions, CliError> {
         return Ok(TargetOptions::Commands(args.endpoint.clone(), Box::new(templates)));
     }
     if templates.is_given() {
-        let reason = "requires --endpoint to identify the nodes".to_owned();
+        let reason = "this and the other --*-command options require --endpoint to identify the nodes".to_owned();
         return Err(CliError::Usage { option: "--kill-command", reason });
     }
     Ok(TargetOptions::Own(Box::new(OwnOptions {

@@ -118,7 +118,7 @@ async fn show(context: &mut Context, market: &str, fresh: ConsistencyArgs) -> Re
     }
     let schedule = response.market.unwrap_or_default().schedule;
     if schedule.is_empty() {
-        return print("the market has no schedule: its phase changes only manually");
+        return print("the market has no schedule: its phase changes only manually or through a price band auction");
     }
     let rows = schedule.iter().map(|change| vec![time(change.time), words::phase(change.phase)]);
     context.print_table(&[Column::Text("from"), Column::Text("phase")], rows)

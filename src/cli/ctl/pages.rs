@@ -19,7 +19,7 @@ pub struct PageArgs {
     /// Maximum number of entries; 0 lists all
     #[arg(long, default_value_t = 100, value_name = "COUNT")]
     limit: u32,
-    /// List the newest entries first
+    /// List in reverse order: the newest entries or the highest ids first
     #[arg(long)]
     newest_first: bool,
     /// Continue an earlier listing from its next_page_token

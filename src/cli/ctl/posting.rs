@@ -19,7 +19,7 @@ pub enum Verb {
         /// Show only postings in this asset (code or id)
         #[arg(long)]
         asset: Option<String>,
-        /// Print a statement: the opening balances, all postings in the period, and the closing balances (table and CSV
+        /// Print a statement: the opening balances, all postings in the period, and the closing balances (not in JSON
         /// output)
         #[arg(long, conflicts_with_all = ["limit", "newest_first", "page_token"])]
         statement: bool,

@@ -39,8 +39,8 @@ fn item_of(body: &api::command::Body) -> Option<u32> {
     })
 }
 
-/// Converts the error of sending the command `id`. After a timeout the command may have been applied, so the message tells
-/// the user to retry with the same id: a new id could apply it twice.
+/// Converts the error of sending the command `id`. After a timeout the command may have been applied, so the message
+/// tells the user to retry with the same id: a new id could apply it twice.
 pub fn send_error(error: ClientError, id: CommandId) -> CliError {
     match error {
         ClientError::Deadline { .. } => {

@@ -14,8 +14,8 @@ use crate::client::DEFAULT_ENDPOINTS;
 /// The name of the installed executable.
 const NAME: &str = "counterfoil";
 
-/// Returns the shell word that runs `executable`: the plain name if `search_path` (the value of `PATH`) resolves the name
-/// to this executable, and otherwise the executable's path.
+/// Returns the shell word that runs `executable`: the plain name if `search_path` (the value of `PATH`) resolves the
+/// name to this executable, and otherwise the executable's path.
 pub fn program(executable: &Path, search_path: &OsStr) -> String {
     let is_executable = |file: &Path| {
         std::fs::metadata(file).is_ok_and(|meta| meta.is_file() && meta.permissions().mode() & 0o111 != 0)

@@ -1,7 +1,7 @@
 //! `counterfoil dev`: runs a cluster on this machine without any configuration.
 //!
-//! Each node is a separate process of this executable, so you can kill any node to watch a failover. A node that exits is
-//! restarted after a short delay.
+//! Each node is a separate process of this executable, so you can kill any node to watch a failover. A node that exits
+//! is restarted after a short delay.
 
 mod hints;
 

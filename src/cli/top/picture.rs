@@ -70,7 +70,7 @@ pub struct Picture {
     pub health_findings: Vec<Finding>,
     /// `None` until there have been two polls.
     pub throughput: Option<Throughput>,
-    /// The load since the dashboard started.
+    /// The load since the dashboard started, for at most the last hour.
     pub history: LoadHistory,
     pub nodes: Vec<Node>,
     pub markets: Vec<Market>,

@@ -11,7 +11,8 @@ use crate::names::Assets;
 use crate::page::{Page, PageError, Refresh, Section};
 use crate::table::head;
 
-/// The maximum number of orders fetched, and the maximum number shown on the timeline.
+/// The maximum number of the plant's work orders, and of the plan's purchases, that are fetched (`ORDERS_MAX`), and the
+/// maximum number of orders shown on the timeline (`ORDERS_SHOWN`).
 const ORDERS_MAX: u32 = 1_000;
 const ORDERS_SHOWN: usize = 200;
 /// The maximum number of demand lines shown.

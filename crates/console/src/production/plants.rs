@@ -33,7 +33,7 @@ pub async fn plants(client: &ApiClient, query: &Query, viewer: &Viewer) -> Resul
         @if response.plants.is_empty() {
             p.quiet {
                 "No plants. Create one with "
-                code { "counterfoil ctl plant define" }
+                code { "counterfoil ctl production plant define" }
                 "."
             }
         }

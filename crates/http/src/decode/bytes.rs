@@ -1,7 +1,7 @@
 //! Parses bytes fields, all of which hold a 16-byte id or a 32-byte hash.
 //!
 //! The JSON mapping uses base64, in either alphabet and with optional padding. Hexadecimal and UUIDs are accepted too.
-//! Text that consists only of hexadecimal digits is always read as hexadecimal.
+//! Text that consists of up to 32, or exactly 64, hexadecimal digits is always read as hexadecimal.
 
 use base64::Engine as _;
 use base64::prelude::{BASE64_STANDARD, BASE64_STANDARD_NO_PAD, BASE64_URL_SAFE, BASE64_URL_SAFE_NO_PAD};

@@ -1,8 +1,8 @@
 //! The certificate, key and trusted CAs of one side of a connection, reloaded when their files change.
 //!
-//! A reload always adopts new CAs. It does not adopt a new certificate that peers would refuse while they still accept
-//! the old one. Peers refuse a certificate that has expired, is not valid yet, comes from an untrusted CA, or is for
-//! another host.
+//! A reload changes nothing if a file is unreadable or invalid. Otherwise it always adopts new CAs. It does not adopt a
+//! new certificate that peers would refuse while they still accept the old one. Peers refuse a certificate that has
+//! expired, is not valid yet, comes from an untrusted CA, or is for another host.
 
 use std::collections::HashSet;
 use std::path::{Path, PathBuf};
@@ -271,7 +271,8 @@ impl Credentials {
         fault.map(|reason| TlsError::new(&files.certificate, reason))
     }
 
-    /// Returns the expiry time of each file's certificates, in seconds since the Unix epoch.
+    /// Returns an expiry time for each file, in seconds since the Unix epoch: the earliest in the certificate chain,
+    /// and the latest in each CA file.
     #[must_use]
     pub fn expiries(&self) -> Vec<(PathBuf, u64)> {
         let loaded_cas = |(path, until): &(PathBuf, Option<u64>)| until.map(|until| (path.clone(), until));

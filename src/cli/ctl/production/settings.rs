@@ -40,5 +40,6 @@ pub fn unknown(option: &'static str, name: &str) -> CliError {
 
 /// Parses an unsigned integer.
 pub fn number(option: &'static str, text: &str) -> Result<u32, CliError> {
-    text.trim().parse().map_err(|_| CliError::Usage { option, reason: format!("{text:?} is not a number") })
+    let reason = || format!("{text:?} is not a whole number from 0 to 4294967295");
+    text.trim().parse().map_err(|_| CliError::Usage { option, reason: reason() })
 }
