@@ -41,16 +41,17 @@ pub fn run(args: &Args) -> Result<(), CliError> {
     let mut config = args.source.load()?;
     let recovery = Recovery::open(&mut config)?;
     let mut out = std::io::stdout().lock();
-    match args.output {
-        Output::Table => writeln!(out, "{}", warning(&config, &recovery.survivor, args.fence))?,
-        Output::Json => writeln!(out, "{:#}", facts(&recovery.survivor, recovery.cluster, args.i_accept_data_loss))?,
-    }
-    out.flush()?;
-    if !args.i_accept_data_loss {
-        return Ok(());
-    }
-    recovery.run(args.fence)?;
     if args.output == Output::Table {
+        writeln!(out, "{}", warning(&config, &recovery.survivor, args.fence))?;
+        out.flush()?;
+    }
+    let report = facts(&recovery.survivor, recovery.cluster, args.i_accept_data_loss);
+    if args.i_accept_data_loss {
+        recovery.run(args.fence)?;
+    }
+    if args.output == Output::Json {
+        writeln!(out, "{report:#}")?;
+    } else if args.i_accept_data_loss {
         writeln!(
             out,
             "\ndone: node {} is the only voter of cluster \"{}\". Start it with this configuration, check its balances, \
