@@ -299,6 +299,7 @@ async fn ledger_in_the_future_is_rewound_by_a_restore_without_losing_commands() 
 
     // A new member receives the rewound state and journal, and both data directories are intact.
     let joined = new.start_joining(2);
+    new.wait_until_started(joined).await;
     let (client, raft) = (new.members[joined].client_endpoint.clone(), new.members[joined].raft_endpoint.clone());
     let endpoint = new.members[0].client_endpoint.clone();
     json(&[
