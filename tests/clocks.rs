@@ -1,7 +1,6 @@
 //! Runs real nodes with wrong wall clocks (libfaketime). A minority of wrong clocks must not affect timestamps, expiry
 //! or backups, and a ledger whose time is already in the future must be recoverable.
 
-use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 
@@ -11,6 +10,7 @@ use serde_json::Value;
 use tonic::transport::Channel;
 
 use crate::support::cluster::{Cluster, TIMEOUT};
+use crate::support::faketime::{self, write_clock};
 use crate::support::traffic::{ASSET, HOLDER, ISSUER, command, execute, records_through, set_up, transfer};
 
 const SECOND: u64 = 1_000_000_000;
@@ -40,14 +40,6 @@ fn number(value: &Value) -> u64 {
     value.as_u64().unwrap_or_else(|| panic!("{value} is not a number"))
 }
 
-/// Sets the clock error of the node with this data directory.
-fn write_clock(dir: &Path, error_seconds: i64) {
-    // Replace the file atomically, because the process may read it at any time.
-    let fresh = dir.with_extension("clock-fresh");
-    std::fs::write(&fresh, format!("{error_seconds:+}")).unwrap();
-    std::fs::rename(fresh, dir.with_extension("clock")).unwrap();
-}
-
 /// A cluster whose nodes' clocks can be set, with a backup target.
 struct Scenario {
     cluster: Cluster,
@@ -59,12 +51,7 @@ impl Scenario {
     /// Starts the nodes with this cron expression for incremental backups, creates the pending transfer, and waits for
     /// the first backup. Returns `None` if libfaketime is not installed.
     async fn start(nodes: u64, incremental: &str) -> Option<Self> {
-        let dirs = std::fs::read_dir("/usr/lib").unwrap().filter_map(Result::ok);
-        let Some(library) = dirs.map(|dir| dir.path().join("faketime/libfaketimeMT.so.1")).find(|path| path.exists())
-        else {
-            crate::support::tools::skip_without("libfaketime");
-            return None;
-        };
+        let library = faketime::library()?;
         let target = tempfile::tempdir().unwrap();
         // libfaketime slows the nodes down. With this retention, a full backup other than the newest is kept only while
         // it is less than a day old.
@@ -74,17 +61,7 @@ impl Scenario {
              trial = \"\"\nkeep_full = 1\nkeep_days = 1\n",
             target.path()
         );
-        let environment = |dir: &Path| {
-            write_clock(dir, 0);
-            vec![
-                ("LD_PRELOAD", library.clone()),
-                ("FAKETIME_TIMESTAMP_FILE", dir.with_extension("clock")),
-                ("FAKETIME_CACHE_DURATION", PathBuf::from("1")),
-                ("FAKETIME_DONT_FAKE_MONOTONIC", PathBuf::from("1")),
-                ("FAKETIME_FORCE_MONOTONIC_FIX", PathBuf::from("0")),
-            ]
-        };
-        let cluster = Cluster::start_in(nodes, &settings, environment).await;
+        let cluster = Cluster::start_in(nodes, &settings, |dir| faketime::environment(&library, dir)).await;
         let scenario = Self { cluster, target, last_id: 100 };
         set_up(&scenario.channels()).await;
         assert_eq!(hold(&scenario.channels(), PENDING).await.rejection, 0);

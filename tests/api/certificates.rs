@@ -76,7 +76,7 @@ pub fn dial(files: TlsFiles) -> Dial {
 pub struct TestPki {
     dir: tempfile::TempDir,
     pub nodes: CertificateAuthority,
-    clients: CertificateAuthority,
+    pub clients: CertificateAuthority,
 }
 
 impl TestPki {

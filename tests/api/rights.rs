@@ -9,6 +9,7 @@ mod samples;
 mod stream_equals_queries;
 mod together;
 mod visibility;
+mod wrong_clock;
 
 use std::collections::{BTreeMap, BTreeSet};
 

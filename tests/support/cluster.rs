@@ -36,7 +36,7 @@ pub struct Member {
     pub client_endpoint: String,
     pub raft_endpoint: String,
     /// Additional environment variables for the process.
-    environment: Vec<(&'static str, PathBuf)>,
+    pub environment: Vec<(&'static str, PathBuf)>,
     join_mode: JoinMode,
     process: Option<Mutex<Child>>,
 }

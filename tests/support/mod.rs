@@ -2,6 +2,7 @@
 
 pub mod cluster;
 pub mod dev;
+pub mod faketime;
 pub mod ports;
 pub mod s3;
 pub mod tools;
