@@ -105,6 +105,22 @@ async fn follower_shows_all_members_and_keeps_leadership_history_after_restart()
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn cluster_page_warns_about_frequent_leaderless_periods() {
+    let (cluster, web) = HttpClient::start(3).await;
+    // Each change of the leader counts as a period.
+    until("a node reports six leaderless periods", async || {
+        let leader = &cluster.nodes[cluster.leader().await];
+        let mut client = pb::cluster_service_client::ClusterServiceClient::new(leader.channel.clone());
+        let _ = client.transfer_leadership(pb::TransferLeadershipRequest { node_id: 0 }).await;
+        cluster.nodes[0].status().await.figures.is_some_and(|metrics| metrics.leaderless_count >= 6)
+    })
+    .await;
+    let warns = async || web.read(0, page("/", "")).await.2.contains("times in the last hour: check for overload");
+    until("the page warns about leaderless periods", warns).await;
+    cluster.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn page_streams_updates_to_its_parts() {
     let (cluster, web) = HttpClient::start(1).await;
     set_up(cluster.only()).await;
