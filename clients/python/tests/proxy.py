@@ -16,7 +16,7 @@ class Proxy:
         self._target, self._setup = target.removeprefix("http://").split(":"), setup
         self._port = next(free_ports)
         self.endpoint = f"127.0.0.1:{self._port}"
-        # While this is set, the proxy accepts connections and discards all data.
+        # While this is set, the proxy accepts connections, discards all data and closes nothing.
         self.is_hung = False
         self._listening, self._over = threading.Event(), asyncio.Event()
         self._thread = threading.Thread(target=lambda: asyncio.run(self._serve()), daemon=True)
@@ -45,6 +45,10 @@ class Proxy:
 
     async def _copy(self, reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
         with contextlib.closing(writer):
-            while data := await reader.read(1 << 16):
-                if not self.is_hung:
-                    writer.write(data)
+            with contextlib.suppress(OSError):
+                while data := await reader.read(1 << 16):
+                    if not self.is_hung:
+                        writer.write(data)
+            # The node closes a connection whose pings get no response. A hung node would not, so the client must not see it.
+            if self.is_hung:
+                await self._over.wait()
