@@ -37,13 +37,28 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} is partitioned: it has no leader, but other nodes do"
       - alert: MemberSilent
-        # Uses only the leader's view, because a partitioned node sees all of its peers as silent.
-        expr: counterfoil_peer_silence_seconds > 15 and on (job, instance) counterfoil_is_leader == 1
+        # Uses only the leader's view, because a partitioned node sees all of its peers as silent. Version 0.1.0
+        # does not export the members' roles, so its members all count as voters.
+        expr: |
+          counterfoil_peer_silence_seconds > 15
+            and on (job, instance) counterfoil_is_leader == 1
+            unless on (job, instance, node) counterfoil_peer_is_voter == 0
         labels:
           severity: page
         annotations:
           summary: "Node {{ $labels.node }} of {{ $labels.job }} has had no contact with the leader for {{ $value | humanizeDuration }}"
           description: Until the node returns, the cluster tolerates one failure fewer.
+      - alert: MemberSilent
+        # A silent learner does not endanger the quorum.
+        expr: |
+          counterfoil_peer_silence_seconds > 15
+            and on (job, instance) counterfoil_is_leader == 1
+            and on (job, instance, node) counterfoil_peer_is_voter == 0
+        labels:
+          severity: ticket
+        annotations:
+          summary: "Learner {{ $labels.node }} of {{ $labels.job }} has had no contact with the leader for {{ $value | humanizeDuration }}"
+          description: The quorum is not affected. The learner's copy of the data falls behind until it returns.
       - alert: MemberMissing
         expr: max by (job) (counterfoil_absent_nodes) > 0
         for: 5m

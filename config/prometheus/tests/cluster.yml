@@ -145,6 +145,33 @@ tests:
             exp_annotations:
               description: "Until the node returns, the cluster tolerates one failure fewer."
               summary: "Node 3 of counterfoil has had no contact with the leader for 30s"
+  - name: "The leader has no contact with a voter and a learner; only the voter pages."
+    interval: 10s
+    input_series:
+      - {series: 'counterfoil_is_leader{job="counterfoil", instance="node1:7600"}', values: "1+0x6"}
+      - {series: 'counterfoil_peer_is_voter{job="counterfoil", instance="node1:7600", node="3"}', values: "1+0x6"}
+      - {series: 'counterfoil_peer_is_voter{job="counterfoil", instance="node1:7600", node="4"}', values: "0+0x6"}
+      - {series: 'counterfoil_peer_is_voter{job="counterfoil", instance="node1:7600", node="5"}', values: "0+0x6"}
+      - {series: 'counterfoil_peer_silence_seconds{job="counterfoil", instance="node1:7600", node="3"}', values: "0+10x6"}
+      - {series: 'counterfoil_peer_silence_seconds{job="counterfoil", instance="node1:7600", node="4"}', values: "0+10x6"}
+      - {series: 'counterfoil_peer_silence_seconds{job="counterfoil", instance="node1:7600", node="5"}', values: "0+0x6"}
+      # Node 4 is partitioned, and still has an old membership in which node 3 is a learner.
+      - {series: 'counterfoil_is_leader{job="counterfoil", instance="node4:7600"}', values: "0+0x6"}
+      - {series: 'counterfoil_peer_is_voter{job="counterfoil", instance="node4:7600", node="3"}', values: "0+0x6"}
+      - {series: 'counterfoil_peer_silence_seconds{job="counterfoil", instance="node4:7600", node="3"}', values: "0+10x6"}
+    alert_rule_test:
+      - {eval_time: 10s, alertname: MemberSilent, exp_alerts: []}
+      - eval_time: 30s
+        alertname: MemberSilent
+        exp_alerts:
+          - exp_labels: {job: "counterfoil", instance: "node1:7600", node: "3", severity: "page"}
+            exp_annotations:
+              description: "Until the node returns, the cluster tolerates one failure fewer."
+              summary: "Node 3 of counterfoil has had no contact with the leader for 30s"
+          - exp_labels: {job: "counterfoil", instance: "node1:7600", node: "4", severity: "ticket"}
+            exp_annotations:
+              description: "The quorum is not affected. The learner's copy of the data falls behind until it returns."
+              summary: "Learner 4 of counterfoil has had no contact with the leader for 30s"
   - name: "A configured node never joins."
     interval: 1m
     input_series:

@@ -124,6 +124,8 @@ fn peers(page: &mut Page, status: &Status) {
     let help = "Highest log index known to be replicated on a member (leader only)";
     let matched = status.members.iter().filter_map(|(node, member)| Some((of(node), Value::Whole(member.matched?.0))));
     page.gauges("peer_matched_index", help, matched);
+    let voters = status.members.iter().map(|(node, member)| (of(node), Value::Whole(u64::from(member.voter))));
+    page.gauges("peer_is_voter", "1 if a member is a voter; 0 if it is a learner", voters);
 }
 
 fn clock(page: &mut Page, status: &Status) {

@@ -99,6 +99,7 @@ fn every_metric_is_exported() {
         "counterfoil_peer_phi{node=\"2\"} 0.25",
         "counterfoil_peer_silence_seconds{node=\"2\"} 0.04",
         "counterfoil_peer_matched_index{node=\"2\"} 9",
+        "counterfoil_peer_is_voter{node=\"2\"} 1",
         "# HELP counterfoil_peer_phi ",
         "counterfoil_clock_offset_seconds -1.5",
         "counterfoil_clock_agreed 1",
