@@ -40,6 +40,19 @@ impl DiskFaults {
     }
 }
 
+/// The effect of a power cut on sled's directory.
+#[derive(Debug, Clone, Copy)]
+pub enum StateAfterCut {
+    /// The directory is unchanged.
+    Kept,
+    /// The directory was replaced with an older copy.
+    Reverted,
+    /// One file was overwritten with random bytes.
+    Corrupted,
+    /// The directory was deleted.
+    Deleted,
+}
+
 /// The disk of one host. It persists across restarts.
 #[derive(Debug, Clone)]
 pub struct HostDisk {
@@ -108,7 +121,7 @@ impl HostDisk {
     ///
     /// # Errors
     /// Returns an error if the real directory cannot be changed.
-    pub fn power_cut(&self) -> io::Result<&'static str> {
+    pub fn power_cut(&self) -> io::Result<StateAfterCut> {
         let mut random = Rng::new(self.disk_faults.random(u64::MAX));
         self.memory.power_cut(&mut random);
         let state = &self.split.state;
@@ -116,17 +129,17 @@ impl HostDisk {
             0 if self.copy.exists() => {
                 remove(state)?;
                 copy(&self.copy, state)?;
-                Ok("older")
+                Ok(StateAfterCut::Reverted)
             }
             1 => {
                 corrupt(state, &mut random)?;
-                Ok("corrupt")
+                Ok(StateAfterCut::Corrupted)
             }
             2 => {
                 remove(state)?;
-                Ok("deleted")
+                Ok(StateAfterCut::Deleted)
             }
-            _ => Ok("kept"),
+            _ => Ok(StateAfterCut::Kept),
         }
     }
 

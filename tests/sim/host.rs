@@ -6,13 +6,14 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use counterfoil_core::rules::LEVEL_NEWEST;
 use counterfoil_node::config::{Config, MemberConfig};
-use counterfoil_node::{Links, Node};
+use counterfoil_node::{Links, Node, NodeError};
 use counterfoil_replication::Replica;
 use tokio::sync::Notify;
 
 use crate::administrator::ADMINISTRATOR;
 use crate::backup_target::BackupTarget;
 use crate::disk::HostDisk;
+use crate::integrity::IntegrityMonitor;
 use crate::lockstep::Lockstep;
 use crate::network::{SimListener, dial};
 
@@ -56,6 +57,8 @@ pub struct Host {
     pub id: u64,
     /// The disk.
     pub disk: HostDisk,
+    /// The check for corruption that no injected fault explains.
+    pub integrity: IntegrityMonitor,
     config: Config,
     backup_target: Option<Arc<BackupTarget>>,
     clock_off_ms: Arc<AtomicI64>,
@@ -113,6 +116,7 @@ impl Host {
         Ok(Self {
             id,
             disk,
+            integrity: IntegrityMonitor::register(),
             config,
             backup_target: tuning.backup_target.clone(),
             clock_off_ms: Arc::default(),
@@ -143,14 +147,20 @@ impl Host {
             Some(target) => Links::open(dial()).with_backup_vault(target),
             None => Links::open(dial()),
         };
+        self.integrity.note_starting(Arc::clone(&alive));
+        let failed = |error: NodeError| {
+            self.integrity.note_exit(&error);
+            error.to_string()
+        };
         let ended = match Node::start_on::<SimListener>(config, disk, links).await {
-            Err(error) => error.to_string(),
+            Err(error) => failed(error),
             Ok(node) => {
+                self.integrity.note_started();
                 self.incarnation().replica = Some(node.replica().clone());
                 let ended = loop {
                     tokio::select! {
                         biased;
-                        ended = node.stopped() => break ended.err().map_or_else(String::new, |error| error.to_string()),
+                        ended = node.stopped() => break ended.err().map_or_else(String::new, failed),
                         () = self.stop.notified() => break String::new(),
                         () = self.transfer.notified() => self.transfer_leadership(node.replica()).await,
                     }

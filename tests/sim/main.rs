@@ -14,6 +14,7 @@ mod faults;
 mod generated;
 mod host;
 mod inject;
+mod integrity;
 mod interpose;
 mod lockstep;
 mod lull;

@@ -45,6 +45,7 @@ pub fn print_result(seed: u64, outcome: &Outcome, trace: (u64, u64), took: Durat
         "records": report.records,
         "applied": outcome.applied,
         "restored": outcome.restored,
+        "repairs": outcome.repairs,
         "faults": outcome.seen.faults.values().sum::<u64>(),
         "kinds": describe(&outcome.seen.faults),
         "leader_changes": outcome.seen.leader_changes,
@@ -256,7 +257,7 @@ fn seeds(arguments: &Arguments, inject: Option<&str>) -> ExitCode {
         |done| {
             all += 1;
             simulated_ms += done.number("simulated_ms");
-            for key in ["acknowledged", "reads", "faults", "leader_changes", "unknown", "restored"] {
+            for key in ["acknowledged", "reads", "faults", "leader_changes", "unknown", "restored", "repairs"] {
                 *sums.entry(key).or_insert(0) += done.number(key);
             }
             for (count, kind) in &mut applied {

@@ -15,7 +15,7 @@ use tracing_subscriber::layer::{Context, Layer, SubscriberExt as _};
 use tracing_subscriber::registry::Registry;
 use tracing_subscriber::util::SubscriberInitExt as _;
 
-use crate::lockstep;
+use crate::{integrity, lockstep};
 
 /// The name of turmoil's field for a message's payload.
 const PAYLOAD: &str = "protocol";
@@ -97,8 +97,9 @@ where
             line.0 = line.0.replace(dir, "");
         }
         let ms = lockstep::elapsed_ms();
+        let text = line.0.trim_start().trim_start_matches("message=");
+        integrity::observe(metadata, text);
         if is_ours(metadata.target()) && self.print.is_some_and(|print| *metadata.level() <= print) {
-            let text = line.0.trim_start().trim_start_matches("message=");
             eprintln!("{ms:>7} {:5} {}: {text}", metadata.level(), metadata.target());
         }
         if HAS_ENDED.load(Ordering::Relaxed) {

@@ -74,6 +74,8 @@ pub struct Outcome {
     pub applied: BTreeMap<&'static str, u64>,
     /// The number of backups that were restored.
     pub restored: u64,
+    /// The number of corruption reports that an injected fault explains.
+    pub repairs: u64,
     /// Simulated time, in milliseconds.
     pub simulated_ms: u64,
 }
@@ -334,6 +336,7 @@ impl World<'_> {
             seen: self.seen,
             applied: mirror.applied,
             restored: restored.unwrap_or(0),
+            repairs: self.hosts.iter().map(|host| host.integrity.explained()).sum(),
             simulated_ms: self.sim.elapsed().as_millis() as u64,
         }
     }
@@ -385,7 +388,7 @@ impl World<'_> {
             }
             self.run_scheduled();
             match self.sim.step() {
-                Ok(true) if self.audited => return,
+                Ok(true) if self.audited => return self.poll_hosts(),
                 Ok(_) => self.poll_hosts(),
                 Err(error) => return self.problems.push(format!("error after healing: {error}")),
             }
@@ -413,6 +416,9 @@ impl World<'_> {
         lockstep::set_elapsed(self.sim.elapsed());
         self.clocks.poll(&self.hosts);
         for at in 0..self.hosts.len() {
+            for report in self.hosts[at].integrity.take_unexplained() {
+                self.problems.push(format!("no fault explains a report of node {}: {report}", self.hosts[at].id));
+            }
             let Some(ended) = self.hosts[at].take_exit_reason() else { continue };
             let describe = if ended.is_empty() { "graceful shutdown" } else { ended.as_str() };
             tracing::info!(node = self.hosts[at].id, why = describe, "node exited");
@@ -484,10 +490,11 @@ impl World<'_> {
         if state.down && !state.spare && !state.retired {
             (state.down, state.disk_fault_injected) = (false, false);
             self.hosts[at].disk.heal();
-            if self.random.below(3) == 0
-                && let Err(error) = self.hosts[at].disk.save_copy()
-            {
-                self.problems.push(format!("I/O error in the simulator itself: {error}"));
+            if self.random.below(3) == 0 {
+                match self.hosts[at].disk.save_copy() {
+                    Ok(()) => self.hosts[at].integrity.note_copy(),
+                    Err(error) => self.problems.push(format!("I/O error in the simulator itself: {error}")),
+                }
             }
             self.sim.bounce(name(self.hosts[at].id));
         }
@@ -532,7 +539,10 @@ impl World<'_> {
             self.crash(at);
         }
         match self.hosts[at].disk.power_cut() {
-            Ok(state) => tracing::info!(node = self.hosts[at].id, state, "power cut"),
+            Ok(state) => {
+                tracing::info!(node = self.hosts[at].id, ?state, "power cut");
+                self.hosts[at].integrity.note_power_cut(state);
+            }
             Err(error) => self.problems.push(format!("I/O error in the simulator itself: {error}")),
         }
         // Check now: otherwise the peers would repair the node and hide the bug until several nodes fail at once.

@@ -74,6 +74,8 @@ bugs! {
     SuspensionIgnored = "suspended-goes-on",
     /// The leader stamps proposals with its wall clock instead of cluster time.
     ClockUnchecked = "clock-unchecked",
+    /// Changed pages are written to the state database without their checkpoint.
+    CheckpointNotStored = "checkpoint-not-stored",
 }
 
 /// Returns the names of all bugs.

@@ -17,6 +17,7 @@ use crate::snapshot::{Snapshots, Unverified};
 use crate::state::StateStore;
 use crate::worker_queue::{ExitGuard, Next, WorkerQueue};
 use crate::{Disk, StoreError};
+use counterfoil_core::injected_bugs::{self, Bug};
 use counterfoil_machine::Instant;
 
 /// A job for the state writer.
@@ -160,7 +161,11 @@ impl StateWriter {
             }
             None => {
                 let Some(store) = self.store.take() else { return Err(StoreError::Closed) };
-                store.commit(last_pages, checkpoint, &runs)?;
+                if injected_bugs::is_active(Bug::CheckpointNotStored) {
+                    store.fill(&last_pages)?;
+                } else {
+                    store.commit(last_pages, checkpoint, &runs)?;
+                }
                 store
             }
         };
