@@ -39,7 +39,8 @@ struct Cluster<'a> {
 
 impl<'a> Cluster<'a> {
     fn start(directory: &'a Path) -> Self {
-        let _ports = File::open(super::root().join("README.md")).expect("a file to lock");
+        // The ports belong to the machine, so the lock must also exclude the tests of other checkouts.
+        let _ports = File::open(std::env::temp_dir()).expect("a directory to lock");
         _ports.lock().expect("the lock");
         let nodes = [1, 2, 3].map(|id| {
             let config = format!("data/node-{id}.toml");
