@@ -26,7 +26,7 @@ pub(super) struct Args {
     /// Format of the file
     #[arg(long, value_enum)]
     format: Format,
-    /// Compare the order book after each event, and the maker of each execution, with the recording
+    /// Check the market against the recording: the order book after each event, and the resting order of each trade
     #[arg(long)]
     check: bool,
     /// Add random stop orders, iceberg orders and price bands from this seed. The market then diverges from the
@@ -92,7 +92,7 @@ async fn replay(args: &Args, day: &Day) -> Result<Report, CliError> {
     Ok(report?)
 }
 
-/// Creates a progress bar on standard error. The bar is hidden if that is not a terminal.
+/// Creates a progress bar on standard error. The bar is hidden if standard error is not a terminal.
 fn progress_bar(day: &Day) -> ProgressBar {
     let bar = ProgressBar::new(day.messages.len() as u64);
     let style = ProgressStyle::with_template("{prefix} {wide_bar} {pos}/{len} events {per_sec} {eta} {msg}");

@@ -22,7 +22,7 @@ use crate::store::backup::{BackupError, Control, parse_time};
 /// Restore a backup, fully or to a point in time, as the first node of a new cluster
 ///
 /// Pass the new node's configuration. It must have a new `cluster.name`, so that old and new nodes cannot be mixed up,
-/// and a data directory that does not exist yet. Afterwards, start the node with that configuration and add more nodes
+/// and a data directory that is new or empty. Afterwards, start the node with that configuration and add more nodes
 /// with `ctl cluster add`. An interrupted restore resumes when you run it again; with `--rewind-time`, it starts from
 /// the beginning.
 #[derive(Debug, clap::Args)]
@@ -33,8 +33,8 @@ pub struct Args {
     source: ConfigSource,
     #[command(flatten)]
     point: Point,
-    /// If the ledger's time is in the future, set it, and every record timestamp that is in the future, back to this
-    /// machine's time. No command is lost
+    /// If the ledger's time is in the future, set it back to this machine's time. Records with a future timestamp get
+    /// this machine's time too. No command is lost
     #[arg(long)]
     rewind_time: bool,
     /// Only print which backups would be read and which point would be reached
@@ -49,7 +49,8 @@ pub struct Args {
 #[derive(Debug, clap::Args)]
 #[group(multiple = false)]
 struct Point {
-    /// Stop after the command that produced this event
+    /// Stop after the command that produced this event. A linked chain is restored in full, and so are expiries that
+    /// happened together
     #[arg(long, value_name = "SEQUENCE")]
     to_sequence: Option<u64>,
     /// Stop after the last event at or before this time: 2026-05-04T03:02:01Z, or nanoseconds since 1970

@@ -120,14 +120,15 @@ pub struct Place {
     /// Stop order: trigger on a trade at or above this price (buy), or at or below it (sell)
     #[arg(long, group = "trigger")]
     stop: Option<String>,
-    /// Trailing stop: trigger on a trade this far below the highest price since placement (sell), or above the lowest
-    /// (buy)
+    /// Trailing stop: trigger on a trade this far below the highest price since placement (sell), or this far above the
+    /// lowest price (buy)
     #[arg(long, group = "trigger", value_name = "DISTANCE")]
     trail: Option<String>,
-    /// One-cancels-the-other: rest at --limit until --stop or --trail triggers, then re-enter with this limit price
+    /// Make this a one-cancels-the-other order: it rests at --limit until --stop or --trail triggers, and then its
+    /// remainder is entered again with this limit price
     #[arg(long, group = "leg", requires = "trigger", value_name = "PRICE")]
     then_limit: Option<String>,
-    /// Like --then-limit, but re-enter as a market order with this worst price
+    /// Like --then-limit, but the remainder is entered as a market order with this worst price
     #[arg(long, group = "leg", requires = "trigger", value_name = "PRICE")]
     then_worst: Option<String>,
     /// Iceberg order: display only this quantity in the book at a time
@@ -284,7 +285,8 @@ async fn place_order(context: &mut Context, place: Place) -> Result<(), CliError
             });
         }
     };
-    // An expiry makes a limit or stop order good till date. A plain market order never rests.
+    // An expiry time makes good-till-date the default time in force of a limit or stop order. This does not apply to a
+    // plain market order, which never rests in the book.
     let expires_at = place.expiry.nanoseconds()?;
     let ends = expires_at != 0 && (place.limit.is_some() || place.stop.is_some() || place.trail.is_some());
     let time_in_force = place.tif.or(ends.then_some(TimeInForce::Gtd));

@@ -52,8 +52,8 @@ pub struct Define {
     /// Whether the item is made or bought
     #[arg(long, ignore_case = true, value_enum)]
     source: Source,
-    /// Lead time in working days. For a manufactured item, this is the minimum; the total of its operations applies if
-    /// longer
+    /// Lead time in working days. For a manufactured item, planning uses this value or the duration of the item's
+    /// operations, whichever is longer
     #[arg(long, default_value_t = 0)]
     lead_days: u32,
     /// Standard cost per whole unit, with up to six more decimal places than the currency
@@ -185,8 +185,8 @@ async fn print_costs(context: &mut Context, response: &api::RollUpCostResponse) 
         let mut lot = amount(cost.lot, asset.scale);
         let [mut materials, operations, mut total] =
             [cost.materials, cost.operations, cost.total].map(|it| amount(it, currency.scale));
-        // For a cost more precise than its currency, the response uses a lot of one million units and rounds the unit
-        // cost.
+        // If an item's cost has more decimal places than its currency, the response states the cost of one million
+        // units, from a rounded unit cost. For a purchased item, print the exact cost of one unit instead.
         let whole = 10_u64.pow(asset.scale);
         if cost.lot == whole * 10_u64.pow(FINE_PLACES) {
             let item = context.names.item(cost.asset_id).await?;

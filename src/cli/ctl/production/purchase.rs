@@ -35,16 +35,16 @@ pub enum Verb {
         #[command(flatten)]
         fresh: ConsistencyArgs,
     },
-    /// Record a receipt against a purchase. The purchase closes when it is fully received, unless it was ordered from a
-    /// supplier
+    /// Record a receipt against a purchase. The purchase closes when it is fully received, unless it is part of a
+    /// purchase order
     Receive {
         /// Purchase id
         purchase: u64,
         /// Quantity received
         #[arg(long)]
         quantity: String,
-        /// Also move the goods into stock from this account, such as a supplier's. Omit it if they are already in
-        /// stock, from a separate receipt or the trades of an unlinked order
+        /// Also move the goods into stock from this account, such as a supplier's. Omit it if the goods are already
+        /// in stock, for example because you received them separately or bought them in a market
         #[arg(long)]
         from: Option<u64>,
         /// Lot number [default: generated for lot-tracked goods from an issuer]
@@ -131,8 +131,8 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
     }
 }
 
-/// Returns the item of a closed purchase from the event that planned it, provided that a command with this key was
-/// already applied, later than that event.
+/// Returns the item of a closed purchase, for the retry of a command. The item is read from the event that planned the
+/// purchase. Returns `None` unless a command with this key was already applied after that event.
 async fn planned_item(context: &Context, key: Key, purchase_id: u64) -> Result<Option<u32>, CliError> {
     let earlier = context.earlier_production_result(key).await?.and_then(|result| result.position);
     if earlier.is_none_or(|position| position.sequence <= purchase_id) || purchase_id == 0 {
