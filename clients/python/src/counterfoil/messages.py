@@ -163,7 +163,8 @@ class TimeInForce(OpenEnum):
     FILL_OR_KILL = 4
     # The order expires when the market's schedule closes the market.
     DAY = 5
-    # The order is valid only for the current auction. Any unfilled quantity ends with the auction (FIX 59=B).
+    # The order is valid only for the current auction. Any unfilled quantity is cancelled when the auction ends (FIX
+    # 59=B).
     GOOD_FOR_AUCTION = 6
 
 
@@ -225,7 +226,7 @@ class CancelReason(OpenEnum):
     BUDGET_SPENT = 8
     # A market order's budget was too small to buy one lot.
     BUDGET_TOO_SMALL = 9
-    # The stop order was triggered, but entering it would have overflowed a total.
+    # A total would have overflowed when the stop order was triggered, or when the sell order traded in an auction.
     OUT_OF_RANGE = 10
     # The account's dead man's switch (CancelAllAfter) was not renewed in time.
     NOT_CALLED_AGAIN = 11
@@ -394,7 +395,8 @@ class Rejection(OpenEnum):
     RETURN_ABOVE_ISSUED = 97
     # The work order has no operation with this index.
     UNKNOWN_OPERATION = 98
-    # More units were reported than have reached this operation or, for a completion, have passed the last operation.
+    # More units were reported than have reached this operation, or more units were completed than have passed the last
+    # operation.
     OPERATION_OUT_OF_ORDER = 99
     # More units were reported than the work order has left to make.
     QUANTITY_ABOVE_ORDER = 100
@@ -514,9 +516,11 @@ class ClockState(OpenEnum):
     UNSPECIFIED = 0
     # The clocks of a majority of the voters agree with the time.
     AGREED = 1
-    # No majority agrees now. The last agreed time advances by the node's monotonic clock.
+    # The clocks of a majority agreed earlier, but do not now. The node advances the last agreed time with its monotonic
+    # clock.
     HOLDOVER = 2
-    # No majority has agreed yet. Cluster time is the latest time that all clocks of some majority have reached.
+    # The clocks of a majority have not agreed yet. Cluster time is the latest time that a majority of the voters'
+    # clocks have reached or passed.
     LOWER_BOUND = 3
 
 
@@ -648,7 +652,10 @@ class RemoveToken:
 
 @dataclass(frozen=True, kw_only=True)
 class SetAccess:
-    """Enables or disables access control. It cannot be enabled until there is an administrator who can grant roles."""
+    """Enables or disables access control.
+
+    Access control cannot be enabled until there is an administrator who can grant roles.
+    """
 
     enabled: bool = False
 
@@ -722,9 +729,9 @@ class SetLot:
     """Sets the expiry or quarantine status of a lot, wherever its units are.
 
     The lot need not exist yet: the status also applies to goods received later. Lots that expire first are used first.
-    An expired or quarantined lot is blocked: it is not available in a plant's locations, and reservations on it are
-    released as for a write-off (see CountStock). A blocked lot can still be moved, counted and scrapped by specifying
-    its lot number.
+    An expired or quarantined lot is blocked: its units in plant locations are unavailable. Reservations that exceed the
+    remaining stock are released, in the order described for CountStock. A blocked lot can still be moved, counted and
+    scrapped by specifying its lot number.
     """
 
     asset_id: int = 0
@@ -979,8 +986,8 @@ class DefineItem:
 
     asset_id: int = 0
     source: Source = Source.UNSPECIFIED
-    # The lead time in working days. For a bought item, this is the time from order to receipt. For a made item, it is a
-    # minimum that applies if the operations take less time.
+    # The lead time in working days. For a bought item, this is the time from order to receipt. For a made item, the
+    # lead time is this value or the duration of its operations, whichever is longer.
     lead_days: int = 0
     # The rule for order quantities. If unset, exactly the required quantity is ordered (lot-for-lot).
     lot_rule: LotRule | None = None
@@ -994,8 +1001,8 @@ class DefineItem:
     currency_asset_id: int = 0
     # Whether units are tracked by lot number. Can be enabled only if no account has ever held the asset.
     lot_tracked: bool = False
-    # Whether the item is a phantom, which is never stocked. Where it is a component, the lines of its own bill of
-    # materials replace it, and the parent order yields its by-products.
+    # Whether the item is a phantom, which is never stocked. A work order that needs a phantom requires the phantom's
+    # components instead, and also yields the phantom's by-products.
     phantom: bool = False
 
 
@@ -1025,8 +1032,8 @@ class DefineBom:
 
     product_id: int = 0
     version: int = 0
-    # The day on which the version takes effect. It applies until the next version takes effect; the earliest version
-    # also applies to all earlier days. Two versions of a product cannot start on the same day.
+    # The day on which the version takes effect. The version applies until the next version takes effect; the earliest
+    # version also applies to all earlier days. Two versions of a product cannot start on the same day.
     from_day: int = 0
     # The quantity of the product that one run makes.
     output: Exact = Exact()
@@ -1223,7 +1230,7 @@ class ReturnMaterials:
 
     work_order_id: int = 0
     # The material to return, up to the quantity issued and not yet returned. If a lot is specified, the limit applies
-    # to that lot. Otherwise lot-tracked goods are returned to the most recently issued lots.
+    # to that lot. Otherwise the most recently issued lots are returned first.
     material: Material | None = None
 
 
@@ -1348,8 +1355,8 @@ class LotMove:
     from_account_id: int = 0
     to_account_id: int = 0
     quantity: Exact = Exact()
-    # The lot into which the units were merged, if the receiving balance already has the maximum number of lots. Empty
-    # if the caller may not read the receiving account.
+    # The existing lot into which the units were merged because the receiving balance already had the maximum number of
+    # lots. Empty if they were not merged, or if the caller may not read the receiving account.
     counted_to: str = ""
     # True if the caller may not know the source account. `from_account_id` is then 0.
     from_hidden: bool = False
@@ -1549,7 +1556,7 @@ class SetPlanLines:
 class DemandPeg:
     """The part of an order's quantity that is pegged to a demand line."""
 
-    # The plan being firmed, or another plan covered by the same calculation.
+    # The plan that the demand line belongs to: the plan being firmed, or another plan covered by the same calculation.
     plan_id: int = 0
     line_id: int = 0
     quantity: Exact = Exact()
@@ -1576,9 +1583,10 @@ class FirmPlan:
     """Creates planned work orders and planned purchases from the calculation for a plan."""
 
     plan_id: int = 0
-    # The `computed_at` value returned by GetRequirements. The command is rejected with PLAN_OUTDATED if planning data
-    # has changed since then: an item, its substitutes or suppliers, a bill of materials, a calendar, a stock policy or
-    # this plan's lines changed, or a firmed plan was changed, firmed again or closed. Stock changes do not count.
+    # The `computed_at` value returned by GetRequirements. The command is rejected with PLAN_OUTDATED if any of these
+    # has changed since that calculation: an item, its substitutes or suppliers, a bill of materials, a calendar, a
+    # stock policy or this plan's lines. It is also rejected if a firmed plan has since been changed, firmed again or
+    # closed. Stock changes do not count.
     computed_at: int = 0
     # The plant location from which work orders take materials and into which purchases are received.
     location_id: int = 0
@@ -1612,8 +1620,8 @@ class PurchaseReceipt:
 class ReceivePurchase:
     """Records that goods of a planned purchase have arrived.
 
-    The purchase ends when it is fully received. A purchase that was ordered from a supplier instead stays open until it
-    is closed.
+    The purchase ends when it is fully received, unless it is part of a purchase order (PlacePurchaseOrder). Such a
+    purchase stays open until it is closed.
     """
 
     purchase_id: int = 0
@@ -1627,9 +1635,9 @@ class ReceivePurchase:
 class LinkPurchase:
     """Links a planned purchase to an order on a market.
 
-    Every later trade of the order is also recorded as a receipt of the purchase, in the same record; earlier trades are
-    not. The order must be an open buy order of the purchase's location for the purchased item. Use BuyPurchase to enter
-    an order that is linked from the start.
+    Every later trade of the order also counts as a receipt of the purchase, in the trade's record; earlier trades do
+    not. The order must be an open buy order for the purchased item, and its account must be the purchase's location.
+    Use BuyPurchase to enter an order that is linked from the start.
     """
 
     purchase_id: int = 0
@@ -1657,7 +1665,8 @@ class ProductionPlan:
     line_count: int = 0
     # The sequence of the last event that changed the lines or created the plan.
     changed_sequence: int = 0
-    # While a calculation is being firmed in several commands: its `computed_at`. Otherwise 0.
+    # The `computed_at` of a calculation that is being firmed in several FirmPlan commands, until the last of them is
+    # applied. Otherwise 0.
     firming_computed_at: int = 0
     # The customer, if the plan is a customer order; otherwise 0.
     customer_account_id: int = 0
@@ -1667,8 +1676,8 @@ class ProductionPlan:
 class Purchase:
     """A planned purchase."""
 
-    # The purchase id, which is the sequence of the event that planned the purchase or, if it was not planned, ordered
-    # it.
+    # The purchase id, which is the sequence of the event that created the purchase: PurchasePlanned, or PurchaseOrdered
+    # for an unplanned purchase.
     purchase_id: int = 0
     # The plan that the purchase was created for; 0 if there is none.
     plan_id: int = 0
@@ -1756,7 +1765,10 @@ class DeliveredLine:
 
 @dataclass(frozen=True, kw_only=True)
 class DemandDelivered:
-    """Demand was consumed by goods that left a plant in the preceding events of the same record."""
+    """A delivery consumed demand.
+
+    The preceding events of the same record moved the delivered goods out of the plant.
+    """
 
     # Up to 10,000 lines, in the order in which they were consumed.
     lines: Sequence[DeliveredLine] = ()
@@ -1780,8 +1792,8 @@ class PurchasePlanned:
 class PurchaseReceived:
     """Goods of a purchase were received.
 
-    The purchase ends when it is fully received. A purchase that was ordered from a supplier instead stays open until it
-    is closed.
+    The purchase ends when it is fully received, unless it is part of a purchase order (PlacePurchaseOrder). Such a
+    purchase stays open until it is closed.
     """
 
     purchase: Purchase | None = None
@@ -1888,8 +1900,8 @@ class PurchaseReturned:
 class ReplanWorkOrder:
     """Changes the quantity and dates of a work order that is neither closed nor cancelled.
 
-    A released order gets the requirements of a new order of that quantity, and excess reservations are freed. Release
-    the order again to reserve additional materials.
+    If the order is released, its material requirements are recalculated for the new quantity, and excess reservations
+    are freed. Release the order again to reserve additional materials.
     """
 
     work_order_id: int = 0
@@ -1980,8 +1992,8 @@ class MaterialsChanged:
 class Disassemble:
     """Disassembles products.
 
-    The products move to the plant's production account, and the recovered parts come from that account. Each is
-    recorded as a separate stock movement.
+    The products move to the plant's production account, and the recovered parts come from that account. The product and
+    each recovered part are recorded as separate stock movements.
     """
 
     location_id: int = 0
@@ -2145,7 +2157,8 @@ class CreateAccount:
     """Creates an account."""
 
     account_id: int = 0
-    # Whether the account is an issuer. An issuer may go below zero in every asset; value enters the ledger through it.
+    # Whether the account is an issuer. An issuer may go below zero in every asset, which is how value enters the
+    # ledger.
     issuer: bool = False
     # Whether the account may hold only the assets allowed by SetAccountAsset.
     restricted: bool = False
@@ -2163,7 +2176,7 @@ class SetAccountState:
 
 @dataclass(frozen=True, kw_only=True)
 class SetAccountAsset:
-    """Sets an account's terms for one asset."""
+    """Sets an account's credit limit for one asset, and whether the account may hold the asset."""
 
     account_id: int = 0
     asset_id: int = 0
@@ -2355,16 +2368,16 @@ class NewOrder:
     self_trade_prevention: SelfTradePrevention = SelfTradePrevention.UNSPECIFIED
     # Makes this a stop order (FIX tag 99); 0 for none. The order reserves its maximum cost but stays out of the book
     # until a trade occurs at or above this price (buy), or at or below it (sell). If the market is already past this
-    # price, the order triggers immediately. Only a good-till-date order expires while it waits; any other
-    # `time_in_force` applies once the order is triggered.
+    # price, the order triggers immediately. A good-till-date or day order can expire before it is triggered. Any other
+    # `time_in_force` takes effect only once the order is triggered.
     stop_price: NonZero = NonZero("that the order has no such condition")
     # Makes this an iceberg order (FIX tag 1138) that displays this quantity at a time, at least 1% of the order's
     # quantity. When a slice is filled, the next slice joins the back of the queue at its price. 0 displays the whole
     # order.
     display_quantity: NonZero = NonZero("that the whole order is displayed")
     # Makes this a trailing stop order, as an alternative to `stop_price`; 0 for none. A sell triggers on a trade this
-    # far below the highest price since entry, a buy on a trade this far above the lowest. The last trade before entry
-    # counts. The order's limit or worst price does not move.
+    # far below the highest price since entry, a buy on a trade this far above the lowest. Tracking starts from the
+    # price of the last trade before entry. The order's limit or worst price does not move.
     trail: NonZero = NonZero("that the order has no such condition")
     # Makes this a one-cancels-the-other order; 0 for none. Requires `limit_price` and either `stop_price` or `trail`.
     # The order rests in the book at `limit_price` while it waits. When the stop triggers, the order leaves the book and
@@ -2394,13 +2407,14 @@ class CancelAllAfter:
 class BuyPurchase:
     """Enters an order that buys the goods of a planned purchase.
 
-    If the order is accepted, each of its trades, including the first, is also recorded as a receipt of the purchase in
-    the same record. A rejected order is not linked to the purchase. The command is rejected if another open order is
-    already linked to the purchase.
+    If the order is accepted, each of its trades, including those on entry, also counts as a receipt of the purchase. A
+    trade and its receipt are in the same record. A rejected order is not linked to the purchase. The command is
+    rejected if another open order is already linked to the purchase.
     """
 
     purchase_id: int = 0
-    # A buy order from the purchase's receiving location, on a market whose base asset is the purchased item.
+    # A buy order. Its account must be the purchase's receiving location, and its market's base asset must be the
+    # purchased item.
     order: NewOrder | None = None
 
 
@@ -2457,7 +2471,7 @@ class CommandResult:
     id: Bytes = Bytes()
     # The reason why the command was rejected; unspecified if it succeeded.
     rejection: Rejection = Rejection.UNSPECIFIED
-    # True if the command had already been applied. This is then the original result.
+    # True if the command had already been applied. The other fields then repeat the original result.
     duplicate: bool = False
     # The position at which the command was first applied. Unset for ID_REUSED.
     position: Position | None = None
@@ -2528,7 +2542,7 @@ class EventFilter:
     """A filter for records.
 
     A record must match every list that is not empty. Only the parts of a record that the caller may read can match. The
-    stream ends with PERMISSION_DENIED if the caller may not read one of the accounts.
+    stream ends with PERMISSION_DENIED if the filter lists an account that the caller may not read.
     """
 
     account_ids: Sequence[int] = ()
@@ -2547,8 +2561,8 @@ class Record:
     # The command id; empty for expiries.
     command_id: Bytes = Bytes()
     events: Sequence[Event] = ()
-    # True if more events of this record follow in the next message, in a record with the same position. A record that
-    # is too large for one message is split into parts.
+    # A record that is too large for one message is split into parts with the same position. This field is true if
+    # another part follows in the next message.
     continues: bool = False
     # The principal that submitted the command; 0 if unknown.
     principal_id: int = 0
@@ -2562,7 +2576,7 @@ class Record:
 class HiddenEvent:
     """The body of an event that the caller may not read.
 
-    The event is sent for its postings to accounts that the caller may read.
+    The event is still sent because it has postings to accounts that the caller may read.
     """
     pass
 
@@ -2775,8 +2789,8 @@ class CancelAllSet:
 class AuctionEnded:
     """An auction determined its clearing price.
 
-    Its trades follow. If self-trade prevention cancels an order, the orders left without a counterparty may clear at a
-    further price.
+    Its trades follow. If self-trade prevention cancels an order, the orders left without a counterparty may then trade
+    at a different price.
     """
 
     market_id: int = 0
@@ -2847,7 +2861,7 @@ class Market:
     # The price bands; unset if the market has none.
     bands: PriceBands | None = None
     # The reference price of the static price band, which is the last trade price as of the end of the last auction. 0
-    # until there is one.
+    # until the market has such a price.
     auction_price: Exact = Exact()
     # The end of the current auction if a price band triggered it, in nanoseconds since the Unix epoch; otherwise 0.
     reopens_at: Timestamp = Timestamp()
@@ -2891,7 +2905,7 @@ class Order:
     filled_notional: Exact = Exact()
     # The total fees, in the quote asset. A negative value is a rebate.
     fees: Exact = Exact()
-    # The amount that the order reserves: of the quote asset for a buy, and of the base asset for a sell.
+    # The amount that the order reserves. A buy reserves the quote asset, and a sell the base asset.
     reserved: Exact = Exact()
     # The time at which the order was accepted, in nanoseconds since the Unix epoch.
     accepted_at: Timestamp = Timestamp()
@@ -3023,8 +3037,8 @@ class GetCallerResponse:
     enabled: bool = False
     rights: Sequence[Right] = ()
     suspended: bool = False
-    # The permissions that the caller has through groups: the current meaning of each `same_as_principal_id` in
-    # `rights`.
+    # The permissions that the caller has through groups: each `same_as_principal_id` in `rights`, expanded to the
+    # scopes that the group has now.
     inherited_rights: Sequence[Right] = ()
 
 
@@ -3103,8 +3117,8 @@ class Backup:
     ended_ms: int = 0
     # The total size of all parts, in bytes.
     bytes: int = 0
-    # The sequence of the event after which this backup's log starts. Restoring to a point between that event and
-    # `last_sequence` may also require earlier backups.
+    # The log entries in this backup start after the event with this sequence. Restoring to a point between that event
+    # and `last_sequence` may also require earlier backups.
     first_sequence: int = 0
     # The sequence of the last event in the backup.
     last_sequence: int = 0
@@ -3154,8 +3168,8 @@ class GetBackupStatusResponse:
     work: str = ""
     # The bytes transferred so far by that task.
     work_bytes: int = 0
-    # The latest error on this node. If this node has none, the latest error on another node, and the text names that
-    # node. Empty if everything has succeeded since.
+    # The latest unresolved backup error on this node. If there is none, this is the latest such error on another node,
+    # with that node's id in the text. An error is resolved when a later job on the same node succeeds.
     last_problem: str = ""
     # The first log entry that this node retains for the next backup; 0 if it retains none.
     held_from_index: int = 0
@@ -3198,9 +3212,9 @@ class Member:
     # The time since the last contact with the member, in milliseconds. Unset if there has been no contact, and for the
     # responding node itself.
     silence_ms: int | None = None
-    # Whether the member reported that it is under repair. It then replicates the log but does not vote until it has
-    # recovered every entry that it had acknowledged. Only the member itself, the leader and nodes that requested its
-    # vote know this.
+    # Whether the member reported that it is under repair. Such a member replicates the log but does not vote until it
+    # has recovered every entry that it had acknowledged. Only the member itself, the leader and nodes that requested
+    # the member's vote report this field.
     under_repair: bool = False
     # The offset of the member's wall clock from cluster time, in milliseconds; positive if the clock is ahead. Unset if
     # the responding node has no recent measurement.
@@ -3211,7 +3225,7 @@ class Member:
 class ClockStatus:
     """Cluster time as seen by the responding node.
 
-    Timestamps, backups and token expiry use it instead of a node's clock.
+    Timestamps, backups and token expiry use cluster time instead of a node's own clock.
     """
 
     state: ClockState = ClockState.UNSPECIFIED
@@ -3232,7 +3246,7 @@ class Repair:
     count: int = 0
     # Whether a repair is in progress. The following fields describe that repair, or otherwise the last completed one.
     under_way: bool = False
-    # The corrupt file and the position in it.
+    # The name of the corrupt file and the position of the corruption in it.
     damage: str = ""
     # The subdirectory of the data directory to which the corrupt files were moved.
     aside: str = ""
@@ -3240,7 +3254,8 @@ class Repair:
     begun_ms: int = 0
     # The end time, in milliseconds since the Unix epoch; 0 while the repair is in progress.
     ended_ms: int = 0
-    # The log index that the node must reach to complete the repair; 0 until a leader has set it, and after the repair.
+    # The log index that the node must reach to complete the repair; 0 until a leader has set the goal, and 0 again
+    # after the repair.
     goal_index: int = 0
     # The highest log index that the node is known to have; 0 after the repair.
     matched_index: int = 0
@@ -3289,13 +3304,14 @@ class Load:
 
     # The number of commands that the node completed as the leader.
     commands: int = 0
-    # The number of those commands that the ledger rejected.
+    # The number of commands counted in `commands` that the ledger rejected.
     rejections: int = 0
     # A histogram of command latency, from arrival at the leader to the result.
     command_times: Sequence[TimesWithin] = ()
     # The number of completed calls, with any status.
     calls: int = 0
-    # The number of those calls that failed with a server error: the node was overloaded, had no leader or timed out.
+    # The number of calls counted in `calls` that failed with a server error: the node was overloaded, had no leader or
+    # timed out.
     failed_calls: int = 0
     # The number of open gRPC client connections.
     connections: int = 0
@@ -3368,7 +3384,7 @@ class GetStatusResponse:
     load: Load | None = None
     # The commit from which the responding node was built, or `unknown`. Empty from nodes of version 0.1.0.
     commit: str = ""
-    # Unset from nodes of version 0.1.0.
+    # The responding node's cluster time. Nodes of version 0.1.0 do not set this field.
     clock: ClockStatus | None = None
 
 
@@ -3598,8 +3614,8 @@ class GetRequirementsResponse:
     # The items that have any requirements or supply, ordered by id. Limited to 50,000 buckets in total.
     items: Sequence[ItemRequirements] = ()
     items_truncated: bool = False
-    # Up to 100,000 planned orders. An item's orders are sorted by due day and follow the orders of all items that use
-    # it.
+    # Up to 100,000 planned orders. An item's orders are sorted by due day, and are listed after the orders of every
+    # product that has the item as a component.
     orders: Sequence[PlannedOrder] = ()
     orders_truncated: bool = False
     # Up to 10,000 demand lines that cannot be met by their due day.
@@ -3616,7 +3632,7 @@ class GetRequirementsResponse:
     load: Sequence[WorkCentreLoad] = ()
     load_truncated: bool = False
     # The work orders and planned orders, scheduled within the capacity of the work centres. They are sorted by due day,
-    # but each follows the orders that make its materials. Limited to 50,000 orders and operations.
+    # but each order is listed after the orders that make its materials. Limited to 50,000 orders and operations.
     schedule: Sequence[ScheduledOrder] = ()
     schedule_truncated: bool = False
 
@@ -3648,7 +3664,7 @@ class WorkCentreLoad:
 
 @dataclass(frozen=True, kw_only=True)
 class ScheduledOrder:
-    """The timing of an order when no work centre exceeds its capacity."""
+    """The timing of an order in the finite-capacity schedule, in which no work centre exceeds its capacity."""
 
     # The work order; 0 for an order that is only proposed.
     work_order_id: int = 0
@@ -3699,7 +3715,7 @@ class OrderAdvice:
 
 @dataclass(frozen=True, kw_only=True)
 class RequirementPeg:
-    """The original source of demand for a quantity."""
+    """A peg: a quantity, and the original demand that causes it to be needed."""
 
     # A demand line of a plan.
     plan_line: PlanLine | None = None
@@ -3773,7 +3789,7 @@ class PlannedOrder:
     # The bill of materials version for an item that is made. If unset, the item is bought.
     version: int | None = None
     quantity: Exact = Exact()
-    # The part of the quantity that covers the net requirement. The rest is due to the lot rule.
+    # The part of the quantity that covers the net requirement. The rest is excess caused by the item's lot rule.
     net: Exact = Exact()
     # The day on which the order must start. If this is before the planning day, the order is already late.
     release_day: int = 0
@@ -3806,8 +3822,8 @@ class DemandShortage:
     short: Exact = Exact()
     # The earliest day on which the full quantity can be available.
     feasible_day: int = 0
-    # The critical path of the delay: the supply that arrives last, then the material of that supply that arrives last,
-    # and so on.
+    # The items on the critical path of the delay. The first is the item whose supply arrives last. Each further item is
+    # the last material to arrive for the item before it.
     waits_for_item_ids: Sequence[int] = ()
 
 
@@ -4043,8 +4059,8 @@ class GrossNeed:
 class RollUpCostResponse:
     """Roll up cost response."""
 
-    # The product, followed by its components, level by level. Optional lines are excluded. So are by-products, because
-    # the product bears the entire cost.
+    # The product, followed by its components, level by level. Optional lines are excluded. By-products are also
+    # excluded, because the product bears the entire cost.
     costs: Sequence[RolledUpCost] = ()
     currency_asset_id: int = 0
     position: Position | None = None
@@ -4078,8 +4094,8 @@ class KeptStock:
     available: Exact = Exact()
     on_order: Exact = Exact()
     # The quantity to replenish. It is 0 until the stock reaches the reorder point or falls below the safety stock. It
-    # is then the quantity that fills up to the maximum or, without a maximum, the smallest quantity that raises the
-    # stock above the reorder point and to at least the safety stock.
+    # is then the quantity that raises the stock to the policy's maximum. Without a maximum, it is the smallest quantity
+    # that raises the stock above the reorder point and to at least the safety stock.
     to_replenish: Exact = Exact()
 
 
@@ -4157,8 +4173,8 @@ class OpenPlan:
 class GetProductionStateResponse:
     """A snapshot of a plant's production.
 
-    Each list is limited to 1,000 entries, as are the lines of all plans together. The corresponding `_truncated` field
-    is true if entries were omitted.
+    Each list is limited to 1,000 entries, and all plans together are limited to 1,000 lines. The corresponding
+    `_truncated` field is true if entries were omitted.
     """
 
     plant: Plant | None = None
