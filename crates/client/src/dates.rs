@@ -27,6 +27,9 @@ pub enum DateError {
     /// The timestamp is finer than a nanosecond or in a leap second, so it has no exact representation.
     #[error("a timestamp cannot have more than 9 decimal places or a leap second")]
     Inexact,
+    /// The timestamp is before the Unix epoch, or too late for 64 bits of nanoseconds.
+    #[error("a timestamp must be between 1970-01-01T00:00:00Z and 2554-07-21T23:34:33Z")]
+    OutOfRange,
 }
 
 /// Formats days since 1970-01-01 as a date. A day outside the calendar's range is formatted as a number.
@@ -82,7 +85,9 @@ pub fn parse_time(text: &str) -> Result<u64, DateError> {
     if places > NANOSECOND_PLACES as usize || time.nanosecond() >= 10_u32.pow(NANOSECOND_PLACES) {
         return Err(DateError::Inexact);
     }
-    time.timestamp_nanos_opt().and_then(|nanoseconds| u64::try_from(nanoseconds).ok()).ok_or(DateError::InvalidTime)
+    // chrono's own count of nanoseconds is signed, and ends in 2262.
+    let nanoseconds = i128::from(time.timestamp()) * 10_i128.pow(NANOSECOND_PLACES) + i128::from(time.nanosecond());
+    u64::try_from(nanoseconds).map_err(|_| DateError::OutOfRange)
 }
 
 #[cfg(test)]
@@ -116,6 +121,16 @@ mod tests {
             assert!(parse(bad).is_err(), "{bad}");
         }
         assert_eq!(parse("2024-02-29"), Ok(19_782));
+    }
+
+    #[test]
+    fn timestamps_cover_the_range_of_the_api() {
+        assert_eq!(parse_time("1970-01-01T00:00:00Z"), Ok(0));
+        assert_eq!(parse_time("2300-01-01T00:00:00Z"), Ok(10_413_792_000 * 1_000_000_000));
+        assert_eq!(parse_time("2554-07-21T23:34:33.709551615Z"), Ok(u64::MAX));
+        for text in ["1969-12-31T23:59:59.999999999Z", "2554-07-21T23:34:33.709551616Z", "9999-12-31T00:00:00Z"] {
+            assert_eq!(parse_time(text), Err(DateError::OutOfRange), "{text}");
+        }
     }
 
     #[test]
