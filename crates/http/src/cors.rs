@@ -68,8 +68,8 @@ pub fn preflight() -> Response<Body> {
     let headers = response.headers_mut();
     headers.insert(ACCESS_CONTROL_ALLOW_METHODS, HeaderValue::from_static("GET, HEAD, POST"));
     headers.insert(ACCESS_CONTROL_MAX_AGE, PREFLIGHT_MAX_AGE.into());
-    // EventSource polyfills send Cache-Control.
-    let names = format!("cache-control, content-type, {LAST_EVENT_ID}, {}", FORWARDED_HEADERS.join(", "));
+    // EventSource polyfills send Cache-Control. Tracing libraries send `tracestate`, which nodes ignore.
+    let names = format!("cache-control, content-type, tracestate, {LAST_EVENT_ID}, {}", FORWARDED_HEADERS.join(", "));
     if let Ok(names) = HeaderValue::from_str(&names) {
         headers.insert(ACCESS_CONTROL_ALLOW_HEADERS, names);
     }

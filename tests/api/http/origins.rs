@@ -73,10 +73,9 @@ async fn only_listed_origins_may_read_and_only_the_api() {
     }
     let (_, headers, _) = web.read(0, from(APP, Method::OPTIONS, EXECUTE)).await;
     let allowed = headers[ACCESS_CONTROL_ALLOW_HEADERS].to_str().expect("text");
-    assert!(
-        ["authorization", "cache-control", "content-type", "last-event-id"].iter().all(|name| allowed.contains(name)),
-        "{allowed}"
-    );
+    for name in ["authorization", "cache-control", "content-type", "last-event-id", "traceparent", "tracestate"] {
+        assert!(allowed.contains(name), "{allowed}");
+    }
     for (method, path) in [(Method::GET, "/markets"), (Method::OPTIONS, "/markets"), (Method::POST, "/sign-in")] {
         let (_, headers, _) = web.read(0, from(APP, method, path)).await;
         assert!(!headers.keys().any(|name| name.as_str().starts_with("access-control")), "{path}: {headers:?}");
