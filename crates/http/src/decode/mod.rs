@@ -135,7 +135,7 @@ fn value(field: &FieldDescriptor, json: &RawValue, symbols: &mut Symbols) -> Res
 fn integer<T: TryFrom<i128>>(field: &FieldDescriptor, json: &RawValue, symbols: &mut Symbols) -> Result<T, HttpError> {
     let number = if json.get().starts_with('"') {
         let text: String = parse(json, "an integer")?;
-        match number::from_digits(&text) {
+        match number::from_quoted(&text) {
             Some(number) => number,
             None => match Notation::of(field).filter(|_| !text.is_empty()) {
                 Some(Notation::Time) => number::from_rfc3339(&text).map_err(|why| unexpected(json, why))?,

@@ -6,8 +6,13 @@ const NANOS_PER_SECOND: u32 = 1_000_000_000;
 /// The number of fractional digits of a time in nanoseconds.
 const FRACTION_DIGITS_MAX: usize = 9;
 
+/// Parses a quoted integer: decimal digits, with a sign only if the number is negative.
+pub fn from_quoted(text: &str) -> Option<i128> {
+    from_digits(text).filter(|number| *number < 0 || !text.starts_with(['-', '+']))
+}
+
 /// Parses decimal digits with an optional sign.
-pub fn from_digits(text: &str) -> Option<i128> {
+fn from_digits(text: &str) -> Option<i128> {
     let digits = text.strip_prefix(['-', '+']).unwrap_or(text);
     let is_number = !digits.is_empty() && digits.bytes().all(|digit| digit.is_ascii_digit());
     is_number.then(|| text.parse().unwrap_or(if text.starts_with('-') { i128::MIN } else { i128::MAX }))
