@@ -29,7 +29,7 @@ const CONNECTION: &str = "Connection";
 /// Options for connecting to a cluster.
 #[derive(Debug, Clone, Default, Args)]
 pub struct Connection {
-    /// Node endpoints, comma-separated; one is enough to discover the others [default: the nodes of `counterfoil dev`]
+    /// Node endpoints, comma-separated; list every node for failover [default: the nodes of `counterfoil dev`]
     #[arg(long, global = true, help_heading = CONNECTION, value_delimiter = ',', env = "COUNTERFOIL_ENDPOINT", value_name = "URL")]
     pub endpoint: Vec<String>,
     /// CA certificate (PEM) used to verify the nodes; enables TLS

@@ -12,6 +12,7 @@ from dev_cluster import DevCluster
 
 import counterfoil
 from counterfoil import Client, messages
+from counterfoil.nodes import DEFAULT_ENDPOINTS
 
 PAGE = Path(__file__).resolve().parents[3] / "docs" / "guides" / "python.md"
 
@@ -32,6 +33,13 @@ def test_the_examples_run(cluster: DevCluster, capsys: pytest.CaptureFixture[str
         names["journal"] = type("Journal", (), {"write": print})
         for example in examples:
             if "Tls(" not in example:
-                exec(example.replace("127.0.0.1:7401", cluster.endpoints), names)
+                exec(example.replace(DEFAULT_ENDPOINTS, cluster.endpoints), names)
                 names["ledger"] = ledger
     assert "BUY 10 at 187.23\n" in capsys.readouterr().out
+
+
+def test_the_examples_list_every_node() -> None:
+    """A client does not fetch the cluster's members, so a copied example with one endpoint would not fail over."""
+    lists = re.findall(r'Client\("([^"]+)"', PAGE.read_text())
+    assert lists
+    assert [endpoints for endpoints in lists if len(endpoints.split(",")) < 3] == []

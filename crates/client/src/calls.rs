@@ -79,8 +79,8 @@ calls! {
 }
 
 impl Client {
-    /// Creates a client for the cluster at these endpoints. One endpoint is enough to discover the leader. The client
-    /// connects on first use.
+    /// Creates a client for the cluster at these endpoints. List every node: the client does not fetch the cluster's
+    /// members, so it cannot rely on other nodes for failover. The client connects on first use.
     ///
     /// # Errors
     /// Returns [`ClientError::BadEndpoint`] if an endpoint is invalid or there are none.

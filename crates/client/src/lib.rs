@@ -29,7 +29,8 @@
 //!
 //! #[tokio::main(flavor = "current_thread")]
 //! async fn main() -> Result<(), ClientError> {
-//!     let client = Client::new(&["127.0.0.1:7401"], ClientOptions::default())?;
+//!     let endpoints = ["127.0.0.1:7401", "127.0.0.1:7402", "127.0.0.1:7403"];
+//!     let client = Client::new(&endpoints, ClientOptions::default())?;
 //!     let order = NewOrder {
 //!         account_id: 1001,
 //!         market_id: 1,

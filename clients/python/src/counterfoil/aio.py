@@ -23,7 +23,8 @@ T = TypeVar("T", Record, Trade)
 class AsyncClient(AsyncCalls):
     """An asyncio client for one cluster. Many tasks can share it cheaply, so a program needs only one.
 
-    The client connects on first use. One endpoint is enough to discover the other nodes. `token` requires `tls`.
+    The client connects on first use. List every node in `endpoints`: the client does not fetch the cluster's members, so it
+    cannot rely on other nodes for failover. `token` requires `tls`.
     """
 
     def __init__(
