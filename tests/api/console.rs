@@ -137,6 +137,9 @@ async fn form_submitted_after_token_sign_in_applies_once() {
     node.accept(pb::Command { id: id.clone(), linked: false, body: Some(Body::AddToken(add)) }).await;
     let token = format!("cf_{}_secret", counterfoil::client::id_to_hex(&id));
 
+    let certified = web.as_client(&known, Some("client"), None);
+    let foreign = form("/sign-in", "", "same-origin", "token=eyJhbGciOiJub25lIn0.e30.c2ln");
+    assert_eq!(certified.read(0, foreign).await.0, StatusCode::UNAUTHORIZED, "a certificate does not validate a token");
     let web = web.as_client(&known, None, None);
     let account = format!("/accounts/{ANN}");
     assert_eq!(web.read(0, page(&account, "")).await.0, StatusCode::UNAUTHORIZED);

@@ -10,6 +10,7 @@ use std::time::Duration;
 use bytes::Bytes;
 use counterfoil::config::Config;
 use counterfoil::proto::v1::command::Body;
+use http_body_util::Full;
 use hyper::{Method, Request, StatusCode};
 use prost::Message as _;
 use prost_reflect::{DescriptorPool, DynamicMessage, MethodDescriptor};
@@ -294,5 +295,31 @@ async fn access_control_applies_to_http() {
     assert_eq!((status, &error_body["reason"]), (StatusCode::UNAUTHORIZED, &json!("UNAUTHENTICATED")), "{error_body}");
     let (status, _) = web.as_client(&known, None, Some("cft_1_2")).get(0, administers).await;
     assert_eq!(status, StatusCode::UNAUTHORIZED, "an invalid token");
+    cluster.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn malformed_authorization_header_does_not_fall_back_to_the_certificate() {
+    let pki = super::certificates::TestPki::new();
+    let (cluster, web) = HttpClient::with_access_control(&pki).await;
+    let administrator = web.as_client(&pki, Some("client"), None);
+    let status = async |method: &str, authorization: &str| {
+        let request = Request::builder().uri(format!("/v1/AccessService/{method}"));
+        let request = request.header("authorization", authorization).body(Full::default()).expect("a request");
+        administrator.send(0, request).await.0
+    };
+    let malformed = ["Bearer undefined", "Bearer [object Object]", "Bearer ", "", "cf_1_2", "Token cf_1_2"];
+    for method in ["GetCaller", "ListPrincipals"] {
+        for header in malformed {
+            assert_eq!(status(method, header).await, StatusCode::UNAUTHORIZED, "{method}: {header:?}");
+        }
+        for header in ["Basic YW5uOnNlY3JldA==", "Bearer eyJhbGciOiJub25lIn0.e30.c2ln"] {
+            assert_eq!(status(method, header).await, StatusCode::OK, "a proxy's credential is ignored: {header}");
+        }
+    }
+    cluster.only().accept(command(Body::SetAccess(counterfoil::proto::v1::SetAccess { enabled: false }))).await;
+    for header in malformed {
+        assert_eq!(status("GetCaller", header).await, StatusCode::OK, "access control is disabled: {header:?}");
+    }
     cluster.stop().await;
 }

@@ -236,7 +236,7 @@ def test_a_token_authenticates_calls_sessions_and_streams(secured: Secured, bina
 def test_a_token_requires_tls_and_is_not_echoed(secured: Secured) -> None:
     with pytest.raises(ValueError, match="requires TLS"):
         Client(secured.cluster.endpoints, token="cf_secret")
-    for bad in ("cf_secret\n", "cf_secret é", ""):
+    for bad in ("cf_secret\n", "cf_secret é", "", "undefined", "secret", "Bearer cf_secret"):
         with pytest.raises(ValueError, match="invalid token") as error:
             Client(secured.cluster.endpoints, tls=Tls(ca=secured.certificates / "node-ca.pem"), token=bad)
         assert "secret" not in str(error.value)

@@ -1,6 +1,7 @@
 //! Token sign-in, used when access control is enabled. A user with a client certificate needs no token.
 
 use counterfoil_http::Body;
+use counterfoil_proto::convert::access::TOKEN_PREFIX;
 use counterfoil_proto::v1 as pb;
 use hyper::header::{HeaderValue, SET_COOKIE};
 use hyper::{Response, StatusCode};
@@ -70,7 +71,7 @@ pub fn page(viewer: &Viewer, to: &str, error: Option<&str>) -> Markup {
 /// Validates the submitted token. Stores it in a cookie and redirects if it is valid, or shows the form again if not.
 pub async fn sign_in(console: &Console, address: &PageRequest) -> Response<Body> {
     let given = address.query.get("token");
-    let result = if is_token(given) {
+    let result = if is_token(given) && given.starts_with(TOKEN_PREFIX) {
         address.client.clone().with_token(given).of(pb::GetCallerRequest {}).await
     } else {
         Err(tonic::Status::unauthenticated("Invalid token format."))

@@ -10,8 +10,9 @@ import re
 from typing import Any
 
 _METADATA = "counterfoil-ledger-id"
-# RFC 6750, section 2.1.
-_TOKEN = re.compile(r"[A-Za-z0-9._~+/-]+=*")
+# The characters are those of RFC 6750, section 2.1. A node may ignore a token without the prefix, and authenticate the
+# client by its certificate instead.
+_TOKEN = re.compile(r"cf_[A-Za-z0-9._~+/-]+=*")
 
 
 class Ledger:
@@ -19,7 +20,7 @@ class Ledger:
 
     def __init__(self, token: str | None = None) -> None:
         if token is not None and not (isinstance(token, str) and _TOKEN.fullmatch(token)):
-            raise ValueError("invalid token: it is empty or contains characters that are not allowed, such as a line break")
+            raise ValueError("invalid token: it does not start with cf_, or contains an invalid character such as a line break")
         self.id = ""
         self._authorization = () if token is None else (("authorization", f"Bearer {token}"),)
 

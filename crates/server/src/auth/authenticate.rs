@@ -41,6 +41,8 @@ pub struct Caller {
     is_anonymous_tls: bool,
     /// The caller presented a certificate, with or without a name, or a token. False for a node acting on its own behalf.
     has_credential: bool,
+    /// The request's `Authorization` header is malformed; see [`is_malformed`].
+    has_malformed_authorization: bool,
     /// The caller is a cluster node acting on its own behalf.
     is_node: bool,
     quota: Option<Arc<Quota>>,
@@ -97,7 +99,8 @@ impl Caller {
     /// Authenticates the sender of a request on this connection.
     ///
     /// # Errors
-    /// Returns [`ApiError::Unauthenticated`] if the request has a token that is invalid or was sent without TLS.
+    /// Returns [`ApiError::Unauthenticated`] if the request has a token that is invalid or was sent without TLS, or if
+    /// its `Authorization` header is malformed while access control is enabled.
     pub fn identify(headers: &http::HeaderMap, peer: &Peer, principals: &Principals) -> Result<Self, ApiError> {
         let identity = peer.identity();
         let identity_claim = if let Some(token) = bearer(headers) {
@@ -131,15 +134,27 @@ impl Caller {
             })
         };
         let is_anonymous_tls = identity_claim.is_none() && identity.is_some_and(|identity| !identity.is_certified);
-        Ok(Self {
+        let caller = Self {
             principals: principals.clone(),
             identity_claim,
             is_anonymous_tls,
             has_credential: identity.is_some() && !is_anonymous_tls,
+            has_malformed_authorization: headers.get(http::header::AUTHORIZATION).is_some_and(is_malformed),
             is_node: false,
             quota: None,
             within: None,
-        })
+        };
+        caller.check_authorization_header().map(|()| caller)
+    }
+
+    /// Refuses a malformed `Authorization` header, because the request would otherwise run with the roles of the client
+    /// certificate. While access control is disabled, roles have no effect and the header is ignored. Every permission
+    /// check repeats this check, because access control may have been enabled since the caller was identified.
+    fn check_authorization_header(&self) -> Result<(), ApiError> {
+        if self.has_malformed_authorization && self.access_policy().enforced {
+            return Err(ApiError::Unauthenticated(AUTHORIZATION_MALFORMED));
+        }
+        Ok(())
     }
 
     /// Returns the caller for a cluster node that acts on its own behalf.
@@ -150,6 +165,7 @@ impl Caller {
             identity_claim: None,
             is_anonymous_tls: false,
             has_credential: false,
+            has_malformed_authorization: false,
             is_node: true,
             quota: None,
             within: None,
@@ -261,8 +277,10 @@ impl Caller {
     /// disabled.
     ///
     /// # Errors
-    /// Returns [`ApiError::Unauthenticated`] if the token has expired or was revoked.
+    /// Returns [`ApiError::Unauthenticated`] if the token has expired or was revoked, or if the `Authorization` header
+    /// is malformed while access control is enabled.
     pub fn check_token(&self) -> Result<(), ApiError> {
+        self.check_authorization_header()?;
         match self.identity_claim {
             Some(identity @ Identity { credential: Credential::Token(_), .. }) => {
                 identity.check_credential(&self.principals)
@@ -286,6 +304,7 @@ impl Caller {
         if !self.access_policy().enforced {
             return self.check_token();
         }
+        self.check_authorization_header()?;
         let unnamed = "access control is enabled: present a certificate with a principal name, or a token";
         let identity_claim = self.identity_claim.ok_or(ApiError::Unauthenticated(unnamed))?;
         identity_claim.check_credential(&self.principals)?;
@@ -388,6 +407,8 @@ impl Identity {
 }
 
 const TOKEN_INVALID: &str = "the token is unknown, expired or revoked";
+const AUTHORIZATION_MALFORMED: &str =
+    "the Authorization header is malformed: expected Bearer, a space, and a token that starts with cf_";
 const TLS_REQUIRED: &str = "tokens are accepted only over TLS";
 const CREDENTIAL_REQUIRED: &str = "authentication required: present a certificate or a token";
 
@@ -400,8 +421,24 @@ pub(super) fn depends_on_access_state(api_error: &ApiError) -> bool {
     }
 }
 
-/// Returns the request's bearer token without `TOKEN_PREFIX`. A token without that prefix is meant for another service
-/// and is ignored, as in earlier releases.
+/// Returns whether an `Authorization` header holds neither one of our tokens nor the credential of another service,
+/// such as a reverse proxy. Such a credential is a JSON Web Token (JWT), or has a scheme other than `Bearer`.
+fn is_malformed(header: &http::HeaderValue) -> bool {
+    let Some((scheme, credential)) = header.to_str().ok().and_then(|value| value.trim().split_once(' ')) else {
+        return true;
+    };
+    let credential = credential.trim();
+    if scheme.eq_ignore_ascii_case("bearer") {
+        // A JWT has at least three parts. The first is a JSON object in base64.
+        let is_jwt = credential.starts_with("ey") && credential.split('.').count() >= 3;
+        !credential.starts_with(TOKEN_PREFIX) && !is_jwt
+    } else {
+        // One of our tokens under the wrong scheme.
+        credential.starts_with(TOKEN_PREFIX)
+    }
+}
+
+/// Returns the request's bearer token without `TOKEN_PREFIX`, or `None` if the request has no token with that prefix.
 pub(super) fn bearer(headers: &http::HeaderMap) -> Option<&str> {
     let value = headers.get(http::header::AUTHORIZATION)?.to_str().ok()?;
     let (scheme, token) = value.split_once(' ')?;
