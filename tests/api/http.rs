@@ -308,12 +308,12 @@ async fn malformed_authorization_header_does_not_fall_back_to_the_certificate() 
         let request = request.header("authorization", authorization).body(Full::default()).expect("a request");
         administrator.send(0, request).await.0
     };
-    let malformed = ["Bearer undefined", "Bearer [object Object]", "Bearer ", "", "cf_1_2", "Token cf_1_2"];
+    let malformed = ["Bearer undefined", "Bearer [object Object]", "Bearer ", "cf_1_2", "Token cf_1_2"];
     for method in ["GetCaller", "ListPrincipals"] {
         for header in malformed {
             assert_eq!(status(method, header).await, StatusCode::UNAUTHORIZED, "{method}: {header:?}");
         }
-        for header in ["Basic YW5uOnNlY3JldA==", "Bearer eyJhbGciOiJub25lIn0.e30.c2ln"] {
+        for header in ["Basic YW5uOnNlY3JldA==", "Bearer eyJhbGciOiJub25lIn0.e30.c2ln", "Bearer opaque", "key"] {
             assert_eq!(status(method, header).await, StatusCode::OK, "a proxy's credential is ignored: {header}");
         }
     }

@@ -443,9 +443,6 @@ async fn token_replaces_a_certificate_until_it_is_revoked() {
             Err(error) => panic!("{error}"),
         }
     };
-    for malformed in ["", "undefined", "Bearer cf_1_2", "cf_1_2\n"] {
-        assert!(matches!(client().with_token(malformed), Err(ClientError::BadToken)), "{malformed:?}");
-    }
     assert_eq!(read(with("secret"), ANN).await, Code::Ok);
     assert_eq!(read(with("secret"), BOB).await, Code::PermissionDenied);
     assert_eq!(read(with("guess"), ANN).await, Code::Unauthenticated);

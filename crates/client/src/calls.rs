@@ -113,8 +113,7 @@ impl Client {
     /// Returns a client that authenticates with a bearer token. Nodes accept tokens only over TLS.
     ///
     /// # Errors
-    /// Returns [`ClientError::BadToken`] if the token does not start with `cf_` or contains characters that are not
-    /// allowed.
+    /// Returns [`ClientError::BadToken`] if the token contains characters that are not allowed.
     pub fn with_token(self, token: &str) -> Result<Self, ClientError> {
         let metadata = self.metadata.with_token(token).ok_or(ClientError::BadToken)?;
         Ok(Self { metadata, ..self })

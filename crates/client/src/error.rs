@@ -133,8 +133,8 @@ pub enum ClientError {
     /// An endpoint is not a valid URL.
     #[error("{0:?} is not an endpoint such as http://127.0.0.1:7401")]
     BadEndpoint(String),
-    /// A token does not start with `cf_`, or contains characters that are not allowed.
-    #[error("invalid token: it does not start with cf_, or contains characters that are not allowed")]
+    /// A token contains characters that are not allowed.
+    #[error("invalid token: it contains characters that are not allowed")]
     BadToken,
     /// A response violates the API's contract.
     #[error("invalid response from the node: {0}")]

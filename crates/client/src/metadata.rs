@@ -6,7 +6,6 @@
 
 use std::sync::{Arc, OnceLock};
 
-use counterfoil_proto::convert::access::TOKEN_PREFIX;
 use tonic::metadata::{Ascii, MetadataValue};
 use tonic::{Request, Response};
 
@@ -24,12 +23,8 @@ pub(crate) struct RequestMetadata {
 }
 
 impl RequestMetadata {
-    /// Adds a token. Returns `None` if it does not start with `TOKEN_PREFIX` or contains an invalid character.
+    /// Adds a token. Returns `None` if it contains characters that are not allowed.
     pub fn with_token(self, token: &str) -> Option<Self> {
-        // A node may ignore any other token, and authenticate the client by its certificate instead.
-        if !token.starts_with(TOKEN_PREFIX) {
-            return None;
-        }
         let mut token: MetadataValue<Ascii> = format!("Bearer {token}").parse().ok()?;
         token.set_sensitive(true);
         Some(Self { token: Some(token), ..self })

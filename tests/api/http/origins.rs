@@ -21,7 +21,6 @@ const APP: &str = "https://app.example.com";
 const EXECUTE: &str = "/v1/CommandService/Execute";
 const MARKETS: &str = "/v1/QueryService/ListMarkets";
 const TICKET: &str = "/v1/stream-ticket";
-const JWT: &str = "eyJhbGciOiJub25lIn0.e30.c2ln";
 
 fn allow_app(config: &mut Config) {
     config.console.cors_origins = vec![APP.to_owned()];
@@ -92,7 +91,7 @@ async fn page_from_another_origin_cannot_use_the_client_certificate() {
     let administrator = |token: Option<&str>| web.as_client(&pki, Some("client"), token);
     assert_eq!(administrator(None).get(0, MARKETS).await.0, StatusCode::OK);
     // A token of another service is ignored, and must not make the node fall back to the certificate.
-    for token in [None, Some(JWT)] {
+    for token in [None, Some("foreign")] {
         let (status, headers, _) = administrator(token).send(0, from(APP, Method::GET, MARKETS)).await;
         assert!(status == StatusCode::UNAUTHORIZED && headers[ACCESS_CONTROL_ALLOW_ORIGIN] == APP, "{status}");
     }

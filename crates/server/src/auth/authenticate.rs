@@ -421,20 +421,17 @@ pub(super) fn depends_on_access_state(api_error: &ApiError) -> bool {
     }
 }
 
-/// Returns whether an `Authorization` header holds neither one of our tokens nor the credential of another service,
-/// such as a reverse proxy. Such a credential is a JSON Web Token (JWT), or has a scheme other than `Bearer`.
+/// Returns whether an `Authorization` header is a failed attempt to send a token. Any other header that does not hold
+/// one of our tokens is ignored, because it may be the credential of another service, such as a reverse proxy.
 fn is_malformed(header: &http::HeaderValue) -> bool {
-    let Some((scheme, credential)) = header.to_str().ok().and_then(|value| value.trim().split_once(' ')) else {
-        return true;
-    };
-    let credential = credential.trim();
+    /// What common languages print for a missing value.
+    const PLACEHOLDERS: [&str; 6] = ["", "undefined", "null", "None", "nil", "[object Object]"];
+    let value = header.to_str().unwrap_or_default().trim();
+    let (scheme, credential) = value.split_once(' ').map_or((value, ""), |(scheme, rest)| (scheme, rest.trim()));
     if scheme.eq_ignore_ascii_case("bearer") {
-        // A JWT has at least three parts. The first is a JSON object in base64.
-        let is_jwt = credential.starts_with("ey") && credential.split('.').count() >= 3;
-        !credential.starts_with(TOKEN_PREFIX) && !is_jwt
+        PLACEHOLDERS.contains(&credential)
     } else {
-        // One of our tokens under the wrong scheme.
-        credential.starts_with(TOKEN_PREFIX)
+        scheme.starts_with(TOKEN_PREFIX) || credential.starts_with(TOKEN_PREFIX)
     }
 }
 
