@@ -6,9 +6,10 @@ const NANOS_PER_SECOND: u32 = 1_000_000_000;
 /// The number of fractional digits of a time in nanoseconds.
 const FRACTION_DIGITS_MAX: usize = 9;
 
-/// Parses a quoted integer: decimal digits, with a sign only if the number is negative.
+/// Parses a quoted integer: decimal digits with an optional sign. Refuses negative zero, which is usually a rounded
+/// negative amount, because zero can mean "the whole amount".
 pub fn from_quoted(text: &str) -> Option<i128> {
-    from_digits(text).filter(|number| *number < 0 || !text.starts_with(['-', '+']))
+    from_digits(text).filter(|number| *number != 0 || !text.starts_with('-'))
 }
 
 /// Parses decimal digits with an optional sign.

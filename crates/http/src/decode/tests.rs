@@ -170,8 +170,8 @@ fn numbers_are_read_exactly_or_rejected() {
 }
 
 #[test]
-fn quoted_number_has_a_sign_only_if_it_is_negative() {
-    assert_eq!([r#""+5""#, r#""+0""#, r#""-0""#, r#""-00""#, r#""-5""#].map(read_amount), [None; 5]);
+fn quoted_negative_zero_is_refused() {
+    assert_eq!([r#""-0""#, r#""-00""#, r#""-5""#].map(read_amount), [None; 3]);
     assert_eq!([r#""5""#, r#""05""#, r#""0""#].map(read_amount), [Some(5), Some(5), Some(0)]);
     let fields = request_fields();
     let signed = fields.iter().find(|it| matches!(it.kind(), Kind::Int32 | Kind::Sint32) && !it.is_list());
@@ -180,7 +180,7 @@ fn quoted_number_has_a_sign_only_if_it_is_negative() {
         let message = decode(signed.parent_message(), &json!({ signed.json_name(): text }).to_string());
         message.ok()?.get_field(signed).as_i32()
     };
-    assert_eq!(["-5", "5", "+5", "-0"].map(read), [Some(-5), Some(5), None, None]);
+    assert_eq!(["-5", "5", "+5", "-0"].map(read), [Some(-5), Some(5), Some(5), None]);
 }
 
 /// The gateway infers from a field's name whether it accepts a time, a market symbol or an asset code. Checks those
