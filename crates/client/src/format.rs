@@ -22,6 +22,21 @@ pub fn duration(duration: Duration) -> String {
     }
 }
 
+/// Formats the difference between two clocks, given in milliseconds. Unlike [`duration`], it rounds to the nearest
+/// unit, because a measured offset of 8 h may be a few milliseconds short.
+#[must_use]
+pub fn clock_offset(milliseconds: u64) -> String {
+    let unit = match milliseconds / 1_000 {
+        0 => 1,
+        1..10 => 100,
+        10..120 => 1_000,
+        120..7_200 => 60_000,
+        7_200..172_800 => 3_600_000,
+        _ => 86_400_000,
+    };
+    duration(Duration::from_millis(milliseconds.saturating_add(unit / 2) / unit * unit))
+}
+
 /// Formats a size in binary units, rounded down. Values below 10 get one decimal place: `3.5 GiB`, `80 GiB`.
 #[must_use]
 pub fn bytes(bytes: u64) -> String {
@@ -68,6 +83,12 @@ mod tests {
         assert_eq!([0, 250, 1_990].map(Duration::from_micros).map(duration), ["0 ms", "250 µs", "2.0 ms"]);
         let formatted = [37, 1_250, 12_000, 180_000, 10_800_000, 260_000_000].map(Duration::from_millis).map(duration);
         assert_eq!(formatted, ["37 ms", "1.2 s", "12 s", "3 min", "3 h", "3 days"]);
+    }
+
+    #[test]
+    fn clock_offsets_are_rounded_to_the_nearest_unit() {
+        let formatted = [501, 1_999, 119_999, 3_599_999, 28_799_999, 28_800_001, 31_535_999_999].map(clock_offset);
+        assert_eq!(formatted, ["501 ms", "2.0 s", "2 min", "60 min", "8 h", "8 h", "365 days"]);
     }
 
     #[test]

@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use crate::api::{self, GetStatusResponse as Status};
-use crate::format::{bytes, duration};
+use crate::format::{bytes, clock_offset, duration};
 
 /// A member that has not been in contact for longer than this, in milliseconds, is considered unreachable.
 pub const SILENCE_MAX_MS: u64 = 2_000;
@@ -221,10 +221,9 @@ impl<'a> Observation<'a> {
     /// Checks the members' clocks and the ledger's time.
     fn check_clocks(&self, findings: &mut Findings) {
         let Some(clock) = &self.reference.clock else { return };
-        let span = |ms: u64| duration(Duration::from_millis(ms));
         for member in &self.reference.members {
             if let Some(offset_ms) = member.clock_offset_ms.filter(|ms| ms.unsigned_abs() > clock.offset_max_ms) {
-                let (id, offset) = (member.node_id, span(offset_ms.unsigned_abs()));
+                let (id, offset) = (member.node_id, clock_offset(offset_ms.unsigned_abs()));
                 let direction = if offset_ms > 0 { "ahead of" } else { "behind" };
                 findings.warning(format!("the clock of node {id} is {offset} {direction} cluster time"));
             }
@@ -235,7 +234,7 @@ impl<'a> Observation<'a> {
             findings.critical("no majority of the voters' clocks agrees: timestamps may be inaccurate".to_owned());
         }
         if clock.ledger_ahead_ms > 0 {
-            let ahead = span(clock.ledger_ahead_ms);
+            let ahead = clock_offset(clock.ledger_ahead_ms);
             findings.critical(format!("the ledger's time is {ahead} in the future: earlier expiry times are rejected"));
         }
     }

@@ -5,7 +5,7 @@ use std::time::Duration;
 use super::{Context, print, words};
 use crate::cli::CliError;
 use crate::cli::table::{Column, list, table, time};
-use crate::client::format::duration;
+use crate::client::format::{clock_offset, duration};
 use crate::client::membership::{MembershipError, replacement_of, when_in_sync};
 use crate::client::{Refusal, api};
 
@@ -287,11 +287,11 @@ fn clocks(clock: &api::ClockStatus, members: &[api::Member]) -> String {
     for member in members {
         if let Some(offset_ms) = member.clock_offset_ms.filter(|ms| ms.unsigned_abs() > clock.offset_max_ms) {
             let direction = if offset_ms > 0 { "ahead" } else { "behind" };
-            parts.push(format!("node {} is {} {direction}", member.node_id, span(offset_ms.unsigned_abs())));
+            parts.push(format!("node {} is {} {direction}", member.node_id, clock_offset(offset_ms.unsigned_abs())));
         }
     }
     if clock.ledger_ahead_ms > 0 {
-        parts.push(format!("the ledger's time is {} in the future", span(clock.ledger_ahead_ms)));
+        parts.push(format!("the ledger's time is {} in the future", clock_offset(clock.ledger_ahead_ms)));
     }
     parts.join("; ")
 }

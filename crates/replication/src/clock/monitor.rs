@@ -63,8 +63,9 @@ impl Problem {
             ),
             Self::LedgerAhead => tracing::error!(
                 ahead_seconds = status.ledger_ahead.as_secs(),
-                "the ledger's time is ahead of the cluster's clocks, so earlier expiry times are rejected; wait, or \
-                 use `counterfoil restore --rewind-time`"
+                "the ledger's time is ahead of the cluster's clocks, so earlier expiry times are rejected; first \
+                 check that the nodes' clocks are not in the past, and only if they are correct, wait or use \
+                 `counterfoil restore --rewind-time`"
             ),
         }
     }
