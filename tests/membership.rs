@@ -260,13 +260,19 @@ async fn recover_builds_a_new_cluster_from_one_data_directory() {
     assert_balance(&cluster, &cluster.channel(2), acked.len() + later.len()).await;
 }
 
-/// Delays every fsync of a process until it is dropped.
+/// Delays system calls of a process until it is dropped.
 struct SlowDisk(std::process::Child);
 
 impl SlowDisk {
+    /// Delays every fsync.
     fn of(process: u32, delay: std::time::Duration) -> Self {
-        let inject = format!("inject=fdatasync,fsync:delay_enter={}", delay.as_micros());
-        let arguments = ["-f", "-qq", "-o", "/dev/null", "-e", "trace=fdatasync,fsync", "-e", &inject, "-p"];
+        Self::delaying("fdatasync,fsync", process, delay)
+    }
+
+    /// Delays the system calls in the comma-separated list `calls`.
+    fn delaying(calls: &str, process: u32, delay: std::time::Duration) -> Self {
+        let (trace, inject) = (format!("trace={calls}"), format!("inject={calls}:delay_enter={}", delay.as_micros()));
+        let arguments = ["-f", "-qq", "-o", "/dev/null", "-e", &trace, "-e", &inject, "-p"];
         let strace = Command::new("strace").args(arguments).arg(process.to_string()).spawn().expect("strace runs");
         Self(strace)
     }
@@ -318,6 +324,66 @@ async fn slow_disk_transfers_leadership_and_hung_disk_stops_the_node() {
     let acked = writers.stop().await;
     cluster.wait_for_same_digest().await;
     assert_results_stored(&channels[hung], &acked).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn stalled_write_transfers_leadership_and_stops_the_node() {
+    use std::time::{Duration, Instant};
+    if !crate::support::tools::has_strace() {
+        return;
+    }
+    let (mut cluster, channels) = cluster_of(3, "[store]\nsync_slow_ms = 300\nsync_hung_ms = 4000\n").await;
+    let writers = Writers::start(&cluster.endpoints(), 4, 1);
+    writers.more(100).await;
+    let stalled = cluster.leader().await;
+    let disk = SlowDisk::delaying("pwrite64", cluster.members[stalled].process_id(), Duration::from_secs(120));
+    // The deadline is shorter than the persister's own stall limit.
+    let deadline = Instant::now() + Duration::from_secs(30);
+    for line in ["the disk is slow; transferring leadership", "has made no progress for"] {
+        while !std::fs::read_to_string(cluster.log_file(stalled)).expect("a log").contains(line) {
+            assert!(Instant::now() < deadline, "the node did not log `{line}`\n{}", cluster.logs());
+            tokio::time::sleep(Duration::from_millis(20)).await;
+        }
+    }
+    writers.more(100).await;
+    drop(disk);
+    cluster.wait_for_exit(stalled).await;
+    cluster.start_node(stalled);
+    let acked = writers.stop().await;
+    cluster.wait_for_same_digest().await;
+    assert_results_stored(&channels[stalled], &acked).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn stalled_statfs_blocks_neither_requests_nor_more_threads() {
+    use std::time::{Duration, Instant};
+    if !crate::support::tools::has_strace() {
+        return;
+    }
+    let console = format!("[console]\nlisten = \"127.0.0.1:{}\"\n", crate::support::ports::free_port());
+    let cluster = Cluster::start(1, &console).await;
+    let process = cluster.process_id(0);
+    let threads = || std::fs::read_dir(format!("/proc/{process}/task")).expect("the node is running").count();
+    let wait_until_known = async |is_known: bool| {
+        let deadline = Instant::now() + Duration::from_secs(30);
+        loop {
+            let load = cluster.status(0).await.and_then(|status| status.load);
+            if load.is_some_and(|load| load.disk_free_bytes.is_some() == is_known) {
+                return;
+            }
+            assert!(Instant::now() < deadline, "no status with known free space = {is_known}\n{}", cluster.logs());
+            tokio::time::sleep(Duration::from_millis(50)).await;
+        }
+    };
+    wait_until_known(true).await;
+    let before = threads();
+    let disk = SlowDisk::delaying("statfs", process, Duration::from_secs(120));
+    for _ in 0..20 {
+        wait_until_known(false).await;
+    }
+    assert!(threads() < before + 10, "{before} threads became {}", threads());
+    drop(disk);
+    wait_until_known(true).await;
 }
 
 /// Flips one bit in every 512 bytes of every file in a directory.

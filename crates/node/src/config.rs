@@ -138,9 +138,9 @@ pub struct StoreConfig {
     pub log_cache_mib: u64,
     /// Checkpoint interval of the state, in milliseconds. It is extended when checkpoints are slow.
     pub state_sync_ms: u64,
-    /// A leader transfers its leadership if one fsync of the log takes longer than this, in milliseconds.
+    /// A leader transfers its leadership if a write or fsync of the log stalls for this long, in milliseconds.
     pub sync_slow_ms: u64,
-    /// A node stops if one fsync of the log takes longer than this, in milliseconds.
+    /// A node stops if a write or fsync of the log stalls for this long, in milliseconds.
     pub sync_hung_ms: u64,
 }
 

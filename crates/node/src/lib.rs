@@ -70,6 +70,9 @@ use counterfoil_store::{Disk, fencing};
 /// How long shutdown waits for the last responses to reach clients and peers.
 const FINISH_MAX: Duration = Duration::from_secs(1);
 
+/// How long a stopping node waits for the disk to record that its cluster is superseded.
+const MARK_MAX: Duration = Duration::from_secs(15);
+
 /// The name of the task that serves the gRPC client API.
 const CLIENTS: &str = "client API server";
 
@@ -177,6 +180,9 @@ impl Node {
             }
             None => Tracer::default(),
         };
+        let disk_space = DiskSpace::default();
+        let measuring = disk_space.clone().monitor(disk.clone(), config.node.data_dir.clone());
+        parts.infallible_task("disk space monitor", measuring);
         let service = Service::new(Parts {
             cluster,
             replica: replica.clone(),
@@ -184,7 +190,7 @@ impl Node {
             readers,
             faults: faults.clone(),
             config: server_config(&config, open_files),
-            disk: DiskSpace { disk: disk.clone(), directory: config.node.data_dir.clone() },
+            disk: disk_space,
             log_filter: telemetry::change_filter,
             tracer,
         })?;
@@ -263,11 +269,19 @@ impl Node {
             error = ended.recv() => error.unwrap_or(NodeError::Ended("node")),
         };
         if let NodeError::Fault(Fault::Superseded(reason)) = &error
-            && let Err(error) = fencing::mark_superseded(&self.disk, &self.data_dir, reason)
+            && let Err(error) = self.mark_superseded(reason.clone()).await
         {
             tracing::error!(%error, "failed to record that the cluster is superseded; do not restart this node");
         }
         Err(error)
+    }
+
+    /// Records in the data directory that the cluster is superseded. Gives up if the disk stalls, so that the node
+    /// still exits.
+    async fn mark_superseded(&self, reason: String) -> std::io::Result<()> {
+        let (disk, directory) = (self.disk.clone(), self.data_dir.clone());
+        let marking = machine::blocking(move || fencing::mark_superseded(&disk, &directory, &reason));
+        tokio::time::timeout(MARK_MAX, marking).await??.map_err(std::io::Error::other)
     }
 
     /// Shuts down gracefully: transfers leadership, finishes in-flight requests, and flushes to disk.

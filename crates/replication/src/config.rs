@@ -76,9 +76,9 @@ pub struct ReplicationConfig {
     pub snapshot_timeout: Duration,
     /// How long a receiver may take to verify and install a snapshot.
     pub install_timeout: Duration,
-    /// How long an fsync of the log may take before a leader transfers its leadership.
+    /// How long the log's disk I/O may stall before a leader transfers its leadership.
     pub sync_slow: Duration,
-    /// How long an fsync of the log may take before the node stops.
+    /// How long the log's disk I/O may stall before the node stops.
     pub sync_hung: Duration,
     /// How long a linearizable read may wait for its read index to be confirmed and applied.
     pub barrier_timeout: Duration,

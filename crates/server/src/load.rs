@@ -1,13 +1,23 @@
 //! A node's load and capacity: request counters, permit pools and free disk space.
 
 use std::path::PathBuf;
+use std::pin::pin;
 use std::sync::Arc;
+use std::time::Duration;
 
-use tokio::sync::{OwnedSemaphorePermit, Semaphore};
+use tokio::sync::{OwnedSemaphorePermit, Semaphore, watch};
+use tokio::time::{sleep, timeout};
 
 use crate::limits::ServerConfig;
 use crate::metrics::counters::RequestCounters;
+use counterfoil_machine as machine;
 use counterfoil_store::Disk;
+
+/// Pause between two measurements of the free disk space.
+const DISK_SPACE_INTERVAL: Duration = Duration::from_secs(5);
+
+/// How long a measurement may take before the free disk space is reported as unknown.
+const DISK_SPACE_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// A pool of permits for one resource. Cheap to clone; clones share the permits.
 #[derive(Debug, Clone)]
@@ -48,21 +58,37 @@ impl Pool {
     }
 }
 
-/// Reports the free space on a node's disk. Cheap to clone.
-#[derive(Debug, Clone)]
-pub struct DiskSpace {
-    /// The disk.
-    pub disk: Disk,
-    /// The data directory.
-    pub directory: PathBuf,
-}
+/// The last measurement of the free space on a node's disk. Cheap to clone; clones share the measurement.
+#[derive(Debug, Clone, Default)]
+pub struct DiskSpace(watch::Sender<Option<u64>>);
 
 impl DiskSpace {
-    /// Returns the free bytes, or `None` if the operating system does not report them. This needs no disk I/O and takes
-    /// about 1 µs.
+    /// Returns the free bytes, or `None` if the operating system does not report them in time. Never blocks.
     #[must_use]
     pub fn free(&self) -> Option<u64> {
-        self.disk.free_bytes(&self.directory).ok()
+        *self.0.borrow()
+    }
+
+    pub(crate) fn set(&self, free: Option<u64>) {
+        self.0.send_replace(free);
+    }
+
+    /// Measures the free space in `directory` periodically, until the node stops. Measurements run one at a time on the
+    /// blocking pool, so a stalled file system blocks only one thread.
+    pub async fn monitor(self, disk: Disk, directory: PathBuf) {
+        loop {
+            let (disk, path) = (disk.clone(), directory.clone());
+            let mut measuring = pin!(machine::blocking(move || disk.free_bytes(&path).ok()));
+            let measured = if let Ok(measured) = timeout(DISK_SPACE_TIMEOUT, &mut measuring).await {
+                measured
+            } else {
+                tracing::warn!(directory = %directory.display(), "measuring free space has stalled; check the disk");
+                self.set(None);
+                measuring.await
+            };
+            self.set(measured.ok().flatten());
+            sleep(DISK_SPACE_INTERVAL).await;
+        }
     }
 }
 

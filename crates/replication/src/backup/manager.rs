@@ -106,6 +106,8 @@ struct ManagerInner {
     hold: Hold,
     manager_state: Mutex<ManagerState>,
     changed: Notify,
+    /// Held while the target is read for a client's request.
+    listing: Arc<tokio::sync::Mutex<()>>,
 }
 
 /// Schedules, runs and monitors backups. Cheap to clone.
@@ -120,8 +122,9 @@ impl BackupManager {
     pub fn new(options: BackupManagerOptions, cluster: ClusterId, replica: Replica, readers: Readers) -> Self {
         replica.backup_jobs().open(identity::NodeId(replica.status().node));
         let hold = Hold::new(options.log_bytes_max);
-        let (manager_state, changed) = (Mutex::default(), Notify::new());
-        Self { shared: Arc::new(ManagerInner { options, replica, readers, cluster, hold, manager_state, changed }) }
+        let (manager_state, changed, listing) = (Mutex::default(), Notify::new(), Arc::default());
+        let inner = ManagerInner { options, replica, readers, cluster, hold, manager_state, changed, listing };
+        Self { shared: Arc::new(inner) }
     }
 
     fn manager_state(&self) -> MutexGuard<'_, ManagerState> {
@@ -550,7 +553,13 @@ impl BackupManager {
     /// Returns a [`BackupError`] if the target cannot be read or the node is stopping.
     pub async fn list(&self) -> Result<(Vec<(Manifest, Option<Finding>)>, Vec<String>), BackupError> {
         let manager = self.clone();
-        machine::blocking(move || manager.refresh()).await.unwrap_or(Err(BackupError::Stopped))?;
+        // The thread holds the lock, so that requests to a stalled target block only one thread, even if they time out.
+        let listing = Arc::clone(&self.shared.listing).lock_owned().await;
+        let refresh = move || {
+            let _listing = listing;
+            manager.refresh()
+        };
+        machine::blocking(refresh).await.unwrap_or(Err(BackupError::Stopped))?;
         let manager_state = self.manager_state();
         let found = |manifest: &Manifest| manager_state.findings.get(&manifest.id).map(|(_, finding)| finding.clone());
         let backups =

@@ -3,7 +3,7 @@
 
 use std::time::Duration;
 
-use tokio::time::{Instant, MissedTickBehavior, interval};
+use tokio::time::{Instant, MissedTickBehavior, interval, sleep};
 
 use crate::fault::Fault;
 use crate::leadership::transfer::TransferError;
@@ -17,7 +17,7 @@ const CHECKS_PER_PERIOD: u32 = 4;
 /// slow.
 const TRANSFER_COOLDOWN: Duration = Duration::from_secs(30);
 
-/// The action to take for the fsync in progress.
+/// The action to take for the log I/O in progress.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Step {
     Nothing,
@@ -42,18 +42,22 @@ fn step(
 }
 
 impl Replica {
-    /// Monitors the log's fsyncs until the node shuts down.
+    /// Monitors the log thread's I/O until the node shuts down.
     ///
     /// # Errors
-    /// Returns a fault if an fsync hangs. The node must stop.
+    /// Returns a fault if that I/O hangs. The node must stop.
     pub async fn watch_disk(&self) -> Result<(), Fault> {
         let config = self.shared.peers.config();
-        let mut tick = interval((config.sync_slow / CHECKS_PER_PERIOD).max(Duration::from_millis(1)));
+        let period = (config.sync_slow / CHECKS_PER_PERIOD).max(Duration::from_millis(1));
+        let mut tick = interval(period);
         tick.set_missed_tick_behavior(MissedTickBehavior::Delay);
         let mut last_transfer: Option<Instant> = None;
         loop {
-            tick.tick().await;
-            let running = self.shared.log.sync_running();
+            if tick.tick().await.elapsed() >= config.sync_slow {
+                // The whole process may have been paused. Let the log thread run before blaming the disk.
+                sleep(period).await;
+            }
+            let running = self.shared.log.stalled_for();
             let leads = self.shared.raft.is_leader();
             let ago = last_transfer.map(|at| at.elapsed());
             match step(running, config.sync_slow, config.sync_hung, leads, ago) {

@@ -3,12 +3,13 @@
 use std::fmt::Debug;
 use std::io;
 use std::ops::{Bound, RangeBounds};
+use std::sync::Arc;
 
 use futures::Stream;
 use openraft::entry::RaftEntry;
 use openraft::storage::{IOFlushed, LogState, RaftLogReader, RaftLogStorage};
 use openraft::{LogId as RaftLogId, OptionalSend};
-use tokio::sync::oneshot;
+use tokio::sync::{Semaphore, oneshot};
 
 use crate::config::ENTRIES_BYTES_MAX;
 use crate::fault::{Fault, FaultCell};
@@ -16,8 +17,12 @@ use crate::raft::codec;
 use crate::raft::invariants::Invariants;
 use crate::types::{Entry, LogId, TypeConfig, Vote};
 use counterfoil_core::types::LogIndex;
+use counterfoil_machine as machine;
 use counterfoil_store::StoreError;
-use counterfoil_store::log::{Done, Log, LogEntry};
+use counterfoil_store::log::{Done, Log, LogEntry, LogRead};
+
+/// Maximum number of concurrent disk reads, and therefore of threads that a stalled disk can block here.
+const DISK_READS_MAX: usize = 8;
 
 /// Adapts the write-ahead log to openraft. Clones share the log.
 #[derive(Debug, Clone)]
@@ -25,13 +30,14 @@ pub struct LogStore {
     log: Log,
     faults: FaultCell,
     invariants: Invariants,
+    disk_reads: Arc<Semaphore>,
 }
 
 impl LogStore {
     /// Wraps an open log. Every storage error is reported as a fault.
     #[must_use]
     pub fn new(log: Log, faults: FaultCell) -> Self {
-        Self { log, faults, invariants: Invariants::default() }
+        Self { log, faults, invariants: Invariants::default(), disk_reads: Arc::new(Semaphore::new(DISK_READS_MAX)) }
     }
 
     /// Checks every call against `invariants`.
@@ -56,13 +62,30 @@ impl LogStore {
     }
 
     /// Reads entries starting at `from`, up to `ENTRIES_BYTES_MAX` bytes, but at least one entry if any exists.
-    fn read_some(&self, from: u64, to: u64) -> io::Result<Vec<Entry>> {
+    async fn read_some(&self, from: u64, to: u64) -> io::Result<Vec<Entry>> {
         if from >= to {
             return Ok(Vec::new());
         }
-        let found = self.log.read(LogIndex(from), LogIndex(to), ENTRIES_BYTES_MAX).map_err(|error| self.fail(error))?;
+        let found = self.log.find(LogIndex(from), LogIndex(to), ENTRIES_BYTES_MAX).map_err(|error| self.fail(error))?;
+        let found = self.load(found).await?;
         self.invariants.read(found.iter().map(|entry| entry.position));
         found.into_iter().map(|entry| self.decode(entry)).collect()
+    }
+
+    /// Loads entries, on the blocking pool unless all of them are cached.
+    async fn load(&self, read: LogRead) -> io::Result<Vec<LogEntry>> {
+        let loaded = if read.is_cached() {
+            read.load()
+        } else {
+            // The thread holds the permit, because the read continues if this future is dropped.
+            let permit = Arc::clone(&self.disk_reads).acquire_owned().await.map_err(io::Error::other)?;
+            machine::blocking(move || {
+                let _permit = permit;
+                read.load()
+            })
+            .await?
+        };
+        loaded.map_err(|error| self.fail(error))
     }
 
     fn decode(&self, entry: LogEntry) -> io::Result<Entry> {
@@ -106,7 +129,7 @@ impl RaftLogReader<TypeConfig> for LogStore {
         let (mut next, to) = self.clip(&range);
         let mut entries = Vec::new();
         while next < to {
-            let mut some = self.read_some(next, to)?;
+            let mut some = self.read_some(next, to).await?;
             let Some(last) = some.last() else { break };
             next = last.index() + 1;
             entries.append(&mut some);
@@ -117,7 +140,7 @@ impl RaftLogReader<TypeConfig> for LogStore {
     async fn limited_get_log_entries(&mut self, start: u64, end: u64) -> io::Result<Vec<Entry>> {
         let (from, to) = self.clip(&(start..end));
         // If `start` was purged, return nothing: openraft would mistake later entries for the requested ones.
-        if from == start { self.read_some(from, to) } else { Ok(Vec::new()) }
+        if from == start { self.read_some(from, to).await } else { Ok(Vec::new()) }
     }
 
     async fn entries_stream<RB>(&mut self, range: RB) -> impl Stream<Item = io::Result<Entry>> + OptionalSend
@@ -126,7 +149,7 @@ impl RaftLogReader<TypeConfig> for LogStore {
     {
         let (next, to) = self.clip(&range);
         let steps = StepReader { store: self.clone(), next, to, step: Vec::new().into_iter(), failed: false };
-        futures::stream::iter(steps)
+        futures::stream::unfold(steps, |mut steps| async move { steps.next_entry().await.map(|entry| (entry, steps)) })
     }
 
     async fn read_vote(&mut self) -> io::Result<Option<Vote>> {
@@ -144,17 +167,15 @@ struct StepReader {
     failed: bool,
 }
 
-impl Iterator for StepReader {
-    type Item = io::Result<Entry>;
-
-    fn next(&mut self) -> Option<Self::Item> {
+impl StepReader {
+    async fn next_entry(&mut self) -> Option<io::Result<Entry>> {
         if let Some(entry) = self.step.next() {
             return Some(Ok(entry));
         }
         if self.failed || self.next >= self.to {
             return None;
         }
-        match self.store.read_some(self.next, self.to) {
+        match self.store.read_some(self.next, self.to).await {
             Ok(step) => {
                 self.next = step.last().map_or(self.to, |last| last.index() + 1);
                 self.step = step.into_iter();
@@ -234,5 +255,38 @@ impl RaftLogStorage<TypeConfig> for LogStore {
 
     async fn purge(&mut self, upto: RaftLogId<openraft::alias::CommittedLeaderIdOf<TypeConfig>>) -> io::Result<()> {
         self.wait(|log, done| log.purge_to(codec::position(upto), done)).await
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use futures::FutureExt as _;
+
+    use super::*;
+    use counterfoil_core::types::Term;
+    use counterfoil_store::Position;
+    use counterfoil_store::log::LogOptions;
+    use counterfoil_store::testing::SimDisk;
+
+    #[test]
+    fn only_cached_entries_are_read_on_the_runtime_thread() {
+        for (cache_bytes, is_cached) in [(1 << 20, true), (0, false)] {
+            let options = LogOptions { disk: SimDisk::default().disk(), cache_bytes, ..LogOptions::default() };
+            let (log, writer) = Log::open(std::path::Path::new("/log"), options).expect("opens");
+            machine::spawn("log", move || drop(writer.run())).expect("a thread");
+            let mut store = LogStore::new(log, FaultCell::default());
+            let position = Position { term: Term(1), index: LogIndex(1) };
+            let entries = vec![LogEntry { position, bytes: codec::encode_payload(&openraft::EntryPayload::Blank) }];
+            let runtime = tokio::runtime::Builder::new_current_thread().max_blocking_threads(1).build();
+            runtime.expect("a runtime").block_on(async {
+                store.wait(|log, done| log.append(entries, done)).await.expect("appended");
+                // Occupy the only blocking thread.
+                let (release, released) = std::sync::mpsc::channel::<()>();
+                let _occupied = tokio::task::spawn_blocking(move || released.recv());
+                assert_eq!(store.limited_get_log_entries(1, 2).now_or_never().is_some(), is_cached);
+                drop(release);
+                assert_eq!(store.limited_get_log_entries(1, 2).await.expect("read").len(), 1);
+            });
+        }
     }
 }

@@ -13,7 +13,6 @@ use counterfoil_replication::repair::log_repair::{RepairStatus, UnderRepair};
 use counterfoil_replication::{
     Absence, ClockState, ClockStatus, DurationStats, MissingNode, Node, PeerLiveness, PeerStatus, ReplicaMetrics,
 };
-use counterfoil_store::Disk;
 
 /// Returns the status of a leader that has a value for every metric.
 fn status() -> Status {
@@ -52,7 +51,8 @@ fn status() -> Status {
 
 /// Renders the metrics of a node with every feature enabled.
 fn page() -> String {
-    let load = Load::new(&ServerConfig::default(), DiskSpace { disk: Disk::real(), directory: std::env::temp_dir() });
+    let load = Load::new(&ServerConfig::default(), DiskSpace::default());
+    load.disk.set(Some(80 << 30));
     load.request_counters.call(0).end(Code::Ok);
     load.request_counters.waited(Duration::from_millis(3), 2);
     let (order, with_terms) = (20, 25);
@@ -153,8 +153,7 @@ fn released_metrics_keep_their_types_and_labels() {
 #[test]
 fn unknown_metrics_are_omitted() {
     let status = Status { role: Role::Follower, measured: ReplicaMetrics::default(), ..status() };
-    let load =
-        Load::new(&ServerConfig::default(), DiskSpace { disk: Disk::real(), directory: "/nowhere/at/all".into() });
+    let load = Load::new(&ServerConfig::default(), DiskSpace::default());
     let principals = &Principals::default();
     let scrape =
         Scrape { status: &status, load: &load, principals, backups: None, certificates: &[], dropped_log_lines: 0 };

@@ -34,6 +34,7 @@ mod writer;
 
 #[cfg(any(test, feature = "testing"))]
 pub(crate) use files::segment_path;
+pub use read::LogRead;
 use shared::{LogInner, LogOp};
 pub use sync_times::SyncTimes;
 pub use writer::LogWriter;
@@ -197,10 +198,11 @@ impl Log {
         self.shared().syncs.times()
     }
 
-    /// Returns the elapsed time of the fsync in progress, if any.
+    /// Returns how long the log thread has worked without completing an fsync, or `None` if it is idle. This includes
+    /// writes, opening files, and waiting for the next segment.
     #[must_use]
-    pub fn sync_running(&self) -> Option<Duration> {
-        self.shared().syncs.running()
+    pub fn stalled_for(&self) -> Option<Duration> {
+        self.shared().syncs.stalled_for()
     }
 
     /// Returns the log directory.
@@ -263,13 +265,19 @@ impl Log {
     /// # Errors
     /// Returns [`StoreError::Corrupt`] if an entry is corrupt, an I/O error, or the error that stopped the log.
     pub fn read(&self, from: LogIndex, to_exclusive: LogIndex, bytes_max: usize) -> Result<Vec<LogEntry>, StoreError> {
+        self.find(from, to_exclusive, bytes_max)?.load()
+    }
+
+    /// Selects the entries that [`Self::read`] would return, without disk I/O.
+    ///
+    /// # Errors
+    /// Returns the error that stopped the log.
+    pub fn find(&self, from: LogIndex, to_exclusive: LogIndex, bytes_max: usize) -> Result<LogRead, StoreError> {
         let inner = self.shared().lock();
-        if let Some(error) = &inner.ended {
-            return Err(error.clone());
+        match &inner.ended {
+            Some(error) => Err(error.clone()),
+            None => Ok(LogRead(inner.view.find(from, to_exclusive, bytes_max))),
         }
-        let found = inner.view.find(from, to_exclusive, bytes_max);
-        drop(inner);
-        read::load(found)
     }
 
     /// Returns the position of the entry at `index`, which may be the last purged entry, or `None` if there is none.

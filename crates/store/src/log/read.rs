@@ -12,6 +12,26 @@ use crate::segment::{Kind, decode_record, record_bytes};
 /// Records separated by at most this many bytes are fetched with a single read, including the gap.
 const GAP_BYTES_MAX: usize = 4096;
 
+/// Entries selected for reading. They stay readable if the log is truncated or purged in the meantime.
+#[derive(Debug)]
+pub struct LogRead(pub(super) Vec<EntryLookup>);
+
+impl LogRead {
+    /// Returns whether all entries are in memory, so that [`Self::load`] does not block.
+    #[must_use]
+    pub fn is_cached(&self) -> bool {
+        self.0.iter().all(|found| matches!(found, EntryLookup::Cached(_)))
+    }
+
+    /// Returns the entries, reading the uncached ones from disk.
+    ///
+    /// # Errors
+    /// Returns [`StoreError::Corrupt`] if an entry is corrupt, or an I/O error.
+    pub fn load(self) -> Result<Vec<LogEntry>, StoreError> {
+        load(self.0)
+    }
+}
+
 /// Adjacent entries in one segment.
 struct Run {
     entries: Vec<OnDisk>,
@@ -64,7 +84,7 @@ fn check<'a>(entry: &OnDisk, bytes: &'a [u8]) -> Result<&'a [u8], StoreError> {
 }
 
 /// Returns the entries, reading the uncached ones from disk.
-pub(super) fn load(found: Vec<EntryLookup>) -> Result<Vec<LogEntry>, StoreError> {
+fn load(found: Vec<EntryLookup>) -> Result<Vec<LogEntry>, StoreError> {
     let mut out = Vec::with_capacity(found.len());
     let mut run: Option<Run> = None;
     for found in found {

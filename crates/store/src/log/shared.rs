@@ -3,7 +3,7 @@
 use std::collections::VecDeque;
 use std::mem;
 use std::path::PathBuf;
-use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use bytes::Bytes;
 
@@ -56,7 +56,7 @@ pub(super) struct LogInner {
     work: Signal,
     pub queue_bytes_max: usize,
     pub dir: PathBuf,
-    pub syncs: SyncClock,
+    pub syncs: Arc<SyncClock>,
     _lock: DirLock,
 }
 
@@ -82,7 +82,7 @@ impl LogInner {
             work: Signal::default(),
             queue_bytes_max,
             dir,
-            syncs: SyncClock::default(),
+            syncs: Arc::default(),
             _lock: lock,
         }
     }

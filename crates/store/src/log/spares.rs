@@ -13,6 +13,7 @@ use std::sync::mpsc::{Receiver, Sender};
 use std::time::Duration;
 
 use super::files;
+use super::sync_times::SyncClock;
 use crate::StoreError;
 use crate::file::{Access, Disk};
 use crate::segment::{self, Record};
@@ -58,13 +59,19 @@ pub(super) struct SpareWorker {
     pub segment_bytes: u64,
     /// Whether the log thread is waiting for a result.
     pub awaited: Arc<AtomicBool>,
+    /// The log thread's stall timer, which this worker restarts while the log thread waits for it.
+    pub syncs: Arc<SyncClock>,
 }
 
 impl SpareWorker {
     /// The spare thread's main loop. Runs tasks in order until the channel closes.
     pub fn serve(&self, tasks: &Receiver<Task>, results: &Sender<TaskResult>) {
         while let Ok(task) = machine::receive(tasks) {
-            if let Some(task_result) = self.run_task(task) {
+            let task_result = self.run_task(task);
+            if self.awaited.load(Ordering::Relaxed) {
+                self.syncs.record_progress();
+            }
+            if let Some(task_result) = task_result {
                 // The log thread may have exited. Its queued tasks are still executed.
                 let _ = results.send(task_result);
             }
@@ -100,7 +107,10 @@ impl SpareWorker {
     }
 
     fn pause_after(&self, took: Duration) {
-        if !self.awaited.load(Ordering::Relaxed) {
+        if self.awaited.load(Ordering::Relaxed) {
+            // Zero-filling a whole segment may take longer than the stall limits on a disk that is only slow.
+            self.syncs.record_progress();
+        } else {
             machine::sleep((took * ZERO_PAUSE_FACTOR).min(PAUSE_MAX));
         }
     }
@@ -226,8 +236,8 @@ impl Spares {
     }
 
     /// Creates the worker that runs this pool's tasks.
-    pub(super) fn helper(&self, disk: &Disk, segment_bytes: u64) -> SpareWorker {
-        SpareWorker { disk: disk.clone(), segment_bytes, awaited: Arc::clone(&self.awaited) }
+    pub(super) fn helper(&self, disk: &Disk, segment_bytes: u64, syncs: Arc<SyncClock>) -> SpareWorker {
+        SpareWorker { disk: disk.clone(), segment_bytes, awaited: Arc::clone(&self.awaited), syncs }
     }
 
     /// Connects the spare thread and requests a spare if there is none.
@@ -243,7 +253,8 @@ impl Spares {
     #[cfg(test)]
     pub(super) fn start_inline(&mut self, disk: &Disk, segment_bytes: u64) -> Result<(), StoreError> {
         if self.link.is_none() {
-            self.link = Some(Executor::Inline { helper: self.helper(disk, segment_bytes), results: VecDeque::new() });
+            let helper = self.helper(disk, segment_bytes, Arc::default());
+            self.link = Some(Executor::Inline { helper, results: VecDeque::new() });
         }
         self.top_up()
     }

@@ -1,4 +1,4 @@
-//! The latency of the log's fsyncs, for disk monitoring.
+//! The latency of the log's fsyncs and the log thread's stall timer, for disk monitoring.
 
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
@@ -16,9 +16,11 @@ pub struct SyncTimes {
     pub total: Duration,
 }
 
-/// Times fsyncs, one at a time.
+/// Times fsyncs, one at a time, and holds the stall timer. The timer runs whenever the log thread has work, so it
+/// covers every call that can block that thread.
 #[derive(Debug, Default)]
 pub(super) struct SyncClock {
+    /// The time of the last progress (`None` while the log thread is idle), and the statistics.
     inner: Mutex<(Option<Instant>, SyncTimes)>,
 }
 
@@ -27,15 +29,28 @@ impl SyncClock {
         self.inner.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Runs `sync` and records its duration.
+    /// Runs `work` with the stall timer running.
+    pub fn watch<T>(&self, work: impl FnOnce() -> T) -> T {
+        self.lock().0 = Some(Instant::now());
+        let done = work();
+        self.lock().0 = None;
+        done
+    }
+
+    /// Restarts the stall timer if it is running.
+    pub fn record_progress(&self) {
+        if let Some(progress) = &mut self.lock().0 {
+            *progress = Instant::now();
+        }
+    }
+
+    /// Runs `sync` and records its duration. A completed fsync restarts the stall timer.
     pub fn time<T>(&self, sync: impl FnOnce() -> T) -> T {
         let started = Instant::now();
-        self.lock().0 = Some(started);
         let done = sync();
         let took = started.elapsed();
-        let mut inner = self.lock();
-        inner.0 = None;
-        let times = &mut inner.1;
+        let (progress, times) = &mut *self.lock();
+        *progress = progress.map(|_| started + took);
         *times = SyncTimes { count: times.count + 1, max: times.max.max(took), total: times.total + took };
         done
     }
@@ -44,9 +59,9 @@ impl SyncClock {
         self.lock().1
     }
 
-    /// Returns the elapsed time of the fsync in progress, if any.
-    pub fn running(&self) -> Option<Duration> {
-        self.lock().0.map(|started| started.elapsed())
+    /// Returns the time since the last progress, or `None` if the log thread is idle.
+    pub fn stalled_for(&self) -> Option<Duration> {
+        self.lock().0.map(|progress| progress.elapsed())
     }
 }
 
@@ -55,16 +70,24 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_sync_is_visible_while_running_and_counted_afterwards() {
-        let clock = SyncClock::default();
-        assert_eq!((clock.running(), clock.times()), (None, SyncTimes::default()));
-        clock.time(|| {
-            std::thread::sleep(Duration::from_millis(2));
-            assert!(clock.running().is_some_and(|running| running >= Duration::from_millis(2)));
+    fn the_stall_timer_covers_all_work_and_restarts_on_progress() {
+        let (clock, pause) = (SyncClock::default(), Duration::from_millis(2));
+        clock.record_progress();
+        assert_eq!((clock.stalled_for(), clock.times()), (None, SyncTimes::default()));
+        clock.watch(|| {
+            std::thread::sleep(pause);
+            assert!(clock.stalled_for() >= Some(pause), "the timer must run outside fsyncs");
+            let before = Instant::now();
+            clock.time(|| std::thread::sleep(pause));
+            assert!(clock.lock().0 >= Some(before + pause));
+            std::thread::sleep(pause);
+            let before = Instant::now();
+            clock.record_progress();
+            assert!(clock.lock().0 >= Some(before));
         });
         clock.time(|| ());
         let times = clock.times();
-        assert_eq!((clock.running(), times.count), (None, 2));
-        assert!(times.max >= Duration::from_millis(2) && times.total >= times.max);
+        assert_eq!((clock.stalled_for(), times.count), (None, 2));
+        assert!(times.max >= pause && times.total >= times.max);
     }
 }

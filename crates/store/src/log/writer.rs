@@ -113,7 +113,7 @@ impl LogWriter {
     fn run_with_spares(&mut self) -> Result<(), StoreError> {
         let (tasks, tasks_out) = mpsc::channel();
         let (results_in, results) = mpsc::channel();
-        let helper = self.spares.helper(&self.options.disk, self.options.segment_bytes);
+        let helper = self.spares.helper(&self.options.disk, self.options.segment_bytes, Arc::clone(&self.shared.syncs));
         // If the spare thread panics, the channel closes without a message.
         let (ended_in, ended) = mpsc::sync_channel(1);
         let help = move || {
@@ -137,12 +137,10 @@ impl LogWriter {
     fn process_next_group(&mut self) -> Result<bool, StoreError> {
         let work = self.shared.next_work(self.options.group_bytes_max)?;
         let last = work.last;
-        self.group(work)?;
-        if last {
-            self.finish()?;
-        } else {
-            self.mark_if_idle()?;
-        }
+        Arc::clone(&self.shared.syncs).watch(|| {
+            self.group(work)?;
+            if last { self.finish() } else { self.mark_if_idle() }
+        })?;
         Ok(!last)
     }
 
