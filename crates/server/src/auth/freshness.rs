@@ -111,7 +111,11 @@ impl Freshness {
         if !depends_on_access_state(&denial) {
             return Err(denial);
         }
-        let _permit = self.0.denials.take(1).ok_or(ApiError::Overloaded("denied requests waiting for a check against the latest permissions"))?;
+        let _permit = self
+            .0
+            .denials
+            .take(1)
+            .ok_or(ApiError::Overloaded("denied requests waiting for a check against the latest permissions"))?;
         self.barrier().await.map_err(|_| unconfirmed(&denial))
     }
 
