@@ -31,7 +31,7 @@ pub enum ReadError {
     #[error("no leader could confirm the read")]
     NoLeader,
     /// This node did not reach the requested state in time. Retryable.
-    #[error("timed out waiting for this node to reach the requested state")]
+    #[error("timed out waiting for this node to apply the log entries that the read requires")]
     TimedOut,
     /// Too many reads are waiting.
     #[error("too many reads are waiting")]

@@ -327,9 +327,9 @@ mod tests {
     }
 
     #[test]
-    fn open_quantity_per_side_fits_in_64_bits() {
+    fn an_issuers_offers_are_limited_by_the_assets_total_debt() {
         let mut exchange = Exchange::new();
-        // An issuer can offer any quantity, but its total reservations are limited to 63 bits.
+        // An issuer has no credit limit, but what it has issued plus what its orders reserve must fit in 63 bits.
         exchange.enter(limit(ISSUER, Side::Sell, i64::MAX as u64 - 2 * FUNDS as u64, 1));
         assert_eq!(rejection_of(&mut exchange, limit(ISSUER, Side::Sell, 1, 1)), Rejection::Overflow);
         assert_eq!(exchange.balance(ISSUER, BOLT).1, i64::MAX - 2 * FUNDS);
