@@ -18,7 +18,7 @@ const RENEWALS_PER_TIMEOUT: u32 = 3;
 pub struct CancelTimers {
     /// The timeout in seconds, by account id.
     seconds: BTreeMap<u64, u32>,
-    /// A time at or before the latest renewal of every timer.
+    /// The start of the current renewal interval. Setting one timer must not postpone the renewal of the others.
     last: Option<Instant>,
 }
 

@@ -233,7 +233,9 @@ impl Session {
             self.ended.get_or_insert(Err(api_error.into()));
             return;
         }
-        if let Ok((batch, _)) = batch(commands, usize::MAX, &self.caller) {
+        // The rate limit must not drop a renewal, because that would cancel the orders of a connected client.
+        let caller = self.caller.prepaid(commands.len());
+        if let Ok((batch, _)) = batch(commands, usize::MAX, &caller) {
             drop(self.commands.sequencer.submit(batch, None));
         }
     }

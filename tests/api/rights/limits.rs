@@ -10,7 +10,7 @@ use tonic::{Code, Status};
 
 use super::{channel, grant, grant_all_roles};
 use crate::api::certificates::TestPki;
-use crate::api::node::{ANN, BOB, USD, command, set_up, transfer};
+use crate::api::node::{ANN, BOB, USD, buy, command, set_up, transfer};
 
 fn assert_limit_exceeded(limit: &str, failure: &Status) {
     assert!(failure.code() == Code::ResourceExhausted && failure.message().contains(limit), "{failure}");
@@ -65,5 +65,28 @@ async fn limit_errors_name_the_limit_and_do_not_affect_other_principals() {
     );
     assert!(open[0].next().await.is_some_and(|response| response.is_ok()), "open streams continue");
     drop(open);
+    cluster.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn rate_limit_does_not_stop_cancel_on_disconnect_renewals() {
+    let pki = TestPki::new();
+    let cluster = pki.with_access_control_and(1, |config| config.server.principal_commands_per_second = 30).await;
+    let node = cluster.only();
+    grant_all_roles(node).await;
+    set_up(node).await;
+    grant(node, "bob", pb::Role::Trader, Over::Everything(true)).await;
+    // This request uses ten seconds of quota.
+    let arm = Body::CancelAllAfter(pb::CancelAllAfter { account_id: BOB, seconds: 2, while_connected: true });
+    let payments = (0..300).map(|_| command(Body::Transfer(transfer(ANN, BOB, USD, 1))));
+    let commands = payments.chain([command(arm), buy(BOB, 1, 90)]).collect();
+    let requests = futures::stream::iter([pb::SessionRequest { request_number: 1, commands }]);
+    let mut client = CommandServiceClient::new(channel(&pki, "bob", node));
+    let mut session = client.session(requests.chain(futures::stream::pending())).await.expect("a session").into_inner();
+    session.message().await.expect("a response");
+    tokio::time::sleep(std::time::Duration::from_secs(3)).await;
+    let query = pb::ListOrdersRequest { account_id: BOB, ..Default::default() };
+    assert_eq!(node.queries().list_orders(query).await.expect("a list").into_inner().orders.len(), 1);
+    drop(session);
     cluster.stop().await;
 }

@@ -219,6 +219,14 @@ impl Caller {
         self.within.as_ref().map(|within| within.span(name, commands))
     }
 
+    /// Charges `commands` commands even if the caller is over its rate limit. Returns a caller without a rate limit, to
+    /// submit them as.
+    #[must_use]
+    pub fn prepaid(&self, commands: usize) -> Self {
+        self.quota.iter().for_each(|quota| quota.charge(commands));
+        self.clone().with_quota(None)
+    }
+
     /// Charges `commands` commands to the caller's rate limit.
     ///
     /// # Errors

@@ -118,6 +118,11 @@ impl Quota {
         self.commands.take(commands).then_some(()).ok_or(ApiError::Overloaded("commands per second for this principal"))
     }
 
+    /// Charges commands that are executed even if the principal is over its rate limit.
+    pub fn charge(&self, commands: usize) {
+        self.commands.charge(commands, Duration::MAX);
+    }
+
     /// Returns the time until the rate limit admits more commands.
     #[must_use]
     pub fn command_rate_delay(&self) -> Duration {
@@ -155,13 +160,19 @@ impl Rate {
     /// Charges `count` units, unless earlier usage is not yet paid off. The unused allowance of the last second is
     /// available as a burst. A batch may exceed the allowance, in which case the next request waits longer.
     fn take(&self, count: usize) -> bool {
+        self.charge(count, Duration::ZERO)
+    }
+
+    /// Like [`Self::take`], but succeeds as long as the debt of earlier usage is at most `debt_max`.
+    fn charge(&self, count: usize, debt_max: Duration) -> bool {
         if self.interval == 0 {
             return true;
         }
         let now = self.now();
         let take = |until: u64| {
             let from = until.max(now.saturating_sub(SECOND_NS));
-            (until <= now).then(|| from.saturating_add(self.interval.saturating_mul(count as u64)))
+            let debt = Duration::from_nanos(until.saturating_sub(now));
+            (debt <= debt_max).then(|| from.saturating_add(self.interval.saturating_mul(count as u64)))
         };
         self.paid_off_at.fetch_update(Ordering::Relaxed, Ordering::Relaxed, take).is_ok()
     }
