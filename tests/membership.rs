@@ -355,7 +355,7 @@ async fn stalled_write_transfers_leadership_and_stops_the_node() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn stalled_statfs_blocks_neither_requests_nor_more_threads() {
+async fn stalled_statfs_does_not_block_requests() {
     use std::time::{Duration, Instant};
     if !crate::support::tools::has_strace() {
         return;

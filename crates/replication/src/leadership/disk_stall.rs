@@ -53,7 +53,7 @@ impl Replica {
         tick.set_missed_tick_behavior(MissedTickBehavior::Delay);
         let mut last_transfer: Option<Instant> = None;
         loop {
-            if tick.tick().await.elapsed() >= config.sync_slow {
+            if tick.tick().await.elapsed() >= period {
                 // The whole process may have been paused. Let the log thread run before blaming the disk.
                 sleep(period).await;
             }

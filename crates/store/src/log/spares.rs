@@ -81,7 +81,7 @@ impl SpareWorker {
     fn run_task(&self, task: Task) -> Option<TaskResult> {
         let (disk, bytes) = (&self.disk, self.segment_bytes);
         let task_result = match task {
-            Task::Make { path } => match make(disk, &path, bytes, |took| self.pause_after(took)) {
+            Task::Make { path } => match make(disk, &path, bytes, |took| self.after_chunk(took)) {
                 Ok(()) => TaskResult::Ready(path),
                 Err(error) => {
                     // Delete the partial file, or a full disk would stay full. If the deletion fails, the next startup
@@ -106,7 +106,7 @@ impl SpareWorker {
         Some(task_result)
     }
 
-    fn pause_after(&self, took: Duration) {
+    fn after_chunk(&self, took: Duration) {
         if self.awaited.load(Ordering::Relaxed) {
             // Zero-filling a whole segment may take longer than the stall limits on a disk that is only slow.
             self.syncs.record_progress();
@@ -374,5 +374,25 @@ impl Spares {
         self.send(Task::Recycle { from, path })?;
         self.requested += 1;
         Ok(())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn zero_filling_restarts_the_stall_timer_only_while_the_log_thread_waits_for_it() {
+        for is_awaited in [false, true] {
+            let awaited = Arc::new(AtomicBool::new(is_awaited));
+            let worker = SpareWorker { disk: Disk::real(), segment_bytes: 0, awaited, syncs: Arc::default() };
+            worker.syncs.watch(|| {
+                std::thread::sleep(Duration::from_millis(2));
+                let before = tokio::time::Instant::now();
+                worker.after_chunk(Duration::ZERO);
+                let stalled = worker.syncs.stalled_for().expect("the timer is running");
+                assert!(if is_awaited { stalled <= before.elapsed() } else { stalled >= Duration::from_millis(2) });
+            });
+        }
     }
 }
