@@ -30,7 +30,7 @@ pub enum ReadError {
     /// No leader is known, or the leader could not confirm its leadership. Retryable.
     #[error("no leader could confirm the read")]
     NoLeader,
-    /// This node did not reach the requested state in time. Retryable.
+    /// This node did not apply the required log index or event sequence in time. Retryable.
     #[error("timed out waiting for this node to apply the log entries that the read requires")]
     TimedOut,
     /// Too many reads are waiting.
