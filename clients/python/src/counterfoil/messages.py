@@ -246,7 +246,7 @@ class Rejection(OpenEnum):
     UNSPECIFIED = 0
     # The command id was already used by a command with different content.
     ID_REUSED = 1
-    # Another command in the same linked chain was rejected.
+    # Another command in the same linked chain was rejected, or one of the chain's ids was already used.
     LINKED_CHAIN_FAILED = 2
     # The caller does not have the required permission. The result's `right_missing` field identifies it.
     NOT_ALLOWED = 3
@@ -287,7 +287,7 @@ class Rejection(OpenEnum):
     # The pending transfer does not exist. For a reversal, no settled transfer with this id moved this asset between
     # these accounts.
     UNKNOWN_TRANSFER = 33
-    # The transfer is not pending: it has already settled, been voided or expired.
+    # The transfer is not pending: it has already settled, been voided or expired, or it was rejected.
     TRANSFER_NOT_PENDING = 34
     # The amount to post exceeds the pending amount.
     AMOUNT_EXCEEDS_PENDING = 35
@@ -2030,7 +2030,7 @@ class Balance:
     available: Exact = Exact()
     # The amount by which `available` may go below zero.
     credit_limit: Exact = Exact()
-    # Whether the account may hold the asset. Applies only to restricted accounts.
+    # Whether the account may receive the asset. Applies only to restricted accounts.
     allowed: bool = False
 
 
@@ -2160,7 +2160,7 @@ class CreateAccount:
     # Whether the account is an issuer. An issuer may go below zero in every asset, which is how value enters the
     # ledger.
     issuer: bool = False
-    # Whether the account may hold only the assets allowed by SetAccountAsset.
+    # Whether the account may receive only the assets allowed by SetAccountAsset.
     restricted: bool = False
     # Application-defined data: empty or 16 bytes.
     user_data: Bytes = Bytes()
@@ -2176,11 +2176,11 @@ class SetAccountState:
 
 @dataclass(frozen=True, kw_only=True)
 class SetAccountAsset:
-    """Sets an account's credit limit for one asset, and whether the account may hold the asset."""
+    """Sets an account's credit limit for one asset, and whether the account may receive the asset."""
 
     account_id: int = 0
     asset_id: int = 0
-    # Whether the account may hold the asset. Applies only to restricted accounts.
+    # Whether the account may receive the asset. Applies only to restricted accounts.
     allowed: bool = False
     # The amount by which the available balance may go below zero.
     credit_limit: Exact = Exact()
@@ -3325,7 +3325,8 @@ class Load:
     queued_commands: int = 0
     # The capacity of the leader's command queue.
     queued_commands_max: int = 0
-    # The free space on the disk that holds the data directory. Unset if the operating system does not report it.
+    # The free space on the disk that holds the data directory, measured every 5 s. Unset if the operating system does
+    # not report it, or if the measurement is stalled.
     disk_free_bytes: int | None = None
 
 
@@ -3448,7 +3449,7 @@ class GetRecallResponse:
 
     # The requested lot and all lots made from it, nearest first. Each lot appears once.
     lots: Sequence[RecalledLot] = ()
-    # True if there are more lots than fit in one response.
+    # True if lots or movements were omitted because the trace reached a limit.
     truncated: bool = False
     position: Position | None = None
 
@@ -4115,7 +4116,7 @@ class TraceLotResponse:
 
     # The requested lot and the lots reached from it, nearest first. Each lot appears once.
     lots: Sequence[TracedLot] = ()
-    # True if there are more lots than fit in one response.
+    # True if lots or movements were omitted because the trace reached a limit.
     truncated: bool = False
     position: Position | None = None
 
