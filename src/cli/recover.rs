@@ -17,7 +17,8 @@ use crate::store::identity::ClusterId;
 /// This is the last resort after a majority of the voters is permanently lost. Commands that the other nodes
 /// acknowledged but this node never received are lost. Run it on the node with the most recent log (`--dry-run` prints
 /// the last entry), with a configuration that has a new `cluster.name`. Then start the node with that configuration and
-/// add new nodes. Nodes of the old cluster stop permanently when they reach this node at its old address.
+/// add new nodes. With `--fence`, nodes of the old cluster stop permanently when they reach this node at its old
+/// address.
 #[derive(Debug, clap::Args)]
 pub struct Args {
     #[command(flatten)]
@@ -40,16 +41,17 @@ pub fn run(args: &Args) -> Result<(), CliError> {
     let mut config = args.source.load()?;
     let recovery = Recovery::open(&mut config)?;
     let mut out = std::io::stdout().lock();
-    match args.output {
-        Output::Table => writeln!(out, "{}", warning(&config, &recovery.survivor, args.fence))?,
-        Output::Json => writeln!(out, "{:#}", facts(&recovery.survivor, recovery.cluster, args.i_accept_data_loss))?,
-    }
-    out.flush()?;
-    if !args.i_accept_data_loss {
-        return Ok(());
-    }
-    recovery.run(args.fence)?;
     if args.output == Output::Table {
+        writeln!(out, "{}", warning(&config, &recovery.survivor, args.fence))?;
+        out.flush()?;
+    }
+    let report = facts(&recovery.survivor, recovery.cluster, args.i_accept_data_loss);
+    if args.i_accept_data_loss {
+        recovery.run(args.fence)?;
+    }
+    if args.output == Output::Json {
+        writeln!(out, "{report:#}")?;
+    } else if args.i_accept_data_loss {
         writeln!(
             out,
             "\ndone: node {} is the only voter of cluster \"{}\". Start it with this configuration, check its balances, \

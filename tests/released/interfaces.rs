@@ -7,7 +7,8 @@ use prost_reflect::{DescriptorPool, FieldDescriptor, MethodDescriptor};
 
 use super::{Names, assert_none_removed, json_keys, pinned};
 
-/// Separates a command from one of its required options. A released command may lose such options, but not gain any.
+/// Separates a command from one of its required options in a pinned line. A released command may stop requiring an
+/// option, but may not require a new one.
 const REQUIRES: &str = " needs ";
 
 fn field(field: &FieldDescriptor) -> String {
@@ -90,7 +91,8 @@ fn the_configuration_keeps_its_keys() {
     assert_none_removed("configuration.txt", &json_keys(&[value]));
 }
 
-/// `chaos --old-binary` passes such a configuration to a released build, which rejects unknown sections.
+/// `changes_to_toml` must omit sections that have only default values. `chaos --old-binary` passes its output to a
+/// released build, which rejects unknown sections.
 #[test]
 fn a_configuration_of_changes_omits_unchanged_sections() {
     let mut config = Config::default();

@@ -26,14 +26,15 @@ const BREAK_PERIOD: Duration = Duration::from_millis(300);
 pub struct Pace {
     /// The fault-free interval before and after each fault.
     pub calm: Duration,
-    /// The duration of a pause or network fault. Flapping lasts twice as long.
+    /// The duration of a pause or network fault. Flapping lasts twice as long. A killed or stopped node stays down for
+    /// this long, but for at most 2 seconds.
     pub hold: Duration,
 }
 
 /// The condition that ends a test.
 #[derive(Debug, Clone, Copy)]
 pub enum Until {
-    /// After this many faults.
+    /// After at least this many faults. A rolling restart is always completed, and counts once per node.
     Faults(u64),
     /// After this duration, once each kind of fault has been injected.
     Elapsed(Duration),
@@ -120,7 +121,7 @@ impl Drill<'_> {
         self.live.fault(fault.name(), &nodes);
         self.recorder.take_pause();
         let felt = self.inject(fault, indexes).await?;
-        // With all nodes down there is no failover to wait for, so the pause is measured after the restart.
+        // With all nodes down there is no failover to wait for, so the gap in responses is measured after the restart.
         let all_down = fault == Fault::KillAll;
         let gap = if all_down { Duration::ZERO } else { self.recorder.take_pause() };
         for index in indexes {
@@ -176,7 +177,8 @@ impl Drill<'_> {
             }
             Fault::RaiseLevel => {
                 let raised = self.client.upgrade_cluster(api::UpgradeClusterRequest {}).await?;
-                // There is nothing to raise if the old binary already supports the newest level.
+                // Check the resulting level, not whether it changed: the cluster is already at the newest level if the
+                // old binary supports that level.
                 return Ok(raised.feature_level == counterfoil_core::rules::LEVEL_NEWEST);
             }
             _ => {}

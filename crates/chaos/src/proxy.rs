@@ -5,7 +5,8 @@
 //! which node opened a connection.
 //!
 //! A cut holds bytes back, like a network without a route: the sender gets neither a response nor an error, and the
-//! bytes are delivered when the cut is healed. A break closes the connections.
+//! bytes are delivered when the cut is healed. If either side closes a connection, the proxy closes it at once, even
+//! during a cut, and discards the bytes that it holds. A break closes the connections.
 
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
@@ -94,7 +95,7 @@ async fn relay(stream: TcpStream, peer: SocketAddr, node: u64, upstream: SocketA
     let Ok(here) = stream.local_addr() else { return };
     let from = links.callers.identify(peer, here).await;
     let (mut there, mut back) = (links.follow(from, node), links.follow(node, from));
-    // A TCP handshake requires both directions to be open.
+    // Wait until neither direction is cut, because a real TCP handshake needs both.
     let open =
         async { there.wait_for(|rule| !rule.cut).await.is_ok() && back.wait_for(|rule| !rule.cut).await.is_ok() };
     if !open.await {

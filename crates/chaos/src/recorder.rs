@@ -25,7 +25,8 @@ struct RecorderInner {
     failures: Mutex<BTreeMap<String, u64>>,
 }
 
-/// Tracks the longest interval without a response to any steady writer.
+/// Tracks the longest interval in which no steady writer (a client that continuously sends transfers) received a
+/// response.
 #[derive(Debug)]
 struct Pause {
     last: Instant,
@@ -111,7 +112,7 @@ impl Recorder {
         longest
     }
 
-    /// Returns the number of commands acknowledged so far.
+    /// Returns the number of results received so far. A command that was acknowledged twice counts twice.
     pub fn acknowledged(&self) -> u64 {
         self.shared.acknowledged.load(Ordering::Relaxed)
     }

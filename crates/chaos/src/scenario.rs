@@ -44,7 +44,7 @@ pub enum Scenario {
     /// Do a rolling upgrade from --old-binary to this build, a rollback and a second upgrade; then raise the feature
     /// level and kill all nodes.
     Upgrade,
-    /// Inject every fault that the target supports, in random order.
+    /// Inject every fault that the target supports, except the upgrade, in random order.
     All,
 }
 
@@ -147,7 +147,7 @@ impl Fault {
             Self::Delay => Act::Network(Network::Delayed(DELAY)),
             Self::Slow => Act::Network(Network::Slow(SLOW_BYTES_PER_SECOND)),
             Self::Break => Act::Network(Network::Broken),
-            // Starting a running node has no effect.
+            // Raising the feature level needs no action on a node. `Start` has no effect on a running node.
             Self::RaiseLevel => Act::Start,
         }
     }

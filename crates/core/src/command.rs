@@ -1,7 +1,7 @@
 //! The commands that clients submit to the ledger.
 //!
-//! A command that is invalid in every state (a zero id, an amount below one) is never constructed: the service
-//! validates each field when it converts the request. Checks that depend on the state are made by the ledger, and fail
+//! A malformed command (a zero id, an amount below one) never reaches the ledger: the service validates each field when
+//! it converts the request. The ledger makes all other checks, including those that depend on the state, and they fail
 //! with a [`Rejection`](crate::Rejection).
 
 mod access;
@@ -71,7 +71,7 @@ tagged! {
         2 => CreateAccount(CreateAccount),
         /// Freezes, unfreezes or closes an account.
         3 => SetAccountState(SetAccountState),
-        /// Sets whether an account may hold an asset, and its credit limit in that asset.
+        /// Sets whether an account may receive an asset, and its credit limit in that asset.
         4 => SetAccountAsset(SetAccountAsset),
         /// Creates a market.
         5 => CreateMarket(CreateMarket),
@@ -95,7 +95,7 @@ tagged! {
         23 => MassCancel(MassCancel),
         /// Enters an order that fulfils a planned purchase.
         24 => BuyPurchase(BuyPurchase),
-        /// Enters an order with additional terms.
+        /// Enters an order with additional terms, such as a stop price or an iceberg display quantity.
         25 => EnterOrder(Box<EnterOrder>),
         /// Cancels an account's open orders after a timeout, unless the timer is reset first.
         26 => CancelAllAfter(CancelAllAfter),
@@ -207,7 +207,7 @@ record! {
 }
 
 impl CreateAsset {
-    /// The maximum scale. More decimal places would leave too little of the 63 bits for whole units.
+    /// The maximum scale. With more decimal places, a 63-bit amount could hold too few whole units.
     pub const SCALE_MAX: u8 = 12;
 }
 
@@ -216,9 +216,10 @@ record! {
     pub struct CreateAccount {
         /// The new account's id.
         pub account: AccountId,
-        /// Whether the account may go below zero in every asset. Value enters the ledger through issuers.
+        /// Whether the account is an issuer, which may have a negative balance in any asset. Value enters the ledger
+        /// through issuers.
         pub issuer: bool,
-        /// Whether the account may hold only the assets that [`SetAccountAsset`] allows.
+        /// Whether the account may receive only the assets that [`SetAccountAsset`] allows.
         pub restricted: bool,
         /// A client-defined value, such as a customer's id in another system.
         pub user_data: u128,
@@ -242,7 +243,7 @@ record! {
         pub account: AccountId,
         /// The asset.
         pub asset: AssetId,
-        /// Whether the account may hold the asset, if the account is restricted.
+        /// Whether the account may receive the asset, if the account is restricted.
         pub allowed: bool,
         /// How far the available balance may go below zero. Must not be negative.
         pub credit_limit: Amount,
@@ -267,8 +268,8 @@ record! {
         pub lot: Quantity,
         /// The fee rate of the resting order, as a fraction of the notional.
         pub maker_fee: FeeRate,
-        /// The fee rate of the incoming order, as a fraction of the notional. The sum of both rates must not be
-        /// negative.
+        /// The fee rate of the incoming order, as a fraction of the notional. Neither this rate nor the sum of both
+        /// rates may be negative.
         pub taker_fee: FeeRate,
         /// The account that collects the fees.
         pub fee_account: AccountId,
@@ -370,7 +371,7 @@ record! {
     pub struct ReverseTransfer {
         /// The id of the transfer to reverse.
         pub original: CommandId,
-        /// The immediate transfer from the original credit account to the original debit account.
+        /// The reversing transfer. It is immediate, and goes from the original's credit account to its debit account.
         pub transfer: Transfer,
     }
 }

@@ -31,7 +31,7 @@ const BODY_TIMEOUT: Duration = Duration::from_secs(60);
 const DRAIN_FACTOR: usize = 4;
 
 /// The maximum number of JSON objects in a request: several per command of the largest batch. An object needs only 2
-/// bytes of text, but up to 2,000 bytes of memory during parsing.
+/// bytes of text, but up to 2,000 bytes of memory during parsing. Every `{` is counted, even inside a string.
 const OBJECTS_MAX: usize = 100_000;
 
 /// The headers that are passed on to the services.
@@ -149,7 +149,8 @@ async fn read(mut body: Incoming, budget: &Budget, bytes_max: usize) -> Result<(
     Ok((text, reservation))
 }
 
-/// Encodes a JSON request as protobuf. A stream that supports `from_sequence` resumes after event `last`.
+/// Encodes a JSON request as protobuf. If `last` is given and the request has a `from_sequence` field, sets that field
+/// so that the stream resumes after event `last`.
 fn encode(
     descriptor: &MessageDescriptor,
     json: &[u8],

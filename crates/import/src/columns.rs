@@ -8,12 +8,14 @@ use crate::table::{Cell, Row, Table};
 
 /// The number of rows searched for the header, which may be preceded by titles.
 const ROWS_BEFORE: usize = 100;
-/// A `KiCad` script lists every part individually, then lists them again, grouped, below this title.
+/// The title of the second section in the output of a `KiCad` script, which first lists every part individually and
+/// then lists the same parts again in groups.
 const LISTED_AGAIN: &str = "Collated Components";
 /// The maximum number of column names in an error message.
 const COLUMNS_LISTED_MAX: usize = 20;
 
-/// Fields that use a single column. Two equally good candidates are an error that the user must resolve.
+/// The fields that must map to exactly one column. If two columns match such a field equally well and their values
+/// differ, the import fails and the user must choose.
 const ONE_ONLY: &[Field] = &[
     Field::ParentNumber,
     Field::ParentName,
@@ -68,7 +70,8 @@ impl Columns {
             }
         }
         let filled = |row: &&Row| row.cells.iter().filter(|cell| !cell.is_blank()).count();
-        // Among equally full rows, report the first, because the header precedes the data.
+        // The error lists the headings of the row with the most non-blank cells. If several rows tie, use the first,
+        // because the header precedes the data.
         let header =
             table.rows.iter().take(ROWS_BEFORE).rev().max_by_key(filled).map(list_headings).unwrap_or_default();
         let missing = |(_, wanted): &&(Field, String)| {
@@ -137,8 +140,8 @@ impl Columns {
             fields.extend(columns.into_iter().take(count).map(|column| (field, column)));
         }
         let has = |any: &[Field]| fields.iter().any(|(field, _)| any.contains(field));
-        // Override the specified kind: a minimum stock column indicates a stock list, and assembly columns indicate a
-        // bill of materials.
+        // Override the specified kind: a minimum stock column without assembly columns indicates a stock list, and an
+        // assembly id or multiplier column indicates a bill of materials.
         let has_parents = has(&[Field::ParentId, Field::ParentNumber, Field::ParentName]);
         let kind = match kind {
             Kind::Bill if has(&[Field::Minimum]) && !has_parents => Kind::Stock,
@@ -241,8 +244,8 @@ fn settle_by_values(
     }
 }
 
-/// Given both `Item` and `Item name`, treats `Item` as the part number, provided that each of its values has only one
-/// name.
+/// If the header has both `Item` and `Item name`, treats `Item` as the part number, provided that each `Item` value
+/// always appears with the same name.
 fn take_codes(candidates: &mut [(Field, usize, usize)], below: &[Row]) {
     let column = |wanted: usize| {
         candidates.iter().find(|(field, rank, _)| *field == Field::Name && *rank == wanted).map(|it| it.2)
@@ -365,7 +368,7 @@ mod tests {
         assert!(
             error("Part,Qty,Quantity\nBolt,4,5\n").contains("(Qty, Quantity): choose one with --columns quantity=")
         );
-        assert!(error("Foo,Bar\nBolt,4\n").contains("no recognized part or quantity column among Foo, Bar"));
+        assert!(error("Foo,Bar\nBolt,4\n").contains("at least one was not recognized among Foo, Bar"));
         assert_eq!(find("", Kind::Bill), Err(FileError::Empty));
     }
 }

@@ -65,8 +65,8 @@ pub enum FileError {
     /// The file uses a legacy code page that cannot be determined.
     #[error("is not UTF-8 and could be {0}: save it as UTF-8, or specify --encoding")]
     Encoding(String),
-    /// The file is neither text nor a workbook.
-    #[error("is neither text nor a workbook: save it as CSV or XLSX")]
+    /// The file is not a workbook, and is not valid text in its encoding.
+    #[error("is neither a workbook nor valid text in its encoding: check --encoding, or save it as UTF-8 CSV or XLSX")]
     NotText,
     /// The workbook cannot be parsed.
     #[error("cannot be read as a workbook: {0}")]
@@ -103,7 +103,7 @@ pub enum FileError {
     },
     /// No row contains the required headings.
     #[error(
-        "has no recognized part or quantity column among {0}: specify them, \
+        "needs a part column and a quantity column, but at least one was not recognized among {0}: specify them, \
          as in --columns part=Article,quantity=Pieces"
     )]
     UnknownColumns(String),
@@ -153,6 +153,6 @@ pub enum FileError {
     #[error("refers to {0:?}, which matches several parts: use the part number")]
     SeveralParts(String),
     /// A part's total quantity overflows.
-    #[error("has a total quantity of {0} that is too large")]
+    #[error("has too large a total quantity for part {0:?}: check the quantities in its rows")]
     TooMany(String),
 }

@@ -12,7 +12,8 @@ use crate::identity::was_applied;
 use crate::known::{QUERIES_IN_FLIGHT, on_hand};
 use crate::ledger::{Step, Work, created};
 
-/// Fails if the caller is missing a required role, or if a stock count would change a frozen or closed account.
+/// Fails if the caller is missing a role required to create or define something, or if a stock count would change a
+/// frozen or closed account. The permission to count stock is not checked.
 pub async fn check(client: &Client, work: &Work) -> Result<(), ImportError> {
     check_permissions(client, work).await?;
     frozen(client, work).await
@@ -26,8 +27,8 @@ fn rejected(about: &str, rejection: api::Rejection, detail: &str) -> ImportError
 
 async fn check_permissions(client: &Client, work: &Work) -> Result<(), ImportError> {
     let caller = client.get_caller(api::GetCallerRequest {}).await?;
-    // Permissions inherited from another principal cannot be evaluated here. The first command will reveal a missing
-    // role.
+    // Skip the check if the caller inherits permissions from another principal, because those cannot be evaluated here.
+    // The ledger's response to the first command then reveals a missing role.
     let is_plain = |right: &api::Right| !matches!(right.over, Some(api::right::Over::SameAsPrincipalId(_)));
     if !caller.enabled || !caller.rights.iter().all(is_plain) {
         return Ok(());

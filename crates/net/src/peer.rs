@@ -14,7 +14,7 @@ pub struct Identity {
     pub name: Option<String>,
     /// Whether the peer presented a certificate.
     pub is_certified: bool,
-    /// The certificate's expiry time, in seconds since the Unix epoch.
+    /// The earliest expiry time in the certificate chain, in seconds since the Unix epoch; 0 without a certificate.
     pub valid_until: u64,
     /// Whether the peer is a node of the cluster.
     pub is_member: bool,
@@ -36,7 +36,7 @@ impl Peer {
     }
 
     pub(crate) fn set(&self, identity: Identity) {
-        // A connection has one handshake.
+        // The identity is set only once, because a connection has only one handshake.
         let _ = self.0.set(identity);
     }
 }

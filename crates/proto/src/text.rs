@@ -1,8 +1,9 @@
 //! Makes invisible and direction-changing characters visible, so that user-supplied text cannot pose as other text.
 //!
-//! A character is hidden if it is a control character or has the Unicode property `Default_Ignorable_Code_Point`, which
-//! includes the bidirectional controls. Some of these are part of correct spelling, and are kept where they have a
-//! visible effect: joiners in Persian and Indic words (RFC 5892, appendix A), and the parts of emoji (UTS #51).
+//! A character is hidden if it is a control character, a line or paragraph separator, an annotation mark or the blank
+//! Braille pattern, or has the Unicode property `Default_Ignorable_Code_Point`, which includes the bidirectional
+//! controls. Some of these are part of correct spelling, and are kept where they have a visible effect: joiners in
+//! Persian and Indic words (RFC 5892, appendix A), and the parts of emoji (UTS #51).
 
 use std::borrow::Cow;
 use std::fmt::Write as _;
@@ -83,7 +84,8 @@ fn affects_neighbours(before: &str, character: char, after: &str) -> bool {
             let emoji = before.strip_suffix(EMOJI_SELECTORS).unwrap_or(before).chars().next_back();
             previous.is_some_and(is_virama)
                 || next.is_some_and(is_virama)
-                // Between two letters that join anyway, a joiner has no effect.
+                // A joiner is kept only if exactly one of its neighbours can join. Between two letters that join
+                // anyway, it has no effect.
                 || (previous != Some(JOINER) && joins_forward() != joins_backward())
                 || (emoji.is_some_and(is_pictograph) && next.is_some_and(is_pictograph))
         }

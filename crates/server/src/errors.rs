@@ -35,13 +35,15 @@ pub enum ApiError {
     /// The message exceeds the size limit.
     #[error("{0}")]
     MessageTooLarge(String),
-    /// This node is not the leader. Send the request to the leader, or retry shortly.
+    /// This node is not the leader, or no leader could confirm a linearizable read. Send the request to the leader, or
+    /// retry shortly.
     #[error("this node is not the leader{}", leader.as_ref().map(|at| format!("; try {at}")).unwrap_or_default())]
     NotLeader {
         /// The leader's client endpoint, if this node knows it.
         leader: Option<String>,
     },
-    /// The leader, or a stream's node, cannot reach a majority (quorum). The commands may still be applied. Retry with the same ids.
+    /// The leader, or a stream's node, cannot reach a majority (quorum). The commands may still be applied. Retry with
+    /// the same ids.
     #[error("no majority of the cluster can be reached")]
     NoMajority,
     /// The leader could not be reached, or the connection to it was lost. Retry with the same ids.
@@ -89,8 +91,8 @@ pub enum ApiError {
     /// The request is addressed to another ledger that was formed separately under the same cluster name. Another node
     /// may belong to the intended ledger.
     #[error(
-        "this node belongs to another ledger with the same cluster name: it was started with a configuration that \
-         does not list the other nodes, and formed its own cluster"
+        "this node belongs to another ledger than the request is for: it may have been started with a configuration \
+         that does not list the other nodes, and formed its own cluster"
     )]
     WrongLedger,
     /// The caller is not allowed to perform this action.
@@ -130,8 +132,8 @@ pub enum ApiError {
         /// The sequence from which to resume.
         resume_from: Sequence,
     },
-    /// No voter can become the leader.
-    #[error("no voter is eligible to become the leader")]
+    /// The requested node cannot become the leader, or no node was requested and no voter can.
+    #[error("cannot transfer leadership: the new leader must be another voter that is reachable and not under repair")]
     NoCandidate,
     /// The membership change is invalid, or is not possible at the moment.
     #[error("{0}")]
@@ -145,7 +147,8 @@ pub enum ApiError {
     /// The result cannot be calculated from the current definitions.
     #[error("{0}")]
     Incalculable(String),
-    /// The node cannot read its own history and is stopping.
+    /// The node cannot read its own history, or found it inconsistent. After a storage fault the node also stops,
+    /// unless it tolerates a corrupt journal because there is no peer to repair it from.
     #[error("the node failed to read its journal or index")]
     Faulty,
 }

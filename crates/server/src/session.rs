@@ -9,7 +9,8 @@
 //! Requests that arrive together are queued as one batch. An invalid request gets an error response and the session
 //! continues, but undecodable bytes end it. After a server-side error (not the leader, overloaded), every later request
 //! is refused too, so that none overtakes the retry. A caller over its command rate limit gets the error after a pause.
-//! No large request is read during the pause, because the client would have to retry all of them.
+//! During the pause, reading stops at the first large request, because the client would have to retry everything that
+//! is read.
 
 use std::collections::VecDeque;
 
@@ -18,7 +19,7 @@ use tonic::{Code, Status, Streaming};
 
 use crate::auth::authenticate::Caller;
 use crate::batch::{RequestMeta, batch};
-use crate::cancel_on_disconnect::CancelTimers;
+use crate::cancel_on_disconnect::{CancelTimers, timer_commands};
 use crate::commands::Commands;
 use crate::errors::{ApiError, of_transport};
 use crate::limits::{QUOTA_PAUSE, QUOTA_PAUSE_MAX, ServerConfig};
@@ -37,7 +38,8 @@ const REQUEST: &str = "/counterfoil.v1.CommandService/Session request";
 /// The resource named in the error when a session is over its limits.
 const IN_FLIGHT: &str = "in-flight requests in this session";
 
-/// A request with at least this many commands waits for room. Its frames exceed 256 bytes, so h2 does not charge them.
+/// A request with at least this many commands waits for room instead of being refused. Its frames exceed 256 bytes, so
+/// leaving them unread does not count toward h2's limit on unread small frames.
 const LARGE_COMMANDS: usize = 8;
 
 /// One session of one client.
@@ -52,15 +54,15 @@ pub struct Session {
     /// The number of commands in `entries`.
     in_flight: usize,
     coalesced: CoalescedRequests,
-    calls: CancelTimers,
+    timers: CancelTimers,
     /// Batches submitted to the sequencer, oldest first.
     queued: VecDeque<QueuedBatch>,
     /// A large request that is waiting for room.
     held: Option<pb::SessionRequest>,
     /// The number of `entries` that were refused because of a limit.
     refused: usize,
-    /// Set once a request was refused because of a limit, after which no request is executed. The lane stays open for
-    /// earlier requests, which may not have been proposed yet.
+    /// Set once a request was refused because of a limit, after which no later request is executed. This is separate
+    /// from closing `lane`, which must stay open for earlier requests that have not been proposed yet.
     is_closed: bool,
     /// The time until which error responses are delayed after a rate limit was hit.
     paused_until: Option<Instant>,
@@ -110,7 +112,7 @@ impl Session {
             entries: VecDeque::new(),
             in_flight: 0,
             coalesced: CoalescedRequests::default(),
-            calls: CancelTimers::default(),
+            timers: CancelTimers::default(),
             queued: VecDeque::new(),
             held: None,
             refused: 0,
@@ -157,7 +159,7 @@ impl Session {
             tokio::select! {
                 biased;
                 outcome = outcome(self.queued.front_mut()) => self.settle(outcome),
-                () = self.calls.due() => self.call(),
+                () = self.timers.due() => self.renew_timers(),
                 () = end_of(self.paused_until) => self.paused_until = None,
                 request = self.requests.message(), if reads => {
                     self.take(request);
@@ -223,15 +225,17 @@ impl Session {
     }
 
     /// Renews the session's cancel-on-disconnect timers without waiting for the result, because the next renewal makes
-    /// up for a lost one. A node that is no longer the leader cannot renew and ends the session. Otherwise an idle
-    /// client would not learn that it must reconnect.
-    fn call(&mut self) {
-        let commands = self.calls.make();
+    /// up for a lost one. A node that is no longer the leader cannot renew the timers. It ends the session, so that
+    /// even an idle client learns that it must reconnect.
+    fn renew_timers(&mut self) {
+        let commands = self.timers.make();
         if let Err(api_error) = self.commands.sequencer.check_serving() {
             self.ended.get_or_insert(Err(api_error.into()));
             return;
         }
-        if let Ok((batch, _)) = batch(commands, usize::MAX, &self.caller) {
+        // The rate limit must not drop a renewal, because that would cancel the orders of a connected client.
+        let caller = self.caller.prepaid(commands.len());
+        if let Ok((batch, _)) = batch(commands, usize::MAX, &caller) {
             drop(self.commands.sequencer.submit(batch, None));
         }
     }
@@ -240,12 +244,13 @@ impl Session {
         let number = request.request_number;
         let span = self.commands.tracer.request(REQUEST, Some(Code::Cancelled));
         let span = span.map(|span| span.with_commands(request.commands.len()));
-        self.calls.note(&request.commands);
+        let timers = timer_commands(&request.commands);
         // The ledger checks the principal's roles, but does not know which token the session uses.
         let commands_max = self.commands.config.batch_commands_max;
         let validated = self.caller.check_token().and_then(|()| batch(request.commands, commands_max, &self.caller));
         let (meta, answer) = match validated {
             Ok((batch, meta)) => {
+                self.timers.note(&timers);
                 self.coalesced.batch.append(batch);
                 self.coalesced.requests += 1;
                 (meta, None)

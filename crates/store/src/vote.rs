@@ -21,7 +21,8 @@ const MAGIC: [u8; 8] = *b"CFOILVTE";
 const FORMAT_VERSION: u32 = 1;
 /// The number of copies in the file.
 const COPIES: usize = 2;
-/// The size of one copy, and so the offset of the second. A disk loses data a page at a time.
+/// The size of one copy, which is also the offset of the second copy. It is one page, because a disk loses data a page
+/// at a time.
 const COPY_BYTES: usize = 4096;
 
 /// The file's name in the data directory.
@@ -129,8 +130,9 @@ impl VoteFile {
     /// Checks the file against `log`, the last vote in the log, and then writes that vote to the file. `tail` is the
     /// log's last segment and the end offset of its records.
     ///
-    /// # Errors Returns [`StoreError::Corrupt`], naming the log's segment, if the file holds a newer vote than the log,
-    /// because the log must then have lost that vote. Also returns I/O errors.
+    /// # Errors
+    /// Returns [`StoreError::Corrupt`], naming the log's segment, if the file holds a newer vote than the log, because
+    /// the log must then have lost that vote. Also returns I/O errors.
     pub fn open(disk: &Disk, copy: &VoteCopy, log: Option<&Bytes>, tail: (&Path, u64)) -> Result<Self, StoreError> {
         let mut this = Self { disk: disk.clone(), path: copy.path.clone(), file: None, serial: 0 };
         let found = match read_newest(disk, &copy.path) {

@@ -49,7 +49,7 @@ enum Scenario {
     /// Do a rolling upgrade from --old-binary to this build, a rollback and a second upgrade; then raise the feature
     /// level and kill all nodes
     Upgrade,
-    /// Inject every fault that the target supports, in random order
+    /// Inject every fault that the target supports, except the upgrade, in random order
     All,
 }
 
@@ -106,19 +106,20 @@ pub struct Args {
     /// Stop after this many faults instead of after --seconds
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(1..))]
     kills: Option<u64>,
-    /// Load to run in addition to the steady transfers
+    /// Load to run in addition to the transfers that --writers send
     #[arg(long, value_enum, default_value = "all")]
     workload: Workload,
-    /// Number of steady writers, whose responses are used to measure pauses
+    /// Number of clients that send transfers throughout the run. A period in which none of them gets a response is
+    /// reported as a pause
     #[arg(long, default_value_t = 16, value_parser = clap::value_parser!(u32).range(1..=1_024))]
     writers: u32,
-    /// Commands per second over all steady writers; 0 is unlimited
+    /// Transfers per second that all --writers send together; 0 is unlimited
     #[arg(long, default_value_t = 1_000)]
     rate: u32,
     /// How long a client waits for one node before it tries another, in milliseconds
     #[arg(long, default_value_t = 500, value_parser = clap::value_parser!(u64).range(10..))]
     attempt_ms: u64,
-    /// Duration of a pause or network fault, in milliseconds
+    /// Duration of a pause or network fault, in milliseconds; `flap` lasts twice as long
     #[arg(long, default_value_t = 5_000, value_parser = clap::value_parser!(u64).range(100..))]
     hold_ms: u64,
     /// Fault-free interval before and after each fault, in milliseconds
@@ -136,7 +137,7 @@ pub struct Args {
     /// Configuration of the started nodes, such as timeouts
     #[command(flatten)]
     source: ConfigSource,
-    /// Executable of an earlier version that the started nodes run at first
+    /// Executable of an earlier version; the nodes that the test starts run it at first
     #[arg(long, value_name = "FILE", conflicts_with_all = ["dev", "compose", "endpoint"])]
     old_binary: Option<PathBuf>,
     /// Test the running `counterfoil dev` cluster in this directory
@@ -249,7 +250,7 @@ fn target(args: &Args) -> Result<TargetOptions, CliError> {
         return Ok(TargetOptions::Commands(args.endpoint.clone(), Box::new(templates)));
     }
     if templates.is_given() {
-        let reason = "requires --endpoint to identify the nodes".to_owned();
+        let reason = "this and the other --*-command options require --endpoint to identify the nodes".to_owned();
         return Err(CliError::Usage { option: "--kill-command", reason });
     }
     Ok(TargetOptions::Own(Box::new(OwnOptions {

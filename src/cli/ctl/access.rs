@@ -53,7 +53,7 @@ pub enum Verb {
     /// Create an access token to use instead of a client certificate. The token is printed only once, as plain
     /// text in every output format
     Token {
-        /// Name of the principal that the token authenticates; it must have a role
+        /// Name of the principal that the token authenticates; it must have, or have had, a role
         name: String,
         /// Days until the token expires [default: never]
         #[arg(long, value_name = "DAYS", value_parser = clap::value_parser!(u64).range(1..=36_500))]
@@ -108,7 +108,8 @@ pub struct Over {
     /// Scope the role to one plant (name or id)
     #[arg(long)]
     plant: Option<String>,
-    /// Use the scopes that another principal has for the same role, so that the other principal acts as a group
+    /// Scope the role to every scope in which this other principal has the same role; the other principal acts as a
+    /// group
     #[arg(long, value_name = "NAME")]
     same_as: Option<String>,
 }
@@ -171,7 +172,7 @@ async fn set(context: &mut Context, right: Right, key: Key, granted: bool) -> Re
 /// Reports the effect of a suspension. One command cancels a bounded number of orders, so some may remain open.
 async fn report_suspension(context: &Context, name: &str, result: &api::CommandResult) -> Result<(), CliError> {
     if !context.client.get_caller(api::GetCallerRequest {}).await?.enabled {
-        let reason = "access control is disabled, so this has no effect until you run `ctl access enable`";
+        let reason = "access control is disabled, so its requests are still accepted until you run `ctl access enable`";
         return Err(CliError::Check(format!("{name} is suspended, but {reason}")));
     }
     let sequence = result.position.map_or(0, |position| position.sequence);

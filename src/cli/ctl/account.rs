@@ -14,10 +14,10 @@ pub enum Verb {
         /// Id of the new account: any unused number above 0
         #[arg(long)]
         account_id: u64,
-        /// Make it an issuer: an account that may go below zero in every asset, through which value enters the ledger
+        /// Make the account an issuer. An issuer may go below zero in every asset, which is how value enters the ledger
         #[arg(long)]
         issuer: bool,
-        /// Restrict the account to the assets allowed with `set-asset`
+        /// Let the account receive only the assets allowed with `set-asset`
         #[arg(long)]
         restricted: bool,
         /// Application-defined value: up to 32 hexadecimal digits
@@ -80,14 +80,14 @@ pub enum Verb {
         #[command(flatten)]
         key: Key,
     },
-    /// Set an account's credit limit for an asset, and whether it may hold the asset
+    /// Set an account's credit limit for an asset, and whether it may receive the asset
     SetAsset {
         /// Account id
         account: u64,
         /// Asset code or id
         #[arg(long)]
         asset: String,
-        /// Forbid a restricted account to hold the asset [default: allow]
+        /// Forbid a restricted account to receive the asset; it keeps its balance [default: allow]
         #[arg(long)]
         forbid: bool,
         /// Credit limit: how far below zero the available balance may go

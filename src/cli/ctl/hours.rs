@@ -40,7 +40,7 @@ pub struct Args {
     /// Last day of the schedule [default: one year from now]
     #[arg(long, value_name = "DATE", value_parser = date, requires = "open")]
     until: Option<Date>,
-    /// Remove the schedule, so that the phase changes only manually
+    /// Remove the schedule. The phase then changes only manually or through a price band auction
     #[arg(long, conflicts_with_all = ["open", "until"])]
     none: bool,
     #[command(flatten)]
@@ -118,7 +118,7 @@ async fn show(context: &mut Context, market: &str, fresh: ConsistencyArgs) -> Re
     }
     let schedule = response.market.unwrap_or_default().schedule;
     if schedule.is_empty() {
-        return print("the market has no schedule: its phase changes only manually");
+        return print("the market has no schedule: its phase changes only manually or through a price band auction");
     }
     let rows = schedule.iter().map(|change| vec![time(change.time), words::phase(change.phase)]);
     context.print_table(&[Column::Text("from"), Column::Text("phase")], rows)

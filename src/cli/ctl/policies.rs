@@ -26,7 +26,7 @@ pub struct Keep {
     /// Account id of the location that the policy applies to [default: the whole plant]
     #[arg(long)]
     location: Option<u64>,
-    /// Safety stock, which planning does not use to cover demand
+    /// Safety stock, which planning replenishes in addition to demand
     #[arg(long, default_value = "0")]
     safety_stock: String,
     /// Replenish when available plus on-order stock is at or below this level; with 0, replenish only below the safety
@@ -36,7 +36,8 @@ pub struct Keep {
     /// Replenish up to this level; 0 replenishes only the quantity needed
     #[arg(long, default_value = "0")]
     maximum: String,
-    /// Location to replenish from: in another plant for a plant's policy, in the same plant for a location's policy
+    /// Location to replenish from. The source must be in the same plant if --location is given, and in another plant
+    /// otherwise
     #[arg(long, value_name = "LOCATION")]
     from: Option<u64>,
     /// Lead time of a transfer between plants, in working days

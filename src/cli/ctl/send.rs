@@ -39,8 +39,8 @@ fn item_of(body: &api::command::Body) -> Option<u32> {
     })
 }
 
-/// Converts the error of sending the command `id`. After a timeout the command may have been applied, so the message tells
-/// the user to retry with the same id: a new id could apply it twice.
+/// Converts the error of sending the command `id`. After a timeout the command may have been applied, so the message
+/// tells the user to retry with the same id: a new id could apply it twice.
 pub fn send_error(error: ClientError, id: CommandId) -> CliError {
     match error {
         ClientError::Deadline { .. } => {
@@ -62,7 +62,8 @@ impl Context {
         key: Key,
         body: api::command::Body,
     ) -> Result<api::CommandResult, CliError> {
-        // Fail before sending: a user who corrects the option and runs the command again must not apply it twice.
+        // Reject an unsupported output format before sending. Otherwise a user who corrects `--output` and runs the
+        // command again would apply it twice.
         self.require_non_spreadsheet()?;
         let id = key.id.unwrap_or_else(random_id);
         let command = api::Command { id: id_to_bytes(id), linked: false, body: Some(body.clone()) };

@@ -13,16 +13,16 @@ pub struct Args {
     /// Sequence number to start from [default: the next event]
     #[arg(long, default_value_t = 0, hide_default_value = true, value_name = "SEQUENCE")]
     from: u64,
-    /// Exit after the event with this sequence number [default: run until interrupted]
+    /// Exit after the command or expiry that produced this event [default: run until interrupted]
     #[arg(long, value_name = "SEQUENCE")]
     to: Option<u64>,
-    /// Show only events of these accounts (comma-separated ids)
+    /// Show only the commands and expiries that involve these accounts (comma-separated ids)
     #[arg(long, value_delimiter = ',')]
     account: Vec<u64>,
-    /// Show only events of these markets (comma-separated symbols or ids)
+    /// Show only the commands and expiries that involve these markets (comma-separated symbols or ids)
     #[arg(long, value_delimiter = ',')]
     market: Vec<String>,
-    /// Show only events of these assets (comma-separated codes or ids)
+    /// Show only the commands and expiries that involve these assets (comma-separated codes or ids)
     #[arg(long, value_delimiter = ',')]
     asset: Vec<String>,
 }

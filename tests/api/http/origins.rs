@@ -73,10 +73,9 @@ async fn only_listed_origins_may_read_and_only_the_api() {
     }
     let (_, headers, _) = web.read(0, from(APP, Method::OPTIONS, EXECUTE)).await;
     let allowed = headers[ACCESS_CONTROL_ALLOW_HEADERS].to_str().expect("text");
-    assert!(
-        ["authorization", "cache-control", "content-type", "last-event-id"].iter().all(|name| allowed.contains(name)),
-        "{allowed}"
-    );
+    for name in ["authorization", "cache-control", "content-type", "last-event-id", "traceparent", "tracestate"] {
+        assert!(allowed.contains(name), "{allowed}");
+    }
     for (method, path) in [(Method::GET, "/markets"), (Method::OPTIONS, "/markets"), (Method::POST, "/sign-in")] {
         let (_, headers, _) = web.read(0, from(APP, method, path)).await;
         assert!(!headers.keys().any(|name| name.as_str().starts_with("access-control")), "{path}: {headers:?}");
@@ -123,7 +122,7 @@ async fn ticket_opens_only_streams_on_any_node_while_its_token_is_valid() {
     let watch = |account: u64| format!("/v1/EventService/Watch?filter.accountIds={account}&ticket={ticket}");
     let with_symbol = format!("{}&fromSequence=1&filter.assetIds=USD", watch(ANN));
     for index in 0..3 {
-        // A linearizable read makes the node apply the token.
+        // A linearizable read ensures that this node has applied the command that added the token.
         assert_eq!(web.as_client(&pki, Some("client"), None).get(index, MARKETS).await.0, StatusCode::OK);
         let (_, first) = Events::get(&anonymous, index, &with_symbol, None).await.next().await.expect("records");
         assert!(first["records"].is_array(), "{first}");

@@ -6,7 +6,7 @@ use crate::types::{AuditAct, CommandId, Over, PrincipalId, PrincipalName, Role, 
 record! {
     /// Grants or revokes a role.
     pub struct SetRole {
-        /// The principal, which is created if it does not exist.
+        /// The principal. A grant creates it if it does not exist.
         pub principal: PrincipalName,
         /// The role.
         pub role: Role,
@@ -62,8 +62,8 @@ record! {
 }
 
 record! {
-    /// Records an action other than a command in the audit trail. Only nodes submit this command, each for the requests
-    /// that it received.
+    /// Records an action other than a command in the audit trail. Clients cannot submit this command: each node submits
+    /// it for the requests that the node received.
     pub struct AddAuditEntry {
         /// The kind of action.
         pub act: AuditAct,

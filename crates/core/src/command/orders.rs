@@ -31,9 +31,11 @@ record! {
         pub quantity: Quantity,
         /// The order type and price.
         pub pricing: Pricing,
-        /// The time in force. Market orders are [`TimeInForce::ImmediateOrCancel`] or [`TimeInForce::FillOrKill`].
+        /// The time in force. A market order without a stop is [`TimeInForce::ImmediateOrCancel`] or
+        /// [`TimeInForce::FillOrKill`], or [`TimeInForce::GoodForAuction`] if it has a worst price.
         pub time_in_force: TimeInForce,
-        /// The expiry time of a [`TimeInForce::GoodTillDate`] order. `None` for all other orders.
+        /// The expiry time of a [`TimeInForce::GoodTillDate`] order. `None` for all other orders, except that the event
+        /// that accepts a day order holds the market's closing time here.
         pub expires_at: Option<Timestamp>,
         /// Whether the order is rejected if it would trade on entry.
         pub post_only: bool,
@@ -79,11 +81,12 @@ tagged! {
         /// The display quantity of an iceberg order (FIX tag 1138). Each new slice goes to the back of the queue at its
         /// price.
         2 => Display(Quantity),
-        /// A trailing distance, instead of a stop price (FIX tag 1094, value 8). The order waits for a trade this far
-        /// below the highest price since its entry (sell), or this far above the lowest (buy).
+        /// A trailing distance, used instead of a stop price (FIX tag 1094, value 8). A sell is triggered by a trade
+        /// this far below the highest price since the order was entered, and a buy by a trade this far above the lowest
+        /// price.
         3 => Trail(Price),
-        /// The stop leg of a one-cancels-the-other order, which rests in the book while it waits. When the stop is
-        /// reached, the order leaves the book and its open quantity re-enters at this price.
+        /// The stop leg of a one-cancels-the-other order. The order rests in the book until a trade reaches its stop
+        /// price. The order then leaves the book, and its open quantity is entered again with this pricing.
         4 => StopLeg(Pricing),
     }
 }

@@ -40,10 +40,12 @@ record! {
 }
 
 record! {
-    /// How far from a reference price an order may trade, and what happens if it would trade further away.
+    /// A market's price bands: the maximum distance of a trade from a reference price, and the action to take if an
+    /// order would trade further away.
     #[derive(Copy, Default)]
     pub struct PriceBands {
-        /// The maximum distance from the last auction price, in millionths of that price. Zero disables the band.
+        /// The maximum distance from the last trade price as of the end of the last auction, in millionths of that
+        /// price. The band does not apply before the first auction. Zero disables the band.
         pub static_band: u32,
         /// The maximum distance from the last trade price before the order arrived, in millionths of that price. Zero
         /// disables the band.

@@ -2,8 +2,9 @@
 //!
 //! Goods that leave a plant's locations for an account outside the plant count as delivered, whether by an issue, a
 //! transfer, a trade or a move to another plant. Goods that go to the plant's own issuers were consumed, scrapped or
-//! written off instead. Deliveries are derived from a record's postings when its command is applied, so a new way of
-//! moving goods cannot bypass the plans.
+//! written off instead. Returns to a supplier are not deliveries either, and neither are moves to a plant whose stock
+//! policy sources the item from this plant. Deliveries are derived from a record's postings when its command is
+//! applied, so a new way of moving goods cannot bypass the plans.
 //!
 //! A delivery first consumes the receiver's customer orders. Any excess consumes the demand in other plans, earliest
 //! due day first, as sales consume a forecast. A quantity beyond all demand has no effect. Returned goods do not
@@ -22,7 +23,8 @@ use crate::types::{AccountId, AssetId, Day, PlanId, PlanLineId, PlantId, Quantit
 /// The sort key of a demand line: asset, plant, customer, due day, plan and line number.
 pub type DemandKey = (AssetId, PlantId, Option<AccountId>, Day, PlanId, PlanLineId);
 
-/// The lines of firmed plans that are not fully delivered, in the order in which they are consumed.
+/// The lines of firmed plans that are not fully delivered. Deliveries consume the lines of one asset, plant and customer
+/// in key order, which is earliest due day first.
 pub type OpenDemand = BTreeMap<DemandKey, Slot>;
 
 /// The net stock change per asset and plant.
@@ -38,7 +40,8 @@ impl Plant {
 }
 
 impl Ledger {
-    /// Consumes demand for the goods that the current record moved out of plants, and emits an event if there was any.
+    /// Counts the goods that the current record moved out of plants as deliveries against open demand lines. Emits an
+    /// event if any demand was consumed.
     #[inline]
     pub(crate) fn consume_delivered_demand(&mut self, effects: &mut Effects) {
         if !self.production.plans.open_demand.is_empty() && self.has(Rule::DeliveriesConsumeDemand) {
@@ -74,8 +77,8 @@ impl Ledger {
     }
 
     /// Returns an event's net change to each plant's stock of assets that have open demand. Goods that go to a plant's
-    /// own issuers do not count as leaving it. Debits precede credits, so the plant that lost the goods is already
-    /// known when the issuer's credit is reached.
+    /// own issuers do not count as leaving it. An event's debits precede its credits, so when the loop reaches a credit
+    /// to an issuer, it already knows which plant lost the goods.
     fn stock_changes(&self, postings: &[Posting]) -> StockChanges {
         let production = &self.production;
         let mut taken = StockChanges::new();
@@ -105,7 +108,8 @@ impl Ledger {
         postings: &[Posting],
         receivers: &mut BTreeMap<AccountId, i128>,
     ) {
-        // Skip transfers between plants: their demand ends through the receiving plant's purchase.
+        // Skip replenishment transfers to another plant. The demand for such a transfer comes from the receiving
+        // plant's planned purchase, and ends when that purchase is received.
         let is_transfer = |account| self.is_supplied_by(account, asset, plant);
         let plant = self.production.plants.find(plant).map(|entry| &entry.plant);
         let is_own = |account| plant.is_some_and(|it| it.locations.contains(&account) || it.is_own_issuer(account));
@@ -119,7 +123,8 @@ impl Ledger {
         }
     }
 
-    /// Consumes a customer's demand, or general demand if `customer` is `None`. Returns the unused quantity.
+    /// Counts a delivered quantity against a customer's demand lines, or against general demand if `customer` is
+    /// `None`. Returns the quantity left over when the demand runs out or `lines` reaches its limit.
     fn consume_demand(
         &mut self,
         of: (AssetId, PlantId),

@@ -3,8 +3,9 @@
 //!
 //! - Demand: the undelivered lines of all firmed plans, an optional draft plan, what-if lines, the shortages of
 //!   released work orders, the requirements of planned work orders, and transfers to other plants.
-//! - Stock: the available stock in all the plant's locations, which excludes reservations by orders, pending transfers
-//!   and work orders. A release moves it to the location where it is needed.
+//! - Stock: the available stock in the plant's active locations, which excludes blocked lots and reservations by
+//!   orders, pending transfers and work orders. Stock in any of these locations counts, because releasing a work order
+//!   moves materials to the order's location.
 //! - Scheduled receipts: the remaining products and by-products of work orders, and outstanding planned purchases.
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -97,7 +98,7 @@ pub enum ReceiptSource {
 /// An error from a requirements calculation.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum RequirementsError {
-    /// The parameters refer to something that does not exist.
+    /// The parameters refer to something that does not exist, or the demand requires a phantom that has no BOM.
     Rejected(Rejection),
     /// A work order's requirements or output cannot be determined.
     WorkOrder {
@@ -187,7 +188,8 @@ pub struct Requirements {
     pub plan: mrp::Plan,
     /// The source of each demand line.
     pub demand_sources: Vec<DemandSource>,
-    /// The scheduled receipts.
+    /// The scheduled receipts. A receipt that `advice` recommends expediting has the advised day as its due day,
+    /// whether or not the calculation assumed expediting.
     pub receipts: Vec<Receipt>,
     /// The source of each scheduled receipt.
     pub receipt_sources: Vec<ReceiptSource>,
@@ -266,7 +268,8 @@ impl Ledger {
     /// orders. The calculation itself then runs without the ledger.
     ///
     /// # Errors
-    /// Returns an error if the parameters refer to something that does not exist.
+    /// Returns an error if the parameters refer to something that does not exist, the demand requires a phantom that
+    /// has no BOM, a work order's requirements cannot be determined, or an item's stock overflows.
     pub fn requirements_input(&self, mrp_query: &RequirementsQuery) -> Result<RequirementsInput, RequirementsError> {
         self.known_plant(mrp_query.plant)?;
         let mut items = self.items_to_plan(mrp_query)?;
@@ -328,7 +331,8 @@ impl Ledger {
         Ok(input)
     }
 
-    /// Rejects demand that requires a phantom without a BOM, because its orders could be neither exploded nor released.
+    /// Rejects demand that requires a phantom without a BOM, because the resulting orders could be neither exploded nor
+    /// released.
     fn check_phantoms(&self, input: &RequirementsInput) -> Result<(), Rejection> {
         let items = &self.production.items;
         let mut seen = vec![false; items.len() as usize];
@@ -356,7 +360,8 @@ impl Ledger {
         planned.expect("a stored calendar is valid")
     }
 
-    /// Applies the plant's policy and the item's first supplier to an item. Returns the item's source, if known.
+    /// Applies the plant's stock policy and the terms of the item's first supplier to the item's planning data. Returns
+    /// where the item is procured from, if known.
     fn adapt(&self, plant: PlantId, item: &mut mrp::Item) -> Option<Procurement> {
         let policy = self.policy_in(plant, self.item(item.id)?);
         (item.safety_stock, item.maximum) = (policy.safety_stock, policy.maximum);
@@ -439,7 +444,8 @@ impl Ledger {
         input.add_receipt(receipt_source, order.product, Quantity(order.left()), order.due);
         let yields = planned.iter().flat_map(|planned| &planned.yields).chain(view.yields.iter().copied());
         for order_yield in yields {
-            // Round the cumulative yield, as the postings do, because fractions add up across completions.
+            // Round the cumulative by-product yield, as completions do when they post it, because fractions of a unit
+            // add up across completions.
             let by = |units: u64| order_yield.of(units).ok_or(Rejection::Overflow);
             let quantity = by(order.quantity.0)?.saturating_sub(by(order.done())?);
             if quantity > 0 {
@@ -457,8 +463,8 @@ impl Ledger {
 }
 
 impl RequirementsInput {
-    /// Adds a demand line. Lines due on the same day are served in the order added: open orders, then plans, then
-    /// what-if lines.
+    /// Adds a demand line. Lines due on the same day are served in the order added: work orders, then transfers to
+    /// other plants, then plans, then what-if lines.
     fn add_demand(&mut self, demand_source: DemandSource, item: AssetId, quantity: Quantity, due: Day) {
         if quantity > Quantity(0) {
             let id = self.demand_sources.len() as u64;

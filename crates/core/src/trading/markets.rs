@@ -77,7 +77,8 @@ impl MarketEntry {
         }
     }
 
-    /// Rejects an order that is not valid in the current phase. A waiting stop order does not take part in an auction.
+    /// Rejects an order that is not valid in the current phase. `waits` is whether the order is a stop order that waits
+    /// outside the book. Such an order does not take part in an auction.
     #[inline]
     pub(super) fn check_phase(&self, order: &Order, waits: bool) -> Result<(), Rejection> {
         let is_for_auction = order.time_in_force == TimeInForce::GoodForAuction;
@@ -97,7 +98,7 @@ impl MarketEntry {
     }
 }
 
-/// Rejects fee rates above 100%, and a rebate that exceeds the taker's fee.
+/// Rejects fee rates above 100%, a negative taker rate, and a rebate that exceeds the taker's fee.
 fn check_fees(maker: FeeRate, taker: FeeRate) -> Result<(), Rejection> {
     let (maker, taker) = (i64::from(maker.0), i64::from(taker.0));
     let in_range = (-FeeRate::UNIT..=FeeRate::UNIT).contains(&maker) && (0..=FeeRate::UNIT).contains(&taker);

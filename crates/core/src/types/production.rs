@@ -192,11 +192,13 @@ numbered! {
     pub enum WorkOrderChange {
         /// Starts the order. Reporting work also starts it.
         Start = 1,
-        /// Puts the order on hold and keeps its reservations. Until it is resumed, it can only be ended.
+        /// Puts the order on hold and keeps its reservations. An order on hold can only be resumed, closed or
+        /// cancelled.
         Hold = 2,
         /// Resumes the order.
         Resume = 3,
-        /// Closes the order with the quantity made so far, and releases its reservations.
+        /// Closes an order that is in progress or completed, with the quantity made so far, and releases its
+        /// reservations.
         Close = 4,
         /// Cancels the order before completion, and releases its reservations.
         Cancel = 5,

@@ -128,7 +128,7 @@ fn distinct_keys_never_become_one_id() {
         keys.push(format!("order-2026-12-26-{:05}", random.below(100_000)));
         keys.push(format!("{:022x}", id >> 40));
         for key in keys {
-            // Base64 has its unused bits in character 21.
+            // Often vary the character at index 21, which holds the unused bits of a base64 id.
             let anywhere = random.below(key.len() as u64) as usize;
             let at = *random.pick(&[21, anywhere]);
             let mut texts_by_id = HashMap::new();
@@ -167,6 +167,20 @@ fn numbers_are_read_exactly_or_rejected() {
     }
     assert_eq!(["0.0", "-0", "0e999"].map(read_amount), [Some(0); 3]);
     assert_eq!(["18446744073709551616", "true", "false", "\"\"", "\"1.5\"", "[1]"].map(read_amount), [None; 6]);
+}
+
+#[test]
+fn quoted_negative_zero_is_refused() {
+    assert_eq!([r#""-0""#, r#""-00""#, r#""-5""#].map(read_amount), [None; 3]);
+    assert_eq!([r#""5""#, r#""05""#, r#""0""#].map(read_amount), [Some(5), Some(5), Some(0)]);
+    let fields = request_fields();
+    let signed = fields.iter().find(|it| matches!(it.kind(), Kind::Int32 | Kind::Sint32) && !it.is_list());
+    let signed = signed.expect("a signed field");
+    let read = |text: &str| {
+        let message = decode(signed.parent_message(), &json!({ signed.json_name(): text }).to_string());
+        message.ok()?.get_field(signed).as_i32()
+    };
+    assert_eq!(["-5", "5", "+5", "-0"].map(read), [Some(-5), Some(5), Some(5), None]);
 }
 
 /// The gateway infers from a field's name whether it accepts a time, a market symbol or an asset code. Checks those

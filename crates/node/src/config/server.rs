@@ -10,14 +10,14 @@ pub struct ServerConfig {
     pub message_mib: usize,
     /// Timeout of a unary call, in milliseconds.
     pub request_timeout_ms: u64,
-    /// Maximum number of concurrent streams on one connection.
+    /// Maximum number of concurrent calls and streams on one connection.
     pub streams_per_connection: u32,
     /// Maximum number of calls in flight, not counting health checks.
     pub calls: usize,
     /// Maximum number of open sessions, watches and market data streams, across all connections.
     pub streams: usize,
-    /// A stream is ended if its client leaves a response unread for this long, in milliseconds. After twice this time
-    /// the connection is closed.
+    /// A stream is ended if its client leaves a response unread for this long, in milliseconds. If the response is
+    /// still unread after twice this time, the connection is closed.
     pub slow_reader_ms: u64,
     /// Maximum number of commands that are queued or in a proposal. Further commands fail with `RESOURCE_EXHAUSTED`.
     pub queued_commands: usize,

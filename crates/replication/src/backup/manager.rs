@@ -61,7 +61,8 @@ pub struct BackupManagerOptions {
     pub log_bytes_max: u64,
     /// A scratch directory for test restores, removed after each one.
     pub scratch: PathBuf,
-    /// A test restore does not build a state in memory that exceeds roughly this many bytes.
+    /// The approximate size limit, in bytes, for the state that a test restore builds in memory. A larger state is not
+    /// built.
     pub trial_state_bytes_max: u64,
     /// The disk that holds the scratch directory.
     pub disk: Disk,
@@ -105,6 +106,8 @@ struct ManagerInner {
     hold: Hold,
     manager_state: Mutex<ManagerState>,
     changed: Notify,
+    /// Held while the target is read for a client's request.
+    listing: Arc<tokio::sync::Mutex<()>>,
 }
 
 /// Schedules, runs and monitors backups. Cheap to clone.
@@ -119,8 +122,9 @@ impl BackupManager {
     pub fn new(options: BackupManagerOptions, cluster: ClusterId, replica: Replica, readers: Readers) -> Self {
         replica.backup_jobs().open(identity::NodeId(replica.status().node));
         let hold = Hold::new(options.log_bytes_max);
-        let (manager_state, changed) = (Mutex::default(), Notify::new());
-        Self { shared: Arc::new(ManagerInner { options, replica, readers, cluster, hold, manager_state, changed }) }
+        let (manager_state, changed, listing) = (Mutex::default(), Notify::new(), Arc::default());
+        let inner = ManagerInner { options, replica, readers, cluster, hold, manager_state, changed, listing };
+        Self { shared: Arc::new(inner) }
     }
 
     fn manager_state(&self) -> MutexGuard<'_, ManagerState> {
@@ -184,7 +188,7 @@ impl BackupManager {
     fn clear_abandoned(&self, catalogue: &Catalogue) {
         let vault = self.shared.options.vault.as_ref();
         let abandoned = self.manager_state().abandoned.clone();
-        // A backup with a manifest did complete: only the target's response was lost.
+        // If the backup has a manifest, it did complete and only the target's response was lost, so keep it.
         let is_settled = |id: &&String| catalogue.find(id).is_some() || abandon(vault, id).is_ok();
         for id in abandoned.iter().filter(is_settled) {
             self.manager_state().abandoned.remove(id);
@@ -224,7 +228,8 @@ impl BackupManager {
         let next = self.manager_state().catalogue.newest().map(|newest| newest.end.next_index());
         match next.filter(|_| !self.shared.options.schedule.is_empty()) {
             Some(next) => self.shared.hold.keep_from(next),
-            // The first backup starts from a snapshot.
+            // No entries need to be retained: either no backups are scheduled, or none exists yet and the first backup
+            // starts from a snapshot.
             None => self.shared.hold.release(),
         }
     }
@@ -286,7 +291,8 @@ impl BackupManager {
                 .filter(|(_, peer)| near(peer.matched.map(|matched| matched.0)))
                 .map(|(id, peer)| (*id, peer.node.clone()))
                 .collect();
-            // Prefer the previous assignee: if it is still running this job, it will not start a duplicate.
+            // Prefer the node that was assigned the previous job: if that node is still running this job, it will not
+            // start a duplicate.
             let before = self.manager_state().assigned.as_ref().map(|(_, node, _)| *node);
             eligible.sort_by_key(|(id, _)| (Some(*id) != before, *id));
             for (id, node) in eligible {
@@ -405,8 +411,9 @@ impl BackupManager {
         self.remove_expired(&catalogue)
     }
 
-    /// Returns the backups that a new one may build on. First checks each backup that has no check result because its
-    /// job was interrupted: if that backup were corrupt, the new one would pass verification but could not be restored.
+    /// Returns the backups that a new backup may build on. First checks each existing backup that has no check result
+    /// because its job was interrupted. If such a backup were corrupt, a new backup built on it would pass verification
+    /// but could not be restored.
     fn verified_backups(&self, control: &Control) -> Result<Catalogue, BackupError> {
         let (catalogue, mut unusable) = (self.read_catalogue()?, Vec::new());
         for Manifest { id, .. } in &catalogue.backups {
@@ -456,7 +463,8 @@ impl BackupManager {
         if made.is_err() {
             self.manager_state().abandoned.insert(id.to_owned());
         }
-        // Stop on local corruption: the next start repairs it from other nodes. Until then this node cannot back up.
+        // Stop the node if its own files are corrupt. It cannot create backups until the next startup has repaired the
+        // files from other nodes.
         if let Err(BackupError::Store(error @ StoreError::Corrupt { .. })) = &made
             && replica.status().members.len() > 1
         {
@@ -545,7 +553,13 @@ impl BackupManager {
     /// Returns a [`BackupError`] if the target cannot be read or the node is stopping.
     pub async fn list(&self) -> Result<(Vec<(Manifest, Option<Finding>)>, Vec<String>), BackupError> {
         let manager = self.clone();
-        machine::blocking(move || manager.refresh()).await.unwrap_or(Err(BackupError::Stopped))?;
+        // The thread holds the lock, so that requests to a stalled target block only one thread, even if they time out.
+        let listing = Arc::clone(&self.shared.listing).lock_owned().await;
+        let refresh = move || {
+            let _listing = listing;
+            manager.refresh()
+        };
+        machine::blocking(refresh).await.unwrap_or(Err(BackupError::Stopped))?;
         let manager_state = self.manager_state();
         let found = |manifest: &Manifest| manager_state.findings.get(&manifest.id).map(|(_, finding)| finding.clone());
         let backups =

@@ -8,7 +8,7 @@ use crate::health::status;
 use crate::replica::Replica;
 use crate::types::{Node, NodeId};
 
-/// Number of failed transfer attempts after which a leader that still has a quorum stops its node.
+/// A leader stops its own node after this many leadership transfer attempts have failed while it still had a quorum.
 const TRIES: u32 = 3;
 
 /// The reason a leadership transfer failed.
@@ -33,7 +33,7 @@ pub enum TransferError {
 
 impl Replica {
     /// Transfers leadership to the voter `to`, or else to the voter with the most complete log, and waits until it has
-    /// taken over. Returns the new leader.
+    /// taken over. Returns the new leader, which may differ from `to`.
     ///
     /// A leader that has started a transfer accepts no more proposals, and openraft cannot abort a transfer. So the
     /// transfer continues even if the caller stops waiting. If the target does not take over, the transfer is retried

@@ -39,8 +39,10 @@ pub struct Caller {
     identity_claim: Option<Identity>,
     /// The caller connected over TLS but presented neither a certificate nor a token.
     is_anonymous_tls: bool,
-    /// The caller presented a certificate, with or without a name, or a token.
+    /// The caller presented a certificate, with or without a name, or a token. False for a node acting on its own behalf.
     has_credential: bool,
+    /// The request's `Authorization` header is malformed; see [`is_malformed`].
+    has_malformed_authorization: bool,
     /// The caller is a cluster node acting on its own behalf.
     is_node: bool,
     quota: Option<Arc<Quota>>,
@@ -97,7 +99,8 @@ impl Caller {
     /// Authenticates the sender of a request on this connection.
     ///
     /// # Errors
-    /// Returns [`ApiError::Unauthenticated`] if the request has a token that is invalid or was sent without TLS.
+    /// Returns [`ApiError::Unauthenticated`] if the request has a token that is invalid or was sent without TLS, or if
+    /// its `Authorization` header is malformed while access control is enabled.
     pub fn identify(headers: &http::HeaderMap, peer: &Peer, principals: &Principals) -> Result<Self, ApiError> {
         let identity = peer.identity();
         let identity_claim = if let Some(token) = bearer(headers) {
@@ -131,15 +134,27 @@ impl Caller {
             })
         };
         let is_anonymous_tls = identity_claim.is_none() && identity.is_some_and(|identity| !identity.is_certified);
-        Ok(Self {
+        let caller = Self {
             principals: principals.clone(),
             identity_claim,
             is_anonymous_tls,
             has_credential: identity.is_some() && !is_anonymous_tls,
+            has_malformed_authorization: headers.get(http::header::AUTHORIZATION).is_some_and(is_malformed),
             is_node: false,
             quota: None,
             within: None,
-        })
+        };
+        caller.check_authorization_header().map(|()| caller)
+    }
+
+    /// Refuses a malformed `Authorization` header, because the request would otherwise run with the roles of the client
+    /// certificate. While access control is disabled, roles have no effect and the header is ignored. Every permission
+    /// check repeats this check, because access control may have been enabled since the caller was identified.
+    fn check_authorization_header(&self) -> Result<(), ApiError> {
+        if self.has_malformed_authorization && self.access_policy().enforced {
+            return Err(ApiError::Unauthenticated(AUTHORIZATION_MALFORMED));
+        }
+        Ok(())
     }
 
     /// Returns the caller for a cluster node that acts on its own behalf.
@@ -150,6 +165,7 @@ impl Caller {
             identity_claim: None,
             is_anonymous_tls: false,
             has_credential: false,
+            has_malformed_authorization: false,
             is_node: true,
             quota: None,
             within: None,
@@ -162,8 +178,9 @@ impl Caller {
         self.is_node
     }
 
-    /// Returns whether a change of access can affect the caller. Without TLS, no caller can enable access control or
-    /// present a token. With TLS, a caller without a credential is always denied, and a node is always allowed.
+    /// Returns whether a change of access control (roles, tokens, or enabling it) can affect the caller. That is so
+    /// only for a caller with a credential. Without TLS, no caller can enable access control or present a token. With
+    /// TLS, a caller without a credential is always denied, and a node is always allowed.
     #[must_use]
     pub const fn is_subject_to_access_changes(&self) -> bool {
         self.has_credential
@@ -200,6 +217,14 @@ impl Caller {
     #[must_use]
     pub fn span(&self, name: &'static str, commands: usize) -> Option<OpenSpan> {
         self.within.as_ref().map(|within| within.span(name, commands))
+    }
+
+    /// Charges `commands` commands even if the caller is over its rate limit. Returns a caller without a rate limit, to
+    /// submit them as.
+    #[must_use]
+    pub fn prepaid(&self, commands: usize) -> Self {
+        self.quota.iter().for_each(|quota| quota.charge(commands));
+        self.clone().with_quota(None)
     }
 
     /// Charges `commands` commands to the caller's rate limit.
@@ -260,8 +285,10 @@ impl Caller {
     /// disabled.
     ///
     /// # Errors
-    /// Returns [`ApiError::Unauthenticated`] if the token has expired or was revoked.
+    /// Returns [`ApiError::Unauthenticated`] if the token has expired or was revoked, or if the `Authorization` header
+    /// is malformed while access control is enabled.
     pub fn check_token(&self) -> Result<(), ApiError> {
+        self.check_authorization_header()?;
         match self.identity_claim {
             Some(identity @ Identity { credential: Credential::Token(_), .. }) => {
                 identity.check_credential(&self.principals)
@@ -285,6 +312,7 @@ impl Caller {
         if !self.access_policy().enforced {
             return self.check_token();
         }
+        self.check_authorization_header()?;
         let unnamed = "access control is enabled: present a certificate with a principal name, or a token";
         let identity_claim = self.identity_claim.ok_or(ApiError::Unauthenticated(unnamed))?;
         identity_claim.check_credential(&self.principals)?;
@@ -335,7 +363,8 @@ impl Caller {
         let mut changes = self.principals.changes();
         loop {
             changes.mark_unchanged();
-            // An expired certificate passes the check while access control is disabled, and needs no timer then.
+            // Set no timer for a credential that has already expired. It would fire at once and repeatedly, because an
+            // expired certificate passes the check while access control is disabled.
             let left = self.identity_claim.and_then(|it| it.left(&self.principals)).filter(|left| !left.is_zero());
             if let Err(api_error) = self.check(permission) {
                 return api_error;
@@ -386,6 +415,8 @@ impl Identity {
 }
 
 const TOKEN_INVALID: &str = "the token is unknown, expired or revoked";
+const AUTHORIZATION_MALFORMED: &str =
+    "the Authorization header is malformed: expected Bearer, a space, and a token that starts with cf_";
 const TLS_REQUIRED: &str = "tokens are accepted only over TLS";
 const CREDENTIAL_REQUIRED: &str = "authentication required: present a certificate or a token";
 
@@ -398,8 +429,21 @@ pub(super) fn depends_on_access_state(api_error: &ApiError) -> bool {
     }
 }
 
-/// Returns the request's bearer token. Tokens without our prefix belong to another service and have always been
-/// ignored.
+/// Returns whether an `Authorization` header is a failed attempt to send a token. Any other header that does not hold
+/// one of our tokens is ignored, because it may be the credential of another service, such as a reverse proxy.
+fn is_malformed(header: &http::HeaderValue) -> bool {
+    /// What common languages print for a missing value.
+    const PLACEHOLDERS: [&str; 6] = ["", "undefined", "null", "None", "nil", "[object Object]"];
+    let value = header.to_str().unwrap_or_default().trim();
+    let (scheme, credential) = value.split_once(' ').map_or((value, ""), |(scheme, rest)| (scheme, rest.trim()));
+    if scheme.eq_ignore_ascii_case("bearer") {
+        PLACEHOLDERS.contains(&credential)
+    } else {
+        scheme.starts_with(TOKEN_PREFIX) || credential.starts_with(TOKEN_PREFIX)
+    }
+}
+
+/// Returns the request's bearer token without `TOKEN_PREFIX`, or `None` if the request has no token with that prefix.
 pub(super) fn bearer(headers: &http::HeaderMap) -> Option<&str> {
     let value = headers.get(http::header::AUTHORIZATION)?.to_str().ok()?;
     let (scheme, token) = value.split_once(' ')?;

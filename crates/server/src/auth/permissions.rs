@@ -1,4 +1,6 @@
-//! The permission that each request requires. Every request type must be listed here, or its handler does not compile.
+//! The permission that each read request requires. Every query and read-only stream must be listed here, or its handler
+//! does not compile. Commands and cluster operations are authorized by the RPC's purpose (`admission`), and commands
+//! also by the ledger.
 
 use crate::auth::authenticate::Permission;
 use counterfoil_core::types::{AccountId, MarketId, Over, PlantId};
@@ -9,8 +11,8 @@ pub trait Authorize {
     /// Returns the required permission.
     fn required_permission(&self) -> Permission;
 
-    /// Returns the queried account and the requested consistency, if a plant's readers may also make this request for
-    /// the plant's locations.
+    /// Returns the queried account and the requested consistency, for a request that a plant's reader may also make if
+    /// the account is one of that plant's stock locations. Returns `None` for other requests.
     fn location(&self) -> Option<(AccountId, Option<&pb::Consistency>)> {
         None
     }

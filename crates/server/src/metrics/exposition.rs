@@ -202,7 +202,7 @@ fn commands(page: &mut Page, load: &Load, principals: &Principals) {
         let name = id.map_or_else(|| Some("(others)".to_owned()), name).unwrap_or_default();
         (vec![("principal", name)], count)
     });
-    let help = "Commands by principal, with access control enabled; the first 1,000 principals are counted separately";
+    let help = "Commands by principal, with access control enabled; the first 999 principals are counted separately";
     page.counts("principal_commands", help, by);
 }
 
@@ -216,7 +216,7 @@ fn backups(page: &mut Page, status: &BackupStatus) {
         page.gauges("backup_recovery_rate", help, [(vec![], Value::Real(rate))]);
     }
     let alarm = u64::from(status.alarm.is_some());
-    page.gauge("backup_alarm", "1 if a backup is overdue or failed verification", alarm);
+    page.gauge("backup_alarm", "1 if a backup is overdue, unreadable or failed verification", alarm);
     page.gauge("backup_working", "1 if this node is running a backup job", u64::from(status.work.is_some()));
     let failed = u64::from(status.last_problem.is_some());
     page.gauge("backup_failed", "1 if this node's last backup job failed", failed);

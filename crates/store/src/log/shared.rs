@@ -3,7 +3,7 @@
 use std::collections::VecDeque;
 use std::mem;
 use std::path::PathBuf;
-use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use bytes::Bytes;
 
@@ -44,7 +44,7 @@ pub(super) struct LogState {
     pub view: View,
     pub queue: VecDeque<Job>,
     pub queue_bytes: usize,
-    /// A commit mark to write with the next group.
+    /// A commit mark (the encoded id of the last committed entry) to write with the next group.
     pub committed: Option<Bytes>,
     /// The reason why the log has stopped accepting operations: a failure, or [`StoreError::Closed`].
     pub ended: Option<StoreError>,
@@ -56,7 +56,7 @@ pub(super) struct LogInner {
     work: Signal,
     pub queue_bytes_max: usize,
     pub dir: PathBuf,
-    pub syncs: SyncClock,
+    pub syncs: Arc<SyncClock>,
     _lock: DirLock,
 }
 
@@ -82,7 +82,7 @@ impl LogInner {
             work: Signal::default(),
             queue_bytes_max,
             dir,
-            syncs: SyncClock::default(),
+            syncs: Arc::default(),
             _lock: lock,
         }
     }

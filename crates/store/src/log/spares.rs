@@ -1,9 +1,9 @@
 //! Spare segments: zero-filled or recycled files that are ready for use.
 //!
-//! A background thread creates spares so that the log thread does not wait for one. This also reserves disk space in
-//! advance. The same thread turns a spare into the next segment well before the log needs it, because writing the
-//! header, renaming the file, and fsyncing the file and its directory take several times as long as committing a group
-//! of entries.
+//! A background thread creates spares, so that the log thread does not have to wait for a new file. Spares also reserve
+//! disk space in advance. The same thread turns a spare into the next segment well before the log needs it, because
+//! writing the header, renaming the file, and fsyncing the file and its directory take several times as long as
+//! committing a group of entries.
 
 use std::collections::VecDeque;
 use std::path::{Path, PathBuf};
@@ -13,6 +13,7 @@ use std::sync::mpsc::{Receiver, Sender};
 use std::time::Duration;
 
 use super::files;
+use super::sync_times::SyncClock;
 use crate::StoreError;
 use crate::file::{Access, Disk};
 use crate::segment::{self, Record};
@@ -22,8 +23,9 @@ use counterfoil_machine::{self as machine, Instant};
 /// the log's own small fsyncs, and with them the responses to clients.
 const ZERO_CHUNK_BYTES: usize = 512 << 10;
 
-/// After each chunk, zero-filling pauses for this multiple of the chunk's duration to leave the disk to other writers.
-/// The pause is capped at [`PAUSE_MAX`], because the log may start waiting for the spare in the meantime.
+/// After each chunk, zero-filling pauses for this many times as long as the chunk took to write, to leave the disk to
+/// other writers. The pause is capped at [`PAUSE_MAX`], because the log thread may start waiting for the spare in the
+/// meantime.
 const ZERO_PAUSE_FACTOR: u32 = 2;
 const PAUSE_MAX: Duration = Duration::from_millis(50);
 
@@ -57,13 +59,19 @@ pub(super) struct SpareWorker {
     pub segment_bytes: u64,
     /// Whether the log thread is waiting for a result.
     pub awaited: Arc<AtomicBool>,
+    /// The log thread's stall timer, which this worker restarts while the log thread waits for it.
+    pub syncs: Arc<SyncClock>,
 }
 
 impl SpareWorker {
     /// The spare thread's main loop. Runs tasks in order until the channel closes.
     pub fn serve(&self, tasks: &Receiver<Task>, results: &Sender<TaskResult>) {
         while let Ok(task) = machine::receive(tasks) {
-            if let Some(task_result) = self.run_task(task) {
+            let task_result = self.run_task(task);
+            if self.awaited.load(Ordering::Relaxed) {
+                self.syncs.record_progress();
+            }
+            if let Some(task_result) = task_result {
                 // The log thread may have exited. Its queued tasks are still executed.
                 let _ = results.send(task_result);
             }
@@ -73,11 +81,11 @@ impl SpareWorker {
     fn run_task(&self, task: Task) -> Option<TaskResult> {
         let (disk, bytes) = (&self.disk, self.segment_bytes);
         let task_result = match task {
-            Task::Make { path } => match make(disk, &path, bytes, |took| self.pause_after(took)) {
+            Task::Make { path } => match make(disk, &path, bytes, |took| self.after_chunk(took)) {
                 Ok(()) => TaskResult::Ready(path),
                 Err(error) => {
-                    // Free the partial file, or a full disk would stay full. If this fails, the next startup removes
-                    // it.
+                    // Delete the partial file, or a full disk would stay full. If the deletion fails, the next startup
+                    // removes the file.
                     let _ = disk.remove_file(&path.with_extension(files::UNFINISHED));
                     TaskResult::CreationFailed(error)
                 }
@@ -98,8 +106,11 @@ impl SpareWorker {
         Some(task_result)
     }
 
-    fn pause_after(&self, took: Duration) {
-        if !self.awaited.load(Ordering::Relaxed) {
+    fn after_chunk(&self, took: Duration) {
+        if self.awaited.load(Ordering::Relaxed) {
+            // Zero-filling a whole segment may take longer than the stall limits on a disk that is only slow.
+            self.syncs.record_progress();
+        } else {
             machine::sleep((took * ZERO_PAUSE_FACTOR).min(PAUSE_MAX));
         }
     }
@@ -115,8 +126,8 @@ fn parent_dir(path: &Path) -> &Path {
     path.parent().unwrap_or(Path::new("."))
 }
 
-/// Creates a spare by writing zeroes, because blocks that are only allocated are slow to fsync. Calls `sleep` after
-/// each chunk, with the time that it took to write and fsync.
+/// Creates a spare by writing zeroes, because the first fsync is slow for blocks that were allocated but never written.
+/// Calls `sleep` after each chunk, with the time that the chunk took to write and fsync.
 pub(super) fn make(disk: &Disk, path: &Path, segment_bytes: u64, sleep: impl Fn(Duration)) -> Result<(), StoreError> {
     debug_assert!(segment_bytes <= segment::SEGMENT_BYTES_MAX);
     let unfinished = path.with_extension(files::UNFINISHED);
@@ -225,8 +236,8 @@ impl Spares {
     }
 
     /// Creates the worker that runs this pool's tasks.
-    pub(super) fn helper(&self, disk: &Disk, segment_bytes: u64) -> SpareWorker {
-        SpareWorker { disk: disk.clone(), segment_bytes, awaited: Arc::clone(&self.awaited) }
+    pub(super) fn helper(&self, disk: &Disk, segment_bytes: u64, syncs: Arc<SyncClock>) -> SpareWorker {
+        SpareWorker { disk: disk.clone(), segment_bytes, awaited: Arc::clone(&self.awaited), syncs }
     }
 
     /// Connects the spare thread and requests a spare if there is none.
@@ -242,7 +253,8 @@ impl Spares {
     #[cfg(test)]
     pub(super) fn start_inline(&mut self, disk: &Disk, segment_bytes: u64) -> Result<(), StoreError> {
         if self.link.is_none() {
-            self.link = Some(Executor::Inline { helper: self.helper(disk, segment_bytes), results: VecDeque::new() });
+            let helper = self.helper(disk, segment_bytes, Arc::default());
+            self.link = Some(Executor::Inline { helper, results: VecDeque::new() });
         }
         self.top_up()
     }
@@ -348,8 +360,8 @@ impl Spares {
         }
     }
 
-    /// Recycles or deletes a purged segment. It is recycled only if `whole` is set, meaning that it has the right size
-    /// and no remaining readers.
+    /// Recycles a purged segment as a spare, or deletes it. The segment is recycled only if more spares are needed and
+    /// `whole` is set, which means that the segment has the right size and no remaining readers.
     ///
     /// # Errors
     /// Returns any error from the spare thread.
@@ -362,5 +374,25 @@ impl Spares {
         self.send(Task::Recycle { from, path })?;
         self.requested += 1;
         Ok(())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn zero_filling_restarts_the_stall_timer_only_while_the_log_thread_waits_for_it() {
+        for is_awaited in [false, true] {
+            let awaited = Arc::new(AtomicBool::new(is_awaited));
+            let worker = SpareWorker { disk: Disk::real(), segment_bytes: 0, awaited, syncs: Arc::default() };
+            worker.syncs.watch(|| {
+                std::thread::sleep(Duration::from_millis(2));
+                let before = tokio::time::Instant::now();
+                worker.after_chunk(Duration::ZERO);
+                let stalled = worker.syncs.stalled_for().expect("the timer is running");
+                assert!(if is_awaited { stalled <= before.elapsed() } else { stalled >= Duration::from_millis(2) });
+            });
+        }
     }
 }

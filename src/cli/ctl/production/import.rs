@@ -38,8 +38,8 @@ pub struct Import {
     /// Stock-on-hand file (repeatable)
     #[arg(long = "stock", value_name = "FILE")]
     stocks: Vec<PathBuf>,
-    /// Name of the product that a parts list makes; required for a flat list. The default applies only to a list with
-    /// an assembly multiplier column
+    /// Name of the product that a parts list describes. A flat list requires this option. The default name applies only
+    /// to a list with a `times` column, which gives the quantity of each assembly in the product
     #[arg(long, default_value = DEFAULT_PRODUCT, value_name = "NAME")]
     product: String,
     /// Show what would be created, changed or left unchanged, without changing anything
@@ -60,7 +60,7 @@ pub struct Import {
     /// Character encoding of a text file that is not UTF-8, such as windows-1251
     #[arg(long, value_parser = encoding_by_name, value_name = "NAME")]
     encoding: Option<&'static Encoding>,
-    /// How to handle stock of parts that are neither in a bill of materials nor existing items
+    /// How to handle a part in a stock file that is not an existing item and is in no bill of materials
     #[arg(long, value_enum, value_name = "CHOICE")]
     unknown_parts: Option<UnknownPartsChoice>,
     /// Lead time of new purchased items, in working days
@@ -72,7 +72,7 @@ pub struct Import {
     /// First day on which new bills of materials are in effect
     #[arg(long, value_parser = day, value_name = "DATE", default_value = "1970-01-01")]
     from: i32,
-    /// Label included in the idempotency keys of stock counts; use a new label to count the same file again
+    /// Label included in the idempotency keys of stock counts; use a new label to count the same files again
     #[arg(long, default_value = "", hide_default_value = true)]
     label: String,
 }
@@ -146,7 +146,8 @@ pub async fn run(context: &mut Context, import: Import) -> Result<(), CliError> 
     report(context, &counts, None)
 }
 
-/// Returns the mapping that `--columns` spells out or names, and saves it if `--remember-columns` is given.
+/// Returns the column mapping that `--columns` gives, either directly or as the name of a saved mapping. Saves the
+/// mapping if `--remember-columns` is given.
 fn column_mapping(import: &Import) -> Result<ColumnMapping, CliError> {
     let Some(text) = &import.columns else { return Ok(ColumnMapping::default()) };
     let path = || {

@@ -82,7 +82,7 @@ pub enum Verb {
     Replan {
         /// Work order id
         work_order: u64,
-        /// New total quantity, including the units already finished [default: unchanged]
+        /// New total quantity, including the units already completed, scrapped or lost [default: unchanged]
         #[arg(long)]
         quantity: Option<String>,
         /// New start date [default: unchanged]
@@ -113,7 +113,7 @@ pub enum Verb {
     Hold(Change),
     /// Resume a work order that is on hold
     Resume(Change),
-    /// Close a work order with the quantity completed so far
+    /// Close a work order that is in progress or completed, with the quantity completed so far
     Close(Change),
     /// Cancel a work order before it is completed
     Cancel(Change),
