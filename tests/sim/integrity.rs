@@ -51,7 +51,7 @@ impl MonitorState {
         let StateDamage { corrupted, reverted, startups } = self.damage;
         if line.contains("quarantined a corrupt state database") {
             corrupted || (startups > OPEN_ATTEMPTS_MAX && line.contains("exited while opening the database"))
-        } else if line.contains("the index is corrupt") || line.contains("the journal ends before the state") {
+        } else if line.contains("the index is corrupt") || line.contains("the journal is too short or corrupt") {
             // An older database can refer to index runs that were since merged, or to records that were truncated.
             reverted
         } else if line.contains("failed to write the journal segment's block index") {
