@@ -288,7 +288,10 @@ fn parse_errors_name_the_line_and_field() {
     let row = "10100,50,10000,30,10200,5,9900,1,10300,5,9800,1\n";
     assert_eq!(read("34200.1,1,7,x,10000,1\n", row), r#"messages line 1: size is "x""#);
     assert_eq!(read("34200.1,1,7,20,10000,3\n", row), r#"messages line 1: direction is "3""#);
-    assert_eq!(read("34200.1,1,7,20,10000,1\n34200.1,3,7,20,10000,1\n", row), "2 messages, but 1 books");
+    assert_eq!(
+        read("34200.1,1,7,20,10000,1\n34200.1,3,7,20,10000,1\n", row),
+        "the message file has 2 lines, but the order book file has 1"
+    );
     assert!(matches!(Day::read(Cursor::new(b"garbage".to_vec())), Err(LobsterError::Zip(_))));
     let mut empty = zip::ZipWriter::new(Cursor::new(Vec::new()));
     empty.start_file("other.csv", zip::write::SimpleFileOptions::default()).expect("a file");
