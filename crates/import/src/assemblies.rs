@@ -52,8 +52,8 @@ struct Renamer<'a, 'r> {
 }
 
 impl Renamer<'_, '_> {
-    /// Onshape calls the first part of every document `Part 1`. Such rows are certain to be the same part only at the
-    /// same position in the same assembly.
+    /// Separates parts that share a default name: Onshape calls the first part of every document `Part 1`. Two such
+    /// rows are certain to be the same part only if both are the nth row with that name in the same assembly.
     fn separate_default_names(&mut self) -> Result<(), FileError> {
         let mut counts: BTreeMap<(Key, Option<usize>), usize> = BTreeMap::new();
         let mut places = BTreeMap::new();
@@ -77,7 +77,8 @@ impl Renamer<'_, '_> {
 
     fn separate_from_components(&mut self) -> Result<(), FileError> {
         let keys: Vec<Key> = self.members.iter().map(Member::key).collect();
-        // The number of levels of the same name below each row. Components come after their assemblies.
+        // For each row, the number of nested levels below it that repeat its name. The loop runs backward, because
+        // components come after their assemblies.
         let mut depths = vec![0_usize; keys.len()];
         for index in (0..keys.len()).rev() {
             let above = std::iter::successors(self.members[index].parent, |above| self.members[*above].parent);
@@ -99,7 +100,8 @@ impl Renamer<'_, '_> {
         Ok(())
     }
 
-    /// Returns whether any assembly was renamed. A row without components only refers to its assembly.
+    /// Renames assemblies that have the same name but different components, and returns whether there were any. A row
+    /// without nested components is not compared, because it only refers to an assembly that is listed elsewhere.
     fn separate_by_contents(&mut self) -> Result<bool, FileError> {
         let mut contents: BTreeMap<usize, Contents<Decimal>> = BTreeMap::new();
         for member in self.members.iter() {
@@ -122,7 +124,8 @@ impl Renamer<'_, '_> {
         Ok(has_variants)
     }
 
-    /// Numbers two or more parts with the same name, each given by its rows, in file order.
+    /// Appends a number to the names of two or more parts that share a name, in file order. Each element of `parts`
+    /// holds the rows of one part. Fails if the user has not allowed renaming.
     fn number(&mut self, mut parts: Vec<Vec<usize>>, reason: &str, alternative: &str) -> Result<(), FileError> {
         parts.sort_unstable();
         if !self.may_rename {

@@ -17,7 +17,8 @@ use crate::{currencies, designators, evidence, naming, units};
 
 /// The number of decimal places at which a percentage is parsed to give millionths: 5% becomes 50,000.
 const PER_CENT: u32 = 4;
-/// Moves the century of two-digit years 40 years ahead, because expiry dates are mostly in the future.
+/// Added to today's date when a two-digit year is expanded, so that an expiry date can be 40 years further in the
+/// future than other dates.
 const EXPIRY_DAYS_AHEAD: i32 = 40 * 365;
 /// The `InvenTree` status codes of usable stock: OK, attention needed and returned.
 const INVENTREE_USABLE: [&str; 3] = ["10", "50", "85"];
@@ -46,7 +47,8 @@ pub struct Reader<'a> {
     currency: &'a str,
     /// The currencies in the headings of other amounts, such as `Total (CAD)`.
     other_currencies: Vec<&'static str>,
-    /// The lines that name a currency, and its codes. It also applies to the rows below that name none.
+    /// Each line that names a currency, with the currency codes that its text can mean. A row without a currency uses
+    /// that of the nearest such line above it.
     listed_currencies: Vec<(usize, String)>,
     style: Style,
     dates: Result<DateStyle, (usize, String)>,

@@ -39,9 +39,11 @@ const SEVERAL: &[Field] = &[
     Field::Blocked,
     Field::Status,
 ];
-/// The rank from which a heading such as `Count` or `Amount` is a quantity only if its values agree.
+/// A quantity heading with this rank or a higher (worse) one, such as `Count` or `Amount`, is ambiguous. It is accepted
+/// only if the column's values look like quantities.
 const WEAK_QUANTITY_RANK: usize = 2;
-/// The rank from which a heading such as `No.` or `Code` is a part number only if its values agree.
+/// A part number heading with this rank or a higher (worse) one, such as `No.` or `Code`, is ambiguous. It is accepted
+/// only if the column's values look like part numbers.
 const WEAK_NUMBER_RANK: usize = 4;
 /// The length of the shortest part number under such a heading. Shorter values are positions or quantities.
 const NUMBER_LETTERS_MIN: usize = 3;
@@ -256,7 +258,7 @@ impl<'a> Choice<'a> {
         self.candidates.retain(|other| *other != candidate);
     }
 
-    /// Makes a candidate the only one of its column.
+    /// Makes `candidate` the only possible meaning of its column.
     fn fix(&mut self, candidate: Candidate) {
         self.candidates.retain(|other| other.column != candidate.column);
         self.candidates.push(candidate);
@@ -296,7 +298,8 @@ impl<'a> Choice<'a> {
             let is_money = currencies::in_heading(&self.header.name(candidate.column)).is_some()
                 || values.cells().any(|cell| currencies::in_heading(&cell.text).is_some())
                 || self.key(candidate.column).starts_with("am") && self.has(&[Field::Price]) && !values.are_counts();
-            // Neither a receipt nor an order for several boards is the quantity that the list is about.
+            // Two kinds of column hold some other quantity: a stock list's opening, incoming or outgoing quantity, and
+            // a circuit board's order quantity, which may be for several boards.
             let is_other = movements::is_term(self.header, self.kind, candidate.column)
                 || self.key(candidate.column).contains("order") && self.has(&[Field::Designators]);
             if is_other {
@@ -321,7 +324,7 @@ impl<'a> Choice<'a> {
             }
         }
         let mut positions = self.of(Field::ItemNumber);
-        // Only one column gives the structure, so prefer one that has any.
+        // Only one position column is used, so prefer one with nested positions such as 1.1.
         positions.sort_by_key(|candidate| !self.values(candidate.column).are_nested_positions());
         let mut is_found = false;
         for candidate in positions {

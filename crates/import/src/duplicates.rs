@@ -230,7 +230,8 @@ impl Resolver<'_, '_> {
         rest.iter().try_for_each(|added| self.settle(added, unknown))
     }
 
-    /// Returns the first of the headings under which rows without a part number have something like one.
+    /// Returns the first of `headings` under which every row in `same` has a value that looks like a part number.
+    /// Returns `None` if any of these rows is in a table that already has a part number column.
     fn code_column<'h>(&self, same: &[usize], select: Selector, headings: &'h BTreeSet<String>) -> Option<&'h String> {
         const CODE_BYTES_MIN: usize = 4;
         let is_code = |text: &str| {

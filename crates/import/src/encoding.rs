@@ -70,7 +70,8 @@ fn is_only_western(bytes: &[u8], guess: &'static Encoding) -> bool {
                 after.is_ascii_digit() || after == b' '
             }
             '°' | '®' | '™' | '–' | '—' | '“' | '”' | '’' | '\u{a0}' => is_alone,
-            // Other Latin code pages have letters of their own here, but no script mixes its letters into Latin words.
+            // Accept a letter that is the same in both code pages. Also accept it if the other code page would put a
+            // single non-Latin letter into a Latin word, which is implausible.
             'À'..='ÿ' => letter == other || other >= 'Ͱ' && is_alone && follows_letter,
             _ => false,
         }

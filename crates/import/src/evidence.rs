@@ -123,7 +123,8 @@ impl<'a> Values<'a> {
         self.texts().zip(self.texts().skip(1)).any(is_first_child)
     }
 
-    /// Returns whether every row has a level, and the levels descend one step at a time.
+    /// Returns whether the values look like nesting levels: every row has one, and no row is more than one level deeper
+    /// than the row above it.
     pub fn are_levels(self) -> bool {
         let levels: Option<Vec<u32>> =
             self.rows.iter().map(|row| crate::tree::level(&row.cell(self.column).text)).collect();
@@ -133,7 +134,7 @@ impl<'a> Values<'a> {
             && !self.are_consecutive()
     }
 
-    /// Returns whether the values are flags that tell the rows apart.
+    /// Returns whether the values are yes/no flags that are not the same in every row.
     pub fn are_flags(self) -> bool {
         let is_set = |row: &&Row| words::flag(&row.cell(self.column).text) == Some(true);
         self.all(|cell| words::flag(&cell.text).is_some() || words::PLACED.contains(&words::folded(&cell.text)))

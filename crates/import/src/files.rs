@@ -245,7 +245,7 @@ impl<'a> FileReader<'a, '_> {
 
     fn read_blocks(&mut self, blocks: Vec<(&Sheet<'_>, Block)>) -> Result<Vec<List>, FileError> {
         let (count, chosen) = (blocks.len(), self.options.reading.tables.of(&self.file.name, ""));
-        // Such a table can also list alternatives, or parts to buy.
+        // The user must choose among tables that are side by side, because one may list alternatives or parts to buy.
         if let Some(index) = blocks.iter().position(|(_, block)| block.is_side_by_side).filter(|_| chosen.is_empty()) {
             let [all, one] = ["all".to_owned(), (index + 1).to_string()]
                 .map(|it| report::argument(&format!("{}{it}", self.scope())));

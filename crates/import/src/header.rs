@@ -56,13 +56,14 @@ impl Header {
         let mut candidates = Vec::new();
         for (column, name) in plain_names.iter().enumerate() {
             let own = program.iter().flat_map(|program| program.columns.iter().enumerate());
-            // All values are part of the name, so none of them takes precedence.
+            // Every `Field::Value` column is added to the part's name, so they all get the same rank.
             let ranked = |(rank, it): (usize, &(&str, Field))| (it.1, if it.1 == Field::Value { 0 } else { rank });
             let mut meanings: Vec<_> = own.filter(|(_, it)| it.0 == name).map(ranked).collect();
             if meanings.is_empty() && program.is_none_or(|program| program.is_extensible) {
                 let later = program.map_or(0, |program| program.columns.len());
                 meanings.extend(headings[column].meanings.iter().map(|(field, rank)| (*field, rank + later)));
-                // Altium and EasyEDA call a part's value its comment. `columns` tells this from a remark.
+                // Altium and EasyEDA put a part's value under `Comment`. The `columns` module decides later whether
+                // this column holds values or remarks.
                 meanings.extend((name == "comment").then_some((Field::Value, later)));
             }
             candidates.extend(meanings.into_iter().map(|(field, rank)| Candidate { field, rank, column }));

@@ -194,7 +194,7 @@ pub type Meaning = (Field, usize);
 
 /// The length of the longest heading. Longer texts are titles or notes.
 pub const HEADING_BYTES_MAX: usize = 120;
-/// The rank that is added if only a part of a heading is known.
+/// The penalty that is added to a match's rank if only a part of the heading is recognized.
 const PARTIAL_RANK: usize = 10;
 /// The smallest number in a heading such as `Price per 100` that is a quantity and does not just number the column.
 const PRICE_PER_MIN: u64 = 10;

@@ -226,7 +226,7 @@ impl Sheet<'_> {
 
     fn fill_down(&self, block: &mut Block) {
         let is_shopify = block.header.program.is_some_and(|program| program.name == SHOPIFY);
-        // A row without an option only adds an image to its product.
+        // In a Shopify export, a row with an empty `Option1 Value` is not a variant. It only adds an image.
         let option = header::find(&block.header.names, "Option1 Value").filter(|_| is_shopify);
         let is_part = |row: &Row| !is_title(row) && option.is_none_or(|column| !row.cell(column).is_blank());
         let wanted = self.settings.filled_columns.iter().map(String::as_str).chain(is_shopify.then_some("Title"));

@@ -51,7 +51,7 @@ pub struct PartRow {
     pub description: String,
     /// The cells that identify the part besides its number or name, by field name.
     pub attributes: Vec<(&'static str, String)>,
-    /// The price of `price_per` units, or of one. They are `price_unit`, or else the row's unit.
+    /// The price for the quantity `price_per` (default 1), measured in `price_unit` (default: the row's unit).
     pub price: Option<Decimal>,
     pub price_per: Option<Decimal>,
     pub price_unit: String,

@@ -68,7 +68,8 @@ impl Site {
         let listed: BTreeSet<&AccountRef> = stock.map(|it| &it.location).filter(|it| !it.text.is_empty()).collect();
         let named = if listed.is_empty() { &[][..] } else { &plant.location_ids };
         let mut locations = Directory::of(client, known, named).await?;
-        // A role over a plant does not reveal its locations' names. An imported location is still found by its id.
+        // A role over a plant does not reveal its locations' names. A location that an import created can still be
+        // found, because its id is derived from its name.
         let is_hidden = |id: &u64| !known.caller.may_account(api::Role::Reader, *id, &locations.label(*id));
         let hidden: Vec<u64> = named.iter().copied().filter(is_hidden).collect();
         let derived = listed.iter().map(|location| imported(&plant.name, location.label()));
@@ -80,7 +81,8 @@ impl Site {
             return Ok(site);
         }
         let names = list(unknown.iter().map(|location| location.label()));
-        // A file that names no location of the plant describes the one location that the user can mean.
+        // If none of the files' locations is known, their stock is counted at the default location in two cases: the
+        // user gave `--location`, or the files and the plant each have only one location.
         let is_single = options.location.is_some() || unknown.len() == 1 && site.plant.location_ids.len() == 1;
         let implied = (is_single && site.assigned.is_empty()).then_some(UnknownLocations::Merge);
         match options.unknown_locations.or(implied) {

@@ -15,14 +15,14 @@ use crate::table::Row;
 use crate::vocabulary::OTHER_DATES;
 use crate::words::{self, Words, mentions, set};
 
-/// The number of ignored columns that are tested as the terms of a running balance.
+/// The maximum number of ignored columns that are tried as the incoming or outgoing quantity of a running balance.
 const TERMS_MAX: usize = 12;
-/// The number of pairs of rows on which that test is based.
+/// The maximum number of pairs of rows that are examined to detect a running balance.
 const PAIRS_MAX: usize = 200;
 /// The length of the longest list of lines that an error message suggests.
 const LINES_BYTES_MAX: usize = 300;
 
-/// The role of a column or a row in an account of stock.
+/// The kind of quantity in a column or a row of a list of stock movements.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Flow {
     Opening,
@@ -77,7 +77,8 @@ pub fn flows(header: &Header, kind: Kind) -> Option<[usize; 2]> {
     (kind == Kind::Stock).then(|| Some([find(Flow::In)?, find(Flow::Out)?])).flatten()
 }
 
-/// Returns whether a column holds a term of the balance in a list with such columns.
+/// Returns whether a column holds the opening, incoming or outgoing quantity, in a stock list that has both an incoming
+/// and an outgoing column.
 pub fn is_term(header: &Header, kind: Kind, column: usize) -> bool {
     flow(&header.name(column)).is_some() && flows(header, kind).is_some()
 }
@@ -178,7 +179,8 @@ impl<'a> StockList<'a> {
         self.rows.iter().filter_map(pair).collect()
     }
 
-    /// Returns whether each quantity follows from the previous one and from one or two other columns.
+    /// Returns whether the quantity is a running balance: most of its changes between a part's rows equal an incoming
+    /// column minus an outgoing column. Either of these columns may be absent.
     fn is_running_balance(&self, pairs: &[[&Row; 2]]) -> bool {
         /// A column that no row has, so that its amount is 0.
         const NONE: usize = usize::MAX;

@@ -15,16 +15,19 @@ use crate::words::{
 };
 use crate::{designators, tree, units};
 
-/// The number of cells that a part's row typically has in a table where a lone name is likely to be a heading.
+/// A table is wide if its typical row has at least this many filled cells. In a wide table, a row with only a name is
+/// more likely to be a heading than a part.
 const WIDE_CELLS_MIN: usize = 3;
-/// The smallest sum that is unlikely to equal the last part's quantity by chance.
+/// If the last row's quantity equals the sum of the rows above and is at least this large, the row may be a total. A
+/// smaller sum often matches by chance.
 const UNLIKELY_SUM: u64 = 20;
 
 /// The length to which the report shortens a heading or a note.
 const QUOTE_BYTES_MAX: usize = 40;
 const HEADING: &str = "heading or note";
 
-/// A row that takes part in the list's structure.
+/// A table row from which the list is built. Most entries describe a part. The others (a row that only names an
+/// assembly, or an ignored part) are kept so that the rows below them are assigned to the correct assembly.
 #[derive(Debug)]
 pub struct Entry<'a> {
     pub row: &'a Row,
@@ -36,12 +39,12 @@ pub struct Entry<'a> {
     pub loss: Option<Loss>,
     /// The index of the entry of the enclosing assembly, in a nested list.
     pub parent: Option<usize>,
-    /// Rows of one part are added up if they have the same group: a hash of their assembly, or of their location and lot.
-    /// `None` if the quantity is not used.
+    /// A hash of the row's assembly, or of its location and lot. Rows with the same part and the same hash are added
+    /// up. `None` if the quantity is not used.
     pub group: Option<u64>,
 }
 
-/// The options that settle a row.
+/// The command-line options that the error message suggests for a row that stops the import.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Remedy {
     Skip,
@@ -70,7 +73,8 @@ impl From<Invalid> for Stop {
     }
 }
 
-/// The sums of the rows so far, and of those since the last total.
+/// The running sums of one column, over all rows so far and over the rows since the last total. They are used to
+/// recognize total rows.
 #[derive(Debug, Default)]
 struct Sums {
     all: Decimal,
@@ -148,7 +152,7 @@ pub fn read<'a>(
     Ok(classifier.entries)
 }
 
-/// Returns the options that settle an invalid cell. `first_name` is the first line that names a part.
+/// Returns the options to suggest for an invalid cell. `first_name` is the first line that names a part.
 fn remedy(reader: &Reader<'_>, row: &Row, field: Field, first_name: usize) -> Remedy {
     let columns = reader.columns;
     if !IDENTITY.contains(&field) {
@@ -292,7 +296,7 @@ impl<'a> Classifier<'a, '_> {
         }
     }
 
-    /// Returns what the row is, unless it is a part.
+    /// Returns the reason to ignore a row that is not a part, such as "total or charge". Returns `None` for a part.
     fn other_than_part(&mut self, index: usize, is_kept: bool) -> Result<Option<&'static str>, Stop> {
         let (row, columns) = (&self.rows[index], self.columns);
         if !row.cells.iter().any(|cell| cell.text.contains(char::is_alphanumeric)) {
@@ -358,7 +362,8 @@ impl<'a> Classifier<'a, '_> {
         let is_footer = self.follows_text && index > self.last_part;
         let is_first = previous == self.columns.header.line && is_wide;
         let is_apart = row.line > previous + 1 || is_footer || is_first;
-        // Where no row has a quantity, its absence says little.
+        // A missing quantity suggests a heading only if other rows have a quantity or, in the kinds of list that have
+        // no quantities, fill several cells.
         let is_exception =
             self.columns.has(self.reader.quantity_field()) || is_wide && !self.columns.kind.has_quantities();
         let is_plain = |other: &Row| other.filled().any(|(_, cell)| !cell.is_bold);
@@ -368,7 +373,8 @@ impl<'a> Classifier<'a, '_> {
         !self.columns.continues && (is_emphasized || is_apart && is_exception)
     }
 
-    /// A total has a label and otherwise only numbers. Without a label, its quantity is the sum of the rows above.
+    /// Returns whether a row is a total or a charge, such as shipping. Such a row has one label and otherwise only
+    /// numbers. A row that names no part is also a total if its quantity is the sum of the rows above.
     fn is_total(&self, row: &Row, quantity: Option<Decimal>, is_named: bool) -> Result<bool, Stop> {
         let mut texts = row.filled().map(|(_, cell)| cell).filter(|cell| is_text(cell));
         let is_sum = quantity.is_some_and(|quantity| self.quantities.equal(quantity));
@@ -421,7 +427,8 @@ impl<'a> Classifier<'a, '_> {
         Err(Stop::File(self.columns.invalid(row, Field::Price, reason)))
     }
 
-    /// Returns whether the part is placed, going by its flags and by marks such as `DNP` in any other cell.
+    /// Returns whether the part is placed (fitted to the product), according to the row's flag columns and to marks
+    /// such as `DNP` (do not place) in any other cell.
     fn is_placed(&self, row: &Row) -> Result<bool, Stop> {
         if !self.reader.is_placed(row)? {
             return Ok(false);
@@ -456,7 +463,7 @@ impl<'a> Classifier<'a, '_> {
         Ok(true)
     }
 
-    /// Returns whether the column of placed parts starts with a "yes", so that an empty cell may be its opposite.
+    /// Returns whether the first value in the `placed` column means "yes". An empty cell may then mean "no".
     fn blank_means_no(&self) -> bool {
         /// The number of rows that are searched for a value.
         const SAMPLE_ROWS: usize = 200;
@@ -488,7 +495,7 @@ impl<'a> Classifier<'a, '_> {
         Ok(Some(Number { value, unit: String::new() }))
     }
 
-    /// Fails if a row that reads as a part may not be meant as one.
+    /// Fails if a row looks like a part but is hidden, is struck out, or may be a total.
     fn check_certain(&self, index: usize, quantity: Option<Decimal>) -> Result<(), Stop> {
         let row = &self.rows[index];
         if row.is_hidden {
@@ -498,7 +505,7 @@ impl<'a> Classifier<'a, '_> {
         if self.columns.used(row).any(|(field, cell)| cell.is_struck && matters(field)) {
             return Err(doubt("is struck out"));
         }
-        // A total in a language that is not known shows only in its quantity.
+        // If a total's label is in an unknown language, only its quantity identifies the row as a total.
         let is_last = index == self.last_part && self.columns.has(Field::Quantity);
         let Some(sum) = quantity.filter(|sum| is_last && self.quantities.count > 1 && self.quantities.all == *sum)
         else {

@@ -19,7 +19,8 @@ const TABLES_MAX: usize = 8;
 /// The maximum number of columns that are tried as the first column of a table.
 const STARTS_MAX: usize = 32;
 
-/// Returns the columns of each table. A table begins at one of `starts` if the columns on both sides are lists.
+/// Returns the range of columns of each table. A new table begins at a column in `starts` if `is_list` accepts both the
+/// columns to its left and the remaining columns.
 fn spans(
     width: usize,
     starts: impl Iterator<Item = usize>,
@@ -103,7 +104,8 @@ pub fn by_values(header: &Header, rows: &[&Row]) -> Vec<Range<usize>> {
         is_dense(values) && values.are_counts() && !mentions(&header.name(values.column), &HARMLESS)
     };
     let (names, counts): (Vec<bool>, Vec<bool>) = all().map(|values| (is_name(values), is_count(values))).unzip();
-    // The first and the last filled column of each row. A longer table has rows that begin or end at the boundary.
+    // The first and the last filled column of each row. If one table is longer than its neighbour, its extra rows begin
+    // or end at the boundary between the two.
     let firsts: BTreeSet<usize> = rows.iter().filter_map(|row| Some(row.filled().next()?.0)).collect();
     let lasts: BTreeSet<usize> = rows.iter().filter_map(|row| Some(row.filled().last()?.0)).collect();
     let starts = (1..width).filter(|&column| {

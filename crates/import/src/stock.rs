@@ -204,16 +204,19 @@ impl<C: Cluster> Counter<'_, C> {
         Ok(counts)
     }
 
-    /// Fails if an earlier import of the same files counted the item in a location to which its rows no longer lead. A
-    /// count's key includes its location, lot and quantity, so this tries the counts that other options would have
-    /// given. `stocked` is the stock on hand by location.
+    /// Fails if an earlier import of the same files, with other options, counted the item at a location that this
+    /// import does not use. Counting it again would double its stock.
+    ///
+    /// A count's idempotency key includes its location, lot and quantity. This function therefore derives the keys that
+    /// other options would have produced, and checks whether any was applied. `stocked` is the stock on hand by
+    /// location.
     async fn check_counted_elsewhere(
         &self,
         item: &Item<'_>,
         totals: &BTreeMap<u64, BTreeMap<String, Total>>,
         stocked: &BTreeMap<u64, u64>,
     ) -> Result<(), ImportError> {
-        // A file without locations may be counted at several, each given by `--location`.
+        // A file that names no locations may be imported several times, each with a different `--location`.
         if item.part.stock.iter().all(|holding| holding.location == Default::default()) {
             return Ok(());
         }
@@ -312,7 +315,8 @@ impl<C: Cluster> Counter<'_, C> {
         }
         let (expires_day, quarantined) = match stored {
             Some(stored) => (stored.expires_day, stored.quarantined),
-            // The lot may be elsewhere, or used up. A user who may not read that may not set its terms either.
+            // The lot may be elsewhere or used up, so a recall query finds its terms. A user who may not run that query
+            // may not set the terms either.
             None if item.before.is_some() && self.known.caller.reads(Over::Everything(true)) => {
                 let request = api::GetRecallRequest { asset_id, lot: lot.clone(), consistency: None };
                 let recall = found(self.client.get_recall(request).await)?.unwrap_or_default();
@@ -421,8 +425,8 @@ impl Count {
 }
 
 impl<'a> Listed<'a> {
-    /// Returns a row's lot number, and records the lot's terms. Stock without a lot number gets one that keeps it apart
-    /// from stock with other terms.
+    /// Returns a row's lot number, and records the lot's terms (its expiry date and quarantine). A row without a lot
+    /// number gets one that is derived from its terms, so that stock with different terms stays separate.
     fn lot_of(&mut self, holding: &'a Holding) -> Result<String, String> {
         let lot = match (holding.lot.as_str(), holding.expiry, holding.is_quarantined) {
             ("", None, false) => "NO-LOT".to_owned(),

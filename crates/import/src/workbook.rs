@@ -32,7 +32,7 @@ pub struct Workbook {
     pub sheets: Vec<Table>,
     /// The names of the other worksheets.
     pub unread: Vec<String>,
-    /// Whether the formatting of this file type is known. In XLS it is not.
+    /// Whether the importer can read cell formatting from this file type. It cannot from XLS.
     pub has_formatting: bool,
 }
 

@@ -30,7 +30,7 @@ pub struct Bench {
     pub records: Vec<Record>,
     /// Every proposal applied.
     pub proposals: Vec<(Stamp, Proposal)>,
-    /// Whether [`Self::propose_by`] attaches no records.
+    /// Whether [`Self::propose_by`] omits the journal records that reversals of archived commands require.
     pub omits_attachments: bool,
     effects: Effects,
     changes: Vec<RecordKey>,
@@ -62,7 +62,8 @@ impl Bench {
         self.apply(self.next_stamp(time), Proposal::new(time, commands))
     }
 
-    /// Like [`Self::propose`], on behalf of the principal `by`, and with the records that its reversals read.
+    /// Like [`Self::propose`], on behalf of the principal `by`. If any history is archived, it also attaches the
+    /// records of the commands that are being reversed, as the leader does.
     pub fn propose_by(&mut self, by: PrincipalId, time: Timestamp, commands: Vec<Command>) -> (Vec<Outcome>, usize) {
         let run = CallerRun { by, commands: commands.len() as u32 };
         let callers = if by == PrincipalId(0) { Vec::new() } else { vec![run] };

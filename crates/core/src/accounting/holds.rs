@@ -66,7 +66,7 @@ impl Ledger {
             let amount = increase.amounts.get(index).copied().unwrap_or_default();
             if amount > Amount(0) {
                 ledger.reserve(ledger.route(leg.debit, leg.credit, leg.asset)?, amount, effects)?;
-                // The leg's total must fit, so that no capture overflows `posted`.
+                // The held and posted amounts together must fit in 63 bits, so that no capture overflows `posted`.
                 (leg.amount.0 + leg.posted.0).checked_add(amount.0).ok_or(Rejection::Overflow)?;
                 leg.amount.0 += amount.0;
             }

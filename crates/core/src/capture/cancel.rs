@@ -105,7 +105,8 @@ impl Ledger {
     fn check_affordable(&self, movements: &[Movement], allow_overdraft: bool) -> Result<Vec<BalanceKey>, Rejection> {
         let debit = |movement: &Movement| i128::from((-movement.amount).max(0));
         for Movement { asset, .. } in movements {
-            // Any debit may add to the asset's debt, if only until the correction settles.
+            // Check the worst case, in which every debit increases the asset's debt. The debt must not overflow even
+            // between the reversal and the settlement of its correction.
             let debits: i128 = movements.iter().filter(|it| it.asset == *asset).map(debit).sum();
             if i128::from(self.balances.debt(*asset)) + debits > i64::MAX.into() {
                 return Err(Rejection::Overflow);
@@ -113,7 +114,8 @@ impl Ledger {
         }
         let mut overdrawn = Vec::new();
         for &Movement { owner, asset, .. } in movements {
-            // Lots must exist when they are debited, and those that come back may be blocked.
+            // For a lot-tracked asset, credits do not offset debits: the account must already hold the lots that it
+            // gives, and the lots that it gets back may be blocked.
             let tracks_lots = self.balances.tracks_lots(asset);
             let own = movements.iter().filter(|it| (it.owner, it.asset) == (owner, asset));
             let net: i128 = own.map(|it| if tracks_lots { debit(it) } else { (-it.amount).into() }).sum();
@@ -174,7 +176,8 @@ impl Ledger {
         }
         let price = cancellations.corrected_price(last).or_else(|| match history.trade(last, effects) {
             Ok(trade) => trade.map(|trade| trade.terms.price),
-            // The last price stays if it came from a newer trade than this correction's original.
+            // The newest remaining trade is archived. If it is newer than the affected trade, it set the current last
+            // price, which stays. Otherwise its price is unknown.
             Err(RecordArchived) => self.markets[market].market.last_price.filter(|_| last > position.original),
         });
         (last, price)

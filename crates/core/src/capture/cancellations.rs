@@ -32,9 +32,9 @@ record! {
         pub market: MarketId,
         /// The event of the trade, or of the first trade in its chain of corrections.
         pub original: Sequence,
-        /// The event before `original`.
+        /// The market's last `Trade` event before `original`.
         pub previous: Sequence,
-        /// The newest event at the time of the cancellation.
+        /// The market's newest `Trade` event at the time of the cancellation.
         pub newest: Sequence,
         /// The price of the correction, or `None` if the trade was not replaced.
         pub price: Option<Price>,
@@ -45,11 +45,12 @@ record! {
 #[derive(Debug, Default)]
 pub struct Cancellations {
     by_trade: BTreeMap<Sequence, Cancellation>,
-    /// For the events of each cancellation and correction, the market's newest `Trade` event before them.
+    /// Maps each cancellation or correction event to its market's newest `Trade` event at that time.
     newest_before: BTreeMap<Sequence, Sequence>,
     /// The current price of each corrected `Trade` event.
     prices: BTreeMap<Sequence, Price>,
-    /// For the last `Trade` event of each run of consecutive cancelled ones, the remaining event before the run.
+    /// One entry per run of consecutive cancelled trades in a market. It maps the run's last `Trade` event to the
+    /// `Trade` event before the run, so that one lookup skips the whole run.
     runs: BTreeMap<(MarketId, Sequence), Sequence>,
 }
 

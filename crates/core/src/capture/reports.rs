@@ -11,7 +11,8 @@ use crate::rejection::Rejection;
 use crate::trading::MarketEntry;
 use crate::types::{AccountId, AssetId, FeeRate, MarketId, OrderId, Sequence, Side};
 
-/// The maximum number of open reports to which one account has agreed. It is also the maximum that one record ends.
+/// The maximum number of open reports to which one account has agreed. It also limits the number of reports that are
+/// ended in one journal record.
 pub const REPORTS_MAX: usize = 1 << 16;
 
 impl Ledger {

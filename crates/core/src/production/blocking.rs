@@ -35,7 +35,7 @@ pub enum Provenance {
     Unknown,
     /// The units are new, or explicitly released.
     Clean,
-    /// The units were found next to blocked stock.
+    /// The units are a surplus from a count or an adjustment, in a location that has blocked stock of the item.
     Suspect,
     /// The units contain or came from a blocked lot.
     Blocked,
@@ -88,7 +88,8 @@ impl Ledger {
         self.has(Rule::BlocksPropagate) && self.production.lots.terms.has_blocked(asset)
     }
 
-    /// Returns why the units of a debit that no lot covers must be quarantined, if they must.
+    /// Returns the reason to quarantine debited units that come from no stored lot, because the sender is an issuer or
+    /// is overdrawn. Returns `None` if they are usable. `is_named` is whether the command specifies a lot number.
     pub(super) fn cause_for_new_lot(&self, debit: &Posting, is_issuer: bool, is_named: bool) -> Option<Cause> {
         match if is_issuer { self.production.lots.provenance } else { Provenance::Unknown } {
             Provenance::Blocked => Some(Cause::SourceBlocked),
@@ -96,7 +97,8 @@ impl Ledger {
             _ if is_named || !self.has_blocked_lots(debit.asset) => None,
             Provenance::Suspect => Some(Cause::LotUnknown),
             Provenance::Unknown => {
-                // Receivers are recorded only from feature level 3. A positive balance proves an earlier receipt.
+                // Receipts below feature level 3 are not in `origins`. However, an issuer whose balance was positive
+                // before this debit must have received the asset.
                 let was_positive = is_issuer && debit.posted.0 > debit.amount.0;
                 let has_received = was_positive || self.production.origins.has_received(debit.account, debit.asset);
                 has_received.then_some(Cause::LotUnknown)
@@ -114,7 +116,8 @@ impl Ledger {
         if cause == Cause::SourceBlocked {
             self.put_terms(terms, effects);
         } else {
-            // Reservations cannot end during matching or in a chain. None of them depends on a new lot.
+            // Unlike `put_terms`, this releases no reservations, which is impossible during matching or in a linked
+            // chain. It is also unnecessary, because no reservation depends on a new lot.
             self.store_terms(terms);
             self.undo.origin_changed(OriginChange::Quarantined(before));
         }

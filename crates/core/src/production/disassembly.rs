@@ -128,8 +128,9 @@ impl Ledger {
         if versions.iter().rev().any(fits) { Ok(()) } else { Err(Rejection::NotBuiltIn) }
     }
 
-    /// Returns the most that `units` of a BOM version contain, including optional lines. Losses and setup quantities
-    /// are not built in. A phantom's version is unknown, so each of its components has the largest quantity of any.
+    /// Returns the largest quantity of each component that `units` products of a BOM version can contain. Optional
+    /// lines count, but losses and setup quantities do not. The BOM version that a phantom used is unknown, so each of
+    /// its components gets the largest quantity among all of the phantom's versions.
     fn contents_by_bom(&self, bom: Slot, units: u64) -> Parts {
         let items = &self.production.items;
         let is_phantom = |item| self.item(item).is_some_and(|item| item.phantom);
@@ -161,7 +162,8 @@ impl Ledger {
         contents
     }
 
-    /// Returns the parts that an allowance does not cover. Each item covers itself first, and then its substitutes.
+    /// Returns the quantities by which `parts` exceed `allowance`. An item's allowance is used for that item first, and
+    /// any remainder for its substitutes.
     fn excess(&self, mut parts: Parts, mut allowance: Parts) -> Parts {
         for (item, left) in &mut allowance {
             if let Some(part) = parts.get_mut(item) {
@@ -202,8 +204,9 @@ impl Ledger {
         on_average.chain(added.filter_map(|(item, left)| Some((item, self.added_content(slot, item, left)?)))).collect()
     }
 
-    /// Returns the content of a component that was added when `left` units were still to be made. Those units contain
-    /// more than the order's average, once some of them are finished, but no more than was issued.
+    /// Returns how much of a component the order's last `left` units contain, given that its requirement was raised
+    /// when only those units remained. They contain the whole increase plus their share of the original requirement,
+    /// but no more than was issued. Returns `None` until one of them is finished.
     fn added_content(&self, slot: Slot, component: AssetId, left: Quantity) -> Option<Content> {
         let orders = &self.production.work_orders;
         let (order, lines) = (&orders.entries[slot].order, &orders.entries[slot].lines);

@@ -102,7 +102,8 @@ impl Ledger {
         Ok(())
     }
 
-    /// Changes the given fields. The released events follow, so that their readers still learn the item's new state.
+    /// Changes the given fields. It also emits the events of `DefineItem` and `DescribeItem` for the changes, so that
+    /// clients which predate `UpdateItem` still learn the item's new state.
     pub(crate) fn update_item(&mut self, update: &UpdateItem, effects: &mut Effects) -> Result<(), Rejection> {
         let asset = update.describe.asset;
         let slot = self.known_item(asset)?;
@@ -137,7 +138,7 @@ impl Ledger {
             self.touch(Table::Item, slot);
             self.header.planning_changed = self.next_sequence();
             self.emit(EventBody::ItemDefined(definition), effects);
-            // A definition has only the rounded cost, so the description restates the exact one.
+            // `ItemDefined` has only the rounded cost, so the description event after it repeats the exact cost.
             let kept = u64::try_from(item.fine_cost()).ok().filter(|_| cost_remainder != 0);
             describe.fine_cost = describe.fine_cost.or(kept);
         }

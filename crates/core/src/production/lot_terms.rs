@@ -105,7 +105,7 @@ impl Ledger {
             }
             LotChange::Release(_) => terms.quarantined = false,
         }
-        // A new date is not a release.
+        // Changing the date must not make an expired lot usable, so the lot is quarantined until it is released.
         let is_revived = before.expired && !terms.is_blocked() && self.has(Rule::BlocksPropagate);
         terms.quarantined |= is_revived;
         self.put_terms(terms, effects);

@@ -260,7 +260,8 @@ impl Ledger {
             let paid = part.min(deficit);
             deficit -= paid;
             let kept = if is_issuer { 0 } else { part - paid };
-            // Units that pass from one receiver to another stay unknown, and are quarantined when they reach a balance.
+            // Units of unknown origin that go to an issuer or cover a deficit join no stored lot. They are quarantined
+            // later, when a balance stores them.
             let cause = piece.cause.filter(|cause| kept > 0 || *cause == Cause::SourceBlocked);
             lots.to_quarantine.extend(cause.map(|cause| (posting.asset, number, cause)));
             let portion = LotPortion { number, since, quantity: kept };
@@ -299,9 +300,16 @@ impl Ledger {
         (number != own).then_some(number)
     }
 
-    /// Returns the number under which a balance stores the units of a lot. A full balance merges them into its newest
-    /// lot that is blocked exactly if they are, and expires no later. If there is none and the spare lots are used up,
-    /// they join any blocked lot, or else form a new, quarantined one. A merge therefore never blocks reserved stock.
+    /// Returns the lot number under which a balance stores incoming units. This is their own number, unless the lot is
+    /// new to a balance that already has [`LOTS_MAX`] lots. The first of these that is available then applies:
+    ///
+    /// 1. The newest compatible lot: for blocked units a blocked lot, and for other units an unblocked lot that expires
+    ///    no later than they do. Below feature level 3, every lot is compatible.
+    /// 2. Their own number, as one of the [`SPARE_LOTS`].
+    /// 3. Any blocked lot.
+    /// 4. A new, quarantined lot.
+    ///
+    /// A merge therefore never blocks stock that is already reserved.
     fn storage_number(&mut self, balance: Slot, asset: AssetId, number: Code, is_suspect: bool) -> Code {
         let lots = &self.production.lots;
         if lots.count(balance) < LOTS_MAX || lots.find(balance, number).is_some() {

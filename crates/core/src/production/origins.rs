@@ -14,8 +14,8 @@ use crate::table::Slot;
 use crate::types::{AccountId, AssetId, Code, Quantity, WorkOrderId};
 
 tagged! {
-    /// The key of a stored fact about the origin of goods. A key with an [`OrderLot`] is too long for a full piece, and
-    /// fits its record only because its value is one byte.
+    /// The key of a stored fact about the origin of goods. A key that contains an [`OrderLot`] leaves too little room
+    /// in the storage record for a piece of the maximum size. That is safe only because its value is one byte.
     #[derive(Copy, PartialOrd, Ord)]
     pub enum OriginKey {
         /// An account received a lot-tracked asset without keeping its lots.

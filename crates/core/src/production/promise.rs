@@ -45,8 +45,9 @@ impl RequirementsInput {
             changes.entry(day).or_default().1 = i128::from(quantity);
         }
         let mut free: i128 = changes.values().map(|(change, expired)| change - expired).sum();
-        // Going backward, `most` is the largest delivery that leaves no later day shorter than it already is. Such a
-        // delivery uses the stock that is free on that day, or stock that would expire unused before it.
+        // The loop runs from the last day to the first. `most` is the largest delivery on the current day that neither
+        // causes nor increases a shortage on any later day. For each later day, the delivery can use the stock that is
+        // free on that day, plus the stock that would expire unused by then.
         let mut most = free.max(0);
         let mut promised: Vec<AvailableToPromise> = Vec::new();
         for (from, (change, expired)) in changes.into_iter().rev() {

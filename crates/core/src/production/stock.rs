@@ -22,7 +22,8 @@ impl Ledger {
         self.move_goods(StockMoved { kind, location, from, to, asset, quantity, counted, lot, reason }, effects)
     }
 
-    /// Receives goods that were bought. They are new, unless they come from one of the plant's own issuers.
+    /// Receives goods that were bought. They are assumed not to come from a blocked lot, unless the sender is the
+    /// plant's own production, scrap or adjustment account.
     pub(super) fn receive_purchased(&mut self, receive: &ReceiveStock, effects: &mut Effects) -> Result<(), Rejection> {
         let plant = self.plant_of(receive.location)?;
         let is_own = [plant.production, plant.scrap, plant.adjustment].contains(&receive.from);
@@ -80,7 +81,8 @@ impl Ledger {
         self.post_difference(moved, effects)
     }
 
-    /// Posts a count or an adjustment. A surplus next to blocked stock may be part of that stock.
+    /// Posts a count or an adjustment. If the location has blocked stock of the item, a surplus may belong to a blocked
+    /// lot, so it is quarantined unless the command specifies its lot.
     fn post_difference(&mut self, moved: StockMoved, effects: &mut Effects) -> Result<(), Rejection> {
         let is_suspect = self.has(Rule::BlocksPropagate) && self.blocked_stock(moved.to, moved.asset) > 0;
         let provenance = if is_suspect { Provenance::Suspect } else { Provenance::Unknown };
@@ -174,7 +176,7 @@ impl Ledger {
         } else {
             self.check_lot(from, id, lot, quantity.0)?;
         }
-        // The other kinds record goods that were found, lost or sent back, which a limit cannot prevent.
+        // Position limits do not apply to the other kinds, which record goods that were found, lost or sent back.
         if matches!(
             kind,
             StockMoveKind::Receipt | StockMoveKind::Issue | StockMoveKind::Move | StockMoveKind::Disassembly

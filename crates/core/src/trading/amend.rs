@@ -25,14 +25,14 @@ const CANCELLATIONS_MAX: usize = 1 << 16;
 pub enum Listing {
     /// The market follows its phase.
     Listed,
-    /// The orders that do not fit these steps are being cancelled.
+    /// The orders that do not fit this new tick and lot size are being cancelled.
     Amending(Steps),
     /// The market is closed permanently.
     Delisted,
 }
 
 record! {
-    /// The steps of a market's prices and quantities.
+    /// A market's tick size and lot size.
     #[derive(Copy)]
     pub struct Steps {
         /// The tick size.
@@ -52,7 +52,7 @@ impl Steps {
         !(u128::from(self.tick.0) * u128::from(self.lot.0)).is_multiple_of(base_unit.into())
     }
 
-    /// Returns whether an open order can stay in a market that changes to these steps.
+    /// Returns whether an open order can stay in a market that changes to this tick and lot size.
     fn fits(self, market: &MarketEntry, order: &Order, stop: Option<&Stop>) -> bool {
         let limit = order.limit().unwrap_or_default();
         let on_tick = [limit, order.leg_price].iter().all(|price| price.0.is_multiple_of(self.tick.0));

@@ -18,7 +18,8 @@ use crate::types::{
     CancelReason, MarketId, OrderId, Phase, Price, Quantity, SelfTradePrevention, Sequence, Side, TimeInForce,
 };
 
-/// The share of a record's match limit that a repeated price determination uses, because it reads all crossing orders.
+/// The number of matches that recomputing the auction price counts as, towards a record's match limit. Recomputing is
+/// expensive, because it reads all crossing orders.
 const REPRICING_MATCHES: u32 = MATCHES_MAX / 64;
 
 impl MarketEntry {
@@ -130,7 +131,7 @@ impl Ledger {
         self.stop_uncrossing(market);
         let entry = &mut self.markets[market];
         if trades {
-            // This is not the clearing price, because the auction may have had no trades.
+            // Centre the static band on the reference price. An auction without trades has no clearing price.
             entry.market.auction_price = entry.reference_price();
         }
         if entry.market.phase == Phase::Continuous {
@@ -156,7 +157,8 @@ impl Ledger {
         }
     }
 
-    /// Returns the market's day orders that are due or were entered by a sequence, in id order.
+    /// Returns the market's day orders that have reached their expiry time or were entered at or before the sequence
+    /// `entered_by`, in id order.
     fn day_orders(&self, market: MarketId, entered_by: Sequence) -> Vec<OrderId> {
         let has_ended = |order: &Order| order.id.0 <= entered_by.0 || order.expires_at <= Some(self.time());
         let ended = self.market_open_orders(market).filter(|it| it.time_in_force == TimeInForce::Day && has_ended(it));

@@ -70,7 +70,7 @@ record! {
         pub collar: Option<Collar>,
         /// The auction price.
         pub price: Option<Price>,
-        /// If set, the day orders expire that are due or were entered by this sequence.
+        /// If set, a day order expires if it was entered at or before this sequence, or has reached its expiry time.
         pub day_orders: Option<Sequence>,
     }
 }

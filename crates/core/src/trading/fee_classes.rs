@@ -34,8 +34,9 @@ impl FeeClasses {
         Self { original, others: Vec::new() }
     }
 
-    /// Returns the class for these rates, or `None` if all classes are in use for other rates. The rates of a free
-    /// class are not part of the state, so this changes no record, and they must not influence the result.
+    /// Returns the class for these rates, or `None` if all classes are in use for other rates. A class without orders
+    /// is not stored, so assigning rates to it changes no record. Its old rates must not influence the choice, because
+    /// a restarted replica would not have them.
     fn class_for(&mut self, rates: FeeRates) -> Option<u8> {
         if rates == self.original {
             return Some(0);
@@ -147,7 +148,7 @@ mod tests {
         let pieces_before = pieces(&exchange);
         let sell = || limit(ANN, Side::Sell, 1, 1_000);
         let mut orders = Vec::new();
-        // Each order's fee is as many units as its rate has thousands.
+        // Each order has a notional of 1,000, so its fee is `thousands` units.
         for thousands in 1..=256 {
             set_maker_fee(&mut exchange, thousands * 1_000);
             orders.push(exchange.enter(sell()).0);

@@ -68,7 +68,8 @@ impl Ledger {
             // A rounding refund from the fee account does not affect the filled quantity.
             let (notional, [fee, maker_fee]) = terms(market, [&taker, maker], price, quantity, 0);
             if price > limit {
-                // The seller's position includes the proceeds at its limit only, and each slice can round up.
+                // The seller's position already includes the proceeds at its limit price. Add the gain from the better
+                // price, plus one unit for each slice whose amounts may be rounded up.
                 let value = |price| i128::from(market.notional(price, quantity).unwrap_or_default());
                 let rounds = market.fractions || (maker.hidden > Quantity(0) && market.rates(maker).maker.0 < 0);
                 let gain = value(price) - value(limit) + i128::from(if rounds { slices } else { 0 });

@@ -24,7 +24,8 @@ pub struct Columns {
 }
 
 impl Columns {
-    /// Finds the row with the most recognized headings, and returns their number too.
+    /// Uses the row with the most recognized headings as the header. Returns the count of these headings, and the
+    /// columns.
     pub fn find(table: &Table, layout: &Layout, mapping: &Mapping) -> Result<(usize, Self), FileError> {
         let rows = table.rows.iter().take(HEADER_ROWS_MAX).enumerate().rev();
         let candidates = rows.map(|(header, row)| Self { header, fields: assign(row, layout, mapping) });
@@ -61,7 +62,8 @@ impl Columns {
         self.fields.iter().filter(move |(other, _)| *other == field).map(|(_, column)| *column)
     }
 
-    /// Keeps one way of giving accounts and amounts, so that the other columns are reported as ignored.
+    /// Chooses one set of account and amount columns if the file has several, such as both `Amount` and `Debit` with
+    /// `Credit`. The other columns are then reported as ignored.
     fn settle_shape(&mut self, mapping: &Mapping) {
         use Field::{Account, Amount, Credit, CreditAccount, Debit, DebitAccount, Side};
         let has_both_sides = self.has(Debit) && self.has(Credit);

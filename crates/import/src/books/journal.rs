@@ -42,7 +42,7 @@ pub struct Entry<'a> {
     pub reference: Texts<'a>,
     /// The values of each metadata column.
     pub metadata: Vec<Texts<'a>>,
-    /// Whether only its balance shows where the entry ends.
+    /// Whether the entry ends as soon as its postings balance, because no id or date marks its end.
     pub ends_by_balance: bool,
 }
 

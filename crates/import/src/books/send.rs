@@ -13,7 +13,7 @@ use crate::error::ImportError;
 /// The number of commands, and their size in bytes, at which a request is full.
 const REQUEST_COMMANDS: usize = 250;
 const REQUEST_BYTES: usize = 256 << 10;
-/// A session that allows for the time that a busy node needs for full requests.
+/// The session options. The timeouts are long enough for a busy node to process requests of the maximum size.
 const SESSION: SessionOptions =
     SessionOptions { in_flight: 8, stall: Duration::from_secs(10), deadline: Duration::from_secs(60) };
 
@@ -28,7 +28,8 @@ enum Step<'a> {
 /// Sends everything that is missing, and calls `progress` with the number of completed commands.
 pub async fn send(client: &Client, books: &PreparedBooks, progress: &dyn Fn(usize)) -> Result<(), ImportError> {
     let mut sender = Sender { client, books, session: client.session(SESSION), progress, done: 0 };
-    // Each phase completes before the next, so that a rejected account does not use up the keys of its transactions.
+    // All assets and accounts are created before any transaction is sent. Otherwise a rejected account would cause its
+    // transactions to be rejected too, and a rejected transaction's key cannot be used again.
     let assets = books.assets.new.iter().map(Step::Asset);
     let definitions = assets.chain(books.new_accounts().map(|account| Step::Account(&account.open))).collect();
     let transactions = books.order.iter().map(|&index| Step::Transaction { index, attempt: 0 }).collect();
@@ -55,7 +56,8 @@ impl<'a> Sender<'a> {
             let failures = self.send_until_failure(&mut steps).await?;
             let mut retries = Vec::new();
             for (step, result) in failures {
-                // A rejection that follows another may be its consequence, so it is also retried.
+                // Retry with a new key if an earlier import's rejection used up this key. Later rejections may be a
+                // consequence of that missing transaction, so retry those too.
                 let is_retryable = match result.rejection() {
                     Rejection::IdReused => self.was_rejected(step).await?,
                     _ => result.duplicate || !retries.is_empty(),

@@ -34,7 +34,8 @@ pub struct ColdPool {
 
 #[derive(Debug)]
 struct ColdPoolInner {
-    /// The permits of queries and streams, and those of commands, which long reports must not starve.
+    /// Two sets of permits: one for queries and streams, and one for commands, so that long reports cannot starve
+    /// commands.
     reads: [Pool; 2],
     queues: [Pool; 2],
     /// Cold calculations have a limit of their own, because each may hold a copy of the state.
@@ -146,7 +147,7 @@ pub struct Gate {
 }
 
 enum GateState {
-    /// The read has sent no request. It may not send any if it has no access.
+    /// The read has not sent a request to the object store yet. A read without `access` must not send one.
     Local {
         _permit: OwnedSemaphorePermit,
         access: Option<ColdAccess>,

@@ -122,7 +122,8 @@ impl HistoryReader {
         volumes.get(volumes.partition_point(|volume| volume.last < event)).copied()
     }
 
-    /// Returns an event at or before a creation: the first event after the volumes that precede it.
+    /// Returns a lower bound for the event that created an account or a market: the first event after the archived
+    /// volumes that are known to end before the creation.
     #[must_use]
     pub fn first_since(&self, creation: Creation) -> Sequence {
         let (Creation::Account(mut earlier) | Creation::Market(mut earlier)) = creation;

@@ -123,7 +123,7 @@ impl PostingChain {
         let next_from = |from| reading.first_in(mark, from..=last_posting).map(|next| next.unwrap_or(last_posting));
         let first_local = reading.first_local();
         if from < first_local && first_local <= last_posting {
-            // The archive has no entry for a balance whose first entry is in the recent part.
+            // If the balance's first posting mark is on the local disk, the archive has none and need not be searched.
             let next = next_from(first_local)?;
             if self.first_posting(next, events)?.number <= POSTINGS_APART {
                 return Ok(next);

@@ -104,7 +104,7 @@ mod tests {
             let range = reading.first_since(created)..=last;
             page_within(reading, HistoryKey::OrdersOf(account), &page, range, |_, sequence, _| Some(sequence))
         };
-        // Use a partial read only when it is certain, so that a slow machine does not shorten a page.
+        // Allow a partial read only if the object store is not up. Otherwise a slow machine could shorten a page.
         let history = venue.store.history();
         if venue.store.condition() == Condition::Up {
             history.read(read).await

@@ -116,7 +116,8 @@ impl Generator {
         if terms.is_empty() { Body::NewOrder(order) } else { Body::EnterOrder(Box::new(EnterOrder { order, terms })) }
     }
 
-    /// Half the tick or lot size can make price × quantity fractional, and twice the size leaves unfit orders.
+    /// Returns an amendment that may halve or double the tick and lot size. Halving can make price × quantity
+    /// fractional, and doubling cancels the open orders that no longer fit.
     fn amend_market(rng: &mut Rng, terms: &CreateMarket) -> Body {
         let resize = |rng: &mut Rng, size: u64| (size * *rng.pick(&[1, 2, 2, 4])).div_ceil(2);
         let (maker, taker) = *rng.pick(&FEES);

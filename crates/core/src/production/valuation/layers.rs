@@ -4,7 +4,7 @@ use crate::codec::{numbered, record};
 use crate::event::Valuation;
 use crate::types::{Code, CommandId, Sequence};
 
-/// The maximum number of layers in one list. Beyond it, the oldest layers are merged at their average cost.
+/// The maximum number of layers in one list. Beyond it, the oldest two of one kind are merged at their average cost.
 const LAYERS_MAX: usize = 16;
 
 const _: () = assert!(LAYERS_MAX >= LayerKind::ALL.len(), "a full list must have two layers of the same kind");
@@ -120,7 +120,7 @@ impl Layers {
 }
 
 impl Layer {
-    /// Returns whether the layer holds movements that are too old to be named.
+    /// Returns whether the layer has no reference by which a command could select it, as is the case after a merge.
     pub fn is_merged(&self) -> bool {
         self.reference == Reference::default()
     }

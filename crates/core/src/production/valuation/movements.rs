@@ -187,7 +187,7 @@ impl Ledger {
         }
         goods += self.withdraw(from, cause, quantity - goods.quantity);
         self.receive_priced(to, cause, reference, goods);
-        // The receipt's layer cannot serve a reversal, because a purchase can claim it.
+        // Record the cost for a reversal in a separate layer, because a purchase can claim and remove the receipt's.
         if reference.transfer.is_some() {
             let sent = DeliveryKey { item, account: movement.to };
             self.production.values.deliveries.update(sent, |list| list.push(LayerKind::Moved, reference, goods));
@@ -210,8 +210,11 @@ impl Ledger {
         });
     }
 
-    /// Adds the goods that return from earlier deliveries, and returns their quantity. The named delivery returns first,
-    /// or the merged deliveries if it is too old. Then the deliveries of `lot` follow, and then the others, newest first.
+    /// Adds returned goods to stock at the cost of earlier deliveries to the sender, and returns the quantity that
+    /// these deliveries cover. They are used in this order, and newest first within each group:
+    ///
+    /// 1. The delivery that `movement.undoes` specifies, if any, and then the merged layers, which may contain it.
+    /// 2. The other deliveries, ranked for `lot` by [`Layer::rank_for`].
     pub(super) fn value_return(&mut self, key: StockKey, movement: Movement, lot: Option<Code>) -> i128 {
         let Movement { item, from: account, quantity, cause, undoes, .. } = movement;
         let rank = |layer: &Layer| match undoes {
@@ -223,7 +226,8 @@ impl Ledger {
         let deliveries = &mut self.production.values.deliveries;
         let parts = deliveries.update(DeliveryKey { item, account }, |list| list.take_parts(quantity, rank));
         let cost = |part: &Layer| match part.kind {
-            // A receipt may have corrected the cost since, and the average includes that receipt.
+            // These goods left at an estimated cost, which a later receipt may have corrected. Use the current average,
+            // which includes that receipt.
             LayerKind::Uncovered => self.estimate(key, part.goods.quantity),
             _ => part.goods,
         };

@@ -113,7 +113,8 @@ impl Values {
         }
     }
 
-    /// Spreads a late cost over the finished units. A negative cost is spread by value, so that none becomes negative.
+    /// Spreads a cost that arises after units were finished over those units, in proportion to their quantity. A
+    /// negative cost is spread in proportion to their value instead, so that no value becomes negative.
     fn add_late_cost(&mut self, order: &WorkOrder, cost: i128) {
         if cost == 0 {
             return;
@@ -153,8 +154,8 @@ impl Values {
         }
     }
 
-    /// Moves the cost of finished units back to the inputs that they took it from: those of the named lot first, and
-    /// otherwise the newest.
+    /// Moves the cost of undone units back to the order's inputs. The cost comes from the completions of the specified
+    /// lot first, and otherwise from the newest completions.
     fn undo_completion(&mut self, undone: &CompletionUndone) {
         let (order, good) = (&undone.order, i128::from(undone.good.0));
         let (made, scrapped) = self.outputs.update(order.id, |list| {
@@ -179,7 +180,8 @@ impl Values {
         }
     }
 
-    /// Applies the state in which an event left an order.
+    /// Clears the remaining work in progress if the order is done. A completed order adds it to the cost of its
+    /// finished units, and a closed or cancelled order writes it off as scrap.
     fn settle_order(&mut self, order: &WorkOrder) {
         match order.state {
             WorkOrderState::Planned | WorkOrderState::Released | WorkOrderState::InProgress => {}
@@ -204,13 +206,13 @@ fn without_value(order: &WorkOrder, by_product: &ByProduct) -> (StockKey, Valuat
 }
 
 impl Ledger {
-    /// Returns an open work order, without its parts.
+    /// Returns an open work order, without its material lines and operations.
     pub(super) fn work_order_head(&self, id: WorkOrderId) -> Option<&WorkOrder> {
         let orders = &self.production.work_orders;
         orders.by_id.get(&id).map(|&slot| &orders.entries[slot].order)
     }
 
-    /// Values an event of a work order. The order's parts are in their state after the event.
+    /// Values an event of a work order. The order's material lines and operations already reflect the event.
     pub(super) fn value_work(&mut self, body: &EventBody) {
         let order = match body {
             EventBody::MaterialsIssued(it) => &it.order,

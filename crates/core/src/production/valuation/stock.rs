@@ -87,7 +87,8 @@ impl Values {
         self.book(key, StockCause::Corrected, Valuation::of_value(value - self.held(key).value));
     }
 
-    /// Adds goods at their own cost. Units that cover negative stock have already left at an estimated cost.
+    /// Adds goods at their own cost. If the stock was negative, the missing units have already left at an estimated
+    /// cost, and the difference from their actual cost is booked as a correction.
     pub(super) fn receive(&mut self, key: StockKey, cause: StockCause, goods: Valuation) {
         if goods.quantity == 0 {
             return;
@@ -104,8 +105,9 @@ impl Values {
         }
     }
 
-    /// Undoes a receipt: removes goods at the cost that they came with. Goods that left meanwhile took part of that cost
-    /// with them, so the remaining average is kept within the range of costs.
+    /// Undoes a receipt: removes goods at the cost at which they were received. Goods that left since then took part of
+    /// that cost with them, so removing all of it could distort the remaining average. The average is therefore clamped
+    /// to [`Stock::costs`], and the difference is booked as a correction.
     pub(super) fn send_back(&mut self, key: StockKey, cause: StockCause, goods: Valuation) {
         if goods.quantity == 0 {
             return;
@@ -124,8 +126,8 @@ impl Values {
         self.correct_to(key, value);
     }
 
-    /// Changes the cost of goods that were received earlier to `value`. The stock carries the difference for as many
-    /// of these units as it still covers.
+    /// Changes the cost of goods that were received earlier to `value`. If fewer units are in stock than were received,
+    /// the stock takes only their share of the difference, and the rest is booked as a correction.
     pub(super) fn reprice(&mut self, key: StockKey, cause: StockCause, goods: Valuation, value: i128) {
         let (before, difference) = (self.held(key), value - goods.value);
         if difference == 0 {

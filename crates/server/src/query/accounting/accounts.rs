@@ -91,7 +91,8 @@ impl Queries {
             let select = move |ledger: &Ledger| shared.select_current(ledger, candidates, last);
             let current = self.reads.inspect(Consistency::Stale, select).await?.value?;
             found.extend(current.into_iter().filter(|(_, id)| ids.insert(*id)));
-            // The token of a short page would reveal hidden accounts, so a restricted caller's search continues.
+            // A caller who may not read every account never gets a page that ends early, because its page token would
+            // reveal a hidden account.
             if end.is_none() || ((scanned >= SCAN_ITEMS_MAX || is_partial) && !query.caller.needs_redaction()) {
                 return Ok((found, end));
             }

@@ -144,11 +144,11 @@ fn amounts(reading: &HistoryReader, balances: &[Balance], key: &ReportKey) -> Re
     Ok(amounts)
 }
 
-/// Returns the owners of the histories in which to find the dated records of these balances: each of their accounts,
-/// or else `None` for the whole ledger. A few accounts cost less than the whole ledger's dated records.
+/// Returns the indexes to scan for the backdated and postdated records of these balances: one per account if there are
+/// few accounts, which is cheaper, and otherwise a single `None` for the index of the whole ledger.
 fn dated_histories(balances: &[Balance], is_everything: bool) -> Vec<Option<AccountId>> {
     let mut accounts: Vec<_> = balances.iter().map(|balance| Some(balance.account)).collect();
-    // An account's balances are adjacent in the copy of a part of the ledger.
+    // Unless the report covers the whole ledger, each account's balances are adjacent, so no sort is required.
     accounts.dedup();
     if is_everything || accounts.len() > DATED_ACCOUNTS_MAX { vec![None] } else { accounts }
 }

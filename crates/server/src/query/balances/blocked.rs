@@ -35,7 +35,7 @@ pub(super) fn blocked_at(
         };
         for moved in moved.moves.iter().rev().filter(|moved| moved.asset == today.asset) {
             if moved.to == today.account {
-                // Units that covered a deficit never joined a lot.
+                // The subtraction saturates, because units that covered a negative balance never joined a lot.
                 let held = lots.entry(moved.counted_to.unwrap_or(moved.lot)).or_default();
                 *held = held.saturating_sub(moved.quantity.0);
             }

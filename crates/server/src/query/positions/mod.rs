@@ -107,7 +107,8 @@ impl PositionCache {
                 self.save(account, &state);
             }
         }
-        // The next query need not search the pruned volumes again, even if the account stays idle.
+        // Advance the checkpoint past the events that only the archive has, so that the next query does not search them
+        // again, even if the account has no new trades.
         let searched = Sequence(reading.first_local().0 - 1).min(last);
         if state.through < searched {
             Arc::make_mut(&mut state).through = searched;

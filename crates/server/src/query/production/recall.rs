@@ -31,7 +31,8 @@ impl Queries {
         let (account_roles, last) = (state_read.value?, state_read.sequence);
         let read = move |reading: &HistoryReader| {
             let mut trace = Trace::new(reading, last, pb::TraceDirection::Forward);
-            // One lot can go into thousands of serial numbers, and a recall does not return their movements.
+            // Allow as many lots as movements, because one lot can go into thousands of serial numbers. The response
+            // stays small, because a recall does not return the movements.
             trace.follow(asset, number, TRACE_MOVES_MAX)?;
             Ok((trace.lots, trace.orders, trace.untracked, trace.truncated))
         };

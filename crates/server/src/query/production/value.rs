@@ -102,7 +102,8 @@ impl Queries {
             let carry = |stocked: &StockedItem| -> Result<_, ReadFault> {
                 let item = stocked.item.asset;
                 let held = replays.replay(stocked, Method::Average, (Sequence(1), since), &mut events)?.value.closing;
-                // The quantities differ if the plant has gained a location since, whose postings the replay includes.
+                // The replay covers the plant's current locations. If one was added after the upgrade, the replayed
+                // quantity can differ from the opening quantity, so the value is scaled to the opening quantity.
                 let opened = totals::first_opening(plant, item, &mut events)?;
                 let value = match opened.filter(|opened| opened.quantity != held.quantity) {
                     Some(opened) => {
@@ -205,8 +206,8 @@ fn stock_value(opening: Valuation, changes: impl IntoIterator<Item = (StockCause
 }
 
 impl Report {
-    /// Joins the part of a period before feature level 3 with the part after. The later part opens the stock that the
-    /// earlier part closed with, so only a difference between the two remains as a change.
+    /// Joins the part of a period before feature level 3 with the part after. The later part books the existing stock
+    /// as `Opened`. The earlier part's closing stock is subtracted from that change, so that it is not counted twice.
     fn followed_by(&self, later: Self) -> Self {
         let closed = (StockCause::Opened, later.value.opening - self.value.closing);
         let changes = self.value.changes.iter().copied().chain([closed]).chain(later.value.changes);

@@ -23,7 +23,7 @@ const STEP_BYTES_MAX: usize = 1 << 20;
 pub fn posted_at(reading: &HistoryReader, balances: &[Balance], at: Sequence) -> Result<Vec<Option<i64>>, ReadFault> {
     let changed = || balances.iter().zip(0_usize..).filter(|(balance, _)| balance.last_posting > at);
     let newest = changed().map(|(balance, _)| balance.last_posting).max().unwrap_or(at);
-    // A report on the recent part must not scan the archive, however small that is.
+    // If all events after `at` are on the local disk, never scan from the first event. That would read the archive.
     let first_local = reading.first_local();
     let is_recent = first_local > Sequence(1) && at.plus(1) >= first_local;
     let (events_before, events_after) = (if is_recent { u64::MAX } else { at.0 }, newest.0 - at.0);

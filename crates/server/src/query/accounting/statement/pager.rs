@@ -151,7 +151,8 @@ impl<'a> Pager<'a> {
         let cut = page(token).map_err(ApiError::from)?.after.map(|cursor| Sequence(cursor.key));
         if let Some(sequence) = cut {
             end = Some(LineKey::recorded(self.events.record(sequence)?.stamp.time, sequence));
-            // The list may have ended before this event's postings that move an amount.
+            // Always include the event at which the list of postings was cut off, because its remaining postings may
+            // move an amount.
             keys.extend(end);
         }
 

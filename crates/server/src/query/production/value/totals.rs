@@ -63,7 +63,8 @@ impl Totals {
         for &(cause, current) in &self.current {
             let key = HistoryKey::Value(self.plant, self.item, self.stage, cause);
             let mut total_at = |at: Sequence| -> Result<_, ReadFault> {
-                // In the recent part, search forward, because the previous change can be of any age.
+                // If the events after `at` are on the local disk, derive the total from the next change, because the
+                // previous change may be in the archive.
                 if at > Sequence(0) && at.plus(1) >= reading.first_local() {
                     let next = change_at(key, reading.first_in(key, at.plus(1)..=period.last)?, events)?;
                     return Ok(next.map_or(current, |next| next.before));
