@@ -27,7 +27,7 @@ use crate::state::Table;
 use crate::table::Slot;
 use crate::types::{AccountId, Amount, AssetId, Code, Quantity, Sequence};
 
-/// The maximum number of lots per balance. Further lots are merged into the newest one.
+/// The number of lots per balance beyond which new lots are merged into existing ones (see `storage_number`).
 pub const LOTS_MAX: u32 = 1 << 12;
 
 /// The number of lots that a balance may hold beyond [`LOTS_MAX`], for blocked or dated lots that a merge would make
