@@ -75,7 +75,7 @@ pub enum LookupError {
 /// A lookup key, interpreted as a name, an id, or both.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct NameOrId<'a> {
-    /// The key as a name; `None` if it has the `id:` prefix.
+    /// The key as a name; `None` if the key is `id:` followed by a number, such as `id:42`.
     pub name: Option<&'a str>,
     /// The key as an id, if it is numeric.
     pub id: Option<u64>,
