@@ -86,7 +86,10 @@ pub enum Violation {
         sent: Moment,
     },
     /// A read saw a command that was sent later, or an event that is not in the journal.
-    #[error("a read saw sequence {saw}, but event {sent_later} is missing or its command was sent after the read")]
+    #[error(
+        "read from the future: a read saw the events up to {saw}, which is impossible because event {sent_later} \
+         is not in the journal, or comes from a command that was sent after the read completed"
+    )]
     FutureRead {
         /// The last event that the read saw.
         saw: Sequence,
@@ -94,7 +97,7 @@ pub enum Violation {
         sent_later: Sequence,
     },
     /// A read shows a state that never existed.
-    #[error("a read at {saw} shows {what}")]
+    #[error("wrong read: a read at sequence {saw} shows {what}")]
     WrongRead {
         /// The last event that the read saw.
         saw: Sequence,

@@ -34,8 +34,8 @@ pub enum ExportError {
     )]
     Diverged(u64),
     #[error(
-        "the principal may not read everything, so the export would be partial: grant it the reader role on everything, \
-         or pass --allow-restricted"
+        "the principal can read only part of the ledger, so the export would be partial: grant it the reader role \
+         on everything, or pass --allow-restricted"
     )]
     Restricted,
     #[error(

@@ -168,7 +168,8 @@ impl Source {
                 message.through_sequence = next.through_sequence;
             }
 
-            // The nodes redact by the permissions at the time of reading, so check those after reading.
+            // A node redacts records according to the principal's permissions at the time of the read. Fetch the
+            // permissions after the records, to detect a change that affected this batch.
             let scope = self.scope().await?;
             let has_gap = cursor.scope.is_empty() && cursor.sequence + events as u64 != message.through_sequence;
             if scope != cursor.scope || has_gap {

@@ -202,7 +202,12 @@ pub fn verify_data_dir(disk: &Disk, dir: &Path) -> Result<VerifyReport, StoreErr
     if ledger.horizons().records < base.last {
         // Startup does not use this state, which is older than a snapshot that was installed just before shutdown.
         if newest.is_none_or(|newest| newest.horizons.records < base.last) {
-            report.add(&dirs.journal, format!("every state needs events that were pruned, up to {}", base.last));
+            let problem = format!(
+                "the journal was pruned up to event {}, and no state database or snapshot is recent enough \
+                 to start without the pruned events",
+                base.last
+            );
+            report.add(&dirs.journal, problem);
         }
         return Ok(report);
     }

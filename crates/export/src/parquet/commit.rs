@@ -89,7 +89,8 @@ impl Destination {
 
         let contents = serde_json::to_vec(&commit).map_err(|error| SinkError::Fatal(error.to_string()))?;
         self.put(&format!("{COMMITS}/{number:020}.json"), contents.into(), PutMode::Create).await?;
-        // The number is also free if another exporter has used it and then deleted its commit. It has a newer one then.
+        // Creating the file does not prove that this commit is the newest. Another exporter may have used the same
+        // number, committed again, and deleted its older commit file.
         if self.list(COMMITS).await?.last().map(|(newest, _)| *newest) != Some(number) {
             return Err(SinkError::Retryable(format!("failed to commit to {}: it has a newer commit", self.name)));
         }

@@ -13,8 +13,8 @@ use counterfoil_core::types::{Sequence, Timestamp};
 use counterfoil_store::StoreError;
 use counterfoil_store::archive::verify::check_presence;
 
-/// Pruning waits for an ordinary snapshot for one second per this many bytes of state, and then requests one. A large
-/// state is therefore not written much more often than without archiving.
+/// Sets how long pruning waits for a regular snapshot before it requests an extra one: the newest snapshot's size
+/// divided by this rate. The wait keeps archiving from causing frequent snapshots of a large state.
 const SNAPSHOT_BYTES_PER_SECOND: u64 = 1 << 20;
 
 /// The longest wait for an ordinary snapshot.
@@ -124,7 +124,8 @@ impl Archiver {
         let count_until = |event| volumes.partition_point(|volume| volume.last <= event);
         let volumes = &volumes[..count_until(records)];
         let Some(&last) = volumes.last().filter(|_| due != progress.pruned) else { return Ok(()) };
-        // The leader verified each volume when it was uploaded. Check that this node's target has it too, and still.
+        // Before deleting the local copy, check that this node's target has each volume. The leader verified the
+        // upload, but this node may have a different target, or objects may have been deleted since.
         for &volume in volumes.iter().skip(count_until(base.max(progress.checked))) {
             self.blocking(move |inner| check_presence(&inner.readers.archive, &volume)).await?;
             progress.checked = volume.last;

@@ -57,7 +57,8 @@ pub fn upload(
     end_segment: u64,
     control: &Arc<Control>,
 ) -> Result<Volume, StoreError> {
-    // With another target or key than the earlier volumes have, no configuration could read the whole history.
+    // Check that the previous volume is readable with the current target and encryption key. All volumes must share
+    // both, because a node can be configured with only one of each.
     previous.map_or(Ok(()), |volume| archive.check_manifest(volume))?;
     let before = previous.map(JournalBase::from).unwrap_or_default();
     let volume = Volume {

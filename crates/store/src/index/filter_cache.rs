@@ -23,14 +23,14 @@ use super::lock;
 const CHUNK_FRAMES: usize = 64;
 
 /// The number of low bits of a ticket that hold the frame's number. This limits the cache to 64 GiB. The bits above
-/// them count the frame's pages.
+/// them are a version number, which increases whenever the frame's page is replaced.
 const FRAME_BITS: u32 = 24;
 
 /// The bit that is set in every ticket.
 const TICKET: u64 = 1 << 63;
 
-/// A full cache admits a page if the page missed before, and the number of misses since then is at most the number of
-/// frames divided by this, plus this.
+/// A full cache admits a page only if the page also missed recently: within the last `capacity / ADMISSION_DIVISOR +
+/// ADMISSION_DIVISOR` misses of the whole cache.
 const ADMISSION_DIVISOR: u64 = 8;
 
 /// The maximum number of recently used frames that one eviction skips.

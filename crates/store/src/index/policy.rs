@@ -29,15 +29,15 @@ const MERGE_RUNS: usize = 32;
 /// Merging counts as lagging when a level has this many times the number of runs that triggers a merge.
 const LAG_FACTOR: usize = 2;
 
-/// A batch leaves this fraction (one over the number) of the size limit free. Merging never lengthens an entry, but an
-/// entry that now starts a block loses its prefix compression, which adds less than 1%.
+/// A batch stays `run_bytes_max / HEADROOM_DIVISOR` bytes below the size limit, because the merged run can be slightly
+/// larger than its inputs: an entry that now starts a block loses its prefix compression. This adds less than 1%.
 const HEADROOM_DIVISOR: u64 = 64;
 
-/// A run is final if it is within this fraction (one over the number) of the size limit.
+/// A run is final (never merged with newer runs) if its size is within `run_bytes_max / FINAL_DIVISOR` of the limit.
 const FINAL_DIVISOR: u64 = 4;
 
-/// A key run that straddles the key horizon is rewritten, instead of being left to expire, once its expired events
-/// exceed this fraction (one over the number) of the unexpired events in all key runs.
+/// A key run that straddles the key horizon is rewritten without its expired entries once `expired > unexpired /
+/// EXPIRED_DIVISOR`. Both are numbers of events, and `unexpired` covers all key runs.
 const EXPIRED_DIVISOR: u64 = 2;
 
 /// The settings that decide the next merge.

@@ -168,7 +168,8 @@ pub(super) fn volumes_between(volumes: &[Volume], from: Sequence, until: Sequenc
     Ok(&volumes[..volumes.partition_point(|volume| volume.first <= until)])
 }
 
-/// Converts the corruption of a volume's run, which must not be mistaken for a fault of this node.
+/// Reports a corrupt archived run as [`StoreError::Archive`], so that callers do not treat it as corruption of this
+/// node's disk. Other errors are unchanged.
 pub(super) fn archive_error(error: StoreError) -> StoreError {
     match &error {
         StoreError::Corrupt { path, .. } if path.parent() == Some(crate::archive::DIRECTORY.as_ref()) => {

@@ -112,7 +112,11 @@ impl Inbox {
         }
         let is_current = self.runs.last().is_some_and(|(current, _)| *current == name);
         let Some((file, len)) = self.run.as_mut().filter(|(_, len)| is_current && *len == offset) else {
-            return Err(malformed(format!("unexpected bytes from {offset} of index run {}", name.file_name())));
+            return Err(malformed(format!(
+                "cannot accept the chunk at byte {offset} of index file {}: the chunk or file arrived out of order, \
+                 the file's event range is invalid, or the snapshot transfer has more than {RUNS_MAX} index files",
+                name.file_name()
+            )));
         };
         *len += bytes.len() as u64;
         file.write_at(bytes, offset)
@@ -126,7 +130,10 @@ impl Inbox {
         let end = offset.saturating_add(bytes.len() as u64);
         if offset != self.received || end > self.incoming.bytes {
             let (at, of) = (self.received, self.incoming.bytes);
-            return Err(malformed(format!("unexpected snapshot bytes {offset} to {end} after receiving {at} of {of}")));
+            return Err(malformed(format!(
+                "cannot accept bytes {offset} to {end} of the snapshot: the next chunk must start at byte {at} \
+                 and fit within the snapshot's {of} bytes"
+            )));
         }
         self.file.write_at(bytes, offset)?;
         self.received = end;
@@ -175,7 +182,9 @@ impl Inbox {
             return Err(malformed(format!("the snapshot belongs to cluster {:032x}", contents.header.cluster.0)));
         }
         if checkpoint.position != Some(self.incoming.position) || checkpoint.sequence != self.incoming.sequence {
-            return Err(malformed("the snapshot is not the announced one".to_owned()));
+            return Err(malformed(
+                "the snapshot's log position or sequence differs from the one that the sender announced".to_owned(),
+            ));
         }
         if self.records.is_some_and(|(_, last)| last != checkpoint.sequence) {
             return Err(malformed("the journal records do not end at the snapshot's sequence".to_owned()));

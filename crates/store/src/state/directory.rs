@@ -128,7 +128,7 @@ pub(super) fn note_attempt(disk: &Disk, directory: &Path, number: u64) -> Result
     let before = disk.read_file(&path)?.filter(|bytes| bytes.len() == 9 && bytes[..8] == number.to_le_bytes());
     let attempts = before.map_or(0, |bytes| bytes[8]);
     if attempts >= OPEN_ATTEMPTS_MAX {
-        let reason = format!("the process exited while opening the database in {attempts} startups");
+        let reason = format!("the process exited while opening the database on each of the last {attempts} attempts");
         return Err(StoreError::corrupt(&database_path(directory, number), 0, reason));
     }
     let mut bytes = number.to_le_bytes().to_vec();
