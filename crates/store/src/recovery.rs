@@ -348,9 +348,9 @@ fn open_index(
         tracing::warn!("{missing}; fetching them from the archive");
         let archive = options.archive.for_bulk_transfer(&Arc::default());
         runs.extend(fetch_key_runs(disk, &dirs.index, &archive, end, pruned).map_err(|error| match error {
-            StoreError::Archive { reason } => {
-                StoreError::Archive { reason: format!("{reason}; the node cannot start without it, because {missing}") }
-            }
+            StoreError::Archive { reason } => StoreError::Archive {
+                reason: format!("{reason}; the node cannot start without the archive, because {missing}"),
+            },
             error => error,
         })?);
     }

@@ -147,7 +147,7 @@ impl VoteFile {
             this.serial = *serial;
             if log.is_none_or(|log| (copy.newer)(vote, log)) {
                 let (segment, offset) = tail;
-                let reason = "a vote that was saved after this offset is missing";
+                let reason = "the end of the log was lost: the vote's second copy is newer than any vote in the log";
                 return Err(StoreError::corrupt(segment, offset, reason));
             }
         }

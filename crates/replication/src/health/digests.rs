@@ -71,7 +71,8 @@ impl Replica {
                 Verdict::Disagreement(index) => {
                     tracing::error!(
                         index = index.0,
-                        "state digests differ between replicas, but this node is not outvoted and continues"
+                        "state digests differ between replicas, so at least one has a wrong state; this node keeps \
+                         running because no majority agrees on a digest other than this node's"
                     );
                 }
                 Verdict::Wrong { .. } if injected_bugs::is_active(Bug::DigestsNotCompared) => {}

@@ -81,7 +81,8 @@ pub(crate) fn read_journal(
         let record = u32::decode(&mut input).and_then(|len| input.take(len as usize, "journal record"));
         last = Some(record.map_err(|error| malformed(error.to_string()))?);
     }
-    let last = last.ok_or_else(|| malformed(format!("event {from}, which belongs to a snapshot, is missing")))?;
+    let last =
+        last.ok_or_else(|| malformed(format!("the journal is missing event {from}, which the snapshot needs")))?;
     let last = Record::from_bytes(last).map_err(|error| malformed(error.to_string()))?;
     Ok((bytes, last.view().last_sequence().plus(1)))
 }

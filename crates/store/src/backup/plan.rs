@@ -264,7 +264,7 @@ impl Catalogue {
         ends: impl Iterator<Item = &'a Manifest>,
         until: Until,
     ) -> Result<Plan<'_>, String> {
-        let mut reason = "the backups end before it".to_owned();
+        let mut reason = "the backups end before the requested point".to_owned();
         for manifest in ends {
             match self.build_chain(manifest.end, until) {
                 Ok(plan) => return Ok(plan),
@@ -400,7 +400,7 @@ mod tests {
         let plan = another.plan_among(&catalogue, &Goal::Backup("inc-1".to_owned())).expect("another backup covers it");
         assert_eq!((ids(&plan.log), plan.end), (vec!["full-1".to_owned(), "diff".to_owned()], mark(20)));
         let following = catalogue.plan(&Goal::Time(Timestamp(5_001))).expect_err("after the end").to_string();
-        assert!(following.contains("end before it"), "{following}");
+        assert!(following.contains("end before the requested point"), "{following}");
         assert!(Catalogue::default().plan(&Goal::Newest).is_err());
         assert!(catalogue.plan(&Goal::Backup("none".to_owned())).is_err());
     }
@@ -429,6 +429,6 @@ mod tests {
         assert_eq!(plan(hour + 60_000).ok(), Some(Until::Time(Timestamp((hour + 60_000) * nanos))));
         assert!(plan(2 * hour - 60_000).is_ok());
         let following = plan(2 * hour).expect_err("a command may have been in flight").to_string();
-        assert!(following.contains("end before it"), "{following}");
+        assert!(following.contains("end before the requested point"), "{following}");
     }
 }

@@ -161,7 +161,8 @@ fn before(sequence: Sequence) -> Sequence {
 pub(super) fn volumes_between(volumes: &[Volume], from: Sequence, until: Sequence) -> Result<&[Volume], StoreError> {
     let end = volumes.last().map_or(Sequence(0), |volume| volume.last);
     if end < until {
-        let reason = format!("the index entries of event {until} are not local, and the volumes end at event {end}");
+        let reason =
+            format!("event {until} is neither in this node's index nor in the archive, which ends at event {end}");
         return Err(StoreError::Archive { reason });
     }
     let volumes = &volumes[volumes.partition_point(|volume| volume.last < from)..];

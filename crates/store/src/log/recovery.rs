@@ -228,7 +228,7 @@ fn scan(file: File, generation: u64, replay: &mut Replay) -> Result<SegmentScan,
                 break;
             }
             Ok(record) if record.synced_before > at => {
-                scanned.end_reason = "the record's durable offset is past its own offset";
+                scanned.end_reason = "the record claims that the log was already fsynced beyond the record's start";
                 break;
             }
             Ok(record) => record,
