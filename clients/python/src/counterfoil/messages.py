@@ -487,8 +487,8 @@ class Rejection(OpenEnum):
     NOTHING_TO_REVALUE = 164
     # The event is not a recent delivery of this item to this account, or more would return than was delivered.
     UNKNOWN_DELIVERY = 165
-    # The command refers to archived history. An archived trade cannot be cancelled or corrected. A reversal can be sent
-    # again with a new id, in a request with fewer reversals.
+    # The command refers to archived history. An archived trade cannot be cancelled or corrected. A reversal can be
+    # retried with a new id, in a request with fewer reversals.
     HISTORY_ARCHIVED = 170
 
 
