@@ -424,7 +424,7 @@ impl Config {
             })?;
         }
         self.backup.check()?;
-        self.archive.check()?;
+        self.archive.check(&self.backup)?;
         self.telemetry.check()?;
         // The replication crate validates its own settings.
         self.raft.replication().validate().map_err(|error| ConfigError::BadValue {

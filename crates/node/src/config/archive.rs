@@ -6,8 +6,8 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
-use super::ConfigError;
-use super::backup::{check_options, parse_options};
+use super::backup::{BackupConfig, check_options, parse_options};
+use super::{ConfigError, require};
 use counterfoil_machine as machine;
 use counterfoil_store::StoreError;
 use counterfoil_store::archive::{Archive, describe};
@@ -100,7 +100,32 @@ impl ArchiveConfig {
     }
 
     /// Validates the non-numeric values.
-    pub(super) fn check(&self) -> Result<(), ConfigError> {
+    pub(super) fn check(&self, backup: &BackupConfig) -> Result<(), ConfigError> {
+        // A key cannot be added once a volume is uploaded, so a forgotten key must be found before the node starts.
+        let is_shared = self.is_on() && self.target.trim_end_matches('/') == backup.target.trim_end_matches('/');
+        let needs_key = is_shared && backup.key_file().is_some();
+        require(!needs_key || self.key_file().is_some(), "archive.key_file", || {
+            "must be set, because the backups in the same target are encrypted".to_owned()
+        })?;
         check_options("archive.options", &self.options)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_target_of_encrypted_backups_requires_an_archive_key() {
+        let backup = BackupConfig { target: "s3://books/".into(), key_file: "key".into(), ..BackupConfig::default() };
+        let archive = |target: &str, key: &str| ArchiveConfig {
+            target: target.into(),
+            key_file: key.into(),
+            ..ArchiveConfig::default()
+        };
+        let error = archive("s3://books", "").check(&backup).expect_err("the key is missing");
+        assert!(error.to_string().contains("archive.key_file"), "{error}");
+        archive("s3://books", "key").check(&backup).expect("both are encrypted");
+        archive("s3://history", "").check(&backup).expect("the targets differ");
     }
 }
