@@ -344,8 +344,8 @@ fn open_index(
     let mut runs = stored.map_or_else(|| salvage(disk, &dirs.index, start, sequence), Ok)?;
     let end = runs.last().map_or(start, |run| run.name().last);
     if end < pruned {
-        let missing = format!("the index has lost the command ids of events {} to {pruned}", end.plus(1));
-        tracing::warn!("{missing}; fetching them from the archive");
+        let missing = format!("the local index does not have the command ids of events {} to {pruned}", end.plus(1));
+        tracing::info!("{missing}; fetching them from the archive");
         let archive = options.archive.for_bulk_transfer(&Arc::default());
         runs.extend(fetch_key_runs(disk, &dirs.index, &archive, end, pruned).map_err(|error| match error {
             StoreError::Archive { reason } => StoreError::Archive {

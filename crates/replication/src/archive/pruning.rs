@@ -3,6 +3,7 @@
 //! A node deletes only what lies before the horizons of its newest snapshot. Replaying the log from that snapshot, here
 //! or on a node that receives it, therefore never needs a deleted record or key.
 
+use std::sync::Arc;
 use std::time::Duration;
 
 use tokio::time::{Instant, sleep};
@@ -11,7 +12,7 @@ use super::{Archiver, ArchiverInner, INTERVAL, LedgerStatus, Task};
 use counterfoil_core::archive::{ArchiveStep, Horizons, Volume};
 use counterfoil_core::types::{Sequence, Timestamp};
 use counterfoil_store::StoreError;
-use counterfoil_store::archive::verify::check_presence;
+use counterfoil_store::archive::verify::ChunkGroup;
 
 /// Sets how long pruning waits for a regular snapshot before it requests an extra one: the newest snapshot's size
 /// divided by this rate. The wait keeps archiving from causing frequent snapshots of a large state.
@@ -23,8 +24,11 @@ const SNAPSHOT_WAIT_MAX: Duration = Duration::from_secs(30 * 60);
 /// How far this node has pruned since it started.
 #[derive(Debug, Default)]
 struct Progress {
-    /// The last event of the volumes that were found complete in this node's target.
+    /// The last event of the volumes that were found intact in this node's target.
     checked: Sequence,
+    /// The index of the chunk group at which the last check stopped. The next check starts there, so that retries for one
+    /// bad chunk do not download the rest of its volume.
+    first_group: usize,
     pruned: Horizons,
 }
 
@@ -124,11 +128,8 @@ impl Archiver {
         let count_until = |event| volumes.partition_point(|volume| volume.last <= event);
         let volumes = &volumes[..count_until(records)];
         let Some(&last) = volumes.last().filter(|_| due != progress.pruned) else { return Ok(()) };
-        // Before deleting the local copy, check that this node's target has each volume. The leader verified the
-        // upload, but this node may have a different target, or objects may have been deleted since.
         for &volume in volumes.iter().skip(count_until(base.max(progress.checked))) {
-            self.blocking(move |inner| check_presence(&inner.readers.archive, &volume)).await?;
-            progress.checked = volume.last;
+            self.check_volume(volume, progress).await?;
         }
         match self.blocking(move |inner| inner.pruner.prune(&last, due.keys)).await {
             Ok(true) => progress.pruned = due,
@@ -138,6 +139,22 @@ impl Archiver {
                 return Err(error);
             }
         }
+        Ok(())
+    }
+
+    /// Reads a volume from this node's target and checks its digests. The leader verified the volume when it uploaded it,
+    /// but that may have been long ago, or in another target.
+    async fn check_volume(&self, volume: Volume, progress: &mut Progress) -> Result<(), StoreError> {
+        let archive = self.0.readers.archive.for_bulk_transfer(&Arc::default());
+        let source = archive.clone();
+        let groups = self.blocking(move |_| ChunkGroup::all(&source, &volume)).await?;
+        // Each group has its own blocking call, so that a node that stops does not wait for the whole volume.
+        for index in (0..groups.len()).cycle().skip(progress.first_group).take(groups.len()) {
+            progress.first_group = index;
+            let (group, source) = (groups[index].clone(), archive.clone());
+            self.blocking(move |_| group.check(&source)).await?;
+        }
+        (progress.checked, progress.first_group) = (volume.last, 0);
         Ok(())
     }
 }

@@ -4,7 +4,7 @@ use std::cell::Cell;
 use std::rc::Rc;
 
 use super::upload::{Source, discard, upload};
-use super::verify::{check_presence, verify_volume};
+use super::verify::{ChunkGroup, verify_volume};
 use super::*;
 use crate::backup::encryption::{EncryptedVault, EncryptionKey};
 use crate::backup::testing::MemoryVault;
@@ -84,17 +84,20 @@ fn archived_segments_are_found_and_equal_the_local_files() {
 fn verification_names_every_corrupt_or_missing_object() {
     let vault = Arc::new(MemoryVault::default());
     let archive = Node::new().archive(vault.clone());
+    let check_volume =
+        |volume: &Volume| ChunkGroup::all(&archive, volume)?.iter().try_for_each(|it| it.check(&archive));
+    let check_chunks = || archive.volumes().iter().try_for_each(check_volume);
     for name in vault.names() {
         let intact = vault.get(&name).expect("readable").expect("present");
         vault.put(&name, intact.slice(1..)).expect("written");
         assert!(verify(&archive).expect_err("corrupt").to_string().contains(&format!("{name} is corrupt")));
+        assert!(check_chunks().expect_err("corrupt").to_string().contains(&format!("{name} is corrupt")));
         vault.remove(&name).expect("removed");
         let error = verify(&archive).expect_err("missing");
         assert!(error.to_string().contains(&format!("{name} is missing")) && !error.is_corruption(), "{error}");
-        let presence = || archive.volumes().iter().try_for_each(|volume| check_presence(&archive, volume));
-        assert!(presence().expect_err("missing").to_string().contains(&format!("{name} is missing")));
+        assert!(check_chunks().expect_err("missing").to_string().contains(&format!("{name} is missing")));
         vault.put(&name, intact).expect("written");
-        presence().expect("complete");
+        check_chunks().expect("complete");
     }
 }
 

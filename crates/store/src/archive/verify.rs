@@ -1,14 +1,15 @@
 //! Verifies archived volumes: every object against its digest, and the segments against the hash chain.
 
-use std::collections::BTreeSet;
 use std::path::Path;
 
-use super::{Archive, DIRECTORY, failure, files, manifest, missing};
+use super::manifest::{self, Digest};
+use super::{Archive, DIRECTORY, failure, files};
 use crate::file::Access;
 use crate::index::RunName;
 use crate::journal::{JournalBase, read_segment};
 use crate::{Disk, StoreError};
 use counterfoil_core::archive::Volume;
+use counterfoil_core::injected_bugs::{self, Bug};
 
 /// The size of one read of an index run.
 const READ_BYTES: usize = 1 << 20;
@@ -30,17 +31,34 @@ pub fn verify_volume(archive: &Archive, previous: Option<&Volume>, volume: &Volu
     read_index(&disk, volume)
 }
 
-/// Checks that the target has every object of a volume, without reading more than the manifest.
-///
-/// # Errors
-/// Returns [`StoreError::Archive`] if an object is missing or the target fails.
-pub fn check_presence(archive: &Archive, volume: &Volume) -> Result<(), StoreError> {
-    let listed = archive.request(|vault| vault.list(&manifest::directory(volume)))?;
-    let present: BTreeSet<String> = listed.into_iter().map(|object| object.name).collect();
-    let manifest = archive.manifest(volume)?;
-    let chunks = manifest.files.iter().flat_map(|file| (0..file.chunks.len()).map(|chunk| file.object(volume, chunk)));
-    let absent = chunks.chain([manifest::object(volume)]).find(|name| !present.contains(name));
-    absent.map_or(Ok(()), |name| Err(missing(&name)))
+/// Some chunks of a volume, few enough to be read concurrently.
+#[derive(Debug, Clone)]
+pub struct ChunkGroup(Vec<(String, Digest)>);
+
+impl ChunkGroup {
+    /// Checks a volume's manifest in the target, and returns all of the volume's chunks.
+    ///
+    /// # Errors
+    /// Returns [`StoreError::Archive`] if the manifest is missing, corrupt or unreadable.
+    pub fn all(archive: &Archive, volume: &Volume) -> Result<Vec<Self>, StoreError> {
+        archive.check_manifest(volume)?;
+        let mut chunks = Vec::new();
+        for file in &archive.manifest(volume)?.files {
+            chunks.extend(file.chunks.iter().enumerate().map(|(chunk, digest)| (file.object(volume, chunk), *digest)));
+        }
+        Ok(chunks.chunks(files::CONCURRENT_CHUNKS).map(|group| Self(group.to_vec())).collect())
+    }
+
+    /// Reads the chunks from the target, never from the cache, and checks their digests.
+    ///
+    /// # Errors
+    /// Returns [`StoreError::Archive`] if a chunk is missing, corrupt or unreadable.
+    pub fn check(&self, archive: &Archive) -> Result<(), StoreError> {
+        if injected_bugs::is_active(Bug::ArchiveNotVerified) {
+            return Ok(());
+        }
+        archive.fetch(&self.0).map(drop)
+    }
 }
 
 /// Reads every chunk of a volume's index run.
