@@ -258,8 +258,8 @@ fn report(
     let misses_archive = found.iter().any(|verified| matches!(verified.problem, Some(BackupError::Archive { .. })));
     match bad {
         count if misses_archive => Err(CliError::Check(format!(
-            "{target}: {count} backup(s) failed verification. The archive is missing or unreadable, and the backups that \
-             refer to it cannot be restored without it; specify its location with `backup verify --archive`"
+            "{target}: {count} backup(s) failed verification. At least one of them cannot be restored without the \
+             archive, which is missing or unreadable; specify its location with `backup verify --archive`"
         ))),
         0 if found.is_empty() => Err(CliError::Check(format!("{target}: no backups found"))),
         0 => Ok(()),

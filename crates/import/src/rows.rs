@@ -450,14 +450,15 @@ impl<'a> Classifier<'a, '_> {
         if let Some((_, cell)) = cells().find(|(column, cell)| {
             !is_zero && (mentions(&cell.text, &NOT_PLACED_IN_TEXT) || is_abbreviated(*column, cell))
         }) {
-            return Err(doubt(format_args!("may not be placed ({:?})", cell.text)));
+            return Err(doubt(format_args!("may be a do-not-place (DNP) part, because it contains {:?}", cell.text)));
         }
         if !is_zero
             && columns.has(Field::Placed)
             && columns.cells(row, Field::Placed).all(|cell| words::is_placeholder(&cell.text))
             && self.blank_means_no()
         {
-            let reason = format!("may not be placed ({:?} is empty)", columns.name(Field::Placed));
+            let reason =
+                format!("may be a do-not-place (DNP) part, because {:?} is empty", columns.name(Field::Placed));
             return if columns.is_chosen(Field::Placed) { Ok(false) } else { Err(doubt(reason)) };
         }
         Ok(true)

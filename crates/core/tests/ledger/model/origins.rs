@@ -146,7 +146,7 @@ impl Model {
         rejections.extend((!self.is_tracked(asset) && self.is_blocked_order(open)).then_some(Rejection::SourceBlocked));
     }
 
-    /// Notes the provenance of what an order makes in the next event.
+    /// Marks the work order's output in the next event as blocked if the order holds a blocking lot, or else as clean.
     pub(super) fn begin_output(&mut self, id: WorkOrderId) {
         let is_blocked = self.is_blocked_order(self.open(id).expect("checked"));
         self.origins.next = Some(if is_blocked { Provenance::Blocked } else { Provenance::Clean });
