@@ -3,9 +3,11 @@
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
+use counterfoil::client::{Client, ClientOptions};
 use counterfoil::net::dial_tcp;
 use counterfoil::proto::v1 as pb;
 use counterfoil::store::Disk;
+use counterfoil_devcluster::fixture::Fixture;
 use pb::Rejection;
 use pb::cluster_service_client::ClusterServiceClient;
 use pb::command::Body;
@@ -13,6 +15,19 @@ use pb::command::Body;
 use super::accounting::payment;
 use super::node::{ANN, BOB, TIMEOUT, TestCluster, TestNode, USD, buy, command, set_up, transfer};
 use super::sessions::TestSession;
+
+const FIXTURE: Fixture = Fixture {
+    purpose: "load",
+    money: 900,
+    share: 901,
+    market: 900,
+    markets: 1,
+    issuer: 900,
+    fees: 900,
+    maker_fee: 0,
+    taker_fee: 0,
+    funds: 1_000,
+};
 
 /// Starts a node that archives each journal block as soon as it is full.
 async fn start(target: &Path) -> TestCluster {
@@ -112,10 +127,14 @@ async fn a_forgotten_id_is_unused_unless_an_open_order_has_it() {
     let cluster = start(target.path()).await;
     let node = cluster.only();
     let (paid, order) = (pay(100), buy(ANN, 1, 1));
+    let client = Client::new(std::slice::from_ref(&node.endpoint), ClientOptions::default()).expect("a client");
+    FIXTURE.prepare(&client, 901..903).await.expect("the fixture is created");
     let window = command(Body::SetKeyWindow(pb::SetKeyWindow { seconds: 10 }));
     node.submit(vec![window, paid.clone(), order.clone(), reverse(&paid, 60)]).await;
     archive_until(node, |status| status.key_horizon_sequence).await;
 
+    FIXTURE.prepare(&client, 901..903).await.expect("a load generator reuses its fixture");
+    Fixture { purpose: "other", ..FIXTURE }.prepare(&client, 901..903).await.expect_err("the assets are not its own");
     let retried = node.send(order).await;
     assert_eq!((retried.rejection(), retried.conflicting_sequence), (Rejection::IdReused, 0));
     assert_eq!(node.send(reverse(&paid, 1)).await.rejection(), Rejection::UnknownTransfer);

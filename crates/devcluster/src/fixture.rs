@@ -140,17 +140,36 @@ pub async fn prepare(client: &Client, mut commands: impl Iterator<Item = api::Co
         if commands.is_empty() {
             return Ok(());
         }
-        let response = client.submit(api::SubmitRequest { commands }).await?;
-        // `AccountExists` is not an error: an earlier version may have created the account with a different command id.
-        let is_there = |result: &api::CommandResult| {
-            [Rejection::Unspecified, Rejection::AccountExists].contains(&result.rejection())
-        };
-        if let Some(result) = response.results.iter().find(|result| !is_there(result)) {
-            return Err(ClusterError::Rejected(format!(
-                "creating the fixture data: {}",
-                result.rejection().as_str_name()
-            )));
+        let response = client.submit(api::SubmitRequest { commands: commands.clone() }).await?;
+        for (command, result) in commands.iter().zip(&response.results) {
+            match result.rejection() {
+                // An earlier version may have created the account with a different command id.
+                Rejection::Unspecified | Rejection::AccountExists => {}
+                _ if is_created(client, command).await => {}
+                rejection => {
+                    let reason = format!("creating the fixture data: {}", rejection.as_str_name());
+                    return Err(ClusterError::Rejected(reason));
+                }
+            }
         }
+    }
+}
+
+/// Returns whether the command creates an asset or a market that already exists with the same id and name. Retrying the
+/// command does not show this once a key window has expired its command id.
+pub(crate) async fn is_created(client: &Client, command: &api::Command) -> bool {
+    match &command.body {
+        Some(Body::CreateAsset(asset)) => {
+            let key = Some(api::get_asset_request::Key::AssetId(asset.asset_id));
+            let response = client.get_asset(api::GetAssetRequest { key, consistency: None }).await;
+            response.ok().and_then(|it| it.asset).is_some_and(|it| it.code == asset.code)
+        }
+        Some(Body::CreateMarket(market)) => {
+            let key = Some(api::get_market_request::Key::MarketId(market.market_id));
+            let response = client.get_market(api::GetMarketRequest { key, consistency: None }).await;
+            response.ok().and_then(|it| it.market).is_some_and(|it| it.symbol == market.symbol)
+        }
+        _ => false,
     }
 }
 

@@ -123,7 +123,10 @@ pub async fn fill_exchange(client: &Client) -> Result<(), ClusterError> {
         let id = id_to_bytes(derived_id(&[b"development cluster", &index.to_le_bytes()]));
         api::Command { id, linked: false, body: Some(body) }
     };
-    let commands = bodies().into_iter().enumerate().map(command).collect();
+    let commands: Vec<_> = bodies().into_iter().enumerate().map(command).collect();
+    if crate::fixture::is_created(client, &commands[commands.len() - 1]).await {
+        return Ok(());
+    }
     submit(client, commands).await?.map_or(Ok(()), |rejection| Err(ClusterError::Rejected(rejection)))
 }
 
