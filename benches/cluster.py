@@ -53,8 +53,8 @@ class Cluster:
             command += [f"--set={setting}" for setting in settings]
             self.nodes[node] = subprocess.Popen(command, stdout=log, stderr=log)
 
-    def end(self, how, only=NODES):
-        ending = [self.nodes.pop(node) for node in only if node in self.nodes]
+    def end(self, how, only=None):
+        ending = [self.nodes.pop(node) for node in list(self.nodes) if only is None or node in only]
         for node in ending:
             node.send_signal(how)
         for node in ending:
@@ -70,6 +70,7 @@ class Cluster:
         """Returns a node's latest sequence, retrying while the node is too busy to respond."""
         started = time.monotonic()
         while not (seen := self.status(node)):
+            self.check()
             if time.monotonic() - started > WAIT:
                 sys.exit(f"node {node} did not respond within {WAIT} s")
         return seen["sequence"]
