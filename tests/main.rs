@@ -12,6 +12,7 @@ mod chaos;
 mod cli;
 mod clocks;
 mod dependencies;
+mod fix_gateway;
 mod idle_connections;
 mod manual;
 mod membership;

@@ -146,6 +146,7 @@ fn only_the_store_touches_files() {
         "crates/devcluster/src/",
         "crates/replay/src/",
         "crates/export/src/",
+        "crates/fix/src/",
         "crates/import/src/",
         "crates/client/src/time_zones.rs",
         "crates/node/src/config",

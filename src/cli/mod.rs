@@ -13,6 +13,7 @@ mod ctl;
 mod dev;
 mod error;
 mod export;
+mod fix;
 pub mod json;
 mod process;
 mod profiles;
@@ -66,6 +67,8 @@ enum Command {
     Ctl(ctl::Args),
     Top(top::Args),
     Export(Box<export::Args>),
+    /// Run a FIX 4.4 gateway for order entry, drop copy and market data
+    Fix(fix::Args),
     /// Replay recorded order flow into a market and check the result
     Replay(replay::Args),
     /// Measure a cluster's throughput and latency
@@ -94,6 +97,7 @@ pub fn run(cli: Cli) -> ExitCode {
         Command::Ctl(args) => ctl::run(args),
         Command::Top(args) => top::run(args),
         Command::Export(args) => export::run(&args),
+        Command::Fix(args) => fix::run(&args),
         Command::Replay(args) => replay::run(&args),
         Command::Bench(args) => bench::run(&args),
         Command::Chaos(args) => chaos::run(&args),

@@ -3,6 +3,7 @@
 //! Each node is a separate process of this executable, so you can kill any node to watch a failover. A node that exits
 //! is restarted after a short delay.
 
+mod fix;
 mod hints;
 
 use std::io::Write as _;
@@ -32,6 +33,9 @@ pub struct Args {
     /// Run demo traders, and allow trading for the demo accounts in the web console without signing in
     #[arg(long, conflicts_with = "bare")]
     traders: bool,
+    /// Run a FIX gateway with sessions for the demo accounts, on the first client port plus 400
+    #[arg(long, conflicts_with_all = ["bare", "secure"])]
+    fix: bool,
     /// Generate certificates, and enable mutual TLS and access control
     #[arg(long)]
     secure: bool,
@@ -97,6 +101,7 @@ async fn prepare_and_wait(args: &Args, layout: &Layout, console: Option<&str>) -
     let (client, leader) = wait_until_ready(layout).await?;
     let demo = if args.bare { None } else { Some(demo::fill(&client).await?) };
     let traders = if args.traders { Some(demo::Traders::open(client).await?) } else { None };
+    let fix = if args.fix { Some(fix::start(layout).await?) } else { None };
     let mut out = std::io::stdout().lock();
     writeln!(out, "data:  {}", args.dir.display())?;
     writeln!(out, "leader: node {leader}")?;
@@ -120,6 +125,9 @@ async fn prepare_and_wait(args: &Args, layout: &Layout, console: Option<&str>) -
         if args.traders {
             writeln!(out, "trade: {url}/markets/1")?;
         }
+    }
+    if let Some(summary) = fix {
+        writeln!(out, "fix:   {summary}")?;
     }
     out.flush()?;
     drop(out);

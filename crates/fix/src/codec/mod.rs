@@ -1,0 +1,27 @@
+//! The tag=value encoding: framing, incoming and outgoing messages, and the formats of values.
+
+mod decode;
+mod encode;
+#[cfg(test)]
+mod tests;
+mod values;
+
+pub use decode::{BODY_BYTES_MAX, Frame, Message, decode};
+pub use encode::{Body, Header, frame};
+pub use values::{Decimal, Timestamp};
+
+/// The only supported BeginString(8).
+pub const VERSION: &str = "FIX.4.4";
+
+/// The field delimiter.
+const SOH: u8 = 1;
+
+fn checksum(bytes: &[u8]) -> u8 {
+    bytes.iter().fold(0, |sum, byte| sum.wrapping_add(*byte))
+}
+
+/// Parses an unsigned integer. Leading zeros are allowed, and a sign is not.
+pub(crate) fn digits(bytes: &[u8]) -> Option<u64> {
+    let append = |number: u64, byte: &u8| number.checked_mul(10)?.checked_add(char::from(*byte).to_digit(10)?.into());
+    bytes.iter().try_fold(0, append).filter(|_| !bytes.is_empty())
+}

@@ -1,0 +1,300 @@
+//! Drives one logged-on connection. Each turn of the loop processes all available input, stores one commit, and then
+//! writes its messages together.
+
+use std::io;
+use std::time::Duration;
+
+use bytes::{Buf as _, BytesMut};
+use tokio::io::{AsyncRead, AsyncReadExt as _, AsyncWrite, AsyncWriteExt as _};
+use tokio::time::{Instant, MissedTickBehavior, interval, timeout};
+use tokio_util::sync::CancellationToken;
+
+use crate::codec::{BODY_BYTES_MAX, Body, Frame, Message, decode};
+use crate::error::Error;
+use crate::rate_limit::{Admission, RateLimit};
+use crate::session::{Session, Stage};
+use crate::store::{Commit, Store};
+
+/// The number of requests in flight at which the session stops reading.
+pub const IN_FLIGHT_MAX: usize = 1_024;
+/// The maximum size of one read.
+const READ_BYTES: usize = 32 << 10;
+/// The amount of unsent output above which the session stops reading requests and events.
+const OUTPUT_BYTES_MAX: usize = 1 << 20;
+/// The time after which a client that accepts no output is disconnected.
+const SLOW_READER_TIMEOUT: Duration = Duration::from_secs(30);
+/// The time allowed for the last output of a connection.
+const CLOSE_TIMEOUT: Duration = Duration::from_secs(2);
+/// The resolution of the session's timers.
+const TICK: Duration = Duration::from_millis(100);
+
+/// The messages that an application produced.
+#[derive(Debug, Default)]
+pub struct Responses {
+    /// Messages that a ResendRequest delivers again.
+    pub stored: Vec<Body>,
+    /// Messages that a gap fill replaces.
+    pub transient: Vec<Body>,
+}
+
+/// The layer above the session protocol. After an error, its state is discarded and only the stored state counts.
+pub trait Application {
+    /// Accepts the next valid request.
+    async fn accept(&mut self, request: Message, is_throttled: bool) -> Result<(), Error>;
+
+    /// Waits until [`Self::respond`] may make progress. This method must be cancel safe.
+    async fn ready(&mut self) -> Result<(), Error>;
+
+    /// Returns the messages that can be sent now.
+    async fn respond(&mut self) -> Result<Responses, Error>;
+
+    /// Returns the number of requests that have no response yet, and the sequence number of the oldest.
+    fn in_flight(&self) -> Option<(usize, u64)>;
+
+    /// Encodes the complete state, or the changes since the last call.
+    fn checkpoint(&mut self, is_snapshot: bool) -> Vec<u8>;
+
+    /// Gives the requests in flight the number 1 after a sequence reset, so that they still precede all later requests.
+    fn forget_seq_nums(&mut self);
+}
+
+/// Reads a connection's first message. Anything else ends the connection.
+pub async fn first_message(stream: &mut (impl AsyncRead + Unpin), input: &mut BytesMut) -> Result<Message, Error> {
+    loop {
+        match decode(input) {
+            Frame::Message(message) => return Ok(message),
+            Frame::Garbled | Frame::Oversized => return Err(Error::session("the first message is garbled")),
+            Frame::Incomplete => {
+                if read(stream, input).await.map_err(Error::Connection)? == 0 {
+                    return Err(Error::Connection(io::ErrorKind::UnexpectedEof.into()));
+                }
+            }
+        }
+    }
+}
+
+async fn read(stream: &mut (impl AsyncRead + Unpin), input: &mut BytesMut) -> io::Result<usize> {
+    input.reserve(READ_BYTES);
+    stream.take(READ_BYTES as u64).read_buf(input).await
+}
+
+/// The bytes that are committed but not yet sent.
+#[derive(Debug, Default)]
+struct Output {
+    bytes: BytesMut,
+    /// The time of the last progress, or `None` if everything is flushed.
+    waiting_since: Option<Instant>,
+}
+
+impl Output {
+    /// Writes some bytes, or flushes the stream after the last ones. This method is cancel safe.
+    async fn write(&mut self, stream: &mut (impl AsyncWrite + Unpin)) -> io::Result<()> {
+        if !self.bytes.is_empty() {
+            match stream.write(&self.bytes).await? {
+                0 => return Err(io::ErrorKind::WriteZero.into()),
+                written => self.bytes.advance(written),
+            }
+            self.waiting_since = Some(Instant::now());
+        }
+        if self.bytes.is_empty() {
+            stream.flush().await?;
+            self.waiting_since = None;
+        }
+        Ok(())
+    }
+}
+
+/// A session with its store and its application.
+#[derive(Debug)]
+pub struct Connection<A> {
+    session: Session,
+    store: Store,
+    application: A,
+    rate_limit: RateLimit,
+    input: BytesMut,
+    output: Output,
+}
+
+impl<A: Application> Connection<A> {
+    /// Creates a connection. `input` holds the bytes that followed the Logon.
+    pub fn new(session: Session, store: Store, application: A, rate_limit: RateLimit, input: BytesMut) -> Self {
+        Self { session, store, application, rate_limit, input, output: Output::default() }
+    }
+
+    /// Serves the session, and returns the reason why it ended.
+    pub async fn run(
+        mut self,
+        mut stream: impl AsyncRead + AsyncWrite + Unpin,
+        shutdown: &CancellationToken,
+    ) -> Result<String, Error> {
+        let result = self.serve(&mut stream, shutdown).await;
+        match result {
+            Err(error @ Error::File(..)) => return Err(error),
+            // The application may have stopped in the middle of a change, so only the Logout is committed.
+            Err(ref error @ (Error::Cluster(_) | Error::Session(_))) if !self.store.needs_snapshot() => {
+                self.session.abort(&error.client_text());
+                self.commit(self.store.next_incoming(), Vec::new())?;
+            }
+            _ => {}
+        }
+        // Release the session first, so that the client can log on again as soon as it receives the Logout.
+        drop(self.application);
+        self.store.close()?;
+        let close = async {
+            stream.write_all(&self.output.bytes).await?;
+            stream.shutdown().await?;
+            // Closing a socket with unread input resets the connection, which can discard the Logout.
+            tokio::io::copy(&mut stream, &mut tokio::io::sink()).await
+        };
+        // The client may already have disconnected.
+        let _ = timeout(CLOSE_TIMEOUT, close).await;
+        result.map(|()| self.session.end_reason().to_owned())
+    }
+
+    async fn serve(&mut self, stream: impl AsyncRead + AsyncWrite, shutdown: &CancellationToken) -> Result<(), Error> {
+        let (mut reader, mut writer) = tokio::io::split(stream);
+        let mut ticks = interval(TICK);
+        ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
+        self.apply_reset();
+        self.checkpoint()?;
+        loop {
+            let needs_input = self.turn().await?;
+            if self.session.stage() == Stage::Closed {
+                return Ok(());
+            }
+            let (can_respond, has_backlog) = (self.can_respond(), !needs_input && self.can_accept());
+            tokio::select! {
+                written = self.output.write(&mut writer), if self.output.waiting_since.is_some() => {
+                    written.map_err(Error::Connection)?;
+                }
+                read = read(&mut reader, &mut self.input), if needs_input => {
+                    if read.map_err(Error::Connection)? == 0 {
+                        self.session.close();
+                    }
+                }
+                ready = self.application.ready(), if can_respond => ready?,
+                () = tokio::task::yield_now(), if has_backlog => {}
+                _ = ticks.tick() => self.tick(needs_input, shutdown)?,
+            }
+            self.rate_limit.refill(needs_input);
+        }
+    }
+
+    fn tick(&mut self, is_reading: bool, shutdown: &CancellationToken) -> Result<(), Error> {
+        if self.output.waiting_since.is_some_and(|since| since.elapsed() > SLOW_READER_TIMEOUT) {
+            return Err(Error::session("the client does not read its messages"));
+        }
+        if shutdown.is_cancelled() {
+            self.session.log_out("the gateway is shutting down");
+        }
+        if !is_reading {
+            self.session.note_activity();
+        }
+        self.session.tick();
+        Ok(())
+    }
+
+    fn can_send(&self) -> bool {
+        self.output.bytes.len() < OUTPUT_BYTES_MAX && self.session.outbox.resend_range().is_none()
+    }
+
+    fn can_respond(&self) -> bool {
+        self.can_send() && matches!(self.session.stage(), Stage::Active | Stage::LogoutReceived)
+    }
+
+    fn can_accept(&self) -> bool {
+        let has_room = self.application.in_flight().is_none_or(|(count, _)| count < IN_FLIGHT_MAX);
+        self.can_send() && has_room && matches!(self.session.stage(), Stage::Active | Stage::LogoutSent)
+    }
+
+    /// Does all the work that is possible now. Returns whether the input is exhausted.
+    async fn turn(&mut self) -> Result<bool, Error> {
+        let needs_input = self.process_input().await?;
+        if self.can_respond() {
+            self.respond().await?;
+        }
+        if self.session.stage() == Stage::LogoutReceived && self.application.in_flight().is_none() {
+            self.session.close();
+        }
+        if !self.session.outbox.is_empty() || self.session.stage() == Stage::Closed {
+            self.checkpoint()?;
+        }
+        if let Some(range) = self.session.outbox.resend_range().filter(|_| self.output.bytes.len() < OUTPUT_BYTES_MAX) {
+            let (messages, through) = self.store.messages(range)?;
+            self.session.outbox.resend(&messages, through);
+            self.checkpoint()?;
+        }
+        Ok(needs_input)
+    }
+
+    /// Sends the application's messages. They are committed at once, together with the state that they reflect.
+    async fn respond(&mut self) -> Result<(), Error> {
+        let Responses { stored, transient } = self.application.respond().await?;
+        stored.into_iter().for_each(|body| self.session.outbox.send(body));
+        transient.iter().for_each(|body| self.session.outbox.send_transient(body));
+        if self.session.outbox.is_empty() { Ok(()) } else { self.checkpoint() }
+    }
+
+    async fn process_input(&mut self) -> Result<bool, Error> {
+        while self.can_accept() {
+            let (request, admission) = match self.session.next_queued() {
+                Some(request) => (Some(request), self.rate_limit.admit()),
+                None => match decode(&mut self.input) {
+                    Frame::Incomplete => return Ok(true),
+                    frame => (self.receive(frame), self.rate_limit.admit()),
+                },
+            };
+            if let Some(request) = request {
+                let is_throttled = admission != Admission::Accept;
+                self.session.outbox.metrics().throttled.inc_by(is_throttled.into());
+                self.application.accept(request, is_throttled).await?;
+            }
+            if admission == Admission::LogOut {
+                if self.can_respond() {
+                    self.respond().await?;
+                }
+                self.session.abort("rate limit exceeded");
+            }
+        }
+        Ok(false)
+    }
+
+    fn receive(&mut self, frame: Frame) -> Option<Message> {
+        let Frame::Message(message) = frame else {
+            // A garbled message is ignored. The next message reveals the gap.
+            self.session.outbox.metrics().invalid.inc();
+            if matches!(frame, Frame::Oversized) {
+                self.session.abort(&format!("BodyLength exceeds the maximum of {BODY_BYTES_MAX}"));
+            }
+            return None;
+        };
+        tracing::trace!(fields = ?message, "received");
+        self.session.outbox.metrics().received.inc();
+        let request = self.session.receive(message);
+        self.apply_reset();
+        request
+    }
+
+    fn apply_reset(&mut self) {
+        if self.session.take_reset() {
+            self.store.reset();
+            self.application.forget_seq_nums();
+        }
+    }
+
+    fn checkpoint(&mut self) -> Result<(), Error> {
+        let oldest = self.application.in_flight().map_or(u64::MAX, |(_, seq_num)| seq_num);
+        let state = self.application.checkpoint(self.store.needs_snapshot());
+        self.commit(oldest.min(self.session.next_incoming()), state)
+    }
+
+    /// Stores the outbox and releases it for sending. No other code adds to the output.
+    fn commit(&mut self, next_incoming: u64, application: Vec<u8>) -> Result<(), Error> {
+        let (messages, bytes) = self.session.outbox.take();
+        let next_outgoing = self.session.outbox.next_seq_num();
+        self.store.commit(&Commit { next_incoming, next_outgoing, messages, application })?;
+        self.output.bytes.extend_from_slice(&bytes);
+        self.output.waiting_since.get_or_insert_with(Instant::now);
+        Ok(())
+    }
+}

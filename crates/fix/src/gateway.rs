@@ -1,0 +1,262 @@
+//! Accepts connections, and starts a session on each one that logs on.
+
+use std::collections::{HashMap, VecDeque};
+use std::net::SocketAddr;
+use std::pin::pin;
+use std::sync::Arc;
+use std::time::Duration;
+
+use bytes::BytesMut;
+use counterfoil_client::{Client, ClientError};
+use counterfoil_net::Listener;
+use counterfoil_net::tls::{Credentials, TlsFiles, TlsListener};
+use prometheus_client::metrics::counter::Counter;
+use prometheus_client::registry::Registry;
+use tokio::io::AsyncWriteExt as _;
+use tokio::net::TcpListener;
+use tokio::sync::oneshot;
+use tokio::time::{interval, sleep, timeout};
+use tokio_util::sync::CancellationToken;
+use tokio_util::task::{AbortOnDropHandle, TaskTracker};
+use tonic::transport::server::Connected as _;
+use tracing::Instrument as _;
+
+use crate::codec::{Body, Header, Message, Timestamp};
+use crate::config::{Config, SessionConfig};
+use crate::connection::{Connection, first_message};
+use crate::dictionary::DICTIONARY;
+use crate::error::Error;
+use crate::metrics::{self, SessionMetrics};
+use crate::rate_limit::RateLimit;
+use crate::services::Services;
+use crate::session::{Outbox, Session, Stage, check_logon};
+use crate::store::{self, Recovery, Store, StoreOptions};
+use crate::{logon, tags};
+
+/// The pause after a connection could not be accepted, such as when the process has no file descriptors left.
+pub(crate) const ACCEPT_PAUSE: Duration = Duration::from_millis(100);
+/// The time within which a new connection must authenticate.
+const LOGON_TIMEOUT: Duration = Duration::from_secs(10);
+/// The maximum number of connections that have not logged on. A new one replaces the oldest, so that idle connections
+/// cannot lock clients out.
+const HANDSHAKES_MAX: usize = 512;
+/// A client can reconnect before its previous connection has released the store, so a Logon retries the lock.
+const LOCK_ATTEMPTS: u32 = 20;
+const LOCK_PAUSE: Duration = Duration::from_millis(50);
+/// The interval between checks for a renewed certificate.
+const RELOAD_INTERVAL: Duration = Duration::from_secs(10);
+/// The time that sessions have to log out when the gateway stops.
+const SHUTDOWN_TIMEOUT: Duration = Duration::from_secs(5);
+
+type Stream = <TlsListener<TcpListener> as Listener>::Stream;
+
+/// A FIX acceptor. Run it on a multi-threaded runtime, so that one session's disk access does not delay the others.
+#[derive(Debug)]
+pub struct Gateway {
+    listener: TlsListener<TcpListener>,
+    address: SocketAddr,
+    credentials: Option<Credentials>,
+    acceptor: Arc<Acceptor>,
+    _metrics_server: Option<AbortOnDropHandle<()>>,
+}
+
+/// The state that all connections share.
+#[derive(Debug)]
+struct Acceptor {
+    config: Config,
+    store_options: StoreOptions,
+    profiles: HashMap<String, Profile>,
+    refused_logons: Counter,
+    shutdown: CancellationToken,
+}
+
+#[derive(Debug)]
+struct Profile {
+    config: Arc<SessionConfig>,
+    metrics: SessionMetrics,
+}
+
+async fn listen(address: SocketAddr) -> Result<TcpListener, Error> {
+    TcpListener::bind(address).await.map_err(|error| Error::Listen(address, error))
+}
+
+impl Gateway {
+    /// Validates the configuration and opens the ports. The cluster need not be running.
+    ///
+    /// # Errors
+    /// Returns an error if the configuration is invalid, or a file or port that it names is unavailable.
+    pub async fn bind(config: Config) -> Result<Self, Error> {
+        config.validate().map_err(Error::Config)?;
+        let files = config.tls.clone().map(|tls| TlsFiles {
+            certificate: tls.certificate_file,
+            key: tls.key_file,
+            authorities: vec![tls.client_ca_file],
+            hosts: Vec::new(),
+            allows_no_client_cert: true,
+        });
+        let credentials = files.map(Credentials::load).transpose()?;
+        let mut registry = Registry::with_prefix("counterfoil_fix");
+        let acceptor = Arc::new(Acceptor::new(config, &mut registry)?);
+        let listener = TlsListener::new(listen(acceptor.config.listen).await?, credentials.clone());
+        let address = listener.local_addr().map_err(|error| Error::Listen(acceptor.config.listen, error))?;
+        let server = match acceptor.config.metrics_listen {
+            Some(address) => Some(tokio::spawn(metrics::serve(registry, listen(address).await?))),
+            None => None,
+        };
+        Ok(Self { listener, address, credentials, acceptor, _metrics_server: server.map(AbortOnDropHandle::new) })
+    }
+
+    /// Returns the address for FIX connections.
+    #[must_use]
+    pub const fn address(&self) -> SocketAddr {
+        self.address
+    }
+
+    /// Serves sessions until `shutdown` completes, and then logs them out.
+    pub async fn run(self, shutdown: impl Future<Output = ()>) {
+        let (tasks, mut shutdown, mut reloads) = (TaskTracker::new(), pin!(shutdown), interval(RELOAD_INTERVAL));
+        let mut handshakes = VecDeque::<oneshot::Sender<()>>::new();
+        loop {
+            tokio::select! {
+                accepted = self.listener.accept() => match accepted {
+                    Ok(stream) => {
+                        let (handshake, eviction) = oneshot::channel();
+                        handshakes.retain(|handshake| !handshake.is_closed());
+                        handshakes.push_front(handshake);
+                        handshakes.truncate(HANDSHAKES_MAX);
+                        let from = stream.connect_info().remote_addr().map(tracing::field::display);
+                        let span = tracing::info_span!("fix", from, session = tracing::field::Empty);
+                        tasks.spawn(Arc::clone(&self.acceptor).serve(stream, eviction).instrument(span));
+                    }
+                    Err(error) => {
+                        tracing::warn!(%error, "failed to accept a connection");
+                        sleep(ACCEPT_PAUSE).await;
+                    }
+                },
+                _ = reloads.tick() => {
+                    if let Some(Err(error)) = self.credentials.as_ref().map(Credentials::renew) {
+                        tracing::warn!(%error, "failed to reload the certificate; keeping the previous one");
+                    }
+                }
+                () = &mut shutdown => break,
+            }
+        }
+        drop((self.listener, handshakes));
+        self.acceptor.shutdown.cancel();
+        tasks.close();
+        if timeout(SHUTDOWN_TIMEOUT, tasks.wait()).await.is_err() {
+            tracing::warn!(sessions = tasks.len(), "stopping before all sessions have logged out");
+        }
+    }
+}
+
+impl Acceptor {
+    fn new(config: Config, registry: &mut Registry) -> Result<Self, Error> {
+        let (metrics_of, refused_logons) = (SessionMetrics::register(registry), Counter::default());
+        registry.register(
+            "logons_refused",
+            "Connections that were refused before a session started",
+            refused_logons.clone(),
+        );
+        let mut profiles = HashMap::new();
+        for session in &config.sessions {
+            // Detect invalid endpoints and certificates now, not at the first Logon.
+            logon::client(&config.cluster, session, None).map_err(|error| match error {
+                Error::Cluster(error) => Error::Config(format!("cluster.endpoints: {error}")),
+                other => other,
+            })?;
+            let profile = Profile { config: Arc::new(session.clone()), metrics: metrics_of(&session.comp_id) };
+            profiles.insert(session.comp_id.clone(), profile);
+        }
+        store::create_dir(&config.store_dir)?;
+        let store_options = StoreOptions::new(u64::from(config.store_retention_mib) << 20, config.store_fsync);
+        Ok(Self { config, store_options, profiles, refused_logons, shutdown: CancellationToken::new() })
+    }
+
+    async fn serve(self: Arc<Self>, mut stream: Stream, eviction: oneshot::Receiver<()>) {
+        let result = tokio::select! {
+            result = self.handshake(&mut stream) => result,
+            () = sleep(LOGON_TIMEOUT) => Err(Error::session("the client or the cluster did not respond in time")),
+            _ = eviction => Err(Error::session("the gateway is stopping or has too many new connections")),
+        };
+        let (connection, metrics) = match result {
+            Ok(started) => started,
+            // Health checks connect and disconnect.
+            Err(error @ Error::Connection(_)) => return tracing::debug!(%error, "disconnected before a logon"),
+            Err(error) => {
+                self.refused_logons.inc();
+                return tracing::warn!(%error, "refused a logon");
+            }
+        };
+        metrics.connections.inc();
+        match connection.run(stream, &self.shutdown).await {
+            Ok(reason) => tracing::info!(reason, "session ended"),
+            Err(error) => {
+                metrics.errors.inc();
+                tracing::warn!(%error, "session failed");
+            }
+        }
+        metrics.connections.dec();
+    }
+
+    async fn handshake(&self, stream: &mut Stream) -> Result<(Connection<Services>, &SessionMetrics), Error> {
+        let mut input = BytesMut::new();
+        let logon = first_message(stream, &mut input).await?;
+        check_logon(&logon, &self.config.comp_id, &DICTIONARY)?;
+        let comp_id = logon.get(tags::SENDER_COMP_ID).unwrap_or_default();
+        let unknown = || Error::session(format!("unknown SenderCompID {:.64}", comp_id.escape_debug().to_string()));
+        let profile = self.profiles.get(comp_id).ok_or_else(unknown)?;
+        tracing::Span::current().record("session", comp_id);
+        let peer = TlsListener::<TcpListener>::peer(stream);
+        let (text, error) =
+            match logon::authenticate(&self.config.cluster, &profile.config, &logon, peer.identity()).await {
+                Ok(client) => match self.start(profile, client, &logon, input).await {
+                    Ok(connection) => return Ok((connection, &profile.metrics)),
+                    Err(error) => (error.client_text(), error),
+                },
+                Err(error @ Error::Cluster(ClientError::Deadline { .. })) => (error.client_text(), error),
+                Err(error) => ("authentication failed".to_owned(), error),
+            };
+        // This Logout is outside the session's sequence. A client that continues the sequence would count it and then
+        // skip a real message, so only a client that resets its numbers gets an explanation.
+        if logon.flag(tags::RESET_SEQ_NUM_FLAG) {
+            let (sender, time, mut bytes) = (&self.config.comp_id, Timestamp::now(), Vec::new());
+            let header = Header { sender, target: comp_id, seq_num: 1, time, original_time: None };
+            Body::new("5").with(tags::TEXT, text).write(header, &mut bytes);
+            // The refusal is more informative than a failure to explain it.
+            let _ = stream.write_all(&bytes).await.and(stream.shutdown().await);
+        }
+        Err(error)
+    }
+
+    async fn start(
+        &self,
+        Profile { config, metrics }: &Profile,
+        client: Client,
+        logon: &Message,
+        input: BytesMut,
+    ) -> Result<Connection<Services>, Error> {
+        let (store, recovery) = self.lock_store(config).await?;
+        let outbox = Outbox::new(&self.config.comp_id, &config.comp_id, store.next_outgoing(), metrics.clone());
+        let mut session = Session::new(&DICTIONARY, outbox, store.next_incoming());
+        let mut services = Services::start(client, config, recovery, store.history()).await?;
+        session.log_on(logon, config.reset_on_logon);
+        if session.stage() == Stage::Active {
+            // A failed Logon must not postpone the cancellation of the session's orders.
+            services.register_cancel_on_disconnect().await?;
+            metrics.logons.inc();
+            tracing::info!(incoming = session.next_incoming(), outgoing = session.outbox.next_seq_num(), "logged on");
+        }
+        Ok(Connection::new(session, store, services, RateLimit::new(config.messages_per_second), input))
+    }
+
+    async fn lock_store(&self, session: &SessionConfig) -> Result<(Store, Recovery), Error> {
+        for _ in 0..LOCK_ATTEMPTS {
+            match Store::open(&self.config.store_dir.join(&session.comp_id), &self.store_options)? {
+                Some(opened) => return Ok(opened),
+                None => sleep(LOCK_PAUSE).await,
+            }
+        }
+        Err(Error::session("the session is already logged on, on this gateway or another"))
+    }
+}

@@ -1,0 +1,45 @@
+//! A FIX 4.4 acceptor for order entry, drop copy and market data. It is a client of the public API.
+//!
+//! | module | purpose |
+//! | --- | --- |
+//! | [`codec`], [`dictionary`] | framing and values; validation against the data dictionary |
+//! | [`session`] | the session protocol, without I/O |
+//! | [`store`] | the state that lets a session continue on another gateway |
+//! | [`gateway`], [`logon`], [`connection`] | accept, authenticate and drive connections |
+//! | [`services`], [`orders`], [`market_data`] | the application messages |
+//!
+//! Recovery rests on three rules:
+//!
+//! 1. Execution reports are derived from the ledger's event stream, never from a command's response. A report is
+//!    therefore produced even if the gateway that sent the command is lost.
+//! 2. Outgoing messages are stored before they are sent, in one atomic record with the stream position and the order
+//!    states that they reflect. Each event is therefore reported under exactly one sequence number.
+//! 3. An incoming message counts as received only once its response is stored. Otherwise the client resends it, which is
+//!    safe because its ClOrdID is the command's idempotency key.
+//!
+//! The session layer is not a library's, because rules 2 and 3 need one commit for session and application state.
+
+pub mod codec;
+pub mod config;
+mod connection;
+mod dictionary;
+mod error;
+pub mod fuzzing;
+mod gateway;
+mod instruments;
+mod logon;
+mod market_data;
+mod metrics;
+mod orders;
+mod rate_limit;
+mod reject;
+mod services;
+mod session;
+mod store;
+#[allow(missing_docs)]
+pub mod tags;
+
+pub use config::Config;
+pub use dictionary::XML as DICTIONARY_XML;
+pub use error::Error;
+pub use gateway::Gateway;

@@ -1,0 +1,87 @@
+//! Queries the ledger for orders and commands that are not in a session's memory. The normal order flow needs none.
+
+use std::sync::Arc;
+
+use counterfoil_client::api::{self, order_reference::Reference};
+use counterfoil_client::{Client, ClientError, id_to_hex};
+
+use super::keys;
+use super::order::Order;
+use crate::config::{SessionConfig, SessionKind};
+use crate::error::found;
+
+/// The API's maximum page size, which is also the number of fills that `GetOrder` returns.
+const PAGE_SIZE: u32 = 1_000;
+
+/// The ledger, as one session sees it.
+#[derive(Debug, Clone)]
+pub struct Lookup {
+    pub client: Client,
+    pub config: Arc<SessionConfig>,
+}
+
+impl Lookup {
+    pub fn is_drop_copy(&self) -> bool {
+        self.config.kind == SessionKind::DropCopy
+    }
+
+    /// Returns the ClOrdID in a key, if the key is from this session or, in a drop copy, from any FIX session.
+    pub fn cl_ord_id<'a>(&self, key: &'a str) -> Option<&'a str> {
+        keys::split(key).filter(|(comp_id, _)| self.is_drop_copy() || *comp_id == self.config.comp_id).map(|it| it.1)
+    }
+
+    /// Returns the first ClOrdID of an order, or `None` if the session does not report on the order.
+    pub fn first_cl_ord_id(&self, account_id: u64, key: &str, command_id: &[u8]) -> Option<String> {
+        let foreign = || if key.is_empty() { id_to_hex(command_id) } else { key.to_owned() };
+        let cl_ord_id = self.cl_ord_id(key).map(str::to_owned).or_else(|| self.is_drop_copy().then(foreign));
+        cl_ord_id.filter(|_| self.config.covers(account_id))
+    }
+
+    /// Returns the result of the session's request with this ClOrdID.
+    pub async fn result(&self, account_id: u64, cl_ord_id: &str) -> Result<Option<api::CommandResult>, ClientError> {
+        let (scope, id) = (api::CommandScope::Trading.into(), keys::join(&self.config.comp_id, cl_ord_id));
+        let request = api::GetCommandResultRequest { scope, account_id, id, consistency: None };
+        Ok(found(Box::pin(self.client.get_command_result(request)).await)?.and_then(|response| response.result))
+    }
+
+    /// Returns one of the session's orders, with its first ClOrdID, its current terms and its fills before an event.
+    pub async fn order(&self, id: u64, before: u64) -> Result<Option<Order>, ClientError> {
+        let reference = Some(api::OrderReference { reference: Some(Reference::OrderId(id)) });
+        let request = api::GetOrderRequest { account_id: 0, order: reference, consistency: None };
+        let response = found(Box::pin(self.client.get_order(request)).await)?;
+        let Some(api::GetOrderResponse { order: Some(current), mut fills, .. }) = response else { return Ok(None) };
+        let cl_ord_id = self.first_cl_ord_id(current.account_id, &current.client_order_key, &current.client_order_id);
+        let Some(mut order) = cl_ord_id.map(|cl_ord_id| Order::from_ledger(&current, cl_ord_id)) else {
+            return Ok(None);
+        };
+        if fills.len() >= PAGE_SIZE as usize {
+            fills = Box::pin(self.all_fills(&current)).await?;
+        }
+        for fill in fills.iter().filter(|fill| fill.trade_id < before && fill.corrects_trade_id == 0) {
+            order.add_fill(fill.price, fill.quantity.cast_signed());
+        }
+        Ok(Some(order))
+    }
+
+    /// Scans the account's trades back to the order's entry.
+    async fn all_fills(&self, order: &api::Order) -> Result<Vec<api::Trade>, ClientError> {
+        let &api::Order { order_id, account_id, market_id, .. } = order;
+        let (mut fills, mut token) = (Vec::new(), String::new());
+        loop {
+            let page = Some(api::Page { size: PAGE_SIZE, token, descending: true });
+            let page = self
+                .client
+                .list_trades(api::ListTradesRequest { account_id, market_id, page, consistency: None })
+                .await?;
+            let is_last =
+                page.next_page_token.is_empty() || page.trades.last().is_some_and(|it| it.trade_id < order_id);
+            fills.extend(
+                page.trades.into_iter().filter(|it| [it.maker_order_id, it.taker_order_id].contains(&order_id)),
+            );
+            if is_last {
+                return Ok(fills);
+            }
+            token = page.next_page_token;
+        }
+    }
+}

@@ -1,0 +1,217 @@
+//! Order entry and drop copy.
+//!
+//! Requests become commands ([`requests`], [`terms`]) and wait in a [`queue`]. Events become reports ([`reporter`]), and
+//! rejections and queries get [`responses`] of their own. This module merges the two: it reports events only up to the
+//! oldest request's position in the ledger, and then completes that request. The client therefore sees responses in
+//! the order of its requests, and sees a fill before the rejection of the cancel that came too late for it.
+
+mod failure;
+mod keys;
+mod lookup;
+mod order;
+mod queue;
+mod reporter;
+mod requests;
+mod responses;
+mod streams;
+mod table;
+pub mod terms;
+
+use std::sync::Arc;
+
+use counterfoil_client::names::Names;
+use counterfoil_client::{Client, api, id_to_bytes, random_id, rejections};
+use futures::FutureExt as _;
+
+use self::failure::Failure;
+use self::lookup::Lookup;
+use self::queue::{Outcome, Progress, Request, RequestQueue};
+use self::reporter::Reporter;
+use self::streams::{Commands, Events};
+pub use self::table::OrderTable;
+use crate::codec::{Body, Message};
+use crate::config::SessionConfig;
+use crate::error::{Error, found};
+use crate::instruments::Instruments;
+use crate::store::{History, Recovery};
+
+/// The number of requests and records, or of messages, after which the connection gets to send and receive.
+const STEPS_MAX: usize = 512;
+
+/// The orders and requests of one connection.
+#[derive(Debug)]
+pub struct Orders {
+    config: Arc<SessionConfig>,
+    names: Names,
+    reporter: Reporter,
+    queue: RequestQueue,
+    commands: Commands,
+    events: Events,
+    /// The ledger's last event at logon. Status requests wait until it has been reported.
+    head: u64,
+    /// The session's number for cancel on disconnect; 0 if that is off.
+    session_id: u64,
+    /// Whether [`Self::respond`] has work left that needs no further input.
+    has_backlog: bool,
+}
+
+/// Directs the client to the leader, which saves a hop for commands and events. Returns the ledger's last sequence.
+async fn locate(client: &Client) -> Result<u64, Error> {
+    if let Some(status) = found(client.get_status(api::GetStatusRequest {}).await)?
+        && let Some(leader) = status.members.iter().find(|member| member.node_id == status.leader_id)
+    {
+        client.follow(&leader.client_endpoint);
+    }
+    let request = api::ListAssetsRequest { page: Some(api::Page { size: 1, ..Default::default() }), consistency: None };
+    Ok(client.list_assets(request).await?.position.unwrap_or_default().sequence)
+}
+
+impl Orders {
+    /// Continues from the stored state. A new session starts at the ledger's next event.
+    pub async fn start(
+        client: Client,
+        config: Arc<SessionConfig>,
+        recovery: Recovery,
+        history: History,
+    ) -> Result<Self, Error> {
+        let head = locate(&client).await?;
+        let mut table = OrderTable::restore(&recovery.checkpoints, head)?;
+        if table.cursor.reported > head {
+            return Err(Error::session(
+                "the session's store is ahead of the ledger; the operator must remove the store",
+            ));
+        }
+        if recovery.may_be_stale {
+            tracing::warn!("the session's previous host failed; reports may repeat, with PossResend");
+            table.cursor.uncertain = head;
+        }
+        let lookup = Lookup { client: client.clone(), config: Arc::clone(&config) };
+        Ok(Self {
+            names: Names::new(client.clone()),
+            events: Events::after(&client, table.cursor.reported, config.accounts.clone()),
+            reporter: Reporter { table, instruments: Instruments::new(client.clone()), lookup, history },
+            queue: RequestQueue::default(),
+            commands: Commands::new(client),
+            head,
+            session_id: if config.cancel_on_disconnect_seconds == 0 { 0 } else { keys::session_id(&config.comp_id) },
+            has_backlog: false,
+            config,
+        })
+    }
+
+    /// Starts the ledger's timers for the session's orders. The leader renews them while the command stream is alive, so
+    /// they also fire if this gateway is killed or paused.
+    pub async fn register_cancel_on_disconnect(&mut self) -> Result<(), Error> {
+        let (session_id, seconds) = (self.session_id, self.config.cancel_on_disconnect_seconds);
+        if seconds == 0 {
+            return Ok(());
+        }
+        let command = |&account_id: &u64| {
+            let timer = api::CancelSessionAfter { account_id, session_id, seconds, while_connected: true };
+            let body = Some(api::command::Body::CancelSessionAfter(timer));
+            api::Command { id: id_to_bytes(random_id()), linked: false, body }
+        };
+        let commands = self.config.accounts.iter().map(command).collect();
+        self.commands.push(commands).await?;
+        self.commands.flush().await?;
+        self.commands.receive().await?;
+        let problem = match self.commands.take(self.config.accounts.len()).expect("the timers are one batch") {
+            Ok(results) => results.iter().find(|result| result.rejection != 0).map(|it| rejections::name(it.rejection)),
+            Err(failure) => Some(failure.text()),
+        };
+        problem.map_or(Ok(()), |it| Err(Error::session(format!("failed to enable cancel on disconnect: {it}"))))
+    }
+
+    /// Queues a request, and adds its commands to the current batch.
+    pub async fn accept(&mut self, message: Message, is_throttled: bool) -> Result<(), Error> {
+        let is_query = matches!(message.msg_type(), "H" | "AF");
+        let progress = match is_throttled {
+            true => Progress::Decided(0, Outcome::Failure(Failure::Throttled)),
+            false => Progress::Decided(self.head, Outcome::Status),
+        };
+        let mut request = Request { seq_num: message.seq_num(), message, account_id: 0, order: None, progress };
+        // A throttled retry is translated too, because it must not be reported as failed if it was executed before.
+        if !is_query && (!is_throttled || request.is_retry()) {
+            request.progress = match self.translate(&mut request).await {
+                Err(error) => Progress::Refused(error.into_failure()?),
+                Ok(_) if is_throttled => Progress::Refused(Failure::Throttled),
+                Ok(commands) => {
+                    let count = commands.len();
+                    self.commands.push(commands).await?;
+                    Progress::Submitted(count)
+                }
+            };
+        }
+        self.queue.push(request);
+        self.has_backlog = true;
+        Ok(())
+    }
+
+    /// Waits until [`Self::respond`] may make progress. This method is cancel safe.
+    pub async fn ready(&mut self) -> Result<(), Error> {
+        tokio::select! {
+            () = tokio::task::yield_now(), if self.has_backlog => {}
+            received = self.commands.receive() => received?,
+            received = self.events.receive(), if self.events.records.is_empty() => received?,
+        }
+        Ok(())
+    }
+
+    /// Sends the current batch of commands, and appends the messages that are due.
+    pub async fn respond(&mut self, out: &mut Vec<Body>) -> Result<(), Error> {
+        self.commands.flush().await?;
+        while self.commands.receive().now_or_never().transpose()?.is_some() {}
+        for _ in 0..STEPS_MAX {
+            self.has_backlog = self.step(out).await?;
+            if !self.has_backlog || out.len() >= STEPS_MAX {
+                break;
+            }
+        }
+        Ok(())
+    }
+
+    /// Advances the oldest request or the event stream. Returns `false` if that requires more input.
+    async fn step(&mut self, out: &mut Vec<Body>) -> Result<bool, Error> {
+        let Some(request) = self.queue.front() else { return self.report_record(u64::MAX, out).await };
+        let results = match request.progress {
+            Progress::Decided(sequence, _) if sequence > self.reporter.table.cursor.reported => {
+                return self.report_record(sequence, out).await;
+            }
+            Progress::Decided(..) => {
+                let request = self.queue.pop().expect("the queue has a request");
+                return self.complete(&request, out).await.map(|()| true);
+            }
+            Progress::Submitted(count) => self.commands.take(count),
+            Progress::Refused(ref failure) => Some(Err(failure.clone())),
+        };
+        let Some(results) = results else { return Ok(false) };
+        let progress = self.decide(request, results).await?;
+        self.queue.iter_mut().next().expect("the queue has a request").progress = progress;
+        Ok(true)
+    }
+
+    /// Reports the next record, unless it starts after the event `limit`. Returns whether the cursor moved.
+    async fn report_record(&mut self, limit: u64, out: &mut Vec<Body>) -> Result<bool, Error> {
+        if self.events.records.is_empty() {
+            self.events.receive().now_or_never().transpose()?;
+        }
+        if let Some(record) = self.events.records.pop_front_if(|it| it.position.unwrap_or_default().sequence <= limit) {
+            let request = self.queue.front().and_then(|request| request.order.as_ref());
+            return self.reporter.apply(&record, request, out).await.map(|()| true);
+        }
+        let (reported, through) = (&mut self.reporter.table.cursor.reported, self.events.through.min(limit));
+        Ok(std::mem::replace(reported, through.max(*reported)) < through)
+    }
+
+    pub fn in_flight(&self) -> Option<(usize, u64)> {
+        Some((self.queue.len(), self.queue.front()?.seq_num))
+    }
+
+    pub fn checkpoint(&mut self, is_snapshot: bool) -> Vec<u8> {
+        self.reporter.table.checkpoint(is_snapshot)
+    }
+
+    pub fn forget_seq_nums(&mut self) {
+        self.queue.iter_mut().for_each(|request| request.seq_num = 1);
+    }
+}

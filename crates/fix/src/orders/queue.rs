@@ -1,0 +1,93 @@
+//! The requests that have no response yet, in the order of their arrival.
+
+use std::collections::{HashMap, VecDeque};
+
+use super::failure::Failure;
+use super::order::Order;
+use crate::codec::Message;
+use crate::tags;
+
+/// The progress of a request.
+#[derive(Debug)]
+pub enum Progress {
+    /// This number of commands awaits results.
+    Submitted(usize),
+    /// The request failed before it reached the ledger.
+    Refused(Failure),
+    /// The response is due once the event with this sequence has been reported.
+    Decided(u64, Outcome),
+}
+
+/// The response that a request gets in addition to the reports of its events.
+#[derive(Debug)]
+pub enum Outcome {
+    Success,
+    Failure(Failure),
+    MassCancel { count: u64 },
+    Status,
+}
+
+#[derive(Debug)]
+pub struct Request {
+    pub message: Message,
+    pub seq_num: u64,
+    /// 0 if the account could not be determined.
+    pub account_id: u64,
+    /// The order that the request enters or refers to.
+    pub order: Option<Order>,
+    pub progress: Progress,
+}
+
+impl Request {
+    pub fn cl_ord_id(&self) -> &str {
+        self.message.get(tags::CL_ORD_ID).unwrap_or_default()
+    }
+
+    /// Returns whether the client says that it may have sent the request before.
+    pub fn is_retry(&self) -> bool {
+        self.message.flag(tags::POSS_DUP_FLAG) || self.message.flag(tags::POSS_RESEND)
+    }
+}
+
+#[derive(Debug, Default)]
+pub struct RequestQueue {
+    requests: VecDeque<Request>,
+    /// The number of requests removed so far.
+    removed: usize,
+    /// For each ClOrdID, the number of requests before the first one that gives it to an order.
+    offsets: HashMap<String, usize>,
+}
+
+impl RequestQueue {
+    pub fn len(&self) -> usize {
+        self.requests.len()
+    }
+
+    pub fn front(&self) -> Option<&Request> {
+        self.requests.front()
+    }
+
+    pub fn iter_mut(&mut self) -> impl Iterator<Item = &mut Request> {
+        self.requests.iter_mut()
+    }
+
+    pub fn push(&mut self, request: Request) {
+        if request.order.is_some() && matches!(request.progress, Progress::Submitted(_)) {
+            self.offsets.entry(request.cl_ord_id().to_owned()).or_insert(self.removed + self.requests.len());
+        }
+        self.requests.push_back(request);
+    }
+
+    pub fn pop(&mut self) -> Option<Request> {
+        let request = self.requests.pop_front()?;
+        if self.offsets.get(request.cl_ord_id()) == Some(&self.removed) {
+            self.offsets.remove(request.cl_ord_id());
+        }
+        self.removed += 1;
+        Some(request)
+    }
+
+    pub fn order_of(&self, cl_ord_id: &str) -> Option<&Order> {
+        self.requests[self.offsets.get(cl_ord_id)? - self.removed].order.as_ref()
+    }
+}

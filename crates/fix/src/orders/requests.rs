@@ -1,0 +1,179 @@
+//! Translates order requests into the ledger's commands.
+
+use std::sync::Arc;
+
+use counterfoil_client::api::new_order::Pricing;
+use counterfoil_client::api::order_reference::Reference;
+use counterfoil_client::api::{self, Rejection, TimeInForce, command::Body};
+use counterfoil_client::names::LookupError;
+use counterfoil_proto::convert;
+
+use super::failure::{RequestError, invalid};
+use super::keys::{self, CL_ORD_ID_BYTES_MAX};
+use super::order::Order;
+use super::{Orders, Request, terms};
+use crate::codec::Message;
+use crate::instruments::Instrument;
+use crate::tags;
+
+impl Orders {
+    /// Returns the commands for a request, and records its account and order in it.
+    pub(super) async fn translate(&mut self, request: &mut Request) -> Result<Vec<api::Command>, RequestError> {
+        if request.cl_ord_id().len() > CL_ORD_ID_BYTES_MAX || request.cl_ord_id().contains(char::is_control) {
+            let rule = format!("ClOrdID(11) must have at most {CL_ORD_ID_BYTES_MAX} bytes and no control characters");
+            return Err(invalid(rule).into());
+        }
+        let id = keys::join(&self.config.comp_id, request.cl_ord_id());
+        let bodies = match request.message.msg_type() {
+            "D" => vec![self.new_order(request, id.clone()).await?],
+            "q" => self.mass_cancel(request).await?,
+            _ => vec![self.cancel_or_replace(request).await?],
+        };
+        let command = |body| {
+            let command = api::Command { id: id.clone(), linked: false, body: Some(body) };
+            // The node would refuse a whole batch for one malformed command.
+            convert::command::command(&command)
+                .map_err(|error| invalid(format!("{} {}", error.field, error.message)))?;
+            Ok(command)
+        };
+        bodies.into_iter().map(command).collect()
+    }
+
+    /// Resolves Account(1), if the request has it.
+    pub(super) async fn account(&mut self, request: &Message) -> Result<Option<u64>, RequestError> {
+        let account_id = match (request.number(tags::ACCOUNT), request.get(tags::ACCOUNT)) {
+            (Some(number), _) => number,
+            (None, None) => return Ok(None),
+            (None, Some(name)) => match Box::pin(self.names.account(name)).await {
+                Err(LookupError::Client(error)) => return Err(error.into()),
+                other => other.map_err(|_| Rejection::UnknownAccount)?,
+            },
+        };
+        if self.config.covers(account_id) { Ok(Some(account_id)) } else { Err(Rejection::UnknownAccount.into()) }
+    }
+
+    fn or_default_account(&self, account_id: Option<u64>) -> Option<u64> {
+        account_id.or(self.config.accounts.first().copied())
+    }
+
+    async fn instrument(&mut self, request: &Message) -> Result<Arc<Instrument>, RequestError> {
+        let symbol = request.get(tags::SYMBOL).ok_or(Rejection::UnknownMarket)?;
+        Ok(self.reporter.instruments.by_symbol(symbol).await?.ok_or(Rejection::UnknownMarket)?)
+    }
+
+    /// Returns the market of a mass request whose type is in `tag`; 0 means all markets.
+    pub(super) async fn market_scope(&mut self, request: &Message, tag: u32) -> Result<u32, RequestError> {
+        match request.get(tag) {
+            Some("1") => Ok(self.instrument(request).await?.market_id),
+            Some("7") => Ok(0),
+            _ => Err(invalid(format!("tag {tag} must be 1 (one symbol) or 7 (all orders)")).into()),
+        }
+    }
+
+    async fn new_order(&mut self, request: &mut Request, id: bytes::Bytes) -> Result<Body, RequestError> {
+        let account_id = self.account(&request.message).await?;
+        request.account_id = self.or_default_account(account_id).ok_or_else(|| invalid("Account(1) is required"))?;
+        let instrument = self.instrument(&request.message).await?;
+        let terms = terms::parse(&request.message, &instrument)?;
+        let terms = api::NewOrder { account_id: request.account_id, session_id: self.session_id, ..terms };
+        let mut order = Order::new(id, request.cl_ord_id().to_owned(), terms);
+        if terms.time_in_force() == TimeInForce::GoodForAuction {
+            let code = request.message.get(tags::TIME_IN_FORCE).unwrap_or_default();
+            if code != "B" {
+                Box::pin(terms::check_auction(&self.reporter.lookup, terms.market_id, code == "7")).await?;
+            }
+            order.auction_time_in_force = code.to_owned();
+        }
+        if terms.pricing.is_none() {
+            let price = Box::pin(terms::protection_price(&self.reporter.lookup, &terms)).await?;
+            order.terms.pricing = Some(Pricing::WorstPrice(price));
+        }
+        // The ledger detects duplicates only within an account.
+        if self.recent_order(&order.cl_ord_id).is_some_and(|other| other.terms.account_id != terms.account_id) {
+            return Err(Rejection::IdReused.into());
+        }
+        Ok(Body::NewOrder(request.order.insert(order).terms))
+    }
+
+    async fn cancel_or_replace(&mut self, request: &mut Request) -> Result<Body, RequestError> {
+        let message = &request.message;
+        let order = self.find_order(message, tags::ORIG_CL_ORD_ID).await?;
+        let account_id = order.terms.account_id;
+        request.account_id = account_id;
+        let order = request.order.insert(order);
+        let instrument = self.reporter.instruments.by_id(order.terms.market_id).await?;
+        if message.get(tags::SYMBOL) != Some(&instrument.symbol) || terms::side(message)? != order.terms.side() {
+            return Err(invalid("Symbol(55) and Side(54) must match the order").into());
+        }
+        // Unlike the order id, this reference is known before the order is acknowledged.
+        let reference =
+            Some(api::OrderReference { reference: Some(Reference::ClientOrderId(order.command_id.clone())) });
+        if message.msg_type() == "F" {
+            return Ok(Body::CancelOrder(api::CancelOrder { account_id, order: reference }));
+        }
+        let new = terms::parse(message, &instrument)?;
+        terms::check_replacement(message, order, &new)?;
+        let limit_price = match new.pricing {
+            Some(Pricing::LimitPrice(price) | Pricing::WorstPrice(price)) => price,
+            // The protection follows a stop order's new stop price.
+            None if new.stop_price != 0 && new.stop_price != order.terms.stop_price => {
+                Box::pin(terms::protection_price(&self.reporter.lookup, &new)).await?
+            }
+            _ => 0,
+        };
+        // A triggered order has no stop price in the ledger, but its replacement repeats the original one.
+        let stop_price = if order.is_waiting || new.stop_price != order.terms.stop_price { new.stop_price } else { 0 };
+        let quantity = new.quantity.saturating_add_signed(order.busted).max(1);
+        order.terms.stop_price = new.stop_price;
+        Ok(Body::AmendOrder(api::AmendOrder { account_id, order: reference, quantity, limit_price, stop_price }))
+    }
+
+    async fn mass_cancel(&mut self, request: &mut Request) -> Result<Vec<Body>, RequestError> {
+        let accounts =
+            self.account(&request.message).await?.map_or_else(|| self.config.accounts.clone(), |id| vec![id]);
+        request.account_id = *accounts.first().ok_or_else(|| invalid("Account(1) is required"))?;
+        let market_id = self.market_scope(&request.message, tags::MASS_CANCEL_REQUEST_TYPE).await?;
+        let side = terms::side(&request.message)?.into();
+        Ok(accounts
+            .into_iter()
+            .map(|account_id| Body::MassCancel(api::MassCancel { account_id, market_id, side }))
+            .collect())
+    }
+
+    /// Returns the order that has this ClOrdID now, or will have it if a request in flight succeeds.
+    fn recent_order(&self, cl_ord_id: &str) -> Option<&Order> {
+        self.reporter.table.by_cl_ord_id(cl_ord_id).or_else(|| self.queue.order_of(cl_ord_id))
+    }
+
+    /// Finds the order that a request identifies by OrderID, or by any of its ClOrdIDs in `tag`.
+    pub(super) async fn find_order(&mut self, request: &Message, tag: u32) -> Result<Order, RequestError> {
+        let (account_id, order_id) = (self.account(request).await?, request.number(tags::ORDER_ID));
+        let matches = |order: &Order| {
+            account_id.is_none_or(|id| id == order.terms.account_id)
+                && order_id.is_none_or(|id| order.id == id || order.id == 0)
+        };
+        let cl_ord_id = request.get(tag);
+        let recent = cl_ord_id.and_then(|cl_ord_id| self.recent_order(cl_ord_id));
+        let order = match (recent, order_id, cl_ord_id.zip(self.or_default_account(account_id))) {
+            (Some(order), ..) => Some(order.clone()),
+            (None, Some(id), _) => self.order_by_id(id, cl_ord_id).await?,
+            (None, None, Some((cl_ord_id, account_id))) => {
+                match self.reporter.lookup.result(account_id, cl_ord_id).await?.and_then(|result| result.order) {
+                    Some(result) => self.order_by_id(result.order_id, Some(cl_ord_id)).await?,
+                    None => None,
+                }
+            }
+            (None, None, None) => None,
+        };
+        Ok(order.filter(matches).ok_or(Rejection::UnknownOrder)?)
+    }
+
+    /// The ledger keeps only an order's first ClOrdID, so an order that is not in memory gets the one in the request.
+    async fn order_by_id(&self, id: u64, cl_ord_id: Option<&str>) -> Result<Option<Order>, RequestError> {
+        if let Some(order) = self.reporter.table.get(id) {
+            return Ok(Some(order.clone()));
+        }
+        let order = self.reporter.lookup.order(id, u64::MAX).await?;
+        Ok(order.map(|order| Order { cl_ord_id: cl_ord_id.unwrap_or(&order.cl_ord_id).to_owned(), ..order }))
+    }
+}

@@ -1,0 +1,143 @@
+//! The responses that no event produces: rejections, status reports and mass cancel reports.
+
+use counterfoil_client::api::{self, Rejection, Side};
+
+use super::failure::{Failure, RequestError, invalid, mass_cancel_report, rejection_id, report_without_order};
+use super::keys::CL_ORD_ID_BYTES_MAX;
+use super::queue::{Outcome, Progress, Request};
+use super::{Orders, terms};
+use crate::codec::{Body, Message, Timestamp};
+use crate::error::Error;
+use crate::tags;
+
+/// The ExecID of a status report, as FIX 4.4 prescribes.
+const STATUS_EXEC_ID: u32 = 0;
+
+impl Orders {
+    /// Decides the outcome of the oldest request. None of its events may have been reported since it arrived.
+    pub(super) async fn decide(
+        &self,
+        request: &Request,
+        mut results: Result<Vec<api::CommandResult>, Failure>,
+    ) -> Result<Progress, Error> {
+        // A retry can fail, or translate differently, because of what has happened since. The first execution counts.
+        let has_failed =
+            results.as_ref().map_or(true, |all| all.iter().any(|it| it.rejection() == Rejection::IdReused));
+        if has_failed
+            && request.is_retry()
+            && let Some(original) = self.reporter.lookup.result(request.account_id, request.cl_ord_id()).await?
+        {
+            results = Ok(vec![original]);
+        }
+        let results = match results {
+            Ok(results) => results,
+            Err(failure) => return Ok(Progress::Decided(0, Outcome::Failure(failure))),
+        };
+        let sequence = results.iter().filter_map(|result| result.position).map(|it| it.sequence).max().unwrap_or(0);
+        // A result's `duplicate` flag is no guide, because the gateway itself retries after a change of leader.
+        let is_duplicate = sequence <= self.reporter.table.cursor.reported;
+        let outcome = match results.iter().find(|result| result.rejection != 0).map(api::CommandResult::rejection) {
+            // The event stream may omit a denial, so the response does not wait for it.
+            Some(denial @ Rejection::NotAllowed) => return Ok(Progress::Decided(0, Outcome::Failure(denial.into()))),
+            Some(rejection) => Outcome::Failure(rejection.into()),
+            None if is_duplicate && !request.is_retry() => Outcome::Failure(Rejection::IdReused.into()),
+            None if request.message.msg_type() == "q" => {
+                Outcome::MassCancel { count: results.iter().map(|result| u64::from(result.cancelled_count)).sum() }
+            }
+            None if is_duplicate && request.message.flag(tags::POSS_RESEND) => Outcome::Status,
+            None => Outcome::Success,
+        };
+        Ok(Progress::Decided(sequence, outcome))
+    }
+
+    /// Appends the response to a decided request whose events have all been reported.
+    pub(super) async fn complete(&mut self, request: &Request, out: &mut Vec<Body>) -> Result<(), Error> {
+        let (message, Progress::Decided(sequence, outcome)) = (&request.message, &request.progress) else {
+            unreachable!("only a decided request is completed");
+        };
+        match outcome {
+            Outcome::Success => {}
+            Outcome::Failure(failure) => out.push(Box::pin(self.rejection(request, failure)).await?),
+            Outcome::MassCancel { count } => out.push(
+                mass_cancel_report(message, sequence)
+                    .with_some(tags::MASS_CANCEL_RESPONSE, message.get(tags::MASS_CANCEL_REQUEST_TYPE))
+                    .with(tags::TOTAL_AFFECTED_ORDERS, count),
+            ),
+            Outcome::Status => match Box::pin(self.status(message)).await {
+                Ok(reports) => out.extend(reports),
+                Err(error) => out.push(error.into_failure()?.response(message, None)),
+            },
+        }
+        Ok(())
+    }
+
+    async fn rejection(&mut self, request: &Request, failure: &Failure) -> Result<Body, Error> {
+        let (message, table) = (&request.message, &self.reporter.table);
+        let order = match (message.msg_type(), &request.order) {
+            // The rejection of a duplicate shows the existing order, which the client must not regard as rejected.
+            ("D", _) if *failure == Rejection::IdReused.into() => {
+                if let Some(order) = table.by_cl_ord_id(request.cl_ord_id()) {
+                    let instrument = self.reporter.instruments.by_id(order.terms.market_id).await?;
+                    return Ok(failure.add_to_report(order.report(&instrument, '8', rejection_id(), Timestamp::now())));
+                }
+                None
+            }
+            ("F" | "G", Some(order)) if order.id != 0 => Some(table.get(order.id).unwrap_or(order).clone()),
+            // The order was still in flight when the request arrived.
+            ("F" | "G", Some(order)) => match table.by_cl_ord_id(message.get(tags::ORIG_CL_ORD_ID).unwrap_or_default())
+            {
+                Some(order) => Some(order.clone()),
+                None => {
+                    let entry = self.reporter.lookup.result(request.account_id, &order.cl_ord_id).await?;
+                    entry.and_then(|entry| table.get(entry.order?.order_id)).cloned()
+                }
+            },
+            _ => None,
+        };
+        Ok(failure.response(message, order.as_ref()))
+    }
+
+    async fn status(&mut self, request: &Message) -> Result<Vec<Body>, RequestError> {
+        if request.msg_type() == "AF" {
+            return self.mass_status(request).await;
+        }
+        let order = self.find_order(request, tags::CL_ORD_ID).await?;
+        if order.id == 0 {
+            return Err(Rejection::UnknownOrder.into());
+        }
+        let instrument = self.reporter.instruments.by_id(order.terms.market_id).await?;
+        let order = self.reporter.table.get(order.id).unwrap_or(&order);
+        let report = order.report(&instrument, 'I', STATUS_EXEC_ID, Timestamp::now());
+        Ok(vec![report.with_some(tags::ORD_STATUS_REQ_ID, request.get(tags::ORD_STATUS_REQ_ID))])
+    }
+
+    async fn mass_status(&mut self, request: &Message) -> Result<Vec<Body>, RequestError> {
+        let (account_id, side) = (self.account(request).await?, terms::side(request)?);
+        let market_id = self.market_scope(request, tags::MASS_STATUS_REQ_TYPE).await?;
+        let request_id = request.get(tags::MASS_STATUS_REQ_ID).unwrap_or_default();
+        // Every report repeats the id.
+        if request_id.len() > CL_ORD_ID_BYTES_MAX {
+            return Err(invalid(format!("MassStatusReqID(584) must have at most {CL_ORD_ID_BYTES_MAX} bytes")).into());
+        }
+        let mut reports = Vec::new();
+        for order in self.reporter.table.open() {
+            if account_id.is_none_or(|id| id == order.terms.account_id)
+                && [0, order.terms.market_id].contains(&market_id)
+                && [Side::Unspecified, order.terms.side()].contains(&side)
+            {
+                let instrument = self.reporter.instruments.by_id(order.terms.market_id).await?;
+                reports.push(order.report(&instrument, 'I', STATUS_EXEC_ID, Timestamp::now()));
+            }
+        }
+        let count = reports.len();
+        if count == 0 {
+            reports.push(report_without_order(request, 'I', STATUS_EXEC_ID).with(tags::TEXT, "no open orders"));
+        }
+        for (number, report) in (1..).zip(&mut reports) {
+            report.push(tags::MASS_STATUS_REQ_ID, request_id);
+            report.push(tags::TOT_NUM_REPORTS, count);
+            report.push(tags::LAST_RPT_REQUESTED, if number >= count { 'Y' } else { 'N' });
+        }
+        Ok(reports)
+    }
+}

@@ -1,0 +1,94 @@
+//! A session's two streams to the cluster: pipelined commands, and events. Both survive a change of leader.
+
+use std::collections::VecDeque;
+
+use counterfoil_client::{Client, ClientError, Session, SessionOptions, api};
+use tokio::sync::mpsc;
+use tokio_util::task::AbortOnDropHandle;
+
+use super::failure::Failure;
+use crate::connection::IN_FLIGHT_MAX;
+
+/// The number of commands at which a batch is sent without waiting for the end of the input.
+const BATCH_COMMANDS: usize = 128;
+/// The number of responses of the event stream that are read ahead.
+const RESPONSES_AHEAD: usize = 4;
+
+/// Sends the commands that arrive together as one request, and returns their results in order.
+#[derive(Debug)]
+pub struct Commands {
+    client: Client,
+    /// Opened on first use, because a drop copy has no permission to send commands.
+    session: Option<Session>,
+    batch: Vec<api::Command>,
+    /// The sizes of the batches in flight.
+    sizes: VecDeque<usize>,
+    results: VecDeque<Result<api::CommandResult, Failure>>,
+}
+
+impl Commands {
+    pub const fn new(client: Client) -> Self {
+        Self { client, session: None, batch: Vec::new(), sizes: VecDeque::new(), results: VecDeque::new() }
+    }
+
+    pub async fn push(&mut self, commands: Vec<api::Command>) -> Result<(), ClientError> {
+        self.batch.extend(commands);
+        if self.batch.len() >= BATCH_COMMANDS { self.flush().await } else { Ok(()) }
+    }
+
+    /// Sends the current batch. The session has room for every request in flight, so this does not wait.
+    pub async fn flush(&mut self) -> Result<(), ClientError> {
+        if !self.batch.is_empty() {
+            let options = SessionOptions { in_flight: IN_FLIGHT_MAX, ..SessionOptions::default() };
+            let session = self.session.get_or_insert_with(|| self.client.session(options));
+            self.sizes.push_back(self.batch.len());
+            session.sender.send(std::mem::take(&mut self.batch)).await?;
+        }
+        Ok(())
+    }
+
+    /// Waits for the results of one batch. This method is cancel safe.
+    pub async fn receive(&mut self) -> Result<(), ClientError> {
+        let Some(session) = &mut self.session else { return std::future::pending().await };
+        let response = session.receiver.next().await?.ok_or(ClientError::SessionEnded)?;
+        let size = self.sizes.pop_front().expect("each response belongs to a batch");
+        match response.results {
+            Ok(results) => self.results.extend(results.into_iter().map(Ok)),
+            Err(refusal) => self.results.extend(std::iter::repeat_n(Err(Failure::Cluster(refusal.to_string())), size)),
+        }
+        Ok(())
+    }
+
+    /// Removes the next `count` results, if they have arrived.
+    pub fn take(&mut self, count: usize) -> Option<Result<Vec<api::CommandResult>, Failure>> {
+        (self.results.len() >= count).then(|| self.results.drain(..count).collect())
+    }
+}
+
+/// The records of a session's accounts.
+#[derive(Debug)]
+pub struct Events {
+    responses: mpsc::Receiver<Result<api::WatchResponse, ClientError>>,
+    pub records: VecDeque<api::Record>,
+    /// The position of the stream after `records`.
+    pub through: u64,
+    _task: AbortOnDropHandle<()>,
+}
+
+impl Events {
+    /// Opens the stream. It runs in its own task, so that other activity does not interrupt a reconnection.
+    pub fn after(client: &Client, sequence: u64, account_ids: Vec<u64>) -> Self {
+        let mut watch = client.watch(sequence + 1, Some(api::EventFilter { account_ids, ..Default::default() }));
+        let (sender, responses) = mpsc::channel(RESPONSES_AHEAD);
+        let task = tokio::spawn(async move { while sender.send(watch.next().await).await.is_ok() {} });
+        Self { responses, records: VecDeque::new(), through: sequence, _task: AbortOnDropHandle::new(task) }
+    }
+
+    /// Waits for more records, or for progress without any. This method is cancel safe.
+    pub async fn receive(&mut self) -> Result<(), ClientError> {
+        let response = self.responses.recv().await.ok_or(ClientError::SessionEnded)??;
+        self.records.extend(response.records);
+        self.through = self.through.max(response.through_sequence);
+        Ok(())
+    }
+}

@@ -1,0 +1,140 @@
+//! A session's open and recently ended orders, as of one position in the event stream.
+
+use std::collections::{BTreeMap, BTreeSet, HashMap, VecDeque};
+
+use prost::Message as _;
+
+use super::order::Order;
+use crate::error::Error;
+
+/// The number of ended orders kept in memory, for late cancels and status requests.
+const ENDED_MAX: usize = 4_096;
+
+/// Positions in the ledger's event stream.
+#[derive(Clone, Copy, PartialEq, Eq, prost::Message)]
+pub struct Cursor {
+    /// The last event that has been reported or skipped.
+    #[prost(uint64, tag = "1")]
+    pub reported: u64,
+    /// The last event before the session's first logon. Earlier orders may be missing from the table.
+    #[prost(uint64, tag = "2")]
+    pub origin: u64,
+    /// The last event that a failed host may have reported without storing the report.
+    #[prost(uint64, tag = "3")]
+    pub uncertain: u64,
+}
+
+/// The stored form of the table, or of its changes.
+#[derive(Clone, PartialEq, prost::Message)]
+struct Checkpoint {
+    #[prost(message, optional, tag = "1")]
+    cursor: Option<Cursor>,
+    #[prost(message, repeated, tag = "2")]
+    orders: Vec<Order>,
+}
+
+#[derive(Debug, Default)]
+pub struct OrderTable {
+    pub cursor: Cursor,
+    orders: BTreeMap<u64, Box<Order>>,
+    /// Order ids by current ClOrdID.
+    ids: HashMap<String, u64>,
+    /// The ended orders, in the order in which they ended.
+    ended: VecDeque<u64>,
+    changed: BTreeSet<u64>,
+}
+
+impl OrderTable {
+    /// Replays checkpoints. Without any, the table starts after the event `head`.
+    pub fn restore(checkpoints: &[Vec<u8>], head: u64) -> Result<Self, Error> {
+        let mut table = Self { cursor: Cursor { reported: head, origin: head, uncertain: 0 }, ..Self::default() };
+        for bytes in checkpoints {
+            let checkpoint = Checkpoint::decode(bytes.as_slice());
+            let checkpoint = checkpoint.map_err(|_| Error::session("the session's stored orders are unreadable"))?;
+            table.cursor = checkpoint.cursor.unwrap_or(table.cursor);
+            checkpoint.orders.into_iter().for_each(|order| table.put(order));
+            table.trim();
+        }
+        Ok(table)
+    }
+
+    /// Returns an order from an encoded checkpoint.
+    pub fn find_in(checkpoint: &[u8], id: u64) -> Option<Order> {
+        Checkpoint::decode(checkpoint).ok()?.orders.into_iter().find(|order| order.id == id)
+    }
+
+    /// Encodes all orders, or those that changed since the last call.
+    pub fn checkpoint(&mut self, is_snapshot: bool) -> Vec<u8> {
+        let orders = if is_snapshot {
+            self.open().chain(self.ended.iter().filter_map(|id| self.get(*id))).cloned().collect()
+        } else {
+            self.changed.iter().filter_map(|id| self.get(*id)).cloned().collect()
+        };
+        self.trim();
+        Checkpoint { cursor: Some(self.cursor), orders }.encode_to_vec()
+    }
+
+    /// Evicts the oldest ended orders. Their final state must be in a checkpoint.
+    fn trim(&mut self) {
+        self.changed.clear();
+        while self.ended.len() > ENDED_MAX {
+            if let Some(order) = self.ended.pop_front().and_then(|id| self.orders.remove(&id)) {
+                self.unindex(&order);
+            }
+        }
+    }
+
+    fn unindex(&mut self, order: &Order) {
+        if self.ids.get(&order.cl_ord_id) == Some(&order.id) {
+            self.ids.remove(&order.cl_ord_id);
+        }
+    }
+
+    pub fn get(&self, id: u64) -> Option<&Order> {
+        self.orders.get(&id).map(Box::as_ref)
+    }
+
+    pub fn by_cl_ord_id(&self, cl_ord_id: &str) -> Option<&Order> {
+        self.get(*self.ids.get(cl_ord_id)?)
+    }
+
+    pub fn open(&self) -> impl Iterator<Item = &Order> {
+        self.orders.values().map(Box::as_ref).filter(|order| order.open > 0)
+    }
+
+    /// Adds or updates an order.
+    pub fn put(&mut self, order: Order) {
+        let (id, has_ended, cl_ord_id) = (order.id, order.open == 0, order.cl_ord_id.clone());
+        let previous = self.orders.insert(id, Box::new(order));
+        if has_ended && previous.as_ref().is_none_or(|previous| previous.open > 0) {
+            self.ended.push_back(id);
+        }
+        if let Some(previous) = previous.filter(|previous| previous.cl_ord_id != cl_ord_id) {
+            self.unindex(&previous);
+        }
+        self.ids.insert(cl_ord_id, id);
+        self.changed.insert(id);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn ended_orders_are_bounded_and_open_orders_survive_a_restore() {
+        let order = |id: u64, open| Order { id, open, cl_ord_id: format!("{id}-{open}"), ..Order::default() };
+        let (mut table, mut checkpoints) = (OrderTable::default(), Vec::new());
+        for (first, open) in [(1, 5), (2, 0)] {
+            (first..2 * ENDED_MAX as u64).for_each(|id| table.put(order(id, open)));
+            checkpoints.push(table.checkpoint(false));
+        }
+        let snapshot = [table.checkpoint(true)];
+        for table in [table, OrderTable::restore(&checkpoints, 9).unwrap(), OrderTable::restore(&snapshot, 9).unwrap()]
+        {
+            assert_eq!((table.orders.len(), table.ids.len(), table.cursor.reported), (ENDED_MAX + 1, ENDED_MAX + 1, 0));
+            assert_eq!(table.open().collect::<Vec<_>>(), [&order(1, 5)]);
+        }
+        assert_eq!(OrderTable::find_in(&checkpoints[1], 2), Some(order(2, 0)));
+    }
+}

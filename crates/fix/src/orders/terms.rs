@@ -1,0 +1,177 @@
+//! Converts the fields of a NewOrderSingle or an OrderCancelReplaceRequest to the ledger's order terms.
+
+use counterfoil_client::api::new_order::Pricing;
+use counterfoil_client::api::{self, Phase, Rejection, SelfTradePrevention, Side, TimeInForce};
+
+use super::failure::{Failure, RequestError, invalid};
+use super::lookup::Lookup;
+use super::order::{BASIS_POINT_SCALE, Order};
+use crate::codec::{Decimal, Message, Timestamp};
+use crate::instruments::Instrument;
+use crate::tags;
+
+const DAY_NANOSECONDS: u64 = 86_400_000_000_000;
+/// The ledger's rates are in millionths.
+const RATE_UNIT: u128 = 1_000_000;
+
+/// Returns Side(54), which is unspecified if the tag is missing.
+pub fn side(request: &Message) -> Result<Side, Failure> {
+    match request.get(tags::SIDE) {
+        None => Ok(Side::Unspecified),
+        Some("1") => Ok(Side::Buy),
+        Some("2") => Ok(Side::Sell),
+        Some(_) => Err(invalid("Side(54) must be 1 (buy) or 2 (sell)")),
+    }
+}
+
+fn positive(text: &str, tag: u32, scale: u32) -> Result<u64, Failure> {
+    let units = Decimal::units(text, scale).filter(|units| (1..=i64::MAX.cast_unsigned()).contains(units));
+    units
+        .ok_or_else(|| invalid(format!("tag {tag} must be positive and in range, with at most {scale} decimal places")))
+}
+
+fn amount(request: &Message, tag: u32, scale: u32) -> Result<Option<u64>, Failure> {
+    request.get(tag).map(|text| positive(text, tag, scale)).transpose()
+}
+
+/// Parses an order's terms, without its account. A market order that states no bound has no pricing yet.
+pub fn parse(request: &Message, instrument: &Instrument) -> Result<api::NewOrder, Failure> {
+    let quantity = |tag| amount(request, tag, instrument.quantity_scale).map(Option::unwrap_or_default);
+    let ord_type = request.get(tags::ORD_TYPE).unwrap_or_default();
+    let mut terms = api::NewOrder {
+        market_id: instrument.market_id,
+        side: side(request)?.into(),
+        quantity: quantity(tags::ORDER_QTY)?,
+        pricing: pricing(request, ord_type, instrument.price_scale)?,
+        time_in_force: time_in_force(request, ord_type)?.into(),
+        expires_at: expiry(request)?,
+        self_trade_prevention: self_trade_prevention(request)?.into(),
+        stop_price: amount(request, tags::STOP_PX, instrument.price_scale)?.unwrap_or_default(),
+        display_quantity: quantity(tags::MAX_FLOOR)?,
+        ..api::NewOrder::default()
+    };
+    let mut trails = false;
+    for instruction in request.get(tags::EXEC_INST).unwrap_or_default().split_whitespace() {
+        match instruction {
+            "6" => terms.post_only = true,
+            "a" => trails = true,
+            _ => return Err(invalid("ExecInst(18) supports only 6 (post-only) and a (trailing stop)")),
+        }
+    }
+    match (ord_type, terms.stop_price, trails, request.get(tags::PEG_OFFSET_VALUE)) {
+        ("1" | "2", 0, false, None) | ("3" | "4", 1.., false, None) => {}
+        ("P" | "4", 0, true, Some(offset)) => set_trail(&mut terms, request, offset, instrument.price_scale)?,
+        ("1" | "2" | "3" | "4", _, false, None) => {
+            return Err(invalid("StopPx(99) is required for stop orders, and only for them"));
+        }
+        _ => return Err(invalid("a trailing stop has OrdType P or 4, ExecInst a, PegOffsetValue and no StopPx")),
+    }
+    Ok(terms)
+}
+
+fn pricing(request: &Message, ord_type: &str, scale: u32) -> Result<Option<Pricing>, Failure> {
+    match (ord_type, amount(request, tags::PRICE, scale)?, amount(request, tags::CASH_ORDER_QTY, scale)?) {
+        ("1", None, Some(budget)) => Ok(Some(Pricing::QuoteBudget(budget))),
+        (_, _, Some(_)) => Err(invalid("CashOrderQty(152) requires a market order without Price(44)")),
+        ("1" | "3" | "P", price, _) => Ok(price.map(Pricing::WorstPrice)),
+        ("2" | "4", Some(price), _) => Ok(Some(Pricing::LimitPrice(price))),
+        ("2" | "4", None, _) => Err(invalid("a limit order requires Price(44)")),
+        _ => Err(invalid("OrdType(40) must be 1, 2, 3, 4 or P")),
+    }
+}
+
+fn time_in_force(request: &Message, ord_type: &str) -> Result<TimeInForce, Failure> {
+    Ok(match request.get(tags::TIME_IN_FORCE).unwrap_or("0") {
+        // A market order never rests in continuous trading.
+        "0" | "1" if ord_type == "1" => TimeInForce::ImmediateOrCancel,
+        "0" => TimeInForce::Day,
+        "1" => TimeInForce::GoodTillCancel,
+        "3" => TimeInForce::ImmediateOrCancel,
+        "4" => TimeInForce::FillOrKill,
+        "6" => TimeInForce::GoodTillDate,
+        "2" | "7" | "B" => TimeInForce::GoodForAuction,
+        _ => return Err(invalid("TimeInForce(59) must be 0, 1, 2, 3, 4, 6, 7 or B")),
+    })
+}
+
+fn expiry(request: &Message) -> Result<u64, Failure> {
+    let time = request.get(tags::EXPIRE_TIME).and_then(Timestamp::parse);
+    let date = request.get(tags::EXPIRE_DATE).and_then(Timestamp::parse_date);
+    match (request.get(tags::TIME_IN_FORCE) == Some("6"), time, date) {
+        (false, None, None) => Ok(0),
+        (true, Some(time), None) => Ok(time.0),
+        (true, None, Some(date)) => Ok(date.0 + DAY_NANOSECONDS),
+        _ => Err(invalid("either ExpireTime(126) or ExpireDate(432) is required with TimeInForce 6, and only with it")),
+    }
+}
+
+fn self_trade_prevention(request: &Message) -> Result<SelfTradePrevention, Failure> {
+    Ok(match request.get(tags::SELF_MATCH_PREVENTION_INSTRUCTION).unwrap_or("1") {
+        "1" => SelfTradePrevention::CancelNewest,
+        "2" => SelfTradePrevention::CancelOldest,
+        "3" => SelfTradePrevention::CancelBoth,
+        "100" => SelfTradePrevention::Decrement,
+        _ => return Err(invalid("SelfMatchPreventionInstruction(2964) must be 1, 2, 3 or 100")),
+    })
+}
+
+/// The offset's sign is ignored, because the side determines the direction.
+fn set_trail(terms: &mut api::NewOrder, request: &Message, offset: &str, scale: u32) -> Result<(), Failure> {
+    let distance = |scale| positive(offset.trim_start_matches('-'), tags::PEG_OFFSET_VALUE, scale);
+    match request.get(tags::PEG_OFFSET_TYPE).unwrap_or("0") {
+        "0" => terms.trail = distance(scale)?,
+        "1" => terms.trail_rate = distance(BASIS_POINT_SCALE)?.try_into().unwrap_or(u32::MAX),
+        _ => return Err(invalid("PegOffsetType(836) must be 0 (price) or 1 (basis points)")),
+    }
+    Ok(())
+}
+
+/// Rejects a replacement that changes anything except the quantity, the price and the stop price.
+pub fn check_replacement(request: &Message, order: &Order, new: &api::NewOrder) -> Result<(), Failure> {
+    let old = &order.terms;
+    let changes = [
+        (tags::ORD_TYPE, request.get(tags::ORD_TYPE) != Some(order.ord_type())),
+        (tags::TIME_IN_FORCE, new.time_in_force != old.time_in_force),
+        (tags::EXPIRE_TIME, new.expires_at != old.expires_at),
+        (tags::EXPIRE_DATE, new.expires_at != old.expires_at),
+        (tags::EXEC_INST, new.post_only != old.post_only),
+        (tags::MAX_FLOOR, new.display_quantity != old.display_quantity),
+        (tags::PEG_OFFSET_VALUE, (new.trail, new.trail_rate) != (old.trail, old.trail_rate)),
+        (tags::SELF_MATCH_PREVENTION_INSTRUCTION, new.self_trade_prevention != old.self_trade_prevention),
+        (tags::CASH_ORDER_QTY, true),
+    ];
+    match changes.into_iter().find(|(tag, differs)| *differs && request.get(*tag).is_some()) {
+        Some((tag, _)) => Err(invalid(format!("tag {tag} cannot be changed; only OrderQty, Price and StopPx can"))),
+        None => Ok(()),
+    }
+}
+
+async fn market(lookup: &Lookup, market_id: u32) -> Result<api::Market, RequestError> {
+    let request =
+        api::GetMarketRequest { key: Some(api::get_market_request::Key::MarketId(market_id)), consistency: None };
+    Ok(lookup.client.get_market(request).await?.market.unwrap_or_default())
+}
+
+/// Rejects an order for the opening or closing auction if the market's current auction is of another kind.
+pub async fn check_auction(lookup: &Lookup, market_id: u32, is_for_close: bool) -> Result<(), RequestError> {
+    let market = market(lookup, market_id).await?;
+    // Without a schedule, the kind of an auction is unknown.
+    let matches = market.schedule.first().is_none_or(|next| (next.phase() == Phase::Closed) == is_for_close);
+    if matches && market.reopens_at == 0 { Ok(()) } else { Err(Rejection::OrderNotForPhase.into()) }
+}
+
+/// Returns the worst price for a market order that states none. The ledger needs one to reserve the order's cost.
+pub async fn protection_price(lookup: &Lookup, terms: &api::NewOrder) -> Result<u64, RequestError> {
+    let request = api::GetBookRequest { market_id: terms.market_id, depth: 1, consistency: None };
+    let (market, book) = tokio::join!(market(lookup, terms.market_id), lookup.client.get_book(request));
+    let (tick, book, is_buy) = (u128::from(market?.tick.max(1)), book?, terms.side() == Side::Buy);
+    let best = if is_buy { book.asks.first() } else { book.bids.first() };
+    let reference =
+        [terms.stop_price, best.map_or(0, |level| level.price), book.last_price].into_iter().find(|it| *it != 0);
+    let reference =
+        u128::from(reference.ok_or_else(|| invalid("the market has no price yet; send a worst price in Price(44)"))?);
+    let rate = u128::from(lookup.config.market_protection_percent) * RATE_UNIT / 100 + u128::from(terms.trail_rate);
+    let distance = reference * rate / RATE_UNIT + u128::from(terms.trail);
+    let ticks = if is_buy { (reference + distance) / tick } else { reference.saturating_sub(distance).div_ceil(tick) };
+    u64::try_from(ticks.max(1) * tick).map_err(|_| Rejection::Overflow.into())
+}

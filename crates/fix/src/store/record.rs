@@ -1,0 +1,79 @@
+//! The records of the session store: protobuf messages, each after its length and checksums.
+
+use bytes::Buf as _;
+use crc32c::crc32c;
+
+use crate::codec::Body;
+
+/// The length, its checksum and the payload's checksum. The first checksum distinguishes a corrupt length from an
+/// incomplete record.
+const HEADER_BYTES: usize = 12;
+
+/// One atomic change of a session's state.
+#[derive(Clone, PartialEq, prost::Message)]
+pub struct Commit {
+    /// The first incoming message whose response is not stored.
+    #[prost(uint64, tag = "1")]
+    pub next_incoming: u64,
+    #[prost(uint64, tag = "2")]
+    pub next_outgoing: u64,
+    #[prost(message, repeated, tag = "3")]
+    pub messages: Vec<StoredMessage>,
+    /// The application's changes since the previous commit. In a segment's first commit, its complete state.
+    #[prost(bytes = "vec", tag = "4")]
+    pub application: Vec<u8>,
+}
+
+/// A message that can be resent.
+#[derive(Clone, PartialEq, prost::Message)]
+pub struct StoredMessage {
+    #[prost(uint64, tag = "1")]
+    pub seq_num: u64,
+    /// The original SendingTime, in nanoseconds since the Unix epoch.
+    #[prost(uint64, tag = "2")]
+    pub time: u64,
+    #[prost(message, required, tag = "3")]
+    pub body: Body,
+}
+
+/// The content of the lock file.
+#[derive(Clone, PartialEq, prost::Message)]
+pub struct Reservation {
+    /// The running kernel whose page cache holds the owner's latest commits.
+    #[prost(string, tag = "1")]
+    pub boot_id: String,
+    /// The owner sends only sequence numbers below this one. 0 if it closed the store with every commit on disk.
+    #[prost(uint64, tag = "2")]
+    pub limit: u64,
+}
+
+/// The reason why no record could be decoded.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum End {
+    Clean,
+    Incomplete,
+    Corrupt,
+}
+
+pub fn encode(record: &impl prost::Message) -> Vec<u8> {
+    let payload = record.encode_to_vec();
+    let length = u32::try_from(payload.len()).expect("a session's state is below 4 GiB").to_le_bytes();
+    [&length[..], &crc32c(&length).to_le_bytes(), &crc32c(&payload).to_le_bytes(), &payload].concat()
+}
+
+/// Removes the first record from `input`.
+pub fn decode<T: prost::Message + Default>(input: &mut &[u8]) -> Result<T, End> {
+    let short = if input.is_empty() { End::Clean } else { End::Incomplete };
+    let (mut header, rest) = input.split_at_checked(HEADER_BYTES).ok_or(short)?;
+    let length = header.get_u32_le();
+    if header.get_u32_le() != crc32c(&length.to_le_bytes()) {
+        return Err(End::Corrupt);
+    }
+    let (payload, rest) = rest.split_at_checked(length as usize).ok_or(End::Incomplete)?;
+    if header.get_u32_le() != crc32c(payload) {
+        return Err(End::Corrupt);
+    }
+    let record = T::decode(payload).map_err(|_| End::Corrupt)?;
+    *input = rest;
+    Ok(record)
+}

@@ -1,0 +1,87 @@
+//! Authentication by certificate and by token, on a cluster with access control.
+
+use std::io::{Read, Write};
+use std::sync::Arc;
+
+use rustls::pki_types::pem::PemObject as _;
+use rustls::pki_types::{CertificateDer, PrivateKeyDer};
+use rustls::{ClientConfig, ClientConnection, RootCertStore, StreamOwned};
+
+use super::support::{Gateway, LOGON, Trader, Venue, connect};
+
+const SETTINGS: &str = "
+    cluster.ca_file = 'certificates/node-ca.pem'
+    [tls]
+    certificate_file = 'certificates/node.pem'
+    key_file = 'certificates/node-key.pem'
+    client_ca_file = 'certificates/client-ca.pem'
+    [[session]]
+    comp_id = 'ANN'
+    principal = 'ann'
+    certificate_file = 'certificates/ann.pem'
+    key_file = 'certificates/ann-key.pem'";
+
+fn administer(venue: &Venue, line: &str) -> String {
+    let mut command = venue.dev.command(&line.split(' ').collect::<Vec<_>>());
+    for (name, file) in [("CA", "node-ca"), ("CERTIFICATE", "admin"), ("KEY", "admin-key")] {
+        command.env(format!("COUNTERFOIL_{name}_FILE"), format!("certificates/{file}.pem"));
+    }
+    let output = command.current_dir(&venue.dir).output().unwrap();
+    assert!(output.status.success(), "{output:?}");
+    String::from_utf8(output.stdout).unwrap()
+}
+
+fn log_on(
+    venue: &Venue,
+    gateway: &Gateway,
+    name: Option<&str>,
+    token: Option<&str>,
+) -> Trader<impl Read + Write + use<>> {
+    let file = |name: &str| venue.dir.path().join(format!("certificates/{name}.pem"));
+    let certificate = |name| CertificateDer::from_pem_file(file(name)).unwrap();
+    let mut roots = RootCertStore::empty();
+    roots.add(certificate("node-ca")).unwrap();
+    let config = ClientConfig::builder().with_root_certificates(roots);
+    let config = match name {
+        None => config.with_no_client_auth(),
+        Some(name) => {
+            let key = PrivateKeyDer::from_pem_file(file(&format!("{name}-key"))).unwrap();
+            config.with_client_auth_cert(vec![certificate(name)], key).unwrap()
+        }
+    };
+    let tls = ClientConnection::new(Arc::new(config), "localhost".try_into().unwrap()).unwrap();
+    let mut trader = Trader::new(StreamOwned::new(tls, connect(&gateway.address)), "ANN");
+    trader.send(&format!("{LOGON}|141=Y{}", token.map(|token| format!("|554={token}")).unwrap_or_default()));
+    trader
+}
+
+#[test]
+fn a_session_acts_as_its_own_principal() {
+    let venue = Venue::start(&["--secure"]);
+    administer(&venue, "certs client ann");
+    administer(&venue, "ctl access grant ann trader --account 1001");
+    administer(&venue, "ctl access grant ann trader --market AAPL/USD");
+    let [own, foreign] = ["ann", "admin"].map(|name| {
+        let output = administer(&venue, &format!("ctl access token {name}"));
+        output.split_whitespace().max_by_key(|word| word.len()).unwrap().to_owned()
+    });
+    let gateway = venue.gateway(SETTINGS);
+    for (name, token) in [(None, None), (Some("admin"), None), (None, Some("wrong")), (None, Some(foreign.as_str()))] {
+        log_on(&venue, &gateway, name, token).expect("5|58=authentication failed");
+    }
+    let mut ann = log_on(&venue, &gateway, Some("ann"), None);
+    ann.expect("A");
+    ann.send("D|11=a|1=1001|38=2|40=2|44=10|59=1").expect("8|150=0");
+    ann.send("D|11=b|1=1002|38=1|40=2|44=10|59=1").expect("8|150=8|58=NOT_ALLOWED");
+    ann.send("5").expect("5");
+
+    let mut ann = log_on(&venue, &gateway, None, Some(&own));
+    ann.expect("A");
+    ann.send("G|11=c|41=a|38=3|40=2|44=10").expect("8|150=5|11=c");
+    administer(&venue, "ctl order place --account 1002 --market AAPL/USD --side sell --quantity 1 --limit 10");
+    ann.expect("8|150=F|11=c|14=1");
+    ann.send("D|11=d|1=1001|38=1|40=1").expect("8|150=0|44=10.50");
+    ann.expect("8|150=4");
+    administer(&venue, &format!("ctl access revoke-token {own}"));
+    ann.expect("5");
+}

@@ -1,0 +1,7 @@
+//! Tests of `counterfoil fix` against a real cluster. `tests/fix` has the tests with an independent FIX engine.
+
+mod limits;
+mod logon;
+mod orders;
+mod recovery;
+mod support;

@@ -1,0 +1,114 @@
+//! Order entry and drop copy.
+
+use counterfoil_fix::codec::Timestamp;
+
+use super::support::{Trader, Venue};
+
+const SESSIONS: &str = "session = [
+    { comp_id = 'ANN', accounts = [1001] },
+    { comp_id = 'OTHER', accounts = [1001] },
+    { comp_id = 'COPY', kind = 'drop_copy', accounts = [1001] },
+]";
+
+#[test]
+fn reports_follow_an_order_through_replaces_fills_and_corrections() {
+    let venue = Venue::start(&[]);
+    let gateway = venue.gateway(SESSIONS);
+    let [mut ann, mut other] = ["ANN", "OTHER"].map(|comp_id| Trader::log_on(&gateway.address, comp_id));
+    // This ClOrdID makes a key of exactly 16 bytes, which the ledger stores differently.
+    let order = ann.send("D|11=12345678|1=customers:ann|38=10|40=2|44=100|59=1").expect("8|150=0|11=12345678|1=1001");
+    other.send(&format!("F|11=x|37={}", order.get(37).unwrap())).expect("9|102=1");
+    venue.sell(1, 100);
+    ann.expect("8|150=F|39=1|32=1|31=100.00|14=1|151=9|6=100.00|12=0.01|851=1");
+    let mut copy = Trader::log_on(&gateway.address, "COPY");
+    ann.send("G|11=b|41=12345678|38=9|40=2|44=99").send("G|11=c: é|41=b|38=8|40=2|44=101");
+    let mut both = |text: &str| (ann.expect(text), copy.expect(text)).0;
+    both("8|150=5|11=b|41=12345678|38=9|14=1|151=8");
+    both("8|150=5|11=c: é|41=b|38=8|44=101.00|151=7");
+    venue.sell(2, 100);
+    let trade = both("8|150=F|11=c: é|14=3|151=5|6=100.66666667").number(527).unwrap();
+    venue.ctl(&format!("trade correct {trade} --price 103"));
+    let trade = both(&format!("8|150=G|19={trade}-B|31=103.00|14=3|6=102.00")).number(527).unwrap();
+    venue.ctl(&format!("trade cancel {trade}"));
+    both(&format!("8|150=H|19={trade}-B|38=6|14=1|151=5|6=100.00"));
+    ann.send("G|11=d|41=c: é|38=4|40=2|44=101").expect("8|150=5|38=4|14=1|151=3");
+    ann.send("H|11=b|790=s").expect("8|150=I|17=0|11=d|790=s");
+    ann.send("F|11=e|41=d").send("F|11=f|41=d").expect("8|150=4|39=4|11=e|41=d|14=1|151=0");
+    ann.expect("9|11=f|39=4|102=0|434=1");
+    other.send("AF|584=m|585=7").expect("8|150=I|911=0|912=Y");
+
+    copy.expect("8|11=d");
+    copy.expect("8|11=e");
+    venue.ctl("trade report --market AAPL/USD --buyer 1001 --seller 1002 --price 99 --quantity 5");
+    copy.expect("8|150=F|37=NONE|1=1001|32=5|39=2");
+    copy.send("D|11=g|38=1|40=1").expect("j|380=3");
+}
+
+#[test]
+fn every_order_type_works_on_the_demo_gateway() {
+    let mut venue = Venue::start(&["--fix"]);
+    let mut ann = Trader::log_on(venue.dev.wait_for("fix:").split_whitespace().nth(1).unwrap(), "ANN");
+    venue.sell(4, 100);
+    ann.send("D|11=stop|38=1|40=4|44=90|99=105|59=1").expect("8|150=0|40=4|99=105.00|636=N");
+    ann.send("G|11=stop2|41=stop|38=1|40=4|44=90|99=100").expect("8|150=5|99=100.00");
+    ann.send("D|11=market|38=1|40=1").expect("8|150=0|40=1|44=105.00|59=3");
+    ann.expect("8|150=F|39=2|851=2|12=0.02");
+    ann.expect("8|11=stop2|150=D|636=Y|58=TRIGGERED");
+    ann.send("G|11=stop3|41=stop2|38=5|40=4|44=91|99=100").expect("8|150=5|151=5");
+    ann.send("D|11=post|38=1|40=2|44=100|59=1|18=6").expect("8|150=8|58=POST_ONLY_WOULD_TRADE");
+    ann.send("D|11=fok|38=9|40=2|44=100|59=4").expect("8|150=8|58=NOT_FILLABLE");
+    ann.send("D|11=cash|38=9|40=1|152=150").expect("8|150=0|152=150.00");
+    ann.expect("8|150=F|14=1");
+    ann.expect("8|150=D|39=2|38=1|151=0");
+    ann.send("D|11=ioc|38=9|40=2|44=100|59=3").expect("8|150=0");
+    ann.expect("8|150=F|14=2");
+    ann.expect("8|150=4|11=ioc|41=|14=2|151=0");
+    ann.send("D|11=self|54=2|38=2|40=2|44=91|59=1|2964=100").expect("8|150=0");
+    ann.expect("8|11=stop3|150=D|38=3|151=3");
+    ann.expect("8|11=self|150=4|58=SELF_TRADE");
+    ann.send("D|11=trail|54=2|38=1|40=P|18=a|211=-250|836=1|59=1").expect("8|150=0|40=P|211=-250.00|836=1");
+    ann.send("D|11=ice|38=10|111=2|40=2|44=80|59=6|432=20991231").expect("8|111=2|126=21000101-00:00:00.000");
+    ann.send("AF|584=m|585=7|54=1").expect("8|11=stop3|911=2|912=N");
+    ann.expect("8|11=ice|584=m|912=Y");
+    ann.send("q|11=all|530=1|55=AAPL/USD|54=2").expect("8|150=4|11=trail");
+    ann.expect("r|11=all|531=1|533=1");
+    venue.ctl("market phase AAPL/USD auction");
+    ann.send("D|11=open|38=1|40=2|44=70|59=2").expect("8|150=0|59=2");
+    venue.ctl("market phase AAPL/USD continuous");
+    ann.expect("8|11=open|151=0");
+    let soon = Timestamp(Timestamp::now().0 + 4_000_000_000);
+    ann.send(&format!("D|11=gtd|38=1|40=2|44=70|59=6|126={soon}")).expect("8|150=0");
+    ann.expect("8|11=gtd|150=C|39=C");
+}
+
+#[test]
+fn pipelined_requests_fail_independently_and_in_order() {
+    let venue = Venue::start(&[]);
+    let gateway = venue.gateway(SESSIONS);
+    let mut ann = Trader::log_on(&gateway.address, "ANN");
+    let script = [
+        ("D|11=a|38=1|40=2|44=10|59=1", "8|150=0"),
+        ("D|11=a|38=1|40=2|44=10|59=1", "8|150=8|103=6|39=0"),
+        ("D|11=a|38=2|40=2|44=10|59=1", "8|150=8|103=6|39=0"),
+        ("D|97=Y|11=a|38=1|40=2|44=10|59=1", "8|150=I|39=0"),
+        ("D|11=b|38=1|40=2|44=10", "8|150=8|103=11"),
+        ("F|11=c|41=b", "9|102=1|37=NONE|39=8"),
+        ("D|11=d|38=1|40=2|44=10.001|59=1", "8|150=8|103=11"),
+        ("D|11=e|38=1|40=2|44=10|59=3|18=6", "8|150=8|103=11"),
+        ("D|11=f|38=1|40=1|55=NOPE", "8|150=8|103=1"),
+        ("D|11=g|38=1|40=1|1=1002", "8|150=8|103=15"),
+        ("D|11=h|38=90000|40=2|44=100|59=1", "8|150=8|103=3|58=INSUFFICIENT_AVAILABLE"),
+        ("G|11=i|41=a|38=1|40=2|44=10|59=3", "9|434=2|102=99|39=0"),
+        ("F|11=j|41=a|54=2", "9|102=99"),
+        ("H|11=nope", "8|150=I|39=8|103=5"),
+        ("q|11=k|530=1|55=NOPE", "r|531=0|532=1"),
+        ("F|11=l|41=a", "8|150=4|11=l|41=a"),
+        ("5", "5"),
+    ];
+    for (request, _) in script {
+        ann.send(request);
+    }
+    for (_, response) in script {
+        ann.expect(response);
+    }
+}

@@ -1,0 +1,134 @@
+//! Sessions that continue after a disconnect or on another gateway.
+
+use std::collections::BTreeMap;
+use std::time::{Duration, Instant};
+
+use counterfoil_fix::codec::Message;
+use nix::sys::signal::Signal;
+
+use super::support::{LOGON, Trader, Venue, connect};
+use crate::support::dev::TIMEOUT;
+
+const ANN: &str = "[[session]]\ncomp_id = 'ANN'\naccounts = [1001]\nmessages_per_second = 0";
+
+#[test]
+fn a_session_moves_only_after_its_gateway_is_dead_and_misses_no_fill() {
+    let venue = Venue::start(&[]);
+    let (first, second) = (venue.gateway(ANN), venue.gateway(ANN));
+    let mut ann = Trader::log_on(&first.address, "ANN");
+    ann.send("D|11=a|38=10|40=2|44=100|59=1").expect("8|34=2");
+    venue.sell(2, 100);
+    ann.expect("8|34=3|14=2");
+    let replaced = ann.send("G|11=b|41=a|38=9|40=2|44=102").expect("8|34=4|150=5");
+    first.signal(Signal::SIGSTOP);
+    assert!(Trader::new(connect(&second.address), "ANN").send(LOGON).receive().is_none());
+    venue.sell(2, 100);
+    drop(first);
+
+    ann.reconnect(&second).expect("A|34=5");
+    ann.expect("8|34=6|43=|97=|150=F|11=b|14=4|151=5|6=101.00");
+    let resent = ann.send("2|7=4|16=0").expect("8|34=4|43=Y|11=b|41=a");
+    assert_eq!((resent.get(17), resent.get(122)), (replaced.get(17), replaced.get(52)));
+    ann.expect("4|34=5|123=Y|36=6");
+    ann.expect("8|34=6|43=Y");
+    second.signal(Signal::SIGTERM);
+    ann.expect("5|34=7|58=the gateway is shutting down");
+    assert!(ann.send("5").receive().is_none());
+
+    // A reset restarts the numbers, but keeps the orders and the position in the ledger.
+    venue.sell(1, 100);
+    let third = venue.gateway(ANN);
+    Trader::new(connect(&third.address), "ANN")
+        .send(LOGON)
+        .expect("5|58=MsgSeqNum too low, expecting 7 but received 1");
+    let mut ann = Trader::new(connect(&third.address), "ANN");
+    ann.send(&format!("{LOGON}|141=Y")).expect("A|34=1|141=Y");
+    ann.expect("8|34=2|11=b|14=5");
+    ann.send("5").expect("5|34=3");
+    let mut resumed = Trader::new(connect(&third.address), "ANN");
+    resumed.next_seq_num = ann.next_seq_num;
+    resumed.send(&format!("{LOGON}|789=2")).expect("A|34=4|789=4");
+    resumed.expect("8|34=2|43=Y|14=5");
+}
+
+#[test]
+fn requests_in_flight_at_a_crash_are_executed_and_reported_once() {
+    const REQUESTS: u64 = 1_500;
+    let request = |number: u64, flag: &str| match number % 3 {
+        0 => format!("D|{flag}11={number}|38=1|40=2|44=10|59=1"),
+        1 => format!("G|{flag}11={number}|41={}|38=2|40=2|44=11", number - 1),
+        _ => format!("F|{flag}11={number}|41={}", number - 1),
+    };
+    let venue = Venue::start(&[]);
+    let (first, second) = (venue.gateway(ANN), venue.gateway(ANN));
+    let mut ann = Trader::log_on(&first.address, "ANN");
+    let mut reports = BTreeMap::new();
+    let mut note = |message: &Message| {
+        if !["A", "2", "4"].contains(&message.msg_type()) {
+            let fields = [11, 150, 17].map(|tag| message.get(tag).unwrap_or_else(|| panic!("{message:?}")).to_owned());
+            assert_eq!(*reports.entry(message.seq_num()).or_insert(fields.clone()), fields);
+        }
+    };
+    for number in 0..REQUESTS {
+        ann.send(&request(number, ""));
+    }
+    note(&ann.expect("8|11=0"));
+    drop(first);
+    std::iter::from_fn(|| ann.receive()).for_each(|message| note(&message));
+
+    ann.reconnect(&second).expect("A");
+    ann.next_seq_num = 2;
+    for number in 0..REQUESTS {
+        ann.send(&request(number, "43=Y|"));
+    }
+    ann.next_seq_num += 1;
+    ann.send("2|7=1|16=0").send("AF|584=end|585=7");
+    std::iter::from_fn(|| ann.receive().filter(|it| it.get(911) != Some("0"))).for_each(|message| note(&message));
+    let received: Vec<_> = reports.values().map(|[id, exec_type, _]| format!("{id} {exec_type}")).collect();
+    let expected: Vec<_> = (0..REQUESTS).map(|number| format!("{number} {}", [0, 5, 4][number as usize % 3])).collect();
+    assert_eq!(received, expected);
+}
+
+#[test]
+fn reports_that_a_failed_host_did_not_store_are_repeated_under_new_numbers() {
+    let venue = Venue::start(&[]);
+    let gateway = venue.gateway(ANN);
+    let mut ann = Trader::log_on(&gateway.address, "ANN");
+    let store = venue.dir.path().join("fix/ANN");
+    let on_disk = std::fs::read(store.join("0000000000-0-1.log")).unwrap();
+    let original = ann.send("D|11=a|38=1|40=2|44=10|59=1").expect("8|34=2");
+    drop(gateway);
+    // The page cache is lost, and the boot id in the lock file is no longer the kernel's.
+    std::fs::write(store.join("0000000000-0-1.log"), on_disk).unwrap();
+    let mut lock = std::fs::read(store.join("lock")).unwrap();
+    lock[14] = b'x';
+    let checksum = crc32c::crc32c(&lock[12..]);
+    lock[8..12].copy_from_slice(&checksum.to_le_bytes());
+    std::fs::write(store.join("lock"), lock).unwrap();
+
+    let gateway = venue.gateway(ANN);
+    ann.reconnect(&gateway).expect("A|34=10002");
+    ann.expect("2|7=2");
+    assert_eq!(ann.expect("8|97=Y|11=a").get(17), original.get(17));
+    ann.next_seq_num = 2;
+    ann.send("D|43=Y|11=a|38=1|40=2|44=10|59=1").send("4|43=Y|123=Y|36=4");
+    ann.send("F|11=b|41=a").expect("8|97=|150=4");
+    ann.send("2|7=3|16=0").expect("4|34=3|36=10002");
+}
+
+#[test]
+fn cancel_on_disconnect_cancels_only_the_orders_of_the_session() {
+    let venue = Venue::start(&[]);
+    let gateway = venue.gateway(&format!("{ANN}\ncancel_on_disconnect_seconds = 3"));
+    let mut ann = Trader::log_on(&gateway.address, "ANN");
+    venue.ctl("order place --account 1001 --market AAPL/USD --side buy --quantity 1 --limit 10");
+    ann.send("D|11=a|38=1|40=2|44=10|59=1").send("5").expect("8|150=0");
+    while ann.receive().is_some() {}
+    let deadline = Instant::now() + TIMEOUT;
+    while venue.ctl("order list --account 1001")["orders"].as_array().unwrap().len() != 1 {
+        assert!(Instant::now() < deadline, "the order was not cancelled");
+        std::thread::sleep(Duration::from_millis(500));
+    }
+    ann.reconnect(&gateway).expect("A");
+    ann.expect("8|150=4|11=a|58=NOT_CALLED_AGAIN");
+}
