@@ -10,6 +10,8 @@ mod tests;
 use std::io::{Cursor, Write as _};
 use std::path::Path;
 
+use counterfoil_fix::fuzzing as fix;
+
 use crate::config::Config;
 use crate::core::codec::{Decode, Encode};
 use crate::core::command::{Command, Proposal};
@@ -57,6 +59,9 @@ const PACKED: Memory = Memory { fixed: 4 << 20, per_byte: 1_024 };
 /// Like [`PLAIN`], for JSON. Each object becomes a map of fields.
 const JSON: Memory = Memory { fixed: 64 << 10, per_byte: 256 };
 
+/// Allows for parsing the FIX dictionary on first use, and for a whole order per empty protobuf field.
+const FIX: Memory = Memory { fixed: 4 << 20, per_byte: 512 };
+
 /// Every decoder.
 pub const DECODERS: &[Decoder] = &[
     Decoder { name: "request", decode: server::fuzzing::commands, seeds: server::fuzzing::requests, memory: PLAIN },
@@ -101,6 +106,14 @@ pub const DECODERS: &[Decoder] = &[
     Decoder { name: "vote_copy", decode: store::vote_copy, seeds: seeds::vote_copies, memory: PLAIN },
     Decoder { name: "repair_book", decode: store::repair_history, seeds: seeds::repair_histories, memory: PLAIN },
     Decoder { name: "http_request", decode: http::fuzzing::request, seeds: http::fuzzing::requests, memory: JSON },
+    Decoder {
+        name: "websocket_message",
+        decode: counterfoil_websocket::fuzzing::client_message,
+        seeds: counterfoil_websocket::fuzzing::client_messages,
+        memory: PLAIN,
+    },
+    Decoder { name: "fix_message", decode: fix::messages, seeds: fix::message_seeds, memory: FIX },
+    Decoder { name: "fix_store", decode: fix::store, seeds: fix::store_seeds, memory: FIX },
     Decoder { name: "config", decode: config, seeds: configs, memory: PACKED },
     Decoder { name: "lobster", decode: lobster_day, seeds: lobster_days, memory: PACKED },
 ];
