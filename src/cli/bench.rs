@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 use clap::ValueEnum;
-use counterfoil_bench::{BenchError, Latency, Options, Phase, PlannerReport, Report, ResultCounts};
+use counterfoil_bench::{BenchError, Gateway, Latency, Options, Phase, PlannerReport, Report, ResultCounts};
 use indicatif::{ProgressBar, ProgressStyle};
 
 use super::args::{Connection, Output};
@@ -89,6 +89,13 @@ pub struct Args {
     /// Send each command in its own call instead of a session
     #[arg(long, conflicts_with = "batch")]
     unary: bool,
+    /// Send the `orders` workload to this FIX gateway, without TLS. The clients log on to COUNTERFOIL as BENCH1, BENCH2
+    /// and so on
+    #[arg(long, value_name = "HOST:PORT", conflicts_with_all = ["batch", "unary", "spawn", "websocket"])]
+    fix: Option<String>,
+    /// Send the `orders` workload to the WebSocket endpoint on this HTTP port, without TLS
+    #[arg(long, value_name = "HOST:PORT", conflicts_with_all = ["unary", "spawn"])]
+    websocket: Option<String>,
     /// Nodes to read from in the `reads` and `postings` workloads
     #[arg(long, value_enum, value_name = "NODES", default_value = "leader")]
     read_from: ReadFrom,
@@ -168,6 +175,7 @@ async fn bench(args: &Args, bar: &ProgressBar) -> Result<Report, CliError> {
         in_flight: args.in_flight,
         batch: args.batch,
         unary: args.unary,
+        gateway: args.fix.clone().map(Gateway::Fix).or_else(|| args.websocket.clone().map(Gateway::WebSocket)),
         read_from: args.read_from.into(),
         rate: args.rate,
         accounts: args.accounts,

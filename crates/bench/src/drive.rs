@@ -9,9 +9,10 @@ use std::time::{Duration, Instant};
 use hdrhistogram::Histogram;
 use tokio::sync::{Mutex, mpsc};
 
+use super::transport::Transport;
 use super::workload::{ResultCounts, Traffic};
 use crate::BenchError;
-use counterfoil_client::{Client, ClientError, Session, SessionOptions};
+use counterfoil_client::ClientError;
 
 /// The histogram covers 1 µs to two days, twice the longest measurement, with three significant digits.
 const LATENCY_US_MAX: u64 = 2 * 86_400 * 1_000_000;
@@ -122,32 +123,29 @@ impl Measurements {
 
 /// Sends batches through a session, each when it is due.
 pub async fn session(
-    client: &Client,
+    mut transport: impl Transport,
     plan: Plan,
     pace: Pace,
     mut traffic: Traffic,
     measured: &RefCell<Measurements>,
 ) -> Result<(), BenchError> {
-    let options = SessionOptions { in_flight: plan.in_flight as usize, ..SessionOptions::default() };
-    let Session { mut sender, mut receiver } = client.session(options);
-    let mut pending = VecDeque::with_capacity(options.in_flight);
+    let in_flight = plan.in_flight as usize;
+    let mut pending = VecDeque::with_capacity(in_flight);
     let mut sending = true;
     while sending || !pending.is_empty() {
         tokio::select! {
             // Preferring sends cannot starve the responses, because the number of requests in flight is bounded.
             biased;
-            due = pace.next(&plan), if sending && pending.len() < options.in_flight => match due {
+            due = pace.next(&plan), if sending && pending.len() < in_flight => match due {
                 Some(due) => {
                     pending.push_back(due);
                     measured.borrow_mut().sent += u64::from(plan.batch);
-                    sender.send(traffic.batch(plan.batch)).await?;
+                    transport.send(traffic.batch(plan.batch)).await?;
                 }
                 None => sending = false,
             },
-            response = receiver.next(), if !pending.is_empty() => {
-                let (response, due) = response?.zip(pending.pop_front()).ok_or(ClientError::SessionEnded)?;
-                let refused = |error| BenchError::Run(format!("a batch failed: {error}"));
-                let results = response.results.map_err(refused)?;
+            results = transport.receive() => {
+                let (results, due) = (results?, pending.pop_front().ok_or(ClientError::SessionEnded)?);
                 let counts = traffic.learn(&results);
                 measured.borrow_mut().note(&plan, due, results.len() as u64, counts);
             }

@@ -11,13 +11,14 @@ mod ids;
 mod planner;
 mod spawn;
 mod transactions;
+mod transport;
 mod workload;
 
 use std::cell::RefCell;
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
-use counterfoil_client::{Client, ClientError, ClientOptions, api};
+use counterfoil_client::{Client, ClientError, ClientOptions, SessionOptions, api};
 use counterfoil_devcluster::ClusterError;
 use counterfoil_machine as machine;
 use counterfoil_server::ServerConfig;
@@ -27,6 +28,8 @@ pub use cost::NodeUsage;
 use drive::{Measurements, Pace, Plan};
 pub use planner::PlannerReport;
 use spawn::TempCluster;
+pub use transport::Gateway;
+use transport::{FixSession, GATEWAY_TIMEOUT, WebSocketSession, session_error};
 use workload::Fixture;
 pub use workload::ResultCounts;
 
@@ -74,7 +77,7 @@ pub enum ReadFrom {
 }
 
 /// The options of a run. The field names are the keys of the JSON output.
-#[derive(Debug, Clone, Copy, Serialize)]
+#[derive(Debug, Clone, Serialize)]
 pub struct Options {
     /// The kind of load.
     pub workload: Workload,
@@ -82,10 +85,13 @@ pub struct Options {
     pub clients: u32,
     /// The number of requests that each client keeps in flight; with `rate`, the maximum.
     pub in_flight: u32,
-    /// The number of commands per request. Unary calls and reads always use 1.
+    /// The number of commands per request. Unary calls, reads and FIX always use 1.
     pub batch: u32,
     /// Whether each command is sent in its own call instead of a session.
     pub unary: bool,
+    /// The gateway that receives the orders workload; `None` for gRPC.
+    #[serde(skip)]
+    pub gateway: Option<Gateway>,
     /// The nodes that serve the read workloads.
     pub read_from: ReadFrom,
     /// The commands or reads per second of all clients in an open loop; `None` for a closed loop.
@@ -115,7 +121,8 @@ pub struct Options {
 impl Options {
     /// Returns the options with the batch size that is actually used.
     fn effective(&self) -> Self {
-        Self { batch: if self.unary || self.workload.reads() { 1 } else { self.batch }, ..*self }
+        let single = self.unary || self.workload.reads() || matches!(self.gateway, Some(Gateway::Fix(_)));
+        Self { batch: if single { 1 } else { self.batch }, ..self.clone() }
     }
 
     /// Fails if an option is too small for a run, or if the Zipf exponent is out of range.
@@ -137,6 +144,12 @@ impl Options {
         if self.references && self.workload != Workload::Transactions {
             let reason = "requires --workload transactions".to_owned();
             return Err(BenchError::Usage { option: "--references", reason });
+        }
+        if let Some(gateway) = self.gateway.as_ref().filter(|_| self.workload != Workload::Orders) {
+            return Err(BenchError::Usage {
+                option: gateway.option(),
+                reason: "requires --workload orders".to_owned(),
+            });
         }
         if !(0.0..1.0).contains(&self.zipf) {
             return Err(BenchError::Usage { option: "--zipf", reason: "must be at least 0 and below 1".to_owned() });
@@ -353,7 +366,7 @@ async fn measure(
     let commands_per_second = total.commands as f64 / options.seconds as f64;
     let has_legs = options.workload == Workload::Transactions;
     Ok(Report {
-        load: *options,
+        load: options.clone(),
         commands: total.commands,
         commands_per_second,
         legs_per_second: has_legs.then(|| commands_per_second * f64::from(transactions::LEGS)),
@@ -374,9 +387,14 @@ async fn load(
     paces: Vec<Pace>,
     measured: &RefCell<Measurements>,
 ) -> Result<(), BenchError> {
+    if let Some(gateway) = &options.gateway {
+        return load_gateway(gateway, fixture, plan, paces, measured).await;
+    }
     let clients = clients.iter().zip(paces);
     if !options.unary && !options.workload.reads() {
-        let sessions = clients.map(|(client, pace)| drive::session(client, plan, pace, fixture.traffic(), measured));
+        let limits = SessionOptions { in_flight: plan.in_flight as usize, ..SessionOptions::default() };
+        let sessions = clients
+            .map(|(client, pace)| drive::session(client.session(limits), plan, pace, fixture.traffic(), measured));
         return futures::future::try_join_all(sessions).await.map(drop);
     }
     let callers = clients.flat_map(|caller| (0..options.in_flight).map(move |_| caller.clone()));
@@ -395,6 +413,27 @@ async fn load(
         })
     });
     futures::future::try_join_all(calls).await.map(drop)
+}
+
+/// Runs one gateway session for each pace, until the end of the measurement.
+async fn load_gateway(
+    gateway: &Gateway,
+    fixture: &Fixture,
+    plan: Plan,
+    paces: Vec<Pace>,
+    measured: &RefCell<Measurements>,
+) -> Result<(), BenchError> {
+    let sessions = (1..).zip(paces).map(async |(number, pace)| match gateway {
+        Gateway::Fix(address) => {
+            drive::session(FixSession::open(address, number).await?, plan, pace, fixture.traffic(), measured).await
+        }
+        Gateway::WebSocket(address) => {
+            drive::session(WebSocketSession::open(address).await?, plan, pace, fixture.traffic(), measured).await
+        }
+    });
+    let finished =
+        tokio::time::timeout_at((plan.end + GATEWAY_TIMEOUT).into(), futures::future::try_join_all(sessions));
+    finished.await.map_err(|_| session_error("timed out waiting for a response"))?.map(drop)
 }
 
 /// Creates clients that connect to the leader, because any other node would forward every command.

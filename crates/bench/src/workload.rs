@@ -290,6 +290,11 @@ impl Traffic {
     }
 }
 
+/// Returns the symbol of one of the workload's markets.
+pub fn symbol(market_id: u32) -> String {
+    fixture::numbered("BENCH", market_id - MARKET)
+}
+
 /// Builds a standing order, priced outside the load's range so that it never trades.
 fn standing(number: u64, markets: u64, accounts: u64) -> api::Command {
     let (pair, is_sell) = (number / 2, number % 2 == 1);

@@ -180,6 +180,6 @@ pub fn command(id: CommandId, body: Body) -> api::Command {
 
 /// Appends the market's index to `name`. The first market has no suffix, so its names are the same as in a fixture with
 /// one market.
-fn numbered(name: &str, index: u32) -> String {
+pub fn numbered(name: &str, index: u32) -> String {
     if index == 0 { name.to_owned() } else { format!("{name}-{index}") }
 }
