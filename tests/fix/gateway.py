@@ -1,0 +1,38 @@
+"""A `counterfoil fix` process."""
+
+import json
+import subprocess
+from pathlib import Path
+
+
+class Gateway:
+    """Gateways with the same directory share their session store. `sessions` maps each CompID to its settings."""
+
+    def __init__(self, binary: Path, directory: Path, port: int, endpoints: list[str], sessions: dict[str, dict]) -> None:
+        self.binary, self.port = binary, port
+        self.config, self.log = directory / f"gateway-{port}.toml", directory / f"gateway-{port}.log"
+        tables = [
+            ("", {"listen": f"127.0.0.1:{port}", "comp_id": "COUNTERFOIL", "store_dir": str(directory / "store")}),
+            ("[cluster]", {"endpoints": endpoints}),
+            *(("[[session]]", {"comp_id": name, "messages_per_second": 0} | settings) for name, settings in sessions.items()),
+        ]
+        with self.config.open("w") as config:
+            for header, values in tables:
+                print(header, *(f"{key} = {json.dumps(value)}" for key, value in values.items()), sep="\n", file=config)
+
+    def start(self) -> None:
+        with self.log.open("ab") as log:
+            command = [self.binary, "fix", "--config", self.config]
+            self.process = subprocess.Popen(command, stdout=subprocess.PIPE, stderr=log, text=True)
+        assert any(line.startswith("ready:") for line in self.process.stdout), self.log.read_text()
+
+    def kill(self) -> None:
+        self.process.kill()
+        self.process.wait()
+
+    def __enter__(self) -> "Gateway":
+        self.start()
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        self.kill()
