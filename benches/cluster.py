@@ -98,12 +98,12 @@ class Cluster:
         self.check()
         return time.monotonic() - started
 
-    def bench_command(self, *words, name="admin"):
+    def bench_command(self, *words, name="admin", warm_up=0):
         endpoints = ",".join(f"127.0.0.1:{self.port + node - 1}" for node in self.members)
-        return [self.binary, "bench", "--endpoint", endpoints, *self.tls_options(name), "--output", "json", "--warm-up", "0", *words]
+        return [self.binary, "bench", "--endpoint", endpoints, *self.tls_options(name), "--output", "json", "--warm-up", str(warm_up), *words]
 
-    def bench(self, *words, name="admin"):
-        return report_of(begin(self.bench_command(*words, name=name)))
+    def bench(self, *words, name="admin", warm_up=0):
+        return report_of(begin(self.bench_command(*words, name=name, warm_up=warm_up)))
 
     def cpu_seconds(self) -> float:
         """Returns the total CPU time of all nodes since they started."""
