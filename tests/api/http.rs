@@ -5,6 +5,7 @@ pub mod client;
 mod input;
 mod origins;
 mod streams;
+mod websocket;
 
 use std::time::Duration;
 

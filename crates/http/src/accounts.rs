@@ -21,6 +21,7 @@ const GET_ACCOUNT_NAMES: &str = "/counterfoil.v1.AccountingService/GetAccountNam
 const NAMES_PER_CALL: usize = 1_000;
 
 /// Looks up account names on behalf of one request.
+#[derive(Clone)]
 pub struct AccountResolver {
     /// The services.
     pub api: Grpc<Api>,

@@ -7,10 +7,11 @@
 use http_body_util::{BodyExt as _, Empty};
 use hyper::header::{
     ACCESS_CONTROL_ALLOW_HEADERS, ACCESS_CONTROL_ALLOW_METHODS, ACCESS_CONTROL_ALLOW_ORIGIN, ACCESS_CONTROL_MAX_AGE,
-    ACCESS_CONTROL_REQUEST_METHOD, HeaderMap, HeaderValue, ORIGIN, VARY,
+    ACCESS_CONTROL_REQUEST_METHOD, HOST, HeaderMap, HeaderValue, ORIGIN, VARY,
 };
 use hyper::{Method as Verb, Request, Response, StatusCode};
 
+use crate::error::HttpError;
 use crate::request::{FORWARDED_HEADERS, LAST_EVENT_ID};
 use crate::response::Body;
 
@@ -42,6 +43,21 @@ impl Cors {
         let has = |name: &str, value: &str| headers.get(name).is_some_and(|it| it.as_bytes() == value.as_bytes());
         let is_foreign = has("sec-fetch-site", "cross-site") || has("sec-fetch-site", "same-site");
         self.allowed_origin(headers).is_some() || (is_foreign && !has("sec-fetch-dest", "document"))
+    }
+
+    /// Checks the origin of a WebSocket handshake, and returns whether the handshake is cross-origin. Browsers do not
+    /// apply CORS to WebSockets, so the server must refuse other origins itself (RFC 6455, section 10.2).
+    pub fn check_handshake(&self, headers: &HeaderMap) -> Result<bool, HttpError> {
+        let Some(origin) = headers.get(ORIGIN) else { return Ok(false) };
+        let is_own = |scheme: &[u8]| {
+            let hosts = origin.as_bytes().strip_prefix(scheme).zip(headers.get(HOST));
+            hosts.is_some_and(|(theirs, ours)| theirs.eq_ignore_ascii_case(ours.as_bytes()))
+        };
+        // A node that accepts certificates serves no page without TLS, so such a page must not use one.
+        if self.allowed_origin(headers).is_some() || is_own(b"http://") {
+            return Ok(true);
+        }
+        if is_own(b"https://") { Ok(false) } else { Err(HttpError::other_origin()) }
     }
 
     /// Adds the headers that let `origin` read a response.

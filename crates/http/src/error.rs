@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, HashMap};
 use std::sync::LazyLock;
 
+use counterfoil_proto::v1 as pb;
 use hyper::StatusCode;
 use serde_json::{Value, json};
 use tonic::{Code, Status};
@@ -26,7 +27,8 @@ pub struct HttpError {
 }
 
 impl HttpError {
-    fn new(code: Code, reason: &str, message: impl Into<String>) -> Self {
+    /// Creates an error with a machine-readable reason.
+    pub fn new(code: Code, reason: &str, message: impl Into<String>) -> Self {
         Self {
             code,
             status: status(code),
@@ -43,7 +45,7 @@ impl HttpError {
     }
 
     /// Returns the error for a request that is not a valid message of the RPC. Client input in `why` must be
-    /// [`shortened`].
+    /// truncated.
     pub fn malformed(field: &str, why: &str) -> Self {
         let field = shortened(field);
         let message = if field.is_empty() { why.to_owned() } else { format!("{field}: {why}") };
@@ -115,9 +117,9 @@ impl HttpError {
         Self { allowed, ..refusal.with_status(StatusCode::METHOD_NOT_ALLOWED) }
     }
 
-    /// Returns the error for an RPC that is available only over gRPC.
+    /// Returns the error for an RPC that requires a bidirectional stream.
     pub fn needs_grpc() -> Self {
-        let message = "bidirectional streams require gRPC; send commands with Execute or Submit";
+        let message = "bidirectional streams require gRPC or /v1/websocket; send commands with Execute or Submit";
         Self::new(Code::Unimplemented, "NOT_ALLOWED", message)
     }
 
@@ -129,6 +131,17 @@ impl HttpError {
             shortened(host)
         );
         Self::new(Code::PermissionDenied, "NOT_ALLOWED", message)
+    }
+
+    /// Returns the error for a WebSocket handshake from a page whose origin is not allowed.
+    pub fn other_origin() -> Self {
+        let message = "this origin may not open a WebSocket: add it to console.cors_origins";
+        Self::new(Code::PermissionDenied, "NOT_ALLOWED", message)
+    }
+
+    /// Returns the error for a WebSocket handshake on a node that disables the endpoint.
+    pub fn websockets_disabled() -> Self {
+        Self::new(Code::PermissionDenied, "NOT_ALLOWED", "WebSockets are disabled: console.websockets_max is 0")
     }
 
     /// Returns the error for an exhausted resource.
@@ -175,13 +188,32 @@ impl HttpError {
         json
     }
 
+    /// Returns whether the same request may succeed later.
+    pub fn is_retryable(&self) -> bool {
+        matches!(
+            self.code,
+            Code::Aborted
+                | Code::Cancelled
+                | Code::DeadlineExceeded
+                | Code::Internal
+                | Code::ResourceExhausted
+                | Code::Unavailable
+        )
+    }
+
+    /// Returns the error in the form that a session's response has.
+    pub fn into_session_error(self) -> pb::SessionError {
+        let Self { code, reason, field, message, .. } = self;
+        pb::SessionError { status: code as i32, reason, message, field, leader: String::new() }
+    }
+
     #[cfg(test)]
-    pub fn field(&self) -> &str {
+    pub(crate) fn field(&self) -> &str {
         &self.field
     }
 
     #[cfg(test)]
-    pub fn message(&self) -> &str {
+    pub(crate) fn message(&self) -> &str {
         &self.message
     }
 }

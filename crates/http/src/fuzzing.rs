@@ -16,7 +16,10 @@ pub fn request(bytes: &[u8]) {
     let Some((index, text)) = bytes.split_first() else { return };
     let Some(method) = methods().nth(usize::from(*index)) else { return };
     let descriptor = method.descriptor.input();
-    let read = |json: &[u8]| decode::message(&descriptor, json, &mut Symbols::default()).ok();
+    let read = |json: &[u8]| {
+        let encoded = decode::message(&descriptor, json, &mut Symbols::default()).ok()?;
+        Some(DynamicMessage::decode(descriptor.clone(), encoded.as_slice()).expect("the output must be valid protobuf"))
+    };
     let message = match text.strip_prefix(b"?") {
         Some(parameters) => {
             let json = query::read(&descriptor, &String::from_utf8_lossy(parameters));

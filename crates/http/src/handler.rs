@@ -26,7 +26,7 @@ use crate::request::{self, RequestReader};
 use crate::response::{self, Body};
 use crate::text::Budget;
 use crate::ticket::{self, IssueTicket};
-use crate::{Api, Config, Names, Pages, openapi};
+use crate::{Api, ApiClient, Config, Names, Pages, Upgrade, openapi};
 
 /// The time allowed for reading a response of any size, except an API stream. A slower client loses its connection.
 pub const RESPONSE_READ_TIMEOUT: Duration = Duration::from_secs(300);
@@ -38,6 +38,9 @@ const ENCODED_BYTES_MAX: usize = usize::MAX;
 /// The RPC that verifies a token before a ticket is issued for it. Its request is empty.
 const GET_CALLER: &str = "/counterfoil.v1.AccessService/GetCaller";
 
+/// The path of the WebSocket endpoint, relative to [`ROOT`].
+const WEBSOCKET_PATH: &str = "websocket";
+
 /// Handles HTTP requests.
 pub struct Handler {
     api: Grpc<Api>,
@@ -46,14 +49,15 @@ pub struct Handler {
     issue_ticket: Box<IssueTicket>,
     names: Option<Box<Names>>,
     pages: Option<Pages>,
+    websocket: Option<Box<Upgrade>>,
 }
 
 impl Handler {
     pub fn new(config: Config) -> Self {
-        let Config { api, resolver, cors_origins, issue_ticket, request_bytes_max, names, pages } = config;
+        let Config { api, resolver, cors_origins, issue_ticket, request_bytes_max, names, pages, websocket } = config;
         let api = Grpc::new(api).max_decoding_message_size(ENCODED_BYTES_MAX);
         let reader = RequestReader { budget: Budget::default(), bytes_max: request_bytes_max, resolver };
-        Self { api, reader, cors: Cors(cors_origins), issue_ticket, names, pages }
+        Self { api, reader, cors: Cors(cors_origins), issue_ticket, names, pages, websocket }
     }
 
     /// Handles a request. `connection_info` holds the connection's information for the services, and `disconnect`
@@ -102,6 +106,10 @@ impl Handler {
             check_verb(request.method(), "POST")?;
             return self.ticket(request::metadata(request.headers()), connection_info).await;
         }
+        if rpc_path == WEBSOCKET_PATH {
+            check_verb(request.method(), "GET")?;
+            return self.upgrade(request, connection_info);
+        }
         let method = method::find(rpc_path).ok_or_else(|| HttpError::no_path(path))?;
         if method.descriptor.is_client_streaming() {
             return Err(HttpError::needs_grpc());
@@ -146,6 +154,21 @@ impl Handler {
         }
         let answer = api.client_streaming(grpc_request, path, PassThroughCodec).await.map_err(explain)?;
         response::message(output, answer.into_inner(), &self.reader.budget, start_read_timeout(disconnect)).await
+    }
+
+    /// Passes a WebSocket handshake to the gateway, with a client that has the handshake's credentials.
+    fn upgrade(
+        &self,
+        request: Request<Incoming>,
+        mut connection_info: Extensions,
+    ) -> Result<Response<Body>, HttpError> {
+        let upgrade = self.websocket.as_ref().ok_or_else(HttpError::websockets_disabled)?;
+        if self.cors.check_handshake(request.headers())? {
+            connection_info.insert(CrossOrigin);
+        }
+        let metadata = request::metadata(request.headers());
+        let accounts = AccountResolver { api: self.api.clone(), metadata, connection_info };
+        upgrade(request, ApiClient { reader: self.reader.clone(), accounts })
     }
 
     /// Issues a stream ticket for the bearer token in `metadata`, if the services accept the token.

@@ -2,16 +2,19 @@
 //!
 //! A request is converted to the message that a gRPC client would send (`request`, `decode`, `query`), and passed
 //! in-process to the same services through the same admission control (`handler`, `method`). The response is converted
-//! to JSON or to server-sent events (`response`, [`json`]), and so are errors (`error`). `cors` and `ticket` serve
+//! to JSON or to server-sent events (`response`, `encode`), and so are errors (`error`). `cors` and `ticket` serve
 //! pages from other origins. `text` bounds the memory that conversions use, and `openapi` generates the OpenAPI
 //! document.
 //!
 //! Apart from the lookup of account names (`accounts`), this crate knows messages only by their protobuf descriptors,
-//! not by their meaning. [`Config::pages`] serves the paths outside `/v1/`.
+//! not by their meaning. [`Config::pages`] serves the paths outside `/v1/`, and [`Config::websocket`] serves
+//! WebSockets through an [`ApiClient`].
 
 mod accounts;
+mod client;
 mod cors;
 mod decode;
+mod encode;
 mod error;
 #[cfg(any(test, feature = "testing"))]
 pub mod fuzzing;
@@ -50,9 +53,12 @@ use tower::util::BoxCloneSyncService;
 
 use self::handler::Handler;
 
+pub use self::client::ApiClient;
 pub use self::cors::CrossOrigin;
-pub use self::error::name as code_name;
+pub use self::decode::Symbols;
+pub use self::error::{HttpError, name as code_name, shortened};
 pub use self::handler::RESPONSE_READ_TIMEOUT;
+pub use self::method::{Method, find as find_method};
 pub use self::response::Body;
 pub use self::ticket::IssueTicket;
 use counterfoil_machine as machine;
@@ -63,6 +69,9 @@ pub type Api = BoxCloneSyncService<Request<tonic::body::Body>, Response<tonic::b
 /// The service for paths outside `/v1/`. A request's extensions hold the same connection information that the gRPC
 /// services receive.
 pub type Pages = BoxCloneSyncService<Request<Incoming>, Response<Body>, Infallible>;
+
+/// Responds to a WebSocket handshake that has passed the host and origin checks, and takes over its connection.
+pub type Upgrade = dyn Fn(Request<Incoming>, ApiClient) -> Result<Response<Body>, HttpError> + Send + Sync;
 
 /// Returns the host names by which a node may be addressed.
 pub type Names = dyn Fn() -> Vec<String> + Send + Sync;
@@ -91,6 +100,8 @@ pub struct Config {
     pub names: Option<Box<Names>>,
     /// The service for paths outside the API, if any.
     pub pages: Option<Pages>,
+    /// The handler of `/v1/websocket`, if the endpoint is enabled.
+    pub websocket: Option<Box<Upgrade>>,
 }
 
 /// The maximum size of a request's headers in bytes, including the parameters of a GET.
@@ -114,7 +125,7 @@ pub async fn serve<S>(
 {
     // Load the protobuf descriptors now, on the blocking pool. Loading them on first use would block a runtime thread
     // and delay responses to other nodes.
-    let _ = machine::blocking(openapi::document).await;
+    let _ = machine::blocking(|| (openapi::document(), encode::layouts())).await;
     let handler = Arc::new(Handler::new(config));
     let (stop, mut connections) = (CancellationToken::new(), JoinSet::new());
     let (mut incoming, mut stopping) = (pin!(incoming), pin!(stopping));
@@ -150,7 +161,7 @@ where
         async move { Ok::<_, Infallible>(handler.answer(request, connection_info, cut).await) }
     });
     let builder = builder();
-    let mut serving = pin!(builder.serve_connection(TokioIo::new(stream), service));
+    let mut serving = pin!(builder.serve_connection_with_upgrades(TokioIo::new(stream), service));
     let (mut idle_timer, mut is_over, mut is_known) = (pin!(sleep(IDLE_TIMEOUT)), false, false);
     loop {
         tokio::select! {
@@ -188,6 +199,9 @@ fn builder() -> Builder<TokioExecutor> {
 }
 
 #[cfg(test)]
+mod typescript;
+
+#[cfg(test)]
 mod tests {
     use bytes::Bytes;
     use http_body_util::{BodyExt as _, StreamBody};
@@ -216,6 +230,7 @@ mod tests {
             request_bytes_max: 1,
             names: None,
             pages,
+            websocket: None,
         }))
     }
 

@@ -14,8 +14,7 @@ use http_body_util::BodyExt as _;
 use hyper::body::Incoming;
 use hyper::header::{CONTENT_TYPE, HeaderMap, HeaderName, HeaderValue};
 use hyper::{Method as Verb, Request};
-use prost::Message as _;
-use prost_reflect::{MessageDescriptor, Value};
+use prost_reflect::MessageDescriptor;
 use tokio::time::timeout;
 
 use crate::accounts::AccountResolver;
@@ -76,23 +75,49 @@ impl RequestReader {
     ) -> Result<Bytes, HttpError> {
         let descriptor = method.descriptor.input();
         let last = request.headers().get(LAST_EVENT_ID).filter(|id| !id.is_empty()).map(last_event).transpose()?;
-        let json = Arc::new(self.json(&descriptor, request).await?);
-        let mut symbols = Symbols { has_ticket: accounts.metadata.contains_key(TICKET_METADATA), ..Symbols::default() };
-        // The first pass collects the symbols and names. If there are any, a second pass substitutes their ids.
+        let json = self.json(&descriptor, request).await?;
+        let symbols = Symbols { has_ticket: accounts.metadata.contains_key(TICKET_METADATA), ..Symbols::default() };
+        let (mut encoded, _) = self.encode(&descriptor, json, symbols, &accounts).await?;
+        if let (Some(last), Some(from)) = (last, descriptor.get_field_by_name(FROM)) {
+            // In protobuf, the last value of a field wins.
+            prost::encoding::uint64::encode(from.number(), &last.saturating_add(1), &mut encoded);
+        }
+        Ok(encoded.into())
+    }
+
+    /// Encodes a JSON request as protobuf. Also returns `symbols`, extended with the names that the request uses.
+    ///
+    /// # Errors
+    /// Returns an error if the text is not a valid message, or if a name cannot be resolved.
+    pub async fn encode(
+        &self,
+        descriptor: &MessageDescriptor,
+        json: (Vec<u8>, Reservation),
+        mut symbols: Symbols,
+        accounts: &AccountResolver,
+    ) -> Result<(Vec<u8>, Symbols), HttpError> {
+        let (bytes, json) = (json.0.len(), Arc::new(json));
+        if bytes > OBJECTS_MAX && json.0.iter().filter(|byte| **byte == b'{').count() > OBJECTS_MAX {
+            return Err(HttpError::too_large(format!("the request exceeds the limit of {OBJECTS_MAX} objects")));
+        }
+        // The first pass collects the symbols and names. If any are new, a second pass substitutes their ids.
         loop {
             let (descriptor, json) = (descriptor.clone(), json.clone());
-            let bytes = json.0.len();
-            let work = move || (encode(&descriptor, &json.0, &mut symbols, last), symbols);
+            let work = move || {
+                let text: &[u8] = if bytes == 0 { b"{}" } else { &json.0 };
+                (decode::message(&descriptor, text, &mut symbols), symbols)
+            };
             let (encoded, collected) = self.budget.work(bytes, work).await?;
             symbols = collected;
             let (encoded, codes, names) = (encoded?, symbols.codes.pending(), symbols.accounts.pending());
             if codes.is_empty() && names.is_empty() {
-                return Ok(encoded);
+                return Ok((encoded, symbols));
             }
             if !codes.is_empty() {
                 symbols.codes.resolve((self.resolver)(codes).await?);
             }
-            symbols.accounts.resolve(accounts.resolve(&names).await?);
+            // Boxed, because a session creates the enclosing future for every request.
+            symbols.accounts.resolve(Box::pin(accounts.resolve(&names)).await?);
         }
     }
 
@@ -153,23 +178,5 @@ async fn read(mut body: Incoming, budget: &Budget, bytes_max: usize) -> Result<(
     if bytes > bytes_max {
         return Err(HttpError::too_large(format!("the request exceeds the limit of {bytes_max} bytes")));
     }
-    if text.iter().filter(|byte| **byte == b'{').count() > OBJECTS_MAX {
-        return Err(HttpError::too_large(format!("the request exceeds the limit of {OBJECTS_MAX} objects")));
-    }
     Ok((text, reservation))
-}
-
-/// Encodes a JSON request as protobuf. If `last` is given and the request has a `from_sequence` field, sets that field
-/// so that the stream resumes after event `last`.
-fn encode(
-    descriptor: &MessageDescriptor,
-    json: &[u8],
-    symbols: &mut Symbols,
-    last: Option<u64>,
-) -> Result<Bytes, HttpError> {
-    let mut message = decode::message(descriptor, if json.is_empty() { b"{}" } else { json }, symbols)?;
-    if let (Some(last), Some(from)) = (last, descriptor.get_field_by_name(FROM)) {
-        message.set_field(&from, Value::U64(last.saturating_add(1)));
-    }
-    Ok(message.encode_to_vec().into())
 }

@@ -1,7 +1,6 @@
 //! Responses: a JSON document, or a stream of server-sent events with JSON data.
 
 use std::convert::Infallible;
-use std::io;
 use std::time::Duration;
 
 use bytes::Bytes;
@@ -12,11 +11,12 @@ use http_body_util::{BodyExt as _, Empty, Full, StreamBody};
 use hyper::body::{Body as _, Frame};
 use hyper::header::{ALLOW, CACHE_CONTROL, CONTENT_LENGTH, CONTENT_TYPE, HeaderValue, WWW_AUTHENTICATE};
 use hyper::{Response, StatusCode};
-use prost_reflect::{DynamicMessage, MessageDescriptor};
+use prost_reflect::MessageDescriptor;
 use tokio::time::timeout;
 use tokio_util::sync::DropGuard;
 use tonic::codec::Streaming;
 
+use crate::encode;
 use crate::error::HttpError;
 use crate::text::Budget;
 
@@ -131,7 +131,7 @@ async fn event(descriptor: MessageDescriptor, encoded: Bytes, budget: &Budget) -
 }
 
 /// Converts a message to JSON. Also returns the sequence after which a client that received it can resume.
-async fn read(
+pub async fn read(
     descriptor: MessageDescriptor,
     encoded: Bytes,
     budget: &Budget,
@@ -143,32 +143,13 @@ async fn read(
     let reservation = budget.reservation(bytes)?;
     let work = move || {
         let _reservation = reservation;
-        let message = DynamicMessage::decode(descriptor, encoded).map_err(io::Error::other)?;
-        Ok::<_, io::Error>((serde_json::to_vec(&message)?, sequence(&message)))
+        encode::to_json(&descriptor, &encoded)
     };
     // Decoding should not fail, because both sides use the same descriptors.
     budget.work(bytes, work).await?.map_err(|error| {
         tracing::error!(%error, "failed to encode a response as JSON");
         HttpError::unencodable(&error)
     })
-}
-
-/// Returns the last event that a stream message covers, or `None` if the next message continues the same events.
-fn sequence(message: &DynamicMessage) -> Option<u64> {
-    let number = |name| message.get_field_by_name(name).and_then(|value| value.as_u64()).filter(|number| *number > 0);
-    if message.get_field_by_name("continues").is_some_and(|continues| continues.as_bool() == Some(true)) {
-        return None;
-    }
-    let position = || {
-        let position = message.get_field_by_name("position")?;
-        position.as_message()?.get_field_by_name("sequence")?.as_u64()
-    };
-    // A book update holds either a snapshot or a change.
-    let update = || {
-        let mut fields = message.fields().filter(|(field, _)| field.containing_oneof().is_some());
-        fields.find_map(|(_, value)| value.as_message().and_then(sequence))
-    };
-    number("through_sequence").or_else(|| number("sequence")).or_else(position).or_else(update)
 }
 
 #[cfg(test)]
@@ -181,7 +162,7 @@ mod tests {
 
     fn id<M: Message>(name: &str, message: &M) -> Option<u64> {
         let descriptor = pool().get_message_by_name(&format!("{PACKAGE}.{name}")).expect("known message type");
-        sequence(&DynamicMessage::decode(descriptor, message.encode_to_vec().as_slice()).expect("valid message"))
+        encode::to_json(&descriptor, &message.encode_to_vec()).expect("valid message").1
     }
 
     #[tokio::test]

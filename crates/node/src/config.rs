@@ -459,7 +459,7 @@ impl Config {
 
     /// Returns every numeric key with its value and allowed range. The maximums are far above any useful value; they
     /// only keep a typo from causing an overflow.
-    fn ranges(&self) -> [(&'static str, u64, RangeInclusive<u64>); 35] {
+    fn ranges(&self) -> [(&'static str, u64, RangeInclusive<u64>); 36] {
         let Self { node, raft, store, server, backup, telemetry, .. } = self;
         [
             ("node.id", node.id, 1..=u64::MAX),
@@ -490,6 +490,7 @@ impl Config {
             ("server.principal_reads_per_second", server.principal_reads_per_second, 0..=1_000_000_000),
             ("server.queued_commands", server.queued_commands as u64, 8_190..=100_000_000),
             ("server.proposals", server.proposals as u64, 1..=PROPOSALS_MAX as u64),
+            ("console.websockets_max", self.console.websockets_max as u64, 0..=1_000_000),
             ("backup.trial_state_mib", backup.trial_state_mib, 0..=1_000_000_000),
             ("backup.alarm_minutes", backup.alarm_minutes, 1..=1_000_000),
             ("backup.keep_full", backup.keep_full, 1..=1_000_000),

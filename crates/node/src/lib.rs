@@ -222,7 +222,7 @@ impl Node {
                 (config.node.data_dir.join(LEADERS_FILE), config.raft.replication().connect_timeout);
             let surveyor =
                 Surveyor::new(cluster, replica.clone(), service.cluster.clone(), disk.clone(), file, connect_timeout);
-            let sources = (&service.server, surveyor.surveys());
+            let sources = (&service.server, &service.load, surveyor.surveys());
             let serving = web::service(&config, open_files, &links, sources, members, listener, stop);
             parts.infallible_task(WEB, async move { surveyor.run_while(serving).await });
         }

@@ -30,6 +30,9 @@ const LAYERS: [&str; 11] =
 const KNOWN_TARGETS: [&str; 11] =
     ["counterfoil", "h2", "hyper", "object_store", "openraft", "reqwest", "rustls", "sled", "tokio", "tonic", "tower"];
 
+/// The log target of the WebSocket library. It is always off, because it logs whole messages, including tokens.
+const WEBSOCKET_LIBRARY: &str = "tungstenite";
+
 /// Parses a log filter.
 ///
 /// # Errors
@@ -49,7 +52,11 @@ fn read(text: &str) -> Result<EnvFilter, String> {
         let levels = "off, error, warn, info, debug or trace";
         return Err(format!("{unknown:?} is neither a level ({levels}) nor of the form TARGET=LEVEL"));
     }
-    EnvFilter::try_new(by_crate(text)).map_err(|error| error.to_string())
+    if text.contains(WEBSOCKET_LIBRARY) {
+        return Err(format!("the target {WEBSOCKET_LIBRARY} cannot be logged, because its lines contain tokens"));
+    }
+    let silenced = |filter: EnvFilter| Ok(filter.add_directive(format!("{WEBSOCKET_LIBRARY}=off").parse()?));
+    EnvFilter::try_new(by_crate(text)).and_then(silenced).map_err(|error| error.to_string())
 }
 
 /// The configured and the active log filter.
@@ -180,6 +187,12 @@ mod tests {
             writer.write_all("\u{1b}[2mbob\u{202e}\n".as_bytes()).expect("memory is writable");
             assert_eq!(String::from_utf8_lossy(&writer.inner), expected);
         }
+    }
+
+    #[test]
+    fn websocket_messages_are_never_logged() {
+        assert!(read("trace").unwrap().to_string().contains("tungstenite=off"));
+        assert!(read("tungstenite::protocol=trace").is_err());
     }
 
     #[test]

@@ -1,6 +1,7 @@
-//! Sets up the HTTP API and the web console, including the host names and origins that they accept.
+//! Sets up the HTTP API, the WebSocket API and the web console, including the host names and origins that they accept.
 
 use std::sync::{Arc, Weak};
+use std::time::Duration;
 
 use counterfoil_console as console;
 use counterfoil_http as http;
@@ -9,8 +10,9 @@ use counterfoil_net::{Identity, Listener, Peer};
 use counterfoil_replication::Replica;
 use counterfoil_server::auth::ticket;
 use counterfoil_server::connection::Link;
-use counterfoil_server::load::Pool;
+use counterfoil_server::load::{Load, Pool};
 use counterfoil_server::{Server, connection};
+use counterfoil_websocket::{self as websocket, Gateway};
 use futures::FutureExt as _;
 use hyper::Request;
 use tonic::Status;
@@ -20,7 +22,7 @@ use tower::util::{BoxCloneSyncService, MapRequest};
 use crate::config::Config;
 use crate::links::{Links, member_hosts};
 
-/// Maximum number of concurrent connections. Each browser tab uses several.
+/// Maximum number of concurrent connections, in addition to WebSockets. Each browser tab uses several.
 const CONNECTIONS_MAX: usize = 512;
 
 /// Returns a future that serves HTTP until `stopping` completes. Authentication is the same as on the gRPC port.
@@ -28,7 +30,7 @@ pub(crate) fn service<L: Listener, F: Future<Output = ()> + Send + 'static>(
     config: &Config,
     open_files: usize,
     links: &Links,
-    (server, surveys): (&Server, console::Surveys),
+    (server, load, surveys): (&Server, &Load, console::Surveys),
     replica: Weak<Replica>,
     listener: L,
     stopping: F,
@@ -43,6 +45,15 @@ pub(crate) fn service<L: Listener, F: Future<Output = ()> + Send + 'static>(
         async move { symbols.resolve(names).await.map_err(Status::from) }.boxed()
     });
     let principals = server.principals();
+    let websockets_max = config.console.websockets_max.min(open_files / 8);
+    let gateway = Arc::new(Gateway::new(websocket::Config {
+        connections_max: websockets_max,
+        // The services disconnect a stalled reader after the same time.
+        write_timeout: Duration::from_millis(config.server.slow_reader_ms).saturating_mul(2),
+        counters: load.websockets.clone(),
+    }));
+    let acceptor = gateway.clone();
+    let upgrade: Box<http::Upgrade> = Box::new(move |request, client| acceptor.accept(request, client));
     let http = http::Config {
         pages: Some(console::pages(
             api.clone(),
@@ -50,6 +61,7 @@ pub(crate) fn service<L: Listener, F: Future<Output = ()> + Send + 'static>(
             links.clients.is_some(),
             config.console.demo_accounts.clone(),
         )),
+        websocket: (websockets_max > 0).then_some(upgrade),
         api,
         resolver,
         cors_origins: config.console.cors_origins.clone(),
@@ -58,8 +70,11 @@ pub(crate) fn service<L: Listener, F: Future<Output = ()> + Send + 'static>(
         names: links.clients.is_none().then_some(names),
     };
     let listener = TlsListener::new(listener, links.clients.clone()).for_web();
-    let incoming = connection::incoming("HTTP", listener, Pool::new(CONNECTIONS_MAX.min(open_files / 8)), None);
-    http::serve(http, incoming, stopping)
+    let permits = Pool::new(CONNECTIONS_MAX.min(open_files / 8) + websockets_max);
+    let incoming = connection::incoming("HTTP", listener, permits, None);
+    let stopping = stopping.shared();
+    let closing = stopping.clone().then(|()| async move { gateway.shut_down().await });
+    futures::future::join(http::serve(http, incoming, stopping), closing).map(drop)
 }
 
 /// Hides the client certificate from the services if a web page from another origin caused the request. The browser

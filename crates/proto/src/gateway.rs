@@ -1,5 +1,7 @@
 //! The names and types that the HTTP gateway and the services share, in addition to the protobuf messages.
 
+use std::sync::atomic::AtomicU64;
+
 /// The response metadata key for the first sequence that a resumable stream covers.
 pub const FROM_SEQUENCE_METADATA: &str = "counterfoil-from-sequence";
 
@@ -27,4 +29,23 @@ pub enum Symbol {
     Market(String),
     /// An asset's code.
     Asset(String),
+}
+
+/// The metrics of the WebSocket gateway. The gateway updates them, and the telemetry port reports them.
+#[derive(Debug, Default)]
+pub struct WebSocketCounters {
+    /// The number of open connections.
+    pub open: AtomicU64,
+    /// The number of text messages received.
+    pub received: AtomicU64,
+    /// The number of text messages sent.
+    pub sent: AtomicU64,
+    /// The number of handshakes refused at the connection limit.
+    pub over_limit: AtomicU64,
+    /// The number of connections closed because of an invalid or oversized message.
+    pub invalid: AtomicU64,
+    /// The number of connections closed because the client was silent, or made no successful call.
+    pub timed_out: AtomicU64,
+    /// The number of connections dropped because the client did not read.
+    pub slow_readers: AtomicU64,
 }

@@ -12,6 +12,7 @@ use crate::history::ColdPool;
 use crate::limits::ServerConfig;
 use crate::metrics::counters::RequestCounters;
 use counterfoil_machine as machine;
+use counterfoil_proto::gateway::WebSocketCounters;
 use counterfoil_store::Disk;
 
 /// Pause between two measurements of the free disk space.
@@ -108,6 +109,8 @@ pub struct Load {
     pub commands: Pool,
     /// Permits for reads of the archive.
     pub cold_reads: ColdPool,
+    /// The metrics of the WebSocket gateway.
+    pub websockets: Arc<WebSocketCounters>,
     /// The data disk.
     pub disk: DiskSpace,
 }
@@ -123,6 +126,7 @@ impl Load {
             streams: Pool::new(config.streams_max),
             commands: Pool::new(config.sequencer.queue_commands_max),
             cold_reads: ColdPool::new(config.archive_reads_max),
+            websockets: Arc::default(),
             disk,
         }
     }

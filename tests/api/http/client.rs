@@ -121,7 +121,7 @@ impl HttpClient {
         (parts.status, parts.headers, String::from_utf8(text.to_vec()).expect("text"))
     }
 
-    async fn open(&self, node: usize, mut request: Request<Full<Bytes>>) -> Response<Incoming> {
+    pub async fn open(&self, node: usize, mut request: Request<Full<Bytes>>) -> Response<Incoming> {
         let address = self.addresses[node];
         let headers = request.headers_mut();
         headers.entry(HOST).or_insert_with(|| address.to_string().parse().expect("a host"));
@@ -159,7 +159,7 @@ async fn exchange<S: AsyncRead + AsyncWrite + Unpin + Send + 'static>(
     request: Request<Full<Bytes>>,
 ) -> Response<Incoming> {
     let (mut sender, connection) = hyper::client::conn::http1::handshake(TokioIo::new(stream)).await.expect("HTTP");
-    tokio::spawn(connection);
+    tokio::spawn(connection.with_upgrades());
     sender.send_request(request).await.expect("a response")
 }
 

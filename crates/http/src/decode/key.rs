@@ -30,7 +30,7 @@ impl Member {
         if let Some(field) = json::field(descriptor, name) {
             return Some(Self { field, key_name: None });
         }
-        let replace = |key, id| name.strip_suffix(key).map(|stem| format!("{stem}{id}"));
+        let replace = |key, id| name.strip_suffix(key).map(|stem| [stem, id].concat());
         let field = json::field(descriptor, &replace("key", "id").or_else(|| replace("Key", "Id"))?)?;
         Some(Self { key_name: Some(key_name(&field)?), field })
     }

@@ -1,4 +1,4 @@
-//! Decodes a JSON request into a protobuf message.
+//! Decodes a JSON request into an encoded protobuf message.
 //!
 //! The input is the standard protobuf JSON mapping, plus shorter forms of ids (`bytes`), enum values, times and
 //! references to markets, assets and accounts (`notation`, `symbols`). A command id can be a text key instead (`key`).
@@ -15,10 +15,12 @@ mod symbols;
 #[cfg(test)]
 mod tests;
 
+use std::borrow::Cow;
 use std::fmt;
 
 use counterfoil_proto::gateway::Symbol;
-use prost_reflect::{DynamicMessage, EnumDescriptor, FieldDescriptor, Kind, MessageDescriptor, Value};
+use prost::encoding as wire;
+use prost_reflect::{EnumDescriptor, FieldDescriptor, Kind, MessageDescriptor};
 use serde::de::{Deserialize, Deserializer, MapAccess, Visitor};
 use serde_json::value::RawValue;
 
@@ -27,24 +29,27 @@ pub use self::notation::Notation;
 pub use self::symbols::Symbols;
 use crate::error::{HttpError, shortened};
 
-/// Decodes a message. If `symbols` has pending entries afterwards, the message is incomplete: resolve them and decode
+/// The initial capacity for the members of an object: enough for an order.
+const MEMBERS_TYPICAL: usize = 8;
+
+/// Converts a message from JSON to protobuf. If `symbols` has pending entries afterwards, the message is incomplete: resolve them and decode
 /// again.
 ///
 /// # Errors
 /// Returns an error that names the field if the text is not a valid message.
-pub fn message(
-    descriptor: &MessageDescriptor,
-    text: &[u8],
-    symbols: &mut Symbols,
-) -> Result<DynamicMessage, HttpError> {
+pub fn message(descriptor: &MessageDescriptor, text: &[u8], symbols: &mut Symbols) -> Result<Vec<u8>, HttpError> {
     let json: &RawValue = serde_json::from_slice(text).map_err(|error| malformed(&error.to_string()))?;
     object(descriptor, json, symbols)
 }
 
-fn object(descriptor: &MessageDescriptor, json: &RawValue, symbols: &mut Symbols) -> Result<DynamicMessage, HttpError> {
+fn object(descriptor: &MessageDescriptor, json: &RawValue, symbols: &mut Symbols) -> Result<Vec<u8>, HttpError> {
     let Members(members) = parse(json, "an object")?;
-    let (mut message, mut seen, mut set) = (DynamicMessage::new(descriptor.clone()), Vec::new(), Vec::new());
-    for (name, json) in members {
+    let (mut message, mut seen, mut set) = (
+        Vec::with_capacity(json.get().len() / 2),
+        Vec::with_capacity(MEMBERS_TYPICAL),
+        Vec::with_capacity(MEMBERS_TYPICAL),
+    );
+    for (Text(name), json) in members {
         let unknown = || malformed(&format!("unknown field '{}'", shortened(&name)));
         let member = Member::find(descriptor, &name).ok_or_else(unknown)?;
         let (field, is_key) = (&member.field, member.key_name.is_some());
@@ -58,14 +63,16 @@ fn object(descriptor: &MessageDescriptor, json: &RawValue, symbols: &mut Symbols
         if let Some(rival) = set.iter().find(|other| excludes(other, field)) {
             return Err(malformed(&format!("specify only one of {} and {}", rival.name(), member.name())));
         }
-        let value = if is_key {
-            parse(json, "a string").and_then(key::parse).map(|bytes| Value::Bytes(bytes.into()))
+        let written = if is_key {
+            parse(json, "a string")
+                .and_then(key::parse)
+                .map(|bytes| wire::bytes::encode(field.number(), &bytes, &mut message))
         } else if field.is_list() {
-            list(field, json, symbols)
+            list(field, json, symbols, &mut message)
         } else {
-            value(field, json, symbols)
+            value(field, json, symbols, &mut message)
         };
-        message.set_field(field, value.map_err(|error| error.within(member.name()))?);
+        written.map_err(|error| error.within(member.name()))?;
         set.push(member);
     }
     Ok(message)
@@ -77,38 +84,47 @@ fn excludes(member: &Member, field: &FieldDescriptor) -> bool {
     member.field.number() == field.number() || field.containing_oneof().is_some_and(shares_oneof)
 }
 
-fn list(field: &FieldDescriptor, json: &RawValue, symbols: &mut Symbols) -> Result<Value, HttpError> {
+fn list(field: &FieldDescriptor, json: &RawValue, symbols: &mut Symbols, out: &mut Vec<u8>) -> Result<(), HttpError> {
     let elements: Vec<&RawValue> = parse(json, "a list")?;
-    let element = |(index, json)| value(field, json, symbols).map_err(|error| error.within(&format!("[{index}]")));
-    elements.into_iter().enumerate().map(element).collect::<Result<_, _>>().map(Value::List)
+    let element = |(index, json)| value(field, json, symbols, out).map_err(|error| error.within(&format!("[{index}]")));
+    elements.into_iter().enumerate().try_for_each(element)
 }
 
-fn value(field: &FieldDescriptor, json: &RawValue, symbols: &mut Symbols) -> Result<Value, HttpError> {
-    Ok(match field.kind() {
-        Kind::Message(descriptor) => Value::Message(object(&descriptor, json, symbols)?),
-        Kind::Enum(descriptor) => Value::EnumNumber(enum_number(&descriptor, json)?),
-        Kind::Bool => Value::Bool(parse(json, "true or false")?),
-        Kind::String => Value::String(parse(json, "a string")?),
-        Kind::Bytes => Value::Bytes(bytes::parse(field, &parse::<String>(json, "a string")?)?.into()),
-        Kind::Int32 | Kind::Sint32 | Kind::Sfixed32 => Value::I32(integer(field, json, symbols)?),
-        Kind::Int64 | Kind::Sint64 | Kind::Sfixed64 => Value::I64(integer(field, json, symbols)?),
-        Kind::Uint32 | Kind::Fixed32 => Value::U32(integer(field, json, symbols)?),
-        Kind::Uint64 | Kind::Fixed64 => Value::U64(integer(field, json, symbols)?),
+/// Appends one value of a field. Protobuf decoders accept fields in any order, explicit defaults and unpacked lists.
+fn value(field: &FieldDescriptor, json: &RawValue, symbols: &mut Symbols, out: &mut Vec<u8>) -> Result<(), HttpError> {
+    let tag = field.number();
+    match field.kind() {
+        Kind::Message(descriptor) => wire::bytes::encode(tag, &object(&descriptor, json, symbols)?, out),
+        Kind::Enum(descriptor) => wire::int32::encode(tag, &enum_number(&descriptor, json)?, out),
+        Kind::Bool => wire::bool::encode(tag, &parse(json, "true or false")?, out),
+        Kind::String => wire::string::encode(tag, &parse(json, "a string")?, out),
+        Kind::Bytes => wire::bytes::encode(tag, &bytes::parse(field, &parse::<Text>(json, "a string")?.0)?, out),
+        Kind::Int32 => wire::int32::encode(tag, &integer(field, json, symbols)?, out),
+        Kind::Int64 => wire::int64::encode(tag, &integer(field, json, symbols)?, out),
+        Kind::Sint32 => wire::sint32::encode(tag, &integer(field, json, symbols)?, out),
+        Kind::Sint64 => wire::sint64::encode(tag, &integer(field, json, symbols)?, out),
+        Kind::Uint32 => wire::uint32::encode(tag, &integer(field, json, symbols)?, out),
+        Kind::Uint64 => wire::uint64::encode(tag, &integer(field, json, symbols)?, out),
+        Kind::Fixed32 => wire::fixed32::encode(tag, &integer(field, json, symbols)?, out),
+        Kind::Fixed64 => wire::fixed64::encode(tag, &integer(field, json, symbols)?, out),
+        Kind::Sfixed32 => wire::sfixed32::encode(tag, &integer(field, json, symbols)?, out),
+        Kind::Sfixed64 => wire::sfixed64::encode(tag, &integer(field, json, symbols)?, out),
         // Floating-point fields occur only in responses.
         Kind::Double | Kind::Float => return Err(malformed("floating-point fields are not supported in requests")),
-    })
+    }
+    Ok(())
 }
 
 fn integer<T: TryFrom<i128>>(field: &FieldDescriptor, json: &RawValue, symbols: &mut Symbols) -> Result<T, HttpError> {
     let number = if json.get().starts_with('"') {
-        let text: String = parse(json, "an integer")?;
+        let Text(text) = parse(json, "an integer")?;
         match number::from_quoted(&text) {
             Some(number) => number,
             None => match Notation::of(field).filter(|_| !text.is_empty()) {
                 Some(Notation::Time) => number::from_rfc3339(&text).map_err(|why| unexpected(json, why))?,
-                Some(Notation::MarketSymbol) => symbols.id(Symbol::Market(text))?.into(),
-                Some(Notation::AssetCode) => symbols.id(Symbol::Asset(text))?.into(),
-                Some(Notation::AccountName) => symbols.account(&text)?.into(),
+                Some(Notation::MarketSymbol) => symbols.id(Symbol::Market(text.into_owned()))?.into(),
+                Some(Notation::AssetCode) => symbols.id(Symbol::Asset(text.into_owned()))?.into(),
+                Some(Notation::AccountName) => symbols.account(&text.into_owned())?.into(),
                 None => return Err(unexpected(json, "an integer in decimal digits")),
             },
         }
@@ -123,10 +139,11 @@ fn enum_number(descriptor: &EnumDescriptor, json: &RawValue) -> Result<i32, Http
     // The zero value is PREFIX_UNSPECIFIED.
     let zero = descriptor.default_value();
     let prefix = zero.name().strip_suffix("UNSPECIFIED").unwrap_or_default();
-    let number = number::from_literal(json.get()).and_then(|number| i32::try_from(number).ok());
+    let literal = Some(json.get()).filter(|text| !text.starts_with('"'));
+    let number = literal.and_then(number::from_literal).and_then(|number| i32::try_from(number).ok());
     let by_name = || {
-        let name: String = serde_json::from_str(json.get()).ok()?;
-        descriptor.get_value_by_name(&format!("{prefix}{name}")).or_else(|| descriptor.get_value_by_name(&name))
+        let Text(name) = serde_json::from_str(json.get()).ok()?;
+        descriptor.get_value_by_name(&[prefix, &name].concat()).or_else(|| descriptor.get_value_by_name(&name))
     };
     if let Some(value) = number.and_then(|number| descriptor.get_value(number)).or_else(by_name) {
         return Ok(value.number());
@@ -150,12 +167,16 @@ fn malformed(why: &str) -> HttpError {
     HttpError::malformed("", why)
 }
 
+/// A JSON string, which is copied only if it contains escapes.
+#[derive(serde::Deserialize)]
+struct Text<'a>(#[serde(borrow)] Cow<'a, str>);
+
 /// The members of a JSON object, including any with the same name.
-struct Members<'a>(Vec<(String, &'a RawValue)>);
+struct Members<'a>(Vec<(Text<'a>, &'a RawValue)>);
 
 impl<'de> Deserialize<'de> for Members<'de> {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        deserializer.deserialize_map(Members(Vec::new()))
+        deserializer.deserialize_map(Members(Vec::with_capacity(MEMBERS_TYPICAL)))
     }
 }
 

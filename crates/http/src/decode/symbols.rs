@@ -12,18 +12,26 @@ const SYMBOLS_MAX: usize = 10_000;
 /// The maximum number of distinct account names in a request. The largest batch of transfers can have 16,380.
 const ACCOUNT_NAMES_MAX: usize = 20_000;
 
-/// The text in one request that stands for numbers.
+/// The maximum number of resolved names that a session keeps for its next request.
+const CACHED_MAX: usize = 1_000;
+
+/// The text in one request, or in the requests of one session, that stands for numbers.
 #[derive(Debug, Default)]
 pub struct Symbols {
     /// The market symbols and asset codes.
-    pub codes: Lookups<Symbol, u32>,
+    pub(crate) codes: Lookups<Symbol, u32>,
     /// The account names.
-    pub accounts: Lookups<String, u64>,
+    pub(crate) accounts: Lookups<String, u64>,
     /// Whether the request's credential is a stream ticket, which cannot run the query that resolves account names.
-    pub has_ticket: bool,
+    pub(crate) has_ticket: bool,
 }
 
 impl Symbols {
+    /// Returns whether the names are few enough to keep for another request.
+    pub(crate) fn is_cacheable(&self) -> bool {
+        self.codes.0.len() + self.accounts.0.len() <= CACHED_MAX
+    }
+
     /// Returns the id of a market or an asset, or 0 while it is pending.
     pub(super) fn id(&mut self, symbol: Symbol) -> Result<u32, HttpError> {
         self.codes.get(&symbol, SYMBOLS_MAX, "symbols")?.ok_or_else(|| match &symbol {

@@ -35,7 +35,8 @@ fn decode(descriptor: &MessageDescriptor, text: &str) -> Result<DynamicMessage, 
     symbols.codes.resolve(ids);
     let numbers = symbols.accounts.pending().iter().map(|name| (name == "customers:ann").then_some(ACCOUNT)).collect();
     symbols.accounts.resolve(numbers);
-    message(descriptor, text.as_bytes(), &mut symbols)
+    let encoded = message(descriptor, text.as_bytes(), &mut symbols)?;
+    Ok(DynamicMessage::decode(descriptor.clone(), encoded.as_slice()).expect("valid protobuf"))
 }
 
 fn read_as<M: Message + Default>(name: &str, text: &str) -> Result<M, HttpError> {

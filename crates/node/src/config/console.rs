@@ -13,8 +13,11 @@ const CORS_ORIGINS_MAX: usize = 100;
 /// The maximum number of entries in `console.demo_accounts`.
 const DEMO_ACCOUNTS_MAX: usize = 10;
 
+/// The default of `console.websockets_max`.
+const WEBSOCKETS_DEFAULT: usize = 1_024;
+
 /// Settings of the web console and the HTTP/JSON API.
-#[derive(Debug, Clone, PartialEq, Default, Serialize, Deserialize)]
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct ConsoleConfig {
     /// The listen address, such as `127.0.0.1:7700`. Empty disables both the console and the HTTP API.
@@ -27,6 +30,21 @@ pub struct ConsoleConfig {
     pub cors_origins: Vec<String>,
     /// The accounts that may trade in the console while access control is disabled. The first one is preselected.
     pub demo_accounts: Vec<u64>,
+    /// The maximum number of WebSocket connections. 0 disables the WebSocket API.
+    pub websockets_max: usize,
+}
+
+impl Default for ConsoleConfig {
+    fn default() -> Self {
+        Self {
+            listen: String::new(),
+            unprotected: false,
+            hosts: Vec::new(),
+            cors_origins: Vec::new(),
+            demo_accounts: Vec::new(),
+            websockets_max: WEBSOCKETS_DEFAULT,
+        }
+    }
 }
 
 impl ConsoleConfig {

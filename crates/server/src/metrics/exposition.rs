@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 use std::path::PathBuf;
+use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
 use tonic::Code;
@@ -15,6 +16,7 @@ use crate::metrics::counters::CommandOutcome;
 use counterfoil_core::rules::LEVEL_NEWEST;
 use counterfoil_core::types::{self, Timestamp};
 use counterfoil_machine as machine;
+use counterfoil_proto::gateway::WebSocketCounters;
 use counterfoil_proto::v1 as pb;
 use counterfoil_replication::archive::ArchiveStatus;
 use counterfoil_replication::backup::BackupStatus;
@@ -63,6 +65,7 @@ pub fn render(scrape: &Scrape) -> String {
     peers(&mut page, status);
     clock(&mut page, status);
     calls(&mut page, load);
+    websockets(&mut page, &load.websockets);
     commands(&mut page, load, principals);
     schedules(&mut page, schedule_ends);
     if let Some(free) = load.disk.free() {
@@ -180,6 +183,19 @@ fn calls(page: &mut Page, load: &Load) {
     page.gauges("in_use", "Permits in use for connections, calls, streams and commands", taken);
     let sizes = load.pools().map(|(name, pool)| (of(name), Value::Whole(pool.size() as u64)));
     page.gauges("in_use_max", "Permit limit; at the limit, clients are refused or wait", sizes);
+}
+
+fn websockets(page: &mut Page, counters: &WebSocketCounters) {
+    let WebSocketCounters { open, received, sent, over_limit, invalid, timed_out, slow_readers } = counters;
+    let row = |label: &'static str, (value, count): (&str, &AtomicU64)| {
+        (vec![(label, value.to_owned())], count.load(Ordering::Relaxed))
+    };
+    page.gauge("websockets", "Open WebSocket connections", open.load(Ordering::Relaxed));
+    let messages = [("received", received), ("sent", sent)].map(|it| row("direction", it));
+    page.counts("websocket_messages", "WebSocket messages received and sent", messages);
+    let causes = [("limit", over_limit), ("invalid", invalid), ("timeout", timed_out), ("slow_reader", slow_readers)];
+    let help = "WebSocket connections that the node refused or closed, by cause";
+    page.counts("websocket_failures", help, causes.map(|it| row("cause", it)));
 }
 
 /// Returns the API name of a command kind: `NewOrder` becomes `new_order`.

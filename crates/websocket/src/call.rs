@@ -1,0 +1,80 @@
+//! One call: passes its requests to the services, and queues its responses as JSON.
+
+use std::sync::Arc;
+use std::sync::atomic::Ordering;
+
+use bytes::Bytes;
+use counterfoil_http::{ApiClient, HttpError, Method};
+use counterfoil_proto::gateway::FROM_SEQUENCE_METADATA;
+use counterfoil_proto::v1 as pb;
+use prost::Message as _;
+use tokio::sync::mpsc;
+use tokio_tungstenite::tungstenite::Message;
+
+use crate::heartbeat::Liveness;
+use crate::message::{self, LEDGER_METADATA};
+use crate::outbox::{Outbox, Outgoing};
+use crate::requests::{self, ConversionErrors, JsonRequest};
+
+/// A unary call, a stream or a session.
+pub struct Call {
+    pub id: u64,
+    pub method: &'static Method,
+    pub client: Arc<ApiClient>,
+    /// Whether the method is `GetCaller`, whose result is sent with the ledger id.
+    pub is_get_caller: bool,
+}
+
+impl Call {
+    /// Runs the call, and returns its last message without queueing it.
+    pub async fn run(
+        self,
+        requests: mpsc::Receiver<JsonRequest>,
+        outbox: &Outbox,
+        liveness: &Liveness,
+    ) -> Result<Outgoing, HttpError> {
+        let (id, errors) = (self.id, Arc::new(ConversionErrors::default()));
+        let requests = requests::convert(requests, self.client.clone(), self.method, errors.clone());
+        // If the request was invalid, the services only report that it is missing.
+        let response =
+            self.client.start(self.method, requests).await.map_err(|error| errors.fatal().unwrap_or(error))?;
+        let (metadata, mut responses, _) = response.into_parts();
+        let header = |key: &str| metadata.get(key).and_then(|value| value.to_str().ok());
+        if !self.method.descriptor.is_server_streaming() {
+            let encoded = responses.message().await?.ok_or_else(HttpError::interrupted)?;
+            liveness.is_admitted.fetch_or(!self.is_get_caller || is_known_caller(&encoded), Ordering::Relaxed);
+            let ledger_id = header(LEDGER_METADATA).filter(|_| self.is_get_caller);
+            return self.prepare(encoded, outbox, |json, _| message::result(id, ledger_id, json)).await;
+        }
+        liveness.is_admitted.store(true, Ordering::Relaxed);
+        outbox.send(message::open(id, header(FROM_SEQUENCE_METADATA).and_then(|from| from.parse().ok()))).await;
+        let mut index = 0;
+        while let Some(encoded) = responses.message().await? {
+            let encoded = errors.take_response(index).unwrap_or(encoded);
+            outbox.push(self.prepare(encoded, outbox, |json, sequence| message::data(id, sequence, json)).await?);
+            index += 1;
+        }
+        match errors.fatal() {
+            Some(error) => Err(error),
+            None => Ok(outbox.prepare(message::end(id)).await),
+        }
+    }
+
+    /// Converts a response once the outbox has room, so that a stalled client holds little of the memory budget.
+    async fn prepare(
+        &self,
+        encoded: Bytes,
+        outbox: &Outbox,
+        wrap: impl FnOnce(&[u8], Option<u64>) -> Vec<u8>,
+    ) -> Result<Outgoing, HttpError> {
+        let share = outbox.reserve(encoded.len()).await;
+        let text = self.client.decode_response(self.method, encoded, wrap).await?;
+        let text = text.try_into().map_err(|error| HttpError::unencodable(&std::io::Error::other(error)))?;
+        Ok(Outgoing { message: Some(Message::Text(text)), _share: share })
+    }
+}
+
+/// Returns whether a response of `GetCaller` describes a caller with access. The call succeeds for anonymous callers too.
+fn is_known_caller(response: &[u8]) -> bool {
+    pb::GetCallerResponse::decode(response).is_ok_and(|caller| !caller.enabled || caller.principal_id != 0)
+}

@@ -1,0 +1,170 @@
+//! The envelope around the API's JSON: parses a client's messages, and formats the node's.
+
+use std::io::Write as _;
+
+use counterfoil_http::{HttpError, shortened};
+use hyper::header::{AUTHORIZATION, HeaderMap, HeaderValue};
+use serde::Deserialize;
+use serde_json::value::RawValue;
+use tokio_tungstenite::tungstenite::Message;
+
+/// The largest call id. JavaScript cannot represent every integer above it.
+pub const ID_MAX: u64 = (1 << 53) - 1;
+/// The metadata key of the ledger id.
+pub const LEDGER_METADATA: &str = "counterfoil-ledger-id";
+/// The method that sets the credentials of later calls.
+const AUTHENTICATE: &str = "Authenticate";
+/// The maximum size of the `params` of [`AUTHENTICATE`], the same as that of gRPC's headers.
+const CREDENTIALS_BYTES_MAX: usize = 16 << 10;
+/// Room for the members around a response.
+const ENVELOPE_BYTES: usize = 80;
+
+/// A message from a client. `params` is JSON that has not been checked against a method yet.
+#[derive(Debug, PartialEq, Eq)]
+pub enum ClientMessage<'a> {
+    Authenticate { id: u64, metadata: HeaderMap },
+    Start { id: u64, method: String, params: Option<&'a str> },
+    Request { id: u64, params: &'a str },
+    Cancel { id: u64 },
+    Ping(u64),
+    Pong,
+}
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct Envelope<'a> {
+    id: Option<u64>,
+    method: Option<String>,
+    #[serde(borrow)]
+    params: Option<&'a RawValue>,
+    cancel: Option<bool>,
+    ping: Option<u64>,
+    pong: Option<u64>,
+}
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields, rename_all = "camelCase")]
+struct Credentials {
+    token: Option<String>,
+    ledger_id: Option<String>,
+}
+
+/// Parses a message.
+pub fn parse(text: &str) -> Result<ClientMessage<'_>, HttpError> {
+    let invalid = |why: &str| HttpError::malformed("", &format!("invalid message: {why}"));
+    // serde would also accept an array of the members' values.
+    if !text.trim_start().starts_with('{') {
+        return Err(invalid("expected a JSON object"));
+    }
+    let Envelope { id, method, params, cancel, ping, pong } =
+        serde_json::from_str(text).map_err(|error| invalid(&shortened(&error.to_string())))?;
+    Ok(match (id, method, params.map(RawValue::get), cancel, ping, pong) {
+        (Some(id), ..) if id > ID_MAX => return Err(invalid(&format!("the id must be at most {ID_MAX}"))),
+        (Some(id), Some(method), params, None, None, None) if method == AUTHENTICATE => {
+            // The error must not echo the input, which may contain a token.
+            let error = || invalid("the params of Authenticate may have only the strings token and ledgerId");
+            ClientMessage::Authenticate { id, metadata: credentials(params.unwrap_or("{}")).ok_or_else(error)? }
+        }
+        (Some(id), Some(method), params, None, None, None) => ClientMessage::Start { id, method, params },
+        (Some(id), None, Some(params), None, None, None) => ClientMessage::Request { id, params },
+        (Some(id), None, None, Some(true), None, None) => ClientMessage::Cancel { id },
+        (None, None, None, None, Some(number), None) => ClientMessage::Ping(number),
+        (None, None, None, None, None, Some(_)) => ClientMessage::Pong,
+        _ => return Err(invalid("expected an id with method, params or cancel; or only ping or pong")),
+    })
+}
+
+fn credentials(params: &str) -> Option<HeaderMap> {
+    if params.len() > CREDENTIALS_BYTES_MAX || !params.starts_with('{') {
+        return None;
+    }
+    let Credentials { token, ledger_id } = serde_json::from_str(params).ok()?;
+    let mut metadata = HeaderMap::new();
+    if let Some(token) = token {
+        let mut value = HeaderValue::try_from(format!("Bearer {token}")).ok()?;
+        value.set_sensitive(true);
+        metadata.insert(AUTHORIZATION, value);
+    }
+    if let Some(ledger_id) = ledger_id {
+        metadata.insert(LEDGER_METADATA, ledger_id.try_into().ok()?);
+    }
+    Some(metadata)
+}
+
+/// Formats the response to a unary call. A ledger id consists of hexadecimal digits.
+pub fn result(id: u64, ledger_id: Option<&str>, json: &[u8]) -> Vec<u8> {
+    let ledger_id = ledger_id.map(|it| format!(r#""ledgerId":"{it}","#)).unwrap_or_default();
+    [format!(r#"{{"id":{id},{ledger_id}"result":"#).as_bytes(), json, b"}"].concat()
+}
+
+/// Formats a message of a stream.
+pub fn data(id: u64, sequence: Option<u64>, json: &[u8]) -> Vec<u8> {
+    let mut text = Vec::with_capacity(json.len() + ENVELOPE_BYTES);
+    // Writing to a vector cannot fail.
+    let _ = match sequence {
+        Some(sequence) => write!(text, r#"{{"id":{id},"sequence":"{sequence}","data":"#),
+        None => write!(text, r#"{{"id":{id},"data":"#),
+    };
+    text.extend_from_slice(json);
+    text.push(b'}');
+    text
+}
+
+pub fn open(id: u64, from_sequence: Option<u64>) -> Message {
+    let from = from_sequence.map(|from| format!(r#""fromSequence":"{from}""#)).unwrap_or_default();
+    format!(r#"{{"id":{id},"open":{{{from}}}}}"#).into()
+}
+
+pub fn end(id: u64) -> Message {
+    format!(r#"{{"id":{id},"end":true}}"#).into()
+}
+
+/// Formats the error of a call or, without an id, of the connection.
+pub fn error(id: Option<u64>, error: &HttpError) -> Message {
+    let id = id.map(|id| format!(r#""id":{id},"#)).unwrap_or_default();
+    format!(r#"{{{id}"error":{}}}"#, error.to_json()).into()
+}
+
+pub fn ping(number: u64) -> Message {
+    format!(r#"{{"ping":{number}}}"#).into()
+}
+
+pub fn pong(number: u64) -> Message {
+    format!(r#"{{"pong":{number}}}"#).into()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn params_are_passed_on_verbatim() {
+        let params = r#"{"amount": 18446744073709551615, "amount": 1.0}"#;
+        let text = format!(r#" {{"params": {params}, "id": {ID_MAX}}}"#);
+        assert_eq!(parse(&text), Ok(ClientMessage::Request { id: ID_MAX, params }));
+    }
+
+    #[test]
+    fn ambiguous_and_incomplete_messages_are_refused_without_echoing_a_token() {
+        for text in [
+            "",
+            "{}",
+            "[1,null,null,true,null,null]",
+            r#"{"id":1}"#,
+            r#"{"method":"A/B"}"#,
+            r#"{"id":1,"id":2,"cancel":true}"#,
+            r#"{"id":1,"cancel":false}"#,
+            r#"{"id":1,"cancel":true,"params":{}}"#,
+            r#"{"id":-1,"cancel":true}"#,
+            r#"{"id":9007199254740992,"cancel":true}"#,
+            r#"{"ping":1,"pong":1}"#,
+            r#"{"ping":1}{"ping":2}"#,
+            r#"{"id":1,"method":"Authenticate","token":"secret"}"#,
+            r#"{"id":1,"method":"Authenticate","params":"secret"}"#,
+            r#"{"id":1,"method":"Authenticate","params":{"token":"secret\n"}}"#,
+        ] {
+            let error = parse(text).expect_err(text).to_json();
+            assert!(error["reason"] == "MALFORMED" && !error.to_string().contains("secret"), "{text}: {error}");
+        }
+    }
+}
