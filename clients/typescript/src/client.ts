@@ -1,0 +1,108 @@
+/** The entry point: calls over HTTP, and streams and sessions over WebSocket. */
+
+import { OrderBook } from "./book.js";
+import { Cluster } from "./cluster.js";
+import { accepted, withId } from "./commands.js";
+import { type RequestError, withCommands } from "./errors.js";
+import type { Calls, CommandInput, CommandResult, PageInput, Streams } from "./generated/api.js";
+import { call } from "./http.js";
+import type { CallOptions, ClientOptions } from "./options.js";
+import { Session } from "./session.js";
+import { Subscriber } from "./streams.js";
+
+/** The methods that return their results in pages. */
+export type PagedMethod = {
+  [Name in keyof Calls]: Calls[Name] extends { request: { page?: PageInput }; response: { nextPageToken: string } }
+    ? Name
+    : never;
+}[keyof Calls];
+
+/** A client of one cluster. It connects on demand, retries, and fails over between the endpoints. */
+export class Client {
+  readonly #cluster: Cluster;
+  readonly #subscriber: Subscriber;
+
+  constructor(options: ClientOptions) {
+    this.#cluster = new Cluster(options);
+    this.#subscriber = new Subscriber(this.#cluster);
+  }
+
+  /** Calls any unary method of the API, such as `GetAccount`. */
+  call<Name extends keyof Calls>(
+    name: Name,
+    request: Calls[Name]["request"] = {},
+    options: CallOptions = {},
+  ): Promise<Calls[Name]["response"]> {
+    return call(this.#cluster, name, request, options) as Promise<Calls[Name]["response"]>;
+  }
+
+  /** Yields every page of a list. A page may be empty. */
+  async *pages<Name extends PagedMethod>(
+    name: Name,
+    request: Calls[Name]["request"] = {},
+    options: CallOptions = {},
+  ): AsyncGenerator<Calls[Name]["response"], void> {
+    let token = request.page?.token ?? "";
+    do {
+      const response = await this.call(name, { ...request, page: { ...request.page, token } }, options);
+      token = response.nextPageToken;
+      yield response;
+    } while (token);
+  }
+
+  /** Executes a command exactly once. Throws a `CommandRejectedError` if the ledger rejects it. */
+  async execute(input: CommandInput, options: CallOptions = {}): Promise<CommandResult> {
+    const command = withId(input);
+    try {
+      return accepted((await this.call("Execute", { command }, options)).result);
+    } catch (error) {
+      throw withCommands(error, [command]);
+    }
+  }
+
+  /** Executes up to 8,190 commands in order, and returns their results, including rejections. */
+  async submit(input: readonly CommandInput[], options: CallOptions = {}): Promise<CommandResult[]> {
+    const commands = input.map(withId);
+    try {
+      return (await this.call("Submit", { commands }, options)).results;
+    } catch (error) {
+      throw withCommands(error, commands);
+    }
+  }
+
+  /** Creates a pipelined session, which has its own WebSocket and keeps the order of commands across failovers. */
+  session(options: CallOptions = {}): Session {
+    return new Session(this.#cluster, options);
+  }
+
+  /** Yields the messages of a stream, such as `StreamTrades`, across failovers. It subscribes when iteration starts. */
+  stream<Name extends keyof Streams>(
+    name: Name,
+    request: Streams[Name]["request"] = {},
+    options: CallOptions = {},
+  ): AsyncGenerator<Streams[Name]["response"], void> {
+    return this.#subscriber.stream(name, request, options) as AsyncGenerator<Streams[Name]["response"], void>;
+  }
+
+  /** Maintains a market's order book, and yields the same object after the snapshot and after each change. */
+  async *book(marketId: number | string, options: CallOptions = {}): AsyncGenerator<OrderBook, void> {
+    const book = new OrderBook();
+    const onRetry = (error: RequestError): void => {
+      book.interrupt();
+      options.onRetry?.(error);
+    };
+    try {
+      for await (const message of this.stream("StreamBook", { marketId }, { ...options, onRetry })) {
+        if (book.apply(message)) yield book;
+      }
+    } finally {
+      book.interrupt();
+    }
+  }
+
+  /** Ends all streams, and cancels all calls and sessions. */
+  close(): void {
+    this.#cluster.isClosed = true;
+    for (const cancel of this.#cluster.operations) cancel();
+  }
+}

@@ -1,0 +1,62 @@
+/** The state that a client's calls share: the endpoints, the current node and the credentials. */
+
+import type { ClientOptions } from "./options.js";
+
+const FAILOVER_MS = 3_000;
+/** The longest delay that `setTimeout` supports. A longer timer would fire at once. */
+export const DELAY_MAX_MS = 2 ** 31 - 1;
+
+export class Cluster {
+  readonly options: ClientOptions;
+  readonly failoverMs: number;
+  /** The cancel functions of the calls, streams and sessions in progress. */
+  readonly operations = new Set<() => void>();
+  isClosed = false;
+  /** The id of the first ledger that a WebSocket reached. Nodes of another ledger refuse requests that carry it. */
+  ledgerId: string | undefined;
+  /** The node that receives new requests. */
+  endpoint: string;
+  readonly #endpoints: string[];
+
+  constructor(options: ClientOptions) {
+    if (!Array.isArray(options?.endpoints) || options.endpoints.length === 0) {
+      throw new TypeError("endpoints must be a list of at least one URL");
+    }
+    this.options = options;
+    this.failoverMs = Math.min(checkDuration("failoverMs", options.failoverMs ?? FAILOVER_MS), DELAY_MAX_MS);
+    this.#endpoints = [...new Set(options.endpoints.map((text) => parseEndpoint(text, options.token !== undefined)))];
+    this.endpoint = this.#endpoints[0] as string;
+  }
+
+  token(): string | undefined {
+    const source = this.options.token;
+    const token = typeof source === "function" ? source() : source;
+    // A node would ignore a token of another service, and use the client certificate instead.
+    if (source !== undefined && (typeof token !== "string" || !/^cf_[!-~]+$/.test(token))) {
+      throw new TypeError("invalid token: expected text that starts with cf_, without white space");
+    }
+    return token;
+  }
+
+  /** Moves on from a failed node, unless another call already has. */
+  failOver(failed: string): void {
+    if (failed !== this.endpoint) return;
+    this.endpoint = this.#endpoints[(this.#endpoints.indexOf(failed) + 1) % this.#endpoints.length] as string;
+  }
+}
+
+export function checkDuration(name: string, milliseconds: number): number {
+  if (typeof milliseconds === "number" && milliseconds > 0) return milliseconds;
+  throw new RangeError(`${name} must be a positive number of milliseconds`);
+}
+
+function parseEndpoint(text: string, hasToken: boolean): string {
+  if (!/^https?:\/\/[^?#@]+$/i.test(text)) {
+    throw new TypeError(`invalid endpoint ${text}: expected a URL such as http://127.0.0.1:7701`);
+  }
+  const url = new URL(text);
+  if (hasToken && url.protocol === "http:" && !/^(localhost|127(\.\d+){3}|\[::1\])$/.test(url.hostname)) {
+    throw new TypeError(`refusing to send a token to ${text} without TLS: use https`);
+  }
+  return url.href.replace(/\/$/, "");
+}

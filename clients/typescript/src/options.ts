@@ -1,0 +1,25 @@
+/** The options of a client, and of one call, stream or session. */
+
+import type { RequestError } from "./errors.js";
+
+export interface CallOptions {
+  /** How long to retry without success, in milliseconds. The default is 30,000. `Infinity` never gives up. */
+  timeoutMs?: number;
+  /** Called before each retry, with the error that caused it. */
+  onRetry?: (error: RequestError) => void;
+  /** Cancels a call or a session, or ends a stream. */
+  signal?: AbortSignal;
+}
+
+export interface ClientOptions extends Omit<CallOptions, "signal"> {
+  /** The HTTP URL of every node, such as `https://10.0.0.1:7700`, or of a load balancer. */
+  endpoints: readonly string[];
+  /** A bearer token, or a function that returns the current token. */
+  token?: string | (() => string);
+  /** The silence after which the client tries another node, in milliseconds. The default is 3,000. */
+  failoverMs?: number;
+  /** Replaces the global `fetch`, for example to present a client certificate. */
+  fetch?: (url: string, init: RequestInit) => Promise<Response>;
+  /** Replaces `new WebSocket(url)`. */
+  createWebSocket?: (url: string) => WebSocket;
+}

@@ -1,0 +1,192 @@
+/**
+ * A pipelined session. After a failure it opens a new connection, registers its cancel-on-disconnect timers again, and
+ * resends every request without a response, in order and with the same ids.
+ */
+
+import type { Cluster } from "./cluster.js";
+import { decode, encode } from "./codec.js";
+import { accepted, withId } from "./commands.js";
+import { CommandRejectedError, cancelled, fromSessionError, RequestError, withCommands } from "./errors.js";
+import type { CancelSessionAfterInput, CommandInput, CommandResult, SessionResponse } from "./generated/api.js";
+import { METHODS } from "./generated/schema.js";
+import type { CallOptions } from "./options.js";
+import { type Attempt, Retry } from "./retry.js";
+import { checkSize, Socket, type SocketCall } from "./socket.js";
+
+/** The number of commands in flight at which further requests wait in the client. */
+const IN_FLIGHT_MAX = 1_024;
+/** The maximum number of requests without a response, including those that wait. */
+const PENDING_MAX = 65_536;
+
+interface Request {
+  number: bigint;
+  commands: readonly CommandInput[];
+  params: string;
+  /** Absent if the session created the request to register a timer again. */
+  caller?: { resolve(results: CommandResult[]): void; reject(error: unknown): void };
+}
+
+export class Session {
+  /** Resolves when the session has ended: with `undefined` after `close`, and otherwise with the error. */
+  readonly closed: Promise<unknown>;
+  readonly #cluster: Cluster;
+  readonly #retry: Retry;
+  /** The accepted timer commands with `whileConnected`, without ids. */
+  readonly #timers = new Map<string, CommandInput>();
+  /** The requests without a response, oldest first. The first `#sent` of them are in flight. */
+  #pending: Request[] = [];
+  #sent = 0;
+  #commandsInFlight = 0;
+  #lastNumber = 0n;
+  #call: SocketCall | undefined;
+  #isConnecting = false;
+  #isClosing = false;
+  #failure: unknown;
+  #resolveClosed: ((error: unknown) => void) | undefined;
+
+  constructor(cluster: Cluster, options: CallOptions) {
+    this.#cluster = cluster;
+    this.#retry = new Retry(cluster, options);
+    this.closed = new Promise((resolve) => {
+      this.#resolveClosed = resolve;
+    });
+    const { signal } = this.#retry;
+    signal.addEventListener("abort", () => this.#end(signal.reason));
+    if (signal.aborted) this.#end(signal.reason);
+  }
+
+  /** Executes a command after all earlier ones. Throws a `CommandRejectedError` if the ledger rejects it. */
+  async execute(command: CommandInput): Promise<CommandResult> {
+    return accepted((await this.submit([command]))[0]);
+  }
+
+  /** Executes commands after all earlier ones, and returns their results, including rejections. */
+  submit(commands: readonly CommandInput[]): Promise<CommandResult[]> {
+    return new Promise((resolve, reject) => {
+      if (this.#isClosing) throw withCommands(this.#failure ?? cancelled("the session is closed"), commands);
+      if (this.#pending.length >= PENDING_MAX) {
+        const message = `the session already has ${PENDING_MAX} requests without a response`;
+        throw new RequestError({ code: "RESOURCE_EXHAUSTED", reason: "OVERLOADED", message }, commands);
+      }
+      this.#pending.push({ ...this.#request(commands), caller: { resolve, reject } });
+      if (this.#call || this.#isConnecting) this.#flush();
+      else this.#connect();
+    });
+  }
+
+  /** Waits for the outstanding responses and closes the connection. Cancel-on-disconnect timers then expire. */
+  async close(): Promise<void> {
+    this.#isClosing = true;
+    if (!this.#pending.some((request) => request.caller)) this.#end(undefined);
+    await this.closed;
+  }
+
+  #request(input: readonly CommandInput[]): Request {
+    const [number, commands] = [++this.#lastNumber, input.map(withId)];
+    return { number, commands, params: checkSize(encode(METHODS.Session.input, { requestNumber: number, commands })) };
+  }
+
+  #connect(): void {
+    this.#isConnecting = false;
+    const requests = this.#pending.filter((request) => request.caller);
+    // A command that was in flight may have changed a timer, and its retry would not repeat that change.
+    const changed = new Set(requests.flatMap((request) => request.commands.map(timerKey)));
+    const timers = [...this.#timers].filter(([key]) => !changed.has(key));
+    this.#pending = [...timers.map(([, timer]) => this.#request([timer])), ...requests];
+    this.#sent = 0;
+    this.#commandsInFlight = 0;
+    if (this.#pending.length === 0) return;
+    try {
+      const attempt = this.#retry.begin();
+      this.#call = new Socket(this.#cluster, attempt.endpoint).start(METHODS.Session.path, undefined, attempt.token, {
+        onMessage: ({ data }) =>
+          data && this.#receive(decode(METHODS.Session.output, data) as SessionResponse, attempt),
+        onError: (error) => this.#reconnect(error, attempt),
+      });
+      this.#flush();
+    } catch (error) {
+      this.#end(error);
+    }
+  }
+
+  #reconnect(error: unknown, attempt: Attempt): void {
+    this.#call?.cancel();
+    this.#call = undefined;
+    this.#isConnecting = true;
+    this.#retry.failed(error, attempt).then(
+      () => this.#connect(),
+      (failure: unknown) => this.#end(failure),
+    );
+  }
+
+  #flush(): void {
+    if (this.#pending.length > 0) this.#retry.startDeadline();
+    while (this.#call && this.#commandsInFlight < IN_FLIGHT_MAX) {
+      const request = this.#pending[this.#sent];
+      if (!request) return;
+      this.#sent += 1;
+      this.#commandsInFlight += request.commands.length;
+      this.#call.send(request.params);
+    }
+  }
+
+  /** Handles a response. An exception closes the connection, and reaches `#reconnect`. */
+  #receive(response: SessionResponse, attempt: Attempt): void {
+    const request = this.#pending[0];
+    if (request?.number !== response.requestNumber) {
+      throw new Error(`received an out-of-order response to request ${response.requestNumber}`);
+    }
+    const error = response.error && fromSessionError(response.error);
+    if (error && (!request.caller || this.#retry.allows(error, attempt))) throw error;
+    // The session must not continue without the protection of its timers.
+    if (!request.caller) accepted(response.results[0]);
+    this.#pending.shift();
+    this.#sent -= 1;
+    this.#commandsInFlight -= request.commands.length;
+    // A registration alone is not progress for the requests that wait after it.
+    if (request.caller || this.#pending.length === 0) this.#retry.succeeded();
+    if (error) {
+      request.caller?.reject(withCommands(error, request.commands));
+    } else {
+      this.#noteTimers(request.commands, response.results);
+      request.caller?.resolve(response.results);
+    }
+    if (this.#isClosing && this.#pending.length === 0) this.#end(undefined);
+    else this.#flush();
+  }
+
+  #noteTimers(commands: readonly CommandInput[], results: CommandResult[]): void {
+    for (const [index, command] of commands.entries()) {
+      const key = timerKey(command);
+      if (key === undefined) continue;
+      const kind = command.cancelAllAfter ? "cancelAllAfter" : "cancelSessionAfter";
+      const timer: CancelSessionAfterInput = { ...command[kind] };
+      if (timer.whileConnected && timer.seconds && !results[index]?.rejection) this.#timers.set(key, { [kind]: timer });
+      else this.#timers.delete(key);
+    }
+  }
+
+  #end(error: unknown): void {
+    this.#isClosing = true;
+    // The rejection of a timer must not look like a rejection of the pending commands, whose outcome is unknown.
+    this.#failure ??=
+      error instanceof CommandRejectedError
+        ? new RequestError({
+            code: "ABORTED",
+            reason: "SESSION_CLOSED",
+            message: `failed to register a timer again: ${error.rejection}`,
+          })
+        : error;
+    this.#call?.cancel();
+    this.#retry.dispose();
+    this.#timers.clear();
+    for (const { caller, commands } of this.#pending.splice(0)) caller?.reject(withCommands(this.#failure, commands));
+    this.#resolveClosed?.(error);
+  }
+}
+
+/** Identifies the timer that a command sets, if any. */
+function timerKey({ cancelAllAfter, cancelSessionAfter }: CommandInput): string | undefined {
+  if (cancelSessionAfter) return `${cancelSessionAfter.sessionId ?? 0n} ${cancelSessionAfter.accountId}`;
+  return cancelAllAfter && `all ${cancelAllAfter.accountId}`;
+}

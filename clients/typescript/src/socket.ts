@@ -1,0 +1,149 @@
+/** One WebSocket and its calls. docs/guides/websocket.md specifies the protocol. */
+
+import type { Cluster } from "./cluster.js";
+import { connectionFailed, type ErrorBody, RequestError } from "./errors.js";
+
+/** The number of checks for silence per `failoverMs`. Counting checks tolerates timers that a browser delays. */
+const SILENT_CHECKS_MAX = 4;
+/** The node closes the connection after a message of more than 1 MiB. This limit leaves room for the envelope. */
+const PARAMS_BYTES_MAX = 2 ** 20 - 128;
+
+export interface ServerMessage {
+  id?: number;
+  ping?: number;
+  ledgerId?: string;
+  open?: { fromSequence?: string };
+  sequence?: string;
+  data?: unknown;
+  end?: boolean;
+  error?: ErrorBody;
+}
+
+/** Receives the events of one stream or session. Nothing follows `onError`. */
+export interface Listener {
+  onMessage(message: ServerMessage, length: number): void;
+  onError(error: unknown): void;
+}
+
+export interface SocketCall {
+  send(params: string): void;
+  /** Ends the call without notifying its listener. */
+  cancel(): void;
+}
+
+/** Returns `params`, or throws if they do not fit in a message. */
+export function checkSize(params: string): string {
+  // A UTF-16 code unit has at most 3 bytes in UTF-8.
+  if (3 * params.length <= PARAMS_BYTES_MAX || new TextEncoder().encode(params).length <= PARAMS_BYTES_MAX)
+    return params;
+  const message = `the request exceeds the WebSocket limit of ${PARAMS_BYTES_MAX} bytes`;
+  throw new RequestError({ code: "INVALID_ARGUMENT", reason: "MESSAGE_TOO_LARGE", message });
+}
+
+/** A connection to one node. It closes when its last call ends. */
+export class Socket {
+  readonly endpoint: string;
+  isClosed = false;
+  readonly #cluster: Cluster;
+  readonly #socket: WebSocket;
+  readonly #listeners = new Map<number, Listener>();
+  readonly #watchdog: ReturnType<typeof setInterval>;
+  /** The messages that wait for the handshake. */
+  #unsent: string[] | undefined = [];
+  #token: string | undefined;
+  #lastId = 0;
+  #silentChecks = 0;
+
+  constructor(cluster: Cluster, endpoint: string) {
+    this.#cluster = cluster;
+    this.endpoint = endpoint;
+    this.#socket = (cluster.options.createWebSocket ?? createWebSocket)(
+      `${endpoint.replace("http", "ws")}/v1/websocket`,
+    );
+    this.#socket.onopen = (): void => {
+      for (const text of this.#unsent ?? []) this.#socket.send(text);
+      this.#unsent = undefined;
+      this.#silentChecks = 0;
+    };
+    this.#socket.onmessage = (event: MessageEvent<string>): void => this.#receive(event.data);
+    this.#socket.onerror = this.#socket.onclose = (): void => {
+      const hint = "failed to open a WebSocket; check the address, the certificate and console.cors_origins";
+      this.#close(connectionFailed(`${endpoint}: ${this.#unsent ? hint : "the connection was lost"}`));
+    };
+    this.#watchdog = setInterval(() => this.#checkSilence(), cluster.failoverMs / SILENT_CHECKS_MAX);
+  }
+
+  start(path: string, params: string | undefined, token: string | undefined, listener: Listener): SocketCall {
+    if (this.#lastId === 0 || token !== this.#token) {
+      this.#token = token;
+      // If this fails, the call fails with the same error.
+      const credentials = { token, ledgerId: this.#cluster.ledgerId };
+      this.#send(JSON.stringify({ id: ++this.#lastId, method: "Authenticate", params: credentials }));
+    }
+    const id = ++this.#lastId;
+    this.#listeners.set(id, listener);
+    this.#send(`{"id":${id},"method":"${path}"${params ? `,"params":${params}` : ""}}`);
+    return { send: (request) => this.#send(`{"id":${id},"params":${request}}`), cancel: () => this.#cancel(id) };
+  }
+
+  #send(text: string): void {
+    if (this.#unsent) this.#unsent.push(text);
+    else if (!this.isClosed) this.#socket.send(text);
+  }
+
+  #receive(text: string): void {
+    this.#silentChecks = 0;
+    try {
+      const message = JSON.parse(text) as ServerMessage;
+      this.#cluster.ledgerId ??= message.ledgerId;
+      if (message.ping !== undefined) this.#send(`{"pong":${message.ping}}`);
+      else if (message.id !== undefined) this.#deliver(message.id, message, text.length);
+      else if (message.error) this.#close(new RequestError(message.error));
+    } catch (error) {
+      this.#close(error);
+    }
+  }
+
+  #deliver(id: number, message: ServerMessage, length: number): void {
+    const listener = this.#listeners.get(id);
+    if (message.error || message.end) {
+      this.#cancel(id);
+      listener?.onError(
+        message.error ? new RequestError(message.error) : connectionFailed("the node ended the stream"),
+      );
+    } else {
+      listener?.onMessage(message, length);
+    }
+  }
+
+  #cancel(id: number): void {
+    if (!this.#listeners.delete(id)) return;
+    if (this.#listeners.size === 0) this.#close(undefined);
+    else this.#send(`{"id":${id},"cancel":true}`);
+  }
+
+  #checkSilence(): void {
+    this.#silentChecks += 1;
+    if (this.#silentChecks > SILENT_CHECKS_MAX) {
+      this.#close(connectionFailed(`${this.endpoint}: no response within ${this.#cluster.failoverMs} ms`));
+    } else if (this.#silentChecks > 1) {
+      this.#send('{"ping":0}');
+    }
+  }
+
+  #close(error: unknown): void {
+    if (this.isClosed) return;
+    this.isClosed = true;
+    this.#unsent = undefined;
+    clearInterval(this.#watchdog);
+    this.#socket.close();
+    const listeners = [...this.#listeners.values()];
+    this.#listeners.clear();
+    for (const listener of listeners) listener.onError(error);
+  }
+}
+
+function createWebSocket(url: string): WebSocket {
+  if (typeof WebSocket !== "undefined") return new WebSocket(url);
+  throw new TypeError("WebSocket is not available: use Node.js 22, or run Node.js 20 with --experimental-websocket");
+}

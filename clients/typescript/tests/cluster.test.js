@@ -1,0 +1,90 @@
+/** The client against a real cluster, with lost responses and a hung leader. */
+
+import assert from "node:assert/strict";
+import { after, test } from "node:test";
+import { Client } from "counterfoil";
+import { startCluster, until } from "./dev.js";
+
+const cluster = await startCluster();
+const { endpoints } = cluster;
+const client = new Client({ endpoints });
+after(() => Promise.all([client.close(), cluster.stop()]));
+
+function order(side, quantity, limitPrice, marketId = 1) {
+  return { newOrder: { accountId: side === "BUY" ? 1001n : 1002n, marketId, side, quantity, limitPrice } };
+}
+
+test("an amount above 2^53 is transferred exactly, and once although the response is lost", async () => {
+  let calls = 0;
+  const lossy = async (url, init) => {
+    const response = await fetch(url, init);
+    return response.ok && ++calls === 1 ? new Response("Bad Gateway", { status: 502 }) : response;
+  };
+  await client.execute({ createAccount: { accountId: 77n } });
+  const transfer = { debitAccountId: 1n, creditAccountId: 77n, assetId: "USD", amount: 2n ** 53n + 1n };
+  assert.equal((await new Client({ endpoints, fetch: lossy }).execute({ transfer })).duplicate, true);
+  const [{ posted, reserved }] = (await client.call("GetAccount", { accountId: 77n })).balances;
+  assert.deepEqual([posted, reserved], [transfer.amount, 0n]);
+});
+
+test("errors and rejections are reported, and a session continues after them", async () => {
+  const session = client.session();
+  for (const sender of [client, session]) {
+    await assert.rejects(sender.execute(order("BUY", 1n, 1n, "NO/SUCH")), { code: "NOT_FOUND", isRetryable: false });
+    await assert.rejects(sender.execute(order("BUY", 0n, 1n)), { path: /newOrder\.quantity$/ });
+    const rejection = "REJECTION_INSUFFICIENT_AVAILABLE";
+    await assert.rejects(sender.execute(order("SELL", 99_999n, 1n)), { rejection });
+    assert.equal((await sender.submit([order("SELL", 99_999n, 1n)]))[0].rejection, rejection);
+  }
+  await assert.rejects(session.execute({ key: "é".repeat(600_000) }), { reason: "MESSAGE_TOO_LARGE" });
+  await session.close();
+  await assert.rejects(session.execute(order("BUY", 1n, 1n)), /closed/);
+  await assert.rejects(client.book("NO/SUCH").next(), { code: "NOT_FOUND" });
+});
+
+test("a session keeps its order, and the book, trades and candles equal the ledger's, when the leader hangs", async (t) => {
+  const leader = await cluster.leader();
+  const trader = new Client({ endpoints: leader.endpoints });
+  t.after(() => [trader.close(), process.kill(leader.pid, "SIGCONT")]);
+  const [trades, candles] = [[], new Map()];
+  let book;
+  const follow = async (stream, apply) => {
+    for await (const message of stream) apply(message);
+  };
+  const streams = Promise.all([
+    follow(trader.stream("StreamTrades", { marketId: 1, fromSequence: 1n }), (it) => trades.push(...it.trades)),
+    follow(trader.stream("StreamCandles", { marketId: 1 }), (it) =>
+      it.candles.map((candle) => candles.set(candle.time, candle)),
+    ),
+    follow(trader.book(1), (update) => {
+      book = update;
+    }),
+  ]);
+  await until(() => book);
+  const session = trader.session();
+  const send = (_, index) =>
+    session.execute(order(index % 2 ? "BUY" : "SELL", BigInt(1 + (index % 7)), BigInt(100 + ((index * index) % 41))));
+  const results = Array.from({ length: 1_200 }, send);
+  await results[50];
+  process.kill(leader.pid, "SIGSTOP");
+  await Promise.all(results);
+  // These orders reach the book as changes, after its new snapshot.
+  await until(async () => book.sequence >= (await results.at(-1)).position.sequence);
+  results.push(...Array.from({ length: 200 }, send));
+  const ids = (await Promise.all(results)).map((result) => result.order.orderId);
+  assert.ok(ids.every((id, index) => index === 0 || id > ids[index - 1]));
+
+  const expected = [];
+  for await (const page of trader.pages("ListTrades", { marketId: 1, page: { size: 300 } }))
+    expected.push(...page.trades);
+  const candleTrades = () => [...candles.values()].reduce((sum, candle) => sum + Number(candle.trades), 0);
+  await until(
+    () => book.sequence >= ids.at(-1) && trades.length >= expected.length && candleTrades() === expected.length,
+  );
+  const { bids, asks, lastPrice } = await trader.call("GetBook", { marketId: 1, depth: 1_000 });
+  assert.ok(expected.length > 300 && bids.length > 1 && asks.length > 1);
+  assert.deepEqual([book.bids, book.asks, book.lastPrice, trades], [bids, asks, lastPrice, expected]);
+  trader.close();
+  await streams;
+  assert.equal(book.isLive, false);
+});
