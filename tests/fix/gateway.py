@@ -8,14 +8,25 @@ from pathlib import Path
 class Gateway:
     """Gateways with the same directory share their session store. `sessions` maps each CompID to its settings."""
 
-    def __init__(self, binary: Path, directory: Path, port: int, endpoints: list[str], sessions: dict[str, dict]) -> None:
+    def __init__(
+        self,
+        binary: Path,
+        directory: Path,
+        port: int,
+        endpoints: list[str],
+        sessions: dict[str, dict],
+        certificates: Path | None = None,
+    ) -> None:
         self.binary, self.port = binary, port
         self.config, self.log = directory / f"gateway-{port}.toml", directory / f"gateway-{port}.log"
         tables = [
             ("", {"listen": f"127.0.0.1:{port}", "comp_id": "COUNTERFOIL", "store_dir": str(directory / "store")}),
-            ("[cluster]", {"endpoints": endpoints}),
+            ("[cluster]", {"endpoints": endpoints} | ({"ca_file": f"{certificates}/node-ca.pem"} if certificates else {})),
             *(("[[session]]", {"comp_id": name, "messages_per_second": 0} | settings) for name, settings in sessions.items()),
         ]
+        if certificates:
+            files = {"certificate_file": "node", "key_file": "node-key", "client_ca_file": "client-ca"}
+            tables.append(("[tls]", {key: f"{certificates}/{name}.pem" for key, name in files.items()}))
         with self.config.open("w") as config:
             for header, values in tables:
                 print(header, *(f"{key} = {json.dumps(value)}" for key, value in values.items()), sep="\n", file=config)

@@ -1,40 +1,35 @@
-"""A TCP relay in front of a gateway. Loopback alone never loses the messages in flight when a gateway crashes."""
+"""A TCP relay in front of a gateway. It can add TLS, and lose messages in flight, which loopback alone never does."""
 
+import asyncio
 import socket
 import threading
-from contextlib import suppress
-
-from support import disconnect
+from contextlib import closing, suppress
 
 
 class Link:
-    def __init__(self, gateway):
-        self.gateway = gateway
-        self.listener = socket.create_server(("127.0.0.1", 0))
-        self.port = self.listener.getsockname()[1]
+    def __init__(self, gateway, tls=None):
+        self.gateway, self.tls = gateway, tls
+        listener = socket.create_server(("127.0.0.1", 0))
+        self.port = listener.getsockname()[1]
         self.clients, self.muted = [], set()
-        threading.Thread(target=self.accept, daemon=True).start()
+        threading.Thread(target=asyncio.run, args=[self.serve(listener)], daemon=True).start()
 
     def mute(self):
         """Discards everything that the gateway sends on the current connections from now on."""
         self.muted = set(self.clients)
 
-    def accept(self):
-        while True:
-            client, _ = self.listener.accept()
-            try:
-                server = socket.create_connection(("127.0.0.1", self.gateway.port))
-            except OSError:
-                client.close()
-                continue
-            self.clients.append(client)
-            for pair in ((client, server), (server, client)):
-                threading.Thread(target=self.relay, args=pair, daemon=True).start()
+    async def serve(self, listener):
+        await (await asyncio.start_server(self.connect, sock=listener)).serve_forever()
 
-    def relay(self, source, target):
-        with source:
-            with suppress(OSError):
-                while data := source.recv(65_536):
-                    if target not in self.muted:
-                        target.sendall(data)
-            disconnect(source, target)
+    async def connect(self, from_client, to_client):
+        self.clients.append(to_client)
+        with closing(to_client), suppress(OSError):
+            from_gateway, to_gateway = await asyncio.open_connection("127.0.0.1", self.gateway.port, ssl=self.tls)
+            await asyncio.gather(self.relay(from_client, to_gateway), self.relay(from_gateway, to_client))
+
+    async def relay(self, source, target):
+        with closing(target), suppress(OSError):
+            while data := await source.read(65_536):
+                if target not in self.muted:
+                    target.write(data)
+                    await target.drain()

@@ -19,7 +19,7 @@ pub enum RequestError {
     UnknownSymbol(String),
     #[error("the request must name a symbol")]
     MissingSymbol,
-    #[error("there are no markets that this session may read")]
+    #[error("there are no listed markets")]
     NoMarkets,
     #[error("a subscription with this id is active")]
     DuplicateId,

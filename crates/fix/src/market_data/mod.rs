@@ -111,8 +111,7 @@ impl Context {
         permit.ok_or(RequestError::Limit)
     }
 
-    /// Returns the market with this symbol, or all listed markets that the principal may read, and the sequence of that
-    /// linearizable read.
+    /// Returns the market with this symbol, or all listed markets, and the sequence of that linearizable read.
     async fn markets(&self, symbol: Option<&str>) -> Result<(Vec<api::Market>, u64), RequestError> {
         let sequence = |position: Option<api::Position>| position.map_or(0, |position| position.sequence);
         if let Some(symbol) = symbol {
