@@ -64,6 +64,8 @@ fn the_script_covers_every_subcommand() {
     missing.retain(|leaf| !lines.iter().any(|line| line.starts_with(&format!("{leaf} "))));
     // These require other servers, so tests/export runs them.
     missing.retain(|leaf| !["export postgres", "export webhook"].contains(&leaf.as_str()));
+    // The gateway requires a FIX client, so tests/fix_gateway runs it.
+    missing.retain(|leaf| leaf != "fix");
     assert!(missing.is_empty(), "add these subcommands to tests/cli/every_subcommand.txt: {missing:#?}");
 }
 

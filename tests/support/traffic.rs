@@ -79,6 +79,8 @@ pub async fn execute(channels: &[Channel], command: Command) -> CommandResult {
         match client.execute(request).await {
             Ok(response) => return response.into_inner().result.expect("a result"),
             Err(status) if is_retryable(status.code()) => {}
+            // Only transport errors have a source. tonic reports the GOAWAY of a stopping node as `Internal`.
+            Err(status) if std::error::Error::source(&status).is_some() => {}
             Err(status) => panic!("request failed: {status}"),
         }
         assert!(Instant::now() < deadline, "no node returned a result");
