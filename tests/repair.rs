@@ -151,6 +151,7 @@ async fn node_with_corrupt_files_is_repaired_from_its_peers_under_load() {
 
 /// Simulates bad sectors: the files exist, but reading them fails.
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow: .ci/nightly runs it"]
 async fn node_with_read_errors_is_repaired() {
     if !crate::support::tools::has_strace() {
         return;

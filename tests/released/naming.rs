@@ -173,6 +173,7 @@ async fn assert_upgrades_and_names(release: &str) {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow: .ci/nightly runs it"]
 async fn level_1_cluster_upgrades_under_load_and_names_its_accounts() {
     assert_upgrades_and_names(LEVEL_1).await;
 }

@@ -123,6 +123,7 @@ fn a_transfer_that_would_lose_command_ids_is_rejected() {
 }
 
 #[test]
+#[ignore = "slow: .ci/nightly runs it"]
 fn a_power_failure_during_an_installation_leaves_the_old_state_or_the_new_one() {
     let sender = Files::pruned();
     let sender = sender.open();
