@@ -8,7 +8,7 @@ import type { Calls, CommandInput, CommandResult, PageInput, Streams } from "./g
 import { call } from "./http.js";
 import type { CallOptions, ClientOptions } from "./options.js";
 import { Session } from "./session.js";
-import { Subscriber } from "./streams.js";
+import { Subscriber, stoppable } from "./streams.js";
 
 /** The methods that return their results in pages. */
 export type PagedMethod = {
@@ -81,18 +81,22 @@ export class Client {
     request: Streams[Name]["request"] = {},
     options: CallOptions = {},
   ): AsyncGenerator<Streams[Name]["response"], void> {
-    return this.#subscriber.stream(name, request, options) as AsyncGenerator<Streams[Name]["response"], void>;
+    return stoppable((stop) => this.#subscriber.stream(name, request, options, stop));
   }
 
   /** Maintains a market's order book, and yields the same object after the snapshot and after each change. */
-  async *book(marketId: number | string, options: CallOptions = {}): AsyncGenerator<OrderBook, void> {
+  book(marketId: number | string, options: CallOptions = {}): AsyncGenerator<OrderBook, void> {
+    return stoppable((stop) => this.#book(marketId, options, stop));
+  }
+
+  async *#book(marketId: number | string, options: CallOptions, stop: AbortSignal): AsyncGenerator<OrderBook, void> {
     const book = new OrderBook();
     const onRetry = (error: RequestError): void => {
       book.interrupt();
       options.onRetry?.(error);
     };
     try {
-      for await (const message of this.stream("StreamBook", { marketId }, { ...options, onRetry })) {
+      for await (const message of this.#subscriber.stream("StreamBook", { marketId }, { ...options, onRetry }, stop)) {
         if (book.apply(message)) yield book;
       }
     } finally {

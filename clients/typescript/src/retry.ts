@@ -9,6 +9,8 @@ const BACKOFF_INITIAL_MS = 10;
 const BACKOFF_MAX_MS = 500;
 /** The errors that another node would not avoid. */
 const SAME_NODE_REASONS = ["ARCHIVE_UNAVAILABLE", "OVERLOADED", "SLOW_READER"];
+/** The backoff after each error. The streams of a failed connection share it, so that they reconnect together. */
+const backoffs = new WeakMap<RequestError, Promise<void>>();
 
 /** The node and the token of one attempt. */
 export interface Attempt {
@@ -21,29 +23,29 @@ export class Retry {
   readonly #options: CallOptions;
   readonly #timeoutMs: number;
   readonly #controller = new AbortController();
-  readonly #cancel = (): void => {
+  isCancelled = false;
+  readonly cancel = (): void => {
+    this.isCancelled = true;
     this.#controller.abort(cancelled(this.#cluster.isClosed ? "the client is closed" : "the request was cancelled"));
   };
   #backoffMs = BACKOFF_INITIAL_MS;
   #deadline: ReturnType<typeof setTimeout> | undefined;
   #lastError: RequestError | undefined;
+  /** The time of the first consecutive error with the reason of `#lastError`. */
+  #failingSince = 0;
 
   constructor(cluster: Cluster, options: CallOptions) {
     this.#cluster = cluster;
     this.#options = options;
     this.#timeoutMs = checkDuration("timeoutMs", options.timeoutMs ?? cluster.options.timeoutMs ?? TIMEOUT_MS);
-    cluster.operations.add(this.#cancel);
-    options.signal?.addEventListener("abort", this.#cancel);
-    if (this.isCancelled) this.#cancel();
+    cluster.operations.add(this.cancel);
+    options.signal?.addEventListener("abort", this.cancel);
+    if (cluster.isClosed || options.signal?.aborted) this.cancel();
   }
 
   /** Aborts with a `RequestError` at the deadline, or when the operation is cancelled. */
   get signal(): AbortSignal {
     return this.#controller.signal;
-  }
-
-  get isCancelled(): boolean {
-    return this.#cluster.isClosed || this.#options.signal?.aborted === true;
   }
 
   /** Begins an attempt. Throws if the operation must end. */
@@ -81,18 +83,26 @@ export class Retry {
   async failed(error: unknown, attempt: Attempt): Promise<void> {
     this.signal.throwIfAborted();
     if (!this.allows(error, attempt)) throw error;
+    if (error.reason !== this.#lastError?.reason) this.#failingSince = performance.now();
     this.#lastError = error;
+    // A stream gets this error after it has opened, when its deadline no longer runs.
+    if (error.reason === "ARCHIVE_UNAVAILABLE" && performance.now() - this.#failingSince > this.#timeoutMs) {
+      this.#cluster.failOver(attempt.endpoint);
+      throw deadlineExceeded(this.#timeoutMs, error);
+    }
     if (!SAME_NODE_REASONS.includes(error.reason)) this.#cluster.failOver(attempt.endpoint);
     this.#options.onRetry?.(error);
     this.#cluster.options.onRetry?.(error);
     // The jitter keeps clients that failed together from retrying together.
-    await new Promise((resolve) => setTimeout(resolve, (this.#backoffMs * (1 + Math.random())) / 2));
+    const delayMs = (this.#backoffMs * (1 + Math.random())) / 2;
+    if (!backoffs.has(error)) backoffs.set(error, new Promise((resolve) => setTimeout(resolve, delayMs)));
+    await backoffs.get(error);
     this.#backoffMs = Math.min(2 * this.#backoffMs, BACKOFF_MAX_MS);
   }
 
   dispose(): void {
     this.stopDeadline();
-    this.#cluster.operations.delete(this.#cancel);
-    this.#options.signal?.removeEventListener("abort", this.#cancel);
+    this.#cluster.operations.delete(this.cancel);
+    this.#options.signal?.removeEventListener("abort", this.cancel);
   }
 }

@@ -6,7 +6,14 @@
 import type { Cluster } from "./cluster.js";
 import { decode, encode } from "./codec.js";
 import { accepted, withId } from "./commands.js";
-import { CommandRejectedError, cancelled, fromSessionError, RequestError, withCommands } from "./errors.js";
+import {
+  CommandRejectedError,
+  cancelled,
+  connectionFailed,
+  fromSessionError,
+  RequestError,
+  withCommands,
+} from "./errors.js";
 import type { CancelSessionAfterInput, CommandInput, CommandResult, SessionResponse } from "./generated/api.js";
 import { METHODS } from "./generated/schema.js";
 import type { CallOptions } from "./options.js";
@@ -38,6 +45,10 @@ export class Session {
   #sent = 0;
   #commandsInFlight = 0;
   #lastNumber = 0n;
+  /** The time at which the session began to wait for the next response. */
+  #waitingSince = 0;
+  /** The number of consecutive connections that were closed because a response was late. */
+  #stalls = 0;
   #call: SocketCall | undefined;
   #isConnecting = false;
   #isClosing = false;
@@ -86,13 +97,19 @@ export class Session {
     return { number, commands, params: checkSize(encode(METHODS.Session.input, { requestNumber: number, commands })) };
   }
 
+  /** Returns the requests that register these timers again. */
+  #registrations(keys: string[]): Request[] {
+    if (keys.length === 0) return [];
+    // A pending command may already have changed a timer, and its retry would not repeat that change.
+    const changed = new Set(this.#pending.flatMap((request) => request.commands.map(timerKey)));
+    const timers = keys.filter((key) => !changed.has(key)).flatMap((key) => this.#timers.get(key) ?? []);
+    return timers.map((timer) => this.#request([timer]));
+  }
+
   #connect(): void {
     this.#isConnecting = false;
-    const requests = this.#pending.filter((request) => request.caller);
-    // A command that was in flight may have changed a timer, and its retry would not repeat that change.
-    const changed = new Set(requests.flatMap((request) => request.commands.map(timerKey)));
-    const timers = [...this.#timers].filter(([key]) => !changed.has(key));
-    this.#pending = [...timers.map(([, timer]) => this.#request([timer])), ...requests];
+    this.#pending = this.#pending.filter((request) => request.caller);
+    this.#pending = [...this.#registrations([...this.#timers.keys()]), ...this.#pending];
     this.#sent = 0;
     this.#commandsInFlight = 0;
     if (this.#pending.length === 0) return;
@@ -102,6 +119,7 @@ export class Session {
         onMessage: ({ data }) =>
           data && this.#receive(decode(METHODS.Session.output, data) as SessionResponse, attempt),
         onError: (error) => this.#reconnect(error, attempt),
+        onHeartbeat: () => this.#checkProgress(attempt),
       });
       this.#flush();
     } catch (error) {
@@ -119,11 +137,20 @@ export class Session {
     );
   }
 
+  /** Throws if the node sends heartbeats but no responses. The limit doubles, because every node may be slow. */
+  #checkProgress({ endpoint }: Attempt): void {
+    const limitMs = this.#cluster.failoverMs * 2 ** this.#stalls;
+    if (this.#sent === 0 || performance.now() - this.#waitingSince <= limitMs) return;
+    this.#stalls += 1;
+    throw connectionFailed(`${endpoint}: no response to a command within ${limitMs} ms`);
+  }
+
   #flush(): void {
     if (this.#pending.length > 0) this.#retry.startDeadline();
     while (this.#call && this.#commandsInFlight < IN_FLIGHT_MAX) {
       const request = this.#pending[this.#sent];
       if (!request) return;
+      if (this.#sent === 0) this.#waitingSince = performance.now();
       this.#sent += 1;
       this.#commandsInFlight += request.commands.length;
       this.#call.send(request.params);
@@ -141,11 +168,17 @@ export class Session {
     // The session must not continue without the protection of its timers.
     if (!request.caller) accepted(response.results[0]);
     this.#pending.shift();
+    this.#waitingSince = performance.now();
     this.#sent -= 1;
     this.#commandsInFlight -= request.commands.length;
     // A registration alone is not progress for the requests that wait after it.
-    if (request.caller || this.#pending.length === 0) this.#retry.succeeded();
+    if (request.caller || this.#pending.length === 0) {
+      this.#retry.succeeded();
+      this.#stalls = 0;
+    }
     if (error) {
+      // A reconnect may have left these timers to the failed request.
+      this.#pending.push(...this.#registrations(request.commands.flatMap((command) => timerKey(command) ?? [])));
       request.caller?.reject(withCommands(error, request.commands));
     } else {
       this.#noteTimers(request.commands, response.results);

@@ -5,6 +5,9 @@ import { connectionFailed, type ErrorBody, RequestError } from "./errors.js";
 
 /** The number of checks for silence per `failoverMs`. Counting checks tolerates timers that a browser delays. */
 const SILENT_CHECKS_MAX = 4;
+/** The number of checks for which a connection is new, and may still be receiving its snapshots. */
+const STARTUP_CHECKS = 10 * SILENT_CHECKS_MAX;
+const TIMEOUT_FACTOR_MAX = 8;
 /** The node closes the connection after a message of more than 1 MiB. This limit leaves room for the envelope. */
 const PARAMS_BYTES_MAX = 2 ** 20 - 128;
 
@@ -23,6 +26,8 @@ export interface ServerMessage {
 export interface Listener {
   onMessage(message: ServerMessage, length: number): void;
   onError(error: unknown): void;
+  /** Called every second during a session. An exception closes the connection. */
+  onHeartbeat?(): void;
 }
 
 export interface SocketCall {
@@ -44,6 +49,10 @@ export function checkSize(params: string): string {
 export class Socket {
   readonly endpoint: string;
   isClosed = false;
+  /** The `timeoutFactor` for the next connection. A large message on a slow link looks like silence. */
+  nextTimeoutFactor = 1;
+  #timeoutFactor: number;
+  #checks = 0;
   readonly #cluster: Cluster;
   readonly #socket: WebSocket;
   readonly #listeners = new Map<number, Listener>();
@@ -54,7 +63,9 @@ export class Socket {
   #lastId = 0;
   #silentChecks = 0;
 
-  constructor(cluster: Cluster, endpoint: string) {
+  /** While the connection is new, it tolerates a silence of `timeoutFactor` times `failoverMs`. */
+  constructor(cluster: Cluster, endpoint: string, timeoutFactor = 1) {
+    this.#timeoutFactor = timeoutFactor;
     this.#cluster = cluster;
     this.endpoint = endpoint;
     this.#socket = (cluster.options.createWebSocket ?? createWebSocket)(
@@ -93,15 +104,21 @@ export class Socket {
 
   #receive(text: string): void {
     this.#silentChecks = 0;
+    if (this.#checks > STARTUP_CHECKS) this.#timeoutFactor = 1;
     try {
       const message = JSON.parse(text) as ServerMessage;
       this.#cluster.ledgerId ??= message.ledgerId;
-      if (message.ping !== undefined) this.#send(`{"pong":${message.ping}}`);
+      if (message.ping !== undefined) this.#heartbeat(message.ping);
       else if (message.id !== undefined) this.#deliver(message.id, message, text.length);
       else if (message.error) this.#close(new RequestError(message.error));
     } catch (error) {
       this.#close(error);
     }
+  }
+
+  #heartbeat(ping: number): void {
+    this.#send(`{"pong":${ping}}`);
+    for (const listener of this.#listeners.values()) listener.onHeartbeat?.();
   }
 
   #deliver(id: number, message: ServerMessage, length: number): void {
@@ -124,8 +141,11 @@ export class Socket {
 
   #checkSilence(): void {
     this.#silentChecks += 1;
-    if (this.#silentChecks > SILENT_CHECKS_MAX) {
-      this.#close(connectionFailed(`${this.endpoint}: no response within ${this.#cluster.failoverMs} ms`));
+    this.#checks += 1;
+    if (this.#silentChecks > SILENT_CHECKS_MAX * this.#timeoutFactor) {
+      this.nextTimeoutFactor = Math.min(2 * this.#timeoutFactor, TIMEOUT_FACTOR_MAX);
+      const limitMs = this.#cluster.failoverMs * this.#timeoutFactor;
+      this.#close(connectionFailed(`${this.endpoint}: no response within ${limitMs} ms`));
     } else if (this.#silentChecks > 1) {
       this.#send('{"ping":0}');
     }

@@ -1,17 +1,18 @@
 /** Streams that resume after a failure. A client's streams share one WebSocket. */
 
+import { CandleCursor } from "./candles.js";
 import type { Cluster } from "./cluster.js";
 import { decode, encode } from "./codec.js";
 import { RequestError } from "./errors.js";
-import type { StreamCandlesRequestInput, StreamCandlesResponse, Streams } from "./generated/api.js";
+import type { Streams } from "./generated/api.js";
 import { METHODS } from "./generated/schema.js";
+import * as http from "./http.js";
 import type { CallOptions } from "./options.js";
 import { type Attempt, Retry } from "./retry.js";
 import { checkSize, type ServerMessage, Socket } from "./socket.js";
 
 /** The length of JSON that a stream buffers. A WebSocket cannot pause, so a longer backlog cancels the call. */
 const BUFFER_LENGTH_MAX = 8 * 2 ** 20;
-const CANDLE_SECONDS_DEFAULT = 60;
 
 export class Subscriber {
   readonly #cluster: Cluster;
@@ -21,22 +22,32 @@ export class Subscriber {
     this.#cluster = cluster;
   }
 
-  async *stream(name: keyof Streams, request: object, options: CallOptions): AsyncGenerator<unknown, void> {
+  async *stream<Name extends keyof Streams>(
+    name: Name,
+    request: object,
+    options: CallOptions,
+    stop: AbortSignal,
+  ): AsyncGenerator<Streams[Name]["response"], void> {
     if (!Object.hasOwn(METHODS, name) || !METHODS[name].isStream) throw new TypeError(`${name} is not a stream`);
     const { path, input, output } = METHODS[name];
     const retry = new Retry(this.#cluster, options);
-    let next = request;
+    stop.addEventListener("abort", retry.cancel);
+    const cursor = this.#cursor(name, request, { ...options, signal: retry.signal });
     try {
       for (;;) {
         const attempt = retry.begin();
         try {
-          for await (const message of this.#subscribe(path, checkSize(encode(input, next)), attempt, retry.signal)) {
-            const data = message.data === undefined ? undefined : decode(output, message.data);
-            next = { ...next, ...resumePosition(name, next, message, data) };
-            retry.stopDeadline();
-            if (data === undefined) continue;
-            retry.succeeded();
-            yield data;
+          const params = checkSize(encode(input, cursor.request));
+          for await (const message of this.#subscribe(path, params, attempt, retry.signal)) {
+            let data: unknown;
+            if (message.open) {
+              data = await cursor.open(message);
+              retry.stopDeadline();
+            } else if (message.data) {
+              data = cursor.advance(decode(output, message.data), message);
+              retry.succeeded();
+            }
+            if (data) yield data as Streams[Name]["response"];
           }
         } catch (error) {
           await retry.failed(error, attempt);
@@ -49,6 +60,15 @@ export class Subscriber {
     }
   }
 
+  #cursor(name: keyof Streams, request: object, options: CallOptions): Cursor {
+    if (name === "Watch" || name === "StreamTrades") return sequenceCursor(request);
+    if (name === "StreamCandles") {
+      return new CandleCursor(request, (query) => http.call(this.#cluster, "ListCandles", query, options));
+    }
+    // The other streams start with a snapshot.
+    return { request, open: () => undefined, advance: (data) => data };
+  }
+
   /** Yields the messages of one call, and then throws the error that ended it. */
   async *#subscribe(
     path: string,
@@ -57,7 +77,7 @@ export class Subscriber {
     signal: AbortSignal,
   ): AsyncGenerator<ServerMessage> {
     if (this.#socket?.endpoint !== attempt.endpoint || this.#socket.isClosed) {
-      this.#socket = new Socket(this.#cluster, attempt.endpoint);
+      this.#socket = new Socket(this.#cluster, attempt.endpoint, this.#socket?.nextTimeoutFactor);
     }
     const buffer: [ServerMessage, number][] = [];
     let bufferLength = 0;
@@ -107,16 +127,36 @@ export class Subscriber {
   }
 }
 
-/** Returns the request fields with which a stream continues after this message. */
-function resumePosition(name: keyof Streams, request: object, message: ServerMessage, data: unknown): object {
-  if (name === "Watch" || name === "StreamTrades") {
-    const fromSequence = message.sequence ? BigInt(message.sequence) + 1n : message.open?.fromSequence;
-    return fromSequence ? { fromSequence } : {};
-  }
-  if (name !== "StreamCandles") return {};
-  const latest = (data as StreamCandlesResponse | undefined)?.candles.at(-1);
-  if (latest) return { fromTime: latest.time };
-  // Without a start time, a new call would omit the intervals that ended in the meantime.
-  const { fromTime, intervalSeconds } = request as StreamCandlesRequestInput;
-  return fromTime ? {} : { fromTime: new Date(Date.now() - 1_000 * (intervalSeconds || CANDLE_SECONDS_DEFAULT)) };
+/** Tracks the position of a stream. Both methods return the message to yield, if any. */
+interface Cursor {
+  /** The request with which the stream resumes. */
+  readonly request: object;
+  open(message: ServerMessage): unknown;
+  advance(data: unknown, message: ServerMessage): unknown;
+}
+
+function sequenceCursor(initial: object): Cursor {
+  const request: { fromSequence?: bigint } = { ...initial };
+  return {
+    request,
+    open({ open }: ServerMessage): void {
+      if (open?.fromSequence) request.fromSequence = BigInt(open.fromSequence);
+    },
+    advance(data: unknown, { sequence }: ServerMessage): unknown {
+      if (sequence) request.fromSequence = BigInt(sequence) + 1n;
+      return data;
+    },
+  };
+}
+
+/** Makes a generator's `return` abort the signal `stop`. Otherwise, `return` would wait for the next message. */
+export function stoppable<T>(create: (stop: AbortSignal) => AsyncGenerator<T, void>): AsyncGenerator<T, void> {
+  const controller = new AbortController();
+  const generator = create(controller.signal);
+  const finish = generator.return.bind(generator);
+  generator.return = (): Promise<IteratorResult<T, void>> => {
+    controller.abort();
+    return finish();
+  };
+  return generator;
 }

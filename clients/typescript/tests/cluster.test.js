@@ -42,6 +42,27 @@ test("errors and rejections are reported, and a session continues after them", a
   await assert.rejects(client.book("NO/SUCH").next(), { code: "NOT_FOUND" });
 });
 
+test("a candle stream reports the trades that were cancelled while it was disconnected", async (t) => {
+  let socket;
+  const createWebSocket = (url) => {
+    socket = new WebSocket(url);
+    return socket;
+  };
+  const reader = new Client({ endpoints, createWebSocket });
+  t.after(() => reader.close());
+  await client.submit([order("SELL", 3n, 100n, 2), order("BUY", 1n, 100n, 2), order("BUY", 2n, 100n, 2)]);
+  const { trades } = await client.call("ListTrades", { marketId: 2 });
+  const stream = reader.stream("StreamCandles", { marketId: 2, intervalSeconds: 604_800, fromTime: 1n });
+  const [{ time }] = (await stream.next()).value.candles;
+  const updates = [];
+  for (const { tradeId } of trades) {
+    socket.onerror();
+    await client.execute({ cancelTrade: { tradeId } });
+    updates.push((await stream.next()).value);
+  }
+  assert.deepEqual([updates[0].candles[0].quantity, updates[1].removedTimes], [2n, [time]]);
+});
+
 test("a session keeps its order, and the book, trades and candles equal the ledger's, when the leader hangs", async (t) => {
   const leader = await cluster.leader();
   const trader = new Client({ endpoints: leader.endpoints });

@@ -1,6 +1,7 @@
 /** The behaviour that needs no cluster, with scripted transports. */
 
 import assert from "node:assert/strict";
+import { createRequire } from "node:module";
 import { test } from "node:test";
 import { Client, formatAmount, parseAmount } from "counterfoil";
 import { until } from "./dev.js";
@@ -138,4 +139,111 @@ test("a session registers its timer again with a new id, before it retries", asy
   // The pending command itself was not rejected: its outcome is unknown.
   await assert.rejects(pending, { name: "RequestError", reason: "SESSION_CLOSED", isRetryable: true });
   assert.equal((await session.closed).rejection, "REJECTION_NOT_ALLOWED");
+});
+
+test("a session registers a timer again if the request that would have changed it fails", async (t) => {
+  const { client, accept } = scripted(t);
+  const session = client.session();
+  const timer = (seconds) => session.execute({ cancelSessionAfter: { accountId: 1n, seconds, whileConnected: true } });
+  const [, change] = [timer(5), timer(-1)];
+  const old = await accept();
+  old.reply({ data: { requestNumber: "1", results: [{}] } });
+  old.onclose();
+  const socket = await accept();
+  socket.reply({ data: { requestNumber: "2", error: { status: 3 } } });
+  await assert.rejects(change, { code: "INVALID_ARGUMENT" });
+  assert.equal(socket.sent.at(-1).params.commands[0].cancelSessionAfter.seconds, 5);
+});
+
+test("a session moves on from a node that sends only heartbeats", async (t) => {
+  let now = 0;
+  t.mock.method(performance, "now", () => now);
+  const { client, accept } = scripted(t);
+  const result = client.session().execute({ massCancel: { accountId: 1n } });
+  let socket;
+  // The second node gets twice the time.
+  for (const host of ["a", "b"]) {
+    socket = await accept();
+    assert.equal(socket.url, `wss://${host}.invalid/v1/websocket`);
+    now += 600_001;
+    socket.reply({ ping: 1 });
+  }
+  socket.reply({ data: { requestNumber: "1", results: [{ duplicate: true }] } });
+  assert.equal((await result).duplicate, true);
+});
+
+test("a resumed candle stream yields only the differences in its latest 1,000 candles", async (t) => {
+  const { client, accept } = scripted(t, { fetch: async () => Response.json({ candles: [{}] }) });
+  const candles = Array.from({ length: 1_002 }, (_, index) => ({ time: `${index + 1}`, quantity: "2" }));
+  const stream = client.stream("StreamCandles", { marketId: 1, fromTime: 1n });
+  const updates = [stream.next(), stream.next(), stream.next()];
+  let socket = await accept();
+  socket.reply({ data: { candles, throughSequence: "50" } });
+  socket.reply({ data: { candles: [{ time: "1", quantity: "1" }], throughSequence: "51" } });
+  socket.onclose();
+  socket = await accept();
+  assert.equal(socket.sent[1].params.fromTime, "3");
+  candles[700].quantity = "1";
+  socket.reply({ open: {} });
+  socket.reply({ data: { candles: candles.slice(3, 500), throughSequence: "20" } });
+  socket.reply({ data: { candles: candles.slice(500, -1), throughSequence: "60" } });
+  const { value } = await updates[2];
+  assert.deepEqual(value.removedTimes, [3n, 1_002n]);
+  assert.deepEqual(
+    value.candles.map((candle) => candle.time),
+    [701n],
+  );
+});
+
+test("return ends a stream that is waiting for a message", async (t) => {
+  const { client, accept } = scripted(t);
+  for (const stream of [client.book(1), client.stream("Watch")]) {
+    const next = stream.next();
+    const close = t.mock.method(await accept(), "close");
+    await stream.return();
+    assert.deepEqual([(await next).done, close.mock.callCount()], [true, 1]);
+  }
+});
+
+test("the streams of a failed connection reconnect together", async (t) => {
+  let connections = 0;
+  const createWebSocket = () => {
+    const socket = { close() {} };
+    connections += 1;
+    setImmediate(() => socket.onerror());
+    return socket;
+  };
+  const { client } = scripted(t, { createWebSocket, timeoutMs: 500 });
+  await Promise.allSettled(Array.from({ length: 100 }, () => client.book(1).next()));
+  assert.ok(connections < 20, `${connections} connections`);
+});
+
+test("a stream allows more time for a snapshot after a timeout", async (t) => {
+  t.mock.timers.enable({ apis: ["setInterval"] });
+  const { client, accept } = scripted(t, { failoverMs: 4 });
+  const first = client.book(1).next();
+  for (const sequence of ["1", "2"]) {
+    const socket = await accept();
+    for (let elapsed = 0; elapsed < 7; elapsed++) t.mock.timers.tick(1);
+    socket.reply({ data: { snapshot: { position: { sequence } } } });
+  }
+  assert.equal((await first).value.sequence, 2n);
+});
+
+test("a stream times out if the archive stays unavailable", async (t) => {
+  let now = 0;
+  t.mock.method(performance, "now", () => now);
+  const { client, accept } = scripted(t);
+  const first = client.stream("Watch", { fromSequence: 1n }).next();
+  for (now of [0, 30_001]) {
+    const socket = await accept();
+    socket.reply({ open: {} });
+    socket.reply({ error: { code: "UNAVAILABLE", reason: "ARCHIVE_UNAVAILABLE", message: "no archive" } });
+    if (now === 0) await new Promise(setImmediate);
+  }
+  await assert.rejects(first, { code: "DEADLINE_EXCEEDED", message: /no archive/ });
+});
+
+test("the package exports its manifest, which has no dependencies", () => {
+  assert.equal(createRequire(import.meta.url)("counterfoil/package.json").dependencies, undefined);
 });
