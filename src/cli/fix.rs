@@ -4,6 +4,7 @@ use std::io::Write as _;
 use std::path::{Path, PathBuf};
 
 use counterfoil_fix::{Config, DICTIONARY_XML, Gateway};
+use prometheus_client::registry::Registry;
 
 use super::CliError;
 use super::process::ShutdownSignal;
@@ -51,7 +52,10 @@ pub fn start_logging(logs_messages: bool) -> Result<(), CliError> {
 
 async fn serve(path: &Path) -> Result<(), CliError> {
     let mut shutdown = ShutdownSignal::listen()?;
-    let gateway = Gateway::bind(Config::load(path)?).await?;
+    let (config, mut registry) = (Config::load(path)?, Registry::default());
+    let metrics_address = config.metrics_listen;
+    let gateway = Gateway::bind(config, &mut registry)?;
+    super::metrics::start(metrics_address, registry).await?;
     writeln!(std::io::stdout(), "ready: {}", gateway.address())?;
     gateway.run(shutdown.recv()).await;
     Ok(())

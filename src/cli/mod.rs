@@ -15,6 +15,7 @@ mod error;
 mod export;
 mod fix;
 pub mod json;
+mod metrics;
 mod process;
 mod profiles;
 mod recover;

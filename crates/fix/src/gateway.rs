@@ -13,11 +13,11 @@ use counterfoil_net::tls::{Credentials, TlsFiles, TlsListener};
 use prometheus_client::metrics::counter::Counter;
 use prometheus_client::registry::Registry;
 use tokio::io::AsyncWriteExt as _;
-use tokio::net::TcpListener;
+use tokio::net::{TcpListener, TcpSocket};
 use tokio::sync::oneshot;
 use tokio::time::{interval, sleep, timeout};
 use tokio_util::sync::CancellationToken;
-use tokio_util::task::{AbortOnDropHandle, TaskTracker};
+use tokio_util::task::TaskTracker;
 use tonic::transport::server::Connected as _;
 use tracing::Instrument as _;
 
@@ -26,7 +26,7 @@ use crate::config::{Config, SessionConfig};
 use crate::connection::{Connection, first_message};
 use crate::dictionary::DICTIONARY;
 use crate::error::Error;
-use crate::metrics::{self, SessionMetrics};
+use crate::metrics::SessionMetrics;
 use crate::rate_limit::RateLimit;
 use crate::services::Services;
 use crate::session::{Outbox, Session, Stage, check_logon};
@@ -34,7 +34,7 @@ use crate::store::{self, Recovery, Store, StoreOptions};
 use crate::{logon, tags};
 
 /// The pause after a connection could not be accepted, such as when the process has no file descriptors left.
-pub(crate) const ACCEPT_PAUSE: Duration = Duration::from_millis(100);
+const ACCEPT_PAUSE: Duration = Duration::from_millis(100);
 /// The time within which a new connection must authenticate.
 const LOGON_TIMEOUT: Duration = Duration::from_secs(10);
 /// The maximum number of connections that have not logged on. A new one replaces the oldest, so that idle connections
@@ -47,6 +47,9 @@ const LOCK_PAUSE: Duration = Duration::from_millis(50);
 const RELOAD_INTERVAL: Duration = Duration::from_secs(10);
 /// The time that sessions have to log out when the gateway stops.
 const SHUTDOWN_TIMEOUT: Duration = Duration::from_secs(5);
+/// The size of a connection's send buffer. Linux resumes a blocked writer only after a third of the buffer has drained,
+/// so with the default of up to 4 MiB, a client that reads slowly would appear not to read at all.
+const SEND_BUFFER_BYTES: u32 = 128 << 10;
 
 type Stream = <TlsListener<TcpListener> as Listener>::Stream;
 
@@ -57,7 +60,6 @@ pub struct Gateway {
     address: SocketAddr,
     credentials: Option<Credentials>,
     acceptor: Arc<Acceptor>,
-    _metrics_server: Option<AbortOnDropHandle<()>>,
 }
 
 /// The state that all connections share.
@@ -76,16 +78,21 @@ struct Profile {
     metrics: SessionMetrics,
 }
 
-async fn listen(address: SocketAddr) -> Result<TcpListener, Error> {
-    TcpListener::bind(address).await.map_err(|error| Error::Listen(address, error))
+fn listen(address: SocketAddr) -> std::io::Result<TcpListener> {
+    let socket = if address.is_ipv4() { TcpSocket::new_v4() } else { TcpSocket::new_v6() }?;
+    socket.set_reuseaddr(true)?;
+    socket.set_send_buffer_size(SEND_BUFFER_BYTES)?;
+    socket.bind(address)?;
+    socket.listen(HANDSHAKES_MAX as u32)
 }
 
 impl Gateway {
-    /// Validates the configuration and opens the ports. The cluster need not be running.
+    /// Validates the configuration, registers the metrics and opens the FIX port. This requires a Tokio runtime, but
+    /// the cluster need not be running.
     ///
     /// # Errors
     /// Returns an error if the configuration is invalid, or a file or port that it names is unavailable.
-    pub async fn bind(config: Config) -> Result<Self, Error> {
+    pub fn bind(config: Config, registry: &mut Registry) -> Result<Self, Error> {
         config.validate().map_err(Error::Config)?;
         let files = config.tls.clone().map(|tls| TlsFiles {
             certificate: tls.certificate_file,
@@ -95,15 +102,10 @@ impl Gateway {
             allows_no_client_cert: true,
         });
         let credentials = files.map(Credentials::load).transpose()?;
-        let mut registry = Registry::with_prefix("counterfoil_fix");
-        let acceptor = Arc::new(Acceptor::new(config, &mut registry)?);
-        let listener = TlsListener::new(listen(acceptor.config.listen).await?, credentials.clone());
-        let address = listener.local_addr().map_err(|error| Error::Listen(acceptor.config.listen, error))?;
-        let server = match acceptor.config.metrics_listen {
-            Some(address) => Some(tokio::spawn(metrics::serve(registry, listen(address).await?))),
-            None => None,
-        };
-        Ok(Self { listener, address, credentials, acceptor, _metrics_server: server.map(AbortOnDropHandle::new) })
+        let acceptor = Arc::new(Acceptor::new(config, registry.sub_registry_with_prefix("counterfoil_fix"))?);
+        let listen_error = |error| Error::Listen(acceptor.config.listen, error);
+        let listener = TlsListener::new(listen(acceptor.config.listen).map_err(listen_error)?, credentials.clone());
+        Ok(Self { address: listener.local_addr().map_err(listen_error)?, listener, credentials, acceptor })
     }
 
     /// Returns the address for FIX connections.
@@ -258,5 +260,21 @@ impl Acceptor {
             }
         }
         Err(Error::session("the session is already logged on, on this gateway or another"))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use tokio::net::TcpStream;
+
+    use super::*;
+
+    #[tokio::test]
+    async fn the_kernel_buffers_little_output_for_a_slow_client() {
+        let listener = listen(([127, 0, 0, 1], 0).into()).unwrap();
+        let _client = TcpStream::connect(listener.local_addr().unwrap()).await.unwrap();
+        let socket = TcpSocket::from_std_stream(listener.accept().await.unwrap().0.into_std().unwrap());
+        // Linux doubles the requested size.
+        assert!((SEND_BUFFER_BYTES..=2 * SEND_BUFFER_BYTES).contains(&socket.send_buffer_size().unwrap()));
     }
 }

@@ -17,13 +17,16 @@
 //! 3. An incoming message counts as received only once its response is stored. Otherwise the client resends it, which is
 //!    safe because its ClOrdID is the command's idempotency key.
 //!
-//! The session layer is not a library's, because rules 2 and 3 need one commit for session and application state.
+//! The session layer is not taken from a library, because rules 2 and 3 require one commit for session and application
+//! state. The closest library, turbojet 0.9, does not provide the codec either: it keeps the cause of a malformed field
+//! private, although a Reject must state that cause, and it would enable every tokio feature in the node.
 
 pub mod codec;
 pub mod config;
 mod connection;
 mod dictionary;
 mod error;
+#[cfg(any(test, feature = "testing"))]
 pub mod fuzzing;
 mod gateway;
 mod instruments;

@@ -1,28 +1,9 @@
-//! The gateway's metrics, and the port that serves them to Prometheus.
+//! The gateway's metrics.
 
-use std::convert::Infallible;
-use std::time::Duration;
-
-use bytes::Bytes;
-use futures::{StreamExt as _, stream};
-use http_body_util::Full;
-use hyper::header::{CONTENT_TYPE, HeaderValue};
-use hyper::server::conn::http1;
-use hyper::service::service_fn;
-use hyper::{Response, StatusCode};
-use hyper_util::rt::TokioIo;
 use prometheus_client::metrics::counter::Counter;
 use prometheus_client::metrics::family::Family;
 use prometheus_client::metrics::gauge::Gauge;
 use prometheus_client::registry::Registry;
-use tokio::net::{TcpListener, TcpStream};
-use tokio::time::{sleep, timeout};
-
-use crate::gateway::ACCEPT_PAUSE;
-
-const SCRAPES_MAX: usize = 16;
-const SCRAPE_TIMEOUT: Duration = Duration::from_secs(10);
-const OPENMETRICS: &str = "application/openmetrics-text; version=1.0.0; charset=utf-8";
 
 macro_rules! session_metrics {
     ($($field:ident: $kind:ty, $name:literal, $help:literal;)*) => {
@@ -54,34 +35,4 @@ session_metrics! {
     resent: Counter, "messages_resent", "Stored messages that were resent";
     invalid: Counter, "messages_invalid", "Messages that were garbled or got a Reject";
     throttled: Counter, "messages_throttled", "Requests above the rate limit";
-}
-
-fn respond(registry: &Registry, path: &str) -> Response<Full<Bytes>> {
-    if path != "/metrics" {
-        let mut response = Response::new(Full::from("not found: use /metrics\n"));
-        *response.status_mut() = StatusCode::NOT_FOUND;
-        return response;
-    }
-    let mut text = String::new();
-    // Writing to a string cannot fail.
-    let _ = prometheus_client::encoding::text::encode(&mut text, registry);
-    let mut response = Response::new(Full::from(text));
-    response.headers_mut().insert(CONTENT_TYPE, HeaderValue::from_static(OPENMETRICS));
-    response
-}
-
-/// Serves `/metrics` until the future is dropped.
-pub async fn serve(registry: Registry, listener: TcpListener) {
-    let registry = &registry;
-    let serve_one = |accepted: std::io::Result<(TcpStream, _)>| async move {
-        let Ok((stream, _)) = accepted else { return sleep(ACCEPT_PAUSE).await };
-        let service =
-            service_fn(|request| std::future::ready(Ok::<_, Infallible>(respond(registry, request.uri().path()))));
-        let connection = http1::Builder::new().keep_alive(false).serve_connection(TokioIo::new(stream), service);
-        // Disconnects and timeouts of a scraper are not errors of the gateway.
-        let _ = timeout(SCRAPE_TIMEOUT, connection).await;
-    };
-    stream::poll_fn(|context| listener.poll_accept(context).map(Some))
-        .for_each_concurrent(SCRAPES_MAX, serve_one)
-        .await;
 }

@@ -2,9 +2,11 @@
 
 use std::net::SocketAddr;
 
+use counterfoil_client::{Client, api, calendar, id_to_bytes, random_id};
 use counterfoil_devcluster::{Layout, demo};
 use counterfoil_fix::Gateway;
 use counterfoil_fix::config::{ClusterConfig, Config, SessionConfig, SessionKind};
+use prometheus_client::registry::Registry;
 
 use crate::cli::CliError;
 use crate::cli::fix::start_logging;
@@ -13,12 +15,36 @@ use crate::cli::fix::start_logging;
 const PORT_OFFSET: u16 = 400;
 
 /// Starts the gateway, which runs until the process exits. Returns a description of how to log on.
-pub async fn start(layout: &Layout) -> Result<String, CliError> {
+pub async fn start(layout: &Layout, client: &Client) -> Result<String, CliError> {
     start_logging(false)?;
+    schedule_daily_close(client).await?;
     let config = config(layout);
     let summary = summary(&config);
-    tokio::spawn(Gateway::bind(config).await?.run(std::future::pending()));
+    tokio::spawn(Gateway::bind(config, &mut Registry::default())?.run(std::future::pending()));
     Ok(summary)
+}
+
+/// Gives each demo market without a schedule a 24-hour session that ends at midnight UTC. A FIX order is a day order by
+/// default, and a day order requires a scheduled close.
+async fn schedule_daily_close(client: &Client) -> Result<(), CliError> {
+    let hours = api::TradingCalendar {
+        zone: "UTC".to_owned(),
+        weekdays: (1..=7).collect(),
+        periods: vec![api::TradingPeriod { open_minute: 0, close_minute: 24 * 60 }],
+        ..Default::default()
+    };
+    let changes =
+        calendar::changes(&hours, jiff::Timestamp::now(), None).map_err(|error| CliError::Failed(Box::new(error)))?;
+    for market_id in demo::MARKETS {
+        let key = Some(api::get_market_request::Key::MarketId(market_id));
+        let market = client.get_market(api::GetMarketRequest { key, consistency: None }).await?.market;
+        if market.is_some_and(|market| market.schedule.is_empty() && !market.delisted) {
+            let set = api::SetTradingHours { market_id, changes: changes.clone(), calendar: Some(hours.clone()) };
+            let body = Some(api::command::Body::SetTradingHours(Box::new(set)));
+            client.execute(api::Command { id: id_to_bytes(random_id()), linked: false, body }).await?;
+        }
+    }
+    Ok(())
 }
 
 fn config(layout: &Layout) -> Config {

@@ -100,8 +100,8 @@ async fn prepare_and_wait(args: &Args, layout: &Layout, console: Option<&str>) -
     let ctl = hints::ctl(&program, layout, overridden);
     let (client, leader) = wait_until_ready(layout).await?;
     let demo = if args.bare { None } else { Some(demo::fill(&client).await?) };
-    let traders = if args.traders { Some(demo::Traders::open(client).await?) } else { None };
-    let fix = if args.fix { Some(fix::start(layout).await?) } else { None };
+    let traders = if args.traders { Some(demo::Traders::open(client.clone()).await?) } else { None };
+    let fix = if args.fix { Some(fix::start(layout, &client).await?) } else { None };
     let mut out = std::io::stdout().lock();
     writeln!(out, "data:  {}", args.dir.display())?;
     writeln!(out, "leader: node {leader}")?;

@@ -10,7 +10,6 @@ use std::time::Duration;
 use clap::Subcommand;
 use counterfoil_export::{Metrics, Options, Sink, export};
 use indicatif::{ProgressBar, ProgressFinish, ProgressStyle};
-use tokio::net::TcpListener;
 
 use super::CliError;
 use super::args::Connection;
@@ -72,12 +71,7 @@ pub fn run(args: &Args) -> Result<(), CliError> {
 
 async fn run_with(args: &Args, sink: impl Sink) -> Result<(), CliError> {
     let (client, mut shutdown, metrics) = (args.connection.client()?, ShutdownSignal::listen()?, Metrics::default());
-    if let Some(address) = args.metrics_listen {
-        let listener = TcpListener::bind(address).await;
-        let listener = listener.map_err(|error| CliError::Check(format!("failed to listen on {address}: {error}")))?;
-        let metrics = metrics.clone();
-        tokio::spawn(async move { metrics.serve(listener).await });
-    }
+    super::metrics::start(args.metrics_listen, metrics.registry()).await?;
     let options = Options {
         until_end: args.until_end,
         allow_restricted: args.allow_restricted,

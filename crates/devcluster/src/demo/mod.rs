@@ -44,6 +44,9 @@ impl Demo {
     }
 }
 
+/// The ids of the markets AAPL/USD and AMZN/USD.
+pub const MARKETS: [u32; 2] = [1, 2];
+
 const USD: u32 = 1;
 const AAPL: u32 = 2;
 const AMZN: u32 = 3;
@@ -106,8 +109,8 @@ fn bodies() -> Vec<api::command::Body> {
             }));
         }
     }
-    bodies.push(market(1, "AAPL/USD", AAPL));
-    bodies.push(market(2, "AMZN/USD", AMZN));
+    bodies.push(market(MARKETS[0], "AAPL/USD", AAPL));
+    bodies.push(market(MARKETS[1], "AMZN/USD", AMZN));
     bodies
 }
 
