@@ -104,6 +104,8 @@
       <field name="SecurityIDSource" required="N"/>
       <field name="SecurityID" required="N"/>
       <field name="Text" required="N"/>
+      <field name="EncodedTextLen" required="N"/>
+      <field name="EncodedText" required="N"/>
       <field name="ExDestination" required="N"/>
       <field name="SecurityType" required="N"/>
       <field name="SecurityExchange" required="N"/>
@@ -122,6 +124,8 @@
       <field name="TransactTime" required="Y"/>
       <field name="OrderQty" required="N"/>
       <field name="Text" required="N"/>
+      <field name="EncodedTextLen" required="N"/>
+      <field name="EncodedText" required="N"/>
       <field name="SecurityIDSource" required="N"/>
       <field name="SecurityID" required="N"/>
       <field name="SecurityType" required="N"/>
@@ -155,6 +159,8 @@
       <field name="SecurityIDSource" required="N"/>
       <field name="SecurityID" required="N"/>
       <field name="Text" required="N"/>
+      <field name="EncodedTextLen" required="N"/>
+      <field name="EncodedText" required="N"/>
       <field name="ExDestination" required="N"/>
       <field name="SecurityType" required="N"/>
       <field name="SecurityExchange" required="N"/>
@@ -185,6 +191,8 @@
       <field name="Side" required="N"/>
       <field name="TransactTime" required="Y"/>
       <field name="Text" required="N"/>
+      <field name="EncodedTextLen" required="N"/>
+      <field name="EncodedText" required="N"/>
     </message>
     <message name="OrderMassStatusRequest" msgtype="AF" msgcat="app">
       <field name="MassStatusReqID" required="Y"/>
@@ -264,6 +272,8 @@
       <field name="BusinessRejectRefID" required="N"/>
       <field name="BusinessRejectReason" required="Y"/>
       <field name="Text" required="N"/>
+      <field name="EncodedTextLen" required="N"/>
+      <field name="EncodedText" required="N"/>
     </message>
     <message name="SecurityListRequest" msgtype="x" msgcat="app">
       <field name="SecurityReqID" required="Y"/>

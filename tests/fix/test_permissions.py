@@ -34,10 +34,17 @@ def test_a_session_sees_only_the_books_that_it_may_read(pytestconfig, tmp_path, 
     session.send("V", market_data_request("hidden", hidden.symbol))
     assert [(each[35], each.get(281)) for each in session.wait_for(262, "hidden")] == [("Y", "3")]
 
+    # A denial also ends a request in which many other subscriptions continue indefinitely.
+    others = [Market(cluster).symbol for _ in range(32)]
+    for symbol in sorted(others)[:-1]:
+        cluster.ctl("access", "grant", "vendor", "reader", "--market", symbol)
+    session.send("V", f"262=many|263=1|264=0|267=1|269=0|146={len(others)}|" + "|".join(f"55={symbol}" for symbol in others))
+    session.wait_for(281, "3", 2)
+
     subscriber = Subscriber(session, visible)
     visible.place("BUY", 5, 1000)
     visible.place("SELL", 2, 1000)
     subscriber.expect_ledger_book()
     subscriber.expect_ledger_trades()
     cluster.ctl("access", "revoke", *role)
-    assert [each[262] for each in session.wait_for(281, "3", 2)] == ["hidden", subscriber.id]
+    assert [each[262] for each in session.wait_for(281, "3", 3)] == ["hidden", "many", subscriber.id]

@@ -47,7 +47,14 @@ fn reports_follow_an_order_through_replaces_fills_and_corrections() {
 #[test]
 fn every_order_type_works_on_the_demo_gateway() {
     let mut venue = Venue::start(&["--fix"]);
-    let mut ann = Trader::log_on(venue.dev.wait_for("fix:").split_whitespace().nth(1).unwrap(), "ANN");
+    let address = venue.dev.wait_for("fix:").split_whitespace().nth(1).unwrap().to_owned();
+    let mut ann = Trader::log_on(&address, "ANN");
+    ann.send("D|11=day|38=1|40=2|44=10|15=USD|354=1|355=x").expect("8|150=0|59=0|126=");
+    ann.send("G|11=day2|41=day|38=2|40=2|44=10|59=0").expect("8|150=5|59=0|126=");
+    venue.ctl("market phase AAPL/USD closed");
+    ann.expect("8|11=day2|150=C");
+    venue.ctl("market hours AAPL/USD --none");
+    venue.ctl("market phase AAPL/USD continuous");
     venue.sell(4, 100);
     ann.send("D|11=stop|38=1|40=4|44=90|99=105|59=1").expect("8|150=0|40=4|99=105.00|636=N");
     ann.send("G|11=stop2|41=stop|38=1|40=4|44=90|99=100").expect("8|150=5|99=100.00");
@@ -73,7 +80,9 @@ fn every_order_type_works_on_the_demo_gateway() {
     ann.send("q|11=all|530=1|55=AAPL/USD|54=2").expect("8|150=4|11=trail");
     ann.expect("r|11=all|531=1|533=1");
     venue.ctl("market phase AAPL/USD auction");
+    let mut copy = Trader::log_on(&address, "DROPCOPY");
     ann.send("D|11=open|38=1|40=2|44=70|59=2").expect("8|150=0|59=2");
+    copy.expect("8|11=open|59=B");
     venue.ctl("market phase AAPL/USD continuous");
     ann.expect("8|11=open|151=0");
     let soon = Timestamp(Timestamp::now().0 + 4_000_000_000);
@@ -103,6 +112,15 @@ fn pipelined_requests_fail_independently_and_in_order() {
         ("H|11=nope", "8|150=I|39=8|103=5"),
         ("q|11=k|530=1|55=NOPE", "r|531=0|532=1"),
         ("F|11=l|41=a", "8|150=4|11=l|41=a"),
+        ("D|11=m|38=1|40=2|44=10|59=1|15=EUR", "8|150=8|103=11"),
+        ("D|11=n|38=1|40=2|44=10|59=6|126=20990101-00:00:00.123456", "8|150=0|126=20990101-00:00:00.123"),
+        ("D|11=n|38=1|40=2|44=10.001|59=1", "8|150=8|103=6|39=0"),
+        ("D|43=Y|11=n|38=7|40=2|44=10|59=1", "8|150=8|103=6|39=0"),
+        ("F|43=Y|11=n|41=n", "9|102=6|39=0"),
+        ("G|11=o|41=n|38=2|40=2|44=10|126=20990101-00:00:00.123", "8|150=5"),
+        ("G|11=p|41=o|38=3|40=2|44=10|59=6", "8|150=5"),
+        ("G|43=Y|11=p|41=o|38=4|40=2|44=10", "8|150=I|38=3"),
+        ("G|11=q|41=p|38=3|40=2|44=10|126=20990101-00:00:00.124", "9|102=99"),
         ("5", "5"),
     ];
     for (request, _) in script {
@@ -111,4 +129,19 @@ fn pipelined_requests_fail_independently_and_in_order() {
     for (_, response) in script {
         ann.expect(response);
     }
+}
+
+#[test]
+fn a_cl_ord_id_identifies_one_order_in_all_accounts_of_a_session() {
+    let venue = Venue::start(&[]);
+    let gateway = venue.gateway("store_fsync = true\nsession = [{ comp_id = 'ANN', accounts = [1001, 1002] }]");
+    let mut ann = Trader::log_on(&gateway.address, "ANN");
+    ann.send("D|11=first|38=1|40=2|44=10|59=1").expect("8|150=0");
+    ann.send("D|11=a|1=1002|38=1|40=2|44=10|59=1").expect("8|150=0");
+    ann.send("G|11=first|41=a|38=2|40=2|44=10").expect("9|102=6");
+    ann.send("G|11=b|41=a|38=2|40=2|44=10").expect("8|150=5");
+    ann.send("F|11=c|41=b").expect("8|150=4");
+    // The resent requests were already reported, so the next message is the status.
+    ann.send("G|43=Y|11=b|41=a|38=2|40=2|44=10").send("F|43=Y|11=c|41=b");
+    ann.send("H|11=a|790=s").expect("8|150=I|790=s|11=c|1=1002|39=4");
 }

@@ -132,3 +132,53 @@ fn cancel_on_disconnect_cancels_only_the_orders_of_the_session() {
     ann.reconnect(&gateway).expect("A");
     ann.expect("8|150=4|11=a|58=NOT_CALLED_AGAIN");
 }
+
+#[test]
+fn a_refused_logon_does_not_reset_the_session() {
+    let venue = Venue::start(&[]);
+    let gateway = venue.gateway(ANN);
+    let mut ann = Trader::log_on(&gateway.address, "ANN");
+    ann.send("D|11=a|38=1|40=2|44=10|59=1").expect("8|34=2");
+    ann.send("5").expect("5");
+    Trader::new(connect(&gateway.address), "ANN").send(&format!("{LOGON}|141=Y|789=9")).expect("5");
+    ann.reconnect(&gateway).expect("A|34=5");
+    ann.send("2|7=2|16=2").expect("8|43=Y|11=a");
+}
+
+#[test]
+fn a_store_serves_only_its_own_ledger_and_open_orders_survive_its_removal() {
+    let sessions = "session = [{ comp_id = 'ANN', accounts = [1001] }, { comp_id = 'ALL' }]";
+    let (venue, other) = (Venue::start(&[]), Venue::start(&[]));
+    let gateway = venue.gateway(sessions);
+    for comp_id in ["ANN", "ALL"] {
+        Trader::log_on(&gateway.address, comp_id).send("D|11=12345678|1=1001|38=1|40=2|44=10|59=1").expect("8|150=0");
+        venue.ctl("order place --account 1001 --market AAPL/USD --side buy --quantity 1 --limit 10");
+    }
+    drop(gateway);
+    std::fs::rename(venue.dir.path().join("fix"), other.dir.path().join("fix")).unwrap();
+
+    let gateway = venue.gateway(sessions);
+    let traders = ["ANN", "ALL"].map(|comp_id| Trader::log_on(&gateway.address, comp_id));
+    venue.sell(4, 10);
+    for mut trader in traders {
+        trader.expect("8|150=F|11=12345678");
+        trader.send("AF|584=m|585=7").expect("8|911=0");
+    }
+
+    // Advance the other ledger beyond the position in the store.
+    (0..5).for_each(|_| other.sell(1, 10));
+    let gateway = other.gateway(sessions);
+    Trader::new(connect(&gateway.address), "ANN")
+        .send(&format!("{LOGON}|141=Y"))
+        .expect("5|58=the session's store belongs to another ledger; the operator must remove the store");
+}
+
+#[test]
+fn an_outage_ends_a_subscription_without_revealing_the_nodes() {
+    let venue = Venue::start(&[]);
+    let gateway = venue.gateway("session = [{ comp_id = 'PRICES', kind = 'market_data' }]");
+    let mut prices = Trader::log_on(&gateway.address, "PRICES");
+    prices.send("V|262=a|263=1|264=0|267=1|269=0|146=1|55=AAPL/USD").expect("W|262=a");
+    drop(venue.dev);
+    prices.expect("Y|262=a|281=|58=market data is unavailable; send the request again");
+}

@@ -1,4 +1,4 @@
-//! Drives one logged-on connection. Each turn of the loop processes all available input, stores one commit, and then
+//! Drives one logged-on connection. Each turn of the loop processes the available input, stores one commit, and then
 //! writes its messages together.
 
 use std::io;
@@ -27,6 +27,9 @@ const SLOW_READER_TIMEOUT: Duration = Duration::from_secs(30);
 const CLOSE_TIMEOUT: Duration = Duration::from_secs(2);
 /// The resolution of the session's timers.
 const TICK: Duration = Duration::from_millis(100);
+/// The time after which a turn stops processing input, so that requests that query the cluster do not hold back earlier
+/// commands and their reports.
+const INPUT_TIME_MAX: Duration = Duration::from_millis(5);
 
 /// The messages that an application produced.
 #[derive(Debug, Default)]
@@ -158,7 +161,12 @@ impl<A: Application> Connection<A> {
         self.apply_reset();
         self.checkpoint()?;
         loop {
+            let started = Instant::now();
             let needs_input = self.turn().await?;
+            if started.elapsed() > TICK {
+                // The client's messages were waiting unread, which must not count against its rate limit.
+                self.rate_limit.refill(false);
+            }
             if self.session.stage() == Stage::Closed {
                 return Ok(());
             }
@@ -236,7 +244,8 @@ impl<A: Application> Connection<A> {
     }
 
     async fn process_input(&mut self) -> Result<bool, Error> {
-        while self.can_accept() {
+        let started = Instant::now();
+        while self.can_accept() && started.elapsed() < INPUT_TIME_MAX {
             let (request, admission) = match self.session.next_queued() {
                 Some(request) => (Some(request), self.rate_limit.admit()),
                 None => match decode(&mut self.input) {

@@ -16,8 +16,8 @@ use crate::store::{Commit, StoredMessage, record};
 /// Panics if the session produces a malformed message.
 pub fn messages(bytes: &[u8]) {
     let mut session = Session::new(&DICTIONARY, Outbox::new("S", "C", 1, SessionMetrics::default()), 1);
-    let (symbol, currency) = Default::default();
-    let instrument = Instrument { market_id: 1, symbol, quantity_scale: 0, price_scale: 12, currency };
+    let (symbol, currency, base_code) = Default::default();
+    let instrument = Instrument { market_id: 1, symbol, quantity_scale: 0, price_scale: 12, currency, base_code };
     let mut receive = |message: Message| {
         let _ = (DICTIONARY.validate(&message), terms::parse(&message, &instrument));
         session.receive(message);
@@ -58,7 +58,7 @@ pub fn message_seeds() -> Vec<Vec<u8>> {
 
 /// Decodes bytes as a segment of the session store, and as a checkpoint.
 pub fn store(mut bytes: &[u8]) {
-    let _ = OrderTable::restore(&[bytes.to_vec()], 0);
+    let _ = OrderTable::restore(&[bytes.to_vec()]);
     while record::decode::<Commit>(&mut bytes).is_ok() {}
 }
 

@@ -18,6 +18,8 @@ pub struct Instrument {
     pub price_scale: u32,
     /// The code of the quote asset.
     pub currency: String,
+    /// The code of the base asset.
+    pub base_code: String,
 }
 
 impl Instrument {
@@ -28,6 +30,20 @@ impl Instrument {
 
     pub fn quantity(&self, units: u64) -> Decimal {
         Decimal(units.into(), self.quantity_scale)
+    }
+}
+
+/// Returns all markets that are not delisted.
+pub async fn listed_markets(client: &Client) -> Result<Vec<api::Market>, ClientError> {
+    let (mut markets, mut token) = (Vec::new(), String::new());
+    loop {
+        let page = Some(api::Page { token, ..api::Page::default() });
+        let response = client.list_markets(api::ListMarketsRequest { page, consistency: None }).await?;
+        markets.extend(response.markets.into_iter().filter(|market| !market.delisted));
+        token = response.next_page_token;
+        if token.is_empty() {
+            return Ok(markets);
+        }
     }
 }
 
@@ -69,6 +85,7 @@ impl Instruments {
             quantity_scale: base.scale,
             price_scale: quote.scale,
             currency: quote.code,
+            base_code: base.code,
         });
         self.by_id.insert(market.market_id, Arc::clone(&instrument));
         self.by_symbol.insert(market.symbol, Arc::clone(&instrument));

@@ -14,7 +14,7 @@ pub enum Side {
     Offer,
 }
 
-/// MDUpdateAction (279), in the order in which updates are sent. Deletions come first, so that a subscriber's book
+/// MDUpdateAction(279), in the order in which updates are sent. Deletions come first, so that a subscriber's book
 /// never exceeds its depth.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Action {

@@ -4,17 +4,17 @@ use counterfoil_client::ClientError;
 use tonic::Code;
 
 use super::refresh::DEPTH_MAX;
-use super::request::{Kind, Request};
+use super::request::{DataRequest, Kind};
 use super::{MARKETS_MAX, REQUESTS_MAX, tags};
 use crate::codec::Body;
 use crate::reject;
 
-/// TradSesStatus (340) of a rejection.
+/// TradSesStatus(340) of a rejection.
 const REQUEST_REJECTED: u32 = 6;
 
-/// The reason why a request failed. Its text is sent in Text (58).
+/// The reason why a request failed. Its text is sent in Text(58).
 #[derive(Debug, thiserror::Error)]
-pub enum RequestError {
+pub enum DataError {
     #[error("unknown symbol: {0}")]
     UnknownSymbol(String),
     #[error("the request must name a symbol")]
@@ -27,17 +27,17 @@ pub enum RequestError {
     UnknownId,
     #[error("a connection is limited to {REQUESTS_MAX} active requests, for {MARKETS_MAX} markets in total")]
     Limit,
-    #[error("MarketDepth (264) must be between 0 and {DEPTH_MAX}")]
+    #[error("MarketDepth(264) must be between 0 and {DEPTH_MAX}")]
     Depth,
-    #[error("AggregatedBook (266) must be Y")]
+    #[error("AggregatedBook(266) must be Y")]
     NotAggregated,
-    #[error("MDEntryType (269) must be 0, 1 or 2")]
+    #[error("MDEntryType(269) must be 0, 1 or 2")]
     EntryType,
     #[error("only snapshots of one symbol or of all securities are supported")]
     ListType,
     #[error(transparent)]
     Denied(ClientError),
-    #[error("market data is unavailable: {0}")]
+    #[error("market data is unavailable; send the request again")]
     Unavailable(ClientError),
 }
 
@@ -45,7 +45,7 @@ const fn code(error: &ClientError) -> Option<Code> {
     if let ClientError::Refused(refusal) = error { Some(refusal.code) } else { None }
 }
 
-impl From<ClientError> for RequestError {
+impl From<ClientError> for DataError {
     fn from(error: ClientError) -> Self {
         match code(&error) {
             Some(Code::PermissionDenied | Code::Unauthenticated) => Self::Denied(error),
@@ -54,7 +54,7 @@ impl From<ClientError> for RequestError {
     }
 }
 
-impl RequestError {
+impl DataError {
     /// Converts the error from looking up a symbol.
     pub fn of_lookup(symbol: &str, error: ClientError) -> Self {
         match code(&error) {
@@ -64,7 +64,7 @@ impl RequestError {
     }
 
     /// Returns the message that rejects `request`.
-    pub fn rejection(&self, request: &Request) -> Body {
+    pub fn rejection(&self, request: &DataRequest) -> Body {
         match request.kind {
             Kind::MarketData => request
                 .response("Y")

@@ -1,25 +1,10 @@
-//! Follows a market's book across failovers, and exposes only complete states that move forward in time.
-
-use std::time::Duration;
+//! Follows a market's book across failovers, and exposes only complete states. A node catches up with the leader before
+//! it opens a stream, so the states never go back in time.
 
 use counterfoil_client::api::stream_book_response::Update as StreamMessage;
 use counterfoil_client::{Client, ClientError, Feed, api};
 
 use super::book::BookSide;
-
-/// The delay before requesting another snapshot from a node that lags.
-const STALE_RETRY_DELAY: Duration = Duration::from_millis(100);
-
-/// The result of applying a message of the book stream.
-#[derive(Debug, PartialEq, Eq)]
-enum Outcome {
-    /// The state is the ledger's at its sequence.
-    Complete,
-    /// The next message continues this one.
-    Partial,
-    /// The snapshot is older than the state, and was ignored.
-    Stale,
-}
 
 /// A market's book and phase.
 #[derive(Debug)]
@@ -36,17 +21,15 @@ pub struct MarketState {
 }
 
 impl MarketState {
-    const fn new(sides: Vec<BookSide>, sequence: u64) -> Self {
-        Self { sides, phase: api::Phase::Unspecified, last_price: 0, sequence, in_snapshot: false }
+    const fn new(sides: Vec<BookSide>) -> Self {
+        Self { sides, phase: api::Phase::Unspecified, last_price: 0, sequence: 0, in_snapshot: false }
     }
 
-    fn apply(&mut self, message: &StreamMessage) -> Outcome {
+    /// Returns `true` if the state is now complete, and `false` if the next message continues this one.
+    fn apply(&mut self, message: &StreamMessage) -> bool {
         let (bids, asks, continues) = match message {
             StreamMessage::Snapshot(snapshot) => {
                 let sequence = snapshot.position.map_or(0, |position| position.sequence);
-                if sequence < self.sequence {
-                    return Outcome::Stale;
-                }
                 // At the same sequence, this is another part of the same book, whichever node sent it.
                 if !self.in_snapshot || sequence > self.sequence {
                     self.sides.iter_mut().for_each(BookSide::clear);
@@ -67,38 +50,28 @@ impl MarketState {
             }
         };
         self.sides.iter_mut().for_each(|side| side.apply(bids, asks));
-        if continues { Outcome::Partial } else { Outcome::Complete }
+        !continues
     }
 }
 
 /// A stream of the states of one market.
 #[derive(Debug)]
 pub struct BookFeed {
-    client: Client,
-    request: api::StreamBookRequest,
     feed: Feed<api::StreamBookRequest>,
     state: MarketState,
 }
 
 impl BookFeed {
-    /// Creates a feed whose first state includes at least the event `sequence`.
-    pub fn new(client: &Client, market_id: u32, sides: Vec<BookSide>, sequence: u64) -> Self {
-        let (request, state) = (api::StreamBookRequest { market_id }, MarketState::new(sides, sequence));
-        Self { client: client.clone(), request, feed: client.feed(request), state }
+    pub fn new(client: &Client, market_id: u32, sides: Vec<BookSide>) -> Self {
+        Self { feed: client.feed(api::StreamBookRequest { market_id }), state: MarketState::new(sides) }
     }
 
     /// Waits for the next state.
     pub async fn next(&mut self) -> Result<&mut MarketState, ClientError> {
         loop {
             let Some(message) = self.feed.next().await?.update else { continue };
-            match self.state.apply(&message) {
-                Outcome::Complete => return Ok(&mut self.state),
-                Outcome::Partial => {}
-                // The stream of a quiet market would not show when the node has caught up, so start a new one.
-                Outcome::Stale => {
-                    self.feed = self.client.feed(self.request);
-                    tokio::time::sleep(STALE_RETRY_DELAY).await;
-                }
+            if self.state.apply(&message) {
+                return Ok(&mut self.state);
             }
         }
     }
@@ -124,9 +97,9 @@ mod tests {
 
     /// Returns a published book with the prices 1, 2 and 3 at sequence 10.
     fn state() -> MarketState {
-        let mut state = MarketState::new(vec![BookSide::new(Side::Offer, None)], 10);
-        assert_eq!(state.apply(&snapshot(10, &[(1, 5), (2, 5)], true)), Outcome::Partial);
-        assert_eq!(state.apply(&snapshot(10, &[(3, 5)], false)), Outcome::Complete);
+        let mut state = MarketState::new(vec![BookSide::new(Side::Offer, None)]);
+        assert!(!state.apply(&snapshot(10, &[(1, 5), (2, 5)], true)));
+        assert!(state.apply(&snapshot(10, &[(3, 5)], false)));
         assert_eq!(updates(&mut state).len(), 3);
         state
     }
@@ -139,19 +112,12 @@ mod tests {
     }
 
     #[test]
-    fn the_snapshot_of_a_lagging_node_is_ignored() {
-        let mut state = state();
-        assert_eq!(state.apply(&snapshot(9, &[(7, 5)], false)), Outcome::Stale);
-        assert_eq!(updates(&mut state), []);
-    }
-
-    #[test]
     fn an_interrupted_snapshot_or_change_leaves_no_trace() {
         let change = api::BookChange { sequence: 20, asks: levels(&[(1, 0)]), continues: true, ..Default::default() };
         for interrupted in [snapshot(15, &[(7, 5)], true), StreamMessage::Change(change)] {
             let mut state = state();
-            assert_eq!(state.apply(&interrupted), Outcome::Partial);
-            assert_eq!(state.apply(&snapshot(20, &[(3, 5)], false)), Outcome::Complete);
+            assert!(!state.apply(&interrupted));
+            assert!(state.apply(&snapshot(20, &[(3, 5)], false)));
             assert_eq!(updates(&mut state), [(Action::Delete, 1), (Action::Delete, 2)]);
         }
     }

@@ -18,10 +18,12 @@ use std::sync::Arc;
 use counterfoil_client::{Client, api};
 use tokio::sync::{Semaphore, SemaphorePermit, mpsc};
 use tokio::task::JoinHandle;
+use tracing::Instrument as _;
 
-use self::error::RequestError;
-use self::request::{Kind, Mode, Request};
+use self::error::DataError;
+use self::request::{DataRequest, Kind, Mode};
 use crate::codec::{Body, Message};
+use crate::instruments::listed_markets;
 
 /// The maximum number of subscriptions and unanswered requests of one connection.
 const REQUESTS_MAX: usize = 256;
@@ -38,7 +40,7 @@ pub struct MarketData {
 /// A request in progress. Dropping it ends the request.
 #[derive(Debug)]
 struct Task {
-    request: Arc<Request>,
+    request: Arc<DataRequest>,
     handle: JoinHandle<()>,
 }
 
@@ -56,22 +58,22 @@ impl MarketData {
 
     /// Starts or ends a request without blocking. Returns a rejection if the request fails at once.
     pub fn handle(&mut self, message: &Message) -> Option<Body> {
-        let request = Arc::new(Request::new(message)?);
+        let request = Arc::new(DataRequest::new(message)?);
         self.dispatch(&request).err().map(|error| error.rejection(&request))
     }
 
-    fn dispatch(&mut self, request: &Arc<Request>) -> Result<(), RequestError> {
+    fn dispatch(&mut self, request: &Arc<DataRequest>) -> Result<(), DataError> {
         self.tasks.retain(|task| !task.handle.is_finished());
         let subscription = self.tasks.iter().position(|Task { request: other, .. }| {
             other.mode == Mode::Subscribe && other.kind == request.kind && other.id() == request.id()
         });
         match (request.mode, subscription) {
             (Mode::Unsubscribe, Some(index)) => drop(self.tasks.swap_remove(index)),
-            (Mode::Unsubscribe, None) => return Err(RequestError::UnknownId),
-            (_, Some(_)) => return Err(RequestError::DuplicateId),
-            _ if self.tasks.len() >= REQUESTS_MAX => return Err(RequestError::Limit),
+            (Mode::Unsubscribe, None) => return Err(DataError::UnknownId),
+            (_, Some(_)) => return Err(DataError::DuplicateId),
+            _ if self.tasks.len() >= REQUESTS_MAX => return Err(DataError::Limit),
             _ => {
-                let handle = tokio::spawn(serve(Arc::clone(&self.context), Arc::clone(request)));
+                let handle = tokio::spawn(serve(Arc::clone(&self.context), Arc::clone(request)).in_current_span());
                 self.tasks.push(Task { request: Arc::clone(request), handle });
             }
         }
@@ -79,13 +81,16 @@ impl MarketData {
     }
 }
 
-async fn serve(context: Arc<Context>, request: Arc<Request>) {
+async fn serve(context: Arc<Context>, request: Arc<DataRequest>) {
     let result = match request.kind {
         Kind::MarketData => refresh::serve(&context, &request).await,
         Kind::SecurityList => securities::serve(&context, &request).await,
         Kind::SessionStatus | Kind::SecurityStatus => status::serve(&context, &request).await,
     };
     if let Err(error) = result {
+        if let DataError::Unavailable(cause) = &error {
+            tracing::warn!(error = %cause, "failed to read market data from the cluster");
+        }
         context.send(error.rejection(&request)).await;
     }
 }
@@ -106,29 +111,16 @@ impl Context {
     }
 
     /// Counts markets against [`MARKETS_MAX`] until the permit is dropped.
-    fn reserve(&self, markets: usize) -> Result<SemaphorePermit<'_>, RequestError> {
+    fn reserve(&self, markets: usize) -> Result<SemaphorePermit<'_>, DataError> {
         let permit = u32::try_from(markets).ok().and_then(|markets| self.markets.try_acquire_many(markets).ok());
-        permit.ok_or(RequestError::Limit)
+        permit.ok_or(DataError::Limit)
     }
 
-    /// Returns the market with this symbol, or all listed markets, and the sequence of that linearizable read.
-    async fn markets(&self, symbol: Option<&str>) -> Result<(Vec<api::Market>, u64), RequestError> {
-        let sequence = |position: Option<api::Position>| position.map_or(0, |position| position.sequence);
-        if let Some(symbol) = symbol {
-            let key = Some(api::get_market_request::Key::Symbol(symbol.to_owned()));
-            let response = self.client.get_market(api::GetMarketRequest { key, consistency: None }).await;
-            let response = response.map_err(|error| RequestError::of_lookup(symbol, error))?;
-            return Ok((response.market.into_iter().collect(), sequence(response.position)));
-        }
-        let (mut markets, mut token) = (Vec::new(), String::new());
-        loop {
-            let page = Some(api::Page { token, ..api::Page::default() });
-            let response = self.client.list_markets(api::ListMarketsRequest { page, consistency: None }).await?;
-            markets.extend(response.markets.into_iter().filter(|market| !market.delisted));
-            token = response.next_page_token;
-            if token.is_empty() {
-                return Ok((markets, sequence(response.position)));
-            }
-        }
+    /// Returns the market with this symbol, or all listed markets.
+    async fn markets(&self, symbol: Option<&str>) -> Result<Vec<api::Market>, DataError> {
+        let Some(symbol) = symbol else { return Ok(listed_markets(&self.client).await?) };
+        let key = Some(api::get_market_request::Key::Symbol(symbol.to_owned()));
+        let response = self.client.get_market(api::GetMarketRequest { key, consistency: None }).await;
+        Ok(response.map_err(|error| DataError::of_lookup(symbol, error))?.market.into_iter().collect())
     }
 }

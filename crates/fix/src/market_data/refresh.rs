@@ -4,24 +4,26 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use counterfoil_client::api;
-use futures::future::{try_join, try_join_all};
+use futures::TryStreamExt as _;
+use futures::future::try_join;
+use futures::stream::FuturesUnordered;
 
 use super::book::{Action, BookSide, Side, Update};
-use super::error::RequestError;
+use super::error::DataError;
 use super::feed::{BookFeed, MarketState};
-use super::request::{Mode, Request};
+use super::request::{DataRequest, Mode};
 use super::{Context, MARKETS_MAX, tags};
 use crate::codec::{Body, Timestamp};
 use crate::instruments::{Instrument, Instruments};
 
-/// The maximum MarketDepth (264), and the maximum number of levels per side in one snapshot.
+/// The maximum MarketDepth(264), and the maximum number of levels per side in one snapshot.
 pub const DEPTH_MAX: usize = 1_000;
 /// The maximum depth of a subscription that receives a snapshot after every change.
 const FULL_REFRESH_DEPTH_MAX: usize = 50;
 /// The maximum number of entries in one incremental refresh.
 const ENTRIES_MAX: usize = 1_000;
 
-/// Values of MDEntryType (269).
+/// Values of MDEntryType(269).
 const BID: &str = "0";
 const OFFER: &str = "1";
 const TRADE: &str = "2";
@@ -45,18 +47,18 @@ struct Selection {
 }
 
 impl Selection {
-    fn parse(Request { message, mode, .. }: &Request) -> Result<Self, RequestError> {
+    fn parse(DataRequest { message, mode, .. }: &DataRequest) -> Result<Self, DataError> {
         if message.get(tags::AGGREGATED_BOOK) == Some("N") {
-            return Err(RequestError::NotAggregated);
+            return Err(DataError::NotAggregated);
         }
         let types: Vec<&str> = message.all(tags::MD_ENTRY_TYPE).collect();
         if types.is_empty() || types.iter().any(|entry_type| ![BID, OFFER, TRADE].contains(entry_type)) {
-            return Err(RequestError::EntryType);
+            return Err(DataError::EntryType);
         }
         let depth = match message.number(tags::MARKET_DEPTH).map(usize::try_from) {
             Some(Ok(0)) => None,
             Some(Ok(depth @ 1..=DEPTH_MAX)) => Some(depth),
-            _ => return Err(RequestError::Depth),
+            _ => return Err(DataError::Depth),
         };
         let (refresh, depth) = match (mode, message.number(tags::MD_UPDATE_TYPE)) {
             (Mode::Subscribe, Some(0)) => (Refresh::Full, Some(depth.unwrap_or(DEPTH_MAX).min(FULL_REFRESH_DEPTH_MAX))),
@@ -68,41 +70,39 @@ impl Selection {
     }
 }
 
-pub(super) async fn serve(context: &Context, request: &Request) -> Result<(), RequestError> {
+pub(super) async fn serve(context: &Context, request: &DataRequest) -> Result<(), DataError> {
     let selection = &Selection::parse(request)?;
     let symbols: BTreeSet<&str> = request.message.all(tags::SYMBOL).collect();
     match symbols.len() {
-        0 => return Err(RequestError::MissingSymbol),
+        0 => return Err(DataError::MissingSymbol),
         1..=MARKETS_MAX => {}
-        _ => return Err(RequestError::Limit),
+        _ => return Err(DataError::Limit),
     }
     // Resolve every symbol first, so that a request with an unknown one sends no data.
     let mut instruments = Instruments::new(context.client.clone());
-    let mut publishers = Vec::new();
+    let publishers = FuturesUnordered::new();
     for symbol in symbols {
-        let (markets, sequence) = context.markets(Some(symbol)).await?;
-        for market in markets {
-            let instrument = instruments.by_id(market.market_id).await?;
-            publishers.push(Publisher { context, request, selection, instrument }.run(sequence));
-        }
+        let instrument =
+            instruments.by_symbol(symbol).await?.ok_or_else(|| DataError::UnknownSymbol(symbol.to_owned()))?;
+        publishers.push(Publisher { context, request, selection, instrument }.run());
     }
     let _permit = context.reserve(publishers.len())?;
-    try_join_all(publishers).await.map(drop)
+    publishers.try_collect().await
 }
 
 /// Sends the data of one market for one request.
 struct Publisher<'a> {
     context: &'a Context,
-    request: &'a Request,
+    request: &'a DataRequest,
     selection: &'a Selection,
     instrument: Arc<Instrument>,
 }
 
 impl Publisher<'_> {
-    /// Sends a snapshot that includes at least the event `sequence`, and then the requested refreshes.
-    async fn run(self, sequence: u64) -> Result<(), RequestError> {
+    /// Sends a snapshot, and then the requested refreshes.
+    async fn run(self) -> Result<(), DataError> {
         let sides = self.selection.sides.iter().map(|side| BookSide::new(*side, self.selection.depth)).collect();
-        let mut feed = BookFeed::new(&self.context.client, self.instrument.market_id, sides, sequence);
+        let mut feed = BookFeed::new(&self.context.client, self.instrument.market_id, sides);
         let state = feed.next().await?;
         publish(state);
         self.context.send(self.snapshot(state)).await;
@@ -119,7 +119,7 @@ impl Publisher<'_> {
         }
     }
 
-    async fn follow_snapshots(&self, mut feed: BookFeed, mut last_price: Option<u64>) -> Result<(), RequestError> {
+    async fn follow_snapshots(&self, mut feed: BookFeed, mut last_price: Option<u64>) -> Result<(), DataError> {
         loop {
             let state = feed.next().await?;
             if !publish(state).is_empty() || self.last_price(state) != last_price {
@@ -129,7 +129,7 @@ impl Publisher<'_> {
         }
     }
 
-    async fn follow_book(&self, mut feed: BookFeed) -> Result<(), RequestError> {
+    async fn follow_book(&self, mut feed: BookFeed) -> Result<(), DataError> {
         if self.selection.sides.is_empty() {
             return Ok(());
         }
@@ -139,7 +139,7 @@ impl Publisher<'_> {
         }
     }
 
-    async fn follow_trades(&self, from_sequence: u64) -> Result<(), RequestError> {
+    async fn follow_trades(&self, from_sequence: u64) -> Result<(), DataError> {
         if !self.selection.trades {
             return Ok(());
         }

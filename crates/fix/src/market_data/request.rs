@@ -12,7 +12,7 @@ pub enum Kind {
     SecurityStatus,
 }
 
-/// SubscriptionRequestType (263).
+/// SubscriptionRequestType(263).
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Mode {
     Snapshot,
@@ -22,14 +22,14 @@ pub enum Mode {
 
 /// A request that is valid according to the dictionary.
 #[derive(Debug)]
-pub struct Request {
+pub struct DataRequest {
     pub kind: Kind,
     pub mode: Mode,
     pub message: Message,
     id_tag: u32,
 }
 
-impl Request {
+impl DataRequest {
     /// Returns `None` if the message is not a market data request.
     pub fn new(message: &Message) -> Option<Self> {
         let (kind, id_tag) = match message.msg_type() {

@@ -4,26 +4,26 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use counterfoil_client::{Client, ClientError, api};
 
-use super::error::RequestError;
-use super::request::{Mode, Request};
+use super::error::DataError;
+use super::request::{DataRequest, Mode};
 use super::{Context, tags};
 use crate::codec::Decimal;
 
 /// The maximum number of markets in one SecurityList.
 const FRAGMENT_MARKETS_MAX: usize = 100;
-/// Values of SecurityListRequestType (559).
+/// Values of SecurityListRequestType(559).
 const BY_SYMBOL: u64 = 0;
 const ALL_SECURITIES: u64 = 4;
 
-pub(super) async fn serve(context: &Context, request: &Request) -> Result<(), RequestError> {
+pub(super) async fn serve(context: &Context, request: &DataRequest) -> Result<(), DataError> {
     let symbol = match (request.mode, request.message.number(tags::SECURITY_LIST_REQUEST_TYPE)) {
         (Mode::Snapshot, Some(BY_SYMBOL)) => request.message.get(tags::SYMBOL),
         (Mode::Snapshot, Some(ALL_SECURITIES)) => None,
-        _ => return Err(RequestError::ListType),
+        _ => return Err(DataError::ListType),
     };
-    let (markets, _) = context.markets(symbol).await?;
+    let markets = context.markets(symbol).await?;
     if markets.is_empty() {
-        return Err(RequestError::NoMarkets);
+        return Err(DataError::NoMarkets);
     }
     let assets = assets(&context.client, &markets).await?;
     let fragments = markets.chunks(FRAGMENT_MARKETS_MAX);

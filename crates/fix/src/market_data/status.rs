@@ -1,25 +1,27 @@
 //! TradingSessionStatusRequest (g) and SecurityStatusRequest (e): the trading phase of markets.
 //!
-//! Each market has its own schedule, so each is a trading session, whose TradingSessionID (336) is its symbol.
+//! Each market has its own schedule, so each is a trading session, whose TradingSessionID(336) is its symbol.
 
 use counterfoil_client::api::{Market, Phase};
-use futures::future::try_join_all;
+use futures::TryStreamExt as _;
+use futures::stream::FuturesUnordered;
 
-use super::error::RequestError;
+use super::error::DataError;
 use super::feed::BookFeed;
-use super::request::{Kind, Mode, Request};
+use super::request::{DataRequest, Kind, Mode};
 use super::{Context, tags};
 use crate::codec::Body;
 
-pub(super) async fn serve(context: &Context, request: &Request) -> Result<(), RequestError> {
+pub(super) async fn serve(context: &Context, request: &DataRequest) -> Result<(), DataError> {
     let symbol = request.message.get(tags::SYMBOL).or_else(|| request.message.get(tags::TRADING_SESSION_ID));
-    let (markets, sequence) = context.markets(symbol).await?;
+    let markets = context.markets(symbol).await?;
     if markets.is_empty() {
-        return Err(RequestError::NoMarkets);
+        return Err(DataError::NoMarkets);
     }
     if request.mode == Mode::Subscribe {
         let _permit = context.reserve(markets.len())?;
-        return try_join_all(markets.iter().map(|market| follow(context, request, market, sequence))).await.map(drop);
+        let feeds: FuturesUnordered<_> = markets.iter().map(|market| follow(context, request, market)).collect();
+        return feeds.try_collect().await;
     }
     for market in &markets {
         context.send(status(request, market, market.phase()).with(tags::UNSOLICITED_INDICATOR, 'N')).await;
@@ -28,8 +30,8 @@ pub(super) async fn serve(context: &Context, request: &Request) -> Result<(), Re
 }
 
 /// Reports the phase and each change. It follows the book stream, because the statistics stream skips short phases.
-async fn follow(context: &Context, request: &Request, market: &Market, sequence: u64) -> Result<(), RequestError> {
-    let mut feed = BookFeed::new(&context.client, market.market_id, Vec::new(), sequence);
+async fn follow(context: &Context, request: &DataRequest, market: &Market) -> Result<(), DataError> {
+    let mut feed = BookFeed::new(&context.client, market.market_id, Vec::new());
     let mut reported = None;
     loop {
         let phase = feed.next().await?.phase;
@@ -40,7 +42,7 @@ async fn follow(context: &Context, request: &Request, market: &Market, sequence:
     }
 }
 
-fn status(request: &Request, market: &Market, phase: Phase) -> Body {
+fn status(request: &DataRequest, market: &Market, phase: Phase) -> Body {
     let (session_status, security_status) = match phase {
         Phase::Halted => (1, 2),
         Phase::Continuous => (2, 17),

@@ -4,14 +4,18 @@ use std::sync::Arc;
 
 use counterfoil_client::api::{self, order_reference::Reference};
 use counterfoil_client::{Client, ClientError, id_to_hex};
+use futures::{StreamExt as _, TryStreamExt as _, stream};
 
 use super::keys;
 use super::order::Order;
 use crate::config::{SessionConfig, SessionKind};
 use crate::error::found;
+use crate::instruments::listed_markets;
 
 /// The API's maximum page size, which is also the number of fills that `GetOrder` returns.
 const PAGE_SIZE: u32 = 1_000;
+/// The number of concurrent queries in a search of several accounts or markets.
+const QUERIES_MAX: usize = 16;
 
 /// The ledger, as one session sees it.
 #[derive(Debug, Clone)]
@@ -42,6 +46,43 @@ impl Lookup {
         let (scope, id) = (api::CommandScope::Trading.into(), keys::join(&self.config.comp_id, cl_ord_id));
         let request = api::GetCommandResultRequest { scope, account_id, id, consistency: None };
         Ok(found(Box::pin(self.client.get_command_result(request)).await)?.and_then(|response| response.result))
+    }
+
+    /// Returns the id of the order that once had this ClOrdID, in the given account or else in any of the session's.
+    pub async fn order_id(&self, account_id: Option<u64>, cl_ord_id: &str) -> Result<Option<u64>, ClientError> {
+        let accounts = account_id.map_or_else(|| self.config.accounts.clone(), |id| vec![id]);
+        let mut results = stream::iter(accounts).map(|id| self.result(id, cl_ord_id)).buffered(QUERIES_MAX);
+        while let Some(result) = results.try_next().await? {
+            if let Some(order) = result.and_then(|result| result.order) {
+                return Ok(Some(order.order_id));
+            }
+        }
+        Ok(None)
+    }
+
+    /// Returns the id of the session's newest open order, or 0 if it has none.
+    pub async fn newest_open_order(&self) -> Result<u64, ClientError> {
+        let mut scopes: Vec<_> = self.config.accounts.iter().map(|account_id| (*account_id, 0)).collect();
+        if scopes.is_empty() {
+            scopes.extend(listed_markets(&self.client).await?.iter().map(|market| (0, market.market_id)));
+        }
+        let searches = stream::iter(scopes).map(|(account_id, market_id)| self.newest_in(account_id, market_id));
+        let ids: Vec<u64> = searches.buffer_unordered(QUERIES_MAX).try_collect().await?;
+        Ok(ids.into_iter().max().unwrap_or(0))
+    }
+
+    async fn newest_in(&self, account_id: u64, market_id: u32) -> Result<u64, ClientError> {
+        let mut token = String::new();
+        loop {
+            let page = Some(api::Page { size: PAGE_SIZE, token, descending: true });
+            let request = api::ListOrdersRequest { account_id, market_id, page, ..Default::default() };
+            let page = self.client.list_orders(request).await?;
+            let own = page.orders.iter().find(|order| self.cl_ord_id(&order.client_order_key).is_some());
+            if own.is_some() || page.next_page_token.is_empty() {
+                return Ok(own.map_or(0, |order| order.order_id));
+            }
+            token = page.next_page_token;
+        }
     }
 
     /// Returns one of the session's orders, with its first ClOrdID, its current terms and its fills before an event.

@@ -17,26 +17,31 @@ mod streams;
 mod table;
 pub mod terms;
 
+use std::collections::HashSet;
 use std::sync::Arc;
+use std::time::Duration;
 
 use counterfoil_client::names::Names;
 use counterfoil_client::{Client, api, id_to_bytes, random_id, rejections};
 use futures::FutureExt as _;
+use tokio::time::timeout;
 
 use self::failure::Failure;
 use self::lookup::Lookup;
-use self::queue::{Outcome, Progress, Request, RequestQueue};
+use self::queue::{Outcome, Progress, Request, RequestQueue, is_retry};
 use self::reporter::Reporter;
 use self::streams::{Commands, Events};
 pub use self::table::OrderTable;
 use crate::codec::{Body, Message};
 use crate::config::SessionConfig;
-use crate::error::{Error, found};
+use crate::error::Error;
 use crate::instruments::Instruments;
 use crate::store::{History, Recovery};
 
 /// The number of requests and records, or of messages, after which the connection gets to send and receive.
 const STEPS_MAX: usize = 512;
+/// The time that a session's first logon may spend on the search for its open orders.
+const SEARCH_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// The orders and requests of one connection.
 #[derive(Debug)]
@@ -55,41 +60,66 @@ pub struct Orders {
     has_backlog: bool,
 }
 
-/// Directs the client to the leader, which saves a hop for commands and events. Returns the ledger's last sequence.
-async fn locate(client: &Client) -> Result<u64, Error> {
-    if let Some(status) = found(client.get_status(api::GetStatusRequest {}).await)?
-        && let Some(leader) = status.members.iter().find(|member| member.node_id == status.leader_id)
-    {
+/// Directs the client to the leader, which saves a hop for commands and events. Returns the ledger's id and last sequence.
+async fn locate(client: &Client) -> Result<(String, u64), Error> {
+    let request = api::ListAssetsRequest { page: Some(api::Page { size: 1, ..Default::default() }), consistency: None };
+    let head = client.list_assets(request).await?.position.unwrap_or_default().sequence;
+    let status = client.get_status(api::GetStatusRequest {}).await?;
+    if let Some(leader) = status.members.iter().find(|member| member.node_id == status.leader_id) {
         client.follow(&leader.client_endpoint);
     }
-    let request = api::ListAssetsRequest { page: Some(api::Page { size: 1, ..Default::default() }), consistency: None };
-    Ok(client.list_assets(request).await?.position.unwrap_or_default().sequence)
+    Ok((status.ledger_id, head))
+}
+
+/// Returns the session's orders and the ledger's last sequence. A new session starts after that sequence.
+async fn recover(lookup: &Lookup, recovery: &Recovery) -> Result<(OrderTable, u64), Error> {
+    let is_new = recovery.checkpoints.iter().all(Vec::is_empty);
+    // A new session has open orders only if its store was removed. One search saves a query for every older order of
+    // other sessions. The search precedes the read of the sequence, so that it finds every order that is open then.
+    let newest = match is_new && !lookup.is_drop_copy() {
+        true => timeout(SEARCH_TIMEOUT, lookup.newest_open_order()).await.ok().and_then(Result::ok),
+        false => None,
+    };
+    let (ledger_id, head) = locate(&lookup.client).await?;
+    let mut table = OrderTable::restore(&recovery.checkpoints)?;
+    let cursor = &mut table.cursor;
+    if is_new {
+        (cursor.reported, cursor.origin) = (head, newest.unwrap_or(head));
+    }
+    if cursor.reported > head || (!cursor.ledger_id.is_empty() && cursor.ledger_id != ledger_id) {
+        return Err(Error::session(match ledger_id.is_empty() && head > 0 {
+            true => "the cluster is starting; log on again",
+            false => "the session's store belongs to another ledger; the operator must remove the store",
+        }));
+    }
+    cursor.ledger_id = ledger_id;
+    if recovery.may_be_stale {
+        tracing::warn!("the session's previous host failed; reports may repeat, with PossResend");
+        cursor.uncertain = head;
+    }
+    Ok((table, head))
 }
 
 impl Orders {
-    /// Continues from the stored state. A new session starts at the ledger's next event.
+    /// Continues from the stored state.
     pub async fn start(
         client: Client,
         config: Arc<SessionConfig>,
         recovery: Recovery,
         history: History,
     ) -> Result<Self, Error> {
-        let head = locate(&client).await?;
-        let mut table = OrderTable::restore(&recovery.checkpoints, head)?;
-        if table.cursor.reported > head {
-            return Err(Error::session(
-                "the session's store is ahead of the ledger; the operator must remove the store",
-            ));
-        }
-        if recovery.may_be_stale {
-            tracing::warn!("the session's previous host failed; reports may repeat, with PossResend");
-            table.cursor.uncertain = head;
-        }
         let lookup = Lookup { client: client.clone(), config: Arc::clone(&config) };
+        let (table, head) = Box::pin(recover(&lookup, &recovery)).await?;
         Ok(Self {
             names: Names::new(client.clone()),
             events: Events::after(&client, table.cursor.reported, config.accounts.clone()),
-            reporter: Reporter { table, instruments: Instruments::new(client.clone()), lookup, history },
+            reporter: Reporter {
+                table,
+                instruments: Instruments::new(client.clone()),
+                lookup,
+                history,
+                foreign: HashSet::new(),
+            },
             queue: RequestQueue::default(),
             commands: Commands::new(client),
             head,
@@ -131,7 +161,7 @@ impl Orders {
         };
         let mut request = Request { seq_num: message.seq_num(), message, account_id: 0, order: None, progress };
         // A throttled retry is translated too, because it must not be reported as failed if it was executed before.
-        if !is_query && (!is_throttled || request.is_retry()) {
+        if !is_query && (!is_throttled || is_retry(&request.message)) {
             request.progress = match self.translate(&mut request).await {
                 Err(error) => Progress::Refused(error.into_failure()?),
                 Ok(_) if is_throttled => Progress::Refused(Failure::Throttled),

@@ -176,6 +176,7 @@ impl Order {
             TimeInForce::ImmediateOrCancel => "3",
             TimeInForce::FillOrKill => "4",
             TimeInForce::GoodTillDate => "6",
+            TimeInForce::GoodForAuction if self.auction_time_in_force.is_empty() => "B",
             TimeInForce::GoodForAuction | TimeInForce::Unspecified => &self.auction_time_in_force,
         }
     }
@@ -222,9 +223,11 @@ impl Order {
             );
             report.push(tags::PEG_OFFSET_TYPE, offset_type);
         }
+        // In the ledger, a day order has an expiry time too.
+        let has_expiry = terms.time_in_force() == TimeInForce::GoodTillDate;
         report
             .with(tags::TIME_IN_FORCE, self.time_in_force())
-            .with_some(tags::EXPIRE_TIME, nonzero(terms.expires_at).map(Timestamp))
+            .with_some(tags::EXPIRE_TIME, has_expiry.then_some(Timestamp(terms.expires_at)))
             .with_some(tags::STOP_PX, nonzero(terms.stop_price).map(|price| instrument.price(price)))
             .with_some(tags::EXEC_INST, terms.post_only.then_some('6').or(self.trails().then_some('a')))
             .with_some(tags::MAX_FLOOR, nonzero(terms.display_quantity).map(|it| instrument.quantity(it)))

@@ -42,11 +42,11 @@ impl Request {
     pub fn cl_ord_id(&self) -> &str {
         self.message.get(tags::CL_ORD_ID).unwrap_or_default()
     }
+}
 
-    /// Returns whether the client says that it may have sent the request before.
-    pub fn is_retry(&self) -> bool {
-        self.message.flag(tags::POSS_DUP_FLAG) || self.message.flag(tags::POSS_RESEND)
-    }
+/// Returns whether the client has marked a request as possibly sent before.
+pub fn is_retry(request: &Message) -> bool {
+    request.flag(tags::POSS_DUP_FLAG) || request.flag(tags::POSS_RESEND)
 }
 
 #[derive(Debug, Default)]

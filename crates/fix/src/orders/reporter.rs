@@ -1,5 +1,6 @@
 //! Turns the ledger's events into ExecutionReports, and keeps the order table in step with them.
 
+use std::collections::HashSet;
 use std::fmt;
 use std::sync::Arc;
 
@@ -77,6 +78,8 @@ pub struct Reporter {
     pub instruments: Instruments,
     pub lookup: Lookup,
     pub history: History,
+    /// The orders that a query has shown not to be the session's. They are older than its store, so their number is bounded.
+    pub foreign: HashSet<u64>,
 }
 
 impl Reporter {
@@ -118,16 +121,26 @@ impl Reporter {
     }
 
     /// Returns an order that had the quantity `open` before an event, or `None` if it is not the session's.
-    async fn open_order(&self, id: u64, account_id: u64, open: u64, cause: Cause<'_>) -> Result<Option<Order>, Error> {
+    async fn open_order(
+        &mut self,
+        id: u64,
+        account_id: u64,
+        open: u64,
+        cause: Cause<'_>,
+    ) -> Result<Option<Order>, Error> {
         if let Some(order) = self.table.get(id) {
             return Ok(Some(order.clone()));
         }
         // The session missed the order's entry if that was before its first logon, or before it covered the account.
         let may_be_missing = id <= self.table.cursor.origin || self.lookup.is_drop_copy();
-        if id == 0 || !may_be_missing || !self.lookup.config.covers(account_id) {
+        if id == 0 || !may_be_missing || self.foreign.contains(&id) || !self.lookup.config.covers(account_id) {
             return Ok(None);
         }
-        Ok(self.lookup.order(id, cause.sequence).await?.map(|mut order| {
+        let order = self.lookup.order(id, cause.sequence).await?;
+        if order.is_none() && id <= self.table.cursor.origin {
+            self.foreign.insert(id);
+        }
+        Ok(order.map(|mut order| {
             (order.open, order.terms.quantity, order.is_expired) = (open, order.filled + open, false);
             order
         }))

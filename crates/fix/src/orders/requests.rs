@@ -11,6 +11,7 @@ use counterfoil_proto::convert;
 use super::failure::{RequestError, invalid};
 use super::keys::{self, CL_ORD_ID_BYTES_MAX};
 use super::order::Order;
+use super::queue::is_retry;
 use super::{Orders, Request, terms};
 use crate::codec::Message;
 use crate::instruments::Instrument;
@@ -29,6 +30,10 @@ impl Orders {
             "q" => self.mass_cancel(request).await?,
             _ => vec![self.cancel_or_replace(request).await?],
         };
+        // The ledger detects duplicates only within an account.
+        if self.recent_order(request.cl_ord_id()).is_some_and(|other| other.terms.account_id != request.account_id) {
+            return Err(Rejection::IdReused.into());
+        }
         let command = |body| {
             let command = api::Command { id: id.clone(), linked: false, body: Some(body) };
             // The node would refuse a whole batch for one malformed command.
@@ -52,10 +57,6 @@ impl Orders {
         if self.config.covers(account_id) { Ok(Some(account_id)) } else { Err(Rejection::UnknownAccount.into()) }
     }
 
-    fn or_default_account(&self, account_id: Option<u64>) -> Option<u64> {
-        account_id.or(self.config.accounts.first().copied())
-    }
-
     async fn instrument(&mut self, request: &Message) -> Result<Arc<Instrument>, RequestError> {
         let symbol = request.get(tags::SYMBOL).ok_or(Rejection::UnknownMarket)?;
         Ok(self.reporter.instruments.by_symbol(symbol).await?.ok_or(Rejection::UnknownMarket)?)
@@ -71,8 +72,8 @@ impl Orders {
     }
 
     async fn new_order(&mut self, request: &mut Request, id: bytes::Bytes) -> Result<Body, RequestError> {
-        let account_id = self.account(&request.message).await?;
-        request.account_id = self.or_default_account(account_id).ok_or_else(|| invalid("Account(1) is required"))?;
+        let account_id = self.account(&request.message).await?.or(self.config.accounts.first().copied());
+        request.account_id = account_id.ok_or_else(|| invalid("Account(1) is required"))?;
         let instrument = self.instrument(&request.message).await?;
         let terms = terms::parse(&request.message, &instrument)?;
         let terms = api::NewOrder { account_id: request.account_id, session_id: self.session_id, ..terms };
@@ -87,10 +88,6 @@ impl Orders {
         if terms.pricing.is_none() {
             let price = Box::pin(terms::protection_price(&self.reporter.lookup, &terms)).await?;
             order.terms.pricing = Some(Pricing::WorstPrice(price));
-        }
-        // The ledger detects duplicates only within an account.
-        if self.recent_order(&order.cl_ord_id).is_some_and(|other| other.terms.account_id != terms.account_id) {
-            return Err(Rejection::IdReused.into());
         }
         Ok(Body::NewOrder(request.order.insert(order).terms))
     }
@@ -154,12 +151,14 @@ impl Orders {
         };
         let cl_ord_id = request.get(tag);
         let recent = cl_ord_id.and_then(|cl_ord_id| self.recent_order(cl_ord_id));
-        let order = match (recent, order_id, cl_ord_id.zip(self.or_default_account(account_id))) {
+        // If a resent request was executed before, the order now has the request's own ClOrdID.
+        let recent = recent.or_else(|| self.recent_order(request.get(tags::CL_ORD_ID)?).filter(|_| is_retry(request)));
+        let order = match (recent, order_id, cl_ord_id) {
             (Some(order), ..) => Some(order.clone()),
             (None, Some(id), _) => self.order_by_id(id, cl_ord_id).await?,
-            (None, None, Some((cl_ord_id, account_id))) => {
-                match self.reporter.lookup.result(account_id, cl_ord_id).await?.and_then(|result| result.order) {
-                    Some(result) => self.order_by_id(result.order_id, Some(cl_ord_id)).await?,
+            (None, None, Some(cl_ord_id)) => {
+                match Box::pin(self.reporter.lookup.order_id(account_id, cl_ord_id)).await? {
+                    Some(id) => self.order_by_id(id, Some(cl_ord_id)).await?,
                     None => None,
                 }
             }

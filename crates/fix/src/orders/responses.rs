@@ -4,7 +4,7 @@ use counterfoil_client::api::{self, Rejection, Side};
 
 use super::failure::{Failure, RequestError, invalid, mass_cancel_report, rejection_id, report_without_order};
 use super::keys::CL_ORD_ID_BYTES_MAX;
-use super::queue::{Outcome, Progress, Request};
+use super::queue::{Outcome, Progress, Request, is_retry};
 use super::{Orders, terms};
 use crate::codec::{Body, Message, Timestamp};
 use crate::error::Error;
@@ -12,6 +12,11 @@ use crate::tags;
 
 /// The ExecID of a status report, as FIX 4.4 prescribes.
 const STATUS_EXEC_ID: u32 = 0;
+
+/// Returns whether the command for a request depends on the current state of its order or market.
+fn depends_on_state(request: &Message) -> bool {
+    request.msg_type() == "G" || (request.msg_type() == "D" && request.get(tags::PRICE).is_none())
+}
 
 impl Orders {
     /// Decides the outcome of the oldest request. None of its events may have been reported since it arrived.
@@ -21,10 +26,9 @@ impl Orders {
         mut results: Result<Vec<api::CommandResult>, Failure>,
     ) -> Result<Progress, Error> {
         // A retry can fail, or translate differently, because of what has happened since. The first execution counts.
-        let has_failed =
-            results.as_ref().map_or(true, |all| all.iter().any(|it| it.rejection() == Rejection::IdReused));
-        if has_failed
-            && request.is_retry()
+        let differs = results.iter().flatten().any(|it| it.rejection() == Rejection::IdReused);
+        if (results.is_err() || (differs && depends_on_state(&request.message)))
+            && is_retry(&request.message)
             && let Some(original) = self.reporter.lookup.result(request.account_id, request.cl_ord_id()).await?
         {
             results = Ok(vec![original]);
@@ -34,17 +38,17 @@ impl Orders {
             Err(failure) => return Ok(Progress::Decided(0, Outcome::Failure(failure))),
         };
         let sequence = results.iter().filter_map(|result| result.position).map(|it| it.sequence).max().unwrap_or(0);
-        // A result's `duplicate` flag is no guide, because the gateway itself retries after a change of leader.
+        // A result's `duplicate` flag is unreliable here, because the gateway itself retries after a change of leader.
         let is_duplicate = sequence <= self.reporter.table.cursor.reported;
         let outcome = match results.iter().find(|result| result.rejection != 0).map(api::CommandResult::rejection) {
             // The event stream may omit a denial, so the response does not wait for it.
             Some(denial @ Rejection::NotAllowed) => return Ok(Progress::Decided(0, Outcome::Failure(denial.into()))),
             Some(rejection) => Outcome::Failure(rejection.into()),
-            None if is_duplicate && !request.is_retry() => Outcome::Failure(Rejection::IdReused.into()),
+            None if is_duplicate && !is_retry(&request.message) => Outcome::Failure(Rejection::IdReused.into()),
             None if request.message.msg_type() == "q" => {
                 Outcome::MassCancel { count: results.iter().map(|result| u64::from(result.cancelled_count)).sum() }
             }
-            None if is_duplicate && request.message.flag(tags::POSS_RESEND) => Outcome::Status,
+            None if is_duplicate && (differs || request.message.flag(tags::POSS_RESEND)) => Outcome::Status,
             None => Outcome::Success,
         };
         Ok(Progress::Decided(sequence, outcome))
@@ -75,10 +79,11 @@ impl Orders {
         let (message, table) = (&request.message, &self.reporter.table);
         let order = match (message.msg_type(), &request.order) {
             // The rejection of a duplicate shows the existing order, which the client must not regard as rejected.
-            ("D", _) if *failure == Rejection::IdReused.into() => {
+            ("D", _) if *failure != Failure::Throttled => {
                 if let Some(order) = table.by_cl_ord_id(request.cl_ord_id()) {
                     let instrument = self.reporter.instruments.by_id(order.terms.market_id).await?;
-                    return Ok(failure.add_to_report(order.report(&instrument, '8', rejection_id(), Timestamp::now())));
+                    let report = order.report(&instrument, '8', rejection_id(), Timestamp::now());
+                    return Ok(Failure::from(Rejection::IdReused).add_to_report(report));
                 }
                 None
             }

@@ -5,6 +5,7 @@ use std::collections::VecDeque;
 use counterfoil_client::{Client, ClientError, Session, SessionOptions, api};
 use tokio::sync::mpsc;
 use tokio_util::task::AbortOnDropHandle;
+use tonic::Code;
 
 use super::failure::Failure;
 use crate::connection::IN_FLIGHT_MAX;
@@ -54,6 +55,10 @@ impl Commands {
         let size = self.sizes.pop_front().expect("each response belongs to a batch");
         match response.results {
             Ok(results) => self.results.extend(results.into_iter().map(Ok)),
+            // The batch may have been executed before the permission was revoked, and retried since.
+            Err(refusal) if matches!(refusal.code, Code::PermissionDenied | Code::Unauthenticated) => {
+                return Err(ClientError::Refused(refusal));
+            }
             Err(refusal) => self.results.extend(std::iter::repeat_n(Err(Failure::Cluster(refusal.to_string())), size)),
         }
         Ok(())

@@ -11,17 +11,21 @@ use crate::error::Error;
 const ENDED_MAX: usize = 4_096;
 
 /// Positions in the ledger's event stream.
-#[derive(Clone, Copy, PartialEq, Eq, prost::Message)]
+#[derive(Clone, PartialEq, Eq, prost::Message)]
 pub struct Cursor {
     /// The last event that has been reported or skipped.
     #[prost(uint64, tag = "1")]
     pub reported: u64,
-    /// The last event before the session's first logon. Earlier orders may be missing from the table.
+    /// The highest id that an open order of the session can have if it is older than the store. Such an order is missing
+    /// from the table until it changes.
     #[prost(uint64, tag = "2")]
     pub origin: u64,
     /// The last event that a failed host may have reported without storing the report.
     #[prost(uint64, tag = "3")]
     pub uncertain: u64,
+    /// The ledger to which the positions refer; empty if it had no id yet.
+    #[prost(string, tag = "4")]
+    pub ledger_id: String,
 }
 
 /// The stored form of the table, or of its changes.
@@ -45,9 +49,9 @@ pub struct OrderTable {
 }
 
 impl OrderTable {
-    /// Replays checkpoints. Without any, the table starts after the event `head`.
-    pub fn restore(checkpoints: &[Vec<u8>], head: u64) -> Result<Self, Error> {
-        let mut table = Self { cursor: Cursor { reported: head, origin: head, uncertain: 0 }, ..Self::default() };
+    /// Replays checkpoints.
+    pub fn restore(checkpoints: &[Vec<u8>]) -> Result<Self, Error> {
+        let mut table = Self::default();
         for bytes in checkpoints {
             let checkpoint = Checkpoint::decode(bytes.as_slice());
             let checkpoint = checkpoint.map_err(|_| Error::session("the session's stored orders are unreadable"))?;
@@ -71,7 +75,7 @@ impl OrderTable {
             self.changed.iter().filter_map(|id| self.get(*id)).cloned().collect()
         };
         self.trim();
-        Checkpoint { cursor: Some(self.cursor), orders }.encode_to_vec()
+        Checkpoint { cursor: Some(self.cursor.clone()), orders }.encode_to_vec()
     }
 
     /// Evicts the oldest ended orders. Their final state must be in a checkpoint.
@@ -130,8 +134,7 @@ mod tests {
             checkpoints.push(table.checkpoint(false));
         }
         let snapshot = [table.checkpoint(true)];
-        for table in [table, OrderTable::restore(&checkpoints, 9).unwrap(), OrderTable::restore(&snapshot, 9).unwrap()]
-        {
+        for table in [table, OrderTable::restore(&checkpoints).unwrap(), OrderTable::restore(&snapshot).unwrap()] {
             assert_eq!((table.orders.len(), table.ids.len(), table.cursor.reported), (ENDED_MAX + 1, ENDED_MAX + 1, 0));
             assert_eq!(table.open().collect::<Vec<_>>(), [&order(1, 5)]);
         }

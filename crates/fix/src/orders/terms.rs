@@ -10,6 +10,7 @@ use crate::codec::{Decimal, Message, Timestamp};
 use crate::instruments::Instrument;
 use crate::tags;
 
+const MILLISECOND: u64 = 1_000_000;
 const DAY_NANOSECONDS: u64 = 86_400_000_000_000;
 /// The ledger's rates are in millionths.
 const RATE_UNIT: u128 = 1_000_000;
@@ -36,6 +37,10 @@ fn amount(request: &Message, tag: u32, scale: u32) -> Result<Option<u64>, Failur
 
 /// Parses an order's terms, without its account. A market order that states no bound has no pricing yet.
 pub fn parse(request: &Message, instrument: &Instrument) -> Result<api::NewOrder, Failure> {
+    // Equity clients send the currency of the price, and foreign exchange clients send that of the quantity.
+    if request.get(tags::CURRENCY).is_some_and(|code| code != instrument.currency && code != instrument.base_code) {
+        return Err(invalid("Currency(15) must be the market's quote or base asset"));
+    }
     let quantity = |tag| amount(request, tag, instrument.quantity_scale).map(Option::unwrap_or_default);
     let ord_type = request.get(tags::ORD_TYPE).unwrap_or_default();
     let mut terms = api::NewOrder {
@@ -97,10 +102,12 @@ fn time_in_force(request: &Message, ord_type: &str) -> Result<TimeInForce, Failu
 fn expiry(request: &Message) -> Result<u64, Failure> {
     let time = request.get(tags::EXPIRE_TIME).and_then(Timestamp::parse);
     let date = request.get(tags::EXPIRE_DATE).and_then(Timestamp::parse_date);
-    match (request.get(tags::TIME_IN_FORCE) == Some("6"), time, date) {
-        (false, None, None) => Ok(0),
-        (true, Some(time), None) => Ok(time.0),
-        (true, None, Some(date)) => Ok(date.0 + DAY_NANOSECONDS),
+    // A replace can omit any of these fields, because it cannot change them.
+    let (is_dated, is_replace) = (request.get(tags::TIME_IN_FORCE) == Some("6"), request.msg_type() == "G");
+    match (time, date) {
+        (None, None) if is_replace || !is_dated => Ok(0),
+        (Some(time), None) if is_replace || is_dated => Ok(time.0),
+        (None, Some(date)) if is_replace || is_dated => Ok(date.0 + DAY_NANOSECONDS),
         _ => Err(invalid("either ExpireTime(126) or ExpireDate(432) is required with TimeInForce 6, and only with it")),
     }
 }
@@ -132,7 +139,8 @@ pub fn check_replacement(request: &Message, order: &Order, new: &api::NewOrder) 
     let changes = [
         (tags::ORD_TYPE, request.get(tags::ORD_TYPE) != Some(order.ord_type())),
         (tags::TIME_IN_FORCE, new.time_in_force != old.time_in_force),
-        (tags::EXPIRE_TIME, new.expires_at != old.expires_at),
+        // Reports show the time in milliseconds.
+        (tags::EXPIRE_TIME, new.expires_at / MILLISECOND != old.expires_at / MILLISECOND),
         (tags::EXPIRE_DATE, new.expires_at != old.expires_at),
         (tags::EXEC_INST, new.post_only != old.post_only),
         (tags::MAX_FLOOR, new.display_quantity != old.display_quantity),

@@ -28,6 +28,8 @@ const QUEUED_MAX: usize = 256;
 const RESEND_TIMEOUT: Duration = Duration::from_secs(10);
 /// The time allowed for each step of a logout.
 const LOGOUT_TIMEOUT: Duration = Duration::from_secs(2);
+/// The number of characters of a client's Text(58) that are logged.
+const LOGGED_TEXT_MAX: usize = 200;
 /// The highest sequence number, low enough that counting cannot overflow.
 const SEQ_NUM_MAX: u64 = i64::MAX as u64;
 
@@ -135,17 +137,20 @@ impl Session {
         if requests_reset && seq_num != 1 {
             return self.abort("MsgSeqNum must be 1 if ResetSeqNumFlag is set");
         }
-        if requests_reset || always_resets {
+        let resets = requests_reset || always_resets;
+        let (next_incoming, next) = if resets { (1, 1) } else { (self.next_incoming, self.outbox.next_seq_num()) };
+        if seq_num < next_incoming {
+            return self.abort_too_low(seq_num);
+        }
+        let expected = logon.number(tags::NEXT_EXPECTED_MSG_SEQ_NUM);
+        if expected > Some(next) {
+            return self.abort(&format!("NextExpectedMsgSeqNum too high, the next message is {next}"));
+        }
+        // A reset discards the stored messages, so it follows all checks.
+        if resets {
             self.outbox.reset();
             self.queued.clear();
             (self.next_incoming, self.last_dequeued, self.gap, self.was_reset) = (1, 0, None, true);
-        }
-        if seq_num < self.next_incoming {
-            return self.abort_too_low(seq_num);
-        }
-        let (expected, next) = (logon.number(tags::NEXT_EXPECTED_MSG_SEQ_NUM), self.outbox.next_seq_num());
-        if expected > Some(next) {
-            return self.abort(&format!("NextExpectedMsgSeqNum too high, the next message is {next}"));
         }
         let has_gap = seq_num > self.next_incoming;
         self.next_incoming += u64::from(!has_gap);
@@ -296,7 +301,11 @@ impl Session {
                 self.outbox.send_transient(&Body::new("0").with_some(tags::TEST_REQ_ID, message.get(tags::TEST_REQ_ID)))
             }
             "2" => self.start_resend(&message),
-            "3" | "j" => tracing::warn!(reject = ?message, "the client rejected a message"),
+            "3" | "j" => {
+                let text: String = message.get(tags::TEXT).unwrap_or_default().chars().take(LOGGED_TEXT_MAX).collect();
+                let (seq_num, tag) = (message.number(tags::REF_SEQ_NUM), message.number(tags::REF_TAG_ID));
+                tracing::warn!(seq_num, tag, text, "the client rejected a message");
+            }
             "4" => match self.new_seq_num(&message) {
                 Some(seq_num) => self.next_incoming = seq_num,
                 None => self.reject(&message, Violation::OutOfRange(None)),
