@@ -13,6 +13,7 @@ use crate::error::HttpError;
 use crate::method::{Method, PassThroughCodec};
 use crate::request::RequestReader;
 use crate::response;
+use crate::text::Reservation;
 
 /// Calls the services with the credentials of one connection.
 #[derive(Clone)]
@@ -61,6 +62,14 @@ impl ApiClient {
             *cache = symbols;
         }
         Ok(encoded.into())
+    }
+
+    /// Counts `bytes` against the memory budget until the result is dropped.
+    ///
+    /// # Errors
+    /// Returns an error if the memory budget is exhausted.
+    pub fn reserve(&self, bytes: usize) -> Result<Reservation, HttpError> {
+        self.reader.budget.reservation(bytes)
     }
 
     /// Converts a response from protobuf to JSON. `wrap` receives the JSON and the sequence after which a client can

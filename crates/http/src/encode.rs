@@ -249,4 +249,19 @@ mod tests {
             }
         }
     }
+
+    #[test]
+    fn each_stream_has_one_source_for_its_resume_sequence() {
+        for service in pool().services().filter(|it| it.package_name() == crate::json::PACKAGE) {
+            for method in service.methods().filter(|it| it.is_server_streaming() && !it.is_client_streaming()) {
+                let fields = &layouts().messages[layouts().indexes[method.output().full_name()]];
+                let names: Vec<_> = fields.iter().filter(|it| it.holds_sequence).map(|it| &it.json_name).collect();
+                assert!(
+                    names == ["throughSequence"] || names == ["snapshot", "change"],
+                    "{}: {names:?}",
+                    method.name()
+                );
+            }
+        }
+    }
 }

@@ -43,6 +43,8 @@ impl Call {
         if !self.method.descriptor.is_server_streaming() {
             let encoded = responses.message().await?.ok_or_else(HttpError::interrupted)?;
             liveness.is_admitted.fetch_or(!self.is_get_caller || is_known_caller(&encoded), Ordering::Relaxed);
+            // The services have finished this call, so their limits no longer cover its response.
+            let _reservations = (outbox.reserve_backlog(encoded.len())?, self.client.reserve(encoded.len())?);
             let ledger_id = header(LEDGER_METADATA).filter(|_| self.is_get_caller);
             return self.prepare(encoded, outbox, |json, _| message::result(id, ledger_id, json)).await;
         }
@@ -60,7 +62,7 @@ impl Call {
         }
     }
 
-    /// Converts a response once the outbox has room, so that a stalled client holds little of the memory budget.
+    /// Converts a response once the outbox has room, because JSON is several times larger than protobuf.
     async fn prepare(
         &self,
         encoded: Bytes,

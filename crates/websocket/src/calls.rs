@@ -26,7 +26,7 @@ const GET_CALLER: &str = "AccessService/GetCaller";
 /// The state that a connection shares with its calls.
 pub struct ConnectionState {
     pub outbox: Outbox,
-    pub liveness: Liveness,
+    pub liveness: Arc<Liveness>,
     calls: Mutex<BTreeMap<u64, CallHandle>>,
 }
 
@@ -37,8 +37,8 @@ struct CallHandle {
 }
 
 impl ConnectionState {
-    pub fn new(outbox: Outbox) -> Self {
-        Self { outbox, liveness: Liveness::default(), calls: Mutex::default() }
+    pub fn new(outbox: Outbox, liveness: Arc<Liveness>) -> Self {
+        Self { outbox, liveness, calls: Mutex::default() }
     }
 
     pub fn has_session(&self) -> bool {

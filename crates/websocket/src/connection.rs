@@ -18,6 +18,7 @@ use tokio_util::sync::CancellationToken;
 use tonic::Code;
 
 use crate::calls::{ConnectionState, Dispatcher};
+use crate::heartbeat::Liveness;
 use crate::outbox::{self, Outbox, Outgoing};
 use crate::{Config, heartbeat, message};
 
@@ -59,8 +60,13 @@ impl From<Error> for CloseCause {
 }
 
 /// Serves a connection until it ends. All of its calls end with it.
-pub async fn serve<S>(stream: S, client: ApiClient, config: &Config, stopping: &CancellationToken)
-where
+pub async fn serve<S>(
+    stream: S,
+    client: ApiClient,
+    liveness: Arc<Liveness>,
+    config: &Config,
+    stopping: &CancellationToken,
+) where
     S: AsyncRead + AsyncWrite + Unpin,
 {
     let limits = WebSocketConfig::default()
@@ -69,7 +75,7 @@ where
         .max_message_size(Some(MESSAGE_BYTES_MAX));
     let mut socket = WebSocketStream::from_raw_socket(stream, Role::Server, Some(limits)).await;
     let (outbox, mut queue) = Outbox::new();
-    let state = Arc::new(ConnectionState::new(outbox));
+    let state = Arc::new(ConnectionState::new(outbox, liveness));
     let cause = {
         let (mut sink, source) = (&mut socket).split();
         tokio::select! {

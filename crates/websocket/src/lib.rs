@@ -6,7 +6,7 @@
 //!
 //! A connection's task (`connection`) parses messages (`message`), sends heartbeats (`heartbeat`) and writes what the
 //! calls have queued (`outbox`). Each call runs in a task of its own (`calls`, `call`). `requests` converts the
-//! requests of a call, and `window` bounds the queues in both directions.
+//! requests of a call, and `window` bounds the queues in both directions. `slots` limits the connections.
 
 mod call;
 mod calls;
@@ -17,6 +17,7 @@ mod heartbeat;
 mod message;
 mod outbox;
 mod requests;
+mod slots;
 mod window;
 
 use std::sync::Arc;
@@ -28,10 +29,11 @@ use counterfoil_proto::gateway::WebSocketCounters;
 use hyper::body::Incoming;
 use hyper::{Request, Response};
 use hyper_util::rt::TokioIo;
-use tokio::sync::Semaphore;
 use tokio_tungstenite::tungstenite::handshake::server::create_response_with_body;
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
+
+use crate::slots::Slots;
 
 /// The configuration of the gateway.
 #[derive(Debug, Clone)]
@@ -48,7 +50,7 @@ pub struct Config {
 #[derive(Debug)]
 pub struct Gateway {
     config: Config,
-    permits: Arc<Semaphore>,
+    slots: Slots,
     connections: TaskTracker,
     stopping: CancellationToken,
 }
@@ -57,8 +59,7 @@ impl Gateway {
     /// Creates a gateway without connections.
     #[must_use]
     pub fn new(config: Config) -> Self {
-        let permits = Arc::new(Semaphore::new(config.connections_max.min(Semaphore::MAX_PERMITS)));
-        Self { config, permits, connections: TaskTracker::new(), stopping: CancellationToken::new() }
+        Self { config, slots: Slots::default(), connections: TaskTracker::new(), stopping: CancellationToken::new() }
     }
 
     /// Responds to a handshake, and serves its connection in a new task. The caller must have checked the origin.
@@ -69,17 +70,20 @@ impl Gateway {
         let response = create_response_with_body(&request, Body::default).map_err(|error| {
             HttpError::malformed("", &format!("this path requires a WebSocket handshake over HTTP/1.1: {error}"))
         })?;
-        let Ok(permit) = self.permits.clone().try_acquire_owned() else {
+        let Some(slot) = self.slots.acquire(self.config.connections_max) else {
             self.config.counters.over_limit.fetch_add(1, Ordering::Relaxed);
             return Err(HttpError::overloaded("WebSocket connections"));
         };
         let (config, stopping) = (self.config.clone(), self.stopping.clone());
         self.connections.spawn(async move {
-            let _permit = permit;
             // The upgrade fails only if the client has disconnected.
             let Some(Ok(stream)) = stopping.run_until_cancelled(hyper::upgrade::on(request)).await else { return };
             config.counters.open.fetch_add(1, Ordering::Relaxed);
-            connection::serve(TokioIo::new(stream), client, &config, &stopping).await;
+            let serving = connection::serve(TokioIo::new(stream), client, slot.liveness.clone(), &config, &stopping);
+            // An evicted connection gets no closing handshake, because it no longer counts against the limit.
+            if slot.eviction.run_until_cancelled(serving).await.is_none() {
+                config.counters.over_limit.fetch_add(1, Ordering::Relaxed);
+            }
             config.counters.open.fetch_sub(1, Ordering::Relaxed);
         });
         Ok(response)

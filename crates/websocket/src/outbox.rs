@@ -5,6 +5,7 @@
 
 use std::sync::atomic::Ordering;
 
+use counterfoil_http::HttpError;
 use futures::{Sink, SinkExt as _};
 use tokio::sync::mpsc;
 use tokio::time::timeout;
@@ -16,6 +17,8 @@ use crate::window::{Share, Window};
 
 /// The size of the queue, measured before the conversion to JSON.
 const QUEUE_BYTES: u32 = 64 << 10;
+/// The total size of the unary responses that may wait for room in the queue.
+const BACKLOG_BYTES: u32 = 16 << 20;
 
 /// A message with its share of the queue.
 pub struct Outgoing {
@@ -28,6 +31,7 @@ pub struct Outgoing {
 #[derive(Clone)]
 pub struct Outbox {
     window: Window,
+    backlog: Window,
     sender: mpsc::Sender<Outgoing>,
 }
 
@@ -35,7 +39,12 @@ impl Outbox {
     pub fn new() -> (Self, mpsc::Receiver<Outgoing>) {
         let window = Window::new(QUEUE_BYTES);
         let (sender, receiver) = mpsc::channel(window.messages_max());
-        (Self { window, sender }, receiver)
+        (Self { window, backlog: Window::new(BACKLOG_BYTES), sender }, receiver)
+    }
+
+    /// Counts a unary response that is not queued yet. Fails if the client has left too many responses unread.
+    pub fn reserve_backlog(&self, bytes: usize) -> Result<Share, HttpError> {
+        self.backlog.try_reserve(bytes).ok_or_else(|| HttpError::overloaded("unread responses on this connection"))
     }
 
     /// Waits until the queue has room for a message of this size.
@@ -85,4 +94,18 @@ pub async fn write(
         batch.clear();
     }
     CloseCause::Disconnected
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_full_backlog_refuses_responses_until_one_is_queued() {
+        let (outbox, _queue) = Outbox::new();
+        let mut shares: Vec<_> = (0..16).map(|_| outbox.reserve_backlog(1 << 20).expect("room")).collect();
+        assert!(outbox.reserve_backlog(1).is_err_and(|error| error.is_retryable()));
+        shares.pop();
+        assert!(outbox.reserve_backlog(1 << 20).is_ok());
+    }
 }

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 
-/// The least that a message counts, which bounds the number of messages too.
+/// The minimum size charged per message, which also bounds the number of messages.
 const MESSAGE_BYTES_MIN: usize = 128;
 
 /// A number of bytes that queued messages share. Cheap to clone.
@@ -29,7 +29,15 @@ impl Window {
 
     /// Waits for room, in order of arrival. A message that is larger than the window occupies all of it.
     pub async fn reserve(&self, bytes: usize) -> Share {
-        let count = bytes.clamp(MESSAGE_BYTES_MIN, self.bytes as usize) as u32;
-        self.free.clone().acquire_many_owned(count).await.expect("the semaphore is never closed")
+        self.free.clone().acquire_many_owned(self.charge(bytes)).await.expect("the semaphore is never closed")
+    }
+
+    /// Returns a share if the window has room now.
+    pub fn try_reserve(&self, bytes: usize) -> Option<Share> {
+        self.free.clone().try_acquire_many_owned(self.charge(bytes)).ok()
+    }
+
+    fn charge(&self, bytes: usize) -> u32 {
+        bytes.clamp(MESSAGE_BYTES_MIN, self.bytes as usize) as u32
     }
 }

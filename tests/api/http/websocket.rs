@@ -273,7 +273,11 @@ async fn a_stalled_reader_loses_its_connection_and_its_permit() {
     .await;
     set_up(cluster.only()).await;
     cluster.only().submit((0..500).map(|_| buy(BOB, 1, 100)).collect()).await;
+    let mut unused = Socket::open(&web, 0).await;
     let mut stalled = Socket::open(&web, 0).await;
+    let end = timeout(TIMEOUT, unused.stream.next()).await.expect("in time");
+    assert!(matches!(end, None | Some(Err(_))), "a connection without a successful call is evicted: {end:?}");
+    stalled.call(0, MARKETS, Value::Null).await;
     assert_eq!(Socket::try_open(&web, 0, None).await.err(), Some(StatusCode::TOO_MANY_REQUESTS));
     // Together, these streams exceed the buffers of the TCP connection.
     for id in 0..100 {
