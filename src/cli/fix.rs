@@ -1,7 +1,7 @@
 //! `counterfoil fix`: runs a FIX gateway.
 
 use std::io::Write as _;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
 use counterfoil_fix::{Config, DICTIONARY_XML, Gateway};
 use prometheus_client::registry::Registry;
@@ -34,8 +34,13 @@ pub fn run(args: &Args) -> Result<(), CliError> {
     let Some(path) = &args.config else { return Ok(std::io::stdout().write_all(DICTIONARY_XML.as_bytes())?) };
     start_logging(args.log_messages)?;
     counterfoil_machine::raise_open_files_limit();
-    let runtime = tokio::runtime::Builder::new_multi_thread().enable_all().build().map_err(CliError::Start)?;
-    let result = runtime.block_on(serve(path));
+    let config = Config::load(path)?;
+    let runtime = tokio::runtime::Builder::new_multi_thread()
+        .worker_threads(config.threads.get().into())
+        .enable_all()
+        .build()
+        .map_err(CliError::Start)?;
+    let result = runtime.block_on(serve(config));
     // Do not wait for a write to a stalled disk.
     runtime.shutdown_background();
     result
@@ -50,10 +55,9 @@ pub fn start_logging(logs_messages: bool) -> Result<(), CliError> {
     Ok(())
 }
 
-async fn serve(path: &Path) -> Result<(), CliError> {
+async fn serve(config: Config) -> Result<(), CliError> {
     let mut shutdown = ShutdownSignal::listen()?;
-    let (config, mut registry) = (Config::load(path)?, Registry::default());
-    let metrics_address = config.metrics_listen;
+    let (metrics_address, mut registry) = (config.metrics_listen, Registry::default());
     let gateway = Gateway::bind(config, &mut registry)?;
     super::metrics::start(metrics_address, registry).await?;
     writeln!(std::io::stdout(), "ready: {}", gateway.address())?;

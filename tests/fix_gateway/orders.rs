@@ -1,8 +1,11 @@
 //! Order entry and drop copy.
 
+use std::io::{Read as _, Write as _};
+use std::net::SocketAddr;
+
 use counterfoil_fix::codec::Timestamp;
 
-use super::support::{Trader, Venue};
+use super::support::{Trader, Venue, connect};
 
 const SESSIONS: &str = "session = [
     { comp_id = 'ANN', accounts = [1001] },
@@ -144,4 +147,29 @@ fn a_cl_ord_id_identifies_one_order_in_all_accounts_of_a_session() {
     // The resent requests were already reported, so the next message is the status.
     ann.send("G|43=Y|11=b|41=a|38=2|40=2|44=10").send("F|43=Y|11=c|41=b");
     ann.send("H|11=a|790=s").expect("8|150=I|790=s|11=c|1=1002|39=4");
+}
+
+#[test]
+fn late_cancels_and_older_orders_of_other_interfaces_require_no_query() {
+    let venue = Venue::start(&[]);
+    venue.sell(1, 100);
+    let gateway = venue.gateway("session = [{ comp_id = 'ALL', messages_per_second = 0 }]");
+    let mut trader = Trader::log_on(&gateway.address, "ALL");
+    trader.send("D|11=a|1=1001|38=1|40=2|44=100|59=1").expect("8|150=0");
+    let order_id = trader.expect("8|150=F").number(37).unwrap();
+    // These orders evict the filled order from the session's memory.
+    for batch in 0..42 {
+        for number in 0..100 {
+            trader.send(&format!("D|11={batch}-{number}|1=1001|38=1|40=2|44=10|59=3"));
+        }
+        (0..200).for_each(|_| drop(trader.expect("8")));
+    }
+    trader.send(&format!("F|11=b|41=a|37={order_id}")).expect(&format!("9|37={order_id}|41=a|39=2|102=0"));
+
+    let node: SocketAddr = venue.dev.endpoints().next().unwrap().parse().unwrap();
+    let (mut stream, mut metrics) = (connect(&format!("127.0.0.1:{}", node.port() + 200)), String::new());
+    stream.write_all(b"GET /metrics HTTP/1.0\r\n\r\n").unwrap();
+    stream.read_to_string(&mut metrics).unwrap();
+    let was_called = |method| metrics.lines().any(|line| line.contains(method) && line.contains("code=\"OK\""));
+    assert_eq!(["/ListOrders", "/GetOrder"].map(was_called), [true, false]);
 }

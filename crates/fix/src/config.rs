@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 use std::net::SocketAddr;
+use std::num::NonZeroU8;
 use std::path::{Path, PathBuf};
 
 use serde::Deserialize;
@@ -23,6 +24,8 @@ pub struct Config {
     pub listen: SocketAddr,
     /// The address for Prometheus metrics.
     pub metrics_listen: Option<SocketAddr>,
+    /// The number of threads that serve sessions.
+    pub threads: NonZeroU8,
     /// The gateway's CompID.
     pub comp_id: String,
     /// The directory of the session stores.
@@ -105,6 +108,7 @@ impl Default for Config {
         Self {
             listen: SocketAddr::from(([127, 0, 0, 1], 9878)),
             metrics_listen: None,
+            threads: NonZeroU8::MIN,
             comp_id: "COUNTERFOIL".to_owned(),
             store_dir: PathBuf::new(),
             store_retention_mib: 256,

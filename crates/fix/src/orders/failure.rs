@@ -20,6 +20,8 @@ pub enum Failure {
     Invalid(String),
     /// The cluster returned an error that is not retryable.
     Cluster(String),
+    /// A cancel or replace refers by OrderID to an evicted order, which ended with this OrdStatus.
+    Ended(char),
     Throttled,
 }
 
@@ -140,17 +142,23 @@ impl Failure {
     fn cancel_reject(&self, request: &Message, order: Option<&Order>) -> Body {
         let reason = match self {
             Self::Rejection(Rejection::OrderNotOpen) if order.is_some() => 0,
+            Self::Ended(_) => 0,
             // To the ledger, an order that it rejected is not open. In FIX, that order is unknown.
             Self::Rejection(Rejection::UnknownOrder | Rejection::OrderNotOpen) => 1,
             Self::Rejection(Rejection::IdReused) => 6,
             _ => OTHER,
         };
         let original = request.get(tags::ORIG_CL_ORD_ID).or(order.map(|order| order.cl_ord_id.as_str()));
+        let (order_id, status) = match (self, order) {
+            (Self::Ended(status), _) => (request.number(tags::ORDER_ID), *status),
+            (_, Some(order)) => (Some(order.id), order.status()),
+            (_, None) => (None, '8'),
+        };
         Body::new("9")
-            .with(tags::ORDER_ID, order.map_or(NONE.to_owned(), |order| order.id.to_string()))
+            .with(tags::ORDER_ID, order_id.map_or(NONE.to_owned(), |id| id.to_string()))
             .with_some(tags::CL_ORD_ID, request.get(tags::CL_ORD_ID))
             .with(tags::ORIG_CL_ORD_ID, original.unwrap_or(NONE))
-            .with(tags::ORD_STATUS, order.map_or('8', Order::status))
+            .with(tags::ORD_STATUS, status)
             .with(tags::CXL_REJ_RESPONSE_TO, if request.msg_type() == "F" { 1 } else { 2 })
             .with(tags::CXL_REJ_REASON, reason)
             .with(tags::TEXT, self.text())
@@ -169,6 +177,7 @@ impl Failure {
                 rejections::name((*rejection).into()) + advice
             }
             Self::Invalid(text) | Self::Cluster(text) => text.clone(),
+            Self::Ended(_) => rejections::name(Rejection::OrderNotOpen.into()),
             Self::Throttled => "rate limit exceeded".to_owned(),
         }
     }

@@ -8,7 +8,7 @@ use counterfoil_client::api::{self, Rejection, TimeInForce, command::Body};
 use counterfoil_client::names::LookupError;
 use counterfoil_proto::convert;
 
-use super::failure::{RequestError, invalid};
+use super::failure::{Failure, RequestError, invalid};
 use super::keys::{self, CL_ORD_ID_BYTES_MAX};
 use super::order::Order;
 use super::queue::is_retry;
@@ -94,6 +94,12 @@ impl Orders {
 
     async fn cancel_or_replace(&mut self, request: &mut Request) -> Result<Body, RequestError> {
         let message = &request.message;
+        // A retry may be the request that ended the order.
+        if !is_retry(message)
+            && let Some(status) = message.number(tags::ORDER_ID).and_then(|id| self.reporter.table.evicted_status(id))
+        {
+            return Err(Failure::Ended(status).into());
+        }
         let order = self.find_order(message, tags::ORIG_CL_ORD_ID).await?;
         let account_id = order.terms.account_id;
         request.account_id = account_id;

@@ -9,6 +9,8 @@ use crate::error::Error;
 
 /// The number of ended orders kept in memory, for late cancels and status requests.
 const ENDED_MAX: usize = 4_096;
+/// The number of evicted orders whose OrdStatus is kept, so that a late cancel by OrderID requires no query.
+const EVICTED_MAX: usize = 1 << 17;
 
 /// Positions in the ledger's event stream.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
@@ -45,6 +47,8 @@ pub struct OrderTable {
     ids: HashMap<String, u64>,
     /// The ended orders, in the order in which they ended.
     ended: VecDeque<u64>,
+    /// The OrdStatus of evicted orders, by id. Checkpoints do not include it.
+    evicted: BTreeMap<u64, char>,
     changed: BTreeSet<u64>,
 }
 
@@ -84,6 +88,10 @@ impl OrderTable {
         while self.ended.len() > ENDED_MAX {
             if let Some(order) = self.ended.pop_front().and_then(|id| self.orders.remove(&id)) {
                 self.unindex(&order);
+                self.evicted.insert(order.id, order.status());
+            }
+            if self.evicted.len() > EVICTED_MAX {
+                self.evicted.pop_first();
             }
         }
     }
@@ -96,6 +104,11 @@ impl OrderTable {
 
     pub fn get(&self, id: u64) -> Option<&Order> {
         self.orders.get(&id).map(Box::as_ref)
+    }
+
+    /// Returns the OrdStatus of an order that has ended and is no longer in the table.
+    pub fn evicted_status(&self, id: u64) -> Option<char> {
+        self.evicted.get(&id).copied().filter(|_| !self.orders.contains_key(&id))
     }
 
     pub fn by_cl_ord_id(&self, cl_ord_id: &str) -> Option<&Order> {
@@ -133,6 +146,7 @@ mod tests {
             (first..2 * ENDED_MAX as u64).for_each(|id| table.put(order(id, open)));
             checkpoints.push(table.checkpoint(false));
         }
+        assert_eq!([1, 2].map(|id| table.evicted_status(id)), [None, Some('4')]);
         let snapshot = [table.checkpoint(true)];
         for table in [table, OrderTable::restore(&checkpoints).unwrap(), OrderTable::restore(&snapshot).unwrap()] {
             assert_eq!((table.orders.len(), table.ids.len(), table.cursor.reported), (ENDED_MAX + 1, ENDED_MAX + 1, 0));
