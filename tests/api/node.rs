@@ -107,7 +107,7 @@ impl TestCluster {
         cluster
     }
 
-    /// Waits until all nodes agree on the leader, and returns its index.
+    /// Waits until all nodes agree on a leader that accepts commands, and returns its index.
     pub async fn leader(&self) -> usize {
         let deadline = Instant::now() + TIMEOUT;
         loop {
@@ -117,8 +117,7 @@ impl TestCluster {
             }
             if known[0] != 0 && known.iter().all(|id| *id == known[0]) {
                 let index = known[0] as usize - 1;
-                let role = self.nodes[index].status().await.role();
-                if role == pb::NodeRole::Leader {
+                if self.nodes[index].is_healthy("leader").await {
                     return index;
                 }
             }
@@ -178,15 +177,16 @@ impl TestNode {
     /// Waits until the node serves clients. The leader of a new cluster must first receive responses from its peers.
     pub async fn wait_until_serving(&self) {
         let deadline = Instant::now() + TIMEOUT;
-        loop {
-            let query = HealthCheckRequest { service: String::new() };
-            let response = HealthClient::new(self.channel.clone()).check(query).await.expect("a response").into_inner();
-            if response.status == ServingStatus::Serving as i32 {
-                return;
-            }
+        while !self.is_healthy("").await {
             assert!(Instant::now() < deadline, "the node is not serving");
             tokio::time::sleep(Duration::from_millis(20)).await;
         }
+    }
+
+    async fn is_healthy(&self, service: &str) -> bool {
+        let query = HealthCheckRequest { service: service.to_owned() };
+        let response = HealthClient::new(self.channel.clone()).check(query).await.expect("a response").into_inner();
+        response.status == ServingStatus::Serving as i32
     }
 
     /// Submits a batch and returns its results.
