@@ -67,7 +67,7 @@ class Market:
         return self.levels(self.cluster.call(1, "MarketDataService/GetBook", {"marketId": self.id, "depth": depth}))
 
     def trades(self):
-        """Returns the price, quantity and aggressor side of each trade that stands, by id."""
+        """Returns the price, quantity and aggressor side of each trade that is not cancelled, by id."""
         sides = {"SIDE_BUY": "1", "SIDE_SELL": "2"}
         return {
             trade["tradeId"]: (self.price(trade["price"]), self.quantity(trade["quantity"]), sides[trade["takerSide"]])

@@ -35,6 +35,7 @@ fn reports_follow_an_order_through_replaces_fills_and_corrections() {
     venue.ctl(&format!("trade cancel {trade}"));
     both(&format!("8|150=H|19={trade}-B|38=6|14=1|151=5|6=100.00"));
     ann.send("G|11=d|41=c: é|38=4|40=2|44=101").expect("8|150=5|38=4|14=1|151=3");
+    ann.send("D|11=12345678|38=10|40=2|44=100|59=1").expect("8|150=8|103=6|39=1|11=12345678|151=3");
     ann.send("H|11=b|790=s").expect("8|150=I|17=0|11=d|790=s");
     ann.send("F|11=e|41=d").send("F|11=f|41=d").expect("8|150=4|39=4|11=e|41=d|14=1|151=0");
     ann.expect("9|11=f|39=4|102=0|434=1");
@@ -106,6 +107,7 @@ fn pipelined_requests_fail_independently_and_in_order() {
         ("D|11=b|38=1|40=2|44=10", "8|150=8|103=11"),
         ("F|11=c|41=b", "9|102=1|37=NONE|39=8"),
         ("D|11=d|38=1|40=2|44=10.001|59=1", "8|150=8|103=11"),
+        ("D|11=d2|38=1.5|40=2|44=10|59=1", "8|150=8|103=13"),
         ("D|11=e|38=1|40=2|44=10|59=3|18=6", "8|150=8|103=11"),
         ("D|11=f|38=1|40=1|55=NOPE", "8|150=8|103=1"),
         ("D|11=g|38=1|40=1|1=1002", "8|150=8|103=15"),
@@ -172,4 +174,14 @@ fn late_cancels_and_older_orders_of_other_interfaces_require_no_query() {
     stream.read_to_string(&mut metrics).unwrap();
     let was_called = |method| metrics.lines().any(|line| line.contains(method) && line.contains("code=\"OK\""));
     assert_eq!(["/ListOrders", "/GetOrder"].map(was_called), [true, false]);
+}
+
+#[test]
+fn a_mass_cancel_that_fails_for_one_account_counts_the_orders_of_the_others() {
+    let venue = Venue::start(&[]);
+    let gateway = venue.gateway("session = [{ comp_id = 'ANN', accounts = [1001, 4040] }]");
+    let mut ann = Trader::log_on(&gateway.address, "ANN");
+    ann.send("D|11=a|38=1|40=2|44=10|59=1").expect("8|150=0");
+    ann.send("q|11=b|530=7").expect("8|150=4|11=a");
+    ann.expect("r|11=b|531=0|533=1|58=UNKNOWN_ACCOUNT");
 }

@@ -182,3 +182,19 @@ fn an_outage_ends_a_subscription_without_revealing_the_nodes() {
     drop(venue.dev);
     prices.expect("Y|262=a|281=|58=market data is unavailable; send the request again");
 }
+
+#[test]
+fn a_message_that_is_garbled_during_a_resend_is_requested_again() {
+    let venue = Venue::start(&[]);
+    let gateway = venue.gateway("session = [{ comp_id = 'ANN', accounts = [1001] }]");
+    let mut ann = Trader::log_on(&gateway.address, "ANN");
+    ann.next_seq_num = 4;
+    ann.send("1|112=late").expect("2|7=2");
+    ann.next_seq_num = 2;
+    ann.send("0|43=Y").send("0|43=Y");
+    let checksum_digit = ann.output.len() - 2;
+    ann.output[checksum_digit] ^= 1;
+    ann.send("1|43=Y|112=late").expect("2|7=3");
+    ann.next_seq_num = 3;
+    ann.send("0|43=Y").expect("0|112=late");
+}

@@ -85,7 +85,8 @@ pub struct SessionConfig {
     pub comp_id: String,
     /// The service.
     pub kind: SessionKind,
-    /// The session's accounts. The first is the default. If empty, the principal's permissions alone decide.
+    /// The session's accounts. The first is the default. If empty, the session may use any account that its principal
+    /// has permission for.
     pub accounts: Vec<u64>,
     /// The principal that the client must authenticate as.
     pub principal: Option<String>,
@@ -97,7 +98,7 @@ pub struct SessionConfig {
     pub reset_on_logon: bool,
     /// The time after a disconnect within which the session's orders are cancelled; 0 keeps them.
     pub cancel_on_disconnect_seconds: u32,
-    /// The rate limit; 0 disables it.
+    /// The maximum rate of incoming messages; 0 disables the limit.
     pub messages_per_second: u32,
     /// The maximum slippage of a market order that states no worst price.
     pub market_protection_percent: u8,
@@ -141,7 +142,7 @@ fn require(condition: bool, problem: &str) -> Result<(), String> {
     if condition { Ok(()) } else { Err(problem.to_owned()) }
 }
 
-/// A CompID is also a directory name and a part of command keys.
+/// Restricts a CompID's characters, because it is also a directory name and a part of command keys.
 fn check_comp_id(comp_id: &str) -> Result<(), String> {
     let is_valid = comp_id.len() <= COMP_ID_BYTES_MAX
         && comp_id.starts_with(|first: char| first.is_ascii_alphanumeric())

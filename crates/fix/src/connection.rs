@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use bytes::{Buf as _, BytesMut};
 use tokio::io::{AsyncRead, AsyncReadExt as _, AsyncWrite, AsyncWriteExt as _};
-use tokio::time::{Instant, MissedTickBehavior, interval, timeout};
+use tokio::time::{Instant, MissedTickBehavior, interval, sleep, timeout};
 use tokio_util::sync::CancellationToken;
 
 use crate::codec::{BODY_BYTES_MAX, Body, Frame, Message, decode};
@@ -27,16 +27,19 @@ const SLOW_READER_TIMEOUT: Duration = Duration::from_secs(30);
 const CLOSE_TIMEOUT: Duration = Duration::from_secs(2);
 /// The resolution of the session's timers.
 const TICK: Duration = Duration::from_millis(100);
-/// The time after which a turn stops processing input, so that requests that query the cluster do not hold back earlier
-/// commands and their reports.
+/// The time after which a turn stops processing input. Some requests wait for a query to the cluster, and a series of
+/// them would otherwise delay earlier commands and their reports.
 const INPUT_TIME_MAX: Duration = Duration::from_millis(5);
+/// After each step of a resend, the session pauses for this multiple of the step's duration, up to [`TICK`]. A
+/// client that repeats ResendRequests therefore takes about a quarter of a core at most.
+const RESEND_PAUSE_FACTOR: u32 = 3;
 
 /// The messages that an application produced.
 #[derive(Debug, Default)]
 pub struct Responses {
-    /// Messages that a ResendRequest delivers again.
+    /// Messages that are stored, and resent after a ResendRequest.
     pub stored: Vec<Body>,
-    /// Messages that a gap fill replaces.
+    /// Messages that are not stored. A ResendRequest gets a gap fill instead.
     pub transient: Vec<Body>,
 }
 
@@ -57,11 +60,12 @@ pub trait Application {
     /// Encodes the complete state, or the changes since the last call.
     fn checkpoint(&mut self, is_snapshot: bool) -> Vec<u8>;
 
-    /// Gives the requests in flight the number 1 after a sequence reset, so that they still precede all later requests.
+    /// Sets the MsgSeqNum of every request in flight to 1 after a sequence reset, so that these requests still precede
+    /// all later ones.
     fn forget_seq_nums(&mut self);
 }
 
-/// Reads a connection's first message. Anything else ends the connection.
+/// Reads a connection's first message. Fails if the connection starts with garbled or oversized input.
 pub async fn first_message(stream: &mut (impl AsyncRead + Unpin), input: &mut BytesMut) -> Result<Message, Error> {
     loop {
         match decode(input) {
@@ -85,7 +89,7 @@ async fn read(stream: &mut (impl AsyncRead + Unpin), input: &mut BytesMut) -> io
 #[derive(Debug, Default)]
 struct Output {
     bytes: BytesMut,
-    /// The time of the last progress, or `None` if everything is flushed.
+    /// The time since which the bytes have waited without a successful write, or `None` if everything is flushed.
     waiting_since: Option<Instant>,
 }
 
@@ -140,7 +144,7 @@ impl<A: Application> Connection<A> {
             }
             _ => {}
         }
-        // Release the session first, so that the client can log on again as soon as it receives the Logout.
+        // Unlock the store before writing the Logout, so that the client can log on again as soon as it receives it.
         drop(self.application);
         self.store.close()?;
         let close = async {
@@ -228,9 +232,11 @@ impl<A: Application> Connection<A> {
             self.checkpoint()?;
         }
         if let Some(range) = self.session.outbox.resend_range().filter(|_| self.output.bytes.len() < OUTPUT_BYTES_MAX) {
+            let started = Instant::now();
             let (messages, through) = self.store.messages(range)?;
             self.session.outbox.resend(&messages, through);
             self.checkpoint()?;
+            sleep(TICK.min(started.elapsed() * RESEND_PAUSE_FACTOR)).await;
         }
         Ok(needs_input)
     }
@@ -270,8 +276,7 @@ impl<A: Application> Connection<A> {
 
     fn receive(&mut self, frame: Frame) -> Option<Message> {
         let Frame::Message(message) = frame else {
-            // A garbled message is ignored. The next message reveals the gap.
-            self.session.outbox.metrics().invalid.inc();
+            self.session.receive_garbled();
             if matches!(frame, Frame::Oversized) {
                 self.session.abort(&format!("BodyLength exceeds the maximum of {BODY_BYTES_MAX}"));
             }
@@ -297,7 +302,7 @@ impl<A: Application> Connection<A> {
         self.commit(oldest.min(self.session.next_incoming()), state)
     }
 
-    /// Stores the outbox and releases it for sending. No other code adds to the output.
+    /// Stores the outbox's messages, and then appends them to the output. No other code adds to the output.
     fn commit(&mut self, next_incoming: u64, application: Vec<u8>) -> Result<(), Error> {
         let (messages, bytes) = self.session.outbox.take();
         let next_outgoing = self.session.outbox.next_seq_num();

@@ -48,7 +48,7 @@ impl Error {
     }
 }
 
-/// Converts the error for something that does not exist, or that the caller may not read, to `None`.
+/// Returns `None` if a lookup failed because its key is invalid, or the object does not exist or may not be read.
 pub(crate) fn found<T>(result: Result<T, ClientError>) -> Result<Option<T>, ClientError> {
     use tonic::Code::{InvalidArgument, NotFound, PermissionDenied};
     match result {

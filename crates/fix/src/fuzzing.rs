@@ -20,6 +20,7 @@ pub fn messages(bytes: &[u8]) {
     let instrument = Instrument { market_id: 1, symbol, quantity_scale: 0, price_scale: 12, currency, base_code };
     let mut receive = |message: Message| {
         let _ = (DICTIONARY.validate(&message), terms::parse(&message, &instrument));
+        crate::market_data::parse_request(&message);
         session.receive(message);
         while session.next_queued().is_some() {}
         let mut output = BytesMut::from(session.outbox.take().1.as_slice());
@@ -50,7 +51,8 @@ pub fn message_seeds() -> Vec<Vec<u8>> {
         35=D|34=4|49=C|52=NOW|56=S|11=a|55=X|54=1|60=20260101-00:00:00.5|38=5|40=4|44=1.5|18=a|211=-2|453=1|448=p|\n\
         35=4|34=2|49=C|52=NOW|56=S|43=Y|123=Y|36=4|\n\
         35=2|34=5|49=C|52=NOW|56=S|7=1|16=0|\n\
-        35=1|34=6|49=C|52=NOW|56=S|112=x|";
+        35=1|34=6|49=C|52=NOW|56=S|112=x|\n\
+        35=V|34=7|49=C|52=NOW|56=S|262=m|263=1|264=5|265=0|267=2|269=0|269=2|146=1|55=X|";
     let mut stream = Vec::new();
     lines.lines().for_each(|line| frame(&[&line.replace('|', "\x01")], &mut stream));
     vec![lines.into(), stream]

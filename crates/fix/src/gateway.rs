@@ -225,7 +225,7 @@ impl Acceptor {
             let (sender, time, mut bytes) = (&self.config.comp_id, Timestamp::now(), Vec::new());
             let header = Header { sender, target: comp_id, seq_num: 1, time, original_time: None };
             Body::new("5").with(tags::TEXT, text).write(header, &mut bytes);
-            // The refusal is more informative than a failure to explain it.
+            // A write error is ignored, so that the log shows why the logon was refused.
             let _ = stream.write_all(&bytes).await.and(stream.shutdown().await);
         }
         Err(error)

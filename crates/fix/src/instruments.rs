@@ -1,4 +1,4 @@
-//! A cache of the properties of markets that never change.
+//! A cache of each market's immutable properties.
 
 use std::collections::HashMap;
 use std::sync::Arc;

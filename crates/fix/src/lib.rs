@@ -14,8 +14,8 @@
 //!    therefore produced even if the gateway that sent the command is lost.
 //! 2. Outgoing messages are stored before they are sent, in one atomic record with the stream position and the order
 //!    states that they reflect. Each event is therefore reported under exactly one sequence number.
-//! 3. An incoming message counts as received only once its response is stored. Otherwise the client resends it, which is
-//!    safe because its ClOrdID is the command's idempotency key.
+//! 3. An incoming request counts as received only once its response is stored. If the gateway fails before that, the
+//!    client resends the request, which is safe because its ClOrdID is the command's idempotency key.
 //!
 //! The session layer is not taken from a library, because rules 2 and 3 require one commit for session and application
 //! state. The closest library, turbojet 0.9, does not provide the codec either: it keeps the cause of a malformed field

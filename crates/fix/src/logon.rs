@@ -30,7 +30,7 @@ pub async fn authenticate(
     let client = client(cluster, session, token)?;
     let caller = client.get_caller(api::GetCallerRequest {}).await?;
     if caller.principal.is_empty() {
-        return Err(Error::session("the password is not a token"));
+        return Err(Error::session("Password(554) is not a token that the cluster recognizes"));
     }
     if Some(&caller.principal) != session.principal.as_ref() || caller.suspended {
         return Err(Error::session(format!("principal {:?} is suspended or is not the session's", caller.principal)));

@@ -2,7 +2,7 @@
 
 use tokio::time::Instant;
 
-/// The number of messages above the limit after which a session is logged out, in seconds of the limit.
+/// A session is logged out when [`RateLimit::excess`] exceeds this multiple of its per-second limit.
 const EXCESS_SECONDS_MAX: f64 = 10.0;
 
 /// The treatment of one message.

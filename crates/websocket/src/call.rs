@@ -5,9 +5,7 @@ use std::sync::atomic::Ordering;
 
 use bytes::Bytes;
 use counterfoil_http::{ApiClient, HttpError, Method};
-use counterfoil_proto::gateway::FROM_SEQUENCE_METADATA;
-use counterfoil_proto::v1 as pb;
-use prost::Message as _;
+use counterfoil_proto::gateway::{FROM_SEQUENCE_METADATA, HAS_ACCESS_METADATA};
 use tokio::sync::mpsc;
 use tokio_tungstenite::tungstenite::Message;
 
@@ -35,14 +33,16 @@ impl Call {
     ) -> Result<Outgoing, HttpError> {
         let (id, errors) = (self.id, Arc::new(ConversionErrors::default()));
         let requests = requests::convert(requests, self.client.clone(), self.method, errors.clone());
-        // If the request was invalid, the services only report that it is missing.
+        // An invalid request never reaches the services, which then report a missing request. Prefer the real error.
         let response =
             self.client.start(self.method, requests).await.map_err(|error| errors.fatal().unwrap_or(error))?;
         let (metadata, mut responses, _) = response.into_parts();
         let header = |key: &str| metadata.get(key).and_then(|value| value.to_str().ok());
         if !self.method.descriptor.is_server_streaming() {
             let encoded = responses.message().await?.ok_or_else(HttpError::interrupted)?;
-            liveness.is_admitted.fetch_or(!self.is_get_caller || is_known_caller(&encoded), Ordering::Relaxed);
+            liveness
+                .is_admitted
+                .fetch_or(!self.is_get_caller || header(HAS_ACCESS_METADATA).is_some(), Ordering::Relaxed);
             // The services have finished this call, so their limits no longer cover its response.
             let _reservations = (outbox.reserve_backlog(encoded.len())?, self.client.reserve(encoded.len())?);
             let ledger_id = header(LEDGER_METADATA).filter(|_| self.is_get_caller);
@@ -74,9 +74,4 @@ impl Call {
         let text = text.try_into().map_err(|error| HttpError::unencodable(&std::io::Error::other(error)))?;
         Ok(Outgoing { message: Some(Message::Text(text)), _share: share })
     }
-}
-
-/// Returns whether a response of `GetCaller` describes a caller with access. The call succeeds for anonymous callers too.
-fn is_known_caller(response: &[u8]) -> bool {
-    pb::GetCallerResponse::decode(response).is_ok_and(|caller| !caller.enabled || caller.principal_id != 0)
 }

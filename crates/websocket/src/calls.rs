@@ -18,7 +18,7 @@ use crate::window::Window;
 
 /// The maximum number of calls in progress on one connection, the same as over gRPC.
 const CALLS_MAX: usize = 1_024;
-/// The total size of the requests that the services have not read yet. Beyond it, the connection is not read.
+/// The total size of the requests that the services have not read yet. At this limit, reading from the socket pauses.
 const REQUEST_WINDOW_BYTES: u32 = 1 << 20;
 /// The method that verifies new credentials.
 const GET_CALLER: &str = "AccessService/GetCaller";

@@ -25,7 +25,7 @@ use crate::{Config, heartbeat, message};
 /// The maximum size of a client's message. It is below the limit of an HTTP request, because a message is buffered
 /// before its sender is authenticated.
 const MESSAGE_BYTES_MAX: usize = 1 << 20;
-/// The size of one read. tungstenite clears this many bytes before every read.
+/// The size of one read. tungstenite zeroes this many bytes before every read.
 const READ_BUFFER_BYTES: usize = 16 << 10;
 /// The time allowed for the closing handshake.
 const CLOSE_TIMEOUT: Duration = Duration::from_secs(1);

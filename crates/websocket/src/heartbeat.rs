@@ -17,7 +17,8 @@ use crate::connection::CloseCause;
 use crate::message;
 use crate::outbox::Outbox;
 
-/// The heartbeat interval of a session: half of the silence after which the services stop renewing timers.
+/// The heartbeat interval of a session. The services stop renewing cancel-on-disconnect timers after twice this time
+/// without data.
 const TICK: Duration = Duration::from_secs(1);
 /// The interval between ping frames on a connection without a session.
 const PING_FRAME_TICKS: u64 = 10;

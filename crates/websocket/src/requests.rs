@@ -1,8 +1,8 @@
 //! Converts the requests of a call from JSON as the services read them.
 //!
-//! A session responds in request order, also to a request that cannot be converted. The gateway sends an empty request
-//! instead, and replaces its response with the real error. A retryable error ends the session,
-//! so that no later request overtakes the retry.
+//! A session must respond in request order, even to a request that cannot be converted. The gateway therefore passes an
+//! empty request to the services in its place, and replaces their response with the conversion error. A retryable
+//! conversion error ends the session instead, so that no later request overtakes the client's retry.
 
 use std::collections::VecDeque;
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};

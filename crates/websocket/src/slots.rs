@@ -21,7 +21,7 @@ pub struct Slot {
 pub struct Slots(Mutex<Vec<Weak<Slot>>>);
 
 impl Slots {
-    /// Returns a slot, unless `limit` admitted connections are open.
+    /// Returns a slot, unless `limit` connections are open and each of them has had a successful call.
     pub fn acquire(&self, limit: usize) -> Option<Arc<Slot>> {
         let mut slots = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         slots.retain(|slot| slot.strong_count() > 0);

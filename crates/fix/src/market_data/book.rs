@@ -1,7 +1,7 @@
 //! A book by price level, and its difference from the book that a subscriber holds.
 //!
-//! Every incremental update is such a difference. Depth limits and failovers therefore need no special case: a level
-//! that moves into the depth is new, and the snapshot after a failover changes only the levels that differ.
+//! Every incremental update is such a difference. Depth limits and failovers therefore need no special case. A level
+//! that moves into the requested depth is sent as new, and after a failover only the levels that differ are sent.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -13,6 +13,9 @@ mod securities;
 mod status;
 mod tags;
 
+#[cfg(any(test, feature = "testing"))]
+pub use self::refresh::parse_request;
+
 use std::sync::Arc;
 
 use counterfoil_client::{Client, api};

@@ -70,6 +70,12 @@ impl Selection {
     }
 }
 
+/// Parses a message as a market data request, for fuzzing.
+#[cfg(any(test, feature = "testing"))]
+pub fn parse_request(message: &crate::codec::Message) {
+    let _ = DataRequest::new(message).map(|request| Selection::parse(&request));
+}
+
 pub(super) async fn serve(context: &Context, request: &DataRequest) -> Result<(), DataError> {
     let selection = &Selection::parse(request)?;
     let symbols: BTreeSet<&str> = request.message.all(tags::SYMBOL).collect();

@@ -18,9 +18,11 @@ pub enum Failure {
     Rejection(Rejection),
     /// The request cannot be expressed as a command.
     Invalid(String),
+    /// The same, because of OrderQty(38).
+    InvalidQuantity(String),
     /// The cluster returned an error that is not retryable.
     Cluster(String),
-    /// A cancel or replace refers by OrderID to an evicted order, which ended with this OrdStatus.
+    /// A cancel or replace refers by OrderID to an order that ended with this OrdStatus and has left the order table.
     Ended(char),
     Throttled,
 }
@@ -127,14 +129,15 @@ impl Failure {
             Self::Rejection(R::UnknownOrder) => 5,
             Self::Rejection(R::IdReused) => 6,
             Self::Rejection(R::NoClosingTime | R::OrderNotForPhase) | Self::Invalid(_) => 11,
-            Self::Rejection(R::QuantityNotInLots | R::DisplayTooSmall) => 13,
+            Self::Rejection(R::QuantityNotInLots | R::DisplayTooSmall) | Self::InvalidQuantity(_) => 13,
             Self::Rejection(R::UnknownAccount) => 15,
             _ => OTHER,
         };
         report.with(tags::ORD_REJ_REASON, reason).with(tags::TEXT, self.text())
     }
 
-    /// Only the single-character reasons are used, because common dictionaries define the field as a character.
+    /// Returns MassCancelRejectReason(532). It is never 99 (other), because common dictionaries define the field as a
+    /// single character.
     fn mass_cancel_reason(&self) -> u32 {
         (*self == Self::Rejection(Rejection::UnknownMarket)).into()
     }
@@ -176,7 +179,7 @@ impl Failure {
                 };
                 rejections::name((*rejection).into()) + advice
             }
-            Self::Invalid(text) | Self::Cluster(text) => text.clone(),
+            Self::Invalid(text) | Self::InvalidQuantity(text) | Self::Cluster(text) => text.clone(),
             Self::Ended(_) => rejections::name(Rejection::OrderNotOpen.into()),
             Self::Throttled => "rate limit exceeded".to_owned(),
         }

@@ -85,7 +85,8 @@ impl Lookup {
         }
     }
 
-    /// Returns one of the session's orders, with its first ClOrdID, its current terms and its fills before an event.
+    /// Returns one of the session's orders, with its first ClOrdID and its current terms. Only the fills with a
+    /// sequence below `before` are counted.
     pub async fn order(&self, id: u64, before: u64) -> Result<Option<Order>, ClientError> {
         let reference = Some(api::OrderReference { reference: Some(Reference::OrderId(id)) });
         let request = api::GetOrderRequest { account_id: 0, order: reference, consistency: None };

@@ -1,9 +1,9 @@
 //! Order entry and drop copy.
 //!
 //! Requests become commands ([`requests`], [`terms`]) and wait in a [`queue`]. Events become reports ([`reporter`]), and
-//! rejections and queries get [`responses`] of their own. This module merges the two: it reports events only up to the
-//! oldest request's position in the ledger, and then completes that request. The client therefore sees responses in
-//! the order of its requests, and sees a fill before the rejection of the cancel that came too late for it.
+//! rejections and queries get [`responses`] of their own. This module merges reports and responses: it reports events
+//! only up to the oldest request's position in the ledger, and then completes that request. The client therefore sees
+//! responses in the order of its requests. If a cancel comes too late, the client sees the fill before the rejection.
 
 mod failure;
 mod keys;
@@ -38,7 +38,7 @@ use crate::error::Error;
 use crate::instruments::Instruments;
 use crate::store::{History, Recovery};
 
-/// The number of requests and records, or of messages, after which the connection gets to send and receive.
+/// [`Orders::respond`] returns after this many steps or outgoing messages, so that the connection can do its I/O.
 const STEPS_MAX: usize = 512;
 /// The time that a session's first logon may spend on the search for its open orders.
 const SEARCH_TIMEOUT: Duration = Duration::from_secs(3);
@@ -74,8 +74,9 @@ async fn locate(client: &Client) -> Result<(String, u64), Error> {
 /// Returns the session's orders and the ledger's last sequence. A new session starts after that sequence.
 async fn recover(lookup: &Lookup, recovery: &Recovery) -> Result<(OrderTable, u64), Error> {
     let is_new = recovery.checkpoints.iter().all(Vec::is_empty);
-    // A new session has open orders only if its store was removed. One search saves a query for every older order of
-    // other sessions. The search precedes the read of the sequence, so that it finds every order that is open then.
+    // A session with an empty store has open orders only if its earlier store was removed. Orders with ids above the
+    // newest of these need no query to find out whether they are the session's. The search runs before `head` is read,
+    // so that it cannot miss an order that is still open at `head`.
     let newest = match is_new && !lookup.is_drop_copy() {
         true => timeout(SEARCH_TIMEOUT, lookup.newest_open_order()).await.ok().and_then(Result::ok),
         false => None,

@@ -11,7 +11,7 @@ use crate::tags;
 
 /// The maximum number of decimal places that AvgPx has in addition to those of a price.
 const AVERAGE_PLACES: u32 = 6;
-/// The decimal places of a basis point in the ledger's rates, which are millionths.
+/// The scale that displays a rate in basis points. The ledger's rates are in millionths, and a basis point is 100.
 pub const BASIS_POINT_SCALE: u32 = 2;
 /// The OrderID or OrigClOrdID of an order that does not exist.
 pub const NONE: &str = "NONE";
@@ -19,7 +19,7 @@ pub const NONE: &str = "NONE";
 /// An order as its last report described it. The session store holds it as protobuf.
 #[derive(Clone, PartialEq, prost::Message)]
 pub struct Order {
-    /// 0 before the ledger accepts the order, and for one side of a reported trade.
+    /// The order id; 0 before the ledger accepts the order, and for a side of an off-book trade, which has no order.
     #[prost(uint64, tag = "1")]
     pub id: u64,
     /// The id or key of the command that entered the order.
@@ -28,7 +28,7 @@ pub struct Order {
     /// The ClOrdID of the last accepted request.
     #[prost(string, tag = "3")]
     pub cl_ord_id: String,
-    /// The current terms. Their quantity is OrderQty.
+    /// The current terms. `terms.quantity` is OrderQty.
     #[prost(message, required, tag = "4")]
     pub terms: api::NewOrder,
     #[prost(uint64, tag = "5")]
@@ -127,8 +127,8 @@ impl Order {
         self.filled = self.filled.saturating_add_signed(quantity);
     }
 
-    /// Adds a correction or, with a negative quantity, removes a cancelled trade. The open quantity does not change, so an
-    /// open order's OrderQty does.
+    /// Adds a correction or, with a negative quantity, removes a cancelled trade. LeavesQty does not change, so an open
+    /// order's OrderQty changes by the same quantity as its CumQty.
     pub fn adjust_fill(&mut self, price: u64, quantity: i64) {
         self.add_fill(price, quantity);
         self.busted = self.busted.saturating_sub(quantity);

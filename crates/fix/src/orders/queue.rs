@@ -10,7 +10,7 @@ use crate::tags;
 /// The progress of a request.
 #[derive(Debug)]
 pub enum Progress {
-    /// This number of commands awaits results.
+    /// The request was sent as this many commands, and waits for their results.
     Submitted(usize),
     /// The request failed before it reached the ledger.
     Refused(Failure),
@@ -23,7 +23,11 @@ pub enum Progress {
 pub enum Outcome {
     Success,
     Failure(Failure),
-    MassCancel { count: u64 },
+    /// A mass cancel has one command per account, so it can cancel orders and also fail.
+    MassCancel {
+        count: u64,
+        failure: Option<Failure>,
+    },
     Status,
 }
 
@@ -54,7 +58,8 @@ pub struct RequestQueue {
     requests: VecDeque<Request>,
     /// The number of requests removed so far.
     removed: usize,
-    /// For each ClOrdID, the number of requests before the first one that gives it to an order.
+    /// For each ClOrdID, the index of the first submitted request that assigns it to an order. Indexes count from the
+    /// start of the connection, so they include the `removed` requests.
     offsets: HashMap<String, usize>,
 }
 

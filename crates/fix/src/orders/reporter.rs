@@ -78,7 +78,8 @@ pub struct Reporter {
     pub instruments: Instruments,
     pub lookup: Lookup,
     pub history: History,
-    /// The orders that a query has shown not to be the session's. They are older than its store, so their number is bounded.
+    /// The orders that were queried and turned out not to be the session's. Only orders that are older than the
+    /// session's store are added, so the set is bounded.
     pub foreign: HashSet<u64>,
 }
 
@@ -120,7 +121,8 @@ impl Reporter {
         Ok(())
     }
 
-    /// Returns an order that had the quantity `open` before an event, or `None` if it is not the session's.
+    /// Returns an order as it was before the event `cause`, or `None` if the order is not the session's. An order
+    /// that is not in the table is read from the ledger, and gets `open` as its open quantity.
     async fn open_order(
         &mut self,
         id: u64,
@@ -131,7 +133,8 @@ impl Reporter {
         if let Some(order) = self.table.get(id) {
             return Ok(Some(order.clone()));
         }
-        // The session missed the order's entry if that was before its first logon, or before it covered the account.
+        // The table may be missing an order that was entered before the session's first logon or, in a drop copy,
+        // before the order's account was added to the session.
         let may_be_missing = id <= self.table.cursor.origin || self.lookup.is_drop_copy();
         if id == 0 || !may_be_missing || self.foreign.contains(&id) || !self.lookup.config.covers(account_id) {
             return Ok(None);
@@ -266,7 +269,7 @@ impl Reporter {
         self.restate(order, PARTIAL_DECLINE, "SELF_TRADE", cause).await
     }
 
-    /// FIX 4.4 has no ExecType for a trigger, so it is a restatement.
+    /// Reports a triggered stop order as a restatement, because FIX 4.4 has no ExecType for a trigger.
     async fn trigger(&mut self, event: &api::OrderTriggered, cause: Cause<'_>) -> Result<Option<Body>, Error> {
         let Some(mut order) = self.open_order(event.order_id, event.account_id, event.open, cause).await? else {
             return Ok(None);
@@ -279,7 +282,7 @@ impl Reporter {
         self.restate(order, MARKET_OPTION, "TRIGGERED", cause).await
     }
 
-    /// Returns the order on one side of a settled trade. A drop copy shows a reported trade as a filled order.
+    /// Returns the order on one side of a settled trade. A drop copy shows an off-book trade as a filled order.
     async fn party(&self, trade: &api::SettledTrade, side: Side, cause: Cause<'_>) -> Result<Option<Order>, Error> {
         let terms = trade.terms.unwrap_or_default();
         let (id, account_id, is_hidden) = match side {

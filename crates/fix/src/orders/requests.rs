@@ -18,7 +18,7 @@ use crate::instruments::Instrument;
 use crate::tags;
 
 impl Orders {
-    /// Returns the commands for a request, and records its account and order in it.
+    /// Returns the commands for a request, and sets the request's `account_id` and `order`.
     pub(super) async fn translate(&mut self, request: &mut Request) -> Result<Vec<api::Command>, RequestError> {
         if request.cl_ord_id().len() > CL_ORD_ID_BYTES_MAX || request.cl_ord_id().contains(char::is_control) {
             let rule = format!("ClOrdID(11) must have at most {CL_ORD_ID_BYTES_MAX} bytes and no control characters");
@@ -94,7 +94,7 @@ impl Orders {
 
     async fn cancel_or_replace(&mut self, request: &mut Request) -> Result<Body, RequestError> {
         let message = &request.message;
-        // A retry may be the request that ended the order.
+        // A retry skips this check, because its first execution may be what ended the order.
         if !is_retry(message)
             && let Some(status) = message.number(tags::ORDER_ID).and_then(|id| self.reporter.table.evicted_status(id))
         {
@@ -118,13 +118,13 @@ impl Orders {
         terms::check_replacement(message, order, &new)?;
         let limit_price = match new.pricing {
             Some(Pricing::LimitPrice(price) | Pricing::WorstPrice(price)) => price,
-            // The protection follows a stop order's new stop price.
+            // If a stop order without Price gets a new stop price, its worst price is recalculated.
             None if new.stop_price != 0 && new.stop_price != order.terms.stop_price => {
                 Box::pin(terms::protection_price(&self.reporter.lookup, &new)).await?
             }
             _ => 0,
         };
-        // A triggered order has no stop price in the ledger, but its replacement repeats the original one.
+        // The ledger has no stop price for a triggered order, so omit StopPx if the client only repeats the original.
         let stop_price = if order.is_waiting || new.stop_price != order.terms.stop_price { new.stop_price } else { 0 };
         let quantity = new.quantity.saturating_add_signed(order.busted).max(1);
         order.terms.stop_price = new.stop_price;

@@ -4,6 +4,7 @@ use counterfoil_client::api::{self, Rejection, Side};
 
 use super::failure::{Failure, RequestError, invalid, mass_cancel_report, rejection_id, report_without_order};
 use super::keys::CL_ORD_ID_BYTES_MAX;
+use super::order::Order;
 use super::queue::{Outcome, Progress, Request, is_retry};
 use super::{Orders, terms};
 use crate::codec::{Body, Message, Timestamp};
@@ -19,13 +20,15 @@ fn depends_on_state(request: &Message) -> bool {
 }
 
 impl Orders {
-    /// Decides the outcome of the oldest request. None of its events may have been reported since it arrived.
+    /// Decides the outcome of the oldest request. The caller must not have reported the request's events since the
+    /// request arrived, because a command whose events are already reported counts as a duplicate.
     pub(super) async fn decide(
         &self,
         request: &Request,
         mut results: Result<Vec<api::CommandResult>, Failure>,
     ) -> Result<Progress, Error> {
-        // A retry can fail, or translate differently, because of what has happened since. The first execution counts.
+        // If the order or the market has changed since the first execution, a retry can fail or become a different
+        // command. The result of the first execution is then used instead.
         let differs = results.iter().flatten().any(|it| it.rejection() == Rejection::IdReused);
         if (results.is_err() || (differs && depends_on_state(&request.message)))
             && is_retry(&request.message)
@@ -40,14 +43,19 @@ impl Orders {
         let sequence = results.iter().filter_map(|result| result.position).map(|it| it.sequence).max().unwrap_or(0);
         // A result's `duplicate` flag is unreliable here, because the gateway itself retries after a change of leader.
         let is_duplicate = sequence <= self.reporter.table.cursor.reported;
-        let outcome = match results.iter().find(|result| result.rejection != 0).map(api::CommandResult::rejection) {
+        let rejection = results.iter().find(|result| result.rejection != 0).map(api::CommandResult::rejection);
+        let count = results.iter().map(|result| u64::from(result.cancelled_count)).sum();
+        let outcome = match rejection {
+            Some(rejection) if count > 0 && request.message.msg_type() == "q" => {
+                let executed = results.iter().filter(|result| result.rejection == 0);
+                let sequence = executed.filter_map(|result| Some(result.position?.sequence)).max().unwrap_or(0);
+                return Ok(Progress::Decided(sequence, Outcome::MassCancel { count, failure: Some(rejection.into()) }));
+            }
             // The event stream may omit a denial, so the response does not wait for it.
             Some(denial @ Rejection::NotAllowed) => return Ok(Progress::Decided(0, Outcome::Failure(denial.into()))),
             Some(rejection) => Outcome::Failure(rejection.into()),
             None if is_duplicate && !is_retry(&request.message) => Outcome::Failure(Rejection::IdReused.into()),
-            None if request.message.msg_type() == "q" => {
-                Outcome::MassCancel { count: results.iter().map(|result| u64::from(result.cancelled_count)).sum() }
-            }
+            None if request.message.msg_type() == "q" => Outcome::MassCancel { count, failure: None },
             None if is_duplicate && (differs || request.message.flag(tags::POSS_RESEND)) => Outcome::Status,
             None => Outcome::Success,
         };
@@ -62,7 +70,10 @@ impl Orders {
         match outcome {
             Outcome::Success => {}
             Outcome::Failure(failure) => out.push(Box::pin(self.rejection(request, failure)).await?),
-            Outcome::MassCancel { count } => out.push(
+            Outcome::MassCancel { count, failure: Some(failure) } => {
+                out.push(failure.response(message, None).with(tags::TOTAL_AFFECTED_ORDERS, count));
+            }
+            Outcome::MassCancel { count, failure: None } => out.push(
                 mass_cancel_report(message, sequence)
                     .with_some(tags::MASS_CANCEL_RESPONSE, message.get(tags::MASS_CANCEL_REQUEST_TYPE))
                     .with(tags::TOTAL_AFFECTED_ORDERS, count),
@@ -80,8 +91,15 @@ impl Orders {
         let order = match (message.msg_type(), &request.order) {
             // The rejection of a duplicate shows the existing order, which the client must not regard as rejected.
             ("D", _) if *failure != Failure::Throttled => {
-                if let Some(order) = table.by_cl_ord_id(request.cl_ord_id()) {
+                let mut existing = table.by_cl_ord_id(request.cl_ord_id());
+                if existing.is_none() && *failure == Failure::from(Rejection::IdReused) {
+                    // The table has only each order's latest ClOrdID.
+                    let first = self.reporter.lookup.result(request.account_id, request.cl_ord_id()).await?;
+                    existing = first.and_then(|first| table.get(first.order?.order_id));
+                }
+                if let Some(order) = existing {
                     let instrument = self.reporter.instruments.by_id(order.terms.market_id).await?;
+                    let order = Order { cl_ord_id: request.cl_ord_id().to_owned(), ..order.clone() };
                     let report = order.report(&instrument, '8', rejection_id(), Timestamp::now());
                     return Ok(Failure::from(Rejection::IdReused).add_to_report(report));
                 }
@@ -120,7 +138,7 @@ impl Orders {
         let (account_id, side) = (self.account(request).await?, terms::side(request)?);
         let market_id = self.market_scope(request, tags::MASS_STATUS_REQ_TYPE).await?;
         let request_id = request.get(tags::MASS_STATUS_REQ_ID).unwrap_or_default();
-        // Every report repeats the id.
+        // The length is limited because every report repeats the id.
         if request_id.len() > CL_ORD_ID_BYTES_MAX {
             return Err(invalid(format!("MassStatusReqID(584) must have at most {CL_ORD_ID_BYTES_MAX} bytes")).into());
         }

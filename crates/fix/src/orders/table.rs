@@ -18,8 +18,8 @@ pub struct Cursor {
     /// The last event that has been reported or skipped.
     #[prost(uint64, tag = "1")]
     pub reported: u64,
-    /// The highest id that an open order of the session can have if it is older than the store. Such an order is missing
-    /// from the table until it changes.
+    /// An upper bound on the ids of the session's open orders that were entered before the store was created. Such an
+    /// order is missing from the table until it changes.
     #[prost(uint64, tag = "2")]
     pub origin: u64,
     /// The last event that a failed host may have reported without storing the report.

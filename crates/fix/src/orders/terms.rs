@@ -27,15 +27,18 @@ pub fn side(request: &Message) -> Result<Side, Failure> {
 
 fn positive(text: &str, tag: u32, scale: u32) -> Result<u64, Failure> {
     let units = Decimal::units(text, scale).filter(|units| (1..=i64::MAX.cast_unsigned()).contains(units));
-    units
-        .ok_or_else(|| invalid(format!("tag {tag} must be positive and in range, with at most {scale} decimal places")))
+    units.ok_or_else(|| {
+        let rule = format!("tag {tag} must be a positive multiple of {}, and in range", Decimal(1, scale));
+        if tag == tags::ORDER_QTY { Failure::InvalidQuantity(rule) } else { invalid(rule) }
+    })
 }
 
 fn amount(request: &Message, tag: u32, scale: u32) -> Result<Option<u64>, Failure> {
     request.get(tag).map(|text| positive(text, tag, scale)).transpose()
 }
 
-/// Parses an order's terms, without its account. A market order that states no bound has no pricing yet.
+/// Parses an order's terms, without its account. `pricing` is `None` for a market order that has neither a worst
+/// price nor a budget.
 pub fn parse(request: &Message, instrument: &Instrument) -> Result<api::NewOrder, Failure> {
     // Equity clients send the currency of the price, and foreign exchange clients send that of the quantity.
     if request.get(tags::CURRENCY).is_some_and(|code| code != instrument.currency && code != instrument.base_code) {
@@ -122,7 +125,7 @@ fn self_trade_prevention(request: &Message) -> Result<SelfTradePrevention, Failu
     })
 }
 
-/// The offset's sign is ignored, because the side determines the direction.
+/// Sets a trailing stop's distance. The offset's sign is ignored, because the side determines the direction.
 fn set_trail(terms: &mut api::NewOrder, request: &Message, offset: &str, scale: u32) -> Result<(), Failure> {
     let distance = |scale| positive(offset.trim_start_matches('-'), tags::PEG_OFFSET_VALUE, scale);
     match request.get(tags::PEG_OFFSET_TYPE).unwrap_or("0") {
@@ -139,7 +142,7 @@ pub fn check_replacement(request: &Message, order: &Order, new: &api::NewOrder) 
     let changes = [
         (tags::ORD_TYPE, request.get(tags::ORD_TYPE) != Some(order.ord_type())),
         (tags::TIME_IN_FORCE, new.time_in_force != old.time_in_force),
-        // Reports show the time in milliseconds.
+        // Compare in milliseconds, because the client may repeat the time from a report, which has that precision.
         (tags::EXPIRE_TIME, new.expires_at / MILLISECOND != old.expires_at / MILLISECOND),
         (tags::EXPIRE_DATE, new.expires_at != old.expires_at),
         (tags::EXEC_INST, new.post_only != old.post_only),

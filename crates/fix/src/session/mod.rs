@@ -22,7 +22,8 @@ use crate::tags;
 const HEARTBEAT_SECONDS: RangeInclusive<u64> = 1..=300;
 /// The maximum difference between SendingTime(52) and the gateway's clock.
 const CLOCK_SKEW_MAX: Duration = Duration::from_secs(120);
-/// The maximum number of messages kept after a gap. The ResendRequest is open-ended, so it also covers the others.
+/// The maximum number of messages queued after a sequence gap. Further messages are dropped; the client resends them,
+/// because the gateway's ResendRequest is open-ended.
 const QUEUED_MAX: usize = 256;
 /// The time without progress after which a ResendRequest is repeated.
 const RESEND_TIMEOUT: Duration = Duration::from_secs(10);
@@ -56,8 +57,10 @@ pub struct Session {
     /// The messages that arrived after a gap. `None` stands for a message that was processed on arrival.
     queued: BTreeMap<u64, Option<Message>>,
     last_dequeued: u64,
-    /// The message that revealed the current gap, and the time of the last progress in filling the gap.
+    /// The MsgSeqNum of the message that revealed the current gap, and the time of the last progress in filling it.
     gap: Option<(u64, Instant)>,
+    /// The expected MsgSeqNum when the last garbled message arrived.
+    last_garbled: u64,
     heartbeat: Duration,
     last_received: Instant,
     test_request_at: Option<Instant>,
@@ -100,6 +103,7 @@ impl Session {
             queued: BTreeMap::new(),
             last_dequeued: 0,
             gap: None,
+            last_garbled: 0,
             heartbeat: Duration::ZERO,
             last_received: Instant::now(),
             test_request_at: None,
@@ -146,7 +150,7 @@ impl Session {
         if expected > Some(next) {
             return self.abort(&format!("NextExpectedMsgSeqNum too high, the next message is {next}"));
         }
-        // A reset discards the stored messages, so it follows all checks.
+        // A reset discards the stored messages, so it happens only after all checks have passed.
         if resets {
             self.outbox.reset();
             self.queued.clear();
@@ -207,6 +211,15 @@ impl Session {
         None
     }
 
+    /// Records a garbled message. It may have been part of a resend, so the next message out of sequence causes a new
+    /// ResendRequest. This happens once per sequence number, so that a message that is always garbled causes no loop.
+    pub fn receive_garbled(&mut self) {
+        self.outbox.metrics().invalid.inc();
+        if std::mem::replace(&mut self.last_garbled, self.next_incoming) != self.next_incoming {
+            self.gap = None;
+        }
+    }
+
     /// Processes the queued messages that are now in sequence, up to the first one for the application.
     pub fn next_queued(&mut self) -> Option<Message> {
         while self.stage == Stage::Active {
@@ -223,7 +236,8 @@ impl Session {
         None
     }
 
-    /// Other messages are not counted, so the client resends them after its next Logon.
+    /// Handles only a Logout or a ResendRequest. Other messages do not advance the incoming sequence number, so the
+    /// client resends them after its next Logon.
     fn receive_after_logout(&mut self, message: &Message) {
         match message.msg_type() {
             "5" if self.stage == Stage::LogoutSent => {

@@ -65,14 +65,14 @@ impl Outbox {
         (self.next_seq_num, self.resend) = (1, None);
     }
 
-    /// Sends a message that a ResendRequest delivers again.
+    /// Sends a message and stores it for resends.
     pub fn send(&mut self, body: Body) {
         let (seq_num, time) = (self.next_seq_num, self.write(&body, self.next_seq_num, None));
         self.next_seq_num += 1;
         self.messages.push(StoredMessage { seq_num, time: time.0, body });
     }
 
-    /// Sends a message that a gap fill replaces in a resend.
+    /// Sends a message without storing it. In a resend, a gap fill replaces it.
     pub fn send_transient(&mut self, body: &Body) {
         self.write(body, self.next_seq_num, None);
         self.next_seq_num += 1;

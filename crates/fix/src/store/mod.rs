@@ -3,9 +3,10 @@
 //! **One owner.** A gateway holds an exclusive file lock while it serves a session. The lock has no timeout, so a paused
 //! gateway keeps its sessions, and a killed one loses them at once.
 //!
-//! **No fsync per message.** Commits are appended to a log. They survive the process in the page cache, but may not
-//! survive the host. The owner therefore durably reserves blocks of sequence numbers. A successor that does not share
-//! the owner's page cache skips the rest of the block, so that no number is used twice.
+//! **No fsync per message.** Commits are appended to a log. The page cache preserves them if the process crashes, but
+//! they may be lost if the host crashes. The owner therefore durably reserves blocks of outgoing sequence numbers. If
+//! the owner did not close the store, a next owner on another host or after a reboot skips the rest of the block, so
+//! that no number is used twice.
 //!
 //! **Bounded size.** Each segment of the log starts with the complete state, so older segments are needed only for
 //! resends. They are deleted, oldest first, when the log exceeds its limit.
@@ -28,7 +29,7 @@ use self::record::{End, Reservation};
 use self::segment::Segment;
 use crate::error::Error;
 
-/// The growth after which a new segment starts.
+/// The number of bytes appended to a segment after which a new segment starts.
 const SEGMENT_BYTES: u64 = 8 << 20;
 /// The number of sequence numbers in one reservation.
 const RESERVATION_SIZE: u64 = 10_000;
@@ -127,7 +128,8 @@ impl Store {
         file.set_len(contents.bytes)?;
         let mut room = options.segment_bytes.saturating_sub(contents.bytes);
         if may_be_stale {
-            // The new segment makes the skip durable before the reservation is replaced.
+            // Skip the reserved numbers. `room = 0` forces a new segment, which makes the new sequence number durable
+            // before the previous owner's reservation is overwritten.
             (next_outgoing, room) = (next_outgoing.max(previous.limit), 0);
         }
         let checkpoints = contents.commits.into_iter().map(|commit| commit.application).collect();
@@ -200,7 +202,7 @@ impl Store {
         let older = Segment::list(&self.dir)?;
         self.segment = Segment { index: self.segment.index + 1, epoch: self.epoch, first_seq_num: self.next_outgoing };
         self.file = self.segment.create(&self.dir, snapshot)?;
-        // Snapshots of a large state are at most half of the bytes written.
+        // Allow at least the snapshot's size in appends, so that snapshots are at most half of the bytes written.
         self.room = self.options.segment_bytes.max(snapshot.application.len() as u64);
         let mut retained = 0;
         for segment in older.into_iter().rev() {
@@ -214,7 +216,8 @@ impl Store {
         Ok(())
     }
 
-    /// Reads the messages at the start of `range` that are in one segment. Also returns the last number that they cover.
+    /// Reads the messages in `range` from the one segment in which the range starts. Also returns the last sequence
+    /// number that this read covers.
     pub fn messages(&self, range: RangeInclusive<u64>) -> Result<(Vec<StoredMessage>, u64), Error> {
         blocking(&self.dir, || {
             let mut segments = Segment::list(&self.dir)?;
@@ -246,7 +249,7 @@ impl Store {
 pub struct History(PathBuf);
 
 impl History {
-    /// Returns the result for the newest checkpoint that has one. This may read the whole log.
+    /// Calls `find` on each checkpoint, newest first, and returns its first `Some`. This may read the whole log.
     pub fn search<T>(&self, find: impl Fn(&[u8]) -> Option<T>) -> Result<Option<T>, Error> {
         blocking(&self.0, || {
             for segment in Segment::list(&self.0)?.into_iter().rev() {

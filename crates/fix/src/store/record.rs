@@ -12,7 +12,7 @@ const HEADER_BYTES: usize = 12;
 /// One atomic change of a session's state.
 #[derive(Clone, PartialEq, prost::Message)]
 pub struct Commit {
-    /// The first incoming message whose response is not stored.
+    /// The MsgSeqNum of the first incoming message whose response is not stored.
     #[prost(uint64, tag = "1")]
     pub next_incoming: u64,
     #[prost(uint64, tag = "2")]
@@ -39,7 +39,7 @@ pub struct StoredMessage {
 /// The content of the lock file.
 #[derive(Clone, PartialEq, prost::Message)]
 pub struct Reservation {
-    /// The running kernel whose page cache holds the owner's latest commits.
+    /// The Linux boot id of the owner's host. It identifies the page cache that holds the owner's latest commits.
     #[prost(string, tag = "1")]
     pub boot_id: String,
     /// The owner sends only sequence numbers below this one. 0 if it closed the store with every commit on disk.
