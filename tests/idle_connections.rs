@@ -1,4 +1,4 @@
-//! Idle connections must neither exhaust a node's file descriptors nor keep members and clients out.
+//! Idle connections must neither exhaust a node's file descriptors nor prevent members and clients from connecting.
 
 use std::net::TcpStream;
 

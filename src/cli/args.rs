@@ -51,8 +51,8 @@ pub struct Connection {
     #[arg(long, global = true, help_heading = CONNECTION, default_value_t = 15, value_name = "SECONDS",
           value_parser = clap::value_parser!(u64).range(1..=86_400))]
     pub timeout: u64,
-    /// Timeout for a TCP connection in milliseconds; the TLS handshake that follows may take twice as long [default:
-    /// 500]
+    /// Timeout for establishing a TCP connection, in milliseconds. The TLS handshake has a separate timeout of twice
+    /// this value [default: 500]
     #[arg(long, global = true, help_heading = CONNECTION, value_name = "MS",
           value_parser = clap::value_parser!(u64).range(1..=60_000))]
     pub connect_timeout_ms: Option<u64>,
@@ -147,7 +147,7 @@ impl Connection {
 /// Options that specify a node's configuration.
 #[derive(Debug, Clone, clap::Args)]
 pub struct ConfigSource {
-    /// Configuration file
+    /// Node configuration file
     #[arg(long, value_name = "FILE")]
     config: Option<PathBuf>,
     /// Set a configuration key, such as raft.heartbeat_ms=50; overrides the file and the environment (repeatable)

@@ -21,7 +21,8 @@ use crate::store::backup::vault::Vault;
 use crate::store::backup::verify::{Verification, verify_backups};
 use crate::store::backup::{BackupError, Control, Manifest, mark_text};
 
-/// The cache size for reading the archive, which a verification reads only in bulk transfers with their own caches.
+/// The cache size for reading the archive. No cache is needed, because a verification reads the archive only through
+/// bulk transfers, which have their own caches.
 const ARCHIVE_CACHE_BYTES: usize = 0;
 
 /// List and verify backups offline, or generate a key; for a running cluster, see `ctl backup`
@@ -168,7 +169,7 @@ fn list(target: &Target, output: Output) -> Result<(), CliError> {
     Ok(out.flush()?)
 }
 
-/// Returns the line that a list prints for a backup that refers to the archive for the events up to `last`.
+/// Returns the notice, printed in a list of backups, that backup `id` requires the archive for the events up to `last`.
 pub(super) fn archive_notice(id: &str, last: u64) -> String {
     format!("{id} and the backups that follow it cannot be restored without the archive, which has events 1 to {last}")
 }

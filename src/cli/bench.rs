@@ -99,7 +99,8 @@ pub struct Args {
     /// Nodes to read from in the `reads` and `postings` workloads
     #[arg(long, value_enum, value_name = "NODES", default_value = "leader")]
     read_from: ReadFrom,
-    /// Run an open loop at this many commands or reads per second, over all clients
+    /// Send at this fixed rate without waiting for responses (open loop), in commands or reads per second for all
+    /// clients together
     #[arg(long, value_name = "COMMANDS", value_parser = clap::value_parser!(u64).range(1..=100_000_000))]
     rate: Option<u64>,
     /// Number of accounts
@@ -121,7 +122,8 @@ pub struct Args {
     /// Resting orders to place before the run; they stay in the books
     #[arg(long, default_value_t = 0, value_name = "ORDERS", value_parser = clap::value_parser!(u64).range(..=100_000_000))]
     open_orders: u64,
-    /// Repeatedly calculate requirements during the run, for plans with this many lines over 5,000 items on 10 levels
+    /// Run material requirements planning (MRP) repeatedly during the benchmark, for plans with a total of this many
+    /// demand lines. The plans use 5,000 items, whose bills of materials have 10 levels
     #[arg(long, value_name = "LINES", value_parser = clap::value_parser!(u32).range(1..=1_000_000))]
     plan_lines: Option<u32>,
     /// Start three nodes in a temporary directory and measure them instead of the nodes at --endpoint
@@ -254,7 +256,8 @@ fn print(output: Output, report: &Report) -> Result<(), CliError> {
         let ResultCounts { trades, too_late, .. } = report.counts;
         rows.insert(3, ("trades", format!("{trades}; {too_late} cancels and replacements came too late")));
     }
-    // Do not report unsent commands up to 1% of the total: a few always become due too close to the end to be sent.
+    // Report unsent commands only if they exceed 1% of the total. A few are normal: they are scheduled so close to the
+    // end of the run that there is no time to send them.
     if report.unsent > report.commands / 100 {
         rows.push(("not sent", format!("{}: the cluster cannot sustain --rate", report.unsent)));
     }

@@ -4,20 +4,15 @@
 //! hexadecimal, enum values have no prefix (`"BUY"`), and unspecified values are null. A oneof contributes only the
 //! member that is set.
 
-use std::sync::OnceLock;
-
 use prost::Message;
-use prost_reflect::{
-    DescriptorPool, DynamicMessage, EnumDescriptor, FieldDescriptor, Kind, ReflectMessage as _, Value as Reflected,
-};
-use serde_json::{Map, Value};
+use prost_reflect::{EnumDescriptor, Kind};
+use serde::ser::{Error as _, Serialize, Serializer};
+use serde_json::Value;
 
 use crate::client::id_to_hex;
-
-pub(super) fn pool() -> &'static DescriptorPool {
-    static POOL: OnceLock<DescriptorPool> = OnceLock::new();
-    POOL.get_or_init(|| DescriptorPool::decode(crate::proto::FILE_DESCRIPTOR_SET).unwrap_or_default())
-}
+use crate::http::json::PACKAGE;
+pub(super) use crate::http::json::pool;
+use crate::http::wire::{Field, Layout, Value as Wire, read_fields, zigzag};
 
 /// Returns the descriptor of a `counterfoil.v1` message.
 #[cfg(test)]
@@ -37,51 +32,87 @@ pub fn enum_comment(name: &str, number: i32) -> Option<String> {
 /// Converts a `counterfoil.v1` message to JSON.
 #[must_use]
 pub fn to_json<M: Message>(message: &M) -> Value {
+    let encoded = message.encode_to_vec();
+    layout::<M>().and_then(|layout| serde_json::to_value(Object(layout, &encoded)).ok()).unwrap_or_default()
+}
+
+/// Applies `write` to the JSON of one field of a message. For a long list, this is much faster than [`to_json`].
+pub fn with_field<M: Message, T>(message: &M, name: &str, write: impl FnOnce(&FieldJson<'_>) -> T) -> Option<T> {
+    let (layout, encoded) = (layout::<M>()?, message.encode_to_vec());
+    let field = layout.fields.iter().find(|field| field.name == name)?;
+    Some(write(&FieldJson::find(field, &read_fields(layout, &encoded).ok()?)))
+}
+
+fn layout<M: Message>() -> Option<&'static Layout> {
     // A generated Rust type has the same name as its protobuf message.
     let name = std::any::type_name::<M>().rsplit("::").next().unwrap_or_default();
-    let Some(descriptor) = pool().get_message_by_name(&format!("counterfoil.v1.{name}")) else { return Value::Null };
-    match DynamicMessage::decode(descriptor, message.encode_to_vec().as_slice()) {
-        Ok(message) => object(&message),
-        Err(_) => Value::Null,
+    Layout::of(&format!("{PACKAGE}.{name}"))
+}
+
+/// An encoded message, which serializes as an object with sorted keys.
+struct Object<'a>(&'a Layout, &'a [u8]);
+
+impl Serialize for Object<'_> {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        let Self(layout, encoded) = *self;
+        let values = read_fields(layout, encoded).map_err(S::Error::custom)?;
+        let fields = layout.by_name.iter().map(|index| FieldJson::find(&layout.fields[*index], &values));
+        let fields = fields.filter(|json| !(json.field.is_optional && json.values.is_empty()));
+        serializer.collect_map(fields.map(|json| (json.field.name.as_str(), json)))
     }
 }
 
-fn object(message: &DynamicMessage) -> Value {
-    let mut object = Map::new();
-    for field in message.descriptor().fields() {
-        let present = message.has_field(&field);
-        if !present && field.containing_oneof().is_some() {
-            continue;
+/// A field with all of its values on the wire.
+pub struct FieldJson<'a> {
+    field: &'a Field,
+    values: &'a [(&'a Field, Wire<'a>)],
+}
+
+impl<'a> FieldJson<'a> {
+    /// Selects a field's values from those of its message, which are sorted by field number.
+    fn find(field: &'a Field, all: &'a [(&'a Field, Wire<'a>)]) -> Self {
+        let rest = &all[all.partition_point(|(other, _)| other.number < field.number)..];
+        let count = rest.iter().take_while(|(other, _)| other.number == field.number).count();
+        Self { field, values: &rest[..count] }
+    }
+}
+
+impl Serialize for FieldJson<'_> {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        let mut values = self.values.iter().map(|(field, value)| Single(field, *value));
+        if self.field.is_list {
+            return serializer.collect_seq(values);
         }
-        let value = if !present && matches!(field.kind(), Kind::Message(_)) && !field.is_list() {
-            Value::Null
-        } else {
-            value(&message.get_field(&field), &field)
-        };
-        object.insert(field.name().to_owned(), value);
+        match (values.next_back(), &self.field.kind) {
+            (Some(value), _) => value.serialize(serializer),
+            (None, Kind::Message(_)) => serializer.serialize_none(),
+            (None, Kind::String | Kind::Bytes) => serializer.serialize_str(""),
+            (None, _) => Single(self.field, Wire::Number(0)).serialize(serializer),
+        }
     }
-    Value::Object(object)
 }
 
-fn value(reflected: &Reflected, field: &FieldDescriptor) -> Value {
-    match reflected {
-        Reflected::Bool(flag) => Value::from(*flag),
-        Reflected::I32(number) => Value::from(*number),
-        Reflected::I64(number) => Value::from(*number),
-        Reflected::U32(number) => Value::from(*number),
-        Reflected::U64(number) => Value::from(*number),
-        Reflected::F32(number) => Value::from(*number),
-        Reflected::F64(number) => Value::from(*number),
-        Reflected::String(text) => Value::from(text.as_str()),
-        Reflected::Bytes(bytes) => Value::from(id_to_hex(bytes)),
-        Reflected::EnumNumber(number) => match field.kind() {
-            Kind::Enum(kind) => enum_value(*number, &kind),
-            _ => Value::from(*number),
-        },
-        Reflected::Message(message) => object(message),
-        Reflected::List(list) => list.iter().map(|entry| value(entry, field)).collect(),
-        // The API has no maps.
-        Reflected::Map(_) => Value::Null,
+/// One value of a field.
+struct Single<'a>(&'a Field, Wire<'a>);
+
+impl Serialize for Single<'_> {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        let Self(field, value) = *self;
+        match (value, &field.kind) {
+            (Wire::Bytes(bytes), kind) => match (field.message(), kind) {
+                (Some(layout), _) => Object(layout, bytes).serialize(serializer),
+                (None, Kind::String) => serializer.serialize_str(&String::from_utf8_lossy(bytes)),
+                (None, _) => serializer.serialize_str(&id_to_hex(bytes)),
+            },
+            (Wire::Number(bits), Kind::Bool) => serializer.serialize_bool(bits != 0),
+            (Wire::Number(bits), Kind::Int32 | Kind::Sfixed32) => serializer.serialize_i32(bits as i32),
+            (Wire::Number(bits), Kind::Int64 | Kind::Sfixed64) => serializer.serialize_i64(bits as i64),
+            (Wire::Number(bits), Kind::Sint32 | Kind::Sint64) => serializer.serialize_i64(zigzag(bits)),
+            (Wire::Number(bits), Kind::Double) => serializer.serialize_f64(f64::from_bits(bits)),
+            (Wire::Number(bits), Kind::Enum(kind)) => enum_value(bits as i32, kind).serialize(serializer),
+            // The remaining types are unsigned integers: the API has no `float` fields.
+            (Wire::Number(bits), _) => serializer.serialize_u64(bits),
+        }
     }
 }
 

@@ -29,7 +29,8 @@ pub struct Args {
     /// Run the recovery, accepting that acknowledged commands may be lost
     #[arg(long, conflicts_with = "dry_run", required_unless_present = "dry_run")]
     i_accept_data_loss: bool,
-    /// Stop the old cluster's nodes permanently when they reach this node. Do not use this in a drill
+    /// Make each node of the old cluster stop permanently when it contacts this node. Do not use this option in a
+    /// drill, because it would stop the healthy cluster
     #[arg(long)]
     fence: bool,
     /// Output format

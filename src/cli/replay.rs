@@ -31,8 +31,8 @@ pub(super) struct Args {
     /// Also check each account's profit and loss against its balances
     #[arg(long)]
     check: bool,
-    /// Add random stop orders, iceberg orders and price bands from this seed. The market then diverges from the
-    /// recording, so --check verifies the ledger's invariants instead
+    /// Add random stop orders, iceberg orders and price bands, generated from this seed. The market then diverges from
+    /// the recording, so --check verifies the ledger's invariants instead
     #[arg(long, value_name = "SEED")]
     random_orders: Option<u32>,
     /// Symbol of the market to create and replay into [default: TICKER.LOBSTER, or TICKER.R followed by the seed]

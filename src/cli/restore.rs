@@ -33,8 +33,9 @@ pub struct Args {
     source: ConfigSource,
     #[command(flatten)]
     point: Point,
-    /// If the ledger's time is in the future, set it back to this machine's time. Records with a future timestamp get
-    /// this machine's time too. No command is lost. The restore fails if such a record is archived
+    /// If the ledger's clock is in the future, set it back to this machine's current time, and replace all future
+    /// timestamps of records with that time. No command is lost. The restore fails if a record with a future timestamp
+    /// is already archived
     #[arg(long)]
     rewind_time: bool,
     /// Only print which backups would be read and which point would be reached
@@ -49,8 +50,8 @@ pub struct Args {
 #[derive(Debug, clap::Args)]
 #[group(multiple = false)]
 struct Point {
-    /// Stop after the command that produced this event. A linked chain is restored in full, and so are expiries that
-    /// happened together
+    /// Stop after the command that produced the event with this sequence number. A chain of linked commands is never
+    /// split, and neither is a group of expiries that happened together
     #[arg(long, value_name = "SEQUENCE")]
     to_sequence: Option<u64>,
     /// Stop after the last event at or before this time: 2026-05-04T03:02:01Z, or nanoseconds since 1970

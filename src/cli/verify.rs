@@ -63,7 +63,8 @@ pub fn run(args: &Args) -> Result<(), CliError> {
     }
 }
 
-/// Reads each volume of the report from the configured archive, and adds a problem for each that fails.
+/// Reads each archive volume that `report` lists, and adds a problem to `report` for each volume that fails
+/// verification.
 fn verify_archive(config: &Config, report: &mut VerifyReport) -> Result<(), CliError> {
     if !config.archive.is_on() {
         let reason = "archive.target is not set: pass the node's configuration with --config".to_owned();
@@ -122,7 +123,7 @@ fn facts(report: &VerifyReport, has_read_archive: bool) -> Vec<(&'static str, St
     }
     if let Some(found) = &report.state {
         facts.push(("state", state(found)));
-        facts.push(("balances", format!("{} equal the sum of their postings", report.balances_compared)));
+        facts.push(("balances", format!("{} balances equal the sum of their postings", report.balances_compared)));
     }
     facts.extend(report.snapshots.iter().map(|snapshot| ("snapshot", state(snapshot))));
     facts

@@ -35,7 +35,7 @@ async fn start(target: &Path) -> TestCluster {
     let cluster = TestCluster::start_on(&disk, dial_tcp(), 1, |config| {
         config.archive.target = target.display().to_string();
         (config.archive.keep_mib, config.archive.volume_mib) = (0, 0);
-        // Pruning waits for a write of the state.
+        // The node prunes its journal only after a checkpoint of the state, so make checkpoints frequent.
         config.store.state_sync_ms = 100;
     });
     let cluster = cluster.await;
@@ -43,7 +43,8 @@ async fn start(target: &Path) -> TestCluster {
     cluster
 }
 
-/// Fills a segment, and waits until `sequence` of the archive's status has passed every earlier event.
+/// Fills a journal segment, and waits until the field of the archive status that `sequence` selects has passed every
+/// event from before this call.
 async fn archive_until(node: &TestNode, sequence: impl Fn(&pb::GetArchiveStatusResponse) -> u64) {
     let last = node.accept(pay(1)).await.position.expect("a position").sequence;
     node.submit((0..2_000).map(|_| pay(1)).collect()).await;
@@ -99,7 +100,7 @@ async fn archived_originals_are_reversed_in_session_order_once_the_archive_is_re
 
     let moved: Vec<_> =
         files_in(target.path()).into_iter().map(|path| (path.with_added_extension("away"), path)).collect();
-    // An upload may replace its temporary file meanwhile.
+    // Ignore failed renames: an upload may have renamed its temporary file since the files were listed.
     let moved: Vec<_> = moved.into_iter().filter(|(away, path)| std::fs::rename(path, away).is_ok()).collect();
     let reasons: Vec<_> =
         send_all().await.into_iter().map(|response| response.error.expect("an error").reason).collect();

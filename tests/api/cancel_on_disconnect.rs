@@ -14,7 +14,8 @@ use super::node::{ANN, BOB, TestCluster, TestNode, buy, command, order, set_up};
 use super::sessions::TestSession;
 use super::venue::trading;
 
-/// Far above the documented bound, but below the 25 s after which the node closes a silent connection.
+/// How long to wait for the orders to be cancelled. This is far above the documented bound (the timer's timeout plus 3
+/// s), but below the 25 s after which the node closes a silent connection.
 const CANCEL_TIMEOUT: Duration = Duration::from_secs(18);
 
 fn switch(account_id: u64, seconds: u32, while_connected: bool) -> pb::Command {

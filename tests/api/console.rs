@@ -107,7 +107,7 @@ async fn follower_shows_all_members_and_keeps_leadership_history_after_restart()
 #[tokio::test(flavor = "multi_thread")]
 async fn cluster_page_warns_about_frequent_leaderless_periods() {
     let (cluster, web) = HttpClient::start(3).await;
-    // Each change of the leader counts as a period.
+    // Each leader change counts as one leaderless period.
     until("a node reports six leaderless periods", async || {
         let leader = &cluster.nodes[cluster.leader().await];
         let mut client = pb::cluster_service_client::ClusterServiceClient::new(leader.channel.clone());

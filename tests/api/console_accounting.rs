@@ -213,7 +213,7 @@ async fn long_lists_are_paged_and_exports_are_complete() {
     let commands = (0..CUSTOMERS).flat_map(customer).chain((20_000..20_250).map(|id| account(id, false)));
     assert!(node.submit(commands.collect()).await.iter().all(|result| result.rejection == 0));
 
-    // The subtotals lead to the prefixes that sort after the customers, although the first page has none of them.
+    // The first page lists only customers, but its subtotals also link to the prefixes that sort after them.
     let subtotals = "customers 1,050.00 USD shops 21.50 USD wallets 78.50 USD Accounts without a name";
     until("the subtotals are shown", async || text(&page(&web, "/accounts").await).contains(subtotals)).await;
     let has_total =

@@ -13,8 +13,8 @@ use super::rights::{grant, grant_all_roles};
 
 const STOCK: &str = "Item,Location,Quantity,Colour\n<b>Glue,Shelf,10,red\n<b>Glue,Yard,5,red\n";
 
-/// Builds a browser's submission of the import form. The field `file` is a chosen file. The first value of a
-/// field applies.
+/// Builds a browser's submission of the import form. The field `file` is sent as an uploaded file. Defaults for `plant`
+/// and `kind` are appended; `fields` can override them, because the console uses a field's first value.
 fn upload(site: &str, fields: &[(&str, &str)]) -> Request<Full<Bytes>> {
     let mut body = String::new();
     for (name, value) in fields.iter().chain(&[("plant", "WORKS"), ("kind", "stock")]) {
@@ -55,7 +55,7 @@ async fn upload_is_previewed_and_applied_once_with_the_users_permissions() {
     assert!(web.read(leader, page("/production", "")).await.2.contains("href=\"/import\""));
     assert_eq!(web.read(leader, upload("cross-site", &[("file", STOCK)])).await.0, StatusCode::FORBIDDEN);
 
-    // The error's option is offered ahead of the others, and the page keeps the file.
+    // The form shows the option that the error mentions before the other options, and keeps the uploaded file.
     let stopped = expect(&web, leader, &[("file", STOCK)], 400, "does not have these locations: Shelf, Yard").await;
     assert!(stopped.contains("Colour") && stopped.find("name=\"unknown-locations\"") < stopped.find("<details"));
     let mut fields = vec![("content", value(&stopped, "content")), ("unknown-locations", "add")];

@@ -1,4 +1,4 @@
-//! The Rust client's streams continue on another node when their node stops responding but closes no connection.
+//! The Rust client continues on another node when its node stops responding but closes no connection.
 
 use std::time::Duration;
 
@@ -82,5 +82,32 @@ async fn quiet_streams_leave_a_hung_node_without_losing_events() {
     };
     timeout(TIMEOUT, resumed).await.expect("every stream resumes");
     drop((records, trades, book, session));
+    cluster.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn overdue_commands_leave_a_hung_node_without_waiting_for_a_timeout() {
+    let cluster = TestCluster::start(3).await;
+    let direct: Vec<_> = cluster.nodes.iter().map(|node| node.endpoint.clone()).collect();
+    let hung = watch::Sender::new(false);
+    let endpoints = [vec![proxy(&direct[cluster.leader().await], &hung).await], direct.clone()].concat();
+    // Every timeout exceeds the test's, so only the health checks can move these clients away from the proxy.
+    let never = TIMEOUT * 2;
+    let options = ClientOptions { deadline: never, attempt: never };
+    let connection = ConnectionOptions { keepalive_interval: never, ..ConnectionOptions::default() };
+    let client = || Client::over_with(dial_tcp(), &endpoints, options, connection).expect("a client");
+    let (caller, mut session) = (client(), client().session(SessionOptions { stall: never, ..Default::default() }));
+    let mut call = async |id| {
+        caller.follow(&endpoints[0]);
+        session.sender.send(vec![account(id, false)]).await.expect("an open session");
+        let (result, response) = tokio::join!(caller.execute(account(id + 1, false)), session.receiver.next());
+        let results = response.expect("a response").expect("an open session").results.expect("results");
+        assert_eq!((result.expect("a result").rejection, results[0].rejection), (0, 0));
+    };
+    call(10).await;
+
+    hung.send_replace(true);
+    timeout(TIMEOUT, call(20)).await.expect("both commands reach the leader");
+    drop((caller, session));
     cluster.stop().await;
 }

@@ -152,7 +152,8 @@ async fn composition_excludes_allowances_returns_and_unmade_units() {
     order.complete(3, 0, "C-2").await;
     let returned =
         |material| Body::ReturnMaterials(pb::ReturnMaterials { work_order_id: order.id, material: Some(material) });
-    // The unused allowance goes back first, and then wheels that the carts turn out not to contain.
+    // The first wheels returned are the unused attrition allowance. Returning more reduces the wheels that the carts
+    // are recorded to contain.
     act(node, returned(material(WHEEL, 6, ""))).await;
     act(node, returned(material(GLUE, 3, "G-2"))).await;
     assert_eq!(composition(node, "C-2").await, ["3: 11/=12 12/G-1=1"]);

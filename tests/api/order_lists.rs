@@ -12,7 +12,8 @@ use super::node::{ANN, BOB, ISSUER, MARKET, TestCluster, TestNode, by_order_id, 
 const ACCOUNTS: [u64; 3] = [ISSUER, ANN, BOB];
 /// Each seed costs a few seconds. Add more to search for a counterexample.
 const SEEDS: [u64; 1] = [1];
-/// A history ends after the first round by which it has covered every case of `assert_terms_follow`.
+/// The number of cases in `assert_terms_follow`. A history ends after the first round by which all of them have
+/// occurred.
 const CASES: usize = 6;
 const STEPS_PER_ROUND: usize = 40;
 const STEPS_MAX: usize = 10 * STEPS_PER_ROUND;

@@ -136,7 +136,7 @@ async fn reports_match_the_event_stream_across_nodes_and_writes() {
     }
     assert_eq!(kinds.len(), 6, "every kind except stock and production: {kinds:?}");
 
-    // Pages of one line end between the lines of one trade.
+    // With a page size of 1, page boundaries also fall between the lines of a single trade.
     let fold = Fold::read(node, write(node, &mut traffic, 1).await).await;
     for descending in [false, true] {
         let page = Some(pb::Page { size: 1, token: String::new(), descending });
@@ -238,7 +238,8 @@ async fn restricted_caller_sees_only_its_accounts_and_no_trading_partners() {
     cluster.stop().await;
 }
 
-/// The accounts need several reads of the state, and 10,000 rows with the longest names exceed the size of a page.
+/// There are too many accounts for one read of the state, and 10,000 rows with the longest names exceed the byte limit
+/// of a page.
 #[tokio::test(flavor = "multi_thread")]
 async fn large_trial_balance_lists_every_account_once() {
     const NAMED: u64 = 9_000;
@@ -315,7 +316,8 @@ async fn invalid_requests_and_oversized_sums_are_refused() {
         assert_eq!(refusal(client.get_trial_balance(request).await.expect_err(text), text), code);
     }
 
-    // Each payment is returned at once, but with a later date, so the payments add up on the effective basis.
+    // Each payment is paid back at once, so no balance overflows. The repayment has a later effective date, so a report
+    // by effective date sums all the payments.
     let dated = |from, to, date: &str| {
         let (legs, effective_date) = (vec![leg(from, to, USD, 1 << 62)], date.to_owned());
         command(Body::Transaction(pb::Transaction { legs, effective_date, ..Default::default() }))

@@ -35,7 +35,8 @@ use super::venue::report;
 /// A market and a plant that no request refers to.
 const OTHER_MARKET: u32 = 2;
 const OTHER_PLANT: u32 = 2;
-/// The market that the sample command delists, because the other samples need `MARKET`. The two have the same roles.
+/// The market that the sample command delists, because the other samples need `MARKET`. Every role that is granted over
+/// `MARKET` is also granted over this market.
 const DELISTED_MARKET: u32 = 3;
 
 const ROLES: [pb::Role; 4] = [pb::Role::Reader, pb::Role::Trader, pb::Role::Planner, pb::Role::Operator];
@@ -162,7 +163,7 @@ async fn allowed_commands(channel: &Channel, objects: &Objects) -> BTreeMap<Stri
     let entry = pb::AddAuditEntry { act: pb::AuditAct::Operated.into(), ..Default::default() };
     let audit_result =
         commands.execute(pb::ExecuteRequest { command: Some(command(Body::AddAuditEntry(entry))) }).await;
-    // Only nodes may carry values over.
+    // Only nodes may send `CarryOverValue`, which carries stock values over an upgrade.
     let carry = command(Body::CarryOverValue(pb::CarryOverValue { plant_id: 1, item_id: 1, value: 1 }));
     let carried = allowed(commands.execute(pb::ExecuteRequest { command: Some(carry) }).await);
     batch
@@ -213,7 +214,7 @@ async fn objects(node: &TestNode, purchase: u64, work_order: u64) -> Objects {
     let payment = node.accept(command(Body::Transaction(payment))).await.id;
     let name = format!("P{order}");
     let plan = plan(node, &name, vec![line(1, CART, 1, 20)]).await;
-    // Bob's account is the one that no request refers to, so the issuer is Ann's counterparty.
+    // No sample request may involve Bob's account, so use the issuer as Ann's counterparty.
     node.accept(sell(ISSUER, 1, 2)).await;
     node.accept(buy(ANN, 1, 2)).await;
     let fills = pb::ListTradesRequest {
@@ -228,7 +229,8 @@ async fn objects(node: &TestNode, purchase: u64, work_order: u64) -> Objects {
     Objects { order, trade, report, transfer, hold, payment, work_order, plan, purchase }
 }
 
-/// Whether each request was allowed, keyed by role and kind of scope, and by which scope of that kind was granted.
+/// Whether each request was allowed. The outer key is the role with its kind of scope, and whether the role was granted
+/// over the scope that the requests refer to (`asked`) or over another (`other`). The inner key is the request.
 type Matrix = BTreeMap<(String, &'static str), BTreeMap<String, bool>>;
 
 /// Returns the table cell that describes the scope that `role` needs for the request `what`.

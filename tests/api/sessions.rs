@@ -140,7 +140,8 @@ async fn other_requests_do_not_disturb_the_renewal_of_a_timer() {
     assert_eq!(session.next().await.results.len(), 2);
     session.send(2, vec![arm(0)]).await;
     assert!(session.next().await.error.is_some(), "0 is not an account");
-    // Set another account's timer more often than renewals are due, for longer than Bob's timeout.
+    // Keep setting Ann's timer, at shorter intervals than the renewals of Bob's timer and for longer than Bob's
+    // timeout. This must not stop the renewals.
     for number in 3..18 {
         session.send(number, vec![arm(ANN)]).await;
         session.next().await;

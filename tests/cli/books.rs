@@ -215,7 +215,8 @@ fn a_rejected_transaction_can_be_imported_after_the_cause_is_fixed() {
     );
     books.assert_fails(&journal, &[], 3, &["PERIOD_CLOSED", "through 2023-12-31", "lines 3, 4"]);
 
-    // If the period closes during an import, the ledger rejects the commands. Transaction 3 had another amount then.
+    // Simulate earlier imports during which the period was closed, so that the ledger rejected their commands. In those
+    // imports, transaction 3 had a different amount.
     let asset_id = books.transaction("import:books:id:1").expect("the transaction").legs[0].asset_id;
     for (key, amount) in [("import:books:id:2", 1_000), ("import.1:books:id:2", 1_000), ("import:books:id:3", 5)] {
         let (debit_account, credit_account) = ("assets:bank".to_owned(), "equity:founder".to_owned());

@@ -199,7 +199,7 @@ fn demo_traders_survive_a_node_kill_and_run_only_on_request() {
     dev.wait_for("node 1: pid");
     let bought = dev.ctl(&[&BUY[..], &["200"]].concat());
     assert_eq!(bought["order"]["status"], "FILLED", "{bought:#}");
-    // The order's own trades directly follow it, and a round of quotes has more events than it has trades.
+    // Wait for a trade at least 20 events later, which skips the trades of this order: they directly follow it.
     wait_for_demo_trade(&dev, bought["position"]["sequence"].as_u64().expect("a sequence") + 20);
     let (_, orders, error) = dev.run(&["ctl", "--output", "json", "order", "list", "--account", "demo:maker-1"]);
     assert!((1..=24).contains(&orders.matches("\"limit_price\"").count()), "{orders}{error}");

@@ -259,7 +259,7 @@ async fn disassembly_returns_what_was_built_in_and_no_more() {
     shop.expect(&format!("{DISASSEMBLE} 1 --recovered PIN-B=3"), 2, &["at most 2 PIN-B"]);
     shop.json(&format!("{DISASSEMBLE} 1 --recovered GLUE=1"));
 
-    // The retry finds the lot used up.
+    // The first command uses up the lot, but its retry must still be recognised as a duplicate.
     assert_eq!(shop.json(&format!("{DISASSEMBLE} 5 --id a1"))["duplicate"], false);
     assert_eq!(shop.json(&format!("{DISASSEMBLE} 5 --id a1"))["duplicate"], true);
     shop.expect(&format!("{DISASSEMBLE} 4 --lot B-1 --as-made-on 2099-01-05 --id a1"), 3, &["ID_REUSED"]);
@@ -312,7 +312,8 @@ async fn parts_of_blocked_goods_stay_blocked_until_released() {
     shop.json(&format!("{DISASSEMBLE} 1 --lot B-1 --release INSPECTED"));
     assert_eq!(shop.stock(), ["PIN,,2", "GLUE,new,1,,yes", "GLUE,G-1,1", "BOX,B-1,2,,yes"]);
 
-    // A part of a blocked lot cannot leave an unblocked product under another number.
+    // The product is released, but it contains a part from a blocked lot. Disassembly must not make that part available
+    // under a new lot number.
     shop.all(&[
         "inventory release --asset BOX --lot B-1 --reason OK",
         "inventory quarantine --asset GLUE --lot G-1 --reason OLD",

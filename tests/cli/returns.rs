@@ -1,5 +1,5 @@
-//! Returns to suppliers and undone completions take their own lots. Also covers numeric identifiers, suppliers' terms
-//! and the columns of long lists. Expected values are literals.
+//! Returns to suppliers and undone completions remove the lots that the purchase or the work order brought in. Also
+//! covers numeric identifiers, suppliers' terms and the columns of long lists. Expected values are literals.
 
 use std::fmt::Write as _;
 use std::path::Path;
@@ -86,7 +86,8 @@ fn reversals_take_their_own_lots_and_nothing_is_selected_silently() {
     }
     admin.define(50, "PIN", 0, "--source buy");
     let token = admin.run(0, "access token ann").0;
-    // The administrator finds the history through the location's postings, which the planner may not read.
+    // Test as both users, because `ctl` finds the history through the location's postings for the administrator, but
+    // the planner may not read those postings.
     for (id, user) in [(60, admin), (70, User { token: Some(token.trim()), ..admin })] {
         a_return_takes_the_purchases_lot(admin, user, id);
         an_undo_takes_the_orders_lot(admin, user, id + 1);

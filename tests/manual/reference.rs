@@ -153,7 +153,8 @@ fn option_row(argument: &clap::Arg) -> String {
         }
     };
     list("Values", argument.get_possible_values().iter().map(|value| value.get_name().to_owned()).collect());
-    list("Default", argument.get_default_values().iter().map(|value| value.display().to_string()).collect());
+    let defaults = argument.get_default_values().iter().filter(|value| !value.is_empty());
+    list("Default", defaults.map(|value| value.display().to_string()).collect());
     list("Environment", argument.get_env().iter().map(|name| name.display().to_string()).collect());
     sentences.extend(argument.is_required_set().then(|| "Required".to_owned()));
     format!("| `{}` | {}. |\n", name.replace('|', "\\|"), cell(&sentences.join(". ")))

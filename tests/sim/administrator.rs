@@ -1,5 +1,5 @@
-//! The simulated administrator, which grants roles, manages tokens and periodically suspends active clients. No command of a suspended
-//! client may be applied, regardless of leader changes and crashes.
+//! The simulated administrator, which grants roles, manages tokens and periodically suspends active clients. No command
+//! of a suspended client may be applied, regardless of leader changes and crashes.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;

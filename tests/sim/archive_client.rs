@@ -29,7 +29,7 @@ struct ArchiveClient<'a> {
     cluster: Client,
     random: Rng,
     last_id: u128,
-    /// The transfers that have not been used again, oldest first, each with its sequence.
+    /// The transfers that have not been retried or reversed yet, oldest first, each with its sequence.
     transfers: VecDeque<(u64, api::Command)>,
 }
 

@@ -66,7 +66,7 @@ pub struct ArchiveSettings {
     pub segment_blocks: u64,
     /// Whether each node starts without a target, and gets it at a later restart.
     pub is_enabled_late: bool,
-    /// The node that keeps 1 MiB of its journal. The others keep no archived segment.
+    /// The node, if any, that keeps 1 MiB of archived journal on its disk. The others keep no archived segment.
     pub keeping_node: Option<u64>,
     /// Whether a client sets a key window.
     pub has_key_window: bool,

@@ -147,7 +147,7 @@ fn trades(records: &[api::Record]) -> impl Iterator<Item = &api::Trade> {
     })
 }
 
-/// Returns the ids of the market's trades according to a node's index, which continues in the archive.
+/// Returns the ids of the market's trades according to a node's index, including the trades that are in the archive.
 async fn listed_trades(client: &Client) -> Result<Vec<u64>, ClientError> {
     let (mut ids, mut page) = (Vec::new(), api::Page::default());
     loop {

@@ -159,7 +159,8 @@ fn restore(
     Ok(std::fs::remove_dir_all(dir)?)
 }
 
-/// Checks that the intact backups in the target still reach the end of every verified backup that the target lists.
+/// Checks that every verified backup that the target lists can still be restored to its last event, using only backups
+/// that are not corrupt.
 fn check_retention(vault: &dyn Vault) -> Result<(), Box<dyn Error>> {
     let (catalogue, _) = read_catalogue(vault, None, &Catalogue::default())?;
     let corrupt = survey(vault, &catalogue, &Control::default())?.corrupt_backups;

@@ -21,13 +21,13 @@ const LAG_MS_MIN: u64 = 10_000;
 const LAG_MS_EXTRA: u64 = 15_000;
 /// The duration of the leader's lease, in milliseconds.
 const LEASE_MS: u64 = 300;
-/// The maximum time by which a lapse outlasts the lease, in milliseconds.
+/// The maximum time for which a `Lapse` fault continues after the leader's lease has expired, in milliseconds.
 const LAPSE_MS_EXTRA: u64 = 220;
 /// The choices for the mean fsync latency during a lapse, in microseconds.
 const LAPSE_SYNC_US: [u64; 3] = [30_000, 100_000, 250_000];
-/// The choices for the maximum pause between session commands during a lapse, in milliseconds. With the short pause,
-/// commands queue after those that fail. With the long pause, the window has room for one more command when the lease
-/// is renewed.
+/// The choices for the maximum pause between session commands during a `Lapse` fault, in milliseconds. With the short
+/// pause, commands queue after those that fail. With the long pause, the leader's window of uncommitted proposals has
+/// room for one more command when the lease is renewed.
 const LAPSE_PAUSE_MS: [u64; 2] = [40, 250];
 /// Linux errno values.
 const EIO: i32 = 5;
@@ -133,8 +133,8 @@ impl World<'_> {
     /// Holds the leader's messages for slightly longer than its lease, while all disks are slow. The leader briefly
     /// fails new proposals, while the entries before and after them are still uncommitted.
     ///
-    /// Clients hold back their commands until the lease has expired. Otherwise they would fill the leader's window
-    /// earlier, and nothing would be proposed during the interval in which proposals fail.
+    /// Clients hold back their commands until the lease has expired. Otherwise they would fill the leader's window of
+    /// uncommitted proposals earlier, and nothing would be proposed during the interval in which proposals fail.
     fn lapse(&mut self, entropy: &mut Rng) -> bool {
         let Some(leader) = self.serving() else { return false };
         let others = (0..self.hosts.len()).filter(|at| *at != leader);

@@ -57,7 +57,8 @@ impl MonitorState {
         } else if line.contains("failed to write the journal segment's block index") {
             is_injected_error(line)
         } else {
-            // The database is intact. Any stop after a snapshot was received can leave it older than that snapshot.
+            // This line does not indicate corruption. If a node stops at any time after it received a snapshot, its
+            // state database can be older than that snapshot.
             line.contains("quarantined a stale or unusable state database")
         }
     }

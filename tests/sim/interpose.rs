@@ -24,7 +24,7 @@ thread_local! {
 }
 
 /// Runs `work` with simulated clocks on this thread. The thread must not block with a timeout, because the kernel still
-/// uses the real clock. Only the simulation thread qualifies: the nodes' threads wait for sled.
+/// uses the real clock. Use this only on the simulation thread: the nodes' threads block while they wait for sled.
 pub fn with_simulated_clock<T>(work: impl FnOnce() -> T) -> T {
     IS_CLOCK_SIMULATED.set(true);
     let result = work();

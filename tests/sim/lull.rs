@@ -1,5 +1,5 @@
-//! A client pause requested by a fault. All clients open sessions; one command is sent, and the others wait until the
-//! pause ends.
+//! A *lull* is a pause in client traffic that a fault requests. During a lull, clients start only sessions. One command
+//! in total is sent, and all other commands wait until the lull ends.
 
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::Duration;

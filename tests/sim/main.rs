@@ -147,7 +147,8 @@ fn one(arguments: &Arguments, seed: u64) -> ExitCode {
     let began = std::time::Instant::now();
     let lockstep = Lockstep::install(seed);
     let options = Options { seed, seconds: arguments.seconds };
-    // A new thread has not yet drawn the keys of its hash maps.
+    // Simulate on a new thread. Each thread draws the random keys of its hash maps only once, so a new thread draws
+    // them from the seed.
     let simulate = || {
         interpose::seed_thread(seed);
         exit_on_panic();

@@ -45,7 +45,8 @@ impl Mirror {
                 self.fold.add(&record.to_record(), command);
                 self.fold.check_limits();
                 let is_rejected = record.events().any(|(_, event, _)| matches!(event, EventBody::Rejected(_)));
-                // The replay substitutes commands of its own for rejections that are not in the history.
+                // Count only commands that are in the journal. The replay uses filler commands in place of rejected
+                // commands that are not in the history.
                 if let Some(command) = command.filter(|_| !is_rejected)
                     && entry.iter().any(|record| record.command_id == id_to_bytes(command.id))
                 {

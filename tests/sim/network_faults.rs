@@ -14,7 +14,7 @@ pub enum LinkFault {
     Held(usize, usize),
     /// Messages between the two hosts take up to this many milliseconds.
     Slow(usize, usize, u64),
-    /// This many messages per million between the two hosts break the link temporarily.
+    /// Each message between the two hosts breaks the link temporarily with this probability, in parts per million.
     Lossy(usize, usize, u64),
 }
 

@@ -206,7 +206,7 @@ pub fn run(arguments: &Arguments) -> ExitCode {
             ExitCode::FAILURE
         };
     }
-    // Only some seeds enable access control, so one of those is always checked.
+    // Only some seeds enable access control, so always include one of them in the determinism check.
     let with_access_control = (arguments.first + 2).next_multiple_of(ACCESS_CONTROL_EVERY);
     if !is_deterministic(arguments, &[arguments.first, arguments.first + 1, with_access_control], DETERMINISM_SECONDS) {
         return ExitCode::FAILURE;

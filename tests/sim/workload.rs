@@ -80,8 +80,8 @@ impl SharedState {
         self.created.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Returns whether a command is new, or so recent that its id stays in use while the request is in flight. A later
-    /// retry would be executed again by design.
+    /// Returns whether a command may be sent: it is new, or it was first sent less than half a key window ago. After
+    /// the key window, the ledger forgets the id and would execute a retry again, by design.
     pub fn may_send(&self, command: &api::Command) -> bool {
         self.first_sent.get().is_none_or(|first_sent| {
             let (mut first_sent, now) =

@@ -26,7 +26,7 @@ pub async fn fill_segment(node: &Channel, leg: Leg) {
         ..Transaction::default()
     };
     let mut client = CommandServiceClient::new(node.clone());
-    // Each record has more than 4,500 bytes, and a segment about 68 million.
+    // Each record has more than 4,500 bytes, and a segment holds about 68 million bytes.
     for batch in 1..=64 {
         let commands = (0..BATCH).map(|number| command(batch << 64 | number, Body::Transaction(transaction.clone())));
         let (request, deadline) = (SubmitRequest { commands: commands.collect() }, Instant::now() + TIMEOUT);

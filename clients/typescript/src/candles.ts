@@ -1,6 +1,6 @@
 /**
- * The position of a candle stream. A node reports only the cancellations that happen during a call, so a resumed
- * stream requests its recent candles again and compares them with those that it has yielded.
+ * The position of a candle stream. A node reports only the trade cancellations that happen while the stream is
+ * connected, so a resumed stream requests its recent candles again and compares them with those that it has yielded.
  */
 
 import { encode } from "./codec.js";
@@ -34,7 +34,7 @@ export class CandleCursor {
     this.request.fromTime ||= new Date(Date.now() - 1_000 * (this.request.intervalSeconds || INTERVAL_SECONDS_DEFAULT));
     this.#unconfirmed = new Set(this.#recent.keys());
     if (this.#unconfirmed.size === 0) return undefined;
-    // The node sends no message if no candle remains.
+    // If all recent candles were removed, the stream sends no message. A query detects that case.
     const page = (await this.#list({ ...this.request, page: { size: 1 } })) as ListCandlesResponse;
     if (page.candles.length > 0 || page.nextPageToken) return undefined;
     return this.advance({ candles: [], removedTimes: [], throughSequence: this.#sequence });

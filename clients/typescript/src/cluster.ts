@@ -31,7 +31,7 @@ export class Cluster {
   token(): string | undefined {
     const source = this.options.token;
     const token = typeof source === "function" ? source() : source;
-    // A node would ignore a token of another service, and use the client certificate instead.
+    // A node would ignore a token without the prefix `cf_`, and use the client certificate instead.
     if (source !== undefined && (typeof token !== "string" || !/^cf_[!-~]+$/.test(token))) {
       throw new TypeError("invalid token: expected text that starts with cf_, without white space");
     }

@@ -43,7 +43,7 @@ function encodeValue(type: string, value: unknown, path: string): unknown {
   }
   const fields = fieldsOf(type);
   const members = Object.entries(value as object).filter(([, member]) => member !== undefined);
-  // The node checks the names, and knows the text keys.
+  // Members that are not in the schema are passed on: the node accepts text keys, and refuses unknown names.
   return Object.fromEntries(
     members.map(([name, member]) => [name, encodeValue(fields.get(name)?.type ?? "", member, `${path}.${name}`)]),
   );

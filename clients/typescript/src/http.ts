@@ -25,7 +25,7 @@ export async function call(
       const controller = new AbortController();
       const abort = (): void => {
         controller.abort(new Error(`no response within ${limitMs} ms`));
-        // The request may be slow on every node.
+        // Double the limit for the next attempt, because the request may be slow on every node.
         limitMs = Math.min(2 * limitMs, DELAY_MAX_MS);
       };
       const timer = setTimeout(abort, limitMs);

@@ -7,7 +7,7 @@ import type { CallOptions } from "./options.js";
 const TIMEOUT_MS = 30_000;
 const BACKOFF_INITIAL_MS = 10;
 const BACKOFF_MAX_MS = 500;
-/** The errors that another node would not avoid. */
+/** The errors that are retried on the same node, because a failover would not help. */
 const SAME_NODE_REASONS = ["ARCHIVE_UNAVAILABLE", "OVERLOADED", "SLOW_READER"];
 /** The backoff after each error. The streams of a failed connection share it, so that they reconnect together. */
 const backoffs = new WeakMap<RequestError, Promise<void>>();
@@ -31,7 +31,7 @@ export class Retry {
   #backoffMs = BACKOFF_INITIAL_MS;
   #deadline: ReturnType<typeof setTimeout> | undefined;
   #lastError: RequestError | undefined;
-  /** The time of the first consecutive error with the reason of `#lastError`. */
+  /** The time since which every attempt has failed with the same reason as `#lastError`. */
   #failingSince = 0;
 
   constructor(cluster: Cluster, options: CallOptions) {
@@ -79,7 +79,7 @@ export class Retry {
     return error.isRetryable || (error.code === "UNAUTHENTICATED" && this.#cluster.token() !== attempt.token);
   }
 
-  /** Waits until the next attempt may begin. Throws if there must be none. */
+  /** Waits until the next attempt may begin. Throws if the operation must not be retried. */
   async failed(error: unknown, attempt: Attempt): Promise<void> {
     this.signal.throwIfAborted();
     if (!this.allows(error, attempt)) throw error;

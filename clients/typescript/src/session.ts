@@ -100,7 +100,8 @@ export class Session {
   /** Returns the requests that register these timers again. */
   #registrations(keys: string[]): Request[] {
     if (keys.length === 0) return [];
-    // A pending command may already have changed a timer, and its retry would not repeat that change.
+    // Skip a timer that a pending command changes. If the ledger has already applied that command, a registration would
+    // undo the change, and the command's retry would be ignored as a duplicate.
     const changed = new Set(this.#pending.flatMap((request) => request.commands.map(timerKey)));
     const timers = keys.filter((key) => !changed.has(key)).flatMap((key) => this.#timers.get(key) ?? []);
     return timers.map((timer) => this.#request([timer]));
@@ -171,13 +172,13 @@ export class Session {
     this.#waitingSince = performance.now();
     this.#sent -= 1;
     this.#commandsInFlight -= request.commands.length;
-    // A registration alone is not progress for the requests that wait after it.
+    // A timer's registration does not stop the deadline while other requests still wait for their responses.
     if (request.caller || this.#pending.length === 0) {
       this.#retry.succeeded();
       this.#stalls = 0;
     }
     if (error) {
-      // A reconnect may have left these timers to the failed request.
+      // A reconnect may have skipped the timers that this failed request would have changed, so register them now.
       this.#pending.push(...this.#registrations(request.commands.flatMap((command) => timerKey(command) ?? [])));
       request.caller?.reject(withCommands(error, request.commands));
     } else {

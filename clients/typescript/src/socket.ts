@@ -5,7 +5,7 @@ import { connectionFailed, type ErrorBody, RequestError } from "./errors.js";
 
 /** The number of checks for silence per `failoverMs`. Counting checks tolerates timers that a browser delays. */
 const SILENT_CHECKS_MAX = 4;
-/** The number of checks for which a connection is new, and may still be receiving its snapshots. */
+/** The number of silence checks during which a connection counts as new, and may still be receiving its snapshots. */
 const STARTUP_CHECKS = 10 * SILENT_CHECKS_MAX;
 const TIMEOUT_FACTOR_MAX = 8;
 /** The node closes the connection after a message of more than 1 MiB. This limit leaves room for the envelope. */
@@ -87,7 +87,7 @@ export class Socket {
   start(path: string, params: string | undefined, token: string | undefined, listener: Listener): SocketCall {
     if (this.#lastId === 0 || token !== this.#token) {
       this.#token = token;
-      // If this fails, the call fails with the same error.
+      // The response to Authenticate is not awaited: if authentication fails, the call below fails with the same error.
       const credentials = { token, ledgerId: this.#cluster.ledgerId };
       this.#send(JSON.stringify({ id: ++this.#lastId, method: "Authenticate", params: credentials }));
     }

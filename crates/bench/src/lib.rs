@@ -266,8 +266,9 @@ pub async fn run(
 
 /// Starts three nodes in a temporary directory under `parent`, measures them, and stops them.
 ///
-/// # Errors As [`run`]. Also returns an error if the load would overflow a node's queue, a node exits, or `shutdown`
-/// completes first.
+/// # Errors
+/// As [`run`]. Also returns an error if the load would overflow a node's queue, a node exits, or `shutdown` completes
+/// first.
 pub async fn run_spawned(
     options: &Options,
     parent: &Path,

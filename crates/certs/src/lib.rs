@@ -1,8 +1,9 @@
 //! Issues and renews TLS certificates for nodes and clients.
 //!
 //! A certificate directory holds two certificate authorities (CAs), one for nodes and one for clients, the certificates
-//! that they issued, and an index of those certificates that is used for renewal. Anyone with a CA's key can
-//! impersonate any node or client. Only issuing requires that key; running nodes and clients do not.
+//! that they issued, and an index of those certificates that is used for renewal. Anyone with the node CA's key can
+//! impersonate any node, and anyone with the client CA's key can impersonate any client. These keys are needed only to
+//! issue certificates, not to run nodes or clients.
 
 use std::fs::Permissions;
 use std::io::Write as _;

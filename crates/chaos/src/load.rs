@@ -321,7 +321,8 @@ impl Trader {
         }
     }
 
-    /// Returns a command that reverses the transfer in `earlier`, and stores `next` there for the next call.
+    /// Returns a command that reverses the transfer in `earlier`, if there is one, and stores `next` in `earlier` for
+    /// the next call.
     fn reversal(&mut self, earlier: &mut Option<api::Command>, next: &api::Command) -> Option<api::Command> {
         let original = earlier.replace(next.clone()).filter(|_| self.level > LEVEL_FIRST)?;
         let Some(Body::Transfer(mut back)) = original.body else { return None };

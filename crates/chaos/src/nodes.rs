@@ -125,8 +125,8 @@ impl Nodes {
         }
     }
 
-    /// Waits until all nodes respond with the same state, and returns their states. After the timeout, returns the
-    /// differing states if all nodes respond.
+    /// Waits until all nodes respond with the same state, and returns their states. On a timeout, returns the differing
+    /// states if every node responded, and an error otherwise.
     pub async fn equal(&self) -> Result<Vec<NodeState>, ChaosError> {
         let deadline = Instant::now() + RECOVERY_TIMEOUT;
         loop {

@@ -136,7 +136,7 @@ impl Books {
         Ok(())
     }
 
-    /// Returns the order summary for a command that arrives after the order has ended.
+    /// Returns the summary of an order that has ended, as reported to a later command that refers to the order.
     pub(crate) fn ending(&self, id: OrderId) -> Option<OrderSummary> {
         self.ended.get(&id).map(|reason| OrderSummary::ended(id, *reason))
     }

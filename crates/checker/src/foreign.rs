@@ -167,7 +167,8 @@ fn from_event(event: &Event) -> Option<Body> {
             let api::Purchase { purchase_id, quantity, due_day, .. } = it.purchase?;
             Body::ConfirmPurchase(api::ConfirmPurchase { purchase_id, quantity, due_day })
         }
-        // Only this command can introduce a prefix. For a known prefix, it has the same effect as `SetRole`.
+        // Only `SetPrefixRole` can introduce a new name prefix. For a known prefix it has the same effect as `SetRole`,
+        // so use it in both cases.
         Event::RoleSet(it) if !it.name_prefix.is_empty() => Body::SetPrefixRole(api::SetPrefixRole {
             principal: it.principal,
             role: it.right?.role,
@@ -263,8 +264,8 @@ fn from_record(event: &Event, record: &api::Record) -> Option<Body> {
         }
         // A write-off's record may start with the order cancellations and voided transfers that the write-off caused.
         Event::StockMoved(it) if is_write_off(it) => stock(it.clone()),
-        // The record of a lot change may start with the order cancellations and voided transfers that blocking the lot
-        // caused. In a record that moves lots, the change is only a consequence.
+        // The record of a `SetLot` command may start with the order cancellations and voided transfers that blocking
+        // the lot caused. If the record also moves lots, `LotSet` is only a side effect of another command.
         Event::LotSet(_) if record.events.iter().any(|event| matches!(event.body, Some(Event::LotsMoved(_)))) => None,
         Event::LotSet(it) => it.set.clone().map(Body::SetLot),
         // An order with extra terms. Later events of the record may belong to other orders that this order triggered.

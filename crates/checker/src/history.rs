@@ -105,7 +105,8 @@ impl Operation {
 pub struct ArchiveState {
     /// The last event of the last volume.
     pub archived: Sequence,
-    /// The horizons.
+    /// The archive horizon (commands read no record up to this event) and the key horizon (command ids up to this event
+    /// can be used again).
     pub horizons: Horizons,
 }
 
@@ -167,8 +168,9 @@ impl History {
         self.reads.push(read);
     }
 
-    /// Records the state of the archive after a log entry, which the journal does not show. Record every change or
-    /// none. With none, the replay skips the commands that were rejected because of archived history.
+    /// Records the state of the archive after a log entry, because the journal does not show it. Call this for every
+    /// change of the archive, or never. If it is never called, the replay skips the commands that were rejected because
+    /// they refer to archived history.
     pub fn archive_changed(&mut self, index: LogIndex, state: ArchiveState) {
         self.archive.insert(index, state);
     }

@@ -30,7 +30,7 @@ pub struct Replay {
     effects: Effects,
     books: Books,
     metadata: AccountMetadata,
-    /// The first log index whose change of the archive has not been replayed.
+    /// The first log index for which changes of the archive have not been replayed yet.
     next_index: u64,
     /// Set once the journal diverges from the replay or has a gap. Nothing after that point can be compared.
     abandoned: bool,
@@ -135,8 +135,8 @@ impl Replay {
         Ok(())
     }
 
-    /// Replays the changes of the archive up to and including a log entry. Only the ends of the volumes affect
-    /// commands, so the other fields are placeholders.
+    /// Replays the changes of the archive up to and including a log entry. Only the last event of each archive volume
+    /// affects commands, so a volume's other fields are placeholders.
     fn replay_archive(&mut self, stamp: Stamp, history: &History) {
         let changes = history.archive.range(LogIndex(self.next_index)..);
         for (_, state) in changes.take_while(|(index, _)| **index <= stamp.index) {
@@ -175,7 +175,8 @@ impl Replay {
             order.reason = None;
         }
         let mut is = convert::result::result(&operation.command().id, &summary, false);
-        // Below this level the leader may be a node of an earlier release, which reports neither field.
+        // Below this level the leader may be a node of an earlier release, whose results have no `account_id` and no
+        // `key`.
         if self.ledger.feature_level() < LEVEL_ACCOUNTING && received.account_id == 0 && received.key.is_empty() {
             (is.account_id, is.key) = Default::default();
         }

@@ -32,7 +32,7 @@ pub enum Violation {
         id: String,
     },
     /// A command took effect twice.
-    #[error("doubled: command {id} took effect at {first} and again at {second}")]
+    #[error("doubled: command {id} took effect at sequence {first} and again at sequence {second}")]
     Doubled {
         /// The command id.
         id: String,
@@ -42,7 +42,7 @@ pub enum Violation {
         second: Sequence,
     },
     /// A command that failed with a permanent error took effect.
-    #[error("command {id} was refused but took effect at {sequence}")]
+    #[error("command {id} was refused but took effect at sequence {sequence}")]
     RefusedButApplied {
         /// The command id.
         id: String,
@@ -60,7 +60,7 @@ pub enum Violation {
         is: String,
     },
     /// A record differs from the one that replaying its command produces.
-    #[error("the journal diverges from the replay at {sequence}: {what}")]
+    #[error("the journal diverges from the replay at sequence {sequence}: {what}")]
     Diverged {
         /// The log entry's first event.
         sequence: Sequence,
@@ -113,7 +113,7 @@ pub enum Violation {
         found: Sequence,
     },
     /// A record's log position or time is earlier than that of the previous record.
-    #[error("the log position or time decreases at {sequence} in the journal")]
+    #[error("the log position or time decreases at sequence {sequence} in the journal")]
     Backwards {
         /// The sequence of the record.
         sequence: Sequence,
@@ -125,7 +125,7 @@ pub enum Violation {
         what: String,
     },
     /// A node's last event is not the journal's last event once the cluster is idle.
-    #[error("node {node} is at {sequence} with the cluster idle, but the journal ends at {end}")]
+    #[error("the cluster is idle, but node {node} is at sequence {sequence} and the journal ends at sequence {end}")]
     NodeBehind {
         /// The node id.
         node: u64,

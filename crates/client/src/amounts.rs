@@ -47,7 +47,8 @@ pub fn average_price(candle: &crate::api::Candle, base_scale: u32) -> Option<u64
     if candle.average_price != 0 {
         return Some(candle.average_price);
     }
-    // Older nodes return only the notional, which is rounded up for each order and so can exceed the high.
+    // Older nodes return only the notional. It is rounded up for each order, so the average derived from it can exceed
+    // the candle's high.
     let value = u128::from(candle.notional).checked_mul(10_u128.checked_pow(base_scale)?)?;
     let average = u64::try_from(value.checked_div(candle.quantity.into())?).ok()?;
     Some(average.min(candle.high).max(candle.low))

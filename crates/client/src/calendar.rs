@@ -141,7 +141,8 @@ fn minutes(time: Time) -> i32 {
     i32::from(time.hour()) * 60 + i32::from(time.minute())
 }
 
-/// Converts a time of day to minutes of the trading date, in the 24 hours from the minute `open`.
+/// Converts a time of day to minutes since the midnight that starts the trading date. The result is the first
+/// occurrence of that time at or after the minute `open`.
 fn since(open: i32, time: Time) -> i32 {
     open.saturating_add((minutes(time) - open % DAY_MINUTES).rem_euclid(DAY_MINUTES))
 }
@@ -168,7 +169,8 @@ fn after(mut changes: Vec<api::PhaseChange>, now: Timestamp) -> Vec<api::PhaseCh
     changes
 }
 
-/// Returns the command that sets the same schedule below feature level 3, where it takes effect at its next change.
+/// Converts the command to a `SetMarketSchedule`, for a cluster below feature level 3. The market then keeps its
+/// current phase until the next scheduled change.
 #[must_use]
 pub fn as_schedule(set: api::SetTradingHours, now: Timestamp) -> api::SetMarketSchedule {
     api::SetMarketSchedule { market_id: set.market_id, changes: after(set.changes, now) }
@@ -201,13 +203,14 @@ fn changes_in(
     let mut changes: Vec<(Timestamp, Phase)> = Vec::new();
     for day in today.series(1.day()).take_while(|day| *day <= last) {
         let mut of_day = changes_of_day(zone, calendar, day)?;
-        // A session that starts when the previous one ends opens 1 ns later, so that the close ends the day's orders.
+        // If a session starts at the moment when the previous one ends, open it 1 ns later. The market then closes in
+        // between, which expires the day orders.
         if let Some((opens, _)) = of_day.first_mut()
             && changes.last().is_some_and(|(closes, _)| closes == opens)
         {
             *opens = opens.checked_add(SignedDuration::from_nanos(1)).map_err(|_| CalendarError::OutOfRange)?;
         }
-        // One entry stays free for the first change.
+        // Leave room for the initial change to `Closed`, which is inserted below.
         if changes.len() + of_day.len() >= SetMarketSchedule::CHANGES_MAX {
             if last_day.is_some() {
                 return Err(CalendarError::TooManyChanges);

@@ -15,7 +15,7 @@ use crate::api::market_data_service_client::MarketDataServiceClient;
 use crate::api::production_service_client::ProductionServiceClient;
 use crate::api::query_service_client::QueryServiceClient;
 use crate::api::trading_service_client::TradingServiceClient;
-use crate::connect::{ClientOptions, ConnectionOptions, MESSAGE_BYTES_MAX, Nodes, retry, with_options};
+use crate::connect::{ClientOptions, ConnectionOptions, MESSAGE_BYTES_MAX, Nodes, retry, retry_commands, with_options};
 use crate::error::ClientError;
 use crate::feed::{Feed, Subscription};
 use crate::id::id_to_bytes;
@@ -44,7 +44,8 @@ fn with_timeout<T>(message: T, timeout: Duration) -> Request<T> {
 const LONG_CALLS: &[&str] = &["get_requirements", "get_statement", "get_trial_balance", "list_positions"];
 
 macro_rules! calls {
-    ($service:ident; $($(#[$doc:meta])* $name:ident($request:ident) -> $response:ident;)*) => {
+    ($service:ident; $($calls:tt)*) => { calls!($service, retry; $($calls)*); };
+    ($service:ident, $retry:ident; $($(#[$doc:meta])* $name:ident($request:ident) -> $response:ident;)*) => {
         impl Client {$(
             $(#[$doc])*
             ///
@@ -52,7 +53,7 @@ macro_rules! calls {
             /// Returns an error if a node returns a non-retryable error or the deadline expires.
             pub async fn $name(&self, request: api::$request) -> Result<api::$response, ClientError> {
                 let options = self.options_of(stringify!($name));
-                retry(&self.nodes, &options, |channel, timeout| {
+                $retry(&self.nodes, &options, |channel, timeout| {
                     let (request, metadata) = (with_timeout(request.clone(), timeout), self.metadata.clone());
                     async move {
                         let mut node = $service::new(channel)
@@ -77,14 +78,15 @@ counterfoil_proto::backup_calls!(calls BackupServiceClient);
 counterfoil_proto::access_calls!(calls AccessServiceClient);
 
 calls! {
-    CommandServiceClient;
+    CommandServiceClient, retry_commands;
     /// Executes a batch of commands, each exactly once.
     submit(SubmitRequest) -> SubmitResponse;
 }
 
 impl Client {
     /// Creates a client for the cluster at these endpoints. List every node: the client does not fetch the cluster's
-    /// members, so it cannot rely on other nodes for failover. The client connects on first use.
+    /// members, so it can fail over only to these endpoints and to leaders that it has been redirected to. The client
+    /// connects on first use.
     ///
     /// # Errors
     /// Returns [`ClientError::BadEndpoint`] if an endpoint is invalid or there are none.
@@ -129,7 +131,7 @@ impl Client {
     /// Returns an error if a node returns a non-retryable error, such as for a malformed command, or the deadline
     /// expires.
     pub async fn execute(&self, command: api::Command) -> Result<api::CommandResult, ClientError> {
-        let response = retry(&self.nodes, &self.options, |channel, timeout| {
+        let response = retry_commands(&self.nodes, &self.options, |channel, timeout| {
             let request = with_timeout(api::ExecuteRequest { command: Some(command.clone()) }, timeout);
             let metadata = self.metadata.clone();
             async move {

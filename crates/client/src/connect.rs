@@ -1,6 +1,6 @@
 //! Node connections, node selection and retries.
 
-use std::future::{Future, poll_fn};
+use std::future::{Future, pending, poll_fn};
 use std::pin::Pin;
 use std::sync::atomic::{AtomicU32, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -11,6 +11,7 @@ use tonic::transport::{Channel, Endpoint};
 use tonic::{Code, Status};
 
 use crate::error::{ClientError, Refusal};
+use crate::failover::{FailoverDetector, NewLeader};
 use counterfoil_machine::Instant;
 use counterfoil_net::Dial;
 
@@ -34,7 +35,7 @@ pub struct ClientOptions {
     /// The total time allowed for one call, across all nodes.
     pub deadline: Duration,
     /// The time to wait for the first node before also sending the request to another node. It doubles for each further
-    /// node.
+    /// node. A command is retried sooner if a new leader is elected while it waits.
     pub attempt: Duration,
 }
 
@@ -83,6 +84,7 @@ pub(crate) struct Nodes {
     inner: Mutex<NodesState>,
     given: usize,
     dial: Dial,
+    pub(crate) failover: FailoverDetector,
 }
 
 impl std::fmt::Debug for Nodes {
@@ -104,7 +106,12 @@ impl Nodes {
             return Err(ClientError::BadEndpoint(String::new()));
         }
         let given = nodes.len();
-        Ok(Self { inner: Mutex::new(NodesState { nodes, current: 0 }), given, dial })
+        Ok(Self {
+            inner: Mutex::new(NodesState { nodes, current: 0 }),
+            given,
+            dial,
+            failover: FailoverDetector::default(),
+        })
     }
 
     fn lock(&self) -> MutexGuard<'_, NodesState> {
@@ -127,6 +134,11 @@ impl Nodes {
         let index = indexes.into_iter().find(|index| !is_in_flight(&inner.nodes[*index].0))?;
         inner.current = index;
         Some(inner.nodes[index].clone())
+    }
+
+    /// Waits for a leader that replaces the node at `overdue`.
+    pub(crate) fn new_leader(&self, overdue: &str) -> NewLeader {
+        self.failover.watch(&self.lock().nodes, overdue)
     }
 
     /// Switches to the next node, unless another caller has already switched away from `failed`.
@@ -162,7 +174,8 @@ impl Nodes {
             }
             // The node is healthy. Only the session is unusable.
             _ if refusal.reason == "SESSION_CLOSED" => true,
-            // All nodes share the archive, so leaving this one would only take other calls away from the leader.
+            // Stay on this node. All nodes use the same archive, so another node would fail too, and switching would
+            // move the client's other calls away from the leader.
             _ if refusal.is_archive_unavailable() => false,
             _ => {
                 self.move_on(endpoint);
@@ -246,7 +259,8 @@ impl Reconnect {
             Some(refusal) if !refusal.is_retryable() => return Err(ClientError::Refused(refusal)),
             Some(refusal) if refusal.is_archive_unavailable() => {
                 if self.archive_failed_at.get_or_insert_with(Instant::now).elapsed() >= options.deadline {
-                    // The problem may be this node's own, so the caller's next attempt uses another.
+                    // The archive may be unreachable only from this node, so the caller's next attempt uses another
+                    // node.
                     nodes.move_on(endpoint);
                     return Err(ClientError::Deadline {
                         waited: options.deadline,
@@ -325,16 +339,34 @@ pub(crate) async fn retry<T, F>(
 where
     F: Future<Output = Result<T, Status>>,
 {
-    retry_at(nodes, options, call).await.map(|(_, response)| response)
+    retry_at(nodes, options, None, call).await.map(|(_, response)| response)
 }
 
-/// Like [`retry`], but also returns the endpoint of the node that responded.
+/// Like [`retry`], but also retries as soon as a new leader is elected. Other calls must not do this: a leadership
+/// transfer, for example, would be repeated because it succeeded.
+pub(crate) async fn retry_commands<T, F>(
+    nodes: &Nodes,
+    options: &ClientOptions,
+    call: impl FnMut(Channel, Duration) -> F,
+) -> Result<T, ClientError>
+where
+    F: Future<Output = Result<T, Status>>,
+{
+    let started = Instant::now();
+    let (_, response) = retry_at(nodes, options, nodes.failover.overdue_after(), call).await?;
+    nodes.failover.record_latency(started.elapsed());
+    Ok(response)
+}
+
+/// Like [`retry`], but also returns the endpoint of the node that responded. Once an attempt has lasted for
+/// `overdue_after`, the discovery of a new leader starts the next attempt.
 ///
 /// A node that is slow to respond may be down or merely busy, so the request is hedged: it is also sent to another
 /// node, and the first response wins. Earlier attempts keep running until the deadline.
 pub(crate) async fn retry_at<T, F>(
     nodes: &Nodes,
     options: &ClientOptions,
+    overdue_after: Option<Duration>,
     mut call: impl FnMut(Channel, Duration) -> F,
 ) -> Result<(String, T), ClientError>
 where
@@ -355,7 +387,23 @@ where
             in_flight.push(Attempt { endpoint, response: Box::pin(call(channel, left)) });
         }
         let timeout = attempt.min(left);
-        let Ok((endpoint, response)) = tokio::time::timeout(timeout, first(&mut in_flight)).await else {
+        let watched = overdue_after.and_then(|after| Some((after, in_flight.last()?.endpoint.clone())));
+        let new_leader = async {
+            let Some((overdue_after, endpoint)) = watched else { return pending().await };
+            tokio::time::sleep(overdue_after).await;
+            nodes.new_leader(&endpoint).await
+        };
+        let outcome = tokio::select! {
+            biased;
+            outcome = tokio::time::timeout(timeout, first(&mut in_flight)) => outcome,
+            leader = new_leader => {
+                // Replace any earlier attempt on that node, or the next attempt would skip the new leader.
+                in_flight.retain(|attempt| attempt.endpoint != leader);
+                nodes.follow(&leader);
+                continue;
+            }
+        };
+        let Ok((endpoint, response)) = outcome else {
             for Attempt { endpoint, .. } in &in_flight {
                 last.note(endpoint, &Status::deadline_exceeded(format!("no response within {timeout:.0?}")).into());
                 nodes.move_on(endpoint);

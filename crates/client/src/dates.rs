@@ -19,7 +19,7 @@ pub enum DateError {
     #[error("expected a date such as 2026-11-28")]
     InvalidDate,
     /// The text is not a valid timestamp.
-    #[error("expected a timestamp between 1970 and 2262, such as 2026-11-28T17:00:00Z")]
+    #[error("expected a timestamp such as 2026-11-28T17:00:00Z")]
     InvalidTime,
     /// A timestamp was expected, but the text is only this date.
     #[error("{0} has no time of day: write a timestamp such as {0}T17:00:00Z")]

@@ -44,7 +44,7 @@ impl Refusal {
     }
 
     /// Returns whether the cluster does not support the command: its feature level is too low, or the node is too old
-    /// to know the command and so finds no body.
+    /// to decode the command and therefore reports that it has no body.
     #[must_use]
     pub fn is_unsupported_command(&self) -> bool {
         self.reason == "LEVEL_TOO_LOW" || (self.code == Code::InvalidArgument && self.field.ends_with("body"))

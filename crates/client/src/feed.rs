@@ -111,7 +111,7 @@ impl<S: Subscription> Feed<S> {
     }
 
     async fn open(&self) -> Result<(String, Streaming<S::Message>), ClientError> {
-        retry_at(&self.client.nodes, &self.client.options, |channel, _| {
+        retry_at(&self.client.nodes, &self.client.options, None, |channel, _| {
             let node = MarketDataServiceClient::new(channel).max_decoding_message_size(MESSAGE_BYTES_MAX);
             let (request, metadata) = (Request::new(self.request.clone()), self.client.metadata.clone());
             async move { S::open(node, metadata.attach(request)).await.map(|response| metadata.receive(response)) }

@@ -211,7 +211,8 @@ impl<'a> Observation<'a> {
         }
     }
 
-    /// Checks that history leaves the nodes. Every node measures the same lag, so only the largest is reported.
+    /// Checks that archiving works and keeps up. Every node measures the same archive lag, so only the largest value is
+    /// reported.
     fn check_archive(&self, findings: &mut Findings) {
         let loads = || self.statuses.iter().filter_map(|status| Some((status.node_id, status.load.as_ref()?)));
         let lag = loads().map(|(_, load)| Duration::from_millis(load.archive_lag_ms)).max();
@@ -271,8 +272,8 @@ impl<'a> Observation<'a> {
     }
 }
 
-/// Returns one finding for the markets whose schedules run out soon, which names the first to run out. `now` is in
-/// nanoseconds since the Unix epoch.
+/// Returns a single finding for all markets whose schedules run out soon. The finding names the market whose schedule
+/// runs out first. `now` is in nanoseconds since the Unix epoch.
 #[must_use]
 pub fn schedule_finding(markets: &[api::Market], now: u64) -> Option<Finding> {
     let warnings = markets.iter().filter_map(|market| Some((schedule_end(market), expiry_warning(market, now)?)));

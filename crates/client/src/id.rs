@@ -77,7 +77,10 @@ pub fn id_of_key(key: &str) -> CommandId {
 /// Formats an id's bytes, or any other bytes, as lower-case hexadecimal.
 #[must_use]
 pub fn id_to_hex(bytes: &[u8]) -> String {
-    bytes.iter().map(|byte| format!("{byte:02x}")).collect()
+    let mut hex = String::with_capacity(bytes.len() * 2);
+    let digits = bytes.iter().flat_map(|byte| [byte >> 4, byte & 0xf]);
+    hex.extend(digits.map(|digit| char::from(b"0123456789abcdef"[usize::from(digit)])));
+    hex
 }
 
 /// The offsets of the dashes in a UUID (RFC 9562, section 4).

@@ -71,7 +71,8 @@ pub async fn find(client: &Client, asset_id: u32) -> Result<Option<api::Item>, C
     }
 }
 
-/// Returns the command that defines an item as it is now. It has only the rounded standard cost.
+/// Returns the command that reproduces an item's current definition. The command has the rounded standard cost, but not
+/// the item's more precise `fine_cost`.
 #[must_use]
 pub fn definition(item: &api::Item) -> api::DefineItem {
     api::DefineItem {

@@ -61,6 +61,7 @@ mod calls;
 mod connect;
 pub mod dates;
 mod error;
+mod failover;
 mod feed;
 pub mod firming;
 pub mod format;

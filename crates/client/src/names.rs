@@ -451,7 +451,8 @@ fn did_you_mean(names: &[String]) -> String {
     if names.is_empty() { String::new() } else { format!("; did you mean {}?", names.join(" or ")) }
 }
 
-/// Returns the prefixes that make a number unambiguous.
+/// Returns a hint on how to make a number unambiguous with `id:` or `part:`, or an empty string if `text` is not a
+/// number.
 fn prefix_hint(text: &str) -> String {
     if text.parse::<u32>().is_ok() { format!("; or write {ID_PREFIX}{text} or part:{text}") } else { String::new() }
 }

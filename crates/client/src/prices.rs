@@ -7,10 +7,11 @@ use crate::amounts::{self, AmountError, FINE_PLACES};
 use crate::api;
 use crate::units::{self, QuantityError};
 
-/// The factors other than 2 and 5 in the sizes of the built-in units: those of the inch, the foot and the pound. One of
-/// them, times a power of ten, makes any conversion exact.
+/// The factors that remain when all twos and fives are divided out of the sizes of the built-in units: 1 for metric
+/// units, 127 for the inch, 381 for the foot and 45,359,237 for the pound. Multiplying a quantity by one of these
+/// factors and by a power of ten makes any conversion exact.
 const UNIT_FACTORS: [u64; 4] = [1, 127, 381, 45_359_237];
-/// The built-in units in which a price is displayed if it was scaled.
+/// The built-in units that [`format()`] tries when it displays a price that [`parse`] has scaled, such as `1/lb`.
 const DISPLAY_UNITS: [&str; 6] = ["lb", "oz", "ft", "in", "kg", "m"];
 
 /// The reason why a price could not be parsed.
@@ -28,9 +29,9 @@ pub enum PriceError {
     PerOutOfRange,
 }
 
-/// Parses a price of `item`. A slash can follow the amount, with a unit or a quantity. Without one, the price is for one
-/// whole stock unit. If the quantity is not a whole number of the item's smallest unit, the amount and the quantity are
-/// scaled together: `1/lb` is 100,000 for 45,359.237 kg.
+/// Parses a price of `item`. The amount can be followed by a slash and a unit or quantity; otherwise the price is for
+/// one whole stock unit. If the quantity is not a whole number of the item's smallest unit, the amount and the quantity
+/// are multiplied by the same factor: `1/lb` becomes a price of 100,000 for 45,359.237 kg.
 ///
 /// # Errors
 /// Returns a [`PriceError`] if the amount or the quantity is invalid. Nothing is rounded.
@@ -74,8 +75,8 @@ fn scaled_quantity(text: &str, item: &api::Asset, units: &api::Units) -> Result<
     UNIT_FACTORS.into_iter().flat_map(powers).find_map(scale_by).ok_or(inexact)
 }
 
-/// Appends the unit of `quantity` to `price`, if that unit is one of the item's packs and the price does not specify what
-/// it is for: `21.00` for `2reel` is `21.00/reel`. A built-in unit, as in `500g`, leaves the price per stock unit.
+/// Makes a price without a slash a price per pack, if `quantity` is given in one of the item's packs: the price `21.00`
+/// for the quantity `2reel` becomes `21.00/reel`. With a built-in unit, as in `500g`, the price stays per stock unit.
 #[must_use]
 pub fn per_pack_of(price: &str, quantity: &str, units: &api::Units) -> String {
     let is_pack = |unit: &str| units.conversions.iter().any(|it| it.unit.to_lowercase() == unit.to_lowercase());

@@ -10,6 +10,8 @@ use std::pin::pin;
 use std::sync::Arc;
 use std::time::Duration;
 
+use futures::FutureExt as _;
+use futures::future::{Fuse, FusedFuture as _};
 use tokio::sync::mpsc;
 use tokio::task::JoinHandle;
 use tokio_stream::wrappers::ReceiverStream;
@@ -20,6 +22,7 @@ use crate::api::command::Body;
 use crate::api::command_service_client::CommandServiceClient;
 use crate::connect::{Backoff, MESSAGE_BYTES_MAX, Nodes};
 use crate::error::{ClientError, Refusal};
+use crate::failover::{NewLeader, OVERDUE_MIN};
 use crate::id::{id_to_bytes, random_id};
 use crate::metadata::RequestMetadata;
 use counterfoil_machine::Instant;
@@ -35,7 +38,8 @@ pub struct SessionOptions {
     /// The maximum number of requests in flight. The same number again can be queued before [`SessionSender::send`]
     /// applies backpressure.
     pub in_flight: usize,
-    /// The time without a response after which the session switches to another node.
+    /// The time without a response after which the session switches to another node. It switches sooner if a new
+    /// leader is elected meanwhile.
     pub stall: Duration,
     /// The time without a response from any node after which the session fails.
     pub deadline: Duration,
@@ -176,7 +180,7 @@ impl Driver {
                 .max_decoding_message_size(MESSAGE_BYTES_MAX)
                 .max_encoding_message_size(MESSAGE_BYTES_MAX);
             self.restore_cancel_on_disconnect();
-            let end = self.stream(node).await;
+            let end = self.stream(&endpoint, node).await;
             // Idle time does not count toward the deadline.
             if self.pending.is_empty() {
                 self.progress = Instant::now();
@@ -209,8 +213,8 @@ impl Driver {
     fn restore_cancel_on_disconnect(&mut self) {
         self.pending.retain(|request| request.request_number != INTERNAL_REQUEST);
         let mut registrations = self.registrations.clone();
-        // Skip timers that have a pending command. That command may already have been applied, in which case its
-        // retry has no effect and the older registration would override it.
+        // Do not register a timer again if a pending command sets it. That command may already have been applied. Its
+        // retry would then have no effect, and the older registration would stay in force instead of it.
         for (key, _) in self.pending.iter().flat_map(|request| &request.commands).filter_map(timer) {
             registrations.remove(&key);
         }
@@ -223,7 +227,7 @@ impl Driver {
     }
 
     /// Runs one stream until it ends.
-    async fn stream(&mut self, mut node: CommandServiceClient<tonic::transport::Channel>) -> StreamEnd {
+    async fn stream(&mut self, endpoint: &str, mut node: CommandServiceClient<tonic::transport::Channel>) -> StreamEnd {
         let (to_node, requests) = mpsc::channel(self.options.in_flight);
         let mut opening = pin!(node.session(self.metadata.attach(Request::new(ReceiverStream::new(requests)))));
         let mut responses: Option<Streaming<api::SessionResponse>> = None;
@@ -231,7 +235,9 @@ impl Driver {
         let mut sent = 0;
         let mut last_response = Instant::now();
         // The timer is reset when it fires, not on every response.
-        let mut stall_timer = pin!(tokio::time::sleep(self.options.stall));
+        let mut stall_timer = pin!(tokio::time::sleep(self.options.stall.min(OVERDUE_MIN)));
+        // Set while a response is overdue.
+        let mut new_leader: Fuse<NewLeader> = Fuse::terminated();
         loop {
             if self.ended && self.pending.is_empty() {
                 return StreamEnd::Done;
@@ -266,17 +272,31 @@ impl Driver {
                     Ok(None) => Err(Status::unavailable("the node closed the session").into()),
                     Err(status) => Err(status.into()),
                 },
+                leader = &mut new_leader => {
+                    let refusal = Refusal::from(Status::unavailable("a new leader was elected"));
+                    Err(StreamEnd::Retry(Refusal { leader: Some(leader), ..refusal }))
+                }
                 () = &mut stall_timer, if !self.pending.is_empty() => {
-                    let until = last_response + self.options.stall;
-                    if Instant::now() < until {
-                        stall_timer.as_mut().reset(until);
+                    let (waited, stall) = (last_response.elapsed(), self.options.stall);
+                    if waited < stall {
+                        let overdue = self.nodes.failover.overdue_after().unwrap_or(stall);
+                        if waited >= overdue && new_leader.is_terminated() {
+                            new_leader = self.nodes.new_leader(endpoint).fuse();
+                        }
+                        // Fire at least once per `OVERDUE_MIN`, because a quick response lowers `overdue`.
+                        let limit = if waited < overdue { overdue.min(stall) } else { stall };
+                        stall_timer.as_mut().reset(last_response + limit.min(waited + OVERDUE_MIN));
                         continue;
                     }
                     Err(Status::unavailable(format!("no response within {:?}", self.options.stall)).into())
                 }
             };
             let done = match step {
-                Ok(reply) => self.deliver(reply).await,
+                Ok(reply) => {
+                    self.nodes.failover.record_latency(last_response.elapsed());
+                    new_leader = Fuse::terminated();
+                    self.deliver(reply).await
+                }
                 Err(end) => Err(end),
             };
             if let Err(end) = done {

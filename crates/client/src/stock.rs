@@ -87,8 +87,8 @@ pub fn describe_expiry(terms: &api::LotTerms) -> Option<String> {
 }
 
 /// Quarantines every lot that a recall finds, starting with the requested lot, with the reason code `reason`. Repeats
-/// the recall until it finds no further lot, because products can be made in the meantime, and returns the last one. If
-/// that recall is truncated, some affected lots are not quarantined.
+/// the recall until it finds no further lot, because products can be made in the meantime, and returns the last recall
+/// response. If that recall is truncated, some affected lots are not quarantined.
 ///
 /// # Errors
 /// Returns the first error. Lots that are already quarantined stay so, and it is safe to retry.
@@ -105,7 +105,8 @@ pub async fn quarantine_recalled(
         let issued: BTreeSet<_> = recall.issued_lots.iter().map(|it| (it.asset_id, it.lot.as_str())).collect();
         let before = done.len();
         for terms in recall.lots.iter().filter_map(|lot| lot.terms.as_ref()) {
-            // Quarantining an issued lot again withdraws its release for a work order.
+            // A quarantined lot may have been released for a work order to which it was issued. Quarantining the lot
+            // again withdraws that release.
             let is_due = !terms.quarantined || issued.contains(&(terms.asset_id, terms.lot.as_str()));
             if is_due && done.insert((terms.asset_id, terms.lot.clone())) {
                 set_lot(client, terms.asset_id, terms.lot.clone(), Change::Quarantine(reason.to_owned())).await?;

@@ -58,7 +58,7 @@ impl Watch {
     }
 
     async fn open(&self) -> Result<(String, Streaming<api::WatchResponse>), ClientError> {
-        retry_at(&self.client.nodes, &self.client.options, |channel, _| {
+        retry_at(&self.client.nodes, &self.client.options, None, |channel, _| {
             let mut node = EventServiceClient::new(channel).max_decoding_message_size(MESSAGE_BYTES_MAX);
             // The request has no timeout, because the stream is open-ended.
             let request = api::WatchRequest { from_sequence: self.from_sequence, filter: self.filter.clone() };

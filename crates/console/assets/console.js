@@ -31,7 +31,7 @@ function update(old, now) {
     old.replaceWith(now.cloneNode(true));
     return;
   }
-  // A form that the user has started to fill in is theirs: its fields and their defaults no longer change.
+  // Do not update a form that the user has started to fill in, or the chart values that the pointer is showing.
   if (old.dataset?.held || old.dataset?.edited) return;
   if (old.nodeType !== Node.ELEMENT_NODE) {
     if (old.data !== now.data) old.data = now.data;
@@ -82,7 +82,8 @@ function disconnect() {
   source = null;
 }
 
-// Frees the connection until the next poll. The random part keeps the polls of several pages apart.
+// Closes the stream to free its connection until the next poll. A random delay keeps several pages from polling at
+// once.
 function pause() {
   disconnect();
   pollAt = Date.now() + POLL_MS * (0.5 + Math.random() / 2);
@@ -122,7 +123,8 @@ function check() {
   if (document.hidden || isOver) return;
   channel.postMessage({ id: pageId, usedAt });
   if (source === null && !mayStream() && Date.now() < pollAt) return;
-  // Silence counts only while the page waits for the node, not while it is hidden or between polls.
+  // Restart the timer that detects an unresponsive node. Time that the page spent hidden or between polls must not
+  // count.
   if (source === null) heard = Date.now();
   if (Date.now() - heard > SILENCE_MAX_MS) {
     say(`This node is not responding. Last updated at ${heardAt} UTC. Try this page on another node.`);

@@ -23,8 +23,8 @@ const LINK_START: &str = "<a href=\"/accounts/";
 pub struct AccountNames(HashMap<u64, String>);
 
 impl ApiClient {
-    /// Returns the number and name of the account that `text` gives by either. An account that is given by number may
-    /// not exist, and its name is empty unless the user may read it.
+    /// Returns the number and name of an account. `text` is either its number or its name. A number is not checked: the
+    /// account may not exist, and the returned name is empty unless the user may read the account.
     ///
     /// # Errors
     /// Returns `NOT_FOUND` if no account that the user may know has this name, or the API's error if the call fails.
@@ -41,7 +41,7 @@ impl ApiClient {
         found.ok_or_else(|| Status::not_found(format!("No account is named \"{text}\".")))
     }
 
-    /// Returns the names of those of these accounts that the user may read.
+    /// Returns the names of the accounts in `ids`, omitting accounts that the user may not read.
     ///
     /// # Errors
     /// Returns the API's error if the call fails.

@@ -5,7 +5,8 @@ use maud::{Markup, html};
 
 /// A chart's full width or height, in hundredths of a percent.
 pub const WHOLE: u64 = 10_000;
-/// The depth chart extends this many times as far from the best prices as the median level is.
+/// The depth chart omits a price level whose distance from the best price is more than this multiple of the median
+/// level's distance.
 const DEPTH_REACH: u64 = 4;
 
 /// Formats hundredths of a percent as an SVG percentage.

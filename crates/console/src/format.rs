@@ -117,7 +117,7 @@ pub fn sentence(mut message: String) -> String {
     message + "."
 }
 
-/// Renders a finding, which encloses commands and configuration keys in backticks.
+/// Renders the text of a health finding. Text in backticks (commands and configuration keys) is shown as code.
 pub fn with_code(finding: &str) -> Markup {
     html! {
         @for (index, text) in finding.split('`').enumerate() {

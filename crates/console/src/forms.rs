@@ -323,7 +323,8 @@ pub async fn confirm(client: &ApiClient, viewer: &Viewer, kind: &str, form: &Que
         Entry::Order(order) => (&order.description, order.details(client).await?),
         Entry::Other(_, description) => (description, html! {}),
     };
-    // A node that restarts before the form is submitted must first catch up with what this page shows.
+    // Pass on the sequence that this page was rendered at. If the node restarts before the form is submitted, its reads
+    // then wait until it has caught up with that sequence.
     let action = format!("/enter/{kind}?after={}", viewer.status.sequence);
     let body = html! {
         p.headline.wraps { (description) }

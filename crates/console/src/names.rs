@@ -78,7 +78,7 @@ impl Assets {
         self.0.contains_key(&id)
     }
 
-    /// Returns an asset. An unknown asset has no decimal places and the code `asset ID`.
+    /// Returns an asset. An unknown asset has no decimal places, and a code such as `asset 7`.
     pub fn get(&self, id: u32) -> pb::Asset {
         self.0.get(&id).cloned().unwrap_or_else(|| pb::Asset {
             asset_id: id,
@@ -87,7 +87,7 @@ impl Assets {
         })
     }
 
-    /// Returns an asset's code, or `asset ID` if the asset is unknown.
+    /// Returns an asset's code, or text such as `asset 7` if the asset is unknown.
     pub fn code(&self, id: u32) -> String {
         self.0.get(&id).map_or_else(|| format!("asset {id}"), |asset| asset.code.clone())
     }

@@ -42,7 +42,7 @@ impl Principals {
         Ok(Self(names))
     }
 
-    /// Returns a principal's name, `principal ID` if the name is unknown, or an empty string for id 0.
+    /// Returns a principal's name, text such as `principal 7` if the name is unknown, or an empty string for id 0.
     pub fn name(&self, id: u32) -> String {
         match self.0.get(&id) {
             _ if id == 0 => String::new(),

@@ -93,7 +93,8 @@ pub fn asset_input(query: &Query) -> Markup {
     }
 }
 
-/// Renders an invalid filter value, so that the page can show it below the form.
+/// Renders the error about an invalid filter value (`INVALID_ARGUMENT` or `NOT_FOUND`), so that the page can show it
+/// below the form.
 ///
 /// # Errors
 /// Returns `status` if it is any other error.

@@ -85,8 +85,8 @@ pub fn page(status: StatusCode, page: Markup) -> Response<Body> {
     response(status, "text/html; charset=utf-8", to_html(&page).into())
 }
 
-/// Returns the HTML of `markup`, with the hidden characters in its text escaped. Attributes are left unchanged, because
-/// a form must submit the values that the user entered.
+/// Returns the HTML of `markup`, with invisible characters in its text, such as a zero-width space, shown as escape
+/// sequences. Attributes are left unchanged, because a form must submit the values that the user entered.
 pub fn to_html(markup: &Markup) -> String {
     let mut html = String::with_capacity(markup.0.len());
     // The templates escape angle brackets in text and attributes, so each one here delimits a tag.

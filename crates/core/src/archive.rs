@@ -30,7 +30,8 @@ record! {
         pub manifest: [u8; 32],
         /// The size of the volume's files in bytes.
         pub bytes: u64,
-        /// The kinds of history that the volume's index has entries for, one bit per kind.
+        /// A bit mask of the kinds of index keys that occur in the volume's index. A query skips the volume if the bit
+        /// for its kind of key is not set.
         pub history_kinds: u64,
         /// The summary of the records. Without it, queries cannot skip the volume.
         pub summary: Option<VolumeSummary>,
@@ -38,7 +39,7 @@ record! {
 }
 
 record! {
-    /// The ends of the history that commands no longer see. Each is zero or the last event of a volume.
+    /// The two sequences up to which history is hidden from commands. Each is zero or the last event of a volume.
     #[derive(Copy, Default)]
     pub struct Horizons {
         /// The archive horizon: applying a command reads no record at or before this event.
@@ -49,8 +50,9 @@ record! {
 }
 
 tagged! {
-    /// A change that the leader's archiver proposes. A step that does not fit the state is ignored, so a repeated or
-    /// late step has no effect.
+    /// A change to the archive's state that the leader's archiver proposes. The ledger ignores a step that is not valid
+    /// in the current state, such as a volume that does not directly follow the last volume. A repeated or late step
+    /// therefore has no effect.
     pub enum ArchiveStep {
         /// Appends the volume that follows the last one.
         1 => AddVolume(Box<Volume>),

@@ -20,7 +20,7 @@ pub enum DecodeError {
     /// A tag or flag of the named type is not recognized. Also used for invalid text and an invalid record header,
     /// where the number is not a tag.
     UnknownTag(&'static str, u8),
-    /// A dense integer of the named type is not in its shortest form, or is out of range.
+    /// The named value is out of range or not in its canonical encoding.
     NotCanonical(&'static str),
     /// This many bytes remain after the last value.
     TrailingBytes(usize),
@@ -197,7 +197,8 @@ pub trait Decode: Sized {
     /// Returns an error if the input does not start with a valid encoding.
     fn decode<I: Input>(input: &mut I) -> Result<Self, DecodeError>;
 
-    /// Decodes this type's optional fields. `next` is the number of the next field in the input, before and after.
+    /// Decodes this type's optional fields. `next` holds the number of the next field in the input, and is updated
+    /// after each decoded field.
     ///
     /// # Errors
     /// Returns an error if a field's encoding is invalid.

@@ -76,7 +76,8 @@ pub use venue::{
 /// A command and its idempotency key.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Command {
-    /// The id, which is permanently unique within its scope. See [`Command::key`].
+    /// The id, which is unique within its scope. It stays in use permanently, unless a key window is set
+    /// ([`SetKeyWindow`]). See [`Command::key`].
     pub id: CommandId,
     /// Whether the command is linked to the next command of the same batch. A linked chain is applied atomically.
     /// Only transfers and their posts, voids and reversals can be linked.
@@ -291,7 +292,7 @@ tagged! {
         37 => UpdateItem(Box<UpdateItem>),
         /// Places a purchase order with exact prices.
         81 => PlacePricedOrder(Box<PlacePricedOrder>),
-        /// Accepts a blocked lot that was issued to a work order.
+        /// Releases a blocked lot for one work order to which it was issued.
         82 => ReleaseIssuedLot(Box<ReleaseIssuedLot>),
         /// Changes the value of stock.
         83 => RevalueStock(Box<RevalueStock>),

@@ -277,9 +277,10 @@ tagged! {
         109 => TradeCancelled(Box<TradeCancelled>),
         /// An item was updated. `ItemDefined` and `ItemDescribed` follow with the resulting values, if those changed.
         37 => ItemUpdated(Box<UpdateItem>),
-        /// A blocked lot no longer blocks a work order's products.
+        /// A blocked lot was released for one work order, and no longer blocks that order's products.
         44 => IssuedLotReleased(Box<ReleaseIssuedLot>),
-        /// The parts that this record recovered from a blocked lot were released, for this reason.
+        /// The parts that this record recovered from a blocked lot were released for use. The payload is the reason
+        /// code.
         45 => PartsReleased(Code),
         /// The blocked stock in the balances that this record changed.
         46 => BlockedStock(BlockedStock),
@@ -382,8 +383,8 @@ record! {
 }
 
 record! {
-    /// An iceberg order displayed a new slice, or its hidden quantity was reduced. A trade that leaves part of the
-    /// slice does not cause this event.
+    /// An iceberg order displayed a new slice, or its hidden quantity was reduced. A trade that fills only part of the
+    /// displayed slice does not cause this event.
     pub struct OrderDisplayed {
         /// The order.
         pub order: OrderId,

@@ -8,7 +8,8 @@
 //! | the archive horizon | records and trades. A reversal uses the records that are attached to its proposal |
 //! | the key horizon | commands, and with them the transfers and transactions that they created |
 //!
-//! A forgotten id can be used again. Events that name the id but precede its newest use belong to the earlier command.
+//! The id of a command at or before the key horizon can be used again. Events that name such an id, and that precede
+//! the newest command with that id, belong to the earlier command and are ignored.
 
 use crate::accounting::TransactionTotals;
 use crate::archive::Horizons;
@@ -85,8 +86,9 @@ impl Original {
         }
     }
 
-    /// Returns the events whose records a reversal reads, in the order in which it reads them. `entered` is the
-    /// original's first event, and `last` has the last event after it of each of the [`Self::topics`].
+    /// Returns the events whose records a reversal reads, in the order in which it reads them. `entered` is the first
+    /// event of the original transfer or transaction. For each of the [`Self::topics`], `last` holds the topic's last
+    /// event after `entered`, if there is one.
     pub fn events(self, entered: Sequence, last: [Option<Sequence>; 2]) -> impl Iterator<Item = Sequence> {
         let (changed, reversed) = (last[0].unwrap_or(entered), last[1]);
         let (first, second) = match self {
@@ -97,7 +99,8 @@ impl Original {
     }
 }
 
-/// A lookup needs a record that is at or before the archive horizon, and is not attached to the proposal.
+/// The error for a lookup that needs a record which is at or before the archive horizon and is not attached to the
+/// proposal.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct RecordArchived;
 
@@ -167,8 +170,9 @@ impl<'a, H: History> HistoryView<'a, H> {
         let (original, mut totals) = (Original::Transaction(id), TransactionTotals::new(id));
         let Some(entered) = self.entered(original, effects) else { return Ok(totals) };
         self.read_original(original, entered, |record, _| record.bodies().for_each(|body| totals.apply(body)))?;
-        // A command changes one transaction in its first event, and reverses at most one in its last events. Write-offs
-        // and expiries do not change what a transaction has posted.
+        // Only a record's first and last transaction events need checking: a command changes one transaction, starting
+        // with its first event, and reverses at most one, in its last events. The records of write-offs and expiries
+        // are skipped, because they do not change what a transaction has posted.
         let concerns = |record: &RecordView<'_>| {
             let mut ids = record.bodies().filter_map(EventBody::transaction);
             record.sequence >= entered
@@ -179,8 +183,8 @@ impl<'a, H: History> HistoryView<'a, H> {
         Ok(totals)
     }
 
-    /// Returns the trade with this id, which may be any number. Attached records are not used, because they are meant
-    /// for other commands.
+    /// Returns the trade with this id. The id comes from a client, so it need not be a trade or even an existing event.
+    /// The records attached to the proposal are not searched, because they were attached for reversals.
     pub fn trade(&self, id: Sequence, effects: &Effects) -> Result<Option<SettledTrade>, RecordArchived> {
         match effects.record_containing(id) {
             Some(record) => Ok(record.settled_trade(id)),
@@ -202,8 +206,8 @@ impl<'a, H: History> HistoryView<'a, H> {
         (Sequence(1)..=self.horizons.records).contains(&event)
     }
 
-    /// Returns the first event of the command that uses the original's id. The commands of the current chain are only
-    /// in the effects.
+    /// Returns the first event of the command that created `original`. If the history does not have that command,
+    /// searches `effects`, because the earlier commands of the current linked chain are not in the history yet.
     fn entered(&self, original: Original, effects: &Effects) -> Option<Sequence> {
         let key = original.key();
         self.find(&key).map(|used| used.sequence).or_else(|| {

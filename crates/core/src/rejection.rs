@@ -97,7 +97,8 @@ numbered! {
         /// The order is filled, cancelled or expired. Ended orders are not stored, so any other past sequence or used
         /// client order id also gets this reason.
         OrderNotOpen = 57,
-        /// The account has reached the maximum number of open orders.
+        /// The account has reached the maximum number of open orders, or it has a position limit and too many open
+        /// orders for the ledger to check that limit.
         OpenOrdersAboveMax = 58,
         /// Price × quantity is less than the quote asset's smallest unit.
         NotionalBelowUnit = 59,
@@ -202,8 +203,8 @@ numbered! {
         /// The order does not match the planned purchase: it is a sell, is for another item, or does not belong to the
         /// purchase's location. For a purchase order line: the plant or the item differs.
         NotThePurchase = 118,
-        /// The planned purchase is already linked to another open order. A purchase order is rejected for any link,
-        /// even if the linked order has ended.
+        /// The planned purchase is already linked to another open order. Below feature level 3, ordering the purchase
+        /// from a supplier is also rejected if the linked order has ended.
         PurchaseLinked = 119,
         /// The lot has expired or is in quarantine.
         LotBlocked = 120,
@@ -234,7 +235,8 @@ numbered! {
         TransactionNotPending = 134,
         /// The number of amounts differs from the number of the transaction's legs.
         LegCountDiffers = 135,
-        /// The effective date is in a closed period, or the command would reopen a period without asking to.
+        /// The effective date is in a closed period, or the command would reopen a closed period and does not set
+        /// `reopen`.
         PeriodClosed = 136,
         /// The period's last day has not ended.
         PeriodNotEnded = 137,
@@ -252,7 +254,7 @@ numbered! {
         SessionTimersAboveMax = 145,
         /// No such open trade report, or the account is not a side of it.
         UnknownReport = 146,
-        /// The trade report does not await confirmation by this account.
+        /// The trade report is already confirmed, or the account that reported the trade tried to confirm it.
         ReportNotUnconfirmed = 147,
         /// The account would have too many open trade reports.
         ReportsAboveMax = 148,
@@ -273,9 +275,10 @@ numbered! {
         /// The goods would come from an expired or quarantined lot, and cannot be quarantined separately. Release the
         /// material first.
         SourceBlocked = 163,
-        /// The plant has no stock of the item, or its value would be negative.
+        /// The plant has no stock of the item, or the revaluation would make the stock's value negative.
         NothingToRevalue = 164,
-        /// The event is not a recent delivery of this item to this account, or more would return than was delivered.
+        /// The event is not a recent delivery of this item to this account, or the returned quantity exceeds the
+        /// delivered quantity.
         UnknownDelivery = 165,
         /// The trade is archived, or the records of the reversed transfer or transaction are archived and were not
         /// attached to the proposal.

@@ -58,12 +58,14 @@ pub(crate) enum Rule {
     BandsBoundAllTrades,
     /// In an auction trade, the taker is the order with the later priority, and never a post-only order.
     AuctionTakerByPriority,
-    /// The schedule ends a halt that it started, and a close ends the orders whose time in force has passed by any path.
+    /// A halt that the schedule started is ended by the next scheduled phase change. Every close of a market expires
+    /// its day orders, whether the schedule or an operator caused the close.
     ScheduledHalts,
-    /// A stop whose price was reached is triggered when continuous trading resumes, and a stop order's value is checked
-    /// at its stop price.
+    /// A stop whose price was reached is triggered when continuous trading resumes, and the check that an order is
+    /// worth at least one quote unit values a stop market sell at its stop price.
     StopsSurvivePhases,
-    /// Trading limits never reject a reduction, and a position limit applies however the asset is acquired.
+    /// Trading limits never reject a change that reduces the limited amount. A position limit applies to every way of
+    /// acquiring the asset, not only to buy orders.
     LimitsFollowExposure,
     /// Goods that contain or came from a blocked lot are blocked too, and only an explicit release unblocks a lot.
     BlocksPropagate,
@@ -71,7 +73,8 @@ pub(crate) enum Rule {
     DisassemblyBounded,
     /// The state holds the value of stock and of work in progress, and events report its changes.
     StockValued,
-    /// A receipt far above the ordered quantity requires a flag, and a link to an ended order does not prevent ordering.
+    /// A receipt far above the ordered quantity requires `allow_excess`. A purchase that is linked to a buy order can
+    /// be ordered from a supplier once that buy order has ended.
     PurchaseChecks,
     /// A delivery consumes the receiver's customer orders even if the receiver is a plant that this plant supplies.
     TransfersFillOrders,

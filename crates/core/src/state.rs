@@ -137,7 +137,8 @@ pub trait History {
     /// Hints that this key will soon be looked up and recorded, so that the implementation can prefetch.
     fn prefetch(&self, _key: &CommandKey) {}
 
-    /// Records a command that was just applied or rejected. Its key may have been used at or before the key horizon.
+    /// Records a command that was just applied or rejected. The key may already be present, if its earlier command is
+    /// at or before the key horizon.
     fn remember(&mut self, key: CommandKey, used: HistoryEntry);
 
     /// Returns a topic's last event in `after + 1 ..= until`, apart from the events in the current effects. A history
@@ -152,7 +153,8 @@ pub trait History {
         None
     }
 
-    /// Receives the effects of a proposal. An implementation that has no journal needs them for its lookups.
+    /// Receives the effects of a proposal. An implementation that has no journal must keep their records, to serve
+    /// [`Self::last_event`] and [`Self::record`].
     fn applied(&mut self, _effects: &Effects) {}
 }
 

@@ -5,6 +5,8 @@
 //! prevents them from choosing many colliding ids, which would force every node into linear searches. Replicas agree
 //! even if their seeds differ.
 
+use std::mem;
+
 use crate::command::CommandKey;
 use crate::digest::{SECRETS, fold};
 use crate::prefetch::prefetch_at;
@@ -138,12 +140,22 @@ impl Key for CommandKey {
 }
 
 /// An open-addressing hash index with linear probing. It uses backward-shift deletion, so there are no tombstones and
-/// lookups do not slow down over time.
+/// lookups do not slow down over time. It grows in small steps, so that no command waits for a whole rehash.
 #[derive(Debug, Default)]
 pub struct Index {
     entries: Vec<Entry>,
+    growth: Option<Box<Growth>>,
     len: usize,
     seed: HashSeed,
+}
+
+/// The phase of an index that is doubling its capacity. Each insertion advances it by one step.
+#[derive(Debug)]
+enum Growth {
+    /// The larger array is being filled with empty entries, and is not in use yet.
+    Preparing(Vec<Entry>),
+    /// The larger array is in use. The entries from bucket `next` on are still in the old array.
+    Moving { old: Vec<Entry>, next: usize },
 }
 
 #[derive(Debug, Clone, Copy)]
@@ -164,10 +176,18 @@ impl Entry {
 impl Index {
     /// The minimum capacity. Every capacity is a power of two.
     const CAPACITY_MIN: usize = 16;
+    /// The number of buckets that one step of growth prepares or moves.
+    const STEP_BUCKETS: usize = 128;
 
     /// Creates an empty index.
     pub fn new(seed: HashSeed) -> Self {
         Self { seed, ..Self::default() }
+    }
+
+    /// Creates an empty index that holds `len` slots without growing.
+    pub fn with_capacity(seed: HashSeed, len: usize) -> Self {
+        let capacity = (len * 3).div_ceil(2).next_power_of_two().max(Self::CAPACITY_MIN);
+        Self { entries: vec![Entry::EMPTY; capacity], ..Self::new(seed) }
     }
 
     /// Returns the hash seed.
@@ -195,7 +215,8 @@ impl Index {
         self.find_hashed(hash, |_| true)
     }
 
-    /// Inserts a slot under a key. If the key is already present, [`Self::find`] offers each of its slots.
+    /// Inserts a slot under a key. A key may have several slots, in which case [`Self::find`] tests each of them with
+    /// its `is` callback.
     pub fn insert(&mut self, key: impl Key, slot: Slot) {
         self.insert_hashed(key.hash(self.seed), slot);
     }
@@ -207,63 +228,96 @@ impl Index {
 
     #[inline]
     fn find_hashed(&self, hash: u32, is: impl Fn(Slot) -> bool) -> Option<Slot> {
-        let mask = self.entries.len().wrapping_sub(1);
-        let mut bucket = hash as usize & mask;
-        while let Some(entry) = self.entries.get(bucket).filter(|entry| !entry.is_empty()) {
-            if entry.hash == hash && is(entry.slot) {
-                return Some(entry.slot);
-            }
-            bucket = (bucket + 1) & mask;
-        }
-        None
+        let find = |entries| probe(entries, hash, &is).map(|(_, slot)| slot);
+        find(&self.entries).or_else(|| match self.growth.as_deref()? {
+            Growth::Preparing(_) => None,
+            Growth::Moving { old, .. } => find(old),
+        })
     }
 
     fn insert_hashed(&mut self, hash: u32, slot: Slot) {
-        // Keep the load factor at or below 2/3. A miss then probes five entries on average, within one cache line.
-        if (self.len + 1) * 3 > self.entries.len() * 2 {
-            self.grow();
+        // Grow at a load factor of 2/3. A miss then probes five entries on average, within one cache line.
+        if self.growth.is_some() || (self.len + 1) * 3 > self.entries.len() * 2 {
+            self.grow_one_step();
         }
         self.len += 1;
-        self.put(Entry { hash, slot });
+        put(&mut self.entries, Entry { hash, slot });
     }
 
     fn remove_hashed(&mut self, hash: u32, slot: Slot) {
-        let mask = self.entries.len().wrapping_sub(1);
-        let mut hole = hash as usize & mask;
-        while self.entries[hole].slot != slot {
-            assert!(!self.entries[hole].is_empty(), "the slot to remove is not in the index");
-            hole = (hole + 1) & mask;
-        }
-        let mut bucket = (hole + 1) & mask;
-        while !self.entries[bucket].is_empty() {
-            let home = self.entries[bucket].hash as usize & mask;
-            // The entry may fill the hole unless that would move it before its home bucket.
-            if bucket.wrapping_sub(home) & mask >= bucket.wrapping_sub(hole) & mask {
-                self.entries[hole] = self.entries[bucket];
-                hole = bucket;
-            }
-            bucket = (bucket + 1) & mask;
-        }
-        self.entries[hole] = Entry::EMPTY;
+        let is_removed = remove(&mut self.entries, hash, slot)
+            || match self.growth.as_deref_mut() {
+                Some(Growth::Moving { old, .. }) => remove(old, hash, slot),
+                _ => false,
+            };
+        assert!(is_removed, "the slot to remove is not in the index");
         self.len -= 1;
     }
 
-    fn put(&mut self, entry: Entry) {
-        let mask = self.entries.len() - 1;
-        let mut bucket = entry.hash as usize & mask;
-        while !self.entries[bucket].is_empty() {
-            bucket = (bucket + 1) & mask;
-        }
-        self.entries[bucket] = entry;
-    }
-
-    fn grow(&mut self) {
+    #[cold]
+    fn grow_one_step(&mut self) {
         let capacity = (self.entries.len() * 2).max(Self::CAPACITY_MIN);
-        let smaller = std::mem::replace(&mut self.entries, vec![Entry::EMPTY; capacity]);
-        for entry in smaller.into_iter().filter(|entry| !entry.is_empty()) {
-            self.put(entry);
+        let growth = &mut **self.growth.get_or_insert_with(|| Growth::Preparing(Vec::with_capacity(capacity)).into());
+        if let Growth::Preparing(larger) = growth {
+            larger.resize(capacity.min(larger.len() + Self::STEP_BUCKETS), Entry::EMPTY);
+            if larger.len() == capacity {
+                *growth = Growth::Moving { old: mem::replace(&mut self.entries, mem::take(larger)), next: 0 };
+            }
+        }
+        let Growth::Moving { old, next } = growth else { return };
+        // Stop only at an empty bucket. Emptying the start of a probe chain would hide the rest of the chain.
+        let end = *next + Self::STEP_BUCKETS;
+        while let Some(entry) = old.get_mut(*next).filter(|entry| *next < end || !entry.is_empty()) {
+            if !entry.is_empty() {
+                put(&mut self.entries, mem::replace(entry, Entry::EMPTY));
+            }
+            *next += 1;
+        }
+        if *next == old.len() {
+            self.growth = None;
         }
     }
+}
+
+/// Returns the bucket and the slot of the first entry that has this hash and satisfies `is`.
+#[inline]
+fn probe(entries: &[Entry], hash: u32, is: impl Fn(Slot) -> bool) -> Option<(usize, Slot)> {
+    let mask = entries.len().wrapping_sub(1);
+    let mut bucket = hash as usize & mask;
+    while let Some(entry) = entries.get(bucket).filter(|entry| !entry.is_empty()) {
+        if entry.hash == hash && is(entry.slot) {
+            return Some((bucket, entry.slot));
+        }
+        bucket = (bucket + 1) & mask;
+    }
+    None
+}
+
+fn put(entries: &mut [Entry], entry: Entry) {
+    let mask = entries.len() - 1;
+    let mut bucket = entry.hash as usize & mask;
+    while !entries[bucket].is_empty() {
+        bucket = (bucket + 1) & mask;
+    }
+    entries[bucket] = entry;
+}
+
+/// Removes an entry, and returns whether it existed.
+fn remove(entries: &mut [Entry], hash: u32, slot: Slot) -> bool {
+    let Some((mut hole, _)) = probe(entries, hash, |found| found == slot) else { return false };
+    let mask = entries.len() - 1;
+    let mut bucket = (hole + 1) & mask;
+    while !entries[bucket].is_empty() {
+        let home = entries[bucket].hash as usize & mask;
+        // The entry may fill the hole unless that would move it before its home bucket.
+        if bucket.wrapping_sub(home) & mask >= bucket.wrapping_sub(hole) & mask {
+            entries[hole] = entries[bucket];
+            hole = bucket;
+        }
+        bucket = (bucket + 1) & mask;
+    }
+    entries[hole] = Entry::EMPTY;
+    true
 }
 
 #[cfg(test)]
@@ -301,6 +355,26 @@ mod tests {
         against_a_map(1);
         against_a_map(7);
         against_a_map(u64::from(u32::MAX));
+    }
+
+    #[test]
+    fn every_key_can_be_found_and_removed_between_the_steps_of_growth() {
+        let key = |slot: Slot| OrderId(slot.into());
+        for seed in 0..20 {
+            let (mut index, mut oldest, mut steps) = (Index::new(HashSeed(seed, 0)), 0, 0);
+            for newest in 0..4_000 {
+                index.insert(key(newest), newest);
+                if index.growth.is_some() {
+                    steps += 1;
+                    index.remove(key(oldest), oldest);
+                    oldest += 1;
+                    for slot in 0..=newest {
+                        assert_eq!(index.find(key(slot), |found| found == slot), (slot >= oldest).then_some(slot));
+                    }
+                }
+            }
+            assert!(steps > 100 && index.growth.is_none(), "{steps}");
+        }
     }
 
     #[test]

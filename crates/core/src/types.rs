@@ -20,7 +20,7 @@ pub use text::{Line, LongText, Text, UnitName};
 pub use value::{ExactPrice, StockCause, ValueStage};
 
 newtype! {
-    /// An account id, chosen by the client that creates the account. Never zero.
+    /// An account id, chosen by the client that creates the account or assigned by the ledger. Never zero.
     pub struct AccountId(u64);
 }
 newtype! {

@@ -12,9 +12,11 @@ record! {
         pub accounts: u32,
         /// The number of markets that the records create.
         pub markets: u32,
-        /// The earliest effective date of a backdated record.
+        /// The earliest effective date among the records whose effective date is before the day on which they were
+        /// recorded.
         pub backdated_from: Option<Day>,
-        /// The latest effective date of a postdated record.
+        /// The latest effective date among the records whose effective date is after the day on which they were
+        /// recorded.
         pub postdated_through: Option<Day>,
     }
 }

@@ -156,7 +156,8 @@ pub async fn prepare(client: &Client, mut commands: impl Iterator<Item = api::Co
 }
 
 /// Returns whether the command creates an asset or a market that already exists with the same id and name. Retrying the
-/// command does not show this once a key window has expired its command id.
+/// command cannot show this once the key window has passed, because the ledger no longer recognises the retry as a
+/// duplicate.
 pub(crate) async fn is_created(client: &Client, command: &api::Command) -> bool {
     match &command.body {
         Some(Body::CreateAsset(asset)) => {

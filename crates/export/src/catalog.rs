@@ -1,5 +1,6 @@
-//! The names and scales that rows need. They never change once they are set, so the catalog can learn them from events
-//! or query them from the current state, and a restart reads no history.
+//! A cache of the names and scales that are needed to convert events to rows. These values never change once they are
+//! set, so the catalog can take them from events or query the current state. A restart therefore does not have to read
+//! history.
 
 use std::collections::{BTreeSet, HashMap};
 use std::mem::{Discriminant, discriminant};
@@ -124,7 +125,8 @@ async fn query_all<T>(queries: Vec<impl Future<Output = Result<T, ClientError>>>
     stream::iter(queries).buffered(QUERIES_IN_FLIGHT).try_collect().await
 }
 
-/// Returns the name of an event's field in the API. Generated code has the name only as that of the variant.
+/// Returns the name of an event's field in the API, such as `asset_created`. The generated code does not expose that
+/// name, so it is derived from the name of the enum variant.
 fn event_name(body: &Body) -> String {
     let mut name = String::new();
     for letter in format!("{body:?}").chars().take_while(char::is_ascii_alphanumeric) {

@@ -78,16 +78,18 @@ pub struct Cursor {
     pub schema_version: u32,
     /// The ledger's id, in hexadecimal.
     pub ledger_id: String,
-    /// Every event through this sequence has been exported. A sink that commits part of a batch may store the batch's
-    /// cursor with a lower sequence: that of any event in the batch.
+    /// Every event through this sequence has been exported. A sink that commits only part of a batch may store the
+    /// batch's cursor with this field lowered to the sequence of any event in the batch.
     pub sequence: u64,
-    /// The last record that the exporter had read. A ledger that has a different record there has diverged.
+    /// The last record that the exporter had read. If the ledger has a different record at that sequence, it has
+    /// diverged from the export.
     pub record: Option<RecordMark>,
     /// What the exporter's principal may read, in a canonical form; empty if it may read everything.
     pub scope: String,
 }
 
-/// Identifies a record. Two histories of one ledger do not have records with the same sequence and time.
+/// Identifies a record. If a ledger's history diverges, for example after a restore, the new records never have both
+/// the same sequence and the same time as the old ones.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RecordMark {
     /// The sequence of the record's last event.

@@ -23,7 +23,7 @@ use crate::sink::{Batch, Cursor, RecordMark};
 /// The number of `Watch` messages that may wait for conversion.
 const MESSAGES_QUEUED_MAX: usize = 8;
 
-/// A batch includes the messages that are waiting until it has this many events.
+/// Queued `Watch` messages are added to a batch until it has at least this many events.
 const BATCH_EVENTS: usize = 8_192;
 
 /// The pause before a read that timed out is retried.
@@ -127,7 +127,7 @@ impl Source {
             return Err(ExportError::PermissionsChanged(cursor.sequence));
         }
         tracing::warn!(after_sequence = cursor.sequence, "the principal's read permissions changed");
-        // The marked record may no longer be visible.
+        // Forget the last record, because the new permissions may hide it, which would look like a diverged ledger.
         (cursor.scope, cursor.record) = (scope, None);
         Ok(())
     }
@@ -176,7 +176,8 @@ impl Source {
                 self.change_scope(&mut cursor, scope)?;
             }
             for record in &message.records {
-                // A restore starts a new term, and `Watch` may have reconnected to the restored cluster.
+                // When the term changes, check that the ledger has not diverged. A restore starts a new term, and
+                // `Watch` may have reconnected to the restored cluster.
                 let previous = std::mem::replace(&mut term, record.position.map(|position| position.term));
                 if let Some(mark) = cursor.record.filter(|_| previous != term) {
                     self.check_record(mark).await?;
@@ -219,7 +220,8 @@ fn check_cursor(cursor: &Cursor, ledger_id: &str, end: u64) -> Result<(), Export
     }
 }
 
-/// Returns a hash of what the caller may read, or nothing if it may read everything. Every role includes reading.
+/// Returns a hash of what the caller may read, or an empty string if it may read everything. Every role includes
+/// reading.
 fn scope_of(caller: &api::GetCallerResponse) -> String {
     let mut scopes = BTreeSet::new();
     for over in caller.rights.iter().chain(&caller.inherited_rights).filter_map(|right| right.over) {

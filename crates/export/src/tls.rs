@@ -32,7 +32,7 @@ pub fn roots(file: Option<&Path>) -> Result<RootCertStore, String> {
     }
     let system = rustls_native_certs::load_native_certs();
     roots.add_parsable_certificates(system.certs);
-    // CAs that are configured but unreadable are not replaced by others.
+    // Fall back to Mozilla's CAs only if the system has none, not if the system's CAs could not be read.
     if roots.is_empty() && system.errors.is_empty() {
         roots.add_parsable_certificates(webpki_root_certs::TLS_SERVER_ROOT_CERTS.iter().cloned());
     }
@@ -64,7 +64,8 @@ fn certificates(file: &Path) -> Result<Vec<CertificateDer<'static>>, String> {
     }
 }
 
-/// rustls has no verifier for the weaker modes, which PostgreSQL's `sslmode` offers.
+/// A certificate verifier that also supports the weaker checks of PostgreSQL's `sslmode`, for which rustls has no
+/// verifier.
 #[derive(Debug)]
 struct Verifier {
     verification: Verification,

@@ -73,7 +73,7 @@ impl ApiClient {
     }
 
     /// Converts a response from protobuf to JSON. `wrap` receives the JSON and the sequence after which a client can
-    /// resume. Its result counts against the memory budget until it is dropped.
+    /// resume. The bytes that `wrap` returns count against the memory budget until they are dropped.
     ///
     /// # Errors
     /// Returns an error if the response is too large or the memory budget is exhausted.

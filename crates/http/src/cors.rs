@@ -53,7 +53,8 @@ impl Cors {
             let hosts = origin.as_bytes().strip_prefix(scheme).zip(headers.get(HOST));
             hosts.is_some_and(|(theirs, ours)| theirs.eq_ignore_ascii_case(ours.as_bytes()))
         };
-        // A node that accepts certificates serves no page without TLS, so such a page must not use one.
+        // A node with TLS serves its own pages only over HTTPS. Treat an `http://` page on the same host as
+        // cross-origin, so that it cannot use the user's client certificate.
         if self.allowed_origin(headers).is_some() || is_own(b"http://") {
             return Ok(true);
         }

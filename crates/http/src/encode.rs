@@ -1,88 +1,35 @@
 //! Converts a response from protobuf to JSON without building a message in between.
 //!
-//! A WebSocket session converts one response per order, and a `DynamicMessage` costs several allocations and
-//! descriptor lookups per field. A test checks that the output equals prost-reflect's for every message of the API.
+//! A test checks that the output equals prost-reflect's for every message of the API.
 
-use std::collections::HashMap;
 use std::io;
-use std::sync::LazyLock;
 
 use base64::Engine as _;
 use base64::prelude::BASE64_STANDARD;
-use prost::encoding::{WireType, decode_key, decode_varint};
-use prost_reflect::{FieldDescriptor, Kind, MessageDescriptor};
+use prost_reflect::{Kind, MessageDescriptor};
 use serde::Serialize;
 
-use crate::json::pool;
+use crate::wire::{Field, Layout, Value, read_fields, zigzag};
 
 /// The typical size of JSON as a multiple of the size of protobuf, for the initial capacity of the output.
 const EXPANSION: usize = 5;
 
-/// The fields of every message, in a form that needs no descriptor lookups.
-pub struct Layouts {
-    indexes: HashMap<String, usize>,
-    /// The fields of each message, sorted by number.
-    messages: Vec<Vec<Field>>,
-}
-
-struct Field {
-    number: u32,
-    json_name: String,
-    kind: Kind,
-    /// The index of the field's type in [`Layouts::messages`], if it is a message.
-    message: Option<usize>,
-    is_list: bool,
-    has_presence: bool,
-    /// Whether a sequence in this field is also the sequence of the enclosing message.
-    holds_sequence: bool,
-}
-
-/// One value on the wire.
-#[derive(Clone, Copy)]
-enum Value<'a> {
-    Number(u64),
-    Bytes(&'a [u8]),
-}
-
-/// Returns the layouts, which are built on first use.
-pub fn layouts() -> &'static Layouts {
-    static LAYOUTS: LazyLock<Layouts> = LazyLock::new(|| {
-        let indexes: HashMap<_, _> = pool().all_messages().map(|it| it.full_name().to_owned()).zip(0..).collect();
-        let field = |field: FieldDescriptor| Field {
-            number: field.number(),
-            json_name: field.json_name().to_owned(),
-            kind: field.kind(),
-            message: field.kind().as_message().and_then(|it| indexes.get(it.full_name()).copied()),
-            is_list: field.is_list(),
-            has_presence: field.supports_presence(),
-            holds_sequence: matches!(
-                field.name(),
-                "through_sequence" | "sequence" | "position" | "snapshot" | "change"
-            ),
-        };
-        let mut messages: Vec<Vec<_>> = pool().all_messages().map(|it| it.fields().map(field).collect()).collect();
-        messages.iter_mut().for_each(|fields| fields.sort_by_key(|field| field.number));
-        Layouts { indexes, messages }
-    });
-    &LAYOUTS
-}
-
-/// Returns a message from the services as JSON. For a stream message, also returns the last event that it covers,
-/// unless the next message continues the same events.
+/// Returns a message from the services as JSON. For a stream message, also returns the sequence of the last event that
+/// the message covers, unless its `continues` flag says that the rest follows in the next message.
 ///
 /// # Errors
 /// Returns an error if `encoded` is not a message of this type.
 pub fn to_json(descriptor: &MessageDescriptor, encoded: &[u8]) -> io::Result<(Vec<u8>, Option<u64>)> {
-    let index = *layouts().indexes.get(descriptor.full_name()).ok_or(io::ErrorKind::NotFound)?;
+    let layout = Layout::of(descriptor.full_name()).ok_or(io::ErrorKind::NotFound)?;
     let mut json = Vec::with_capacity(encoded.len() * EXPANSION);
-    let sequence = write_message(index, encoded, &mut json)?;
+    let sequence = write_message(layout, encoded, &mut json)?;
     Ok((json, sequence))
 }
 
-fn write_message(index: usize, encoded: &[u8], out: &mut Vec<u8>) -> io::Result<Option<u64>> {
+fn write_message(layout: &Layout, encoded: &[u8], out: &mut Vec<u8>) -> io::Result<Option<u64>> {
     let (mut sequence, mut continues) = (None, false);
     out.push(b'{');
-    for values in read_fields(&layouts().messages[index], encoded)?.chunk_by(|a, b| a.0.number == b.0.number) {
+    for values in read_fields(layout, encoded)?.chunk_by(|a, b| a.0.number == b.0.number) {
         let Some(&(field, last)) = values.last() else { continue };
         if !field.is_list && !field.has_presence && matches!(last, Value::Number(0) | Value::Bytes([])) {
             continue;
@@ -97,7 +44,7 @@ fn write_message(index: usize, encoded: &[u8], out: &mut Vec<u8>) -> io::Result<
                 out.push(b',');
             }
             close(b']', out);
-        } else if field.message.is_some() && values.len() > 1 {
+        } else if field.message().is_some() && values.len() > 1 {
             return Err(io::Error::other(format!("the field {} occurs twice", field.json_name)));
         } else {
             sequence = sequence.or(write_value(field, last, out)?.filter(|_| field.holds_sequence));
@@ -114,46 +61,12 @@ fn close(bracket: u8, out: &mut Vec<u8>) {
     out.push(bracket);
 }
 
-/// Returns the values of the known fields, sorted by field number and with packed lists expanded.
-fn read_fields<'a>(fields: &'a [Field], mut encoded: &'a [u8]) -> io::Result<Vec<(&'a Field, Value<'a>)>> {
-    let mut values = Vec::with_capacity(fields.len());
-    while !encoded.is_empty() {
-        let (number, wire_type) = decode_key(&mut encoded)?;
-        let value = read_value(wire_type, &mut encoded)?;
-        let Ok(index) = fields.binary_search_by_key(&number, |field| field.number) else { continue };
-        let field = &fields[index];
-        match value {
-            Value::Bytes(mut packed) if field.is_list && field.kind.wire_type() != wire_type => {
-                while !packed.is_empty() {
-                    values.push((field, read_value(field.kind.wire_type(), &mut packed)?));
-                }
-            }
-            _ => values.push((field, value)),
-        }
-    }
-    values.sort_by_key(|(field, _)| field.number);
-    Ok(values)
-}
-
-fn read_value<'a>(wire_type: WireType, encoded: &mut &'a [u8]) -> io::Result<Value<'a>> {
-    use bytes::Buf as _;
-    Ok(match wire_type {
-        WireType::Varint => Value::Number(decode_varint(encoded)?),
-        WireType::SixtyFourBit => Value::Number(encoded.try_get_u64_le()?),
-        WireType::ThirtyTwoBit => Value::Number(encoded.try_get_u32_le()?.into()),
-        WireType::LengthDelimited => {
-            let length = usize::try_from(decode_varint(encoded)?).map_err(io::Error::other)?;
-            Value::Bytes(encoded.split_off(..length).ok_or(io::ErrorKind::UnexpectedEof)?)
-        }
-        WireType::StartGroup | WireType::EndGroup => return Err(io::ErrorKind::InvalidData.into()),
-    })
-}
-
-/// Writes one value. Returns the value if it is a number, or the sequence of a message.
+/// Writes one value as JSON. Returns the value if it is a number. If it is a message, returns the sequence of the last
+/// event that the message covers.
 fn write_value(field: &Field, value: Value, out: &mut Vec<u8>) -> io::Result<Option<u64>> {
-    match (value, field.message, &field.kind) {
+    match (value, field.message(), &field.kind) {
         (Value::Number(bits), _, kind) => return write_number(kind, bits, out).map(|()| Some(bits)),
-        (Value::Bytes(bytes), Some(index), _) => return write_message(index, bytes, out),
+        (Value::Bytes(bytes), Some(layout), _) => return write_message(layout, bytes, out),
         (Value::Bytes(bytes), _, Kind::String) => write(str::from_utf8(bytes).map_err(io::Error::other)?, out)?,
         (Value::Bytes(bytes), _, Kind::Bytes) => write(BASE64_STANDARD.encode(bytes), out)?,
         _ => return Err(io::ErrorKind::InvalidData.into()),
@@ -162,15 +75,14 @@ fn write_value(field: &Field, value: Value, out: &mut Vec<u8>) -> io::Result<Opt
 }
 
 fn write_number(kind: &Kind, bits: u64, out: &mut Vec<u8>) -> io::Result<()> {
-    let zigzag = (bits >> 1) as i64 ^ -((bits & 1) as i64);
     match kind {
         Kind::Bool => write(bits != 0, out),
         Kind::Uint32 | Kind::Fixed32 => write(bits as u32, out),
         Kind::Int32 | Kind::Sfixed32 => write(bits as i32, out),
-        Kind::Sint32 => write(zigzag as i32, out),
+        Kind::Sint32 => write(zigzag(bits) as i32, out),
         Kind::Uint64 | Kind::Fixed64 => write_quoted(bits, out),
         Kind::Int64 | Kind::Sfixed64 => write_quoted(bits as i64, out),
-        Kind::Sint64 => write_quoted(zigzag, out),
+        Kind::Sint64 => write_quoted(zigzag(bits), out),
         Kind::Enum(descriptor) => match descriptor.get_value(bits as i32) {
             Some(value) => write(value.name(), out),
             None => write(bits as i32, out),
@@ -204,7 +116,7 @@ mod tests {
     use prost_reflect::{DynamicMessage, Value};
 
     use super::*;
-    use crate::json::PACKAGE;
+    use crate::json::{PACKAGE, pool};
 
     fn random_message(descriptor: &MessageDescriptor, percent: u64, rng: &mut Rng) -> DynamicMessage {
         let mut message = DynamicMessage::new(descriptor.clone());
@@ -254,7 +166,7 @@ mod tests {
     fn each_stream_has_one_source_for_its_resume_sequence() {
         for service in pool().services().filter(|it| it.package_name() == crate::json::PACKAGE) {
             for method in service.methods().filter(|it| it.is_server_streaming() && !it.is_client_streaming()) {
-                let fields = &layouts().messages[layouts().indexes[method.output().full_name()]];
+                let fields = &Layout::of(method.output().full_name()).unwrap().fields;
                 let names: Vec<_> = fields.iter().filter(|it| it.holds_sequence).map(|it| &it.json_name).collect();
                 assert!(
                     names == ["throughSequence"] || names == ["snapshot", "change"],

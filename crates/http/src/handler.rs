@@ -211,7 +211,8 @@ async fn page(
         Ok(answer) => answer,
         Err(never) => match never {},
     };
-    // The body owns the read timeout's guard, so the timeout is cancelled only after the last frame.
+    // The client must read the whole response within `RESPONSE_READ_TIMEOUT`, or its connection is closed. The response
+    // body owns the timer's guard, so the timer runs until the body has been sent or dropped.
     answer.map(|body| {
         body.map_frame(move |frame| {
             let _ = &written;

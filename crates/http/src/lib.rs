@@ -2,7 +2,7 @@
 //!
 //! A request is converted to the message that a gRPC client would send (`request`, `decode`, `query`), and passed
 //! in-process to the same services through the same admission control (`handler`, `method`). The response is converted
-//! to JSON or to server-sent events (`response`, `encode`), and so are errors (`error`). `cors` and `ticket` serve
+//! to JSON or to server-sent events (`response`, `encode`, `wire`), and so are errors (`error`). `cors` and `ticket` serve
 //! pages from other origins. `text` bounds the memory that conversions use, and `openapi` generates the OpenAPI
 //! document.
 //!
@@ -27,6 +27,7 @@ mod request;
 mod response;
 mod text;
 mod ticket;
+pub mod wire;
 
 use std::convert::Infallible;
 use std::io;
@@ -125,7 +126,7 @@ pub async fn serve<S>(
 {
     // Load the protobuf descriptors now, on the blocking pool. Loading them on first use would block a runtime thread
     // and delay responses to other nodes.
-    let _ = machine::blocking(|| (openapi::document(), encode::layouts())).await;
+    let _ = machine::blocking(|| (openapi::document(), wire::prepare())).await;
     let handler = Arc::new(Handler::new(config));
     let (stop, mut connections) = (CancellationToken::new(), JoinSet::new());
     let (mut incoming, mut stopping) = (pin!(incoming), pin!(stopping));

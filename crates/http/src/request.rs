@@ -27,8 +27,8 @@ use crate::{Resolver, query};
 /// The timeout for receiving a request body.
 const BODY_TIMEOUT: Duration = Duration::from_secs(60);
 
-/// How much of an oversized body is drained, as a multiple of the size limit. A client that is cut off while sending
-/// may not see the error.
+/// How much of an oversized body is read and discarded, as a multiple of the size limit. Without this, the connection
+/// would close while the client is still sending, and the client might not see the error.
 const DRAIN_FACTOR: usize = 4;
 
 /// The maximum number of JSON objects in a request: several per command of the largest batch. An object needs only 2

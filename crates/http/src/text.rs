@@ -13,7 +13,8 @@ use tokio_util::sync::DropGuard;
 use crate::error::HttpError;
 use counterfoil_machine as machine;
 
-/// The total size of requests and responses held at one time: several of the largest.
+/// The maximum total size of the requests and responses in memory at one time, in bytes. Several messages of the
+/// maximum size fit.
 const BYTES_MAX: usize = 256 << 20;
 /// Messages larger than this are converted on the blocking pool.
 const LARGE: usize = 64 << 10;

@@ -26,8 +26,9 @@ pub fn issued(ticket: &StreamTicket) -> Response<Body> {
 
 /// Copies the ticket of a GET or HEAD request, if it has one, into the metadata and extensions for the services.
 ///
-/// # Errors Returns an error if tickets are disabled, or if the request has more than one credential. No error echoes
-/// the ticket.
+/// # Errors
+/// Returns an error if tickets are disabled, or if the request has more than one credential. No error echoes the
+/// ticket.
 pub fn pass_on<B>(
     request: &Request<B>,
     is_enabled: bool,

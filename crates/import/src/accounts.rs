@@ -100,7 +100,7 @@ fn creation(account_id: u64) -> CommandId {
     derived_id(&[b"import account", &account_id.to_le_bytes()])
 }
 
-/// Returns the name and the usual id of the account that an import creates for `label` below `prefix`.
+/// Returns the preferred id and the name of the account that an import creates for `label` below `prefix`.
 pub fn imported(prefix: &str, label: &str) -> (u64, String) {
     let name = format!("{prefix}:{label}");
     (nth_number(&["account", prefix, &name], 0).into(), name)

@@ -19,7 +19,8 @@ const LEVELS_MAX: usize = DefineBom::LEVELS_MAX as usize;
 /// The total quantity of each component, by part and unit.
 type Contents<Quantity> = BTreeMap<(Key, String), Option<Quantity>>;
 
-/// Renames such parts if the user made a choice, and otherwise fails.
+/// Renames the different parts that share a name. Fails instead if there are such parts and the user gave no
+/// `--similar-rows` choice. With `--similar-rows merge`, a shared CAD default name alone causes no rename.
 pub fn separate(
     members: &mut [Member<'_>],
     remarks: &mut [LineRemarks],

@@ -54,8 +54,9 @@ pub fn arrange(
     Ok(())
 }
 
-/// An export of several levels lists the parts of an assembly again wherever the assembly is used. Such rows have the
-/// same row id, or the same assembly under another parent row.
+/// Groups the entries by their assembly column, and ignores repeated rows. A multi-level export lists an assembly's
+/// parts again wherever the assembly is used. A repeated row has the same row id as an earlier row or, without row ids,
+/// the same assembly and part under a different parent row.
 fn arrange_by_assembly(
     columns: &Columns,
     entries: &mut [Entry<'_>],
@@ -95,7 +96,8 @@ fn usage(entry: &Entry<'_>) -> Option<Usage> {
 pub struct Bills {
     /// The parts of the product that `--product` names, from all tables.
     top: Vec<Usage>,
-    /// Whether the product may have the default name.
+    /// Whether the file has an assembly multiplier column (`Field::Times`), in which case the product may have the
+    /// default name.
     has_times: bool,
     bills: Vec<Bill>,
     /// The indexes of the bills whose assemblies are named in a column.
@@ -254,7 +256,7 @@ impl Bills {
         Ok(())
     }
 
-    /// Returns the bills in file order, after that of the product.
+    /// Returns the bills of materials: first the product's, and then the others in file order.
     pub fn finish(mut self, product: Option<&str>) -> Result<Vec<Bill>, FileError> {
         self.bills.retain(|bill| !bill.needs.is_empty());
         if !self.top.is_empty() {

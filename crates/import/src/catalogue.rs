@@ -1,8 +1,8 @@
 //! The merged contents of all files: parts and bills of materials.
 //!
 //! A part is identified by its `InvenTree` id, or else its part number, or else its name. Assemblies, stock rows and
-//! supplier rows can refer to a part by any of these. The product's own exports identify it by its asset code.
-//! Quantities remain decimals until each part's scale is known.
+//! supplier rows can refer to a part by any of these. The exports of `counterfoil ctl` identify a part by its asset
+//! code. Quantities remain decimals until each part's scale is known.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -214,7 +214,8 @@ impl Catalogue {
         Ok(())
     }
 
-    /// Returns the key for a row of an export. `codes` has the other files' parts, by the code that their names give.
+    /// Returns the key for a row of a `counterfoil ctl` export. `codes` indexes the parts from the other files by the
+    /// asset code that is derived from each part's name.
     fn of_code(&self, code: &str, naming: &PartName, codes: &Index) -> PartKey {
         let is_free = |key: &&PartKey| self.parts[*key].code.is_empty() && self.may_be(key, naming);
         let numbered = self.numbers.get(&naming.number).into_iter().flatten();

@@ -57,7 +57,8 @@ pub struct Reader<'a> {
 impl<'a> Reader<'a> {
     pub fn new(columns: &'a Columns, sheet: &'a Sheet<'a>, rows: &[Row], currency: &'a str) -> Self {
         let listed = |row: &Row| Some((row.line, currencies::of_price(columns.text(row, Field::Currency))?.to_owned()));
-        // A skipped row can still be the only one that names the currency of its assembly.
+        // If a row inherits its assembly from the rows above, read the currency from skipped rows too. A skipped row
+        // may be the only one that names the assembly's currency.
         let is_read = |row: &&Row| columns.continues || !sheet.skipped.contains(row.line);
         let listed_currencies = rows.iter().filter(is_read).filter_map(listed).collect();
         let rows = || rows.iter().filter(|row| !sheet.skipped.contains(row.line));
@@ -81,7 +82,7 @@ impl<'a> Reader<'a> {
         let style = match cell.kind {
             _ if words::is_formula_error(&cell.text) => Err(format!("contains the error {}", cell.text)),
             table::Kind::Date => {
-                Err(format!("is the date {}, which a spreadsheet may have made of a number", cell.text))
+                Err(format!("is the date {}; a spreadsheet may have converted a number to a date", cell.text))
             }
             table::Kind::Number => Ok(Style::of(Some(DecimalMark::Point), None, std::iter::empty())),
             table::Kind::Text => Ok(self.style),
@@ -121,7 +122,7 @@ impl<'a> Reader<'a> {
             return Ok(None);
         }
         if self.columns.cell(row, field).is_merged {
-            return Err((field, "is merged with the row above, so it is unclear which part it counts".to_owned()));
+            return Err((field, "is merged with the row above, so it is unclear which part it belongs to".to_owned()));
         }
         if field == Field::Designators {
             return Ok(
@@ -262,7 +263,10 @@ impl<'a> Reader<'a> {
         }
         let attrition = |field, percent: Decimal| match percent.at(PER_CENT).map(u32::try_from) {
             Ok(Ok(millionths)) if millionths <= 1_000_000 => Ok(millionths),
-            _ => Err((field, format!("{percent} is not a percentage from 0 to 100"))),
+            _ => Err((
+                field,
+                format!("{percent} is not a percentage from 0 to 100 with at most {PER_CENT} decimal places"),
+            )),
         };
         let mut loss = Loss {
             attrition: 0,
@@ -346,9 +350,10 @@ impl<'a> Reader<'a> {
         let text = |field| columns.text(row, field).to_owned();
         let (unit, is_pieces) = self.unit(row, quantity.map_or("", |number| &number.unit))?;
         let value = quantity.map(|number| number.value);
-        // With a column for each supplier's number, it is unknown which of them belongs to the row's supplier.
+        // Use the supplier's part number only if there is one such column. With one column per supplier, it is unknown
+        // which column belongs to the row's supplier.
         let is_single = columns.columns(Field::SupplierNumber).count() == 1;
-        // Outside a supplier list, a supplier's terms are incidental and need not be readable.
+        // An invalid supplier term is an error only in a supplier list. In other lists, it is ignored with a remark.
         let mut term = |field| match self.number(row, field, &unit) {
             Err(_) if columns.kind != Kind::Supplier => {
                 remarks.add(row.line, format!("{:?} is not a quantity, and is ignored", columns.name(field)));
@@ -392,7 +397,8 @@ impl<'a> Reader<'a> {
     }
 }
 
-/// Cuts a computed price such as 1.55555555555556 to the places of a [`Decimal`]. The ledger stores fewer still.
+/// Truncates a computed price such as 1.55555555555556 to the decimal places of a [`Decimal`]. The ledger stores even
+/// fewer places.
 fn without_excess_places(text: &str) -> String {
     let start = text.rfind(['.', ',']).map_or(text.len(), |mark| mark + 1);
     let places = text[start..].bytes().take_while(u8::is_ascii_digit).count();

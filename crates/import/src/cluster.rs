@@ -1,4 +1,5 @@
-//! The API calls that an import makes. `ctl` makes them through a [`Client`], and the console inside a node.
+//! The API calls that an import makes. `ctl` makes them through a [`Client`]; the web console makes them from inside a
+//! node.
 
 use counterfoil_client::{Client, ClientError, api};
 

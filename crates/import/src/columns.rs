@@ -45,7 +45,7 @@ const WEAK_QUANTITY_RANK: usize = 2;
 /// A part number heading with this rank or a higher (worse) one, such as `No.` or `Code`, is ambiguous. It is accepted
 /// only if the column's values look like part numbers.
 const WEAK_NUMBER_RANK: usize = 4;
-/// The length of the shortest part number under such a heading. Shorter values are positions or quantities.
+/// The minimum length of a part number under an ambiguous heading. Shorter values are positions or quantities.
 const NUMBER_LETTERS_MIN: usize = 3;
 
 /// The maximum number of recognized headings in one table. They are compared in pairs.
@@ -62,7 +62,8 @@ pub struct Columns {
     pub is_quantity_weak: bool,
     /// The columns with values whose meaning is unknown, and which could therefore matter.
     pub unknown: Vec<usize>,
-    /// All columns with values that are not read, unless the user or a known format excludes them.
+    /// The columns that have values but are not read, except for those that the user or a known format explicitly
+    /// excludes.
     pub ignored: Vec<usize>,
     /// The columns of free text.
     pub remarks: Vec<usize>,
@@ -269,7 +270,8 @@ impl<'a> Choice<'a> {
         self.header.program.is_none() && candidate.rank >= WEAK_QUANTITY_RANK + later
     }
 
-    /// `Assembly` can be a product or a flag, and `BOM Structure` a kind of part or a level.
+    /// Discards the meanings that a column's values contradict. An `Assembly` column with yes/no values does not name a
+    /// product, and a `BOM Structure` column with numbers does not give the kind of part.
     fn drop_flags(&mut self) {
         for candidate in self.of(Field::Structure) {
             if self.values(candidate.column).most(Cell::has_digit) {
@@ -284,7 +286,8 @@ impl<'a> Choice<'a> {
         }
     }
 
-    /// `Amount` can be money, `Units` a unit, `Nombre` a name, and `In stock` a flag.
+    /// Decides which columns hold the quantity. Headings are ambiguous: `Amount` can be money, `Units` a unit of
+    /// measure, `Nombre` a name, and `In stock` a yes/no flag.
     fn settle_quantities(&mut self) {
         let is_flag = |it: &Candidate| {
             self.key(it.column) == "instock" && self.values(it.column).all(|cell| words::flag(&cell.text).is_some())
@@ -314,7 +317,8 @@ impl<'a> Choice<'a> {
         }
     }
 
-    /// `Item`, `No.` and `Component` can be a part or a position, but never both.
+    /// Decides whether a column such as `Item`, `No.` or `Component` identifies the part or gives its position in the
+    /// list. A column is never used for both.
     fn settle_positions(&mut self) {
         let is_short = |cell: &Cell| cell.text.chars().count() < NUMBER_LETTERS_MIN;
         for name in self.of(Field::Name).into_iter().filter(|_| self.kind == Kind::Bill) {
@@ -350,7 +354,8 @@ impl<'a> Choice<'a> {
         }
     }
 
-    /// `Reference` can list designators or be a part number, and designators appear under many other headings.
+    /// Decides which column holds reference designators. `Reference` can hold designators or a part number, and
+    /// designators also appear under many other headings.
     fn settle_designators(&mut self) {
         let quantity = self.columns(&[Field::Quantity]).first().copied();
         let is_counted = |values: Values<'_>| quantity.is_some_and(|quantity| values.are_designators_of(quantity));
@@ -383,7 +388,8 @@ impl<'a> Choice<'a> {
         }
     }
 
-    /// In a stock list of materials, `Product` is what a material is used for.
+    /// Stops a `Product` column from naming the part if a list that is not a bill of materials also has a material
+    /// column. `Product` is then the product that the material is used for.
     fn settle_products(&mut self) {
         let names = self.of(Field::Name);
         let find =
@@ -396,7 +402,8 @@ impl<'a> Choice<'a> {
         }
     }
 
-    /// Next to `Item name`, `Item` is the part number. So is `Material` next to SAP's `Material description`.
+    /// Finds a part number under a general heading. If there is an `Item name` column, `Item` is the part number.
+    /// Likewise, `Material` is the part number if there is SAP's `Material description`.
     fn settle_codes(&mut self) {
         let names = self.of(Field::Name);
         let is_sap = |it: &&Candidate| it.rank > 1 && self.key(it.column).starts_with("material");
@@ -414,7 +421,8 @@ impl<'a> Choice<'a> {
         }
     }
 
-    /// `Comment` is a value only in the exports of EDA programs, and `Value` can be money.
+    /// Decides which columns hold a component's value, such as `100n`. `Comment` does so only in the exports of
+    /// electronic design (EDA) programs, and `Value` can be an amount of money.
     fn settle_values(&mut self) {
         let is_electronic = self.has(&[Field::Footprint, Field::Designators]);
         for candidate in self.of(Field::Value) {
@@ -448,7 +456,7 @@ impl<'a> Choice<'a> {
         }
     }
 
-    /// Of prices in several currencies, uses those in the import's currency.
+    /// Discards the price columns in other currencies, unless the import's currency would be left without one.
     fn settle_prices(&mut self, currency: &str) {
         let is_foreign = |it: &Candidate| {
             currencies::in_heading(&self.header.name(it.column))

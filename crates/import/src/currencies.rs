@@ -55,7 +55,8 @@ pub fn without_code(heading: &str) -> Option<&str> {
 }
 
 /// Returns whether the import's currency is one of `codes`. A variant with more decimal places, such as `USD-FINE`,
-/// counts as its currency. An asset id or any other code cannot be compared.
+/// counts as its currency. Returns true if `currency` is an asset id or does not look like a currency code, because it
+/// cannot be compared.
 pub fn includes(codes: &str, currency: &str) -> bool {
     let code = currency.split(['-', '.', '_']).next().unwrap_or_default();
     !is_code(code) || codes.split(' ').any(|other| other == code)

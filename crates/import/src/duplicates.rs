@@ -42,7 +42,8 @@ fn of_fields(columns: &Columns, fields: &[Field]) -> Vec<usize> {
     fields.iter().flat_map(|field| columns.columns(*field)).collect()
 }
 
-/// The attributes that make parts with the same name different. In stock, one part can come from several sources.
+/// Returns the columns in which a difference makes rows with the same name different parts. The manufacturer and the
+/// supplier's number count only in a bill of materials, because stock of one part can come from several sources.
 fn attributes(columns: &Columns) -> Vec<usize> {
     let all = [Field::Variant, Field::Footprint, Field::SupplierNumber, Field::Maker];
     of_fields(columns, if columns.kind == Kind::Bill { &all } else { &all[..2] })
@@ -156,8 +157,9 @@ impl Resolver<'_, '_> {
         groups(same.iter().copied(), |index| self.members[index].group)
     }
 
-    /// Returns whether a cell only names the CAD file of the row's assembly, which shows where the part is used. A
-    /// default name such as `Body001` is unique only within that file, so the file identifies such a part.
+    /// Returns whether a cell only names the CAD file of the row's assembly. Such a cell shows where the part is used,
+    /// not which part it is. Returns false for a part with a default name such as `Body001`: that name is unique only
+    /// within one CAD file, so the file helps to identify the part.
     fn is_assembly_file(&self, member: &Member<'_>, text: &str) -> bool {
         member.parent.is_some_and(|parent| {
             naming::cad_file(text).is_some()
@@ -245,7 +247,8 @@ impl Resolver<'_, '_> {
         headings.iter().filter(|_| members().all(|member| !member.columns.has(Field::Number))).find(holds_codes)
     }
 
-    /// Separates the rows if they differ in the selected columns and the user chose so. Otherwise that is an error.
+    /// Separates rows that differ in the selected columns, if the user chose `--similar-rows separate`. Without a
+    /// choice, such a difference is an error.
     fn settle(&mut self, same: &[usize], select: Selector) -> Result<(), FileError> {
         let headings = self.differences(same, select);
         let code = self.code_column(same, select, &headings);

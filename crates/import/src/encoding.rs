@@ -47,8 +47,8 @@ pub fn detect(bytes: &[u8], named: Option<&'static Encoding>) -> Result<&'static
     Err(FileError::Encoding(format!("{name} ({:?}) or windows-1252 ({:?})", around(&guessed), around(&western))))
 }
 
-/// Returns whether only windows-1252 makes sense of the text. The detector has too little to go by in a parts list
-/// whose only non-ASCII characters are a few signs, as in `10µF ±5%`.
+/// Returns whether the text is plausible only in windows-1252. The detector is unreliable for a parts list whose only
+/// non-ASCII characters are a few symbols, as in `10µF ±5%`.
 fn is_only_western(bytes: &[u8], guess: &'static Encoding) -> bool {
     let decoded = |encoding: &'static Encoding, byte: u8| {
         encoding.decode_without_bom_handling(&[byte]).0.chars().next().unwrap_or_default()

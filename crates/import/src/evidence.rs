@@ -156,7 +156,7 @@ impl<'a> Values<'a> {
         self.most(|cell| designators::is_list(&cell.text))
     }
 
-    /// Returns whether the values are lists of designators that are as long as the quantities say.
+    /// Returns whether the values are lists of designators whose lengths match the quantities in the column `quantity`.
     pub fn are_designators_of(self, quantity: usize) -> bool {
         let counts = |row: &&Row| designators::count(&row.cell(self.column).text).zip(whole(&row.cell(quantity).text));
         let agreeing = || self.rows.iter().filter_map(counts).filter(|(count, quantity)| count == quantity);
@@ -165,7 +165,8 @@ impl<'a> Values<'a> {
             && agreeing().any(|(count, _)| count > 1)
     }
 
-    /// Returns whether each row with a name has a value, and each value always appears with the same name.
+    /// Returns whether this column determines the column `name`: each row with a name has a value, and each value
+    /// always appears with the same name.
     pub fn determine(self, name: usize) -> bool {
         let mut names: BTreeMap<&str, &str> = BTreeMap::new();
         self.rows.iter().filter(|row| !row.cell(name).is_blank()).all(|row| {

@@ -21,7 +21,7 @@ pub struct ExportRow {
     pub code: String,
     /// The name of the row's location or supplier, or empty.
     pub account_name: String,
-    /// The part of the row's stock that is in blocked lots which the row does not name.
+    /// The part of the row's stock that is in blocked lots. The row does not identify those lots.
     pub blocked: Decimal,
     /// The code of the currency of the row's price.
     pub currency: Option<String>,
@@ -144,7 +144,7 @@ fn format_of(table: &Table) -> Option<&'static Format> {
     })
 }
 
-/// Returns whether a table is one of the product's own exports.
+/// Returns whether a table was exported by `counterfoil ctl`.
 pub fn is_export(table: &Table) -> bool {
     format_of(table).is_some()
 }

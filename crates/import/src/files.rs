@@ -125,7 +125,8 @@ impl<'a> FileReader<'a, '_> {
         if self.has_others { format!("{}:", self.file.name) } else { String::new() }
     }
 
-    /// Returns the settings for one of several tables that share their lines. `table2:7` is line 7 of table 2 alone.
+    /// Returns the settings for one of several side-by-side tables. They share their line numbers, so an option uses a
+    /// prefix to refer to only one table: `table2:7` is line 7 of table 2.
     fn sheet_of_table(&self, sheet: &Sheet<'a>, number: usize) -> Sheet<'a> {
         let (settings, file, name) = (&self.options.reading, &self.file.name, format!("table{number}"));
         Sheet {
@@ -369,7 +370,8 @@ fn interpret(
     Ok(lists)
 }
 
-/// Fails with the first problem, and names the option that settles all rows with the same remedy.
+/// Fails if there are problems. The error describes the first problem and the others that have the same remedy, and
+/// suggests the option that resolves them all.
 fn check_problems(problems: &[Problem], sheet: &Sheet<'_>) -> Result<(), FileError> {
     /// The maximum number of rows whose problems are described.
     const DESCRIBED_MAX: usize = 10;

@@ -58,7 +58,8 @@ impl CellFormat {
                     let inside: String = letters.by_ref().take_while(|letter| *letter != ']').collect();
                     literal.extend(inside.strip_prefix('$').and_then(|currency| currency.split('-').next()));
                 }
-                // A bare dollar sign stands for the currency of the reader's locale in the built-in formats.
+                // Ignore an unquoted dollar sign: in the built-in formats it means the currency of the user's locale,
+                // not dollars.
                 letter if !letter.is_ascii() => literal.push(letter),
                 _ => {}
             }

@@ -75,7 +75,8 @@ impl Header {
             |it: &&Candidate| assignments.iter().any(|(field, wanted)| *field == it.field && wanted.is_empty());
         let mut dismissed: Vec<usize> = candidates.iter().filter(is_unwanted).map(|it| it.column).collect();
         dismissed.extend(settings.ignored_columns.iter().filter_map(|wanted| find(&names, wanted)));
-        // A less certain price column does not replace an ignored one: it may hold the prices of packs or whole lines.
+        // If the user excluded a price column, also exclude the price columns whose headings match less well. They may
+        // hold the prices of packs or of whole lines, so they must not take its place.
         let prices = || candidates.iter().filter(|it| it.field == Field::Price);
         let ignored = prices().filter(|it| dismissed.contains(&it.column)).map(|it| it.rank).min();
         dismissed.extend(prices().filter(|it| ignored.is_some_and(|rank| it.rank > rank)).map(|it| it.column));
@@ -93,7 +94,8 @@ impl Header {
         candidates.retain(|candidate| !is_taken(candidate) && !dismissed.contains(&candidate.column));
 
         let fields = || candidates.iter().map(|it| (it.field, it.column)).chain(chosen.iter().copied());
-        // In a title such as `Product, Lamp, Quantity, 10`, the value is next to its label.
+        // A heading followed by a number is a label, not a column heading, as in the title row
+        // `Product, Lamp, Quantity, 10`.
         let is_label = |column: usize| evidence::is_number(row.cell(column + 1));
         let has_quantity = fields().any(|(field, column)| field == Field::Quantity && !is_label(column));
         let has_references = fields().any(|(field, _)| field == Field::Designators);

@@ -3,8 +3,8 @@
 //! A new part gets an asset id derived from its key, so that the next import finds it. Derived ids can collide with
 //! each other or with existing assets. An asset therefore counts as the part only if its code matches, or if it was
 //! created by the command whose id is derived from the part. If a part's id is taken, the part gets the next id in its
-//! derived sequence. Failing that, a part is the item with its part number, or the asset that is named after it. A part
-//! in one of the product's own exports is always the asset with its code.
+//! derived sequence. A part that matches no derived id is matched to the item with its part number, or to the asset
+//! that is named after it. A part from an export of `counterfoil ctl` is always matched by its asset code.
 //!
 //! The first release created assets with random command ids. If such an asset has the part's derived id but its code
 //! does not match the part's name, the part may have been renamed, or the id may belong to another part. To tell the
@@ -31,8 +31,8 @@ const NUMBERS_TRIED: std::ops::RangeInclusive<u64> = 1 << 16..=1 << 23;
 /// The search for colliding part numbers tries the numbers from 1 up to this multiple of the highest part number among
 /// the unmatched parts.
 const NUMBERS_ABOVE: u64 = 4;
-/// The number of consecutive letters or digits that a part's name must share with the code of an asset that has the
-/// part's derived id, for the part to be treated as renamed.
+/// A part is treated as renamed if an asset has the part's derived id, and the asset's code shares this many
+/// consecutive letters or digits with the part's name. Parts with an InvenTree id skip this check.
 const LETTERS_SHARED: usize = 3;
 
 /// The assets that correspond to the parts in the files.

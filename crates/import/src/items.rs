@@ -103,7 +103,7 @@ impl Item<'_> {
         let mut item = self.before.map_or(fresh, definition);
         if let Some(settings) = &part.settings {
             if settings.lot_tracked != item.lot_tracked && self.before.is_some() {
-                return Err("exists, so its lot tracking cannot change: correct its traits in the file".to_owned());
+                return Err("already exists, so its lot tracking cannot change: correct the traits column".to_owned());
             }
             (item.source, item.phantom) = (settings.source.into(), settings.phantom);
             item.safety_stock = self.units(settings.safety_stock)?;
@@ -155,7 +155,8 @@ impl Item<'_> {
         // A cell can contain line breaks, but the ledger stores a single line.
         let new = Line::cut(&imported.replace(char::is_control, " "));
         let may_change = stored.is_empty() || self.part.settings.is_some();
-        // Reading a cell normalizes its text, which is not a change.
+        // Compare with the normalized form of the stored text. Reading a cell normalizes it, and that alone is not a
+        // change.
         let is_same = crate::table::Cell::text(stored).text == new.as_str();
         (may_change && !imported.is_empty() && !is_same).then_some(new)
     }

@@ -4,7 +4,7 @@
 //!
 //! An import runs in these stages:
 //! 1. `files` reads each file into `lists`, and fills the `report`.
-//!    `exports` reads the lists that the product itself writes.
+//!    `exports` reads the lists that `counterfoil ctl` exports.
 //! 2. `merge` combines the contents of all files in a `catalogue`.
 //! 3. `identity` matches the parts to assets. `ledger` compares them with the ledger and builds commands for whatever
 //!    is missing or different, using `locations`, `suppliers`, `items`, `recipe` and `stock`.

@@ -76,7 +76,7 @@ pub struct PartRow {
     pub order_multiple: Option<Decimal>,
     /// The quantity from which the price applies.
     pub price_from: Option<Decimal>,
-    /// The further contents of a row that the product itself exported.
+    /// The additional contents of a row that `counterfoil ctl` exported.
     pub export: Option<Box<ExportRow>>,
 }
 

@@ -33,7 +33,7 @@ pub struct Site {
     pub plant: api::DefinePlant,
     /// The plant's locations before the import, or `None` if the plant is new.
     before: Option<Vec<u64>>,
-    /// The location of stock whose row names none.
+    /// The location for the stock in rows that specify no location.
     pub default_id: u64,
     pub locations: Directory,
     assigned: BTreeMap<AccountRef, u64>,

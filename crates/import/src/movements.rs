@@ -167,7 +167,8 @@ impl<'a> StockList<'a> {
     /// Returns each row with the previous row of the same part, location and lot.
     fn successions(&self) -> Vec<[&'a Row; 2]> {
         let others = [Field::Variant, Field::Footprint, Field::Location, Field::Lot, Field::Expiry];
-        // A log may describe each movement, so a description counts only if nothing else names the part.
+        // In a movement log, the description may differ in each row. It therefore identifies the part only if there is
+        // no name or part number column.
         let is_named = self.columns.has_any(&[Field::Name, Field::Number]);
         let fields = IDENTITY.iter().chain(&others).filter(|field| **field != Field::Description || !is_named);
         let identifying: Vec<usize> = fields.flat_map(|field| self.columns.columns(*field)).collect();

@@ -11,7 +11,7 @@ use crate::unknown::UnknownParts;
 pub struct Options {
     /// The plant's name, or the id of an existing plant. A missing plant is created with its own accounts.
     pub plant: String,
-    /// The location of stock whose row names none. Defaults to the plant's first location.
+    /// The location for the stock in rows that specify no location. Defaults to the plant's first location.
     pub location: Option<u64>,
     /// The code or id of the currency for costs. A missing currency is created with 2 decimal places.
     pub currency: String,

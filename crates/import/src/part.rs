@@ -19,7 +19,7 @@ pub struct Part {
     pub number: String,
     /// The firm's own part number, or empty.
     pub own_number: String,
-    /// The asset code, if one of the product's own exports lists the part.
+    /// The asset code, if an export of `counterfoil ctl` lists the part.
     pub code: String,
     /// The standard cost.
     pub cost: Option<Price>,
@@ -83,7 +83,7 @@ pub struct Holding {
     pub expiry: Option<i32>,
     pub is_quarantined: bool,
     pub quantity: Decimal,
-    /// The part of `quantity` that is in blocked lots which the row does not name.
+    /// The part of `quantity` that is in blocked lots. The row does not identify those lots.
     pub blocked: Decimal,
     pub price: Option<Price>,
 }
@@ -93,7 +93,8 @@ pub struct Holding {
 pub struct Offer {
     pub line: usize,
     pub supplier: AccountRef,
-    /// Whether the row is from a supplier list. Other lists only complete terms that the item does not have yet.
+    /// Whether the row is from a supplier list. A row from another list only fills in the terms that the item does not
+    /// have yet.
     pub is_listed: bool,
     /// The supplier's number for the part, or empty.
     pub code: String,

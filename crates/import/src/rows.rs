@@ -279,7 +279,8 @@ impl<'a> Classifier<'a, '_> {
         self.entries.extend((is_parent || tree::has_position(self.columns, row)).then(|| Entry::empty(row)));
     }
 
-    /// In a worksheet, cells beyond the header can be remarks. In a text file, they indicate a stray separator.
+    /// Checks for cells to the right of the header's last column. In a worksheet they can be remarks, but in a text
+    /// file they indicate a stray separator.
     fn check_width(&self, row: &Row) -> Result<(), Stop> {
         let header = &self.columns.header;
         let is_known = |column: usize| {
@@ -342,7 +343,7 @@ impl<'a> Classifier<'a, '_> {
             }
             if changes_parts && has_parts && columns.kind.has_quantities() {
                 let reason = format!(
-                    ": {:?} may change the quantities below it. If they are right as they stand, this row can be ignored",
+                    ": {:?} may change the quantities below it. If they are already correct, this row can be ignored",
                     first.text
                 );
                 return Err(Stop::Row(Remedy::Skip, reason));
@@ -484,7 +485,9 @@ impl<'a> Classifier<'a, '_> {
         let cell = self.columns.cell(row, field);
         let reason = match self.reader.quantity(row) {
             Ok(None) if is_first && tree::is_root(self.columns, &self.rows[index..]) => return Ok(None),
-            Ok(None) if row.filled().nth(1).is_none() => "is empty, in a part or a section heading".to_owned(),
+            Ok(None) if row.filled().nth(1).is_none() => {
+                "is empty, and the row may be a part or a section heading".to_owned()
+            }
             Ok(None) if cell.is_blank() => "is empty".to_owned(),
             Ok(None) => format!("{:?} is not a number", cell.text),
             Err((_, reason)) if !cell.has_digit() && !words::is_formula_error(&cell.text) => reason,

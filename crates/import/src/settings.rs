@@ -17,7 +17,7 @@ pub const READ_SETTINGS: &[(&str, &str)] = &[
     ("fill-down", "Headings of columns whose empty cells repeat the cell above"),
     ("skip-rows", "Lines to ignore, such as 7,12-15"),
     ("keep-rows", "Lines to import although they are hidden, struck out or look like a total"),
-    ("missing-quantity", "Quantity of rows that have none"),
+    ("missing-quantity", "Quantity to use for rows without a quantity"),
     ("similar-rows", "merge or separate rows that have the same name or number but differ in another column"),
     ("sheet", "Worksheet to import, or * for all"),
     ("table", "Numbers of the tables to import, or all"),

@@ -56,7 +56,7 @@ pub struct Count {
 #[derive(Debug, Default)]
 struct Total {
     counted: u64,
-    /// The part of `counted` that is in blocked lots which the file does not name.
+    /// The part of `counted` that is in blocked lots. The file does not identify those lots.
     blocked: u64,
     prices: Vec<(u64, api::ExactPrice)>,
 }
@@ -190,7 +190,7 @@ impl<C: Cluster> Counter<'_, C> {
                     _ if lot.is_empty() => level.on_hand.into(),
                     stored => stored.as_ref().map_or(0, |lot| i128::from(lot.quantity)),
                 };
-                // The first count of a lot sets its terms for all locations.
+                // A lot's expiry date and quarantine apply in all locations, so only the lot's first count sets them.
                 if let Some((_, terms)) = lots.get_mut(&lot) {
                     self.set_terms(item, std::mem::take(terms), stored.as_ref(), &mut count).await?;
                 }
@@ -376,7 +376,7 @@ impl<C: Cluster> Counter<'_, C> {
         location_id: u64,
         held: &BTreeMap<String, api::Lot>,
     ) -> Result<Vec<Count>, ImportError> {
-        // An export of some lots says nothing about the others.
+        // An export of `counterfoil ctl` may list only some of the lots, so keep the others by default.
         let implied = (held.is_empty() || is_export(item)).then_some(UnlistedLots::Keep);
         let zero = |lot: &api::Lot| {
             let (count, step) = self.count(item, location_id, &lot.lot, 0);
@@ -444,7 +444,7 @@ impl<'a> Listed<'a> {
         }
         if let Some((known, day)) = terms.expires_day.zip(holding.expiry).filter(|(known, day)| known != day) {
             let (known, day) = (dates::format(known), dates::format(day));
-            return Err(format!("has lot {lot} with the last day {day}, but {known} in an earlier row"));
+            return Err(format!("has lot {lot} with the expiry date {day}, but {known} in an earlier row"));
         }
         terms.lot.clone_from(&lot);
         terms.expires_day = terms.expires_day.or(holding.expiry);

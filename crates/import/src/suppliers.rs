@@ -99,7 +99,8 @@ impl Suppliers {
             let mut rows: Vec<&Offer> = offers().filter(|(id, _)| *id == account_id).map(|(_, offer)| offer).collect();
             let is_listed = rows.iter().any(|offer| offer.is_listed);
             rows.retain(|offer| offer.is_listed == is_listed);
-            // Other lists can name several of the supplier's articles for one part.
+            // Outside a supplier list, use only the first row, because the rows may name different articles of this
+            // supplier for the same part.
             rows.truncate(if is_listed { rows.len() } else { 1 });
             let terms = Terms::of(&rows, item, currency).map_err(|reason| format!("from {name} {reason}"))?;
             let stored = before.suppliers.iter().find(|supplier| supplier.account_id == account_id);
@@ -182,7 +183,7 @@ impl Terms {
         for row in rows {
             let in_line = |reason: String| format!("{reason} (line {})", row.line);
             if Text::new(&row.code).is_none() {
-                return Err(in_line(format!("has a number of more than {} bytes", Text::LEN_MAX)));
+                return Err(in_line(format!("has a supplier's part number longer than {} bytes", Text::LEN_MAX)));
             }
             let code = Some(row.code.clone()).filter(|code| !code.is_empty());
             agree("has the number", &mut terms.code, code).map_err(in_line)?;

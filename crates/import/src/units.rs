@@ -63,7 +63,7 @@ static PACKS: Words = LazyLock::new(|| {
 pub fn canonical(unit: &str) -> String {
     let word = folded(unit);
     match SPELLINGS.get(&word) {
-        // The only SI prefix that differs from another by case alone: a megagram is a tonne.
+        // Lookups ignore case, so handle `Mg` first: it is a megagram (a tonne), not a milligram.
         _ if unit == "Mg" => "t".to_owned(),
         Some(name) => (*name).to_owned(),
         None if PIECES.contains(&word) || unit == "×" => String::new(),

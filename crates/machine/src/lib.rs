@@ -10,7 +10,7 @@
 use std::cell::RefCell;
 use std::io;
 use std::rc::Rc;
-use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::sync::mpsc::{Receiver, RecvError, TryRecvError};
 use std::sync::{Condvar, Mutex, MutexGuard, OnceLock, PoisonError, TryLockError};
 use std::task::Waker;
@@ -202,6 +202,9 @@ pub fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
 #[derive(Debug, Default)]
 pub struct Signal {
     condvar: Condvar,
+    /// The number of threads blocked on `condvar`, which would make a system call even to wake none. A thread counts
+    /// itself while it still holds the mutex, so a notifier that has since held the mutex cannot miss it.
+    blocked: AtomicUsize,
     /// Whether a simulated thread is waiting.
     awaited: AtomicBool,
     waiting: Mutex<Vec<Waker>>,
@@ -210,7 +213,9 @@ pub struct Signal {
 impl Signal {
     /// Wakes all waiting threads.
     pub fn notify(&self) {
-        self.condvar.notify_all();
+        if self.blocked.load(Ordering::SeqCst) > 0 {
+            self.condvar.notify_all();
+        }
         if self.awaited.load(Ordering::Relaxed) {
             self.awaited.store(false, Ordering::Relaxed);
             let waiting = std::mem::take(&mut *self.waiting.lock().unwrap_or_else(PoisonError::into_inner));
@@ -221,7 +226,7 @@ impl Signal {
     /// Releases the mutex and blocks until notified.
     pub fn wait<'a, T>(&self, mutex: &'a Mutex<T>, guard: MutexGuard<'a, T>) -> MutexGuard<'a, T> {
         match turns() {
-            None => self.condvar.wait(guard).unwrap_or_else(PoisonError::into_inner),
+            None => self.block(|| self.condvar.wait(guard)).unwrap_or_else(PoisonError::into_inner),
             Some(turns) => self.yield_and_relock(turns.as_ref(), mutex, guard, None).0,
         }
     }
@@ -235,12 +240,19 @@ impl Signal {
     ) -> (MutexGuard<'a, T>, bool) {
         match turns() {
             None => {
-                let waited = self.condvar.wait_timeout(guard, limit);
+                let waited = self.block(|| self.condvar.wait_timeout(guard, limit));
                 let (guard, waited) = waited.unwrap_or_else(PoisonError::into_inner);
                 (guard, !waited.timed_out())
             }
             Some(turns) => self.yield_and_relock(turns.as_ref(), mutex, guard, Some(limit)),
         }
+    }
+
+    fn block<T>(&self, wait: impl FnOnce() -> T) -> T {
+        self.blocked.fetch_add(1, Ordering::SeqCst);
+        let result = wait();
+        self.blocked.fetch_sub(1, Ordering::SeqCst);
+        result
     }
 
     fn yield_and_relock<'a, T>(

@@ -66,7 +66,7 @@ pub struct NodeConfig {
     /// The node id: unique in the cluster, non-zero and never reused.
     pub id: u64,
     /// Alternative to `id`: the host of this node's `raft_endpoint` in the member list, with or without the domain. A
-    /// node that is identified by its host picks a new id after losing its disk.
+    /// node that is configured this way picks a new id after losing its disk.
     pub host: String,
     /// The data directory. It is created if it does not exist.
     pub data_dir: PathBuf,

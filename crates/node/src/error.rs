@@ -50,7 +50,7 @@ pub enum NodeError {
     #[error(transparent)]
     Config(#[from] ConfigError),
     /// A node configured by `node.host` started under an id that the cluster associates with a different disk.
-    #[error("id {0} belongs to a disk that was lost; this node will pick a new id at its next start")]
+    #[error("node id {0} is registered with a different disk; this node will pick a new id at its next start")]
     IdUsed(u64),
     /// A thread or task ended unexpectedly, most likely because it panicked.
     #[error("the {0} ended unexpectedly")]

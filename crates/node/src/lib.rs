@@ -72,7 +72,7 @@ use counterfoil_store::{Disk, fencing};
 /// How long shutdown waits for the last responses to reach clients and peers.
 const FINISH_MAX: Duration = Duration::from_secs(1);
 
-/// How long a stopping node waits for the disk to record that its cluster is superseded.
+/// How long a stopping node waits for the write that marks its cluster as superseded (replaced by a recovery).
 const MARK_MAX: Duration = Duration::from_secs(15);
 
 /// The name of the task that serves the gRPC client API.
@@ -293,8 +293,8 @@ impl Node {
         Err(error)
     }
 
-    /// Records in the data directory that the cluster is superseded. Gives up if the disk stalls, so that the node
-    /// still exits.
+    /// Records in the data directory that the cluster is superseded: `counterfoil recover` has replaced it. Gives up if
+    /// the disk stalls, so that the node still exits.
     async fn mark_superseded(&self, reason: String) -> std::io::Result<()> {
         let (disk, directory) = (self.disk.clone(), self.data_dir.clone());
         let marking = machine::blocking(move || fencing::mark_superseded(&disk, &directory, &reason));

@@ -4,8 +4,9 @@
 //! repair here, during the same startup. See [`counterfoil_store::repair`] for the procedure, and
 //! [`counterfoil_replication::repair::log_repair`] for the safety argument. A repair starts only if two conditions are
 //! known to hold: the node's vote is known, and there are other voters. Otherwise startup fails with an error that
-//! names the file and the offset. The exception is a corrupt journal block: a node without peers continues without the
-//! block if it is indexed, and otherwise regenerates it from the log.
+//! names the file and the offset. The exception is a corrupt journal block on a node without peers. If the index
+//! already covers the block, the node starts, and only reads of that block fail. Otherwise the node regenerates the
+//! block from the log.
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -31,8 +32,8 @@ use counterfoil_store::{self as store, Disk, Position, StoreError, backup, fenci
 /// more for a further failure.
 const ROUNDS_MAX: usize = 3;
 
-/// How many times, and at what interval, opening is retried while sled's threads still hold the lock of an earlier
-/// attempt.
+/// How many times, and at what interval, opening is retried while sled's background threads still hold the database
+/// lock from the previous attempt to open it.
 const LOCK_RETRIES: usize = 100;
 const LOCK_RETRY_INTERVAL: Duration = Duration::from_millis(20);
 
@@ -65,8 +66,8 @@ struct OpenFailure {
     scope: Scope,
     /// The log, if it is intact. It stays readable as long as its writer exists.
     log: Option<(Log, LogWriter)>,
-    /// Whether the only problem is a corrupt journal block that the previous run found, and that startup does not need
-    /// to read.
+    /// Whether the only problem is a journal block that the previous run found corrupt. Startup does not need to read
+    /// that block.
     suspected: bool,
     error: StoreError,
 }
@@ -177,8 +178,9 @@ fn open_store(
             continue;
         }
         rounds += 1;
-        // Lost key runs come from the archive. An outage of the archive does not justify discarding the directory, but a
-        // node without an archive can get them only from its peers.
+        // Lost key runs (the index files with the ids of archived commands) are normally fetched from the archive. If
+        // the archive is only unavailable, startup fails and the directory is kept. If no archive is configured, only a
+        // repair from the peers can replace those files.
         let needs_peers = matches!(broken.error, StoreError::Archive { .. }) && opening.archive.vault().is_none();
         if rounds > ROUNDS_MAX || directory.identity.is_none() || !(needs_peers || is_lost(&broken.error)) {
             return Err(broken.error.into());

@@ -26,8 +26,8 @@ pub fn adopt_stored_id(config: &mut Config, disk: &Disk) -> Result<(), StoreErro
     Ok(())
 }
 
-/// Assigns a new node id if the cluster associates the current id with another disk. Does nothing unless the node has
-/// never voted or acknowledged an entry.
+/// Assigns a new node id if the cluster associates the current id with another disk. Does nothing if the node has ever
+/// voted or acknowledged an entry.
 pub(crate) async fn renew(
     config: &mut Config,
     store: &mut Store,

@@ -37,7 +37,7 @@ pub enum RestoreError {
     /// The catalogue contains backups of several clusters, each described by one line.
     #[error("the target holds backups of {} clusters; specify one by its name or id:\n  {}", .0.len(), .0.join("\n  "))]
     SeveralClusters(Vec<String>),
-    /// A manifest is unreadable, so the newest point is unknown.
+    /// A backup's manifest is unreadable, so the restore cannot tell which backup is the newest.
     #[error(
         "{problem}; nothing was restored; the newest restorable point is {newest}: select it with --to-sequence or --backup"
     )]
@@ -182,7 +182,8 @@ impl<'a> Restore<'a> {
         Ok(Self { config, vault, archive: config.archive.open()?, catalogue, goal, node, rewinds_time: false })
     }
 
-    /// Selects whether a ledger whose time is in the future is set back to this machine's time.
+    /// Sets whether the restore moves the ledger's time back to this machine's time if the ledger's time is in the
+    /// future.
     #[must_use]
     pub fn rewinding_time(self, rewinds_time: bool) -> Self {
         Self { rewinds_time, ..self }

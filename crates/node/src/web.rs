@@ -48,7 +48,7 @@ pub(crate) fn service<L: Listener, F: Future<Output = ()> + Send + 'static>(
     let websockets_max = config.console.websockets_max.min(open_files / 8);
     let gateway = Arc::new(Gateway::new(websocket::Config {
         connections_max: websockets_max,
-        // The services disconnect a stalled reader after the same time.
+        // Use the same timeout after which the gRPC services disconnect a client that has stopped reading.
         write_timeout: Duration::from_millis(config.server.slow_reader_ms).saturating_mul(2),
         counters: load.websockets.clone(),
     }));

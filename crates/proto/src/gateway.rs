@@ -5,6 +5,10 @@ use std::sync::atomic::AtomicU64;
 /// The response metadata key for the first sequence that a resumable stream covers.
 pub const FROM_SEQUENCE_METADATA: &str = "counterfoil-from-sequence";
 
+/// The metadata key with which a response of `GetCaller` marks a caller that has access. That call also succeeds for
+/// callers that every other call denies.
+pub const HAS_ACCESS_METADATA: &str = "counterfoil-has-access";
+
 /// The request metadata key for a stream ticket.
 pub const TICKET_METADATA: &str = "counterfoil-stream-ticket";
 

@@ -32,6 +32,10 @@ const TAGGED_FLAGS: [&str; 3] = [
 /// Applied to a JSON document, this changes how its strings are written but not their values.
 #[must_use]
 pub fn escape_hidden(text: &str) -> Cow<'_, str> {
+    // Most text is plain ASCII. This check has no early exit, so that the compiler can vectorise it.
+    if text.bytes().fold(true, |is_plain, byte| is_plain & (matches!(byte, b' '..=b'~') | (byte == b'\n'))) {
+        return Cow::Borrowed(text);
+    }
     let (mut escaped, mut copied) = (String::new(), 0);
     for (offset, character) in hidden_characters(text) {
         escaped.push_str(&text[copied..offset]);
@@ -92,8 +96,8 @@ fn affects_neighbours(before: &str, character: char, after: &str) -> bool {
             let emoji = before.strip_suffix(EMOJI_SELECTORS).unwrap_or(before).chars().next_back();
             previous.is_some_and(is_virama)
                 || next.is_some_and(is_virama)
-                // A joiner is kept only if exactly one of its neighbours can join. Between two letters that join
-                // anyway, it has no effect.
+                // A joiner is kept only if exactly one of its neighbours can join. If both can, they join without it,
+                // so it has no effect.
                 || (previous != Some(JOINER) && joins_forward() != joins_backward())
                 || (emoji.is_some_and(is_pictograph) && next.is_some_and(is_pictograph))
         }

@@ -1,15 +1,15 @@
 //! Estimates the memory that a request would occupy once decoded, from its encoded bytes.
 //!
 //! An empty message in a list takes 2 bytes on the wire and a few hundred in memory. A request of the maximum size
-//! could therefore expand 100-fold, only to be rejected at its first element.
+//! could therefore expand 100-fold, before validation rejects its first element.
 
 use prost::encoding::{DecodeContext, WireType, decode_key, decode_varint, skip_field};
 
 /// The maximum ratio of a request's decoded size to its encoded size, beyond [`MEMORY_ALLOWANCE`].
 const EXPANSION_RATIO_MAX: usize = 16;
 
-/// The memory that any request may occupy. A valid command with a one-byte key exceeds the ratio, so the allowance
-/// covers a full batch of such commands.
+/// The memory that any request may occupy, whatever its encoded size. A valid command with a one-byte key expands by
+/// more than the maximum ratio, so this allowance is large enough for a full batch of such commands.
 const MEMORY_ALLOWANCE: usize = 2 << 20;
 
 /// Requests below this size are not checked, because they use little memory whatever they contain.

@@ -109,7 +109,8 @@ impl Report {
                 "the queried order book differs from the one rebuilt from the records".to_owned(),
             ));
         }
-        // Other clients' trades can move the price between the queries.
+        // Check the P&L only if no other client used the market, because their trades can move the price between the
+        // queries.
         let differing = self.profits.iter().flatten().find(|profit| !profit.matches_balances());
         if let Some(Profit { account_id, net, balance_change }) = differing.filter(|_| self.counts.foreign_records == 0)
         {

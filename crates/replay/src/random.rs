@@ -22,7 +22,7 @@ const ORDERS_MAX: usize = 64;
 const QUANTITY_MAX: u64 = 200;
 /// The maximum number of slices of an iceberg order.
 const SLICES_MAX: u64 = 8;
-/// The maximum distance from the best price, in ticks, in addition to the spread.
+/// A random price is at most the spread plus this many ticks away from the best price.
 const TICKS_MAX: u64 = 4;
 
 /// The generator of random commands.

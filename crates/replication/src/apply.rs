@@ -234,9 +234,9 @@ impl ApplyThread {
     }
 
     fn serve(&mut self) -> Result<(), Fault> {
-        // When the engine last had a chance to start a due state write. The engine has that chance whenever it applies
-        // entries, but not during reads and other jobs. Those may keep arriving indefinitely, so the idle timeout must
-        // not restart for them.
+        // `since` is the last time that the engine could start a due state write. It can start one while it applies
+        // entries and in `Engine::idle`, but not during reads or other jobs. Reads and other jobs therefore do not
+        // reset `since`: a steady stream of them would otherwise postpone the write indefinitely.
         let mut since = Instant::now();
         loop {
             let idle_timeout = self.engine.idle_timeout();
@@ -328,14 +328,14 @@ impl ApplyThread {
                     Reply(None)
                 }
                 EntryPayload::Normal(proposal) => {
-                    let bytes = proposal.proposal();
+                    let (bytes, started) = (proposal.proposal(), Instant::now());
                     self.shared.bytes_since_snapshot.fetch_add(bytes.len() as u64, Ordering::Relaxed);
                     let effects = self.engine.apply(position, Payload::Commands(bytes))?;
                     // Report the ledger's time, not the proposal's timestamp: the ledger ignores a timestamp that would
                     // move its time backwards.
                     let time = self.engine.ledger().time();
                     let stamp = Stamp { term: position.term, index: position.index, time };
-                    Reply(Some(Applied { stamp, effects }))
+                    Reply(Some(Applied { stamp, effects, timing: (started, Instant::now()) }))
                 }
             };
             self.shared.principals.follow(&mut self.engine);
@@ -375,8 +375,9 @@ impl ApplyHandle {
                 return Err(io::Error::other("the apply thread's queue is full"));
             }
             waiting.jobs.push_back(job(sender));
-            self.shared.wake.notify();
         }
+        // Notify after unlocking, or the thread would wake only to block on the lock.
+        self.shared.wake.notify();
         receiver.await.map_err(|_| self.ended())
     }
 
@@ -427,8 +428,8 @@ impl ApplyHandle {
                 return Err(ReadError::Overloaded);
             }
             waiting.reads.push_back(Box::new(move |ledger| drop(sender.send(read_fn(ledger)))));
-            self.shared.wake.notify();
         }
+        self.shared.wake.notify();
         receiver.await.map_err(|_| ReadError::ShuttingDown)
     }
 

@@ -10,8 +10,8 @@ use counterfoil_store::identity::ClusterId;
 /// Maximum payload bytes of log entries read, sent or applied in one step. A step has at least one entry.
 pub const ENTRIES_BYTES_MAX: usize = 1 << 20;
 
-/// Maximum size of a proposal, in bytes. It is large enough for a linked chain with as many commands as the largest
-/// batch.
+/// Maximum size of a proposal, in bytes. A linked chain must fit in one proposal, so this limit allows for a chain that
+/// fills a client's largest batch of commands.
 pub const PROPOSAL_BYTES_MAX: usize = 4 << 20;
 
 /// Maximum size of a message between nodes, in bytes: the entries of one step, the last of which may be a proposal of
@@ -93,7 +93,8 @@ pub struct ReplicationConfig {
     pub snapshot_entries: u64,
     /// Bytes of log entries after which a snapshot is taken, if `snapshot_entries` is not reached first.
     pub snapshot_bytes: u64,
-    /// Number of entries kept in the log before the snapshot, so that a briefly absent follower needs no snapshot.
+    /// Number of entries that stay in the log although the newest snapshot covers them, so that a briefly absent
+    /// follower can catch up without a snapshot.
     pub keep_entries: u64,
     /// Whether the log is retained for backups. If so, only [`Replica::purge_log_loop`](crate::Replica::purge_log_loop)
     /// purges it.
@@ -153,7 +154,7 @@ impl ReplicationConfig {
         if self.heartbeat * 3 > self.election_min {
             return wrong(
                 "election_min",
-                "must be at least three heartbeats, or one late heartbeat starts an election",
+                "must be at least three heartbeat intervals, or one late heartbeat starts an election",
             );
         }
         if self.election_min >= self.election_max {

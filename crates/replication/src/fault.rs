@@ -39,7 +39,7 @@ pub enum Fault {
     Superseded(String),
     /// An entry that this node acknowledged is missing from its log.
     #[error(
-        "this node acknowledged log entry {acknowledged}, but its log ends at {last}: the data directory was \
+        "this node acknowledged log entry {acknowledged}, but its log ends at entry {last}: the data directory was \
          rolled back to an older state. The node may have voted since then, so it must not rejoin under its old \
          id. Give the node a new id and an empty data directory, and run `counterfoil ctl cluster replace {node} \
          NEW-ID`"
@@ -53,7 +53,10 @@ pub enum Fault {
         last: Position,
     },
     /// This node's state differs from the majority's.
-    #[error("state diverged at log index {index}: {mine} here, {majority} on the majority; this node's data is wrong")]
+    #[error(
+        "state diverged at log index {index}: this node has state digest {mine}, but a majority of the members has \
+         {majority}; this node's data is wrong"
+    )]
     Diverged {
         /// The log index at which the digests were compared.
         index: LogIndex,

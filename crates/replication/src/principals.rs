@@ -52,7 +52,8 @@ struct PrincipalTable {
     /// Ordered by principal id. Ids start at 1.
     entries: Vec<PrincipalEntry>,
     tokens: HashMap<CommandId, PrincipalId>,
-    /// Empty until a role is granted over a name prefix. A B-tree never stalls the apply thread to rehash.
+    /// The account names, for checking roles that are granted over a name prefix. Empty until the first such grant.
+    /// This is a B-tree because growing a hash map would stall the apply thread.
     account_names: BTreeMap<AccountId, AccountName>,
 }
 
@@ -101,7 +102,8 @@ impl Principals {
     pub(crate) fn follow(&self, engine: &mut Engine) {
         let names = engine.take_new_names();
         if !names.is_empty() {
-            // A new name can only add permissions, so open streams need not be checked again.
+            // Do not notify the subscribers. Naming an account can only add permissions, through a role over a name
+            // prefix, so open streams need not be authorized again.
             self.0.principal_table.write().unwrap_or_else(PoisonError::into_inner).account_names.extend(names);
         }
         let changed = engine.take_changed_principals();
@@ -117,12 +119,13 @@ impl Principals {
         self.0.access_policy.send_replace(AccessPolicy { enforced, level, changes: now.changes + 1 });
     }
 
-    /// Sets the clock by which credentials expire. Only the first call has an effect.
+    /// Sets the clock against which the expiry of credentials is checked. Only the first call has an effect.
     pub(crate) fn set_clock(&self, clock: &Clock) {
         let _ = self.0.clock.set(clock.clone());
     }
 
-    /// Returns the time by which credentials expire, which is cluster time.
+    /// Returns the current time for checking whether a credential has expired. This is cluster time, or this node's
+    /// wall clock if cluster time has never been known.
     #[must_use]
     pub fn now(&self) -> Timestamp {
         self.0.clock.get().map_or_else(|| Timestamp(machine::unix_ns()), Clock::best_effort)

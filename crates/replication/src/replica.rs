@@ -83,7 +83,7 @@ impl Future for Pending {
     }
 }
 
-/// The number of proposal bytes that one permit of the semaphore for in-flight proposals stands for.
+/// The semaphore that limits the proposals in flight has one permit for this many bytes of proposals.
 const UNIT_BYTES: usize = 1 << 10;
 
 /// Minimum permits per proposal, so that at most [`PROPOSALS_MAX`] proposals are in flight.

@@ -9,6 +9,7 @@ use openraft::type_config::alias;
 
 use counterfoil_core::Effects;
 use counterfoil_core::types::{LogIndex, Sequence, Stamp, Term, Timestamp};
+use counterfoil_machine::Instant;
 use counterfoil_store::identity::DiskId;
 
 /// The id of a cluster member, assigned by the operator. An id is never reused.
@@ -111,6 +112,8 @@ pub struct Applied {
     pub stamp: Stamp,
     /// Its outcomes and records, shared with every stream that delivers them.
     pub effects: Arc<Effects>,
+    /// When this node started and finished applying it.
+    pub timing: (Instant, Instant),
 }
 
 /// The state machine's response to an entry. `None` for entries that are not proposals.

@@ -6,7 +6,7 @@ use counterfoil_replication::NodeId;
 use counterfoil_replication::archive::{ArchiveStatus, Archiver};
 use counterfoil_store::engine::Readers;
 
-/// The problem of a node that has no target although the ledger has volumes.
+/// The problem that the status reports if the ledger has archived history but this node has no archive target.
 const NO_TARGET: &str = "the ledger has archived history, but archive.target is not set on this node";
 
 /// Reports on the archive and the index of one node, with or without a target. Cheap to clone.
@@ -30,7 +30,8 @@ impl ArchiveMonitor {
         Self { archiver, readers }
     }
 
-    /// Returns the status. Without a target, it omits the horizons, the key window and the local sizes.
+    /// Returns the archive's status. If the node has no archive target, the status omits the horizons, the key window
+    /// and the local sizes.
     pub(crate) fn status(&self) -> ArchiveStatus {
         if let Some(archiver) = &self.archiver {
             return archiver.status();

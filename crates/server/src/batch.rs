@@ -75,8 +75,9 @@ impl RequestMeta {
     }
 }
 
-/// Returns whether the ledger may permit a reversal. No records are read for one that it will deny anyway. The accounts
-/// of a transaction are known only from its records.
+/// Returns `false` if the ledger is certain to deny this reversal, in which case its original records need not be read.
+/// A transaction's accounts are known only from those records, so the reversal of a transaction passes if the caller is
+/// a trader of any account.
 fn may_reverse(body: &Body, caller: &Caller) -> bool {
     if let Body::ReverseTransfer(it) = body {
         let right = Right { role: Role::Trader, over: Over::Account(it.transfer.debit) };
@@ -181,7 +182,8 @@ pub fn level_error(wire: &[pb::Command], caller: &Caller) -> Option<ApiError> {
 fn check_new_name(command: &Command, caller: &Caller) -> Result<(), Invalid> {
     let Body::SetRole(set) = &command.body else { return Ok(()) };
     let Some((_, hidden)) = hidden_characters(set.principal.as_str()).next() else { return Ok(()) };
-    // Only an administrator may learn from the response whether the name exists.
+    // If existing names were accepted from every caller, the response would reveal whether the name exists. Only an
+    // administrator may learn that.
     let is_visible = caller.administers() || !caller.access_policy().enforced;
     if !set.granted || (is_visible && caller.principals().named(set.principal).is_some()) {
         return Ok(());

@@ -69,7 +69,7 @@ pub struct TimerCommand {
     key: TimerKey,
     seconds: u32,
     while_connected: bool,
-    /// The number of the command's request among the session's requests with timer commands.
+    /// Identifies the command's request. The session numbers the requests that contain timer commands.
     request: u64,
     /// The command's index in its request.
     index: usize,
@@ -106,7 +106,8 @@ pub struct CancelTimers {
     registered: BTreeMap<TimerKey, TimerCommand>,
     /// The number of requests with timer commands so far.
     requests: u64,
-    /// Whether the `CancelAllAfter` registrations predate [`LEVEL_SESSION_TIMERS`], and so use dead man's switches.
+    /// Whether the `CancelAllAfter` timers were registered while the cluster was below [`LEVEL_SESSION_TIMERS`]. They
+    /// then use the accounts' dead man's switches instead of session timers.
     uses_switches: bool,
     /// The time of the next renewal, or `None` if there are no timers.
     next_renewal: Option<Instant>,
@@ -120,9 +121,9 @@ impl CancelTimers {
         Self { registered: BTreeMap::new(), requests: 0, uses_switches: false, next_renewal: None, detector }
     }
 
-    /// Returns the timer commands of a request, and redirects each `CancelAllAfter` with `while_connected` from the dead
-    /// man's switch to session timer 0 if the feature level allows it. With zero seconds, the command already disables
-    /// both, so it is not redirected.
+    /// Returns the timer commands of a request. If the feature level supports session timers, also rewrites each
+    /// `CancelAllAfter` with `while_connected` to set session timer 0 instead of the dead man's switch. A command with
+    /// zero seconds is not rewritten, because it already disables both the switch and that timer.
     ///
     /// # Errors
     /// Returns an error if the session would have too many timers.
@@ -174,15 +175,17 @@ impl CancelTimers {
             if while_connected && seconds > 0 {
                 self.insert(command);
             } else if was_renewed && !while_connected && key.1.is_none() && !self.uses_switches {
-                // The command replaces the registration, but sets only the switch. Clients do not register again on
-                // their next stream, so the session timer would fire.
+                // This `CancelAllAfter` ends the renewals, but sets only the dead man's switch. Disable session timer 0
+                // too. Otherwise that timer would fire, because the client does not renew it in its next session
+                // either.
                 self.insert(TimerCommand { seconds: 0, ..command });
             }
         }
         self.next_renewal = self.next_renewal.filter(|_| !self.registered.is_empty());
     }
 
-    /// Stops the renewals that rejected commands of a request started. A later registration of the same timer stays.
+    /// Stops renewing the timers that were registered by a request's rejected commands. A timer that a later command
+    /// has registered again is still renewed.
     pub fn forget_rejected(&mut self, commands: &[TimerCommand], rejections: &[bool]) {
         for command in commands.iter().filter(|it| rejections.get(it.index) == Some(&true)) {
             if self.registered.get(&command.key) == Some(command) {
@@ -192,7 +195,7 @@ impl CancelTimers {
         self.next_renewal = self.next_renewal.filter(|_| !self.registered.is_empty());
     }
 
-    /// Adds a timer. It can advance the next renewal, but never postpones the renewal of the others.
+    /// Registers a timer. This can make the next renewal earlier, but never later.
     fn insert(&mut self, command: TimerCommand) {
         self.registered.insert(command.key, command);
         let due = renewal_time(command.seconds);
@@ -206,8 +209,9 @@ impl CancelTimers {
         sleep_until(if self.detector.is_silent() { check } else { check.min(renewal) }).await;
     }
 
-    /// Returns the renewal commands. There are none if no renewal is due, or if the client is silent. Commands
-    /// that are needed only once are repeated until [`Self::note_submitted`] is called.
+    /// Returns the renewal commands. There are none if no renewal is due, or if the client is silent. Commands that
+    /// disable a timer or a switch are needed only once, but every call returns them until [`Self::note_submitted`] is
+    /// called.
     pub fn renewals(&mut self, level: u32) -> Vec<pb::Command> {
         let now = Instant::now();
         if self.detector.next_check <= now {
@@ -240,7 +244,8 @@ impl CancelTimers {
     }
 
     fn schedule(&mut self) {
-        // Even a timer that is to be disabled waits, so that an overloaded node does not retry in a busy loop.
+        // Treat a timeout of zero (a timer to disable) as one second, so that an overloaded node does not retry in a
+        // busy loop.
         self.next_renewal = self.registered.values().map(|command| command.seconds.max(1)).min().map(renewal_time);
     }
 }

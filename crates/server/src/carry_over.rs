@@ -1,8 +1,9 @@
 //! Carries the moving average value of stock over to feature level 3.
 //!
-//! Below that level, queries derive the average from the journal. Applying a command cannot read the journal, so the
-//! upgrade opens the stock at its standard cost and marks the value as provisional. The leader then computes each
-//! earlier average and submits it as a command. The state lists what is left to do, so a new leader simply continues.
+//! Below that level, queries derive the average from the journal. From that level on, the state holds the value.
+//! Applying a command cannot read the journal, so the upgrade values the existing stock at its standard cost and marks
+//! that value as provisional. The leader then computes each item's average at the time of the upgrade, and submits it
+//! as a command. The state lists the values that are still provisional, so a new leader can continue the work.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -102,7 +103,8 @@ impl CarryOverTask {
 
     async fn submit(&self, CarryOverValue { plant, item, value }: CarryOverValue) -> Result<(), Status> {
         let body = pb::CarryOverValue { plant_id: plant.0, item_id: item.0, value: value.0 };
-        // The ledger ignores a second value for an item. A client could take a predictable id first.
+        // Use a random id, because a client could use a predictable id first. A retry under a new id is safe, because
+        // the ledger ignores a second value for an item.
         let id = (u128::from(machine::random()) << u64::BITS) | u128::from(machine::random().max(1));
         let id = id.to_be_bytes().to_vec().into();
         let command = Some(pb::Command { id, linked: false, body: Some(pb::command::Body::CarryOverValue(body)) });

@@ -63,8 +63,9 @@ impl Commands {
         self.sequencer.check_serving()?;
         check_no_cancel_on_disconnect(commands)?;
         if caller.is_subject_to_access_changes() && commands.iter().any(enables_access_control) {
-            // The leader can deny a command that enables access control from its own state, without a log entry. Catch
-            // up first, so that a deposed leader cannot deny the command from stale state.
+            // The leader can deny a command that enables access control by checking only its local state, without
+            // writing a log entry. Catch up first, so that a deposed leader does not deny the command because its state
+            // is stale.
             self.freshness.authorize(CatchUp::Always, caller, Permission::AnyRole).await?;
         }
         self.freshness.admit_commands(caller).await
@@ -73,6 +74,20 @@ impl Commands {
     async fn execute_here(&self, message: pb::ExecuteRequest, caller: &Caller) -> RpcResult<pb::ExecuteResponse> {
         self.admit(message.command.as_slice(), caller).await?;
         self.propose(single(message.command, caller)?, caller).await
+    }
+
+    async fn forward_execute(
+        &self,
+        message: &pb::ExecuteRequest,
+        caller: &Caller,
+        time: Duration,
+    ) -> RpcResult<pb::ExecuteResponse> {
+        check_fields(message.command.as_slice(), caller, &self.freshness).await?;
+        let call = async |mut client: Client, request| client.execute(request).await;
+        match self.forwarder.call(message.clone(), caller, time, call).await {
+            Ok(response) => Ok(response.map(Encoded::from)),
+            Err(error) => Err(explain_older_leader(error, message.command.as_slice(), caller)),
+        }
     }
 
     /// Executes a command on the leader within `time`. A request that was already forwarded is not forwarded again.
@@ -90,15 +105,9 @@ impl Commands {
         loop {
             let answer = if forwarded || self.forwarder.leads() {
                 self.execute_here(message.clone(), caller).await
-            } else if let Err(error) = check_fields(message.command.as_slice(), caller, &self.freshness).await {
-                Err(error.into())
             } else {
-                let call = async |mut client: Client, request| client.execute(request).await;
-                self.forwarder
-                    .call(message.clone(), caller, retries.left(), call)
-                    .await
-                    .map(|answer| answer.map(Encoded::from))
-                    .map_err(|error| explain_older_leader(error, message.command.as_slice(), caller))
+                // Boxing keeps the large forwarding state out of the future that every call allocates and copies.
+                Box::pin(self.forward_execute(&message, caller, retries.left())).await
             };
             match answer {
                 Err(refused) if !forwarded => retries.wait_to_retry(refused).await?,

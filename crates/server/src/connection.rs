@@ -43,7 +43,8 @@ const WARNING_INTERVAL: Duration = Duration::from_secs(60);
 pub struct Connection<S> {
     stream: S,
     link: Link,
-    /// The deadline for the first request, until it has passed.
+    /// The timer that closes the connection if no request has arrived in time. `None` once the timer has fired, or if
+    /// there is no such timeout.
     first_request: Option<Pin<Box<Sleep>>>,
     _permit: Arc<OwnedSemaphorePermit>,
 }
@@ -196,7 +197,7 @@ struct OpenConnections {
 struct Entry {
     link: Link,
     accepted: Instant,
-    /// The connection's permit. It can no longer be upgraded once the connection is closed.
+    /// A weak reference to the connection's permit. Upgrading it fails once the connection is closed.
     permit: Weak<OwnedSemaphorePermit>,
 }
 

@@ -71,7 +71,7 @@ pub enum ApiError {
         key: String,
     },
     /// The sequence is outside the range of the ledger's events.
-    #[error("{field} is {requested}, but the last event is {last}")]
+    #[error("{field} is {requested}, but the last event has sequence {last}")]
     SequenceOutOfRange {
         /// The request's field.
         field: &'static str,
@@ -91,8 +91,8 @@ pub enum ApiError {
     /// The request is addressed to another ledger that was formed separately under the same cluster name. Another node
     /// may belong to the intended ledger.
     #[error(
-        "this node belongs to another ledger than the request is for: it may have been started with a configuration \
-         that does not list the other nodes, and formed its own cluster"
+        "the request is for a different ledger than this node has: the node may have formed its own cluster, because \
+         it was started with a configuration that does not list the other nodes"
     )]
     WrongLedger,
     /// The caller is not allowed to perform this action.
@@ -114,7 +114,7 @@ pub enum ApiError {
     },
     /// This node's state denies the request, but the node cannot confirm that the state is current. Retry on another
     /// node.
-    #[error("this node may be missing a change of access, so it cannot confirm this denial: {0}")]
+    #[error("this node may not have the latest roles and tokens, so it cannot confirm this denial: {0}")]
     AccessUnconfirmed(String),
     /// The cluster's feature level is too low for the command.
     #[error(

@@ -11,6 +11,10 @@ use counterfoil_replication::AppliedPosition;
 /// The maximum number of records read in one step.
 const RECORDS_STEP: usize = 4_096;
 
+/// A reader that lags by fewer events than this decodes them on the async runtime, which is cheaper than a thread
+/// hand-off.
+const INLINE_EVENTS_MAX: u64 = 128;
+
 /// A reader that tails the journal.
 #[derive(Debug)]
 pub struct Feed {
@@ -39,13 +43,14 @@ impl Feed {
     pub async fn next(&mut self) -> Result<Vec<Record>, ApiError> {
         loop {
             let from = self.next;
-            self.published
-                .wait_for(|published| published.sequence >= from)
-                .await
-                .map_err(|_| ApiError::ShuttingDown)?;
-            let bytes = self.step_bytes;
+            let published = self.published.wait_for(|published| published.sequence >= from);
+            let to = published.await.map_err(|_| ApiError::ShuttingDown)?.sequence;
+            let (bytes, is_near) = (self.step_bytes, to.0 - from.0 < INLINE_EVENTS_MAX);
             let read = move |reading: &HistoryReader| reading.records(from, RECORDS_STEP, bytes);
-            let records = self.history.read(read).await?;
+            let records = match is_near.then(|| self.history.read_unwritten(from, to, bytes)).flatten() {
+                Some(records) => records,
+                None => self.history.read(read).await?,
+            };
             if let Some(last) = records.last() {
                 self.next = last.view().last_sequence().plus(1);
                 return Ok(records);

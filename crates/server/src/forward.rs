@@ -163,7 +163,8 @@ impl Forwarder {
             .connect_timeout(config.forward.connect_timeout)
             .http2_keep_alive_interval(config.keepalive_interval)
             .keep_alive_timeout(config.keepalive_timeout)
-            // h2 counts resets over the connection's lifetime, so any limit would eventually close it.
+            // The h2 crate counts stream resets over a connection's whole lifetime, so any limit would eventually close
+            // this long-lived connection.
             .http2_max_local_error_reset_streams(None)
             .initial_stream_window_size(config.stream_window_bytes)
             .initial_connection_window_size(config.connection_window_bytes);

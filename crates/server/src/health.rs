@@ -23,9 +23,13 @@ pub const SERVICES: &[&str] = &[
 ];
 
 /// The service name for liveness probes. It stays healthy while the process works, even when the node is waiting for
-/// its peers. A supervisor that restarts unhealthy nodes must probe this name: a node that is restarted because its
-/// peers are down could be down itself when they return.
+/// its peers. A supervisor that restarts unhealthy nodes must probe this name. Otherwise it would keep restarting a
+/// node whose peers are down, and that node could be down when the peers return.
 pub const LIVENESS: &str = "liveness";
+
+/// The service name that only the serving leader reports as healthy. Load balancers and clients use it to find the
+/// leader. Like every health check, it requires no permission.
+const LEADER: &str = "leader";
 
 /// The polling interval. Polling is needed because no notification arrives when a leader goes silent.
 const POLL_INTERVAL: Duration = Duration::from_millis(250);
@@ -34,21 +38,35 @@ const POLL_INTERVAL: Duration = Duration::from_millis(250);
 pub async fn report_health(reporter: HealthReporter, replica: Replica) {
     reporter.set_service_status(LIVENESS, ServingStatus::Serving).await;
     let mut leadership = replica.leadership();
-    let mut reported = None;
+    let (mut reported, mut reported_leader) = (None, None);
     loop {
+        let is_leader = leadership.borrow_and_update().serving;
+        if reported_leader.replace(is_leader) != Some(is_leader) {
+            reporter.set_service_status(LEADER, status(is_leader)).await;
+        }
         let serves = replica.can_serve();
         if reported.replace(serves) != Some(serves) {
-            report_status(&reporter, if serves { ServingStatus::Serving } else { ServingStatus::NotServing }).await;
+            report_status(&reporter, status(serves)).await;
         }
         if let Ok(Err(_)) = timeout(POLL_INTERVAL, leadership.changed()).await {
-            report_status(&reporter, ServingStatus::NotServing).await;
+            report_stopped(&reporter).await;
             return;
         }
     }
 }
 
+const fn status(is_serving: bool) -> ServingStatus {
+    if is_serving { ServingStatus::Serving } else { ServingStatus::NotServing }
+}
+
+/// Reports that the node is neither serving nor the leader, as at startup and during shutdown.
+pub async fn report_stopped(reporter: &HealthReporter) {
+    reporter.set_service_status(LEADER, ServingStatus::NotServing).await;
+    report_status(reporter, ServingStatus::NotServing).await;
+}
+
 /// Reports the same status for the node and all of its services.
-pub async fn report_status(reporter: &HealthReporter, status: ServingStatus) {
+async fn report_status(reporter: &HealthReporter, status: ServingStatus) {
     for service in std::iter::once(&"").chain(SERVICES) {
         reporter.set_service_status(*service, status).await;
     }

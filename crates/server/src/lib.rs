@@ -8,8 +8,8 @@
 //! - Queries (`query`, `market`) read the live state (`reads`) and the journal and index (`history`).
 //! - Streams (`watch`, `market`) are projections of the journal (`feed`).
 //!
-//! `cluster`, `archive`, `backup` and `health` implement the operational services. [`errors`] maps every error to a gRPC status,
-//! and [`limits`] defines every bound. [`metrics`] and [`trace`] provide telemetry.
+//! `cluster`, `archive`, `backup` and `health` implement the operational services. [`errors`] maps every error to a
+//! gRPC status, and [`limits`] defines every bound. [`metrics`] and [`trace`] provide telemetry.
 //!
 //! This crate may call the replication crate, the store's readers and the core. It spawns no long-lived tasks:
 //! [`Service`] hands the node the futures to run.
@@ -223,7 +223,7 @@ impl Service {
         };
         let (reporter, health_service) = tonic_health::server::health_reporter();
         // A new reporter starts as `SERVING`. Nothing else holds it yet, so this call completes without waiting.
-        let _ = health::report_status(&reporter, tonic_health::ServingStatus::NotServing).now_or_never();
+        let _ = health::report_stopped(&reporter).now_or_never();
         let mut routes = Routes::new(health_service);
         routes = add_reflection(routes)?;
         let (request_max, response_max) = (config.request_bytes_max, config.response_bytes_max);
@@ -328,7 +328,7 @@ impl Server {
         let stop_streams = stopping.clone();
         let signal = async move {
             shutdown.await;
-            health::report_status(&reporter, tonic_health::ServingStatus::NotServing).await;
+            health::report_stopped(&reporter).await;
             stop_streams.cancel();
         };
         let serving =

@@ -33,7 +33,8 @@ pub struct ServerConfig {
     pub leader_wait: Duration,
     /// The maximum number of in-flight requests per session. Further requests are refused.
     pub session_requests_in_flight_max: usize,
-    /// The maximum number of in-flight commands per session. Above it, large requests wait and small ones are refused.
+    /// The maximum number of in-flight commands per session. Above this limit, a request with many commands waits, and
+    /// one with few commands is refused.
     pub session_commands_in_flight_max: usize,
     /// How long a client may leave a stream message unread. If it resumes reading later, the stream ends with an error.
     /// If it does not resume within twice this time, its connection is closed.
@@ -90,7 +91,7 @@ pub struct SequencerConfig {
     pub proposal_bytes_max: usize,
     /// The maximum number of proposals in flight.
     pub window: usize,
-    /// The number of in-flight proposals at which a partly filled proposal waits for more commands.
+    /// The maximum number of proposals in flight when the next one is only partly filled.
     pub window_partial: usize,
 }
 
@@ -184,8 +185,8 @@ pub const LIST_EVENTS_MAX: usize = 400_000;
 pub const ARCHIVE_QUEUE_MAX: usize = 64;
 /// How long a read waits for a permit to use the archive before it is refused.
 pub const ARCHIVE_QUEUE_TIMEOUT: Duration = Duration::from_secs(5);
-/// How long a read waits for the archive if it can return a short page or omit details instead. It is below the 2 s
-/// after which clients consider a silent session dead.
+/// How long a read waits for the archive if it can return a short page or omit details instead. The wait is shorter
+/// than 2 s, because clients treat a session that is silent for 2 s as dead.
 pub const ARCHIVE_PARTIAL_AFTER: Duration = Duration::from_secs(1);
 /// How long the response to a retried command waits for the archive. A session reads no requests meanwhile. What the
 /// read has fetched stays in the cache for the next retry.
@@ -196,8 +197,8 @@ pub const SCAN_ORDERS_MAX: usize = 20_000;
 pub const SCAN_ITEMS_MAX: usize = 20_000;
 /// The maximum number of denied requests that wait for this node to catch up. Further ones get a retryable error.
 pub const UNCONFIRMED_DENIALS_MAX: usize = 1_024;
-/// The maximum total length of the `amounts` lists in one request. An amount can be one byte in the request, and cause two
-/// events and two balances in the response.
+/// The maximum total number of elements in the `amounts` lists of one request. An amount can take one byte in the
+/// request, but cause two events and add two balances to the response.
 pub const LEG_AMOUNTS_MAX: usize = 100_000;
 /// The default page size of a list.
 pub const PAGE_SIZE_DEFAULT: usize = 100;
@@ -205,7 +206,7 @@ pub const PAGE_SIZE_DEFAULT: usize = 100;
 pub const PAGE_SIZE_MAX: usize = 1_000;
 /// The maximum number of an account's holds in one response.
 pub const HOLDS_MAX: usize = 1_000;
-/// The maximum number of names, and of numbers, that one request translates.
+/// The maximum number of account names in one `GetAccountNames` request. The same limit applies to account numbers.
 pub const NAME_LOOKUPS_MAX: usize = 1_000;
 /// The maximum number of balances per account in a list of accounts.
 pub const LISTED_BALANCES_MAX: usize = 100;
@@ -220,13 +221,15 @@ pub const TRACE_LOTS_MAX: usize = 1_000;
 /// The maximum number of lot movements in one response.
 pub const TRACE_MOVES_MAX: usize = 20_000;
 /// The maximum number of concurrent requirements calculations, cost roll-ups, trial balances and large statements.
-/// Further ones wait. Each uses a core and up to 1 GB. The same number again can read the archive.
+/// Further ones wait. Each uses a core and up to 1 GB. Calculations that read the archive have a separate limit of the
+/// same size.
 pub const CALCULATIONS_MAX: usize = 2;
 /// The default page size of a trial balance.
 pub const TRIAL_BALANCE_PAGE_DEFAULT: usize = 1_000;
 /// The maximum page size of a trial balance.
 pub const TRIAL_BALANCE_PAGE_MAX: usize = 10_000;
-/// The maximum number of balances that a trial balance covers, and of its rows. A cached row occupies 48 bytes.
+/// The maximum number of balances that a trial balance covers. The same limit applies to its rows. A cached row
+/// occupies 48 bytes.
 pub const TRIAL_BALANCE_ROWS_MAX: usize = 4_000_000;
 /// The maximum number of backdated and postdated entries that are recorded or dated in a statement's period. A cached
 /// entry occupies up to 80 bytes.
@@ -259,7 +262,8 @@ pub const ITEM_PAGE_BYTES: usize = 1 << 20;
 
 /// The number of daily values, summed over all items, after which a page of stock values ends.
 pub const VALUE_DAYS_MAX: usize = 50_000;
-/// The number of rows (items, causes and days) in the cached valuations of the history before feature level 3.
+/// The capacity of the cache of stock valuations for periods before feature level 3, in rows. Each item, cause and day
+/// in a valuation counts toward it.
 pub const CACHED_VALUE_ROWS_MAX: usize = 500_000;
 /// Requirements: the maximum number of planned orders in one response.
 pub const REQUIREMENT_ORDERS_MAX: usize = 100_000;
@@ -288,8 +292,9 @@ pub const CACHED_POSITIONS_MAX: usize = 200_000;
 pub const CONFLATION_INTERVAL: Duration = Duration::from_millis(250);
 /// The maximum length of a log filter, in bytes.
 pub const LOG_FILTER_BYTES_MAX: usize = 1_000;
-/// How long the error for a principal that is over its quota is delayed, so that immediate retries cost little. The
-/// principal loses no throughput, because the unused allowance of a second is available as a burst.
+/// How long the error for a principal that is over its quota is delayed, so that a client that retries immediately
+/// cannot overload the node. The delay costs the principal no throughput, because it can use up to one second of unused
+/// allowance as a burst.
 pub const QUOTA_PAUSE: Duration = Duration::from_millis(500);
 /// The maximum delay of a quota error in a session. Between [`QUOTA_PAUSE`] and this maximum, the delay lasts until the
 /// rate limit allows commands again. The maximum is below the 2 s after which clients consider a silent session dead.

@@ -41,7 +41,8 @@ pub async fn check_fields(commands: &[pb::Command], caller: &Caller, freshness: 
 }
 
 /// Applies [`check_fields`] to a forwarded session. A request that fails the check is forwarded without its commands.
-/// The leader refuses it in its turn, so the responses stay in order, and the follower then substitutes its own error.
+/// The leader refuses the empty request in request order, so the responses stay in order. The follower then replaces
+/// the leader's error with its own.
 #[derive(Debug, Clone, Default)]
 pub struct SessionFieldCheck(Arc<Mutex<Errors>>);
 
@@ -49,7 +50,8 @@ pub struct SessionFieldCheck(Arc<Mutex<Errors>>);
 struct Errors {
     /// The errors that await their responses, each with the index of its request in the session.
     pending: VecDeque<(usize, ApiError)>,
-    /// The error that ended the requests, so that none overtakes the retry.
+    /// The error at which forwarding stopped. No later request is forwarded, so that none overtakes the client's retry
+    /// of the failed request.
     last: Option<ApiError>,
 }
 
@@ -95,7 +97,7 @@ impl SessionFieldCheck {
         response
     }
 
-    /// Returns the error that ended the requests, if any.
+    /// Removes and returns the error at which forwarding stopped, if any.
     pub fn last_error(&self) -> Option<ApiError> {
         self.errors().last.take()
     }

@@ -105,7 +105,8 @@ impl ResponseBuilder {
                 }
             }
         }
-        // Only the results show how many legs a capture, an increase, a void or a reversal had.
+        // Each leg counts toward the rate limit, but the number of legs of a capture, an increase, a void or a reversal
+        // is known only from its result. Charge the difference now.
         if cost > meta.charged {
             caller.charge(cost - meta.charged);
         }

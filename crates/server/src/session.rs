@@ -207,8 +207,9 @@ impl Session {
         !self.drained && self.held.is_none()
     }
 
-    /// Returns whether a request must wait for earlier ones that are delayed by the archive. Accepting a timer command
-    /// stops the timer's renewals, so the timer could fire before the command is executed.
+    /// Returns whether a request with timer commands must wait, because earlier requests are waiting for the archive.
+    /// Accepting a timer command can stop the timer's renewals at once, so the timer could fire before the command is
+    /// executed.
     fn must_wait(&self, request: &pb::SessionRequest) -> bool {
         !self.queued.is_empty() && self.timers.may_be_stopped_by(&request.commands) && self.lane.is_delayed()
     }
@@ -233,7 +234,8 @@ impl Session {
             Ok(Some(request)) => match self.admission(request.commands.len()) {
                 Admission::Accepted => {
                     if self.timers.may_be_stopped_by(&request.commands) {
-                        // The coalesced requests may turn out to be delayed.
+                        // Queue the coalesced requests first. Only then is it known whether they must wait for the
+                        // archive, which `must_wait` checks.
                         self.queue();
                     }
                     if self.must_wait(&request) { self.held = Some(request) } else { self.accept(request) }
@@ -267,7 +269,8 @@ impl Session {
         let number = request.request_number;
         let span = self.commands.tracer.request(REQUEST, Some(Code::Cancelled));
         let span = span.map(|span| span.with_commands(request.commands.len()));
-        // The ledger checks the principal's roles, but does not know which token the session uses.
+        // The token must be checked here. The ledger checks the principal's roles, but does not know which token the
+        // session uses.
         let commands_max = self.commands.config.batch_commands_max;
         let validated = self.caller.check_token().and_then(|()| {
             let timers = self.timers.prepare(&mut request.commands, || self.caller.access_policy().level)?;
@@ -521,7 +524,9 @@ mod tests {
     fn each_request_gets_the_outcomes_of_its_own_commands() {
         let part = |index, first, count| {
             let stamp = Stamp { term: Term(1), index: LogIndex(index), time: Timestamp(9) };
-            Part { applied: Applied { stamp, effects: Arc::new(Effects::default()) }, first, count }
+            let now = counterfoil_machine::Instant::now();
+            let applied = Applied { stamp, effects: Arc::new(Effects::default()), timing: (now, now) };
+            Part { applied, first, count, proposed: now }
         };
         // Eight commands: five at the end of one proposal, and three at the start of the next.
         let mut parts = VecDeque::from([part(7, 10, 5), part(8, 0, 3)]);

@@ -30,8 +30,8 @@ struct ReadTimeout {
     limit: Duration,
     /// When the last response was sent. `None` once the client has polled for the next one.
     handed_out: Option<Instant>,
-    /// The position from which the client can resume. It follows the last response sent, which the client receives
-    /// before the error.
+    /// The position from which the client can resume: just after the last response sent. The client receives that
+    /// response before the slow-reader error.
     resume_from: Resume,
     /// Closes the connection of a client that never resumes reading.
     watched: Option<WatchdogGuard>,

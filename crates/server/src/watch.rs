@@ -80,7 +80,8 @@ impl Selection {
 
 impl Pick<pb::Record> for Selection {
     async fn pick(&mut self, mut records: Vec<Record>, items: &mut VecDeque<Item<pb::Record>>) -> Result<(), ApiError> {
-        // No part of a record matches unless the whole record does. Redaction may need the archive, so filter first.
+        // Filter before redacting, because redaction may read the archive. This drops no match: if the whole record
+        // does not match, its visible part cannot match either.
         records.retain(|record| self.filter.passes(record));
         let viewer = Viewer::of(&self.caller)?.prepared_for(&records, &self.reads, &self.history).await?;
         if viewer.reads_everything() {

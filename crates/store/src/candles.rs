@@ -50,7 +50,8 @@ impl Candle {
         Self::single(time, sequence, trade.price, trade.quantity, trade.notional)
     }
 
-    /// Creates the one-minute candle of a correction, which has the time and position of its original.
+    /// Creates the one-minute candle of a trade correction. The candle uses the time and the sequence of the original
+    /// trade that the correction replaces.
     #[must_use]
     pub fn of_correction(trade: &SettledTrade) -> Self {
         Self::single(trade.time, trade.original, trade.terms.price, trade.terms.quantity, trade.terms.notional)

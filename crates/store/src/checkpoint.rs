@@ -8,8 +8,9 @@ use counterfoil_core::archive::Horizons;
 use counterfoil_core::codec::{Decode, DecodeError, Encode, Input, Output};
 use counterfoil_core::types::{LogIndex, Sequence, Term};
 
-/// The flags in a checkpoint's first byte. Horizons are stored only once they have moved, which requires feature
-/// level 3, so earlier releases can read every checkpoint of a cluster that they can join.
+/// The flags in a checkpoint's first byte. The horizons are stored only if they are not zero, which requires feature
+/// level 3. An earlier release, which cannot decode horizons, can therefore read the checkpoints of any cluster whose
+/// feature level it supports.
 const HAS_POSITION: u8 = 1;
 const HAS_HORIZONS: u8 = 2;
 

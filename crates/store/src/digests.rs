@@ -60,9 +60,9 @@ impl Schedule {
     /// The interval between digests, in nanoseconds.
     pub const SPAN: u64 = 10_000_000_000;
 
-    /// Returns the records to hash after a proposal with timestamp `time`, given the number of `changed` records.
-    /// Shortly before a digest is due, each proposal hashes a share of them, because hashing all at once would cause a
-    /// pause.
+    /// Returns how many of the `changed` records to hash after a proposal with timestamp `time`. During the last 25% of
+    /// the interval, a share of the changed records is hashed after each proposal, because hashing all of them when the
+    /// digest is due would pause the apply thread.
     pub fn hash_work_after(&mut self, time: Timestamp, changed: usize) -> HashWork {
         let Some(last) = self.last.replace(time) else { return HashWork::Some(0) };
         if last.0 / Self::SPAN != time.0 / Self::SPAN {

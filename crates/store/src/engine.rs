@@ -120,7 +120,8 @@ pub struct Engine {
     dirs: DataDirs,
     /// The start time and the log position of the most recent state write.
     last_state_write: (Instant, Option<Position>),
-    /// The index runs of the most recent state write. Other runs make a write due even without new entries.
+    /// The index runs that the most recent state write references. If the runs have changed since then, for example
+    /// through a merge, another state write is due even if no entry was applied.
     written_runs: Weak<Vec<Arc<Run>>>,
     outgoing: Option<Outgoing>,
     /// Requested snapshots, each with the minimum log position that it must include.

@@ -122,7 +122,7 @@ pub enum StoreError {
         path: PathBuf,
     },
     /// The journal ends before the sequence that the state has reached.
-    #[error("the journal {} ends at sequence {have}, but the state is at {need}", path.display())]
+    #[error("the journal {} ends at sequence {have}, but the state is at sequence {need}", path.display())]
     JournalShort {
         /// The journal directory.
         path: PathBuf,
@@ -227,7 +227,8 @@ impl StoreError {
     }
 
     fn failed(what: &'static str, path: &Path, at: Option<u64>, source: io::Error) -> Self {
-        // The archive's file system reports its own errors.
+        // The file system that reads from the archive wraps a `StoreError` in its I/O errors. Return that error
+        // unchanged.
         if let Some(error) = source.get_ref().and_then(|inner| inner.downcast_ref::<Self>()) {
             return error.clone();
         }

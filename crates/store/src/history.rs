@@ -48,7 +48,7 @@ const fn history_key(topic: Topic) -> HistoryKey {
 }
 
 impl IndexReader {
-    /// Returns the events whose records the ledger would now read to reverse `original`.
+    /// Returns the sequences of the events whose journal records the ledger would read if it reversed `original` now.
     ///
     /// # Errors
     /// Returns an error if the index cannot be read.

@@ -1,9 +1,9 @@
 //! The storage layer: the data directory and backups.
 //!
-//! [`log`] is the write-ahead log. It stores the Raft entries and the vote, and is the source of truth until it is
-//! purged. [`journal`] stores every record that the core produces, until it moves to the [`archive`].
-//! [`identity`] records which node owns the
-//! data directory, and [`fencing`] whether a recovery has replaced its cluster.
+//! [`log`] is the write-ahead log. It stores the Raft entries and the vote, and is the source of truth for each entry
+//! until that entry is purged. [`journal`] stores every record that the core produces, until the record moves to the
+//! [`archive`]. [`identity`] records which node owns the data directory, and [`fencing`] whether a recovery has
+//! replaced that node's cluster.
 //!
 //! The store's own files are accessed through [`mod@file`], so that tests can substitute a simulated disk. sled (the
 //! state database) and the backup target bypass it and do their own I/O.
@@ -63,8 +63,8 @@ use counterfoil_core::types::{LogIndex, Term};
 /// The subdirectory of the data directory that is used for test restores of backups.
 pub const TRIAL: &str = "trial";
 
-/// Removes the files that interrupted startups, snapshots, uploads and test restores left in a data directory, for example when
-/// the disk was full. Completes an interrupted snapshot installation that was already committed.
+/// Removes the files that interrupted startups, snapshots, uploads and test restores left in a data directory, for
+/// example when the disk was full. Also completes an interrupted snapshot installation that was already committed.
 ///
 /// # Errors
 /// Returns an error if I/O fails.
@@ -72,7 +72,7 @@ pub fn remove_unfinished(disk: &Disk, dir: &Path) -> Result<(), StoreError> {
     let dirs = recovery::DataDirs::of(dir);
     snapshot::staging::settle(disk, &dirs)?;
     let recovery::DataDirs { state, snapshots, .. } = dirs;
-    for scratch in [TRIAL, archive::upload::SCRATCH].map(|name| dir.join(name)) {
+    for scratch in [TRIAL, archive::upload::SCRATCH, archive::upload::REPAIR_SCRATCH].map(|name| dir.join(name)) {
         if disk.exists(&scratch)? {
             disk.remove_dir_all(&scratch)?;
         }

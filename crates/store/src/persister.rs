@@ -24,7 +24,8 @@ const MERGE_PAUSE_FACTOR: u32 = 2;
 /// The maximum pause, so that one slow disk operation does not stall a merge.
 const MERGE_PAUSE_MAX: Duration = Duration::from_millis(100);
 
-/// The interval at which an idle persister checks whether index runs can be reduced to keys, or their files removed.
+/// The interval at which an idle persister checks whether index runs of archived history can be rewritten as key runs
+/// (which keep only command ids and reversals), and whether unused run files can be removed.
 const IDLE_INTERVAL: Duration = Duration::from_secs(1);
 
 /// A write job for the journal or the index.

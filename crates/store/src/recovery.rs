@@ -12,7 +12,8 @@
 //!
 //! Once the journal has been pruned, a state is usable only if its archive horizon is at or after the journal's base,
 //! because replaying the log reads the records after that horizon. The command ids up to the base cannot be rebuilt
-//! from the journal. If their runs are lost, they are fetched from the archive, which recovery reads in no other case.
+//! from the journal. If the index runs that hold those ids are lost, recovery fetches the ids from the archive. That is
+//! the only case in which recovery reads the archive.
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -106,7 +107,7 @@ pub(crate) fn recover(dirs: &DataDirs, options: &EngineOptions) -> Result<Recove
         let ledger = ledger.map_or_else(|| restore(&image, &dirs.snapshots), Ok)?;
         if ledger.sequence() != checkpoint.sequence {
             let reason = format!(
-                "the ledger is at sequence {}, but its checkpoint is at {}",
+                "the ledger is at sequence {}, but its checkpoint is at sequence {}",
                 ledger.sequence(),
                 checkpoint.sequence
             );
@@ -123,7 +124,8 @@ pub(crate) fn recover(dirs: &DataDirs, options: &EngineOptions) -> Result<Recove
         let (mut index, mut files, is_rebuilt) = open_index(dirs, options, names.as_deref(), &checkpoint, pruned)?;
         let error = match index_journal(dirs, &mut index, &mut files, is_rebuilt, &journal, checkpoint.sequence) {
             Ok(()) => {
-                // If the newest snapshot was corrupt, the one before it may need history that this node cannot send.
+                // If the newest snapshot was corrupt, the latest snapshot is now an older one. Do not offer it to other
+                // nodes if they would also need journal records or command ids that this node has already pruned.
                 let first_key = index.runs().first().map_or(pruned.plus(1), |run| run.name().first);
                 snapshots.retain_latest(|it| it.horizons.records >= pruned && it.horizons.keys.plus(1) >= first_key);
                 return Ok(RecoveredStore {
@@ -285,7 +287,8 @@ fn abandon_state(dirs: &DataDirs, options: &EngineOptions) -> Result<(), StoreEr
     Ok(())
 }
 
-/// Opens the journal and truncates it to a candidate state, provided that it has all records that the state can read.
+/// Opens the journal and truncates it to a candidate state. Fails if the journal is missing records that the state may
+/// read.
 fn open_journal(dirs: &DataDirs, options: &EngineOptions, candidate: &mut Base) -> Result<Journal, StoreError> {
     let (disk, Checkpoint { sequence, horizons, .. }) = (&options.disk, candidate.checkpoint.clone());
     let start = match JournalBase::read(disk, &dirs.journal) {
@@ -317,7 +320,8 @@ fn open_journal(dirs: &DataDirs, options: &EngineOptions, candidate: &mut Base) 
 }
 
 /// Opens the index runs on disk for a state whose journal has been pruned up to the event `pruned`. Uses the runs in
-/// `names` if possible, and otherwise salvages the intact runs in the directory. Also returns whether it had to salvage.
+/// `names` if possible, and otherwise salvages the intact runs in the directory. Also returns whether salvaging was
+/// necessary.
 fn open_index(
     dirs: &DataDirs,
     options: &EngineOptions,

@@ -328,8 +328,8 @@ fn quarantine_dir_name(number: u64, now_ms: u64) -> String {
     format!("{QUARANTINE_PREFIX}{}-{number}", time.format("%Y%m%dT%H%M%SZ"))
 }
 
-/// Returns the directories whose files are moved to the quarantine directory. The index and the state are not among
-/// them, because they can be rebuilt.
+/// Returns the directories whose files are moved to the quarantine directory. The index and the state are not moved
+/// there, because they can be rebuilt.
 fn dirs(dir: &Path, scope: Scope) -> Vec<(&'static str, PathBuf)> {
     let DataDirs { journal, snapshots, .. } = DataDirs::of(dir);
     let mut dirs = vec![(LOG, dir.join(LOG))];

@@ -125,7 +125,8 @@ impl StateStore {
         }
         note_attempt(disk, directory, number)?;
         let opened = guarded(&database, || Self::open_database(disk, directory, number)?.load());
-        // The count is for attempts that never return. An error such as a full disk must not add up to corruption.
+        // Reset the count of open attempts even if this attempt failed. The count is only meant to detect attempts that
+        // crash or hang. Repeated ordinary errors, such as a full disk, must not get the database treated as corrupt.
         let cleared = disk.remove_file(&directory.join(OPENING));
         let opened = opened?;
         cleared?;

@@ -3,7 +3,8 @@
 //! Verification collects problems instead of stopping at the first. The log and the journal are opened through
 //! [`dry_run`](crate::dry_run). The state database is copied first, because sled cannot open it without writing.
 //!
-//! Only local history is verified. In a pruned journal, each balance's first posting provides its starting value.
+//! Only local history is verified. If the journal has been pruned, the starting value of each balance is derived from
+//! its first local posting.
 
 use std::collections::HashMap;
 use std::path::{Path, PathBuf};
@@ -195,12 +196,13 @@ pub fn verify_data_dir(disk: &Disk, dir: &Path) -> Result<VerifyReport, StoreErr
     let (ledger, names) = state.unwrap_or_default();
     let (have, need) = (journal.last().unwrap_or_default(), ledger.sequence());
     if have < need {
-        report.add(&dirs.journal, format!("the journal ends at event {have}, but the state is at {need}"));
+        report.add(&dirs.journal, format!("the journal ends at event {have}, but the state is at event {need}"));
     }
     let base = journal.base();
     check_volumes(&mut report, &journal, &dirs.journal);
     if ledger.horizons().records < base.last {
-        // Startup does not use this state, which is older than a snapshot that was installed just before shutdown.
+        // The stored state needs records that have been pruned. That is harmless if a newer snapshot, installed just
+        // before shutdown, does not need them, because startup then uses that snapshot.
         if newest.is_none_or(|newest| newest.horizons.records < base.last) {
             let problem = format!(
                 "the journal was pruned up to event {}, and no state database or snapshot is recent enough \
@@ -342,7 +344,10 @@ fn check_ledger(report: &mut VerifyReport, file: &Path, ledger: &Ledger, checkpo
     }
     let sequence = checkpoint.sequence;
     if ledger.sequence() != sequence {
-        report.add(file, format!("the ledger is at event {}, but its checkpoint is at {sequence}", ledger.sequence()));
+        report.add(
+            file,
+            format!("the ledger is at event {}, but its checkpoint is at event {sequence}", ledger.sequence()),
+        );
     }
     if let Err(broken) = ledger.check_invariants() {
         report.add(file, broken.to_string());
@@ -454,12 +459,12 @@ fn compare_balances(report: &mut VerifyReport, file: &Path, ledger: &Ledger, tot
         let found = balance.map_or((Amount(0), Amount(0)), |balance| (balance.posted, balance.reserved));
         if found != (*posted, *reserved) {
             let (has, held) = found;
-            report.add(file, format!("account {account}, asset {asset}: {has} posted and {held} reserved, but the postings sum to {posted} and {reserved}"));
+            report.add(file, format!("account {account}, asset {asset}: the balance is {has} posted and {held} reserved, but the postings sum to {posted} posted and {reserved} reserved"));
         }
         report.balances_compared += 1;
     }
     if totals.pruned > Sequence(0) {
-        // All postings of a balance may have been pruned.
+        // Skip the remaining check: a balance may have no local postings, because all of them were pruned.
         return;
     }
     let mut after = None;
@@ -509,13 +514,16 @@ fn check_index(
         facts.commands += run.command_count();
     }
     if after < totals.pruned {
-        report
-            .add(directory, format!("the index ends at event {after}, before the journal's base at {}", totals.pruned));
+        report.add(
+            directory,
+            format!("the index ends at event {after}, but the journal is pruned up to event {}", totals.pruned),
+        );
     }
     let whole = facts.runs == names.len() as u64;
     if whole && (entries, commands) != (totals.entries, totals.commands) {
         let reason = format!(
-            "the index has {entries} entries and {commands} commands, but the journal implies {} and {}",
+            "the index has {entries} entries and {commands} commands, but the journal implies {} entries and {} \
+             commands",
             totals.entries, totals.commands
         );
         report.add(directory, reason);

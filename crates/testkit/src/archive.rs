@@ -1,4 +1,5 @@
-//! The parts of the archiver and of the leader's server that a [`Bench`] needs. Its records serve as the archive.
+//! Simulates, for a [`Bench`], the work of the archiver and of the leader's server. The bench's own list of journal
+//! records stands in for the archive.
 
 use std::collections::BTreeMap;
 
@@ -12,7 +13,7 @@ use counterfoil_core::types::Sequence;
 use crate::bench::Bench;
 
 impl Bench {
-    /// Returns a volume with all events after the last volume.
+    /// Returns the next archive volume, which covers all events that are not in an earlier volume.
     pub fn next_volume(&self) -> Box<Volume> {
         let previous = self.ledger.volumes().last().copied().unwrap_or_default();
         Box::new(Volume {

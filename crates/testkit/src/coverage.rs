@@ -245,7 +245,8 @@ pub fn interesting() -> Vec<String> {
     ]
     .map(str::to_owned)
     .to_vec();
-    // Short sequences do not reach the match limit. The reasons from `MarketAmended` on require other kinds of command.
+    // Short sequences do not reach the match limit. `MarketAmended` and the cancel reasons declared after it require
+    // other kinds of command.
     let rare = [CancelReason::MatchLimit, CancelReason::OutOfRange];
     let reasons =
         CancelReason::ALL.iter().filter(|reason| !rare.contains(reason) && **reason < CancelReason::MarketAmended);

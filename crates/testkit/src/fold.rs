@@ -138,7 +138,7 @@ impl Order {
 /// The state rebuilt from the journal.
 #[derive(Debug, Clone, Default)]
 pub struct Fold {
-    /// The horizons, which no event reports.
+    /// The archive horizon and the key horizon. No event reports them.
     pub horizons: Horizons,
     /// The ledger's feature level.
     pub level: u32,
@@ -200,7 +200,8 @@ impl Fold {
         match (command.map(|command| &command.body), record.events.first().map(|event| &event.body)) {
             // A timer record that starts with a phase change comes from a schedule or from the end of an auction.
             (None, Some(EventBody::MarketPhaseSet(set))) if self.level < 3 => self.pass(set, self.time),
-            // With suspensions and delayed ends, a record does not show which change was due. The model checks that.
+            // From feature level 3, suspensions and delayed auction ends mean that a record does not show which
+            // scheduled change caused it. The comparison with the reference model checks that instead.
             (None, Some(EventBody::MarketPhaseSet(_) | EventBody::AuctionExtended(_))) => {
                 self.schedule.retain(|(_, at), _| *at > self.time);
             }

@@ -222,7 +222,8 @@ pub struct Swarm {
     pub price_span: u64,
     /// The usual maximum size of an order, in lots.
     pub lots_max: u64,
-    /// Each trader's initial balance of each asset, in the smallest unit.
+    /// Each trader's initial balance of each asset, in the smallest unit. If `huge` is set, every trader except the
+    /// first gets a quarter of this amount.
     pub wealth: i64,
     /// Whether to also generate prices, quantities and amounts near the limits of their types.
     pub huge: bool,
@@ -309,8 +310,8 @@ impl Swarm {
         swarm
     }
 
-    /// Creates a configuration for `seed` in which the trading features meet often: it has most kinds of trading
-    /// command, usually one market, and less often production.
+    /// Creates a configuration for `seed` in which the trading features often interact: it has most kinds of trading
+    /// command and usually only one market, and it has production commands less often than [`Self::new`] does.
     pub fn trading(seed: u64) -> Self {
         let rng = &mut Rng::new(seed.wrapping_mul(5));
         let mut swarm = Self::new(seed);
@@ -327,7 +328,7 @@ impl Swarm {
         swarm
     }
 
-    /// Enables most kinds of market administration and trade capture, and the order terms that came with them.
+    /// Enables most kinds of market administration and trade capture, and the order terms of the same feature level.
     pub fn add_venue(&mut self, rng: &mut Rng) {
         if !self.has_venue() {
             let kinds = VenueKind::ALL.into_iter().filter(|(kind, _)| *kind == VenueKind::Wait || rng.chance(75));

@@ -97,7 +97,7 @@ impl From<Workload> for counterfoil_chaos::Workload {
 
 #[derive(Debug, Clone, clap::Args)]
 pub struct Args {
-    /// Faults to inject
+    /// Faults to inject; `all` injects every fault that the target supports, except `upgrade`
     #[arg(long, value_enum, default_value = "all")]
     scenario: Scenario,
     /// Duration in seconds; the test continues until each kind of fault has been injected
@@ -137,7 +137,7 @@ pub struct Args {
     /// Configuration of the started nodes, such as timeouts
     #[command(flatten)]
     source: ConfigSource,
-    /// Executable of an earlier version; the nodes that the test starts run it at first
+    /// Executable of an earlier version. The test starts its nodes with this executable instead of the current one
     #[arg(long, value_name = "FILE", conflicts_with_all = ["dev", "compose", "endpoint"])]
     old_binary: Option<PathBuf>,
     /// Test the running `counterfoil dev` cluster in this directory

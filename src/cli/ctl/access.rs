@@ -85,7 +85,7 @@ pub enum Verb {
 #[derive(Debug, clap::Args)]
 #[group(skip)]
 pub struct Right {
-    /// Principal name, as it appears in the client certificate
+    /// Principal name: the name in the client certificate, or the name that the token was created for
     name: String,
     /// Role
     #[arg(ignore_case = true, value_enum)]
@@ -112,8 +112,7 @@ pub struct Over {
     /// Scope the role to one plant (name or id)
     #[arg(long)]
     plant: Option<String>,
-    /// Scope the role to every scope in which this other principal has the same role; the other principal acts as a
-    /// group
+    /// Scope the role to wherever this other principal has the same role. The other principal thus acts as a group
     #[arg(long, value_name = "NAME")]
     same_as: Option<String>,
 }
@@ -266,8 +265,8 @@ impl Context {
         output.join("\n")
     }
 
-    /// Formats a permission as its role and scope. The text in CSV output must not change, so it has no account
-    /// names.
+    /// Formats a permission as its role and scope. CSV and XLSX output identifies an account only by its number,
+    /// because that text must not change between releases.
     async fn format_right(&mut self, right: &api::Right, prefixes: &[api::NamePrefix]) -> String {
         use api::right::Over;
         let over = match right.over {

@@ -83,7 +83,7 @@ pub enum Verb {
         /// Maximum total reserved amount, checked when an order is placed
         #[arg(long, default_value = "0", hide_default_value = true)]
         open_max: String,
-        /// Maximum position: the balance plus everything that the account's open orders would buy
+        /// Maximum position: the account's balance plus the quantity that its open orders would buy
         #[arg(long, default_value = "0", hide_default_value = true)]
         position_max: String,
         #[command(flatten)]

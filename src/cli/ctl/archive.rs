@@ -13,7 +13,8 @@ use crate::client::format::{bytes, duration};
 pub enum Verb {
     /// Show the archive's status, as reported by the first node that responds
     Status,
-    /// Set how long command ids stay in use. After that, a retry of an archived command is executed again
+    /// Set how long the ledger remembers command ids (idempotency keys). It forgets the ids of archived commands that
+    /// are older than this window, and executes a retry of such a command as a new command
     KeyWindow {
         /// Duration such as 30d or 12h, at least 10s, or "unlimited"
         #[arg(value_parser = key_window)]

@@ -32,7 +32,8 @@ pub struct Import {
     /// Check the files against the ledger and show what would be added, without changing anything
     #[arg(long)]
     dry_run: bool,
-    /// Name of these books in the transactions' keys. Give files with unrelated transactions different labels
+    /// Label that becomes part of each transaction's idempotency key. Use different labels for files with unrelated
+    /// transactions
     #[arg(long, default_value = "books")]
     label: String,
     /// Asset of the amounts that have no currency
@@ -41,16 +42,19 @@ pub struct Import {
     /// Asset that a currency symbol means, such as '$=CAD' (repeatable)
     #[arg(long = "symbol", value_name = "SYMBOL=CODE", value_parser = pair)]
     symbols: Vec<(String, String)>,
-    /// Create a currency if it does not exist, such as CHF=2 (repeatable)
+    /// Create a currency with this code and number of decimal places, such as CHF=2, unless it exists (repeatable)
     #[arg(long = "new-asset", value_name = "CODE=DECIMALS", value_parser = new_asset)]
     new_assets: Vec<(String, u32)>,
-    /// Account that balances currency exchanges without conversion postings; opened as an issuer
+    /// Account that takes the difference in each currency when a currency exchange does not balance; opened as an
+    /// issuer
     #[arg(long, value_name = "NAME")]
     conversion_account: Option<String>,
-    /// Open the accounts at or below this name as issuers, which may permanently go below zero (repeatable)
+    /// Open the accounts at or below this name as issuers. An issuer may go below zero, and this cannot be changed
+    /// later (repeatable)
     #[arg(long = "issuer", value_name = "NAME")]
     issuers: Vec<String>,
-    /// Account type for a value of the type column or a first name segment, such as customers=liability (repeatable)
+    /// Map a word to an account type, such as customers=liability. The word is a value in the type column or the first
+    /// segment of an account name (repeatable)
     #[arg(long = "type", value_name = "WORD=TYPE", value_parser = account_type)]
     types: Vec<(String, AccountType)>,
     /// Store this column of either file as metadata (repeatable)
@@ -65,16 +69,17 @@ pub struct Import {
     /// Round amounts that have more decimal places than their asset
     #[arg(long)]
     round: bool,
-    /// Column mapping for the journal, such as date=Datum,amount=Betrag. An empty heading ignores the field
+    /// Column mapping for the journal, such as date=Datum,amount=Betrag. With an empty heading, as in side=, the field
+    /// is not read
     #[arg(long, value_name = "FIELD=HEADING", value_delimiter = ',', value_parser = pair, requires = "transactions")]
     columns: Vec<(String, String)>,
     /// Column mapping for the chart of accounts, such as name=Konto,type=Art
     #[arg(long, value_name = "FIELD=HEADING", value_delimiter = ',', value_parser = pair, requires = "accounts")]
     account_columns: Vec<(String, String)>,
-    /// Worksheet with the journal, if several fit
+    /// Worksheet that contains the journal; required if several worksheets look like a journal
     #[arg(long, value_name = "NAME", requires = "transactions")]
     sheet: Option<String>,
-    /// Worksheet with the chart of accounts, if several fit
+    /// Worksheet that contains the chart of accounts; required if several worksheets look like one
     #[arg(long, value_name = "NAME", requires = "accounts")]
     account_sheet: Option<String>,
     /// Character encoding of text files that are not UTF-8, such as windows-1251

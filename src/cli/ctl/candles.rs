@@ -45,8 +45,8 @@ impl TypedValueParser for IntervalParser {
 pub struct Args {
     /// Market symbol or id
     market: String,
-    /// Duration of each candle: a listed value, or any minutes or hours that divide a day evenly, such as 2h. Days
-    /// start at midnight UTC, and weeks on Monday
+    /// Duration of each candle: a listed value, or any number of minutes or hours that divides a day evenly, such as
+    /// 2h. Days start at midnight UTC, and weeks on Monday
     #[arg(long, value_parser = IntervalParser, default_value = "1h")]
     interval: u32,
     /// Stream candle updates until interrupted; starts with the current candle unless --from is given

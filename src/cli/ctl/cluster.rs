@@ -177,10 +177,15 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
         Verb::Transfer { node } => {
             let request = api::TransferLeadershipRequest { node_id: node };
             let response = client.transfer_leadership(request).await?;
-            if context.printed_json(&response)? {
-                return Ok(());
+            let leader = response.leader_id;
+            if !context.printed_json(&response)? {
+                print(&format!("node {leader} is the leader"))?;
             }
-            print(&format!("node {} is the leader", response.leader_id))
+            if node != 0 && node != leader {
+                let advice = "check it with `ctl cluster status`, then retry";
+                return Err(CliError::Check(format!("node {node} did not become the leader: {advice}")));
+            }
+            Ok(())
         }
     }
 }

@@ -24,17 +24,19 @@ pub struct Disassemble {
     /// Work order that made the products; required if several orders made them from different parts
     #[arg(long, value_name = "ID", value_parser = clap::value_parser!(u64).range(1..))]
     work_order: Option<u64>,
-    /// Prefer the work orders that used the bill of materials in effect on this date; if no work order made the
-    /// products, recover that bill's components, excluding losses, setup quantities and optional lines
+    /// If several work orders made the products, prefer those that used the bill of materials in effect on this date.
+    /// If no work order made them, recover the components of that bill of materials, without its losses, setup
+    /// quantities and optional lines
     #[arg(long, value_parser = dates::parse, value_name = "DATE", conflicts_with = "recovered")]
     as_made_on: Option<i32>,
-    /// A recovered component, such as WHEEL=4 or GLUE=0.5,lot=G-9 (repeatable) [default: everything that was built in]
+    /// Component to return to stock, such as WHEEL=4 or GLUE=0.5,lot=G-9 (repeatable) [default: all components that the
+    /// products contain]
     #[arg(long, value_name = "ITEM=QUANTITY[,lot=LOT]")]
     recovered: Vec<String>,
-    /// The lot that a component returns to, if it was built in from several lots (repeatable)
+    /// Lot to return a component to, if production used several lots of that component (repeatable)
     #[arg(long, value_name = "LOT")]
     part_lot: Vec<String>,
-    /// Release the parts of a blocked product instead of quarantining them, with this reason code
+    /// Do not quarantine the parts recovered from an expired or quarantined product, and record this reason code
     #[arg(long, value_name = "REASON")]
     release: Option<String>,
     #[command(flatten)]
@@ -60,7 +62,8 @@ pub async fn run(context: &mut Context, args: Disassemble) -> Result<(), CliErro
     }
     let product = Some(api::Material { component_id, quantity, lot: args.lot.clone() });
     let mut disassemble = api::Disassemble { location_id, product, recovered };
-    // The parts depend on the stock, which the first attempt has changed, so a retry cannot derive them again.
+    // A retry cannot derive the parts again, because they depend on the stock, and the first attempt has changed the
+    // stock.
     if let Some(result) = earlier_result(context, &args, &disassemble).await? {
         return context.report(&api::CommandResult { duplicate: true, ..result }, None).await;
     }
@@ -85,8 +88,8 @@ pub async fn run(context: &mut Context, args: Disassemble) -> Result<(), CliErro
     Ok(())
 }
 
-/// Returns the result of the command with this key, if it was a successful disassembly that agrees with `given`
-/// and the options. The record does not name the work order.
+/// Returns the result of the command with this key, if it was a successful disassembly that agrees with `given` and the
+/// options. `--work-order` is not compared, because the command's record does not name the work order.
 async fn earlier_result(
     context: &Context,
     args: &Disassemble,
@@ -126,7 +129,8 @@ async fn find_products(
 ) -> Result<Products, CliError> {
     let mut products = Products { lot: args.lot.clone(), ..Products::default() };
     let plants = plants_from(context, location_id).await?;
-    // If the parts do not depend on a work order, the command is sent, and the ledger rejects it.
+    // Handles a failed lookup. With `--as-made-on` or `--recovered`, the parts are known without a work order, so the
+    // command is sent anyway and the ledger validates it. Otherwise the failure is a usage error.
     let unavailable = |products, option, reason: &str| {
         let has_parts = args.as_made_on.is_some() || !args.recovered.is_empty();
         if has_parts { Ok(products) } else { Err(CliError::Usage { option, reason: reason.to_owned() }) }
@@ -194,7 +198,8 @@ async fn find_products(
     }
 }
 
-/// Returns the plants that the caller may read, starting with the location's. Returns none if it is not a location.
+/// Returns the plants that the caller may read, starting with the location's plant. Returns an empty list if
+/// `location_id` is not a location of any of them.
 async fn plants_from(context: &Context, location_id: u64) -> Result<Vec<u32>, CliError> {
     let (mut plants, mut page) = (Vec::new(), api::Page::default());
     loop {
@@ -211,7 +216,8 @@ async fn plants_from(context: &Context, location_id: u64) -> Result<Vec<u32>, Cl
     Ok(plants.into_iter().filter(|_| has_location).map(|(_, id)| id).collect())
 }
 
-/// Returns the compositions from the first of the plants that made the products, or `None` if the node is too old.
+/// Returns the products' compositions (the parts that work orders built into them) from the first plant in `plants`
+/// that has any. Returns `None` if the node is too old to report compositions.
 async fn compositions(
     context: &Context,
     plants: &[u32],
@@ -285,7 +291,7 @@ async fn built_in(
         };
         if parts.is_empty() {
             let reason =
-                format!("{orders} built no recoverable part into this quantity; use `inventory scrap` instead");
+                format!("this quantity has no recoverable parts, according to {orders}; use `inventory scrap` instead");
             return Err(CliError::Usage { option: "--quantity", reason });
         }
         return Ok(parts);

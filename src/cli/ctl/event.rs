@@ -29,8 +29,8 @@ const NEIGHBOURS: [&str; 4] = ["line", "work_order", "purchase", "describe"];
 /// Events that create an entity. The entity's id is printed as a number, because the event also contains the entity's
 /// name.
 const CREATIONS: [&str; 3] = ["asset_created", "market_created", "plant_defined"];
-/// Events that are printed as their audit sentences, because their fields are rates, long lists, or mean something
-/// when they are unset.
+/// Events that are printed with the wording of the audit trail instead of field by field. Their fields hold rates or
+/// long lists, or are significant even when they are unset.
 const SENTENCES: [&str; 7] = [
     "key_window_set",
     "market_amended",

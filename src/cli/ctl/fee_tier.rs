@@ -22,7 +22,7 @@ pub enum Verb {
         #[command(flatten)]
         key: Key,
     },
-    /// Remove a tier's rates for one market, or its rates for all other markets
+    /// Remove a tier's rates for one market or, without --market, the tier's default rates
     Remove {
         #[command(flatten)]
         entry: Entry,
@@ -66,7 +66,8 @@ pub enum Verb {
 pub struct Entry {
     /// Tier name: up to 24 ASCII characters without spaces
     tier: String,
-    /// Market symbol or id [default: every market for which the tier has no rates of its own]
+    /// Market symbol or id. Without this option, the command applies to the tier's default rates, which cover every
+    /// market for which the tier has no specific rates
     #[arg(long)]
     market: Option<String>,
 }

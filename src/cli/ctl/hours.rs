@@ -61,7 +61,7 @@ pub struct Args {
     /// Remove a half day from the stored calendar (repeatable)
     #[arg(long, value_name = "DATE", value_parser = date, value_delimiter = ',', conflicts_with_all = ["open", "none"])]
     remove_early_close: Vec<Date>,
-    /// Extend the schedule of the stored calendar to one year from now
+    /// Extend the market's schedule to one year from now, using its stored calendar
     #[arg(long, conflicts_with_all = ["open", "none", "until"])]
     renew: bool,
     /// Last day of the schedule [default: one year from now for new hours, otherwise unchanged]
@@ -122,7 +122,8 @@ pub async fn run(context: &mut Context, args: Args) -> Result<(), CliError> {
         false => command(&args, &basis)?,
     };
     match context.execute(args.key.clone(), Body::SetTradingHours(Box::new(set.clone()))).await {
-        // At an older feature level, the schedule would start a break but never end it.
+        // Below feature level 3, fall back to `SetMarketSchedule`, but only for hours without breaks. At that level, a
+        // schedule would start a break but never end it.
         Err(CliError::Client(ClientError::Refused(error)))
             if error.is_unsupported_command() && args.breaks.is_empty() =>
         {

@@ -137,7 +137,8 @@ pub struct Receive {
     /// --quantity is in packs [default: the average cost]
     #[arg(long)]
     price: Option<String>,
-    /// Sequence of the delivery that the goods return from; they come back at that delivery's cost
+    /// For returned goods: the sequence number of the event that delivered them. The goods are received at that
+    /// delivery's cost
     #[arg(long, value_name = "SEQUENCE", conflicts_with = "price", value_parser = clap::value_parser!(u64).range(1..))]
     return_of: Option<u64>,
     #[command(flatten)]
@@ -277,7 +278,8 @@ async fn receive(context: &mut Context, args: Receive) -> Result<(), CliError> {
 }
 
 /// Returns the terms to send with a receipt, or `None` if the plain receipt suffices. Below feature level 3 a receipt
-/// cannot carry an expiry date, so the date is checked and set here first.
+/// cannot carry an expiry date, so this function first sets the lot's expiry date with a separate command, and fails if
+/// the lot has a different date.
 pub async fn receipt_terms(
     context: &mut Context,
     key: &Key,
@@ -307,7 +309,8 @@ pub async fn receipt_terms(
     Ok(None)
 }
 
-/// Returns whether a receipt retries one that was sent without its terms, because the cluster was below feature level 3.
+/// Returns whether this receipt is a retry whose first attempt was sent without terms, because the cluster was then
+/// below feature level 3.
 async fn repeats_plain_receipt(
     context: &Context,
     key: &Key,

@@ -39,11 +39,12 @@ pub enum Verb {
         #[command(flatten)]
         key: Key,
     },
-    /// Release a lot from quarantine, or for use in one work order
+    /// Release a lot from quarantine, either completely or only for use in one work order
     Release {
         #[command(flatten)]
         lot: LotArgs,
-        /// Release only the units issued to this work order, so that they do not block its products
+        /// Release only the units that were issued to this work order, so that they do not block the products made from
+        /// them
         #[arg(long, value_name = "ID")]
         work_order: Option<u64>,
         /// Reason code: 1 to 24 characters, no spaces
@@ -99,7 +100,7 @@ impl LotArgs {
 }
 
 pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
-    // The lookups for notes follow a command that succeeded, so their failure is not an error.
+    // The notes require lookups after the command has succeeded, so a failed lookup is not reported as an error.
     match verb {
         Verb::Expiry { lot, day, never: _, key } => {
             let asset_id = lot.set(context, key, day.map_or(Change::NeverExpires(true), Change::ExpiresDay)).await?;
@@ -165,7 +166,8 @@ fn joined(named: &[String], count: usize) -> String {
     format!("{}{more}", named.join(", "))
 }
 
-/// Notes the lots that a command quarantined as a side effect. `inventory expiry` has a note of its own.
+/// Prints a note that lists the lots that a command quarantined as a side effect. `SetLot` commands are skipped,
+/// because `inventory expiry` prints its own note.
 pub async fn note_quarantined(context: &mut Context, result: &api::CommandResult, body: Option<&Body>) {
     if result.quarantined.is_empty() || matches!(body, Some(Body::SetLot(_))) {
         return;
@@ -181,7 +183,7 @@ pub async fn note_quarantined(context: &mut Context, result: &api::CommandResult
     ));
 }
 
-/// Notes the goods that contain a quarantined lot and are not quarantined themselves.
+/// Prints a note that lists the goods that contain a quarantined lot but are not quarantined themselves.
 async fn note_products(context: &mut Context, recall: &api::GetRecallResponse) {
     let terms = recall.lots.iter().filter_map(|lot| lot.terms.as_ref());
     let free: Vec<_> = terms.filter(|terms| !terms.quarantined).collect();
@@ -198,7 +200,7 @@ async fn note_products(context: &mut Context, recall: &api::GetRecallResponse) {
     note_untracked(context, &recall.untracked).await;
 }
 
-/// Notes the goods that a recall can neither follow nor block.
+/// Prints a note that lists the goods that a recall cannot trace or block, because they are not lot-tracked.
 async fn note_untracked(context: &mut Context, untracked: &[api::UntrackedGoods]) {
     let mut named = Vec::new();
     for goods in untracked.iter().take(NAMED_MAX) {

@@ -34,7 +34,7 @@ pub enum Verb {
         /// New reference price
         price: String,
     },
-    /// Set or show how auctions end. Setting one rule resets the omitted rules to their defaults
+    /// Set or show how auctions end. Setting any rule resets the rules that you omit to their defaults
     AuctionRules(Rules),
 }
 
@@ -74,7 +74,8 @@ pub struct Amend {
 
 #[derive(Debug, clap::Args)]
 pub struct Rules {
-    /// Duration of the extension when the auction price is outside the bands [default: the --auction of `market bands`]
+    /// Seconds by which an auction is extended if its price is outside the price bands [default: the --auction of
+    /// `market bands`]
     #[arg(long, value_name = "SECONDS")]
     extension: Option<u32>,
     /// Maximum number of extensions of one auction [default: 3]
@@ -86,7 +87,8 @@ pub struct Rules {
     /// Secret number from which the random delays are derived; required with --id or --key [default: random]
     #[arg(long, value_name = "NUMBER", requires = "random_end")]
     seed: Option<u64>,
-    /// Break the last tie between auction prices with the limit price that is nearest to the reference price
+    /// If several auction prices are equally good, choose the limit order price that is nearest to the reference price.
+    /// By default, the auction price can lie between the orders' prices
     #[arg(long)]
     nearest_limit: bool,
     #[command(flatten)]

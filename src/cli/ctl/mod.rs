@@ -24,6 +24,7 @@ mod fee_tier;
 mod hidden;
 mod hours;
 mod inventory;
+mod json_pages;
 mod keys;
 mod lots;
 mod market;
@@ -75,6 +76,26 @@ enum Output {
     Csv,
     /// Excel workbook (lists only); redirect the output to a file
     Xlsx,
+}
+
+impl Output {
+    /// Converts a message to this JSON format.
+    fn to_json<M: Message>(self, message: &M) -> Value {
+        match self {
+            Self::Protojson => crate::http::json::to_json(message),
+            Self::Table | Self::Json | Self::Csv | Self::Xlsx => to_json(message),
+        }
+    }
+
+    /// Returns a field's key in this JSON format.
+    fn json_name(self, field: &str) -> String {
+        if self != Self::Protojson {
+            return field.to_owned();
+        }
+        let mut words = field.split('_');
+        let first = words.next().unwrap_or_default().to_owned();
+        words.fold(first, |name, word| name + &word[..1].to_uppercase() + &word[1..])
+    }
 }
 
 /// Places `--output` after a subcommand's own options in the help.
@@ -220,24 +241,6 @@ impl Context {
         if self.is_for_spreadsheet() { Ok(false) } else { self.printed_json(message) }
     }
 
-    /// Converts a message to the selected JSON format.
-    fn to_json<M: Message>(&self, message: &M) -> Value {
-        match self.output {
-            Output::Protojson => crate::http::json::to_json(message),
-            Output::Table | Output::Json | Output::Csv | Output::Xlsx => to_json(message),
-        }
-    }
-
-    /// Returns a field's key in the selected JSON format.
-    fn json_name(&self, field: &str) -> String {
-        if self.output != Output::Protojson {
-            return field.to_owned();
-        }
-        let mut words = field.split('_');
-        let first = words.next().unwrap_or_default().to_owned();
-        words.fold(first, |name, word| name + &word[..1].to_uppercase() + &word[1..])
-    }
-
     /// Resolves an optional market to its id. Returns 0, meaning all markets, for `None`.
     async fn market_id(&mut self, market: Option<&str>) -> Result<u32, CliError> {
         match market {
@@ -259,7 +262,7 @@ impl Context {
     fn printed_json<M: Message>(&self, message: &M) -> Result<bool, CliError> {
         self.require_non_spreadsheet()?;
         if self.prints_json() {
-            print(&format!("{:#}", self.to_json(message)))?;
+            print(&format!("{:#}", self.output.to_json(message)))?;
         }
         Ok(self.prints_json())
     }

@@ -139,7 +139,7 @@ pub struct Place {
     #[arg(long, group = "trigger")]
     stop: Option<String>,
     /// Trailing stop: trigger on a trade this far below the highest price since placement (sell), or this far above the
-    /// lowest price (buy). The distance is a price, or a percentage such as 2%
+    /// lowest price (buy). The distance is a price difference, or a percentage such as 2%
     #[arg(long, group = "trigger", value_name = "DISTANCE")]
     trail: Option<String>,
     /// Start trailing only after a trade at or above this price (sell), or at or below it (buy)

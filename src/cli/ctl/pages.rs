@@ -3,8 +3,8 @@
 use std::io::{IsTerminal as _, Write as _};
 
 use prost::Message;
-use serde_json::Value;
 
+use super::json_pages::JsonPages;
 use super::{Context, Output, print};
 use crate::cli::CliError;
 use crate::cli::table::{Column, Sheet, table};
@@ -30,7 +30,7 @@ pub struct PageArgs {
 }
 
 /// A response that contains one page of a list.
-pub trait Paged: Message {
+pub trait Paged: Message + 'static {
     /// The name of the field that holds the entries.
     const ENTRIES: &'static str;
     /// The number of entries to request per page.
@@ -139,25 +139,26 @@ impl Context {
     ) -> Result<(), CliError> {
         let limit = if args.limit == 0 { usize::MAX } else { args.limit as usize };
         let (mut token, mut count) = (args.page_token.clone(), 0);
-        let mut is_first = true;
+        let mut json = JsonPages::new(self.output);
         self.sheet = Some(Sheet::default());
         loop {
             let size = u32::try_from(limit - count).unwrap_or(R::SIZE).min(R::SIZE);
-            let response = fetch(api::Page { size, token, descending: args.newest_first }).await?;
-            let before = count;
+            let response = fetch(api::Page { size, token, descending: args.newest_first }).await;
+            json.flush().await?;
+            let response = response?;
             count += response.count().min(limit - count);
             token = response.next().to_owned();
             let is_last = token.is_empty() || count == limit;
             if self.prints_json() {
-                print_json(self.to_json(&response), &self.json_name(R::ENTRIES), is_first, before == 0, is_last)?;
+                json.start(response, is_last);
             } else {
                 show(self, response, is_last).await?;
             }
             if is_last {
                 break;
             }
-            is_first = false;
         }
+        json.flush().await?;
         self.sheet = None;
         if !token.is_empty() {
             // Warn, so that a partial list is not mistaken for the complete one.
@@ -183,7 +184,7 @@ impl Context {
         loop {
             let message = feed.next().await?;
             if self.prints_json() {
-                print(&self.to_json(&message).to_string())?;
+                print(&self.output.to_json(&message).to_string())?;
             } else {
                 show(self, message).await?;
             }
@@ -225,36 +226,9 @@ fn no_workbook(error: rust_xlsxwriter::XlsxError) -> CliError {
     CliError::Usage { option: "--output", reason: format!("failed to create the workbook ({error}); use csv instead") }
 }
 
-fn print_raw(text: &[u8]) -> Result<(), CliError> {
+pub(super) fn print_raw(text: &[u8]) -> Result<(), CliError> {
     let mut out = std::io::stdout().lock();
     out.write_all(text)?;
-    out.flush()?;
-    Ok(())
-}
-
-/// Prints one page so that all pages together form one JSON object: the entries as they arrive, followed by the other
-/// fields of the last page.
-fn print_json(mut json: Value, name: &str, is_first: bool, is_empty: bool, is_last: bool) -> Result<(), CliError> {
-    if is_first && is_last {
-        return print(&format!("{json:#}"));
-    }
-    let mut out = std::io::stdout().lock();
-    let indented = |value: &Value, by: &str| escape_hidden(&format!("{value:#}")).replace('\n', &format!("\n{by}"));
-    let entries = json.as_object_mut().and_then(|fields| fields.remove(name));
-    if is_first {
-        write!(out, "{{\n  \"{name}\": [")?;
-    }
-    for (index, entry) in entries.as_ref().and_then(Value::as_array).into_iter().flatten().enumerate() {
-        let comma = if is_empty && index == 0 { "" } else { "," };
-        write!(out, "{comma}\n    {}", indented(entry, "    "))?;
-    }
-    if is_last {
-        write!(out, "\n  ]")?;
-        for (name, value) in json.as_object().into_iter().flatten() {
-            write!(out, ",\n  \"{name}\": {}", indented(value, "  "))?;
-        }
-        writeln!(out, "\n}}")?;
-    }
     out.flush()?;
     Ok(())
 }

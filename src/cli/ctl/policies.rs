@@ -27,11 +27,11 @@ pub struct Keep {
     /// Account of the location that the policy applies to [default: the whole plant]
     #[arg(long)]
     location: Option<Account>,
-    /// Safety stock, which planning replenishes in addition to demand
+    /// Safety stock: the quantity that planning keeps in stock in addition to what demand requires
     #[arg(long, default_value = "0")]
     safety_stock: String,
-    /// Replenish when available plus on-order stock is at or below this level; with 0, replenish only below the safety
-    /// stock
+    /// Replenish when available plus on-order stock is at or below this level; with 0, replenish only when stock falls
+    /// below the safety stock
     #[arg(long, visible_alias = "minimum", default_value = "0")]
     reorder_point: String,
     /// Replenish up to this level; 0 replenishes only the quantity needed

@@ -290,7 +290,7 @@ impl Context {
             Column::Number("blocked"),
         ];
         if balances.iter().any(|balance| balance.blocked_unknown) {
-            warn(&"the blocked quantity is unknown: the history exceeds 400,000 events");
+            warn(&"the blocked quantity is unknown: finding it would require reading more than 400,000 events");
         }
         // Most accounts have no blocked stock, so a table has the column only when needed.
         let with_blocked = self.is_for_spreadsheet() || balances.iter().any(|balance| balance.blocked != 0);

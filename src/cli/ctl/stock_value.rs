@@ -19,8 +19,8 @@ pub struct StockValueArgs {
     plant: String,
     #[command(flatten)]
     period: Period,
-    /// Value stock at its actual cost, as a moving average, instead of at standard cost. A table then also shows the work
-    /// in progress and the summary
+    /// Value stock at its actual cost, as a moving average, instead of at standard cost. Table output then also
+    /// includes the work in progress and the reconciliation of --summary
     #[arg(long)]
     moving_average: bool,
     /// Show the closing stock of each day with a change, instead of the causes of the changes
@@ -128,17 +128,18 @@ fn print_notes(response: &api::ListStockValueResponse, moving_average: bool, lac
         ));
     }
     if lacks_actual_cost {
-        warn(
-            &"the period begins before feature level 3; until then, products and work in progress have no actual cost",
-        );
+        warn(&"products and work in progress have no actual cost for the part of the period before feature level 3");
     }
     let provisional = count(|it| it.provisional);
     if provisional > 0 {
-        warn(&format!("{} a provisional value, which the cluster is still carrying over", items(provisional)));
+        warn(&format!(
+            "{} a provisional value at standard cost, until the average cost from before feature level 3 is applied",
+            items(provisional)
+        ));
     }
 }
 
-/// Returns whether an item has stock or changes of it, and not only work in progress.
+/// Returns whether an item has stock or stock changes in the period, as opposed to only work in progress.
 fn has_stock(it: &api::StockValue) -> bool {
     it.closing_quantity != 0 || !it.changes.is_empty() || !it.days.is_empty()
 }

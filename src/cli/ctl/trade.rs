@@ -33,7 +33,7 @@ pub enum Verb {
         #[arg(long, default_value_t = 0, hide_default_value = true, value_name = "SEQUENCE")]
         from: u64,
     },
-    /// List an account's fills from its own side, including reported trades and corrections
+    /// List an account's fills (its side of each trade), including reported trades and corrections
     Fills {
         /// Account name or number
         #[arg(long)]

@@ -35,7 +35,8 @@ pub enum Verb {
     Withdraw {
         /// Report id
         report: u64,
-        /// Buyer or seller of an unconfirmed report. Omit it to end any report as an operator
+        /// Account that withdraws or declines: the buyer or the seller of an unconfirmed report. An operator can omit
+        /// this option to end any report
         #[arg(long)]
         account: Option<Account>,
         #[command(flatten)]
@@ -79,7 +80,7 @@ pub enum Verb {
 pub struct Reversal {
     /// Trade id
     trade: u64,
-    /// Let an account that has spent the proceeds go below its credit limit
+    /// Reverse the trade even if an account has spent the proceeds and would exceed its credit limit
     #[arg(long)]
     allow_overdraft: bool,
     #[command(flatten)]

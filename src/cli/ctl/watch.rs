@@ -15,7 +15,8 @@ pub struct Args {
     /// Sequence number to start from [default: the next event]
     #[arg(long, default_value_t = 0, hide_default_value = true, value_name = "SEQUENCE")]
     from: u64,
-    /// Exit after the command or expiry that produced this event [default: run until interrupted]
+    /// Exit after printing all events of the command or expiry that produced the event with this sequence number
+    /// [default: run until interrupted]
     #[arg(long, value_name = "SEQUENCE")]
     to: Option<u64>,
     /// Show only the commands and expiries that involve these accounts (comma-separated names or numbers)
@@ -53,7 +54,7 @@ pub async fn run(context: &mut Context, args: Args) -> Result<(), CliError> {
             }
             if context.prints_json() {
                 // Print one line per record, so that programs can parse the output as a stream.
-                print(&context.to_json(record).to_string())?;
+                print(&context.output.to_json(record).to_string())?;
             } else {
                 print_record(context, &mut formatter, record).await?;
             }

@@ -62,7 +62,7 @@ words! {
 
     /// The date by which a report selects entries.
     DateBasis {
-        /// The date that the transaction gave, or else the day on which it was recorded
+        /// The date specified in the transaction, or else the day on which it was recorded
         Effective => Effective,
         /// The day on which the entry was recorded
         Recorded => Recorded,

@@ -92,7 +92,8 @@ async fn show_progress(metrics: &Metrics) -> std::convert::Infallible {
     if let Ok(style) = ProgressStyle::with_template("{wide_bar} {human_pos} of {human_len} events, {eta} left") {
         bar.set_style(style);
     }
-    // The ledger's end keeps moving, so compare with its end one interval earlier.
+    // The ledger keeps growing, so the export counts as caught up when it reaches the sequence that was the ledger's
+    // last one interval earlier.
     let mut end = 0;
     loop {
         tokio::time::sleep(REFRESH_INTERVAL).await;

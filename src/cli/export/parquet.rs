@@ -17,7 +17,7 @@ pub struct Options {
     /// Object store setting, such as region=eu-central-1, as in `backup.options` (repeatable)
     #[arg(long = "option", value_name = "NAME=VALUE", value_parser = setting)]
     options: Vec<(String, String)>,
-    /// Commit the files when their oldest row has waited this long
+    /// Commit the files when their oldest row has been buffered for this many seconds
     #[arg(long, value_name = "SECONDS", default_value_t = 300, value_parser = clap::value_parser!(u64).range(1..=86_400))]
     max_file_age: u64,
     /// Commit the files when they total this many MiB; they are held in memory until then

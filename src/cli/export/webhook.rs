@@ -26,7 +26,7 @@ pub struct Options {
     /// Deliver only events that involve this account, by number or name; a name includes the accounts below it (repeatable)
     #[arg(long = "account", value_name = "ACCOUNT", value_parser = clap::builder::NonEmptyStringValueParser::new())]
     accounts: Vec<String>,
-    /// Skip the events before this sequence
+    /// Skip the events before this sequence number
     #[arg(long, value_name = "SEQUENCE", default_value_t = 1)]
     from_sequence: u64,
     /// CA certificates (PEM) used to verify the receiver [default: the system's]

@@ -28,7 +28,7 @@ fn first_timeout(connection: &Connection) -> Duration {
 /// The maximum number of markets whose statistics are fetched.
 const MARKETS_MAX: usize = 100;
 
-/// Reads are stale, so that they also succeed while the cluster has no leader.
+/// The consistency of all reads. Stale reads succeed even while the cluster has no leader.
 const STALE: Option<api::Consistency> = Some(api::Consistency { level: Some(api::consistency::Level::Stale(true)) });
 
 /// Polls a cluster and keeps the previous responses for computing rates.

@@ -125,7 +125,8 @@ async fn retries_and_searches_survive_a_restart() {
     cluster.stop().await;
 }
 
-/// Each order is invalid, so the level error can come only from the follower.
+/// The leader would reject each order as invalid, so an error about the feature level proves that the follower did not
+/// forward the order.
 async fn follower_does_not_forward_newer_order_fields(follower: &TestNode) {
     let plain = || order(ANN, pb::Side::Sell, 0, 90);
     let mut session = TestSession::open(follower).await;

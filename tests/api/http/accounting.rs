@@ -64,7 +64,7 @@ async fn payment_is_made_and_reported_with_only_names_and_keys() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn names_are_resolved_in_batches_and_streams_on_a_follower() {
-    /// More than one lookup can resolve.
+    /// The number of accounts, which is more than one name lookup can resolve.
     const ACCOUNTS: u64 = 1_100;
     let (cluster, web) = HttpClient::start(3).await;
     let leader = cluster.leader().await;

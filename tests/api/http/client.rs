@@ -205,7 +205,7 @@ impl Events {
         }
     }
 
-    /// Returns the next id, which may have no data.
+    /// Returns the next event id in the stream, whether or not its event has data.
     pub async fn next_id(&mut self) -> u64 {
         let next = async {
             loop {

@@ -31,7 +31,7 @@ const MARKETS: &str = "QueryService/ListMarkets";
 struct Socket {
     stream: WebSocketStream<TokioIo<Upgraded>>,
     unread: VecDeque<Value>,
-    /// Like a frozen page, respond to ping frames but not to text heartbeats.
+    /// Whether the client acts like a frozen browser page, which responds to ping frames but not to text heartbeats.
     is_frozen: bool,
 }
 
@@ -292,6 +292,22 @@ async fn a_stalled_reader_loses_its_connection_and_its_permit() {
     web.addresses = vec![metrics];
     let (_, _, text) = web.read(0, Request::get("/metrics").body(Full::default()).expect("a request")).await;
     assert!(text.contains("counterfoil_websocket_failures_total{cause=\"slow_reader\"} 1\n"), "{text}");
+    cluster.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_caller_without_access_cannot_hold_a_connection() {
+    let pki = TestPki::new();
+    let (cluster, web) = HttpClient::with_access_control_and(&pki, 1, |config| config.console.websockets_max = 1).await;
+    let (anonymous, administrator) = (web.as_client(&pki, None, None), web.as_client(&pki, Some("client"), None));
+    let body = pb::command::Body::SetAccess(pb::SetAccess { enabled: false });
+    cluster.only().submit(vec![command(body)]).await;
+    let mut first = Socket::open(&anonymous, 0).await;
+    assert!(first.call(0, "AccessService/GetCaller", Value::Null).await["result"].is_object());
+    let mut second = Socket::open(&administrator, 0).await;
+    second.call(0, "AccessService/GetCaller", Value::Null).await;
+    assert_eq!(Socket::try_open(&anonymous, 0, None).await.err(), Some(StatusCode::TOO_MANY_REQUESTS));
+    drop((first, second));
     cluster.stop().await;
 }
 

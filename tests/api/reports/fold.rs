@@ -177,8 +177,8 @@ impl Fold {
         (totals.into_values().collect(), rows.collect())
     }
 
-    /// Returns the sort keys of the rows that include an account: whether the row is among the last, its name, its
-    /// account and its type. The type of a prefix is left out.
+    /// Returns the sort key of each row that includes an account: whether the row sorts last because it has no name or
+    /// no type, then its name, account and type. The type is 0 in the row of a prefix.
     fn groups(&self, account: u64, request: &pb::GetTrialBalanceRequest) -> Vec<(bool, Vec<String>, u64, i32)> {
         let (name, kind) = self.label(account);
         let segments: Vec<String> = name.split(':').map(str::to_owned).collect();

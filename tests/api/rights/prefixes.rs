@@ -80,7 +80,8 @@ async fn lists_contain_exactly_the_accounts_that_roles_cover() {
     assert_eq!(reads, [true, true, true, false, false, false]);
     assert!(caller.may_account(Reader, BOB, "") && !caller.may_account(Trader, ids[0], "t:2"));
 
-    // A token that names a hidden account fails in the same way as one that names no account.
+    // A page token that points to an account that the caller may not read fails in the same way as one that points to
+    // no account.
     let request = |token| pb::ListNamedAccountsRequest {
         page: Some(pb::Page { size: 1, token, descending: false }),
         ..Default::default()

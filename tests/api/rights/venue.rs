@@ -41,7 +41,8 @@ async fn events(node: &TestNode, channel: &Channel) -> Vec<Event> {
     records.into_iter().flat_map(|record| record.events).filter_map(|event| event.body).collect()
 }
 
-/// Returns the connections of Ann's trader, of a reader of the market, and of a reader of the market and the fees.
+/// Returns connections for three principals: a trader for Ann's account, a reader of the market, and a reader of both
+/// the market and the fee account.
 async fn principals(node: &TestNode, pki: &TestPki) -> [Channel; 3] {
     grant_all_roles(node).await;
     set_up(node).await;

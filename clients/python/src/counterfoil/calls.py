@@ -99,8 +99,7 @@ class AsyncCalls:
     ) -> AsyncIterator[m.Account]:
         """Lists the accounts in creation order.
 
-        For a caller with roles over name prefixes, the accounts that it may read only through those roles follow the
-        others, in name order.
+        Accounts that the caller may read only through a role over a name prefix are listed last, in name order.
         """
         return self._list(self.stubs.query.ListAccounts, "accounts", page_size, descending, consistency=consistency)
 
@@ -1390,8 +1389,7 @@ class Calls:
     ) -> Iterator[m.Account]:
         """Lists the accounts in creation order.
 
-        For a caller with roles over name prefixes, the accounts that it may read only through those roles follow the
-        others, in name order.
+        Accounts that the caller may read only through a role over a name prefix are listed last, in name order.
         """
         return self._list(self.stubs.query.ListAccounts, "accounts", page_size, descending, consistency=consistency)
 

@@ -231,8 +231,9 @@ class Rejection(OpenEnum):
 
     # The command was not rejected.
     UNSPECIFIED = 0
-    # The command id was already used by a command with different content. After the key window, an id stays in use
-    # while an open order, a purchase's link, a pending transfer or transaction, or a token has it.
+    # The command id was already used by a command with different content. Even after the key window has passed, an id
+    # cannot be reused while it identifies an open order, an order linked to a purchase, a pending transfer or
+    # transaction, or a token.
     ID_REUSED = 1
     # Another command in the same linked chain was rejected, or one of the chain's ids was already used.
     LINKED_CHAIN_FAILED = 2
@@ -315,7 +316,8 @@ class Rejection(OpenEnum):
     UNKNOWN_ORDER = 56
     # The order is no longer open: it was filled, was cancelled or expired.
     ORDER_NOT_OPEN = 57
-    # The account already has the maximum of 65,536 open orders.
+    # The account already has the maximum of 65,536 open orders. If it has a position limit, an order that increases
+    # that position is rejected above 4,096 open orders.
     OPEN_ORDERS_ABOVE_MAX = 58
     # The notional (price × quantity) is less than the quote asset's smallest unit.
     NOTIONAL_BELOW_UNIT = 59
@@ -462,7 +464,7 @@ class Rejection(OpenEnum):
     SESSION_TIMERS_ABOVE_MAX = 145
     # No such open trade report, or the account is not a side of it.
     UNKNOWN_REPORT = 146
-    # The trade report does not await confirmation by this account.
+    # The trade report is not waiting for this account's confirmation.
     REPORT_NOT_UNCONFIRMED = 147
     # The account would have too many open trade reports.
     REPORTS_ABOVE_MAX = 148
@@ -474,21 +476,23 @@ class Rejection(OpenEnum):
     PROCEEDS_SPENT = 151
     # Accounts are still assigned to the fee tier.
     FEE_TIER_IN_USE = 152
-    # The lot already has a different expiry date, or it has none and some of its units are already held.
+    # The lot already has a different expiry date, or it has no expiry date and some of its units are already held or
+    # issued to a work order.
     LOT_EXPIRY_DIFFERS = 160
     # The receipts would exceed the ordered quantity by more than 25%, and the command does not allow an excess.
     RECEIPT_ABOVE_ORDER = 161
     # The products do not contain this part, or not this much of it.
     NOT_BUILT_IN = 162
-    # The goods would come from an expired or quarantined lot, and cannot be quarantined separately. Release the
-    # material first.
+    # The goods would be made or recovered from an expired or quarantined lot, but cannot be quarantined themselves, for
+    # example because they are not lot-tracked. Release the blocked material first.
     SOURCE_BLOCKED = 163
     # The plant has no stock of the item, or its value would be negative.
     NOTHING_TO_REVALUE = 164
-    # The event is not a recent delivery of this item to this account, or more would return than was delivered.
+    # The event is not a recent delivery of this item to this account, or the returned quantity exceeds the delivered
+    # quantity.
     UNKNOWN_DELIVERY = 165
-    # The command refers to archived history. An archived trade cannot be cancelled or corrected. A reversal can be
-    # retried with a new id, in a request with fewer reversals.
+    # The command refers to archived history. An archived trade cannot be cancelled or corrected. For a reversal, the
+    # request may have needed too much archived data: retry with a new id, in a request with fewer reversals.
     HISTORY_ARCHIVED = 170
 
 
@@ -603,9 +607,9 @@ class StockCause(OpenEnum):
     WORK = 12
     # Changed by a revaluation.
     REVALUED = 13
-    # Held before its valuation began.
+    # The stock that the plant already held when valuation began.
     OPENED = 14
-    # A correction to the cost of goods that had already left.
+    # A correction to the cost of goods that had already left the stock.
     CORRECTED = 15
 
 
@@ -613,9 +617,9 @@ class ReportState(OpenEnum):
     """Report state."""
 
     UNSPECIFIED = 0
-    # One side has reported the trade, and its part is reserved.
+    # One side has reported the trade, and what that side must pay or deliver is reserved.
     UNCONFIRMED = 1
-    # Both sides agree, and both parts are reserved until settlement.
+    # Both sides agree, and what each must pay or deliver is reserved until settlement.
     CONFIRMED = 2
     # The trade settled.
     SETTLED = 3
@@ -691,7 +695,7 @@ class DateBasis(OpenEnum):
 
     # Defaults to the effective date.
     UNSPECIFIED = 0
-    # The date that the transaction gave. For any other entry, the day on which it was recorded.
+    # The effective date that the command specified. An entry without one counts on the day on which it was recorded.
     EFFECTIVE = 1
     # The day on which the entry was recorded. A report for a past day never changes.
     RECORDED = 2
@@ -1010,8 +1014,8 @@ class Leg:
     asset_id: Reference = Reference()
     # The amount, which may be 0.
     amount: Exact = Exact()
-    # Whether `amount` is a maximum. The leg then moves as much of it as the debit account has available, which may be
-    # nothing. Credit limits are not used.
+    # Whether `amount` is a maximum. The leg then moves the debit account's available balance, up to `amount`, and may
+    # move nothing. The account's credit limit does not count as available.
     up_to: bool = False
     debit_account_id: Reference = Reference()
     credit_account_id: Reference = Reference()
@@ -1021,11 +1025,11 @@ class Leg:
 class Transaction:
     """Applies several legs atomically.
 
-    The command id becomes the transaction id, and shares its scope with transfers.
+    The command id becomes the transaction id. It must be unique among both transactions and transfers.
     """
 
     # 1 to 1,000 legs, which are applied in order. A leg can spend what an earlier leg received. A pending transaction
-    # has at most 100 legs, which can reserve only what their accounts already have.
+    # has at most 100 legs, and a leg cannot reserve funds that an earlier leg would provide.
     legs: Sequence[Leg] = ()
     # A description for statements: up to 1,024 bytes, without control characters.
     memo: str = ""
@@ -1034,8 +1038,8 @@ class Transaction:
     reference: str = ""
     metadata: Metadata = Metadata()
     # The date on which the transaction counts in reports. Defaults to the day on which it is recorded. Funds are
-    # checked against current balances, whatever the date. Not allowed for a pending transaction: date its captures
-    # instead.
+    # checked against current balances, whatever the date. Not allowed for a pending transaction: set the date in
+    # PostTransaction instead.
     effective_date: Date = Date()
     # Whether to hold the amounts instead of moving them. The hold lasts until it is posted, is voided or expires.
     pending: bool = False
@@ -1112,7 +1116,7 @@ class ClosePeriod:
 
     # The last closed day, which must have ended. Empty only with `reopen`, to reopen all periods.
     through_date: Date = Date()
-    # Whether the date may be earlier than the current closing date.
+    # Whether `through_date` may be earlier than the current closing date, which reopens the days in between.
     reopen: bool = False
 
 
@@ -1182,9 +1186,9 @@ class LegReversed:
 
 @dataclass(frozen=True, kw_only=True)
 class Annotations:
-    """The text and the effective date that a command carried.
+    """The text key, memo, reference, metadata and effective date of a command.
 
-    This is the last event of an accepted command that has any.
+    If an accepted command has any of them, this is its last event.
     """
 
     # The command's text key. Empty if the command had a binary id.
@@ -1316,7 +1320,8 @@ class ItemDetails:
     suppliers: Sequence[Supplier] = ()
     # The firm's own part number.
     part_number: str = ""
-    # The suppliers' prices that are per pack, or finer than the currency. They add to each supplier's `prices`.
+    # The suppliers' prices that are per pack, or include fractions of the currency's smallest unit. They are price
+    # breaks in addition to those in each supplier's `prices`.
     exact_prices: Sequence[SupplierPrice] = ()
 
 
@@ -1397,7 +1402,7 @@ class PriceBreak:
 
 @dataclass(frozen=True, kw_only=True)
 class SupplierPrice:
-    """A supplier's price break that is per pack, or finer than the currency."""
+    """A supplier's price break whose price is per pack, or includes a fraction of the currency's smallest unit."""
 
     supplier_account_id: Reference = Reference()
     # The minimum order quantity for this price.
@@ -2550,14 +2555,15 @@ class ReceiveGoods:
 class ReceiptTerms:
     """The additional terms of a receipt."""
 
-    # The last day on which the lot may be used. The receipt must name the lot, and any date that the lot already has
-    # must match.
+    # The last day on which the lot may be used. The receipt must specify a lot number. If the lot already has an expiry
+    # day, this day must equal it.
     expires_day: int | None = None
     # The price paid. It takes precedence over the purchase's price.
     price: ExactPrice | None = None
     # Whether the receipts of a purchase may exceed the ordered quantity by more than 25%.
     allow_excess: bool = False
-    # For a return: the sequence of the event that delivered the goods. They come back at that delivery's cost.
+    # For goods that a customer returns: the sequence of the event that delivered them. The goods are valued at the cost
+    # of that delivery.
     delivery_sequence: int = 0
 
 
@@ -2595,7 +2601,7 @@ class SupplierPrices:
 
 @dataclass(frozen=True, kw_only=True)
 class PlacePricedOrder:
-    """Places a purchase order whose prices are per pack, or finer than the currency."""
+    """Places a purchase order whose prices are per pack, or include fractions of the currency's smallest unit."""
 
     order: PlacePurchaseOrder | None = None
     # One price per line, which replaces the line's own price. An empty message leaves the line as it is.
@@ -2615,9 +2621,10 @@ class PurchasePriced:
 
 @dataclass(frozen=True, kw_only=True)
 class ReleaseIssuedLot:
-    """Accepts a blocked lot that was issued to a work order, so that the lot no longer blocks the order's products.
-
-    The rest of the lot stays blocked. Quarantining the lot again withdraws the release.
+    """
+    Approves the units of a blocked (expired or quarantined) lot that were issued to a work order, so that they no
+    longer cause the order's products to be blocked. The rest of the lot stays blocked. Quarantining the lot again
+    withdraws this approval.
     """
 
     work_order_id: int = 0
@@ -2668,9 +2675,9 @@ class RevalueStock:
 
 @dataclass(frozen=True, kw_only=True)
 class CarryOverValue:
-    """Replaces the provisional value of stock that a plant held when feature level 3 began.
+    """Sets the value of the stock that a plant held when the cluster was upgraded to feature level 3.
 
-    Only nodes may submit it.
+    The upgrade valued that stock provisionally, at standard cost. Only nodes may submit this command.
     """
 
     plant_id: int = 0
@@ -2836,7 +2843,8 @@ class SetAuctionRules:
     market_id: int = 0
     # The new rules. Leave unset to restore the defaults: up to three extensions, and no random end.
     rules: AuctionRules | None = None
-    # A secret random number from which random ends are derived. Required with a random end. Always 0 in events.
+    # A secret random number from which the random delay of each auction's end is derived. Required if
+    # `random_end_seconds` is set. Always 0 in events.
     seed: int = 0
 
 
@@ -2900,7 +2908,8 @@ class CancelSessionAfter:
     """
 
     account_id: Reference = Reference()
-    # The session, as in NewOrder. 0 is the timer of cancel on disconnect for all of the account's orders.
+    # The `session_id` of the orders to cancel, as in NewOrder. 0 selects the account-wide cancel-on-disconnect timer,
+    # which cancels all of the account's orders.
     session_id: int = 0
     # The timeout from now, up to 86,400 seconds. 0 disables the timer.
     seconds: int = 0
@@ -2922,8 +2931,9 @@ class ReportTrade:
     price: Exact = Exact()
     # The quantity. It need not be a multiple of the lot size.
     quantity: Exact = Exact()
-    # The side that reports the trade. The other side must confirm it within 24 hours and before `settles_at`.
-    # Unspecified reports for both sides, which requires an operator or a trader of both accounts.
+    # The side that reports the trade. The other side must confirm it within 24 hours and before `settles_at`. If
+    # unspecified, the trade is reported for both sides, and the caller must be an operator or a trader of both
+    # accounts.
     reporter: Side = Side.UNSPECIFIED
     # The time of settlement, in nanoseconds since the Unix epoch. 0 settles as soon as both sides agree.
     settles_at: Timestamp = Timestamp()
@@ -2951,7 +2961,8 @@ class ConfirmTrade:
 class WithdrawTrade:
     """Withdraws or declines a trade report that has not settled, and releases its reservations."""
 
-    # One side of the trade, which may end only an unconfirmed report. 0 for an operator, who may end any report.
+    # The buyer's or the seller's account, which may withdraw only an unconfirmed report. An operator specifies 0, and
+    # may withdraw any report that has not settled.
     account_id: Reference = Reference()
     report_id: int = 0
 
@@ -2985,7 +2996,8 @@ class AuctionExtended:
     market_id: int = 0
     # The latest time at which the auction next tries to end, in nanoseconds since the Unix epoch.
     until_time: Timestamp = Timestamp()
-    # The clearing price that is outside the bands; 0 if the delay is the random end.
+    # The clearing price, if the auction was extended because that price is outside the price bands; 0 if the extension
+    # is the random delay of the auction's end.
     price: Exact = Exact()
     # The phase that follows the auction: continuous or closed.
     next_phase: Phase = Phase.UNSPECIFIED
@@ -3084,7 +3096,8 @@ class Command:
     # must be permanently unique within its scope. The scopes are transfers and transactions, administrative commands,
     # production commands, and the trading commands of each account. The key is also the transfer id of a transfer and
     # the client order id (FIX tag 11) of an order. Repeating an id with the same content returns the original result.
-    # Repeating it with different content is rejected with ID_REUSED. See SetKeyWindow for the exception.
+    # Repeating it with different content is rejected with ID_REUSED. The exception is a ledger with a key window, which
+    # forgets old ids (see SetKeyWindow).
     id: Bytes = Bytes()
     # A text key, in place of `id`.
     key: str = ""
@@ -3188,10 +3201,11 @@ class Command:
 
 @dataclass(frozen=True, kw_only=True)
 class SetKeyWindow:
-    """Sets the key window: the minimum time for which a command's id stays in use.
+    """Sets the key window: the minimum time for which the ledger remembers a command's id.
 
-    An id is forgotten only after its command is archived. A later retry is then executed as a new command, and a
-    transfer or transaction with that id can no longer be reversed. A longer window does not bring forgotten ids back.
+    An id is forgotten only after the window has passed and the command is archived. A retry with a forgotten id is
+    executed as a new command, and a transfer or transaction with a forgotten id can no longer be reversed. Lengthening
+    the window does not restore forgotten ids.
     """
 
     # The window in seconds, at least 10. Zero keeps ids permanently, which is the default.
@@ -3467,8 +3481,8 @@ class NewOrder:
     # For a trailing stop: trailing starts only after a trade at or above this price (sell), or at or below it (buy). 0
     # starts immediately. Requires feature level 3.
     activation_price: NonZero = NonZero("that the order has no such condition")
-    # A number that the client chooses, below 2^63, so that CancelSessionAfter can cancel the order; 0 for none.
-    # Requires feature level 3.
+    # A tag below 2^63 that the client chooses; 0 for none. CancelSessionAfter with the same `session_id` cancels the
+    # order when its timer fires. Requires feature level 3.
     session_id: int = 0
 
 
@@ -3480,12 +3494,14 @@ class CancelAllAfter:
     """
 
     account_id: Reference = Reference()
-    # The timeout from now, up to 86,400 seconds. 0 disables the switch and the timer of cancel on disconnect.
+    # The timeout from now, up to 86,400 seconds. 0 disables both the switch and the account-wide cancel-on-disconnect
+    # timer.
     seconds: int = 0
     # Enables cancel on disconnect; allowed only in a session. The node renews the timer while the client responds. The
     # orders are therefore cancelled if the client, the connection or the node fails and no other session renews the
-    # timer. At feature level 3, this sets the timer of session 0 (see CancelSessionAfter) instead of the switch. The
-    # session's next CancelAllAfter for the account replaces it.
+    # timer. At feature level 3, the command sets the account-wide cancel-on-disconnect timer (CancelSessionAfter with
+    # `session_id` 0) instead of the dead man's switch. The next CancelAllAfter for the account in the same session
+    # replaces this setting.
     while_connected: bool = False
 
 
@@ -3588,8 +3604,9 @@ class CommandResult:
     # The balances after the command. For an order, these are the trading account's balances. For a transfer, a stock
     # movement or a work order, they are those of every affected account.
     balances: Sequence[BalanceLeft] = ()
-    # For ID_REUSED: the sequence of the first event of the command that already has this id. An ID_REUSED result has no
-    # position or time, because the rejected command creates no record. Zero if the key window has passed that command.
+    # For ID_REUSED: the sequence of the first event of the command that already has this id. It is 0 if that command is
+    # older than the key window, but an open object such as an order still uses the id. An ID_REUSED result has no
+    # position or time, because the rejected command creates no record.
     conflicting_sequence: int = 0
     # For a command on a work order: the work order's state after the command.
     work_order: WorkOrder | None = None
@@ -3913,7 +3930,7 @@ class CancelAllSet:
 
 @dataclass(frozen=True, kw_only=True)
 class SessionTimerSet:
-    """A timer of cancel on disconnect was set. See CancelSessionAfter."""
+    """A cancel-on-disconnect timer was set. See CancelSessionAfter."""
 
     account_id: int = 0
     # The session whose orders are cancelled; 0 means all of the account's orders.
@@ -4295,7 +4312,8 @@ class TransactionChange:
     change: LegChange = LegChange.UNSPECIFIED
     # Whether the change is a reversal. Its `command_id` is then the id of the reversing transaction.
     reversal: bool = False
-    # The command that made the change. Empty for an expiry, and for a write-off that the caller may not read.
+    # The command that made the change. Empty for an expiry, and if a stock write-off that the caller may not read
+    # voided the transaction.
     command_id: Bytes = Bytes()
     # The text key of that command.
     key: str = ""
@@ -4327,7 +4345,7 @@ class TransactionDetails:
     memo: str = ""
     reference: str = ""
     metadata: Metadata = Metadata()
-    # The date that the transaction gave, or else the day on which it was recorded.
+    # The effective date that the command specified, or else the day on which the transaction was recorded.
     effective_date: Date = Date()
     # The sequence of the transaction's first event.
     sequence: int = 0
@@ -4529,8 +4547,8 @@ class Backup:
     state_digest: str = ""
     # The result of the latest verification; unset if the backup has not been verified yet.
     check: BackupCheck | None = None
-    # If not 0, this backup refers to the archive for the events up to this sequence. It and the backups that follow it
-    # cannot be restored without the archive.
+    # If not 0, this backup omits the events up to this sequence, which are in the archive. Restoring this backup, or
+    # any backup that is based on it, then requires the archive.
     archived_sequence: int = 0
 
 
@@ -4571,8 +4589,9 @@ class GetBackupStatusResponse:
     # The bytes transferred so far by those tasks.
     work_bytes: int = 0
     # The latest unresolved backup error on this node. If there is none, this is the latest such error on another node,
-    # with that node's id in the text. The error of an incremental backup is resolved when a later one succeeds on the
-    # same node, and the error of any other job when a later job other than an incremental backup succeeds there.
+    # with that node's id in the text. An incremental backup's error is resolved when a later incremental backup
+    # succeeds on the same node. Any other job's error is resolved when any job except an incremental backup later
+    # succeeds on that node.
     last_problem: str = ""
     # The first log entry that this node retains for the next backup; 0 if it retains none.
     held_from_index: int = 0
@@ -4853,24 +4872,26 @@ class GetArchiveStatusResponse:
     volume_count: int = 0
     # The size of all volumes.
     archived_bytes: int = 0
-    # The last archived event; 0 if there is none.
+    # The sequence of the last archived event; 0 if there is none.
     archived_sequence: int = 0
     # The time of the last archived event, in nanoseconds since the Unix epoch; 0 if there is none.
     archived_time: Timestamp = Timestamp()
-    # The archive horizon: commands can no longer read the events up to this one.
+    # The archive horizon: the sequence of the last event that the ledger can no longer read while it applies a command.
+    # For example, trades up to this event cannot be cancelled. Queries still return these events.
     horizon_sequence: int = 0
-    # The key horizon: the ids of the commands up to this event are forgotten.
+    # The key horizon: the ledger has forgotten the ids of the commands up to the event with this sequence.
     key_horizon_sequence: int = 0
-    # The key window; 0 if it is unlimited.
+    # The key window, which is the minimum time for which command ids are remembered; 0 if they are never forgotten.
     key_window_seconds: int = 0
-    # The last event that this node has removed from its disk; 0 if there is none.
+    # The sequence of the last event that this node has removed from its disk; 0 if there is none.
     pruned_sequence: int = 0
-    # The size of this node's full journal segments; 0 without a target.
+    # The size of the completed journal segments on this node's disk; 0 if the node has no archive target.
     local_bytes: int = 0
-    # The size of the full segments that are not archived yet. Less than one volume is normal.
+    # The size of the completed journal segments that are not archived yet. Any size below `archive.volume_mib` is
+    # normal.
     waiting_bytes: int = 0
-    # The archive lag: how long the oldest volume that is not archived has been ready for upload, in milliseconds. It
-    # counts from this node's start at the earliest.
+    # The archive lag: how long the oldest volume that is not archived has been ready for upload, in milliseconds. Time
+    # before this node started is not counted.
     lag_ms: int = 0
     # The number of failed attempts to upload or to prune since this node started.
     failure_count: int = 0
@@ -4971,10 +4992,10 @@ class GetCompositionResponse:
 
 @dataclass(frozen=True, kw_only=True)
 class Composition:
-    """The parts that one work order built in."""
+    """The parts that one work order built into the requested products."""
 
     work_order_id: int = 0
-    # The number of units that contain `parts` in total.
+    # The number of product units. The quantities in `parts` are totals for all of these units.
     units: Exact = Exact()
     # The parts, net of returns and without allowances for loss and set-up.
     parts: Sequence[BuiltInPart] = ()
@@ -4984,7 +5005,11 @@ class Composition:
 
 @dataclass(frozen=True, kw_only=True)
 class BuiltInPart:
-    """A part of a product. A part that came from several lots has one entry per lot, in proportion to the issues."""
+    """A part of a product.
+
+    A part that came from several lots has one entry per lot. Its quantity is divided in proportion to the quantities
+    issued from those lots.
+    """
 
     item_id: int = 0
     # The lot, if the part is lot-tracked.
@@ -5088,8 +5113,8 @@ class IndicativeAuction:
 class Candle:
     """A summary of a market's trades in one interval.
 
-    An interval without trades has no candle. Cancelled and reported trades do not count. A correction counts at the
-    time and position of its original.
+    An interval without trades has no candle. Cancelled and reported trades do not count. A corrected trade counts with
+    its corrected price and quantity, but keeps its original time and its place in the order of trades.
     """
 
     # The start of the interval, in nanoseconds since the Unix epoch. Days and weeks start at midnight UTC.
@@ -5347,7 +5372,8 @@ class PlannedOrder:
     from_location_id: int = 0
     # For a purchase: the supplier's exact price at this order quantity, if known.
     exact_price: ExactPrice | None = None
-    # The materials in stock that expire while the order waits for its other materials. The plan does not replace them.
+    # The materials in stock that expire while the order waits for its other materials. The calculation does not plan
+    # replacements for them.
     expired_item_ids: Sequence[int] = ()
 
 
@@ -5400,8 +5426,9 @@ class StockValue:
     # The value in the plant's work orders for this item. Returned only at moving average cost, and only if there is
     # any.
     work_in_progress: WorkInProgressValue | None = None
-    # True if the stock still has the standard cost that it was given when feature level 3 began, because the leader has
-    # not carried its earlier average over yet. Set only at moving average cost.
+    # True if the value is provisional. The upgrade to feature level 3 valued the existing stock at standard cost, and
+    # the leader has not yet replaced that value with the earlier moving average. Set only if `moving_average` is
+    # requested.
     provisional: bool = False
 
 
@@ -5590,7 +5617,7 @@ class WorkOrderDetail:
     # The standard material usage, according to the bill of materials, for the good units and the units still to be
     # made. Returned only by GetWorkOrder with `with_standard` set.
     standard: Sequence[StandardMaterial] = ()
-    # The actual cost. Returned like `standard`, and only if the order has had any value at feature level 3.
+    # The actual cost, if `with_standard` is set in GetWorkOrder and the order incurred any cost at feature level 3.
     actual: WorkOrderValue | None = None
     # True if `actual` is omitted because the order's history exceeds 400,000 events.
     actual_unknown: bool = False
@@ -5684,10 +5711,9 @@ class KeptStock:
     policy: StockPolicy | None = None
     available: Exact = Exact()
     on_order: Exact = Exact()
-    # The quantity to replenish. It is 0 until the stock reaches the reorder point or falls below the safety stock. It
-    # then fills the stock up to the maximum, rounded down to the order multiple, but is never less than the need,
-    # rounded up to the minimum order and the multiple. The need raises the stock above the reorder point and to the
-    # safety stock.
+    # The quantity to replenish. It is 0 until the available and on-order stock falls to the reorder point or below the
+    # safety stock. It then fills the stock to the maximum, rounded down to the order multiple. But it always raises the
+    # stock above the reorder point and to the safety stock, and is rounded up to the minimum order and the multiple.
     to_replenish: Exact = Exact()
 
 
@@ -5843,7 +5869,8 @@ class MarketPosition:
     unrealised: Exact = Exact()
     # The fees paid, minus rebates.
     fees: Exact = Exact()
-    # The market's last trade price at that time. If the book had no trades, the price of the account's last fill.
+    # The market's last trade price at the requested time. If the market's book had no trades by then, the price of the
+    # account's last fill.
     mark_price: Exact = Exact()
 
 
@@ -5875,7 +5902,7 @@ class GetCancelTimersResponse:
 
     # The time at which the dead man's switch fires, in nanoseconds since the Unix epoch; 0 if it is off.
     cancel_all_at: Timestamp = Timestamp()
-    # The running timers of cancel on disconnect, in session id order.
+    # The running cancel-on-disconnect timers, in session id order.
     sessions: Sequence[SessionTimer] = ()
     position: Position | None = None
 

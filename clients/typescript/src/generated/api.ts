@@ -672,8 +672,8 @@ export interface Leg {
   assetId: number;
   /** The amount, which may be 0. */
   amount: bigint;
-  /** Whether `amount` is a maximum. The leg then moves as much of it as the debit account has available, which may be
-   * nothing. Credit limits are not used. */
+  /** Whether `amount` is a maximum. The leg then moves the debit account's available balance, up to `amount`, and may
+   * move nothing. The account's credit limit does not count as available. */
   upTo: boolean;
   debitAccountId: bigint;
   creditAccountId: bigint;
@@ -689,17 +689,18 @@ export interface LegInput {
   assetId?: number | string;
   /** The amount, which may be 0. */
   amount?: bigint;
-  /** Whether `amount` is a maximum. The leg then moves as much of it as the debit account has available, which may be
-   * nothing. Credit limits are not used. */
+  /** Whether `amount` is a maximum. The leg then moves the debit account's available balance, up to `amount`, and may
+   * move nothing. The account's credit limit does not count as available. */
   upTo?: boolean;
   debitAccountId?: bigint | string;
   creditAccountId?: bigint | string;
 }
 
-/** Applies several legs atomically. The command id becomes the transaction id, and shares its scope with transfers. */
+/** Applies several legs atomically. The command id becomes the transaction id. It must be unique among both transactions
+ * and transfers. */
 export interface Transaction {
   /** 1 to 1,000 legs, which are applied in order. A leg can spend what an earlier leg received. A pending transaction
-   * has at most 100 legs, which can reserve only what their accounts already have. */
+   * has at most 100 legs, and a leg cannot reserve funds that an earlier leg would provide. */
   legs: Leg[];
   /** A description for statements: up to 1,024 bytes, without control characters. */
   memo: string;
@@ -708,7 +709,8 @@ export interface Transaction {
   reference: string;
   metadata: MetadataEntry[];
   /** The date on which the transaction counts in reports. Defaults to the day on which it is recorded. Funds are checked
-   * against current balances, whatever the date. Not allowed for a pending transaction: date its captures instead. */
+   * against current balances, whatever the date. Not allowed for a pending transaction: set the date in PostTransaction
+   * instead. */
   effectiveDate: string;
   /** Whether to hold the amounts instead of moving them. The hold lasts until it is posted, is voided or expires. */
   pending: boolean;
@@ -716,10 +718,11 @@ export interface Transaction {
   expiresAfterSeconds: number;
 }
 
-/** Applies several legs atomically. The command id becomes the transaction id, and shares its scope with transfers. */
+/** Applies several legs atomically. The command id becomes the transaction id. It must be unique among both transactions
+ * and transfers. */
 export interface TransactionInput {
   /** 1 to 1,000 legs, which are applied in order. A leg can spend what an earlier leg received. A pending transaction
-   * has at most 100 legs, which can reserve only what their accounts already have. */
+   * has at most 100 legs, and a leg cannot reserve funds that an earlier leg would provide. */
   legs?: ReadonlyArray<LegInput>;
   /** A description for statements: up to 1,024 bytes, without control characters. */
   memo?: string;
@@ -728,7 +731,8 @@ export interface TransactionInput {
   reference?: string;
   metadata?: ReadonlyArray<MetadataEntryInput>;
   /** The date on which the transaction counts in reports. Defaults to the day on which it is recorded. Funds are checked
-   * against current balances, whatever the date. Not allowed for a pending transaction: date its captures instead. */
+   * against current balances, whatever the date. Not allowed for a pending transaction: set the date in PostTransaction
+   * instead. */
   effectiveDate?: string;
   /** Whether to hold the amounts instead of moving them. The hold lasts until it is posted, is voided or expires. */
   pending?: boolean;
@@ -838,7 +842,7 @@ export interface ReverseTransactionInput {
 export interface ClosePeriod {
   /** The last closed day, which must have ended. Empty only with `reopen`, to reopen all periods. */
   throughDate: string;
-  /** Whether the date may be earlier than the current closing date. */
+  /** Whether `through_date` may be earlier than the current closing date, which reopens the days in between. */
   reopen: boolean;
 }
 
@@ -846,7 +850,7 @@ export interface ClosePeriod {
 export interface ClosePeriodInput {
   /** The last closed day, which must have ended. Empty only with `reopen`, to reopen all periods. */
   throughDate?: string;
-  /** Whether the date may be earlier than the current closing date. */
+  /** Whether `through_date` may be earlier than the current closing date, which reopens the days in between. */
   reopen?: boolean;
 }
 
@@ -915,7 +919,8 @@ export interface LegReversed {
   reversed: bigint;
 }
 
-/** The text and the effective date that a command carried. This is the last event of an accepted command that has any. */
+/** The text key, memo, reference, metadata and effective date of a command. If an accepted command has any of them, this
+ * is its last event. */
 export interface Annotations {
   /** The command's text key. Empty if the command had a binary id. */
   key: string;
@@ -1062,7 +1067,8 @@ export interface ItemDetails {
   suppliers: Supplier[];
   /** The firm's own part number. */
   partNumber: string;
-  /** The suppliers' prices that are per pack, or finer than the currency. They add to each supplier's `prices`. */
+  /** The suppliers' prices that are per pack, or include fractions of the currency's smallest unit. They are price
+   * breaks in addition to those in each supplier's `prices`. */
   exactPrices: SupplierPrice[];
 }
 
@@ -1178,7 +1184,7 @@ export interface PriceBreakInput {
   unitPrice?: bigint;
 }
 
-/** A supplier's price break that is per pack, or finer than the currency. */
+/** A supplier's price break whose price is per pack, or includes a fraction of the currency's smallest unit. */
 export interface SupplierPrice {
   supplierAccountId: bigint;
   /** The minimum order quantity for this price. */
@@ -1186,7 +1192,7 @@ export interface SupplierPrice {
   price?: ExactPrice;
 }
 
-/** A supplier's price break that is per pack, or finer than the currency. */
+/** A supplier's price break whose price is per pack, or includes a fraction of the currency's smallest unit. */
 export interface SupplierPriceInput {
   supplierAccountId?: bigint | string;
   /** The minimum order quantity for this price. */
@@ -2652,27 +2658,29 @@ export interface ReceiveGoodsInput {
 
 /** The additional terms of a receipt. */
 export interface ReceiptTerms {
-  /** The last day on which the lot may be used. The receipt must name the lot, and any date that the lot already has
-   * must match. */
+  /** The last day on which the lot may be used. The receipt must specify a lot number. If the lot already has an expiry
+   * day, this day must equal it. */
   expiresDay?: number;
   /** The price paid. It takes precedence over the purchase's price. */
   price?: ExactPrice;
   /** Whether the receipts of a purchase may exceed the ordered quantity by more than 25%. */
   allowExcess: boolean;
-  /** For a return: the sequence of the event that delivered the goods. They come back at that delivery's cost. */
+  /** For goods that a customer returns: the sequence of the event that delivered them. The goods are valued at the cost
+   * of that delivery. */
   deliverySequence: bigint;
 }
 
 /** The additional terms of a receipt. */
 export interface ReceiptTermsInput {
-  /** The last day on which the lot may be used. The receipt must name the lot, and any date that the lot already has
-   * must match. */
+  /** The last day on which the lot may be used. The receipt must specify a lot number. If the lot already has an expiry
+   * day, this day must equal it. */
   expiresDay?: number;
   /** The price paid. It takes precedence over the purchase's price. */
   price?: ExactPriceInput;
   /** Whether the receipts of a purchase may exceed the ordered quantity by more than 25%. */
   allowExcess?: boolean;
-  /** For a return: the sequence of the event that delivered the goods. They come back at that delivery's cost. */
+  /** For goods that a customer returns: the sequence of the event that delivered them. The goods are valued at the cost
+   * of that delivery. */
   deliverySequence?: bigint;
 }
 
@@ -2724,14 +2732,14 @@ export interface SupplierPricesInput {
   prices?: ReadonlyArray<SupplierPriceInput>;
 }
 
-/** Places a purchase order whose prices are per pack, or finer than the currency. */
+/** Places a purchase order whose prices are per pack, or include fractions of the currency's smallest unit. */
 export interface PlacePricedOrder {
   order?: PlacePurchaseOrder;
   /** One price per line, which replaces the line's own price. An empty message leaves the line as it is. */
   prices: ExactPrice[];
 }
 
-/** Places a purchase order whose prices are per pack, or finer than the currency. */
+/** Places a purchase order whose prices are per pack, or include fractions of the currency's smallest unit. */
 export interface PlacePricedOrderInput {
   order?: PlacePurchaseOrderInput;
   /** One price per line, which replaces the line's own price. An empty message leaves the line as it is. */
@@ -2744,8 +2752,9 @@ export interface PurchasePriced {
   price?: ExactPrice;
 }
 
-/** Accepts a blocked lot that was issued to a work order, so that the lot no longer blocks the order's products. The rest
- * of the lot stays blocked. Quarantining the lot again withdraws the release. */
+/** Approves the units of a blocked (expired or quarantined) lot that were issued to a work order, so that they no longer
+ * cause the order's products to be blocked. The rest of the lot stays blocked. Quarantining the lot again withdraws
+ * this approval. */
 export interface ReleaseIssuedLot {
   workOrderId: bigint;
   assetId: number;
@@ -2754,8 +2763,9 @@ export interface ReleaseIssuedLot {
   reason: string;
 }
 
-/** Accepts a blocked lot that was issued to a work order, so that the lot no longer blocks the order's products. The rest
- * of the lot stays blocked. Quarantining the lot again withdraws the release. */
+/** Approves the units of a blocked (expired or quarantined) lot that were issued to a work order, so that they no longer
+ * cause the order's products to be blocked. The rest of the lot stays blocked. Quarantining the lot again withdraws
+ * this approval. */
 export interface ReleaseIssuedLotInput {
   workOrderId?: bigint;
   assetId?: number | string;
@@ -2813,7 +2823,8 @@ export interface RevalueStockInput {
   reason?: string;
 }
 
-/** Replaces the provisional value of stock that a plant held when feature level 3 began. Only nodes may submit it. */
+/** Sets the value of the stock that a plant held when the cluster was upgraded to feature level 3. The upgrade valued
+ * that stock provisionally, at standard cost. Only nodes may submit this command. */
 export interface CarryOverValue {
   plantId: number;
   itemId: number;
@@ -2821,7 +2832,8 @@ export interface CarryOverValue {
   value: bigint;
 }
 
-/** Replaces the provisional value of stock that a plant held when feature level 3 began. Only nodes may submit it. */
+/** Sets the value of the stock that a plant held when the cluster was upgraded to feature level 3. The upgrade valued
+ * that stock provisionally, at standard cost. Only nodes may submit this command. */
 export interface CarryOverValueInput {
   plantId?: number;
   itemId?: number | string;
@@ -3018,7 +3030,8 @@ export interface SetAuctionRules {
   marketId: number;
   /** The new rules. Leave unset to restore the defaults: up to three extensions, and no random end. */
   rules?: AuctionRules;
-  /** A secret random number from which random ends are derived. Required with a random end. Always 0 in events. */
+  /** A secret random number from which the random delay of each auction's end is derived. Required if
+   * `random_end_seconds` is set. Always 0 in events. */
   seed: bigint;
 }
 
@@ -3027,7 +3040,8 @@ export interface SetAuctionRulesInput {
   marketId?: number | string;
   /** The new rules. Leave unset to restore the defaults: up to three extensions, and no random end. */
   rules?: AuctionRulesInput;
-  /** A secret random number from which random ends are derived. Required with a random end. Always 0 in events. */
+  /** A secret random number from which the random delay of each auction's end is derived. Required if
+   * `random_end_seconds` is set. Always 0 in events. */
   seed?: bigint;
 }
 
@@ -3115,7 +3129,8 @@ export interface EarlyCloseInput {
  * account's dead man's switch, except that CancelAllAfter with 0 seconds also disables the timer of session 0. */
 export interface CancelSessionAfter {
   accountId: bigint;
-  /** The session, as in NewOrder. 0 is the timer of cancel on disconnect for all of the account's orders. */
+  /** The `session_id` of the orders to cancel, as in NewOrder. 0 selects the account-wide cancel-on-disconnect timer,
+   * which cancels all of the account's orders. */
   sessionId: bigint;
   /** The timeout from now, up to 86,400 seconds. 0 disables the timer. */
   seconds: number;
@@ -3127,7 +3142,8 @@ export interface CancelSessionAfter {
  * account's dead man's switch, except that CancelAllAfter with 0 seconds also disables the timer of session 0. */
 export interface CancelSessionAfterInput {
   accountId?: bigint | string;
-  /** The session, as in NewOrder. 0 is the timer of cancel on disconnect for all of the account's orders. */
+  /** The `session_id` of the orders to cancel, as in NewOrder. 0 selects the account-wide cancel-on-disconnect timer,
+   * which cancels all of the account's orders. */
   sessionId?: bigint;
   /** The timeout from now, up to 86,400 seconds. 0 disables the timer. */
   seconds?: number;
@@ -3145,8 +3161,8 @@ export interface ReportTrade {
   price: bigint;
   /** The quantity. It need not be a multiple of the lot size. */
   quantity: bigint;
-  /** The side that reports the trade. The other side must confirm it within 24 hours and before `settles_at`.
-   * Unspecified reports for both sides, which requires an operator or a trader of both accounts. */
+  /** The side that reports the trade. The other side must confirm it within 24 hours and before `settles_at`. If
+   * unspecified, the trade is reported for both sides, and the caller must be an operator or a trader of both accounts. */
   reporter?: Side;
   /** The time of settlement, in nanoseconds since the Unix epoch. 0 settles as soon as both sides agree. */
   settlesAt: bigint;
@@ -3164,8 +3180,8 @@ export interface ReportTradeInput {
   price?: bigint;
   /** The quantity. It need not be a multiple of the lot size. */
   quantity?: bigint;
-  /** The side that reports the trade. The other side must confirm it within 24 hours and before `settles_at`.
-   * Unspecified reports for both sides, which requires an operator or a trader of both accounts. */
+  /** The side that reports the trade. The other side must confirm it within 24 hours and before `settles_at`. If
+   * unspecified, the trade is reported for both sides, and the caller must be an operator or a trader of both accounts. */
   reporter?: Short<Side, "SIDE_">;
   /** The time of settlement, in nanoseconds since the Unix epoch. 0 settles as soon as both sides agree. */
   settlesAt?: bigint | Date | string;
@@ -3199,14 +3215,16 @@ export interface ConfirmTradeInput {
 
 /** Withdraws or declines a trade report that has not settled, and releases its reservations. */
 export interface WithdrawTrade {
-  /** One side of the trade, which may end only an unconfirmed report. 0 for an operator, who may end any report. */
+  /** The buyer's or the seller's account, which may withdraw only an unconfirmed report. An operator specifies 0, and
+   * may withdraw any report that has not settled. */
   accountId: bigint;
   reportId: bigint;
 }
 
 /** Withdraws or declines a trade report that has not settled, and releases its reservations. */
 export interface WithdrawTradeInput {
-  /** One side of the trade, which may end only an unconfirmed report. 0 for an operator, who may end any report. */
+  /** The buyer's or the seller's account, which may withdraw only an unconfirmed report. An operator specifies 0, and
+   * may withdraw any report that has not settled. */
   accountId?: bigint | string;
   reportId?: bigint;
 }
@@ -3252,7 +3270,8 @@ export interface AuctionExtended {
   marketId: number;
   /** The latest time at which the auction next tries to end, in nanoseconds since the Unix epoch. */
   untilTime: bigint;
-  /** The clearing price that is outside the bands; 0 if the delay is the random end. */
+  /** The clearing price, if the auction was extended because that price is outside the price bands; 0 if the extension
+   * is the random delay of the auction's end. */
   price: bigint;
   /** The phase that follows the auction: continuous or closed. */
   nextPhase?: Phase;
@@ -3387,10 +3406,10 @@ export interface Command {
    * request field that refers to a command by id also accepts its text key. Text keys require feature level 3.
    *
    * The key must be permanently unique within its scope. The scopes are transfers and transactions, administrative
-   * commands, production commands, and the trading commands of each account.
-   * The key is also the transfer id of a transfer and the client order id (FIX tag 11) of an order. Repeating an id
-   * with the same content returns the original result. Repeating it with different content is rejected with ID_REUSED.
-   * See SetKeyWindow for the exception. */
+   * commands, production commands, and the trading commands of each account. The key is also the transfer id of a
+   * transfer and the client order id (FIX tag 11) of an order. Repeating an id with the same content returns the
+   * original result. Repeating it with different content is rejected with ID_REUSED. The exception is a ledger with a
+   * key window, which forgets old ids (see SetKeyWindow). */
   id: string;
   /** Links this command to the next one in the request. A linked chain is applied atomically. Allowed only for
    * transfers, posts, voids and reversals, and never on the last command of a request. */
@@ -3497,10 +3516,10 @@ export interface CommandInput {
    * request field that refers to a command by id also accepts its text key. Text keys require feature level 3.
    *
    * The key must be permanently unique within its scope. The scopes are transfers and transactions, administrative
-   * commands, production commands, and the trading commands of each account.
-   * The key is also the transfer id of a transfer and the client order id (FIX tag 11) of an order. Repeating an id
-   * with the same content returns the original result. Repeating it with different content is rejected with ID_REUSED.
-   * See SetKeyWindow for the exception. */
+   * commands, production commands, and the trading commands of each account. The key is also the transfer id of a
+   * transfer and the client order id (FIX tag 11) of an order. Repeating an id with the same content returns the
+   * original result. Repeating it with different content is rejected with ID_REUSED. The exception is a ledger with a
+   * key window, which forgets old ids (see SetKeyWindow). */
   id?: string;
   /** A text key, instead of `id`. */
   key?: string;
@@ -3602,17 +3621,19 @@ export interface CommandInput {
   setKeyWindow?: SetKeyWindowInput;
 }
 
-/** Sets the key window: the minimum time for which a command's id stays in use. An id is forgotten only after its command
- * is archived. A later retry is then executed as a new command, and a transfer or transaction with that id can no longer
- * be reversed. A longer window does not bring forgotten ids back. */
+/** Sets the key window: the minimum time for which the ledger remembers a command's id. An id is forgotten only after
+ * the window has passed and the command is archived. A retry with a forgotten id is executed as a new command, and a
+ * transfer or transaction with a forgotten id can no longer be reversed. Lengthening the window does not restore
+ * forgotten ids. */
 export interface SetKeyWindow {
   /** The window in seconds, at least 10. Zero keeps ids permanently, which is the default. */
   seconds: number;
 }
 
-/** Sets the key window: the minimum time for which a command's id stays in use. An id is forgotten only after its command
- * is archived. A later retry is then executed as a new command, and a transfer or transaction with that id can no longer
- * be reversed. A longer window does not bring forgotten ids back. */
+/** Sets the key window: the minimum time for which the ledger remembers a command's id. An id is forgotten only after
+ * the window has passed and the command is archived. A retry with a forgotten id is executed as a new command, and a
+ * transfer or transaction with a forgotten id can no longer be reversed. Lengthening the window does not restore
+ * forgotten ids. */
 export interface SetKeyWindowInput {
   /** The window in seconds, at least 10. Zero keeps ids permanently, which is the default. */
   seconds?: number;
@@ -4012,8 +4033,8 @@ export interface NewOrder {
   /** For a trailing stop: trailing starts only after a trade at or above this price (sell), or at or below it (buy). 0
    * starts immediately. Requires feature level 3. */
   activationPrice: bigint;
-  /** A number that the client chooses, below 2^63, so that CancelSessionAfter can cancel the order; 0 for none. Requires
-   * feature level 3. */
+  /** A tag below 2^63 that the client chooses; 0 for none. CancelSessionAfter with the same `session_id` cancels the
+   * order when its timer fires. Requires feature level 3. */
   sessionId: bigint;
 }
 
@@ -4063,8 +4084,8 @@ export interface NewOrderInput {
   /** For a trailing stop: trailing starts only after a trade at or above this price (sell), or at or below it (buy). 0
    * starts immediately. Requires feature level 3. */
   activationPrice?: bigint;
-  /** A number that the client chooses, below 2^63, so that CancelSessionAfter can cancel the order; 0 for none. Requires
-   * feature level 3. */
+  /** A tag below 2^63 that the client chooses; 0 for none. CancelSessionAfter with the same `session_id` cancels the
+   * order when its timer fires. Requires feature level 3. */
   sessionId?: bigint;
 }
 
@@ -4072,12 +4093,14 @@ export interface NewOrderInput {
  * command renews it first. The timer is part of the ledger's state, so it survives a failover. */
 export interface CancelAllAfter {
   accountId: bigint;
-  /** The timeout from now, up to 86,400 seconds. 0 disables the switch and the timer of cancel on disconnect. */
+  /** The timeout from now, up to 86,400 seconds. 0 disables both the switch and the account-wide cancel-on-disconnect
+   * timer. */
   seconds: number;
   /** Enables cancel on disconnect; allowed only in a session. The node renews the timer while the client responds. The
    * orders are therefore cancelled if the client, the connection or the node fails and no other session renews the
-   * timer. At feature level 3, this sets the timer of session 0 (see CancelSessionAfter) instead of the switch. The
-   * session's next CancelAllAfter for the account replaces it. */
+   * timer. At feature level 3, the command sets the account-wide cancel-on-disconnect timer (CancelSessionAfter with
+   * `session_id` 0) instead of the dead man's switch. The next CancelAllAfter for the account in the same session
+   * replaces this setting. */
   whileConnected: boolean;
 }
 
@@ -4085,12 +4108,14 @@ export interface CancelAllAfter {
  * command renews it first. The timer is part of the ledger's state, so it survives a failover. */
 export interface CancelAllAfterInput {
   accountId?: bigint | string;
-  /** The timeout from now, up to 86,400 seconds. 0 disables the switch and the timer of cancel on disconnect. */
+  /** The timeout from now, up to 86,400 seconds. 0 disables both the switch and the account-wide cancel-on-disconnect
+   * timer. */
   seconds?: number;
   /** Enables cancel on disconnect; allowed only in a session. The node renews the timer while the client responds. The
    * orders are therefore cancelled if the client, the connection or the node fails and no other session renews the
-   * timer. At feature level 3, this sets the timer of session 0 (see CancelSessionAfter) instead of the switch. The
-   * session's next CancelAllAfter for the account replaces it. */
+   * timer. At feature level 3, the command sets the account-wide cancel-on-disconnect timer (CancelSessionAfter with
+   * `session_id` 0) instead of the dead man's switch. The next CancelAllAfter for the account in the same session
+   * replaces this setting. */
   whileConnected?: boolean;
 }
 
@@ -4229,8 +4254,9 @@ export interface CommandResult {
   /** The balances after the command. For an order, these are the trading account's balances. For a transfer, a stock
    * movement or a work order, they are those of every affected account. */
   balances: BalanceLeft[];
-  /** For ID_REUSED: the sequence of the first event of the command that already has this id. An ID_REUSED result has no
-   * position or time, because the rejected command creates no record. Zero if the key window has passed that command. */
+  /** For ID_REUSED: the sequence of the first event of the command that already has this id. It is 0 if that command is
+   * older than the key window, but an open object such as an order still uses the id. An ID_REUSED result has no
+   * position or time, because the rejected command creates no record. */
   conflictingSequence: bigint;
   /** For a command on a work order: the work order's state after the command. */
   workOrder?: WorkOrder;
@@ -4466,7 +4492,7 @@ export interface Event {
   /** An item was updated. `item_defined` and `item_described` follow with the resulting values, if those changed. */
   itemUpdated?: UpdateItem;
   issuedLotReleased?: ReleaseIssuedLot;
-  /** The parts that this record recovered from a blocked lot were released. The value is the reason. */
+  /** The parts that a Salvage command recovered from a blocked lot were released for use. The value is the reason. */
   partsReleased?: string;
   blockedStock?: BlockedStock;
   /** The additional terms of the receipt in this record. */
@@ -4633,7 +4659,7 @@ export interface CancelAllSet {
   cancelAllAt: bigint;
 }
 
-/** A timer of cancel on disconnect was set. See CancelSessionAfter. */
+/** A cancel-on-disconnect timer was set. See CancelSessionAfter. */
 export interface SessionTimerSet {
   accountId: bigint;
   /** The session whose orders are cancelled; 0 means all of the account's orders. */
@@ -5246,7 +5272,8 @@ export interface TransactionChange {
   change?: LegChange;
   /** Whether the change is a reversal. Its `command_id` is then the id of the reversing transaction. */
   reversal: boolean;
-  /** The command that made the change. Empty for an expiry, and for a write-off that the caller may not read. */
+  /** The command that made the change. Empty for an expiry, and if a stock write-off that the caller may not read voided
+   * the transaction. */
   commandId: string;
   /** The text key of that command. */
   key: string;
@@ -5276,7 +5303,7 @@ export interface TransactionDetails {
   memo: string;
   reference: string;
   metadata: MetadataEntry[];
-  /** The date that the transaction gave, or else the day on which it was recorded. */
+  /** The effective date that the command specified, or else the day on which the transaction was recorded. */
   effectiveDate: string;
   /** The sequence of the transaction's first event. */
   sequence: bigint;
@@ -5330,7 +5357,8 @@ export interface ListTransactionsResponse {
 
 export interface ListHoldsRequestInput {
   accountId?: bigint | string;
-  /** Debit lists the holds that the account pays, and credit those made out to it. Unspecified lists both. */
+  /** Debit lists the holds that the account would pay, and credit lists the holds that it would receive. Unspecified
+   * lists both. */
   side?: Short<EntrySide, "ENTRY_SIDE_">;
   page?: PageInput;
   consistency?: ConsistencyInput;
@@ -5522,8 +5550,8 @@ export interface Backup {
   stateDigest: string;
   /** The result of the latest verification; unset if the backup has not been verified yet. */
   check?: BackupCheck;
-  /** If not 0, this backup refers to the archive for the events up to this sequence. It and the backups that follow it
-   * cannot be restored without the archive. */
+  /** If not 0, this backup omits the events up to this sequence, which are in the archive. Restoring this backup, or any
+   * backup that is based on it, then requires the archive. */
   archivedSequence: bigint;
 }
 
@@ -5572,8 +5600,9 @@ export interface GetBackupStatusResponse {
   /** The bytes transferred so far by those tasks. */
   workBytes: bigint;
   /** The latest unresolved backup error on this node. If there is none, this is the latest such error on another node,
-   * with that node's id in the text. The error of an incremental backup is resolved when a later one succeeds on the
-   * same node, and the error of any other job when a later job other than an incremental backup succeeds there. */
+   * with that node's id in the text. An incremental backup's error is resolved when a later incremental backup succeeds
+   * on the same node. Any other job's error is resolved when any job except an incremental backup later succeeds on
+   * that node. */
   lastProblem: string;
   /** The first log entry that this node retains for the next backup; 0 if it retains none. */
   heldFromIndex: bigint;
@@ -5900,24 +5929,26 @@ export interface GetArchiveStatusResponse {
   volumeCount: bigint;
   /** The size of all volumes. */
   archivedBytes: bigint;
-  /** The last archived event; 0 if there is none. */
+  /** The sequence of the last archived event; 0 if there is none. */
   archivedSequence: bigint;
   /** The time of the last archived event, in nanoseconds since the Unix epoch; 0 if there is none. */
   archivedTime: bigint;
-  /** The archive horizon: commands can no longer read the events up to this one. */
+  /** The archive horizon: the sequence of the last event that the ledger can no longer read while it applies a command.
+   * For example, trades up to this event cannot be cancelled. Queries still return these events. */
   horizonSequence: bigint;
-  /** The key horizon: the ids of the commands up to this event are forgotten. */
+  /** The key horizon: the ledger has forgotten the ids of the commands up to the event with this sequence. */
   keyHorizonSequence: bigint;
-  /** The key window; 0 if it is unlimited. */
+  /** The key window, which is the minimum time for which command ids are remembered; 0 if they are never forgotten. */
   keyWindowSeconds: bigint;
-  /** The last event that this node has removed from its disk; 0 if there is none. */
+  /** The sequence of the last event that this node has removed from its disk; 0 if there is none. */
   prunedSequence: bigint;
-  /** The size of this node's full journal segments; 0 without a target. */
+  /** The size of the completed journal segments on this node's disk; 0 if the node has no archive target. */
   localBytes: bigint;
-  /** The size of the full segments that are not archived yet. Less than one volume is normal. */
+  /** The size of the completed journal segments that are not archived yet. Any size below `archive.volume_mib` is
+   * normal. */
   waitingBytes: bigint;
-  /** The archive lag: how long the oldest volume that is not archived has been ready for upload, in milliseconds. It
-   * counts from this node's start at the earliest. */
+  /** The archive lag: how long the oldest volume that is not archived has been ready for upload, in milliseconds. Time
+   * before this node started is not counted. */
   lagMs: bigint;
   /** The number of failed attempts to upload or to prune since this node started. */
   failureCount: bigint;
@@ -6017,7 +6048,8 @@ export interface GetCompositionRequestInput {
   productId?: number | string;
   /** The product's lot, if it is lot-tracked. */
   lot?: string;
-  /** Considers only this work order; 0 considers every order that made the lot, or an untracked product. */
+  /** Considers only this work order. 0 considers every work order that made the lot or, if the product is not
+   * lot-tracked, every work order that made the product. */
   workOrderId?: bigint;
   consistency?: ConsistencyInput;
 }
@@ -6030,10 +6062,10 @@ export interface GetCompositionResponse {
   position?: Position;
 }
 
-/** The parts that one work order built in. */
+/** The parts that one work order built into the requested products. */
 export interface Composition {
   workOrderId: bigint;
-  /** The number of units that contain `parts` in total. */
+  /** The number of product units. The quantities in `parts` are totals for all of these units. */
   units: bigint;
   /** The parts, net of returns and without allowances for loss and set-up. */
   parts: BuiltInPart[];
@@ -6041,7 +6073,8 @@ export interface Composition {
   version: number;
 }
 
-/** A part of a product. A part that came from several lots has one entry per lot, in proportion to the issues. */
+/** A part of a product. A part that came from several lots has one entry per lot. Its quantity is divided in proportion
+ * to the quantities issued from those lots. */
 export interface BuiltInPart {
   itemId: number;
   /** The lot, if the part is lot-tracked. */
@@ -6117,9 +6150,9 @@ export interface StreamBookResponse {
 export interface BookChange {
   /** The sequence of the record's last event. */
   sequence: bigint;
-  /** The sequence of the last event of this market's previous record. If it differs from the last `sequence` that the
-   * client received, the client missed a change. If a change spans several messages, the later parts carry the change's
-   * own sequence here. */
+  /** The `sequence` of the previous change in this stream, or of the snapshot for the first change. If it differs from
+   * the last `sequence` that the client received, the client missed a change. If a change spans several messages, the
+   * later parts carry the change's own sequence here. */
   previousSequence: bigint;
   bids: BookLevel[];
   asks: BookLevel[];
@@ -6227,8 +6260,9 @@ export interface StreamStatisticsResponse {
   throughSequence: bigint;
 }
 
-/** A summary of a market's trades in one interval. An interval without trades has no candle. Cancelled and reported trades
- * do not count. A correction counts at the time and position of its original. */
+/** A summary of a market's trades in one interval. An interval without trades has no candle. Cancelled and reported
+ * trades do not count. A corrected trade counts with its corrected price and quantity, but keeps its original time and
+ * its place in the order of trades. */
 export interface Candle {
   /** The start of the interval, in nanoseconds since the Unix epoch. Days and weeks start at midnight UTC. */
   time: bigint;
@@ -6587,7 +6621,8 @@ export interface PlannedOrder {
   fromLocationId: bigint;
   /** For a purchase: the supplier's exact price at this order quantity, if known. */
   exactPrice?: ExactPrice;
-  /** The materials in stock that expire while the order waits for its other materials. The plan does not replace them. */
+  /** The materials in stock that expire while the order waits for its other materials. The calculation does not plan
+   * replacements for them. */
   expiredItemIds: number[];
 }
 
@@ -6671,8 +6706,9 @@ export interface StockValue {
   days: DayValue[];
   /** The value in the plant's work orders for this item. Returned only at moving average cost, and only if there is any. */
   workInProgress?: WorkInProgressValue;
-  /** True if the stock still has the standard cost that it was given when feature level 3 began, because the leader has
-   * not carried its earlier average over yet. Set only at moving average cost. */
+  /** True if the value is provisional. The upgrade to feature level 3 valued the existing stock at standard cost, and
+   * the leader has not yet replaced that value with the earlier moving average. Set only if `moving_average` is
+   * requested. */
   provisional: boolean;
 }
 
@@ -6829,7 +6865,7 @@ export interface WorkOrderDetail {
   /** The standard material usage, according to the bill of materials, for the good units and the units still to be made.
    * Returned only by GetWorkOrder with `with_standard` set. */
   standard: StandardMaterial[];
-  /** The actual cost. Returned like `standard`, and only if the order has had any value at feature level 3. */
+  /** The actual cost, if `with_standard` is set in GetWorkOrder and the order incurred any cost at feature level 3. */
   actual?: WorkOrderValue;
   /** True if `actual` is omitted because the order's history exceeds 400,000 events. */
   actualUnknown: boolean;
@@ -7066,9 +7102,9 @@ export interface KeptStock {
   policy?: StockPolicy;
   available: bigint;
   onOrder: bigint;
-  /** The quantity to replenish. It is 0 until the stock reaches the reorder point or falls below the safety stock. It
-   * then fills the stock up to the maximum, rounded down to the order multiple, but is never less than the need, rounded
-   * up to the minimum order and the multiple. The need raises the stock above the reorder point and to the safety stock. */
+  /** The quantity to replenish. It is 0 until the available and on-order stock falls to the reorder point or below the
+   * safety stock. It then fills the stock to the maximum, rounded down to the order multiple. But it always raises the
+   * stock above the reorder point and to the safety stock, and is rounded up to the minimum order and the multiple. */
   toReplenish: bigint;
 }
 
@@ -7281,7 +7317,8 @@ export interface MarketPosition {
   unrealised: bigint;
   /** The fees paid, minus rebates. */
   fees: bigint;
-  /** The market's last trade price at that time. If the book had no trades, the price of the account's last fill. */
+  /** The market's last trade price at the requested time. If the market's book had no trades by then, the price of the
+   * account's last fill. */
   markPrice: bigint;
 }
 
@@ -7368,7 +7405,7 @@ export interface GetCancelTimersRequestInput {
 export interface GetCancelTimersResponse {
   /** The time at which the dead man's switch fires, in nanoseconds since the Unix epoch; 0 if it is off. */
   cancelAllAt: bigint;
-  /** The running timers of cancel on disconnect, in session id order. */
+  /** The running cancel-on-disconnect timers, in session id order. */
   sessions: SessionTimer[];
   position?: Position;
 }
@@ -7396,8 +7433,8 @@ export interface Calls {
   ListMarkets: { request: ListMarketsRequestInput; response: ListMarketsResponse };
   /** Returns a consistent snapshot of an account, its balances and its reservations. */
   GetAccount: { request: GetAccountRequestInput; response: GetAccountResponse };
-  /** Lists the accounts in creation order. For a caller with roles over name prefixes, the accounts that it may read
-   * only through those roles follow the others, in name order. */
+  /** Lists the accounts in creation order. Accounts that the caller may read only through a role over a name prefix are
+   * listed last, in name order. */
   ListAccounts: { request: ListAccountsRequestInput; response: ListAccountsResponse };
   /** Lists an account's balances, either current or as of a past sequence or time. */
   ListBalances: { request: ListBalancesRequestInput; response: ListBalancesResponse };

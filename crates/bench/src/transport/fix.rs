@@ -42,7 +42,8 @@ pub struct FixSession {
     first_id: u64,
     /// The ClOrdID and terms of each order that the workload may still cancel or replace.
     orders: HashMap<u64, (u64, api::NewOrder)>,
-    /// The trades of incoming orders since the last result. Fills follow the acknowledgement, so a later result counts them.
+    /// The number of taker fills since the last result. An order's fills arrive after its acknowledgement, so they are
+    /// counted in a later request's result.
     trades: u32,
 }
 

@@ -23,7 +23,8 @@ impl AccountMetadata {
         }
     }
 
-    /// Returns the entries that a command must have to produce this description.
+    /// Returns the metadata changes that turn the account's earlier metadata into `after`. An empty value removes a
+    /// key.
     fn changes(&self, after: &api::AccountDescribed) -> Vec<api::MetadataEntry> {
         let before = self.0.get(&after.account_id).map_or(&[][..], Vec::as_slice);
         let set = after.metadata.iter().filter(|entry| !before.contains(entry)).cloned();
@@ -125,8 +126,8 @@ fn leg(it: &api::LegChanged) -> api::Leg {
     api::Leg { debit_account_id, credit_account_id, asset_id, amount, ..api::Leg::default() }
 }
 
-/// Returns the lifetime that gives the leg its expiry. If no whole number of seconds does, the command did not set the
-/// expiry, and the result is 0.
+/// Returns the number of seconds from `now` until the leg expires. If that is not a whole number, this command did not
+/// set the expiry, and the result is 0.
 fn lifetime(leg: &api::LegChanged, now: u64) -> u32 {
     let remaining = Some(leg.expires_at.saturating_sub(now)).filter(|remaining| remaining.is_multiple_of(NANOSECONDS));
     remaining.and_then(|remaining| u32::try_from(remaining / NANOSECONDS).ok()).unwrap_or_default()

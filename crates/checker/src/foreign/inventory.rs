@@ -5,7 +5,8 @@ use api::event::Body as Event;
 use api::receive_goods::Receipt;
 use counterfoil_proto::v1 as api;
 
-/// Wraps a command in the one that also has the terms that the record reports, if there are any.
+/// If the record reports additional terms, wraps `body` in the command that carries them: `ReceiveGoods`, `Salvage` or
+/// `PlacePricedOrder`. Otherwise returns `body` unchanged.
 pub(super) fn with_terms(body: Body, record: &api::Record) -> Body {
     let mut events = record.events.iter().filter_map(|event| event.body.as_ref());
     let terms = events

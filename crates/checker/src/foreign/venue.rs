@@ -9,10 +9,12 @@ use counterfoil_proto::v1 as api;
 
 use super::{NANOSECONDS, by_order_id};
 
-/// A placeholder for the seed of random auction ends, which no record reveals. The replay diverges at such an end.
+/// A placeholder for the seed that determines random auction end times, which no record reveals. The replay therefore
+/// diverges from the journal when an auction ends at a random time.
 const UNKNOWN_SEED: u64 = 1;
 
-/// Reconstructs the record's command if it is one of these. `ledger` is the state before the record's log entry.
+/// Reconstructs the record's command if it is a kind that this module handles. `ledger` is the state before the
+/// record's log entry.
 pub(super) fn command_of(record: &api::Record, ledger: &Ledger) -> Option<Body> {
     let mut events = record.events.iter().filter_map(|event| event.body.as_ref());
     Some(match (events.next()?.clone(), events.next()) {
@@ -24,7 +26,8 @@ pub(super) fn command_of(record: &api::Record, ledger: &Ledger) -> Option<Body> 
         (Event::ReferencePriceSet(it), _) => Body::SetReferencePrice(it),
         (Event::AuctionRulesSet(it), _) => Body::SetAuctionRules(api::SetAuctionRules { seed: UNKNOWN_SEED, ..it }),
         (Event::TradingHoursSet(it), _) => Body::SetTradingHours(Box::new(it)),
-        // The command's phase is not in force yet. A halted market first returns to its auction.
+        // The auction was extended, so the phase that the command requested appears only as `next_phase`. If the market
+        // was halted, an event that returns it to the auction comes first.
         (Event::AuctionExtended(it), _) | (Event::MarketPhaseSet(_), Some(&Event::AuctionExtended(it))) => {
             Body::SetMarketPhase(api::SetMarketPhase { market_id: it.market_id, phase: it.next_phase })
         }
@@ -67,7 +70,8 @@ fn report_command(report: &api::TradeReport, record: &api::Record, ledger: &Ledg
             Some(Body::ConfirmTrade(api::ConfirmTrade { account_id, report_id }))
         }
         api::ReportState::Withdrawn => {
-            // The record does not show who withdrew. Use the operator's form if the caller has that permission.
+            // The record does not show which account withdrew the report. Withdraw it as an operator (account 0) if the
+            // caller is one, and otherwise for a side that the caller may trade for.
             let caller = ledger.access().principal(PrincipalId(record.principal_id));
             let may = |role, over| caller.is_some_and(|caller| caller.may(Right { role, over }, ledger));
             let is_operator =
@@ -76,7 +80,8 @@ fn report_command(report: &api::TradeReport, record: &api::Record, ledger: &Ledg
                 sides.into_iter().find(|side| !is_operator && may(Role::Trader, Over::Account(AccountId(*side))));
             Some(Body::WithdrawTrade(api::WithdrawTrade { account_id: side.unwrap_or_default(), report_id }))
         }
-        // A write-off can start with a report that fails.
+        // A failed trade report is a side effect of another command, such as a write-off, whose record can start with
+        // it.
         _ => None,
     }
 }
@@ -99,7 +104,8 @@ fn cancellation(trade: &api::SettledTrade, record: &api::Record) -> Option<Body>
     let Some(api::TradeTerms { price, quantity, .. }) = corrected else {
         return Some(Body::CancelTrade(api::CancelTrade { trade_id, allow_overdraft }));
     };
-    // An unchanged price need not be on the market's current tick.
+    // Send 0, which keeps the price, if the price is unchanged. The old price may not be a multiple of the market's
+    // current tick size.
     let price = if price == trade.terms?.price { 0 } else { price };
     Some(Body::CorrectTrade(api::CorrectTrade { trade_id, price, quantity, allow_overdraft }))
 }

@@ -88,7 +88,7 @@ impl HoursBasis {
     ) -> Result<api::SetTradingHours, CalendarError> {
         let keeps_end = new.is_none() && !edit.renew && i128::from(self.schedule_end) > self.now.as_nanosecond();
         let mut calendar = new.or_else(|| self.calendar.clone()).ok_or(CalendarError::NoCalendar)?;
-        // The first attempt has already removed its dates.
+        // Skip the check on a retry, because the first attempt has already removed these dates from the calendar.
         if !self.is_retry {
             check_removals(&calendar, edit)?;
         }

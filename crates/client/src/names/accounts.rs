@@ -1,4 +1,5 @@
-//! Translates between account names and numbers. A name is permanent and is never a number, so one text can hold either.
+//! Translates between account names and numbers. A name is permanent and is never numeric, so a single argument can be
+//! either a name or a number without ambiguity.
 
 use std::collections::{BTreeSet, HashMap};
 
@@ -8,7 +9,8 @@ use crate::{ClientError, api};
 
 /// The maximum number of names, or of numbers, in one request.
 const BATCH_MAX: usize = 1_000;
-/// The number of cached names above which the next load clears them, so that a long export or watch has bounded memory.
+/// The cache of names is cleared at the next load once it exceeds this many entries. This bounds the memory of a long
+/// export or watch.
 const CACHED_NAMES_MAX: usize = 100_000;
 
 /// The accounts that have been looked up.
@@ -36,7 +38,8 @@ impl Names {
             let number = key.strip_prefix(ID_PREFIX).unwrap_or(key).parse().ok();
             number.or_else(|| cache.numbers.get(key).copied())
         };
-        // A name is permanent, so a stale read can only miss a new one.
+        // Try a stale read first. Names never change, so its only possible error is to miss a new name, which the
+        // linearizable read then finds.
         for consistency in [STALE, None] {
             let uncached: BTreeSet<&str> = keys.clone().filter(|key| cached(&self.accounts, key).is_none()).collect();
             for batch in Vec::from_iter(uncached).chunks(BATCH_MAX) {

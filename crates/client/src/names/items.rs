@@ -55,7 +55,7 @@ impl Names {
 
     /// Fails if the number `key` is both the id of one item and the part number of another.
     pub(super) async fn check_not_part_number(&mut self, key: &str, asset_id: u32) -> Result<(), LookupError> {
-        // An id must keep working for callers and nodes that cannot search.
+        // Ignore a failed search, so that an id still works if the caller may not search items or the node is too old.
         let mut items = self.find_items(key).await.unwrap_or_default();
         items.retain(|item| item.asset_id != asset_id && part_number(item) == key);
         if !items.is_empty()

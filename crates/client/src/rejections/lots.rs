@@ -22,7 +22,7 @@ pub async fn details(client: &Client, names: &mut Names, body: &Body, rejection:
                     terms_of(client, names, purchase.location_id, purchase.item_id, &it.receipt.as_ref()?.lot).await?
                 }
             };
-            let undated = "already has goods without an expiry date. Use another lot number, or date the whole lot";
+            let undated = "already has goods without an expiry date. Use another lot number, or set the lot's date";
             stock::describe_expiry(&terms)
                 .or_else(|| Some(format!("Lot {} {undated} with `inventory expiry`.", terms.lot)))
         }
@@ -47,7 +47,8 @@ fn blocked_order(id: u64) -> String {
     format!("Return the blocked material, or accept it with `inventory release --work-order {id}`.")
 }
 
-/// Returns a lot's status. A caller who may read only the plant finds it among the location's first lots.
+/// Returns a lot's expiry date and quarantine status. For a caller who may not read everything, only the first
+/// [`LOTS_SEARCHED`] lots of the location are searched.
 async fn terms_of(
     client: &Client,
     names: &mut Names,

@@ -39,7 +39,7 @@ pub async fn details(client: &Client, names: &mut Names, body: &Body, rejection:
         let (available, reserved) = here.map_or((0, 0), |at| (at.available, at.reserved));
         let reserved =
             if reserved > 0 { format!(" and {} reserved", with_code(reserved, &item)) } else { String::new() };
-        // If the products are there, then scrap or a by-product is missing.
+        // If the location has enough of the item, the rejection was caused by missing scrap or a missing by-product.
         short = (i128::from(available) < quantity.into())
             .then(|| format!("{} available{reserved}", with_code(available, &item)));
     }

@@ -88,7 +88,8 @@ fn description(account: &pb::Account, may_trade: bool) -> Markup {
     }
 }
 
-/// Renders the open orders, or all orders: a user who wants to know why an order was cancelled rarely knows its id.
+/// Renders the account's open orders or, if the URL selects them, all its orders. The full list lets a user find a
+/// cancelled order without knowing its id.
 fn order_list(
     list: &pb::ListOrdersResponse,
     markets: &orders::Markets,
@@ -154,7 +155,7 @@ fn balances(balances: &[pb::Balance], assets: &Assets, account: &pb::Account) ->
     let any_blocked = balances.iter().any(|balance| balance.blocked != 0);
     html! {
         @if balances.iter().any(|balance| balance.blocked_unknown) {
-            p.quiet { "The blocked quantity is unknown: the history exceeds 400,000 events." }
+            p.quiet { "The blocked quantity is unknown: finding it would require reading more than 400,000 events." }
         }
         @if balances.is_empty() {
             p.quiet { "No balances." }

@@ -149,7 +149,8 @@ async fn unnamed(client: &ApiClient, mut token: String) -> Result<(Vec<pb::Accou
         let (mut accounts, next) = fetch(client, token.clone(), size).await?;
         accounts.retain(|account| account.name.is_empty());
         if accounts.len() > ACCOUNTS_SHOWN as usize {
-            // A page can end only where a response ends, so read this part again in smaller steps.
+            // This response has more unnamed accounts than fit on a page, and the API gives no page token for the
+            // middle of a response. Request the same accounts again in smaller batches.
             size = ACCOUNTS_SHOWN;
             continue;
         }

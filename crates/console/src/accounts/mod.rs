@@ -55,7 +55,8 @@ pub fn prefix_link(prefix: &str, label: &str) -> Markup {
     }
 }
 
-/// Returns each prefix of a name with its last segment, from the shortest prefix to the whole name.
+/// Returns each prefix of a name, shortest first, paired with the prefix's last segment: `a:b` gives `(a, a)` and
+/// `(a:b, b)`.
 fn prefixes(name: &str) -> impl Iterator<Item = (&str, &str)> {
     let ends = name.match_indices(SEPARATOR).map(|(end, _)| end).chain([name.len()]);
     ends.map(|end| &name[..end]).zip(name.split(SEPARATOR))

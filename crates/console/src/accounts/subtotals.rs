@@ -164,7 +164,7 @@ fn rows<'a>(report: &'a pb::GetTrialBalanceResponse, prefix: &str) -> Vec<Row<'a
         })
     };
     let mut rows: Vec<Row<'a>> = report.rows.chunk_by(|a, b| a.name == b.name).filter_map(row).collect();
-    // The last name may have more assets on the report's next page.
+    // Drop the last row, which may be incomplete: its name may have more assets on the report's next page.
     if rows.len() > 1 && !report.next_page_token.is_empty() {
         rows.pop();
     }

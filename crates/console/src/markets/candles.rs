@@ -7,10 +7,12 @@ use super::Instrument;
 use crate::chart::{WHOLE, per_cent};
 use crate::format::{DAY_MS, NANOS_PER_MS, format_with};
 
-/// The number of intervals that the chart spans. The minimum keeps a few candles from being stretched.
+/// The maximum and minimum number of intervals that the chart spans. The minimum keeps the candles narrow when there
+/// are only a few.
 pub const INTERVALS_MAX: u32 = 90;
 const INTERVALS_MIN: u32 = 30;
-/// The top and bottom of the price area, and of the volume area below it. Time labels use the remaining height.
+/// The top and bottom of the price area, and of the volume area below it. Time labels use the remaining height. These
+/// positions and the sizes below are in hundredths of a percent of the chart.
 const PRICES: (u64, u64) = (300, 7_500);
 const VOLUMES: (u64, u64) = (7_900, 9_200);
 /// The minimum height of a candle's body.
@@ -19,11 +21,11 @@ const BODY_MIN: u64 = 40;
 const LABEL_HEIGHT: u64 = 700;
 /// A time label this close to the left edge is omitted, because it would not fit.
 const LABEL_MARGIN: u64 = 600;
-/// The prices span at most this many steps of the price axis, and the chart at most this many steps of the time axis.
+/// Each axis uses a tick step so large that the range of prices, or of times, covers at most this many steps.
 const STEPS_MAX: u64 = 5;
 
 const MINUTE_MS: u64 = 60_000;
-/// The steps of the time axis up to one day, in minutes. Longer steps are whole weeks or [`DAY_STEPS`].
+/// The steps of the time axis that are shorter than a day, in minutes. Longer steps are [`DAY_STEPS`] or whole weeks.
 const MINUTE_STEPS: [u64; 9] = [5, 10, 15, 30, 60, 120, 180, 360, 720];
 const DAY_STEPS: [u64; 2] = [1, 2];
 const WEEK_MS: u64 = 7 * DAY_MS;

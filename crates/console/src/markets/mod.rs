@@ -30,8 +30,9 @@ const TRADES_SHOWN: u32 = 20;
 const INTERVALS: [(u32, &str); 6] =
     [(60, "1 min"), (300, "5 min"), (3_600, "1 h"), (14_400, "4 h"), (86_400, "1 day"), (604_800, "1 week")];
 
-/// Returns the tickers for a page of markets. The two lists share their page tokens, but a page of tickers can end
-/// early. A market has no ticker if it is delisted or the user may not read it.
+/// Returns the tickers for a page of markets. `ListTickers` accepts the same page tokens as `ListMarkets`, but its page
+/// can end earlier, so this may take several requests. A market has no ticker if it is delisted or the user may not
+/// read it.
 async fn tickers_of(
     client: &ApiClient,
     list: &pb::ListMarketsResponse,

@@ -191,8 +191,8 @@ async fn run(node: &Node, viewer: &Viewer, upload: &Upload, report: &mut Report)
     Ok(page.part("preview", preview(&counts, entries)).part("form", upload.form("", may_confirm.then_some(&*digest))))
 }
 
-/// Identifies a file, its options and their effect. The stock on hand is left out, or no import into a busy plant could
-/// ever be confirmed.
+/// Returns a digest of the file, the import options and the previewed changes. It excludes the quantities on hand: they
+/// keep changing in a busy plant, so the confirmation would never match the preview.
 fn digest(upload: &Upload, entries: &[Entry<'_>]) -> String {
     let mut parts: Vec<&[u8]> = upload.file.iter().map(|file| &file.bytes[..]).collect();
     parts.extend(upload.values().map(str::as_bytes));
@@ -222,7 +222,7 @@ fn summary(counts: &Counts) -> Markup {
 }
 
 fn preview(counts: &Counts, mut entries: Vec<Entry<'_>>) -> Markup {
-    // If the list is cut short, it must show the changes.
+    // List the changed entries first, so that truncating the list drops the unchanged ones.
     entries.sort_by_key(|entry| entry.change == Action::Keep);
     html! {
         h2 { "Preview" }

@@ -41,7 +41,7 @@ const fn values<T: Copy>(choices: Choices<T>) -> Option<[&'static str; 2]> {
 
 const SETTINGS: [Setting; 11] = [
     ("currency", "Currency of the prices; USD by default", None),
-    ("location", "Location of stock whose row names none; the plant's first by default", None),
+    ("location", "Location for stock rows that have none; by default the plant's first location", None),
     ("map-location", "Locations in the file and their accounts, as in Shelf A=20; Yard=21", None),
     ("unknown-locations", "Locations that the plant does not have", values(LOCATIONS)),
     ("unknown-parts", "Parts that are not items yet", values(PARTS)),
@@ -50,7 +50,7 @@ const SETTINGS: [Setting; 11] = [
     ("lot-tracked", "Track new items by lot", values(YES_OR_NO)),
     ("lead-days", "Lead time of new purchased items, in working days", None),
     ("from", "First day of new bills of materials, as in 2027-01-31", None),
-    ("label", "Any new text, to count the same file again", None),
+    ("label", "Enter a new label to import the same stock count again", None),
 ];
 
 /// A submitted form.
@@ -148,8 +148,8 @@ impl Upload {
         Ok(options)
     }
 
-    /// Renders the form with the submitted values and file. The options that `error` names come first. `confirmation`
-    /// adds the button that applies the import.
+    /// Renders the form with the submitted values and file. Options that have a value, or that the message `error`
+    /// mentions, come first. If `confirmation` is set, the form also has the button that applies the import.
     pub fn form(&self, error: &str, confirmation: Option<&str>) -> Markup {
         let is_option = |letter: char| letter.is_ascii_lowercase() || letter == '-';
         let named: Vec<&str> =

@@ -46,8 +46,9 @@ pub async fn plan(client: &ApiClient, plan_id: u64) -> Result<Page, PageError> {
         .part("demand", demand(&response.lines, &assets)))
 }
 
-/// Returns a plan's work orders, oldest first, and whether the search reached all of them. Ids are sequences, so the
-/// search runs from the plant's newest work order back to the plan's own id.
+/// Returns a plan's work orders, oldest first, and whether the search reached all of them. The id of a plan or work
+/// order is the sequence of the event that created it, so the search runs backwards from the plant's newest work order
+/// and stops at ids below the plan's id.
 async fn work_orders_of(
     client: &ApiClient,
     plan: &pb::ProductionPlan,

@@ -24,7 +24,8 @@ pub async fn find(client: &ApiClient, query: &Query, results: &mut Results) -> R
     find_by_name(client, term, results).await?;
     let by_reference = pb::ListTransactionsRequest { reference: term.to_owned(), ..Default::default() };
     results.exact.extend(transactions(client, query, "references", by_reference).await?);
-    // A value may contain an equals sign, so `key=value` is looked up in both ways.
+    // A metadata value may itself contain an equals sign, so look up `a=b` twice: as the value `a=b` under any key, and
+    // as the value `b` under the key `a`.
     let entry = term.split_once('=').filter(|(key, value)| !key.is_empty() && !value.is_empty());
     let searches =
         [Some((("", term), ["accounts", "transactions"])), entry.map(|it| (it, ["keyed-accounts", "keyed"]))];
@@ -49,10 +50,12 @@ async fn named(client: &ApiClient, prefix: &str, size: u32) -> Result<Vec<pb::Ac
     Ok(entries.into_iter().filter_map(|entry| entry.account).collect())
 }
 
-/// Adds the account named `term` and the prefix `term` or, if there is neither, the accounts with similar names.
+/// Adds to `results` the account named `term`, and a link to the accounts below the prefix `term`. If neither exists,
+/// adds the accounts with similar names.
 async fn find_by_name(client: &ApiClient, term: &str, results: &mut Results) -> Result<(), Status> {
     let prefix = term.trim_end_matches(SEPARATOR);
-    // An account comes directly before those below it, so two accounts are enough to find both.
+    // In name order, an account comes directly before the accounts below it. The first two results therefore show
+    // whether the account exists and whether any account is below it.
     let found = named(client, term, 2).await?;
     let is_below = |account: &&pb::Account| account.name.matches(SEPARATOR).count() > prefix.matches(SEPARATOR).count();
     if let Some(account) = found.iter().find(|account| !is_below(account)) {

@@ -119,7 +119,8 @@ async fn find_by_number(client: &ApiClient, viewer: &Viewer, id: u64, found: &mu
     Ok(())
 }
 
-/// Returns the results of the commands with this binary id or text key, and the transaction or transfer that has it.
+/// Returns the results of the commands with this binary id or text key, and the transaction or transfer with that id or
+/// key.
 async fn find_command(
     client: &ApiClient,
     viewer: &Viewer,

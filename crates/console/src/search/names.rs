@@ -124,8 +124,8 @@ pub async fn find(client: &ApiClient, viewer: &Viewer, term: &str, results: &mut
     Ok(())
 }
 
-/// Adds the items whose part number, supplier's code or name is `term` or, if there are none, contains it. The assets in
-/// `listed` are already among the results.
+/// Adds the items whose part number, supplier's code or name equals `term`. If there are none, adds the items in which
+/// one of these contains `term`. The assets in `listed` are already among the results.
 async fn items(client: &ApiClient, term: &str, listed: &[u64], results: &mut Results) -> Result<(), Status> {
     for partial in [false, true] {
         let (mut items, mut token) = (Vec::new(), String::new());

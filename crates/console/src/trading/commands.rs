@@ -124,7 +124,8 @@ pub async fn amend(client: &ApiClient, form: &Query) -> Result<OrderCommand, Pag
     }
     let stop_price = optional_price(form, "stop", &instrument)?;
     let moves_stop = stop_price != 0 && stop_price != optional_price(form, "old_stop", &instrument)?;
-    // A replacement also works below feature level 3, and after the stop has triggered.
+    // Use `AmendOrder` only if the stop price changes. Otherwise use `ReplaceOrder`, which also works below feature
+    // level 3 and after the stop has triggered.
     let command = if moves_stop {
         Command::AmendOrder(pb::AmendOrder { account_id, order, quantity, limit_price, stop_price })
     } else {

@@ -34,7 +34,8 @@ struct Screen<'a> {
     suggestions: Vec<String>,
 }
 
-/// Returns the parts of the trading screen. There are none if the user can neither trade nor has selected an account.
+/// Returns the parts of the trading screen, or no parts if no account is selected and the user may not trade in this
+/// market.
 ///
 /// # Errors
 /// Returns the API's error if a call fails.

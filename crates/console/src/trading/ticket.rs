@@ -1,7 +1,7 @@
 //! The order form and the form that amends an order.
 //!
-//! A form is always at the same position in its part, and changing text follows it. A live update therefore never
-//! replaces a form that the user is filling in; see `update` in `console.js`.
+//! Each form is always at the same position in its part of the page, and any text that can change comes after the form.
+//! A live update therefore never replaces a form that the user is filling in; see `update` in `console.js`.
 
 use counterfoil_proto::v1 as pb;
 use maud::{Markup, html};
@@ -88,7 +88,8 @@ impl Screen<'_> {
     fn amend_form(&self, order: &pb::Order) -> Markup {
         let instrument = self.instrument;
         let has_fixed_stop = order.stop_price != 0 && order.trail == 0 && order.trail_rate == 0;
-        // A one-cancels-the-other order is in the book while its stop waits.
+        // `waiting` is false for a one-cancels-the-other order, because it rests in the book. Its stop leg prices show
+        // that its stop has not triggered yet.
         let is_waiting = order.waiting || order.stop_limit_price != 0 || order.stop_worst_price != 0;
         html! {
             h2 { "Amend order " (order.order_id) }

@@ -24,12 +24,14 @@ impl Ledger {
     ) -> Option<Right> {
         let missing = |role, over| Some(Right { role, over }).filter(|it| !caller.is_some_and(|by| by.may(*it, self)));
         match body {
-            // An operator of a prefix may not choose numbers, because it could take or probe those of other accounts.
+            // An operator of a prefix may not choose the new account's id. Otherwise it could claim ids that others
+            // intend to use, or find out which ids exist.
             Body::CreateAccount(new) => match new.description.as_ref().and_then(|it| it.name.as_ref()) {
                 Some(name) if new.account == AccountId(0) => self.missing_by_name(caller, Role::Operator, name),
                 _ => missing(Role::Operator, Over::Everything),
             },
-            // A new name puts the account under the roles over that name's prefixes.
+            // Naming an account gives access to every principal that has a role over a prefix of the name. The caller
+            // therefore also needs the operator role over the new name.
             Body::DescribeAccount(set) => missing(Role::Operator, Over::Account(set.account)).or_else(|| {
                 let name = set.description.name.as_ref().filter(|name| self.account_name(set.account) != Some(name))?;
                 self.missing_by_name(caller, Role::Operator, name)
@@ -55,8 +57,9 @@ impl Ledger {
         }
     }
 
-    /// Checks a role over a name that may not be in use yet. The denial is the same as for an account that the caller may
-    /// not read, so it does not reveal whether the name is in use.
+    /// Returns the missing permission if the caller does not have `role` over an account name, which may not be in use
+    /// yet. The denial is the same as for an account that the caller may not read, so it does not reveal whether the
+    /// name is in use.
     fn missing_by_name(&self, caller: Caller<'_>, role: Role, name: &AccountName) -> Option<Right> {
         let may = caller.is_some_and(|caller| caller.may_by_name(role, name, self));
         (!may).then_some(Right { role, over: Over::Everything })
@@ -79,14 +82,17 @@ impl Ledger {
         if legs.len() > 0 {
             return legs.find_map(|leg| missing(leg.debit, leg.credit));
         }
-        // Check an ended transaction too. Otherwise any trader could repeat its capture and get the original result.
+        // Check the legs of an ended transaction too. Otherwise any trader could resend the command that captured the
+        // transaction, and read that command's original result.
         match visible_totals(id, history, effects) {
             None => self.missing_over_owner(caller, Role::Trader, None),
             Some(totals) => totals.legs().iter().find_map(|leg| missing(leg.latest.debit, leg.latest.credit)),
         }
     }
 
-    /// Checks the accounts that pay money back. If none does, the caller needs the credit account of every leg.
+    /// Returns the first permission that the caller is missing for a reversal. The caller needs the trader role over
+    /// each account that pays money back: the credit account of each leg that is reversed by a non-zero amount. If
+    /// every amount is zero, the caller needs that role over the credit accounts of all legs.
     fn missing_for_reversal(
         &self,
         caller: Caller<'_>,
@@ -103,8 +109,8 @@ impl Ledger {
     }
 }
 
-/// Returns a transaction's totals, or `None` if it is unknown or archived. A command on such a transaction is rejected,
-/// from any caller.
+/// Returns a transaction's totals, or `None` if it is unknown or archived. A new command on such a transaction is
+/// rejected, whatever permissions its caller has.
 pub(super) fn visible_totals(
     id: CommandId,
     history: &HistoryView<'_, impl History>,

@@ -22,8 +22,8 @@ impl Ledger {
         let missing = |role, over| Some(Right { role, over }).filter(|it| !caller.is_some_and(|by| by.may(*it, self)));
         let trader = |account| missing(Role::Trader, Over::Account(account));
         let operator = |market| missing(Role::Operator, Over::Market(market));
-        // The denial does not name the market, so it does not reveal whether the report or trade exists.
-        // Finding a trade reads the journal, which only the operator of some market may cause.
+        // The denial does not name the market, so it does not reveal whether the report or trade exists. Looking up a
+        // trade reads the journal, so the lookup runs only if the caller is an operator of at least one market.
         let operator_of = |may_in_market: &dyn Fn() -> bool| {
             let required = missing(Role::Operator, Over::Everything)?;
             let markets = Over::Market(MarketId(0))..=Over::Market(MarketId(u32::MAX));
@@ -45,7 +45,8 @@ impl Ledger {
             }
             Body::CancelTrade(it) => operator_of(&|| match history.trade(it.trade, effects) {
                 Ok(trade) => trade.is_some_and(|it| operator(it.terms.market).is_none()),
-                // The command is rejected in the same way for every archived event, trade or not.
+                // The trade's market is unknown, so let the command pass. It is then rejected in the same way for every
+                // archived event, which does not reveal whether the event was a trade.
                 Err(RecordArchived) => true,
             }),
             _ => missing(Role::Operator, Over::Everything),

@@ -76,8 +76,9 @@ impl Ledger {
         is_own.then(|| repeated(origin, used))
     }
 
-    /// Returns whether something in the state is identified by this key. Its id stays in use after the key horizon has
-    /// passed its command.
+    /// Returns whether a live object uses this key's id: a pending transfer or transaction, an open order, a purchase's
+    /// link to an order, or a token. Such an id stays in use even if the command that created the object is at or
+    /// before the key horizon.
     fn is_id_of_live_object(&self, &CommandKey { scope, account, id }: &CommandKey) -> bool {
         match scope {
             Scope::Transfer => self.pendings.slot(id).is_some() || !self.pendings.legs(id).is_empty(),
@@ -90,9 +91,13 @@ impl Ledger {
         }
     }
 
-    /// Withholds the original result of a retry whose permission depends on a transaction or a trade that the horizons
-    /// hide. The permission check let the command pass only because a new one would be rejected. The outcome is then a
-    /// reused id, which the server replaces with the original result if the original record names the same caller.
+    /// Withholds the original result of a retry if the caller's permission could not be verified.
+    ///
+    /// The permission for some commands depends on a transaction or a trade. If the horizons hide that transaction or
+    /// trade, the permission check lets the command pass, because a new command would be rejected anyway. A retry,
+    /// however, would get the original result. This function therefore turns the duplicate into a reused id, unless the
+    /// caller has the role over everything or is known to have sent the original command. The server then reads the
+    /// original record, and returns the original result if that record names the same caller.
     pub(crate) fn withhold_unverified(
         &self,
         outcome: Outcome,

@@ -1,7 +1,7 @@
 //! Changes to pending transactions: captures, increases, voids and expiry.
 //!
-//! A leg's accounts are checked again whenever the leg moves or reserves more. A reservation can always be released,
-//! even if an account has been frozen.
+//! A leg's accounts are checked again whenever the leg posts an amount or increases its reservation. A reservation can
+//! always be released, even if an account has been frozen.
 
 use super::transactions::check_amounts;
 use crate::command::{CommandKey, IncreaseTransaction, PostTransaction, VoidTransaction};

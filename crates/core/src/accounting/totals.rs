@@ -20,8 +20,8 @@ impl LegTotals {
     }
 }
 
-/// The state of a transaction's legs. Events carry running totals, so it is enough to apply the events of the
-/// transaction's latest change and then those of its latest reversal.
+/// The state of a transaction's legs. Events carry running totals, so the whole history is not needed: applying the
+/// events of the transaction's latest change, and then the events of its latest reversal, gives the current state.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct TransactionTotals {
     id: CommandId,
@@ -58,7 +58,8 @@ impl TransactionTotals {
         }
     }
 
-    /// Finds a leg in constant time. The numbers are consecutive, in ascending or descending order.
+    /// Finds a leg by its number, in constant time. The legs are stored with consecutive numbers, ascending or
+    /// descending, so a leg's index is the difference between its number and that of the first stored leg.
     fn leg_mut(&mut self, number: u16) -> Option<&mut LegTotals> {
         let index = self.legs.first()?.latest.leg.abs_diff(number);
         self.legs.get_mut(usize::from(index))

@@ -33,7 +33,8 @@ impl Ledger {
         if !(1..=Transaction::LEGS_MAX).contains(&new.legs.len()) {
             return Err(Rejection::Overflow);
         }
-        // The legs of a hold are stored once all have succeeded, so that none has to be removed again.
+        // The legs of a pending transaction are stored only after all of them have been reserved. A rollback therefore
+        // never has to remove a stored leg.
         let mut held = Vec::new();
         self.apply_legs(new.legs.len(), effects, |ledger, index, effects| {
             let (leg, number) = (&new.legs[index], index as u16 + 1);
@@ -111,7 +112,8 @@ impl Ledger {
         Ok(())
     }
 
-    /// Like [`Self::atomically`], for the legs of a transaction in the order of their numbers.
+    /// Like [`Self::atomically`], for the legs of a transaction in the order of their numbers. If a leg is rejected,
+    /// records its number for the `LegRejected` event.
     pub(super) fn apply_legs(
         &mut self,
         legs: usize,
@@ -175,7 +177,7 @@ impl Ledger {
         Ok(())
     }
 
-    /// Moves an amount, and lowers the debit account's reservation by `released`. Zero makes no postings.
+    /// Moves an amount, and lowers the debit account's reservation by `released`. Does nothing if `amount` is zero.
     pub(super) fn move_amount(&mut self, route: Route, amount: Amount, released: Amount, effects: &mut Effects) {
         if amount > Amount(0) {
             let [debit, credit] = [route.debtor, route.creditor].map(|owner| self.balance_slot(owner, route.asset));

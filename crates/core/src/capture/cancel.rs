@@ -72,18 +72,21 @@ impl Ledger {
         let (market, old) = (&self.markets[market], trade.terms);
         let (price, quantity) = (new.price.unwrap_or(old.price), new.quantity.unwrap_or(old.quantity));
         let notional = notional(market, price, quantity)?;
-        // The price may become the market's last price, from which auction and stop prices are derived.
+        // A corrected price must be a multiple of the tick size, because it may become the market's last price, from
+        // which auction and stop prices are derived.
         if trade.is_from_book() && new.price.is_some_and(|price| !price.0.is_multiple_of(market.market.tick.0)) {
             return Err(Rejection::PriceNotOnTick);
         }
-        // A fill's notional is zero if the rounding of the order's earlier fills paid for it.
+        // Scale each fee with the notional, but keep it unchanged if the old notional is zero. That happens if the buy
+        // order's earlier fills were rounded up by enough to pay for this fill.
         let fee = |fee| if old.notional.0 > 0 { scaled(fee, notional.0, old.notional.0) } else { Ok(fee) };
         let fees = TradeFees { buyer: fee(old.fees.buyer)?, seller: fee(old.fees.seller)? };
         let terms = TradeTerms { price, quantity, notional, fees, ..old };
         terms.check_range().map(|()| terms)
     }
 
-    /// Returns the movements that reverse a trade, and those that settle its correction, which are zero without one.
+    /// Returns the movements that reverse a trade, and the movements that settle its correction. If there is no
+    /// correction (`new` is `None`), the settlement's amounts are all zero.
     fn reversal_and_settlement(
         &self,
         market: Slot,
@@ -140,7 +143,8 @@ impl Ledger {
         }
     }
 
-    /// Returns the position of a trade from the book. `price` is the price of its correction.
+    /// Returns a trade's position among its market's trades, or `None` for a reported trade. `price` is the price of
+    /// the trade's correction, if there is one.
     fn book_position(
         &self,
         trade: &SettledTrade,
@@ -160,8 +164,8 @@ impl Ledger {
     }
 
     /// Returns the event and the price of the market's newest trade once the trade at `position` is cancelled or
-    /// corrected. The event is zero if no trade remains. If an archived trade takes the place of the cancelled one, its
-    /// price is unknown, and the market has no last price until it trades again.
+    /// corrected. The event is zero if no trade remains. If the market's newest trade is cancelled and the newest
+    /// remaining trade is archived, the price is unknown, and the market has no last price until it trades again.
     fn newest_trade_after(
         &self,
         market: Slot,

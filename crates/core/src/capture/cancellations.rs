@@ -72,7 +72,8 @@ impl Cancellations {
         self.runs.insert(last, before);
     }
 
-    /// Returns the newest `Trade` event at or before an event of a market's trade history.
+    /// Returns the market's newest `Trade` event as of `event`, which must belong to the market's trade history. The
+    /// result is `event` itself, unless `event` is a cancellation or a correction.
     pub fn trade_event_until(&self, event: Sequence) -> Sequence {
         self.newest_before.get(&event).copied().unwrap_or(event)
     }

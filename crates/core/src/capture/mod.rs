@@ -25,8 +25,8 @@ use crate::types::{AccountId, Amount, AssetId, Sequence};
 pub struct Capture {
     reports: OpenReports,
     cancellations: Cancellations,
-    /// The lowest available amount at which a cancellation left each balance that it overdrew. Nothing else can take a
-    /// balance below its credit limit.
+    /// For each balance that a trade cancellation overdrew, the lowest available amount that any cancellation left it
+    /// with. Only a trade cancellation can take a balance below its credit limit.
     overdrafts: BTreeMap<BalanceKey, Amount>,
 }
 

@@ -18,7 +18,8 @@ pub struct OpenReports {
     by_id: BTreeMap<Sequence, TradeReport>,
     /// The reports of each buyer and seller.
     by_account: BTreeSet<(AccountId, Sequence)>,
-    /// The reports to which each account has agreed. Limits count only these, so that no account can use up another's.
+    /// The reports to which each account has agreed, by reporting or confirming them. Only these count towards an
+    /// account's limits, so another account cannot exhaust those limits by reporting trades against it.
     agreed: BTreeMap<AccountId, BTreeSet<Sequence>>,
     /// The amount that each account receives from the reports to which it has agreed.
     incoming: BTreeMap<(AccountId, AssetId), i128>,
@@ -38,7 +39,8 @@ impl OpenReports {
 }
 
 impl TradeReport {
-    /// Returns the sides that have agreed to an open report, buyer first. Their parts are reserved.
+    /// Returns the sides that have agreed to an open report, buyer first. The amount that each of these sides must pay
+    /// or deliver is reserved.
     pub(super) fn agreed_sides(&self) -> impl Iterator<Item = Side> + use<> {
         let (is_confirmed, reporter) = (self.state == ReportState::Confirmed, self.reporter);
         [Side::Buy, Side::Sell].into_iter().filter(move |side| is_confirmed || reporter == Some(*side))

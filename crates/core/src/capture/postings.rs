@@ -51,8 +51,9 @@ impl TradeTerms {
         if amounts.iter().all(|amount| amount.abs() <= i64::MAX.into()) { Ok(()) } else { Err(Rejection::Overflow) }
     }
 
-    /// Checks that the two reservations of a report cover every debit of its settlement: no fee or rebate exceeds the
-    /// notional, and the fee account pays nothing.
+    /// Checks that the buyer's and the seller's reservations will cover every debit when the report settles. No fee or
+    /// rebate may exceed the notional, and the two fees must not add up to less than zero, because the fee account
+    /// reserves nothing.
     pub(super) fn check_reportable(&self) -> Result<(), Rejection> {
         let [notional, buyer, seller] = [self.notional, self.fees.buyer, self.fees.seller].map(|it| i128::from(it.0));
         if buyer.abs().max(seller.abs()) > notional || buyer + seller < 0 {
@@ -94,7 +95,8 @@ impl Ledger {
         .map(|(owner, asset, amount)| Movement { owner, asset, amount, hold: 0 })
     }
 
-    /// Posts the movements, debits first, as lot tracking and the bounds on balances require.
+    /// Posts the movements. Debits go first, because lot tracking and the overflow bounds on balances both rely on that
+    /// order.
     pub(super) fn post_movements(&mut self, mut movements: Movements, effects: &mut Effects) {
         movements.sort_by_key(|movement| movement.amount >= 0);
         for Movement { owner, asset, amount, hold } in movements.into_iter().filter(|it| it.amount != 0) {

@@ -91,8 +91,8 @@ impl Ledger {
         }
     }
 
-    /// Ends the unconfirmed reports of a market that is being delisted. Those that do not fit in the record can no
-    /// longer be confirmed, and expire.
+    /// Ends the unconfirmed reports of a market that is being delisted. If there are too many for one record, the
+    /// remaining reports stay open until they expire, but can no longer be confirmed.
     pub(crate) fn end_unconfirmed_reports(&mut self, market: MarketId, effects: &mut Effects) {
         let ids = self.capture.reports.unconfirmed_in(market).take(REPORTS_MAX);
         let reports: Vec<TradeReport> = ids.filter_map(|id| self.open_report(id).copied()).collect();
@@ -152,7 +152,7 @@ impl Ledger {
         self.check_spend(owner, self.known_asset(part.given)?, part.gives)
     }
 
-    /// Reserves what one side gives if `sign` is 1, and releases it if `sign` is -1.
+    /// Reserves the amount that one side must pay or deliver if `sign` is 1, and releases that amount if `sign` is -1.
     fn change_reservation(&mut self, terms: &TradeTerms, side: Side, sign: i64, effects: &mut Effects) {
         let [by_seller, by_buyer, ..] = self.movements(terms);
         let given = if side == Side::Buy { by_buyer } else { by_seller };

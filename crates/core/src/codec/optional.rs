@@ -1,8 +1,9 @@
-//! Optional fields, by which commands, events and state records grow after their release.
+//! Optional fields, which let a later release add fields to commands, events and state records.
 //!
-//! A [`record!`](super::record) declares numbered optional fields in an `optional { … }` section. A field is *set* if it
-//! differs from its default. A value with no field set has the same bytes as before the fields were declared, so
-//! stored data stays valid and retries keep their fingerprints. Otherwise a block follows the value:
+//! A [`record!`](super::record) declares numbered optional fields in an `optional { … }` section. A field is *set* if
+//! it differs from its default. A value with no optional field set has the same bytes as before the fields were
+//! declared, so stored data stays valid and retries keep their fingerprints. If any optional field is set, a block of
+//! these fields follows the required fields:
 //!
 //! ```text
 //! required fields, (number, value) for each set field in declaration order, 0

@@ -80,8 +80,8 @@ record! {
         pub legs: Vec<Leg>,
         /// Whether to reserve the amounts instead of moving them.
         pub pending: bool,
-        /// The lifetime of a pending transaction in seconds, or zero for no expiry. It is relative, so that a retry is
-        /// the same command.
+        /// The lifetime of a pending transaction in seconds, or zero for no expiry. It is a duration rather than a
+        /// point in time, so that a later retry has the same content as the original command.
         pub expires_after: u32,
     }
 }
@@ -89,8 +89,9 @@ record! {
 impl Transaction {
     /// The maximum number of legs.
     pub const LEGS_MAX: usize = 1_000;
-    /// The maximum number of legs that the API accepts for a pending transaction. It is lower, because a command of a
-    /// few bytes can change a hold any number of times, and each change emits an event for every leg.
+    /// The maximum number of legs that the API accepts for a pending transaction. It is lower than [`Self::LEGS_MAX`],
+    /// because a command of a few bytes can change a hold any number of times, and each change emits an event for every
+    /// leg.
     pub const PENDING_LEGS_MAX: usize = 100;
 }
 

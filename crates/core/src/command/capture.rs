@@ -16,7 +16,8 @@ record! {
         pub price: Price,
         /// The quantity of the base asset.
         pub quantity: Quantity,
-        /// The side that reports the trade. The other side must confirm it. `None` reports for both sides.
+        /// The side that reports the trade. The other side must confirm it. `None` means that the caller reports on
+        /// behalf of both sides, so no confirmation is needed.
         pub reporter: Option<Side>,
         /// The time of settlement, or `None` to settle as soon as both sides agree.
         pub settles_at: Option<Timestamp>,
@@ -54,7 +55,8 @@ record! {
 record! {
     /// Withdraws or declines a report that has not settled.
     pub struct WithdrawTrade {
-        /// One side of the trade, which may end only an unconfirmed report. Zero for an operator, who may end any.
+        /// The account of the buyer or the seller, or zero if an operator ends the report. A buyer or seller may end
+        /// only an unconfirmed report. An operator may also end a confirmed report.
         pub account: AccountId,
         /// The report.
         pub report: Sequence,

@@ -30,8 +30,8 @@ tagged! {
 }
 
 record! {
-    /// Accepts a blocked lot that was issued to a work order, so that the lot no longer blocks the order's products.
-    /// The rest of the lot stays blocked. Quarantining the lot again withdraws the release.
+    /// Releases a blocked lot for one work order to which it was issued, so that the lot no longer blocks the order's
+    /// products. The rest of the lot stays blocked. Quarantining the lot again withdraws the release.
     #[derive(Copy)]
     pub struct ReleaseIssuedLot {
         /// The order.

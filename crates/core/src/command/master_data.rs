@@ -56,7 +56,8 @@ record! {
         pub phantom: Option<bool>,
         /// The firm's own part number. Empty removes it.
         pub part_number: Option<Text>,
-        /// The suppliers' prices that a [`PriceBreak`] cannot express. The list replaces the previous list.
+        /// The suppliers' prices that a [`PriceBreak`] cannot express: prices per pack, and prices with a fraction of
+        /// the currency's smallest unit. The list replaces the previous list.
         pub exact_prices: Option<Vec<SupplierPrice>>,
     }
 }
@@ -67,7 +68,8 @@ impl UpdateItem {
 }
 
 record! {
-    /// A supplier's price break that is per pack, or finer than the currency. It adds to the supplier's other breaks.
+    /// A supplier's price break whose price is per pack, or includes a fraction of the currency's smallest unit. It
+    /// applies in addition to the breaks in [`Supplier::prices`].
     #[derive(Copy)]
     pub struct SupplierPrice {
         /// The supplier, which must be one of the item's.

@@ -35,8 +35,8 @@ record! {
         /// The time in force. A market order without a stop is [`TimeInForce::ImmediateOrCancel`] or
         /// [`TimeInForce::FillOrKill`], or [`TimeInForce::GoodForAuction`] if it has a worst price.
         pub time_in_force: TimeInForce,
-        /// The expiry time of a [`TimeInForce::GoodTillDate`] order. `None` for all other orders, except that the event
-        /// that accepts a day order holds the market's closing time here.
+        /// The expiry time of a [`TimeInForce::GoodTillDate`] order. In a command, it is `None` for all other orders.
+        /// In the event that accepts a day order, the ledger sets it to the market's closing time.
         pub expires_at: Option<Timestamp>,
         /// Whether the order is rejected if it would trade on entry.
         pub post_only: bool,
@@ -89,7 +89,8 @@ tagged! {
         /// The stop leg of a one-cancels-the-other order. The order rests in the book until a trade reaches its stop
         /// price. The order then leaves the book, and its open quantity is entered again with this pricing.
         4 => StopLeg(Pricing),
-        /// Like `Trail`, but the distance is in millionths of the best price since the order was entered.
+        /// Like `Trail`, but the distance is in millionths of the highest price (sell) or the lowest price (buy) since
+        /// the order was entered.
         5 => TrailRate(u32),
         /// The price that a trade must reach before a trailing stop starts to trail: from below for a sell, and from
         /// above for a buy.

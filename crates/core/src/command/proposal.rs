@@ -24,13 +24,14 @@ pub struct Proposal {
     pub commands: Vec<Command>,
     /// The callers of the commands, in the same order. Trailing commands that the list does not cover are anonymous.
     pub callers: Vec<CallerRun>,
-    /// Copies of the journal records that the reversals among the commands [read](crate::history::Original::events),
-    /// oldest first. They are used in place of records at or before the archive horizon. Requires feature level 3.
+    /// Copies of the journal records that this proposal's reversal commands [read](crate::history::Original::events),
+    /// oldest first. A reversal uses the copy if the record is at or before the archive horizon, because a node may no
+    /// longer have that record. Requires feature level 3.
     pub attached: Vec<Record>,
 }
 
 /// The bits of the flags byte. The flags indicate which optional fields are encoded between a proposal's time and its
-/// commands. The first release knows only this first bit, and reads the byte as the tag of an `Option`.
+/// commands. The first release knows only `HAS_TICKET`, and reads the byte as the tag of an `Option`.
 const HAS_TICKET: u8 = 1;
 const HAS_LEVEL: u8 = 2;
 /// The flag that indicates that a list of callers is encoded after the commands.

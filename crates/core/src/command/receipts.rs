@@ -34,7 +34,8 @@ record! {
         pub price: Option<ExactPrice>,
         /// Whether the receipt may exceed the purchase's quantity by any amount.
         pub allow_excess: bool,
-        /// The event of the delivery that these goods return from. They come back at that delivery's cost.
+        /// For goods that a customer returns: the sequence of the event that delivered them. They re-enter stock at the
+        /// cost of that delivery.
         pub delivery: Option<Sequence>,
     }
 }

@@ -26,11 +26,11 @@ impl PlacePurchaseOrder {
 }
 
 record! {
-    /// Places a purchase order whose prices are per pack, or finer than the currency.
+    /// Places a purchase order whose prices are per pack, or include a fraction of the currency's smallest unit.
     pub struct PlacePricedOrder {
         /// The order.
         pub order: PlacePurchaseOrder,
-        /// One entry per line. A price replaces the line's own.
+        /// One entry for each line of `order`. An entry that is set replaces the price in that line.
         pub prices: Vec<Option<ExactPrice>>,
     }
 }

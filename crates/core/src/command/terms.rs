@@ -24,7 +24,8 @@ record! {
     pub struct SetTradingHours {
         /// The market.
         pub market: MarketId,
-        /// The changes, as in [`SetMarketSchedule`]. The last one that is not in the future gives the current phase.
+        /// The changes, as in [`SetMarketSchedule`]. They may include past changes: the latest change that is not in
+        /// the future sets the current phase.
         pub changes: Vec<PhaseChange>,
         /// The hours from which the changes were computed.
         pub calendar: Option<TradingCalendar>,
@@ -72,7 +73,7 @@ record! {
 impl PriceBands {
     /// The band value that equals 100% of the reference price.
     pub const UNIT: u32 = 1_000_000;
-    /// The maximum auction duration.
+    /// The maximum auction duration, in seconds.
     pub const SECONDS_MAX: u32 = 24 * 60 * 60;
 }
 
@@ -96,7 +97,8 @@ record! {
         pub order_max: Amount,
         /// The maximum total reserved amount, checked when an order is entered.
         pub open_max: Amount,
-        /// The maximum position: the account's balance plus everything that its open orders would buy.
+        /// The maximum position: the account's balance plus the amount that its open orders and agreed trade reports
+        /// would receive. See `trading/limits.rs`.
         pub position_max: Amount,
     }
 }

@@ -30,8 +30,9 @@ tagged! {
 }
 
 record! {
-    /// Replaces the provisional value of stock that a plant held when feature level 3 began. The leader derives the
-    /// value from the earlier history, which applying a command cannot read. Only nodes submit this command.
+    /// Replaces the provisional value of stock that a plant held when feature level 3 began. The leader computes the
+    /// value from the history before that point and sends it in this command, because the ledger cannot read that
+    /// history while it applies commands. Only nodes submit this command.
     #[derive(Copy)]
     pub struct CarryOverValue {
         /// The plant.

@@ -92,7 +92,7 @@ record! {
         pub market: MarketId,
         /// The new rules.
         pub rules: AuctionRules,
-        /// The secret from which random ends are derived. No event or query reveals it.
+        /// The secret seed from which the random delays of auction ends are derived. No event or query reveals it.
         pub seed: u64,
     }
 }
@@ -105,9 +105,11 @@ record! {
         pub extension_seconds: u32,
         /// The maximum number of extensions of one auction.
         pub extensions_max: u8,
-        /// The maximum random delay of a timed end, in seconds.
+        /// The maximum random delay, in seconds, that is added when an auction is due to end at a known time.
         pub random_end_seconds: u32,
-        /// Whether the last tie-break chooses the limit price nearest to the reference price, instead of any price.
+        /// Whether the last tie-break between possible auction prices prefers the prices of limit orders. If set, it
+        /// chooses the limit price nearest to the reference price. Otherwise it chooses the nearest price, whether or
+        /// not an order has that limit.
         pub nearest_limit: bool,
     }
 }
@@ -115,7 +117,7 @@ record! {
 impl AuctionRules {
     /// The largest value of [`Self::extensions_max`].
     pub const EXTENSIONS_MAX: u8 = 20;
-    /// The maximum duration of an extension or of a random delay.
+    /// The maximum duration of an extension or of a random delay, in seconds.
     pub const SECONDS_MAX: u32 = 60 * 60;
 }
 

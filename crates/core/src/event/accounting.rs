@@ -51,7 +51,7 @@ impl LegChange {
 
 record! {
     /// A leg of a transaction changed. Every change to a transaction emits this event for each of its legs, so the
-    /// latest change describes the whole transaction.
+    /// events of the latest change describe the whole transaction.
     #[derive(Copy)]
     pub struct LegChanged {
         /// The transaction's id.

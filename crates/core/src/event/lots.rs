@@ -24,8 +24,8 @@ record! {
 }
 
 record! {
-    /// The blocked stock in the balances that the record changed. A command's result is derived from its record alone,
-    /// and uses this event to report what is available. Balances without blocked stock are not listed.
+    /// The blocked stock in the balances that the record changed. A command's response is built only from its record,
+    /// so it needs this event to report the available quantities. Balances without blocked stock are not listed.
     pub struct BlockedStock {
         /// The balances.
         pub balances: Vec<BlockedBalance>,

@@ -6,7 +6,8 @@ use crate::types::{AssetId, PlantId, StockCause, ValueStage, WorkOrderId};
 record! {
     /// The changes in value that the preceding events of the record caused.
     pub struct StockValued {
-        /// The changes. The last change of a plant, item, stage and cause has the resulting totals.
+        /// The changes. If several have the same plant, item, stage and cause, the `total` of the last of them is the
+        /// total after this event.
         pub changes: Vec<ValueChange>,
     }
 }

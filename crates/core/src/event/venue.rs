@@ -17,13 +17,13 @@ record! {
 }
 
 record! {
-    /// An auction continues after the time at which it was to end.
+    /// The end of an auction was postponed, either by a random delay or because its price is outside the price bands.
     pub struct AuctionExtended {
         /// The market.
         pub market: MarketId,
-        /// The latest time at which the auction next tries to end.
+        /// The latest time of the next attempt to end the auction. With a random delay, the attempt may come earlier.
         pub until: Timestamp,
-        /// The clearing price that is outside the bands, or `None` if the delay is the random end.
+        /// The clearing price that is outside the bands and caused the extension, or `None` for a random delay.
         pub price: Option<Price>,
         /// The phase that follows the auction.
         pub next_phase: Phase,
@@ -80,9 +80,9 @@ record! {
 numbered! {
     /// The state of a trade report.
     pub enum ReportState {
-        /// One side has reported the trade, and its part is reserved.
+        /// One side has reported the trade. The amount that this side must pay or deliver is reserved.
         Unconfirmed = 1,
-        /// Both sides agree, and both parts are reserved until settlement.
+        /// Both sides agree. The amounts that they must pay and deliver are reserved until settlement.
         Confirmed = 2,
         /// The trade settled.
         Settled = 3,

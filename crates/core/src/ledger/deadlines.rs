@@ -23,7 +23,8 @@ pub enum Due {
     Phase(MarketId),
     /// The end of an auction's random delay.
     RandomEnd(MarketId),
-    /// The end of a timed auction: one that a price band breach started, or whose end is delayed.
+    /// The end of an auction that has an end time: either a price band breach started the auction, or its end was
+    /// postponed.
     Auction(MarketId),
     /// The expiry of an open order.
     Order(OrderId),
@@ -39,7 +40,7 @@ pub enum Due {
     Report(Sequence),
 }
 
-/// The maximum number of deadlines processed in one step.
+/// The maximum number of deadlines that one call to [`Ledger::end_due`] processes.
 const DEADLINES_PER_STEP: usize = 1 << 13;
 
 impl Ledger {
@@ -56,7 +57,8 @@ impl Ledger {
     /// thousand per call, and returns whether more may be due.
     pub fn end_due(&mut self, stamp: Stamp, effects: &mut Effects) -> bool {
         for _ in 0..DEADLINES_PER_STEP {
-            // A bulk cancellation or an uncrossing ends the step, because its record can be large.
+            // Return after each record of a bulk cancellation or an uncrossing. Such a record can be large, so the
+            // caller needs the chance to drain `effects`.
             if self.has_bulk_cancellation() {
                 self.continue_bulk_cancellation(stamp, effects);
                 return true;
@@ -100,7 +102,8 @@ impl Ledger {
         self.begin_record(stamp, None, effects);
         self.uncross(market, effects);
         self.finish_record(effects);
-        // Commands may have cancelled all remaining orders since the last record, and a record is never empty.
+        // Discard the record if it has no events, because a record must not be empty. This happens if commands have
+        // cancelled all remaining orders since the previous record of the uncrossing.
         if self.sequence() == before {
             effects.rewind(&mark);
         }

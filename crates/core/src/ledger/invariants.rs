@@ -73,7 +73,7 @@ impl Ledger {
         self.check_market_controls()?;
         self.check_archive()?;
         let is_past = self.header.closed_through.is_none_or(|day| day < Day::of(self.header.time));
-        ensure!(is_past, Header, HEADER_SLOT, "a closed period has not ended");
+        ensure!(is_past, Header, HEADER_SLOT, "the last closed day has not ended yet");
         self.check_deadlines()
     }
 

@@ -307,7 +307,8 @@ impl Ledger {
         }
     }
 
-    /// Emits the events that follow from the goods that a record moved, whether or not a command produced it.
+    /// Emits the events that result from the current record's movements of goods: consumed demand, blocked stock and
+    /// changes in value. It also runs for records that no command produced, such as expiries.
     #[inline]
     pub(crate) fn finish_record(&mut self, effects: &mut Effects) {
         self.consume_delivered_demand(effects);

@@ -69,7 +69,8 @@ impl Pendings {
         self.transfers.find(id, |slot| self.entries[slot].pending.id == id)
     }
 
-    /// Returns the slots of the legs of the pending transaction with this id. They are empty if there is none.
+    /// Returns the slots of the legs of the pending transaction with this id. The slice is empty if there is no such
+    /// transaction.
     pub fn legs(&self, id: CommandId) -> &[Slot] {
         self.transactions.get(&id).map_or(&[], Vec::as_slice)
     }
@@ -98,7 +99,8 @@ impl Pendings {
         }
     }
 
-    /// Removes an entry from the indexes. A transaction's legs end together, so any of them removes the transaction.
+    /// Removes an entry from the indexes. A transaction's legs always end together, so removing any one leg removes the
+    /// whole transaction from `transactions`.
     fn unindex(&mut self, slot: Slot, pending: &Pending) {
         for key in account_keys(pending) {
             self.by_account.remove(&key);

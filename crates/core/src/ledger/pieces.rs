@@ -58,7 +58,8 @@ tagged! {
         9 => Capture(CaptureKey),
         /// The value of stock, of work in progress, and of goods that may return.
         10 => Value(ValueKey),
-        /// What products contain, and where lot-tracked goods went.
+        /// A fact about the origin of goods, such as the components that a product contains. See
+        /// `production/origins.rs`.
         11 => Origin(OriginKey),
         /// The exact price of an ordered purchase.
         12 => PurchasePrice(PurchaseId),

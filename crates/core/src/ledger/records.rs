@@ -87,7 +87,8 @@ record! {
         pub asset: AssetId,
         /// The settled amount.
         pub posted: Amount,
-        /// The amount reserved by open orders, pending transfers and transactions, and work orders. Never negative.
+        /// The amount reserved by open orders, pending transfers and transactions, work orders and trade reports. Never
+        /// negative.
         pub reserved: Amount,
         /// How far `posted - reserved` may go below zero.
         pub credit_limit: Amount,
@@ -144,8 +145,8 @@ record! {
         /// The static band's reference price: the last trade price at the end of the last auction, or the price that an
         /// operator set. Below feature level 3, it is the clearing price while an auction is uncrossing.
         pub auction_price: Option<Price>,
-        /// The latest time at which a timed auction next tries to end: one that a band breach started, or whose end is
-        /// delayed.
+        /// The latest time of the next attempt to end the current auction. It is set only if a price band breach
+        /// started the auction, or if the auction's end was postponed.
         pub reopens_at: Option<Timestamp>,
         /// Whether the last auction or close still has orders to trade or cancel.
         pub is_uncrossing: bool,
@@ -246,8 +247,10 @@ record! {
         /// for a buy. Zero for a fixed stop. Below feature level 3, it becomes zero when the stop is reached.
         pub trail: Price,
         /// For a trailing stop: a best trade price (peak) that this order and all older trailing orders on its side
-        /// have seen. The price is encoded so that a higher value is better for the side. See `height` in
-        /// `trading/trailing.rs`. From feature level 3, a reached stop has its own peak here.
+        /// have seen. The order's actual peak is the highest value of this field among the order and all newer trailing
+        /// orders on its side. The price is encoded so that a higher value is better for the side (see `height` in
+        /// `trading/trailing.rs`). From feature level 3, the field holds the order's actual peak once its stop is
+        /// reached.
         pub peak: u64,
         /// For an order that rests in the book while it waits, the price at which it re-enters when triggered.
         pub leg: Option<Pricing>,
@@ -373,7 +376,7 @@ record! {
         pub credit: AccountId,
         /// The asset to transfer.
         pub asset: AssetId,
-        /// The reserved amount. Only a leg can reserve nothing.
+        /// The reserved amount. It is positive for a transfer, but may be zero for a leg of a transaction.
         pub amount: Amount,
         /// The expiry time, if any.
         pub expires_at: Option<Timestamp>,

@@ -23,7 +23,8 @@ impl Ledger {
         self.apply_transfer(id, transfer, false, effects)
     }
 
-    /// Applies a transfer. A reversal corrects a mistake, so no position limit prevents it.
+    /// Applies a transfer. Position limits are not checked if the transfer is a reversal, because a reversal corrects a
+    /// mistake.
     #[inline]
     fn apply_transfer(
         &mut self,
@@ -152,7 +153,7 @@ impl Ledger {
         found.sort_unstable();
         while let Some((_, slot)) = found.pop().filter(|_| before.abs_diff(reserved(self)) < missing) {
             match self.pendings.entries.get(slot).map(|entry| entry.pending) {
-                // The leg ended with a later leg of its transaction.
+                // This leg was already released, when the loop voided its transaction because of a later leg.
                 None => {}
                 Some(leg) if leg.is_leg() => self.release_transaction(leg.id, LegChange::Voided, effects),
                 Some(_) => {

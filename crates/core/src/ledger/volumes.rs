@@ -1,6 +1,7 @@
 //! The state of the archive: its volumes, the horizons and the key window.
 //!
-//! Each volume is a value of its own, so adding one changes two records however many volumes there are.
+//! Each volume is stored under its own piece key (see `pieces.rs`), so adding a volume changes two state records,
+//! regardless of the number of volumes.
 
 use std::time::Duration;
 
@@ -54,7 +55,7 @@ impl Ledger {
         &self.archive.volumes
     }
 
-    /// Returns the ends of the history that commands no longer see.
+    /// Returns the horizons: the sequences up to which history is hidden from commands.
     #[must_use]
     pub const fn horizons(&self) -> Horizons {
         self.archive.retention.horizons
@@ -71,7 +72,7 @@ impl Ledger {
         self.emit(EventBody::KeyWindowSet(set), effects);
     }
 
-    /// Applies a step of the archiver, unless the step does not fit the state.
+    /// Applies a step that the archiver proposed. Ignores the step if it is not valid in the current state.
     #[cold]
     pub(super) fn apply_archive_step(&mut self, step: &ArchiveStep) {
         match step {
@@ -122,7 +123,13 @@ impl Ledger {
         let mut previous = None;
         for volume in self.volumes() {
             let is_valid = volume.continues(previous) && volume.last <= self.sequence();
-            ensure!(is_valid, Header, HEADER_SLOT, "the volume from event {} does not fit the journal", volume.first);
+            ensure!(
+                is_valid,
+                Header,
+                HEADER_SLOT,
+                "the volume that starts at event {} has an invalid range",
+                volume.first
+            );
             previous = Some(volume);
         }
         ensure!(self.are_valid(self.horizons()), Header, HEADER_SLOT, "a horizon is not the end of a volume");

@@ -1,9 +1,9 @@
 //! Propagation of blocks: nothing that is, contains or came from a [blocked](super::lot_terms) lot becomes available
 //! without an explicit release.
 //!
-//! Units keep their lot number, and therefore its block, for as long as they move between balances. They can escape
-//! only where they get a new number. [Lot tracking](super::lots) assigns all numbers, and asks this module whether the
-//! units must be quarantined:
+//! Units keep their lot number, and therefore its block, for as long as they move between balances. Units could lose
+//! their block only when they get a new lot number. [Lot tracking](super::lots) assigns all numbers, and asks this
+//! module whether the units must be quarantined:
 //!
 //! | Units | Reason code |
 //! | --- | --- |
@@ -13,7 +13,7 @@
 //! | In an expired lot whose date changes | `EXPIRY-CHANGED` |
 //!
 //! A lot number that a command specifies for incoming goods is trusted. Goods that were made before their material was
-//! blocked are already available, and a recall finds them in the journal.
+//! blocked stay available; a recall must trace them through the journal.
 
 use std::collections::BTreeSet;
 
@@ -63,7 +63,8 @@ impl Cause {
 }
 
 impl WorkOrder {
-    /// Returns the part of a total material quantity that the finished units account for. A backflush rounds up.
+    /// Returns the share of a `total` material quantity that corresponds to the order's finished units. The share is
+    /// rounded up if the order backflushes, and down otherwise.
     pub(super) fn finished_share(&self, total: Quantity) -> u128 {
         let (share, quantity) = (u128::from(total.0) * u128::from(self.done()), u128::from(self.quantity.0));
         if self.backflush { share.div_ceil(quantity) } else { share / quantity }
@@ -75,7 +76,7 @@ impl WorkOrder {
 }
 
 impl Ledger {
-    /// Runs `apply` with a provenance for all units that issuers supply in it.
+    /// Runs `apply`. All units that issuers supply during the call get this provenance.
     pub(super) fn with_provenance<T>(&mut self, provenance: Provenance, apply: impl FnOnce(&mut Self) -> T) -> T {
         self.production.lots.provenance = provenance;
         let result = apply(self);
@@ -83,7 +84,8 @@ impl Ledger {
         result
     }
 
-    /// Returns whether blocks propagate and the asset has a blocked lot, in stock or not.
+    /// Returns whether [`Rule::BlocksPropagate`] is in force and the asset has a blocked lot, whether or not that lot
+    /// is in stock.
     pub(super) fn has_blocked_lots(&self, asset: AssetId) -> bool {
         self.has(Rule::BlocksPropagate) && self.production.lots.terms.has_blocked(asset)
     }
@@ -116,8 +118,8 @@ impl Ledger {
         if cause == Cause::SourceBlocked {
             self.put_terms(terms, effects);
         } else {
-            // Unlike `put_terms`, this releases no reservations, which is impossible during matching or in a linked
-            // chain. It is also unnecessary, because no reservation depends on a new lot.
+            // Unlike `put_terms`, `store_terms` releases no reservations. Reservations cannot be released during
+            // matching or in a linked chain, and none need to be, because no reservation depends on a new lot.
             self.store_terms(terms);
             self.undo.origin_changed(OriginChange::Quarantined(before));
         }
@@ -163,8 +165,8 @@ impl Ledger {
         is_material_blocked || unused.any(|lot| blocks(lot, true))
     }
 
-    /// Records the lots that the next event issues manually. They are unconsumed at least until the next completion,
-    /// even if earlier units were completed without their material.
+    /// Marks the lots that the next event issues manually (not by backflush) as unconsumed. They keep that mark at
+    /// least until the next completion, even if earlier units were completed before their material was issued.
     pub(super) fn remember_unconsumed_lots(&mut self, order: &WorkOrder) {
         if self.has(Rule::BlocksPropagate) {
             for (asset, number) in self.production.lots.sent_by(order.location).collect::<Vec<_>>() {
@@ -173,8 +175,9 @@ impl Ledger {
         }
     }
 
-    /// After a completion, forgets the lots of the components that are used up. A lot that expired first stays
-    /// unconsumed, so that no later change to the order can clear its block.
+    /// After a completion, forgets the lots of the components that are used up. A lot that has already expired stays
+    /// marked as unconsumed, so that it keeps blocking the order's products whatever later changes are made to the
+    /// order.
     pub(super) fn forget_consumed_lots(&mut self, order: &WorkOrder, lines: &[Requirement]) {
         let used_up: BTreeSet<_> = lines.iter().filter(|it| !order.has_unconsumed(it)).map(|it| it.component).collect();
         let is_consumed =

@@ -85,7 +85,8 @@ impl Ledger {
         self.production.details.insert(asset, details);
     }
 
-    /// Sets the cost and emits the event of a description whose details have been stored.
+    /// Finishes a `DescribeItem` command after its details have been stored: sets the item's standard cost, if the
+    /// command has one, and emits the event.
     pub(super) fn finish_description(&mut self, slot: Slot, describe: DescribeItem, effects: &mut Effects) {
         if let Some(cost) = describe.fine_cost {
             let (whole, part) = (cost / Item::FINE_COST_UNIT, cost % Item::FINE_COST_UNIT);

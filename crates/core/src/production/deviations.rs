@@ -104,8 +104,8 @@ impl Ledger {
 
     /// Applies an order's deviations to the requirements derived from its BOM.
     ///
-    /// Rejects a deviation that removes more of a component than the BOM requires, because the order would keep
-    /// substitutes for units that it no longer makes.
+    /// Rejects a deviation that removes more of a component than the BOM requires. This happens if the order's quantity
+    /// is reduced after a substitution: the order would keep substitutes for units that it no longer makes.
     pub(super) fn deviate(&self, order: WorkOrderId, lines: &mut Vec<Requirement>) -> Result<(), Rejection> {
         for Deviation { component, more } in self.production.deviations.get(&order).into_iter().flatten() {
             let line = line_of(lines, *component);

@@ -185,8 +185,8 @@ impl Ledger {
         parts
     }
 
-    /// Returns the components of which an order's finished units consumed more than its BOM version allows. Material
-    /// that was issued for units that are still to be made does not count.
+    /// Returns each component that an order's finished units consumed in a larger quantity than the order's BOM version
+    /// allows. Material that was issued for units that are still to be made does not count.
     fn contents_beyond_bom(&self, slot: Slot) -> Vec<(AssetId, Content)> {
         let orders = &self.production.work_orders;
         let entry = &orders.entries[slot];
@@ -204,9 +204,10 @@ impl Ledger {
         on_average.chain(added.filter_map(|(item, left)| Some((item, self.added_content(slot, item, left)?)))).collect()
     }
 
-    /// Returns how much of a component the order's last `left` units contain, given that its requirement was raised
-    /// when only those units remained. They contain the whole increase plus their share of the original requirement,
-    /// but no more than was issued. Returns `None` until one of them is finished.
+    /// Returns how much of a component the order's last `left` units contain, if the requirement for the component was
+    /// raised when only `left` units remained to be made. These units contain the whole increase plus their share of
+    /// the original requirement, but no more than was issued. Returns `None` until at least one of these units is
+    /// finished.
     fn added_content(&self, slot: Slot, component: AssetId, left: Quantity) -> Option<Content> {
         let orders = &self.production.work_orders;
         let (order, lines) = (&orders.entries[slot].order, &orders.entries[slot].lines);
@@ -217,7 +218,8 @@ impl Ledger {
         Some(Content { quantity: Quantity(quantity).min(line.issued), per: left })
     }
 
-    /// Records the substitute or the addition of a change that is about to be applied.
+    /// Records what a later disassembly must know about a material change: the substitute that is used or, if a partly
+    /// finished order's requirement rises, the number of units still to be made. Call it before the change is applied.
     pub(super) fn remember_change(&mut self, slot: Slot, component: AssetId, change: MaterialChange) {
         if !self.has(Rule::DisassemblyBounded) {
             return;
@@ -238,7 +240,8 @@ impl Ledger {
         }
     }
 
-    /// Records what an order that ends has built in beyond its BOM.
+    /// When an order ends, records the components that its products contain in excess of the BOM, so that a disassembly
+    /// may recover them.
     pub(super) fn remember_contents(&mut self, slot: Slot) {
         if self.has(Rule::DisassemblyBounded) {
             let product = self.production.work_orders.entries[slot].order.product;

@@ -165,7 +165,7 @@ impl Ledger {
                 self.plant_of_order(*order).is_some() && are_items,
                 Piece,
                 0,
-                "deviates for an unknown order or item"
+                "a deviation refers to an unknown work order or item"
             );
         }
         Ok(())
@@ -280,7 +280,7 @@ impl Ledger {
         let over = line.issued > line.required && order.over_issue == OverIssue::Refuse;
         ensure!(!over, WorkOrderPart, part, "more is issued than is required");
         let costs = line.cost >= 0 && (line.cost == 0 || line.issued > Quantity(0));
-        ensure!(costs, WorkOrderPart, part, "has cost {}, which is negative or has no issue", line.cost);
+        ensure!(costs, WorkOrderPart, part, "has cost {}, which is negative or is for no issued quantity", line.cost);
         let untouched = line.issued == Quantity(0) || order.state != WorkOrderState::Released;
         ensure!(untouched, WorkOrderPart, part, "is issued to an order that has not started");
         let holds = line.reserved == Quantity(0) || order.state != WorkOrderState::Completed;

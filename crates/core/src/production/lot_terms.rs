@@ -115,8 +115,9 @@ impl Ledger {
         }
     }
 
-    /// Rejects a receipt that would change a lot's expiry date, or date units that an account or an order already
-    /// holds. Those units may belong to another plant.
+    /// Rejects a receipt whose expiry date differs from the date that the lot already has. If the lot has no date yet,
+    /// rejects the receipt if an account or a work order already holds units of the lot, because the date would also
+    /// apply to those units, which may belong to another plant.
     pub(super) fn check_receipt_expiry(&self, asset: AssetId, number: Code, day: Day) -> Result<(), Rejection> {
         self.check_tracked(asset, Some(number))?;
         let production = &self.production;
@@ -198,8 +199,8 @@ impl Ledger {
         self.touch(Table::LotTerms, slot);
     }
 
-    /// Returns the locations whose reservations may exceed their usable stock once a lot is blocked: those that hold
-    /// the lot, and those that lose their credit.
+    /// Returns the locations whose reservations may exceed their usable stock once a lot is blocked: the locations that
+    /// hold the lot, and the locations whose credit limit for the asset stops applying.
     fn locations_affected_by(&self, asset: AssetId, number: Code) -> Vec<AccountId> {
         let is_affected = |location: &AccountId| {
             let balance = self.balances.entries.slot((*location, asset));
@@ -208,7 +209,8 @@ impl Ledger {
         self.production.locations.keys().copied().filter(is_affected).collect()
     }
 
-    /// Releases the reservations that depend on blocked stock or on credit in an account that became a location.
+    /// Applies lot blocking to an account that has just become a location: for each asset that has a blocked lot,
+    /// releases the reservations that depend on blocked stock or on credit.
     pub(super) fn block_stock_in(&mut self, location: AccountId, effects: &mut Effects) {
         let assets = self.balances(location).map(|balance| balance.asset);
         for asset in assets.filter(|asset| self.has_blocked_lots(*asset)).collect::<BTreeSet<_>>() {
@@ -245,8 +247,9 @@ impl Ledger {
         (self.unreserved(account, asset) + i128::from(credit)).max(0)
     }
 
-    /// Returns whether blocked lots prevent a balance from using its credit limit. Below feature level 3, only the lots
-    /// in the balance itself do.
+    /// Returns whether blocked lots prevent a balance from using its credit limit. From feature level 3, any blocked
+    /// lot of the asset suspends a location's credit. Below that level, only a blocked lot in the balance itself
+    /// suspends it.
     pub(super) fn is_credit_suspended(&self, slot: Slot) -> bool {
         let balance = &self.balances.entries[slot].balance;
         self.has_blocked_lots(balance.asset) && self.is_location(balance.account) || self.blocked(slot) > 0

@@ -30,8 +30,8 @@ use crate::types::{AccountId, Amount, AssetId, Code, Quantity, Sequence};
 /// The number of lots per balance beyond which new lots are merged into existing ones (see `storage_number`).
 pub const LOTS_MAX: u32 = 1 << 12;
 
-/// The number of lots that a balance may hold beyond [`LOTS_MAX`], for blocked or dated lots that a merge would make
-/// usable for longer.
+/// The number of lots that a balance may hold beyond [`LOTS_MAX`]. They are for units that cannot be merged into an
+/// existing lot, because the merge would unblock them or give them a later expiry date.
 pub(super) const SPARE_LOTS: u32 = 1 << 8;
 
 /// The maximum number of lots that one command may take from stock for a work order. A single event lists them all, and
@@ -60,7 +60,9 @@ pub struct Lots {
     ages: Vec<Sequence>,
     /// What the command knows about the units that issuers supply.
     pub provenance: Provenance,
-    /// Whether the next event returns unblocked goods to their supplier, whose later deliveries are then still trusted.
+    /// Whether the next event returns unblocked goods to their supplier. Such a return does not count as the supplier
+    /// having received a possibly blocked lot, so it does not cause later receipts from that supplier to be
+    /// quarantined.
     pub is_clean_return: bool,
     /// The lots to quarantine after the next event.
     to_quarantine: Vec<(AssetId, Code, Cause)>,

@@ -1,7 +1,8 @@
 //! What the ledger remembers about goods after their lots are no longer in stock.
 //!
-//! [Blocking](super::blocking) and [disassembly](super::disassembly) need these facts. Each fact is one piece. Their
-//! number depends on the master data and the open work orders, not on the length of the history.
+//! [Blocking](super::blocking) and [disassembly](super::disassembly) need these facts. Each fact is stored as one piece
+//! (see `ledger/pieces.rs`). The number of facts depends on the master data and the open work orders, not on the length
+//! of the history.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -14,11 +15,12 @@ use crate::table::Slot;
 use crate::types::{AccountId, AssetId, Code, Quantity, WorkOrderId};
 
 tagged! {
-    /// The key of a stored fact about the origin of goods. A key that contains an [`OrderLot`] leaves too little room
-    /// in the storage record for a piece of the maximum size. That is safe only because its value is one byte.
+    /// The key of a stored fact about the origin of goods. A key that contains an [`OrderLot`] is so long that a piece
+    /// of the maximum size would not fit in the same storage record. This is safe only because the value stored under
+    /// such a key is one byte.
     #[derive(Copy, PartialOrd, Ord)]
     pub enum OriginKey {
-        /// An account received a lot-tracked asset without keeping its lots.
+        /// An account received a lot-tracked asset without storing its lots, because it is an issuer or was overdrawn.
         1 => Receiver(Receiver),
         /// A lot went back into a work order because its completion was undone.
         2 => Undone(OrderLot),
@@ -146,7 +148,8 @@ impl Origins {
         self.released.contains(&(lot.asset, lot.number, lot.work_order))
     }
 
-    /// Returns the components of which ended orders built more into a product than its BOM specifies.
+    /// Returns the components that ended work orders used for a product in excess of its BOM, each with its largest
+    /// content.
     pub fn contents(&self, product: AssetId) -> impl Iterator<Item = (AssetId, Content)> {
         self.contents.range(pairs_of(product)).map(|(pair, content)| (pair.second, *content))
     }
@@ -256,7 +259,8 @@ impl Ledger {
         }
     }
 
-    /// Records that an order used a substitute, which stays recoverable even if the item no longer lists it.
+    /// Records that a work order used a substitute for an item. A disassembly may then recover the substitute, even
+    /// after the substitute is removed from the item's list.
     pub(super) fn note_substitute(&mut self, item: AssetId, substitute: Substitute) {
         let pair = ItemPair { first: item, second: substitute.item };
         if self.production.origins.substitutes.insert(pair, substitute) != Some(substitute) {

@@ -230,7 +230,11 @@ impl Ledger {
         let calendars = dense(Table::Calendar, calendars)?;
         let plants = dense(Table::Plant, plants)?;
         if plants.len() != calendars.len() {
-            return Err(restore_error(Table::Calendar, calendars.len() as Slot, "there is not exactly one per plant"));
+            return Err(restore_error(
+                Table::Calendar,
+                calendars.len() as Slot,
+                "the numbers of calendars and plants differ",
+            ));
         }
         for ((slot, plant), (_, calendar)) in plants.into_iter().zip(calendars) {
             if self.plant(plant.id).is_some() {
@@ -375,7 +379,11 @@ impl WorkOrders {
                 Progress::Line(_) if entry.yields.is_empty() && entry.operations.is_empty() => entry.lines.push(slot),
                 Progress::Yield(_) if entry.operations.is_empty() => entry.yields.push(slot),
                 Progress::Line(_) | Progress::Yield(_) => {
-                    return Err(restore_error(Table::WorkOrderPart, slot, "follows a part of a later kind"));
+                    return Err(restore_error(
+                        Table::WorkOrderPart,
+                        slot,
+                        "breaks the order of parts: lines, by-products, operations",
+                    ));
                 }
                 Progress::Operation(_) => entry.operations.push(slot),
             }

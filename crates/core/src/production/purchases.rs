@@ -77,8 +77,9 @@ impl Ledger {
         self.receive_against_purchase(receive, !self.has(Rule::PurchaseChecks), effects)
     }
 
-    /// Records a receipt. An over-delivery leaves nothing outstanding. Beyond the tolerance it is probably a typing
-    /// error or the wrong unit, and requires `allow_excess`.
+    /// Records a receipt against a purchase. Receiving more than the purchase's quantity leaves nothing outstanding. An
+    /// excess above [`Purchase::EXCESS_PERCENT_MAX`] is probably a typing error or the wrong unit, so it is rejected
+    /// unless `allow_excess` is set.
     pub(super) fn receive_against_purchase(
         &mut self,
         receive: &ReceivePurchase,

@@ -49,7 +49,7 @@ pub struct ItemStock {
     pub asset: AssetId,
     /// The posted quantity.
     pub on_hand: i128,
-    /// The quantity reserved by orders, pending transfers and work orders.
+    /// The quantity reserved by orders, pending transfers and transactions, work orders and trade reports.
     pub reserved: i128,
     /// The quantity in expired or quarantined lots.
     pub blocked: i128,
@@ -300,7 +300,7 @@ impl Ledger {
     }
 
     /// Returns whether a plant's available plus on-order quantity of an item is at or below its reorder point. Returns
-    /// `false` for an item that only other plants stock.
+    /// `false` if the reorder point is 0 (not set), or if only other plants stock the item.
     #[must_use]
     pub fn is_to_reorder(&self, plant: PlantId, item: &Item) -> bool {
         let policy = self.policy_in(plant, item);

@@ -1,4 +1,4 @@
-//! Receipts with an expiry date, a price, or a reference to the delivery that the goods return from.
+//! Receipts with an expiry date, a price or, for returned goods, a reference to their original delivery.
 
 use crate::command::{Receipt, ReceiptTerms, ReceiveGoods};
 use crate::event::{Effects, EventBody};
@@ -6,7 +6,8 @@ use crate::ledger::Ledger;
 use crate::rejection::Rejection;
 
 impl Ledger {
-    /// Executes a receipt and reports its terms. Valuation reads the price and the delivery from that event.
+    /// Executes a receipt, and emits a `ReceiptTermsSet` event with its terms. Valuation reads the price and the
+    /// original delivery from that event.
     pub(crate) fn receive_goods(&mut self, receive: &ReceiveGoods, effects: &mut Effects) -> Result<(), Rejection> {
         let ReceiptTerms { expires, price, allow_excess, delivery } = receive.terms;
         let (asset, quantity, lot) = match &receive.receipt {

@@ -77,7 +77,7 @@ record! {
 }
 
 impl Item {
-    /// The number of standard cost units in the smallest unit of a currency.
+    /// The number of fine cost units (millionths) in the smallest unit of a currency. See [`Self::fine_cost`].
     pub const FINE_COST_UNIT: u64 = 1_000_000;
 
     /// Returns the cost of one whole unit, in millionths of the currency's smallest unit.
@@ -105,7 +105,7 @@ record! {
     optional {
         /// The firm's own part number.
         1 => pub part_number: Text,
-        /// The suppliers' prices that are per pack, or finer than the currency.
+        /// The suppliers' prices that are per pack, or include a fraction of the currency's smallest unit.
         2 => pub exact_prices: Vec<SupplierPrice>,
     }
 }

@@ -176,7 +176,8 @@ impl Ledger {
         } else {
             self.check_lot(from, id, lot, quantity.0)?;
         }
-        // Position limits do not apply to the other kinds, which record goods that were found, lost or sent back.
+        // Position limits apply only to these kinds of movement. The other kinds record goods that were found, lost or
+        // sent back.
         if matches!(
             kind,
             StockMoveKind::Receipt | StockMoveKind::Issue | StockMoveKind::Move | StockMoveKind::Disassembly

@@ -113,8 +113,9 @@ fn unneeded(plan: &Plan, item: AssetId) -> StockByExpiry {
     spare.collect()
 }
 
-/// Applies the proposals to the situation by converting stock of each substitute into stock of the replaced item. That
-/// stock needs no expiry date, because it stands for requirements that the substitute covers in time.
+/// Applies the proposals to the situation by converting stock of each substitute into stock of the replaced item. The
+/// converted stock needs no expiry date, because a proposal covers only requirements that are due before the substitute
+/// expires.
 pub(super) fn apply_substitutes(proposed: &[ProposedSubstitute], mut withdrawn: Withdrawn, situation: &mut Situation) {
     for stock in &mut situation.available {
         if let Some(left) = withdrawn.get_mut(&(stock.item, stock.expires.unwrap_or(NEVER))) {

@@ -17,8 +17,8 @@ impl ExactPrice {
         Price(i64::try_from(total).unwrap_or(i64::MAX).unsigned_abs())
     }
 
-    /// Returns the price of one whole unit, if that is exact. Zero is excluded, because a zero [`Price`] means that the
-    /// price is unknown.
+    /// Returns the price of one whole unit as a [`Price`], or `None` if that would require rounding. Also returns
+    /// `None` for a price of zero, because a zero [`Price`] means that the price is unknown.
     #[must_use]
     pub fn as_price(self, scale: u8) -> Option<Price> {
         let rounded = self.rounded(scale);
@@ -43,7 +43,8 @@ impl ItemDetails {
         self.suppliers.iter().find(|it| it.account == account)
     }
 
-    /// Drops the exact prices of removed suppliers, and those that a plain break at the same quantity replaces.
+    /// Drops the exact prices of removed suppliers. Also drops an exact price if its supplier has an ordinary price
+    /// break at the same quantity, which replaces it.
     pub(super) fn drop_replaced_prices(&mut self) {
         let mut prices = std::mem::take(&mut self.exact_prices);
         prices.retain(|it| self.supplier(it.supplier).is_some_and(|supplier| !supplier.has_break_at(it.from)));
@@ -74,7 +75,7 @@ impl Ledger {
             plain.map(|it| SupplierPrice { supplier, from: it.from, price: ExactPrice::per_unit(it.price, scale) });
         let breaks = plain.chain(details.exact_prices.iter().copied());
         let reached = breaks.filter(|it| it.supplier == supplier && it.from <= quantity);
-        // A plain break of zero means that the price is unknown.
+        // An ordinary price break with a price of zero means that the price is unknown.
         let best = reached.max_by_key(|it| it.from)?;
         (best.price.amount.0 > 0 || details.exact_prices.contains(&best)).then_some(best.price)
     }

@@ -131,7 +131,8 @@ impl Ledger {
                 | EventBody::WorkOrderReplanned(_)
                 | EventBody::WorkOrderChanged(_) => self.value_work(body),
                 EventBody::StockMoved(moved) => self.value_stock_move(record, sequence, moved),
-                // Only a receipt that moved no goods starts with this event.
+                // A record starts with this event only if the command moved no goods, because they were already in
+                // stock.
                 EventBody::PurchaseReceived(received) if sequence == record.sequence => {
                     self.price_earlier_receipts(record, received);
                 }
@@ -145,7 +146,8 @@ impl Ledger {
         }
     }
 
-    /// Emits changes that are sorted by plant. Each event concerns one plant, because its readers see all of it.
+    /// Emits changes that are sorted by plant. Each event contains the changes of only one plant, because a principal
+    /// that may read an event sees the whole event.
     fn emit_value_changes(&mut self, changes: &[ValueChange], effects: &mut Effects) {
         for changes in changes.chunk_by(|one, next| one.plant == next.plant).flat_map(|it| it.chunks(CHANGES_MAX)) {
             self.emit(EventBody::StockValued(StockValued { changes: changes.to_vec() }), effects);

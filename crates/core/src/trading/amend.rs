@@ -58,7 +58,8 @@ impl Steps {
         let on_tick = [limit, order.leg_price].iter().all(|price| price.0.is_multiple_of(self.tick.0));
         let quantities = [order.filled, order.open, order.hidden, order.display];
         let in_lots = quantities.iter().all(|quantity| quantity.0.is_multiple_of(self.lot.0));
-        // The rounding of earlier fills cannot be carried over between exact and fractional markets.
+        // An order that has fills cannot stay if the market changes between exact and fractional notionals, because the
+        // rounding of those fills cannot be carried over (see `rounding.rs`).
         let fractions = self.give_fractions(market.base_unit);
         let settles = fractions == market.fractions || order.filled == Quantity(0);
         // As on entry: the filled notional must fit even if every lot is a trade of its own and is rounded up.

@@ -1,7 +1,8 @@
 //! Auctions: orders are collected without matching, and then trade at a single price (see `clearing`).
 //!
 //! *Uncrossing* executes the trades in price-time priority, and then cancels the orders that end with the auction or
-//! with the trading day. It continues in later records if it does not fit in one. New orders are collected until then.
+//! with the trading day. It continues in later records if it does not fit in one. Until it finishes, new orders are
+//! collected instead of matched.
 
 use std::ops::RangeInclusive;
 
@@ -59,7 +60,8 @@ pub(super) fn self_trade_reductions(maker: &Order, taker: &Order) -> [Quantity; 
 }
 
 impl Ledger {
-    /// Starts uncrossing. `trades` is whether the collected orders trade first. See [`Uncrossing::day_orders`].
+    /// Starts uncrossing. If `trades` is set, the collected orders trade before any orders are cancelled. `day_orders`
+    /// selects the day orders that expire; see [`Uncrossing::day_orders`].
     pub(super) fn start_uncrossing(
         &mut self,
         market: Slot,
@@ -106,7 +108,7 @@ impl Ledger {
     /// Does as much of the uncrossing as fits in one record. The rest is done at the start of the next proposal.
     pub(crate) fn uncross(&mut self, id: MarketId, effects: &mut Effects) {
         let market = self.markets.slot(id).expect("markets are never removed");
-        // An auction that ended below feature level 3 has no stored plan, and always trades.
+        // An auction that ended below feature level 3 has no stored `Uncrossing`. Its collected orders always trade.
         let plan = self.markets[market].control.state.uncrossing;
         let trades = plan.is_none_or(|plan| plan.collar.is_some());
         let mut matches = 0;
@@ -131,7 +133,8 @@ impl Ledger {
         self.stop_uncrossing(market);
         let entry = &mut self.markets[market];
         if trades {
-            // Centre the static band on the reference price. An auction without trades has no clearing price.
+            // Centre the static band on the reference price rather than on the clearing price, because an auction
+            // without trades has no clearing price.
             entry.market.auction_price = entry.reference_price();
         }
         if entry.market.phase == Phase::Continuous {
@@ -167,8 +170,8 @@ impl Ledger {
         ids
     }
 
-    /// Trades, reduces or cancels the first two orders of a crossed book, which accept `prices`. Returns the additional
-    /// work that counts towards the match limit.
+    /// Trades, reduces or cancels the best buy order and the best sell order of a crossed book. `prices` is the range
+    /// of prices that both orders accept. Returns the additional work that counts towards the match limit.
     fn resolve_pair(
         &mut self,
         market: Slot,
@@ -180,8 +183,8 @@ impl Ledger {
         let [buyer, seller] = sides.map(|slot| &self.orders.entries[slot].order);
         let (ask, bid) = (*prices.start(), *prices.end());
         let Some(plan) = entry.control.state.uncrossing else {
-            // The price ignored self-trade prevention, so two orders may cross each other but not accept it. They then
-            // trade at the earlier order's price.
+            // Below feature level 3, the auction price ignores self-trade prevention. Two orders may therefore cross
+            // each other although one of them does not accept that price. They then trade at the earlier order's price.
             let of_first = if buyer.id < seller.id { bid } else { ask };
             let price = entry.market.auction_price.filter(|price| prices.contains(price));
             return self.cross(market, sides, price.unwrap_or(of_first), effects);

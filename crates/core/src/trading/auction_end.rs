@@ -1,8 +1,9 @@
-//! Phase changes, and the safeguards that can delay one that ends an auction.
+//! Phase changes, and the safeguards that can delay the end of an auction.
 //!
-//! 1. An end at a known time is delayed by a random duration, so that no trader can time an order to be the last.
+//! 1. If traders know the end time in advance, the end is delayed by a random duration, so that no trader can time an
+//!    order to be the last.
 //! 2. The auction is extended while its price is outside the bands (Xetra, "Volatility Interruption During Auctions").
-//! 3. Otherwise the orders trade at the best price inside the bands.
+//! 3. If no further extension is allowed, the orders trade at the best price inside the bands.
 //!
 //! During a delay the market stays in the auction, and `Market::reopens_at` has the time of the next attempt.
 
@@ -41,14 +42,16 @@ pub(super) fn plus_seconds(time: Timestamp, seconds: u32) -> Timestamp {
     plus_millis(time, u64::from(seconds) * MILLIS_PER_SECOND)
 }
 
-/// Returns the real end of an auction: at least 1 ms after its nominal end. The maximum delay must be above zero.
+/// Returns the actual end time of an auction: its nominal end plus a random delay of at least 1 ms.
+/// `random_end_seconds` must be above zero.
 fn random_end(state: &ControlState, market: MarketId, nominal: Timestamp) -> Timestamp {
     let input = [&state.seed.to_le_bytes()[..], &market.0.to_le_bytes(), &nominal.0.to_le_bytes()].concat();
     plus_millis(nominal, 1 + hash64(&input) % (u64::from(state.rules.random_end_seconds) * MILLIS_PER_SECOND))
 }
 
 impl Market {
-    /// Returns the deadline of a timed auction: one that a band breach started, or whose end is delayed.
+    /// Returns the deadline of a timed auction. An auction is *timed* if a price band breach started it, or if its end
+    /// was postponed.
     pub fn reopening(&self) -> Option<Deadline> {
         self.reopens_at.map(|at| Deadline { at, due: Due::Auction(self.id) })
     }
@@ -103,7 +106,8 @@ impl Ledger {
         let entry = &self.markets[market];
         let state = entry.control.state;
         let is_forced = cause == Cause::Operator && entry.market.reopens_at.is_some() && state.extensions > 0;
-        // Day orders that are past their expiry time may stay only for a closing auction.
+        // A change that overrides a postponed close is never delayed. The market may hold day orders that are past
+        // their expiry time, and they may stay only for the closing auction.
         let cancels_close = state.closes && phase != Phase::Closed;
         let may_delay = self.has(Rule::BandsBoundAllTrades) && !is_forced && !cancels_close;
         if !may_delay || entry.market.is_uncrossing || !entry.ends_auction(phase) {
@@ -148,7 +152,8 @@ impl Ledger {
         self.deadlines.extend(record.reopening());
     }
 
-    /// Moves both the latest and the real end of a timed auction.
+    /// Applies `moved` to both end times of a timed auction: the latest possible end, and the actual end after the
+    /// random delay.
     pub(crate) fn move_auction_timer(&mut self, id: MarketId, moved: impl Fn(Timestamp) -> Timestamp) {
         let market = self.markets.slot(id).expect("markets are never removed");
         let before = self.markets[market].control.state;
@@ -198,7 +203,8 @@ impl Ledger {
             && self.markets.find(order.market).is_some_and(is_closing)
     }
 
-    /// Removes the first deadline if it is the expiry of such an order, and returns whether it did.
+    /// Removes the earliest deadline if it is the expiry of an order for which [`Self::is_expiry_deferred`] holds.
+    /// Returns whether a deadline was removed.
     pub(crate) fn defer_expiry(&mut self) -> bool {
         let is_deferred = matches!(self.deadlines.first(), Some(Deadline { due: Due::Order(id), .. })
             if self.order(*id).is_some_and(|order| self.is_expiry_deferred(order)));

@@ -99,7 +99,8 @@ impl Ledger {
         Ok(())
     }
 
-    /// Centres both bands on the operator's last reference price, unless the trade event `newest` came after it.
+    /// Centres both bands on the reference price that an operator set last. Does nothing if `newest`, the market's
+    /// newest remaining trade, came after that price was set.
     pub(crate) fn restore_reference_price(&mut self, market: Slot, newest: Sequence) {
         let state = self.markets[market].control.state;
         if newest < state.reference_set_at {
@@ -117,7 +118,8 @@ impl Ledger {
         }
     }
 
-    /// Returns the dynamic band to its normal width, after the auction that widened it.
+    /// Resets the dynamic band to its normal width. A band breach doubles the width, and so does each auction
+    /// extension.
     pub(super) fn reset_dynamic_band(&mut self, market: Slot) {
         self.update_control(market, |state| (state.breached, state.extensions) = (false, 0));
     }
@@ -129,7 +131,8 @@ impl Ledger {
         if range.contains(&limit) { Some(limit) } else { self.edge_price(range, taker, limit) }
     }
 
-    /// A bid above the range, or an ask below it, trades at the edge. Otherwise it would block all orders after it.
+    /// Returns the price for a resting order whose limit is outside the range. A bid above the range, or an ask below
+    /// it, trades at the nearest edge of the range, because it would otherwise block all orders after it in the book.
     #[cold]
     fn edge_price(&self, range: &RangeInclusive<Price>, taker: &Order, limit: Price) -> Option<Price> {
         let edge = match taker.side {

@@ -52,7 +52,8 @@ impl Ledger {
         let at = (set.seconds > 0).then(|| Timestamp(self.time().0.saturating_add(time)));
         self.set_cancel_all(owner, at);
         self.emit(EventBody::CancelAllSet(CancelAllSet { account: set.account, at }), effects);
-        // Clients that predate session timers disable cancel on disconnect with this command.
+        // Disabling the cancel-all timer also stops the timer of session 0, because clients that predate session timers
+        // use this command to disable cancel on disconnect.
         if at.is_none() && self.session_timers(set.account).next().is_some_and(|(session, _)| session == SessionId(0)) {
             let stop = CancelSessionAfter { account: set.account, session: SessionId(0), seconds: 0 };
             return self.cancel_session_after(&stop, effects);

@@ -78,7 +78,8 @@ impl Crossing {
         let reference = entry.reference_price();
         let crossing = self.asks.first()?.price..=self.bids.first()?.price;
         let has_limit = self.bids.iter().chain(&self.asks).any(|it| it.is_limit && crossing.contains(&it.price));
-        // The price on a market order only protects its owner against a bad fill. It does not indicate a fair price.
+        // Compare surpluses only if a limit order crosses or there is no reference price. The price on a market order
+        // only protects its owner against a bad fill, and does not indicate a fair price.
         if has_limit || reference.is_none() {
             let least = best.iter().map(|it| it.surplus.abs()).min()?;
             best.retain(|it| it.surplus.abs() == least);
@@ -95,7 +96,7 @@ impl Crossing {
             }
         }
         let (lowest, highest) = (best.first()?.price, best.last()?.price);
-        // The reference price can be from before a change of the tick size.
+        // Round the reference price down to the tick size, which may have changed since that price was set.
         Some(reference.map_or(lowest, |Price(price)| Price(price - price % entry.market.tick.0).clamp(lowest, highest)))
     }
 
@@ -110,8 +111,8 @@ impl Crossing {
 /// Simulates the uncrossing of these orders, and returns the quantity that self-trade prevention removes from each.
 /// The pairs that meet do not depend on the auction price. `sequence` must be later than every order's priority.
 ///
-/// The simulation ends after [`MATCHES_MAX`] pairs. If later self-trades invalidate the price, uncrossing determines
-/// another.
+/// The simulation ends after [`MATCHES_MAX`] pairs. If self-trades beyond those pairs invalidate the auction price,
+/// uncrossing computes a new price.
 fn self_trade_losses(bids: &[&Order], asks: &[&Order], mut sequence: Sequence) -> BTreeMap<OrderId, u64> {
     let mut losses = BTreeMap::new();
     // The numbers of buy orders and sell orders of each account that still has both.

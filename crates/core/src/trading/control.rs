@@ -25,9 +25,9 @@ tagged! {
 /// The controls of one market.
 #[derive(Debug, Default)]
 pub struct MarketControl {
-    /// Change it only through [`Ledger::update_control`].
+    /// All controls except the calendar. Change them only through [`Ledger::update_control`].
     pub(super) state: ControlState,
-    /// It is stored separately, because it is large and rarely changes.
+    /// The trading calendar. It is stored separately from `state`, because it is large and rarely changes.
     calendar: Option<TradingCalendar>,
 }
 
@@ -35,7 +35,7 @@ record! {
     /// The controls of a market, except its calendar.
     #[derive(Copy, Default)]
     pub struct ControlState {
-        /// The operator's reference price, until the next trade.
+        /// The reference price that an operator set. The next trade clears it.
         pub reference: Option<Price>,
         /// The operator's last reference price, which applies again if all later trades are cancelled.
         pub last_reference: Option<Price>,
@@ -43,7 +43,7 @@ record! {
         pub reference_set_at: Sequence,
         /// The rules for the end of auctions.
         pub rules: AuctionRules,
-        /// The secret from which random ends are derived.
+        /// The secret seed from which the random delays of auction ends are derived.
         pub seed: u64,
         /// Whether a band breach started the current auction.
         pub breached: bool,
@@ -51,7 +51,8 @@ record! {
         pub extensions: u8,
         /// Whether the market closes, instead of trading continuously, when its timed auction ends.
         pub closes: bool,
-        /// The real end of an auction that is in its random delay. `Market::reopens_at` has the latest possible end.
+        /// The actual end time of an auction that is in its random delay. `Market::reopens_at` has the latest possible
+        /// end.
         pub random_end: Option<Timestamp>,
         /// Whether the schedule started the current halt.
         pub scheduled_halt: bool,
@@ -76,7 +77,8 @@ record! {
 }
 
 record! {
-    /// The band range at the end of an auction. It is fixed then, because the auction's own trades move the bands.
+    /// The price range that the bands allow when an auction ends. It is stored at that moment, because the auction's
+    /// own trades move the bands.
     #[derive(Copy)]
     pub struct Collar {
         /// The lowest price.
@@ -105,7 +107,8 @@ impl Ledger {
         self.markets.find(market)?.control.calendar.as_ref()
     }
 
-    /// Returns the slot of a market that the operator can still control.
+    /// Returns the slot of a market. Rejects a market that is unknown or delisted, or whose amendment still has orders
+    /// to cancel.
     pub(super) fn controlled_market(&self, id: MarketId) -> Result<Slot, Rejection> {
         let slot = self.markets.slot(id).ok_or(Rejection::UnknownMarket)?;
         self.markets[slot].check_listed().map(|()| slot)
@@ -149,7 +152,7 @@ impl Ledger {
         decoded.map_err(|error| error.to_string())
     }
 
-    /// Returns the real ends of the auctions that are in their random delay.
+    /// Returns a deadline for the actual end time of each auction that is in its random delay.
     pub(crate) fn random_end_deadlines(&self) -> impl Iterator<Item = Deadline> {
         self.markets.iter().filter_map(|entry| entry.control.state.random_end_deadline(entry.market.id))
     }
@@ -160,10 +163,15 @@ impl Ledger {
             let (market, state) = (&entry.market, &entry.control.state);
             let is_halted = market.phase == Phase::Halted;
             ensure!(is_halted || state.resumes_in.is_none(), Market, slot, "suspended market is not halted");
-            ensure!(is_halted || !state.scheduled_halt, Market, slot, "scheduled halt is not in force");
+            ensure!(is_halted || !state.scheduled_halt, Market, slot, "has a scheduled halt but is not halted");
             let is_timed = market.reopens_at.is_some();
-            ensure!(!is_timed || market.phase == Phase::Auction, Market, slot, "auction end without an auction");
-            ensure!(is_timed || !state.closes, Market, slot, "delayed close has no time");
+            ensure!(
+                !is_timed || market.phase == Phase::Auction,
+                Market,
+                slot,
+                "has an auction end time but is not in an auction"
+            );
+            ensure!(is_timed || !state.closes, Market, slot, "has a postponed close but no auction end time");
             ensure!(state.random_end <= market.reopens_at, Market, slot, "random end is after the latest end");
             ensure!(state.extensions <= AuctionRules::EXTENSIONS_MAX, Market, slot, "too many auction extensions");
             ensure!(market.is_uncrossing || state.uncrossing.is_none(), Market, slot, "unexpected uncrossing state");

@@ -130,7 +130,7 @@ impl Ledger {
         if (waits || order.rests()) && self.accounts[owner].orders.len() >= OPEN_ORDERS_MAX {
             return Err(Rejection::OpenOrdersAboveMax);
         }
-        // A market order exists to take liquidity, in an auction too.
+        // A market order cannot be post-only, even during an auction, because its purpose is to take liquidity.
         if order.post_only && !matches!(order.pricing, Pricing::Limit(_)) && self.has(Rule::AuctionTakerByPriority) {
             return Err(Rejection::PostOnlyWouldTrade);
         }

@@ -1,8 +1,8 @@
 //! Fee classes, by which an order keeps the fee rates that it had on entry.
 //!
-//! An order's record has only one byte for its rates. That byte is a *class*: an index into a small table of the
-//! market. Class 0 holds the rates with which the market was created. Any other class exists, and is stored, only while
-//! an open order uses it, and is free for other rates afterwards.
+//! An order's record has only one byte for its rates. That byte is a *class*: an index into the market's small table of
+//! fee rates. Class 0 holds the rates with which the market was created. Any other class exists, and is stored, only
+//! while an open order uses it, and is free for other rates afterwards.
 
 use super::fees::check_rates;
 use super::markets::MarketEntry;
@@ -35,8 +35,8 @@ impl FeeClasses {
     }
 
     /// Returns the class for these rates, or `None` if all classes are in use for other rates. A class without orders
-    /// is not stored, so assigning rates to it changes no record. Its old rates must not influence the choice, because
-    /// a restarted replica would not have them.
+    /// is not stored, so assigning rates to it changes no record. The rates that such a class had before must not
+    /// influence the choice, because a replica that has restarted no longer knows them and would choose differently.
     fn class_for(&mut self, rates: FeeRates) -> Option<u8> {
         if rates == self.original {
             return Some(0);
@@ -108,7 +108,7 @@ impl Ledger {
         }
     }
 
-    /// Stores the rates of class 0 if the market's record no longer holds them.
+    /// Stores the rates of class 0 separately if an amendment has changed the rates in the market's record.
     pub(super) fn store_original_rates(&mut self, market: Slot) {
         let MarketEntry { market, ref fees, .. } = self.markets[market];
         let rates = Some(fees.original).filter(|original| *original != market.rates());

@@ -29,8 +29,9 @@ pub fn check_rates(rates: FeeRates) -> Result<(), Rejection> {
     if in_range && maker + taker >= 0 { Ok(()) } else { Err(Rejection::FeeOutOfRange) }
 }
 
-/// Returns the rates of a trade. The two orders can have different tiers, so the rebate is capped at the taker's rate.
-/// Otherwise a rebate that no fee funds would accrue, and a fractional market would pay it as rounding refunds.
+/// Returns the maker's and the taker's rates for a trade. The two orders can be in different fee tiers, so the maker's
+/// rebate rate is capped at the taker's fee rate. Without the cap, the maker would accrue a rebate that no fee pays
+/// for, and in a fractional market the fee account would pay it out as rounding refunds.
 #[inline]
 pub fn rates_of_trade(market: &MarketEntry, taker: &Order, maker: &Order) -> FeeRates {
     let taker = market.rates(taker).taker;

@@ -75,7 +75,8 @@ impl Ledger {
                 let gain = value(price) - value(limit) + i128::from(if rounds { slices } else { 0 });
                 *gains.entry(maker.account).or_default() += gain;
                 let before_income = gains[&maker.account];
-                // Rebates and fee income count from the next trade on, which may be with the order's next slice.
+                // Rebates and fee income raise an account's position only after the trade, so they count from the next
+                // trade on. If the resting order has several iceberg slices, that next trade is with the same order.
                 let [paid, maker_paid] = [fee, maker_fee].map(|fee| i128::from(fee.paid.0));
                 for (account, income) in [(maker.account, -maker_paid), (market.market.fee_account, paid + maker_paid)]
                 {

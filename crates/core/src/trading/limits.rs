@@ -22,8 +22,8 @@ use crate::state::Table;
 use crate::table::Slot;
 use crate::types::{AccountId, Amount, AssetId, Price, Quantity, Side};
 
-/// An increase of a limited position is rejected if the account has more open orders than this, because the check scans
-/// all of them.
+/// The maximum number of open orders for which a position limit is checked. The check scans all of the account's
+/// orders, so an account that has a position limit and more orders than this cannot increase that position.
 const LIMITED_ORDERS_MAX: usize = 1 << 12;
 
 /// The trading limits of all accounts.

@@ -99,8 +99,8 @@ impl Ledger {
         check_display(new, entry.market.lot)
     }
 
-    /// Decides how to apply a replace. Unless the order only shrinks, gives it the current fee rates and its new
-    /// reservation, and checks that the account can afford it.
+    /// Decides how to apply a replace. Unless the order only shrinks, sets the current fee rates and the new
+    /// reservation in `new`, and checks that the account can afford that reservation.
     #[inline]
     fn plan_change(&mut self, market: Slot, slot: Slot, new: &mut Order) -> Result<Change, Rejection> {
         let old = &self.orders.entries[slot].order;
@@ -163,7 +163,8 @@ impl Ledger {
             self.post(reservation_slot, 0, new.reserved.0 - old.reserved.0, effects);
         }
         if new.fee_class != old.fee_class {
-            // If the order now fills completely, its stored record determines which class it leaves.
+            // Store the new fee class before matching. If the order fills completely, the order count of the class in
+            // its stored record is decremented.
             self.touch(Table::Order, slot);
             self.orders.entries[slot].order.fee_class = new.fee_class;
         }

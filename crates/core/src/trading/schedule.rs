@@ -125,7 +125,8 @@ impl Ledger {
     pub(crate) fn change_as_scheduled(&mut self, id: MarketId, at: Timestamp, effects: &mut Effects) {
         let market = self.markets.slot(id).expect("markets are never removed");
         if self.markets[market].control.state.closes {
-            // A delayed close must not be skipped. The change stays due, and is applied in the next record.
+            // The market has a postponed close, which must happen first. The scheduled change stays due, and is applied
+            // in the next record.
             return self.change_phase(market, Phase::Closed, effects);
         }
         let change = self.take_scheduled(id, at);

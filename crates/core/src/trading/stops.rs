@@ -89,7 +89,8 @@ impl Stop {
     }
 
     /// Returns whether the stop is consistent and fits a market with this tick size. A reached stop must fit too,
-    /// because it can wait again. Only a price that results from trailing need not be on the tick.
+    /// because a trade cancellation can make it wait again. A stop price that was computed by trailing need not be a
+    /// multiple of the tick size.
     pub(crate) fn is_valid(&self, tick: Price) -> bool {
         let is_reached = self.reached > Sequence(0);
         let is_distance_valid = (self.trail == Price(0) || self.trail_rate == 0) && self.trail_rate < RATE_UNIT;
@@ -198,7 +199,8 @@ impl Ledger {
         self.orders.stops.get(&self.orders.slot(id)?)
     }
 
-    /// Returns the price near which a stop is expected to trigger, for the check of the order's value.
+    /// Returns the price near which a stop is expected to trigger. Order entry uses it to check that a market sell is
+    /// worth at least one quote unit. Returns zero below feature level 3.
     pub(super) fn stop_value(&self, market: Slot, stop: &Stop) -> Price {
         let last = self.markets[market].market.last_price.filter(|_| stop.trails());
         if self.has(Rule::StopsSurvivePhases) { stop.price.max(last.unwrap_or_default()) } else { Price(0) }
@@ -324,8 +326,8 @@ impl Ledger {
     /// must have its new last price.
     ///
     /// A reached stop waits again unless the last price has passed it. A trailing stop restarts from the last price if
-    /// it waits again, or if its peak is the cancelled price. The work is proportional to the number of the market's
-    /// stops and of the queued stops, and emits no events.
+    /// it waits again, or if its peak is the cancelled price. The time taken is proportional to the number of this
+    /// market's stops plus the number of reached stops in all markets. No events are emitted.
     #[cold]
     pub(crate) fn reset_stops(&mut self, market: Slot, cancelled: Price) {
         let entry = &self.markets[market];
@@ -342,7 +344,8 @@ impl Ledger {
             [Side::Buy, Side::Sell].into_iter().flat_map(move |side| entry.stops.trailing(side).with_peak(side, price))
         });
         let slots: Vec<Slot> = unreached.chain(trailing).collect();
-        // Remove all before adding any, because a removed order passes its peak on to the next older one.
+        // Remove all affected stops before adding any of them again, because removing a trailing stop copies its peak
+        // to the next older trailing stop.
         let stops: Vec<(Slot, Stop)> = slots.into_iter().map(|slot| (slot, self.end_wait(market, slot))).collect();
         for (slot, stop) in stops {
             let mut stop = Stop { reached: Sequence(0), is_held: false, ..stop };

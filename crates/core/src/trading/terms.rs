@@ -102,7 +102,7 @@ impl Ledger {
                 market_slot(market)?;
                 self.terms.tiers.restore_rates(tier, Some(market), read(bytes)?)?;
             }
-            // The keys' order restores every tier before its accounts.
+            // Values are restored in key order, so every tier is restored before the accounts that are assigned to it.
             TermsKey::TierOf(account) => {
                 known_account(account)?;
                 self.terms.tiers.assign(account, Some(read(bytes)?)).map_err(|reason| reason.code())?;
@@ -136,7 +136,12 @@ impl Ledger {
     pub(crate) fn check_trading_terms(&self) -> Result<(), BrokenInvariant> {
         for (slot, entry) in (0..).zip(self.markets.iter()) {
             let id = entry.market.id;
-            ensure!(entry.fees.match_orders(self.market_open_orders(id)), Market, slot, "fee classes do not match");
+            ensure!(
+                entry.fees.match_orders(self.market_open_orders(id)),
+                Market,
+                slot,
+                "fee class counts do not match the open orders"
+            );
             let is_consistent = match (entry.listing, self.terms.bulk_cancellations.contains(&id)) {
                 (Listing::Listed, is_swept) => !is_swept,
                 (Listing::Amending(steps), is_swept) => is_swept && steps.are_positive(),

@@ -10,7 +10,7 @@ use crate::ledger::Ledger;
 use crate::rejection::Rejection;
 use crate::types::{AccountId, Code, MarketId};
 
-/// The maximum number of rates of all tiers together. One response lists them all.
+/// The maximum number of rate entries across all tiers. The limit exists because a single response lists them all.
 const TIER_RATES_MAX: usize = 1 << 14;
 
 /// The fee tiers and their accounts. A tier exists while it has rates.

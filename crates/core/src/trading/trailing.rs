@@ -33,7 +33,7 @@ const fn height(side: Side, price: u64) -> u64 {
 /// The trailing rate that equals 100%.
 pub(super) const RATE_UNIT: u32 = 1_000_000;
 
-/// The position of a trailing stop among the others: the sequence at which it started to trail, and then its order.
+/// The sort key of a trailing stop: the sequence at which it started to trail, and then its order id.
 type Rank = (Sequence, OrderId);
 
 /// The distance between a peak and a stop price.
@@ -58,7 +58,7 @@ impl Trail {
 }
 
 impl Stop {
-    /// Returns the order in which stops must be restored.
+    /// Returns the stop's rank. Stops must be restored in ascending order of rank.
     pub(crate) fn trail_order(&self) -> Rank {
         (self.activated.max(Sequence(self.order.0)), self.order)
     }
@@ -240,7 +240,8 @@ impl Ledger {
                 let peak = self.markets[market].stops.trailing(side).cohort_of(rank).1.peak;
                 let stop = Stop { price: Price(height(side, reached)), ..self.end_wait(market, slot) };
                 let stop = if self.has(Rule::StopsSurvivePhases) {
-                    // The distance and the peak are required if a trade is cancelled before the order is triggered.
+                    // Keep the trailing distance and the peak. They are needed if a trade is cancelled before the order
+                    // is triggered.
                     Stop { peak, reached: self.sequence(), ..stop }
                 } else {
                     Stop { trail: Price(0), peak: 0, ..stop }

@@ -116,8 +116,8 @@ pub enum Over {
     Market(MarketId),
     /// A plant.
     Plant(PlantId),
-    /// Every resource over which another principal was directly granted the same role. That principal acts as a group.
-    /// Groups do not nest.
+    /// Membership of a group. The role applies to every resource over which the given principal (the group) was
+    /// directly granted the same role. Groups do not nest.
     SameAs(PrincipalId),
     /// Every account whose name is, or is below, a prefix.
     Prefix(PrefixId),

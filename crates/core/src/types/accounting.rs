@@ -28,7 +28,8 @@ impl AccountName {
     /// segment is empty or starts or ends with white space.
     #[must_use]
     pub fn new(text: &str) -> Option<Self> {
-        // One pass, because every leg of a transaction has two names. The start of the text counts as a separator.
+        // Validate in a single pass, because this is a hot path: each leg of a transaction can have two names. The
+        // start of the text counts as a separator.
         let (mut previous, mut segments) = (Self::SEPARATOR, 1);
         let is_edge = |letter: char| letter != Self::SEPARATOR && !letter.is_whitespace();
         let mut fits = |letter: char| {

@@ -30,7 +30,8 @@ newtype! {
     pub struct PurchaseId(u64);
 }
 newtype! {
-    /// A calendar date, as days since 1970-01-01. Each plant decides when its day starts.
+    /// A calendar date, as days since 1970-01-01. It has no time zone, so each plant decides when its day starts. Lot
+    /// expiry and accounting periods use UTC days.
     pub struct Day(i32);
 }
 newtype! {

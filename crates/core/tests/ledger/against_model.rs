@@ -26,7 +26,8 @@ const STEPS: usize = 120;
 const ACCESS_SEQUENCES: u64 = 500;
 /// The number of additional sequences that all have accounting commands, each with and without access control.
 const ACCOUNTING_SEQUENCES: u64 = 400;
-/// The number of additional sequences in which the trading features meet often. A quarter as many have access control.
+/// The number of additional sequences in which the trading features often interact. A second test runs a quarter as
+/// many with access control.
 const VENUE_SEQUENCES: u64 = 600;
 
 /// The features that all sequences of a test have. Any sequence may have accounting and venue commands by chance.

@@ -18,7 +18,8 @@ use counterfoil_testkit::swarm::{AccountingKind, Kind, VenueKind};
 
 const STEPS: usize = 48;
 
-/// The commands that read the history, and those that create what they read. Most sequences have many of them.
+/// The kinds of command that read the history, and the kinds that create the records that are read. Most sequences have
+/// many of both.
 const READ_HISTORY: [Kind; 12] = [
     Kind::Transfer,
     Kind::Pending,
@@ -70,7 +71,8 @@ const fn set_window(seconds: Option<u32>) -> Body {
     Body::SetKeyWindow(SetKeyWindow { seconds })
 }
 
-/// Returns a step, which does not always fit the state.
+/// Returns a random archive step, or none. The step may be invalid for the ledger's state, in which case the ledger
+/// ignores it.
 fn any_step(rng: &mut Rng, bench: &Bench) -> Option<ArchiveStep> {
     let volumes = bench.ledger.volumes();
     match rng.below(4) {
@@ -84,7 +86,8 @@ fn any_step(rng: &mut Rng, bench: &Bench) -> Option<ArchiveStep> {
     }
 }
 
-/// What the reversals of each id's newest use have returned, by leg. A transfer has the leg zero.
+/// The amounts posted and reversed, by command id and leg. If an id was reused after the key window, only its newest
+/// use counts. A transfer counts as leg 0.
 #[derive(Default)]
 struct Reversals {
     posted: BTreeMap<(CommandId, u16), i64>,
@@ -92,7 +95,7 @@ struct Reversals {
 }
 
 impl Reversals {
-    /// Asserts that the totals in a reversal's events are those of the id's newest use.
+    /// Asserts that the totals in a reversal's events include only the newest use of the original's id.
     fn add(&mut self, record: &Record) {
         if let Some(key) = record.origin.map(|it| it.key).filter(|key| *key == CommandKey::transfer(key.id)) {
             self.posted.retain(|(id, _), _| *id != key.id);
@@ -123,8 +126,8 @@ impl Reversals {
     }
 }
 
-/// A node that drops all history behind the horizons, and restarts now and then, gives the same results as one that
-/// keeps everything. Reversals never count those of an id's earlier use.
+/// A node that drops all history up to the horizons, and restarts now and then, gives the same results as a node that
+/// keeps everything. If a command id is reused, reversals of its earlier use do not count against the new one.
 #[test]
 fn pruned_history_gives_identical_effects() {
     let mut seen = Coverage::default();

@@ -183,7 +183,7 @@ fn quotes(account_id: u64, market: &api::Market, price: u64) -> Vec<Body> {
     bodies
 }
 
-/// Returns an immediate-or-cancel order on a random side that reaches the makers' first levels.
+/// Returns an immediate-or-cancel order on a random side, priced to trade with the makers' best few price levels.
 fn take(account_id: u64, market: &api::Market, price: u64) -> Body {
     let (side, direction) = if random_below(2) == 0 { (api::Side::Buy, 1) } else { (api::Side::Sell, -1) };
     let order = order(account_id, market, side, price, direction * (3 * LEVEL_TICKS).cast_signed(), TAKER_LOTS_MAX);

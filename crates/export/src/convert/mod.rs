@@ -163,7 +163,8 @@ impl<'a> Converter<'a> {
     }
 }
 
-/// Converts an amount in an asset's smallest unit. An amount has 64 bits and the factor 40, so the product is exact.
+/// Converts an amount in an asset's smallest unit. An amount has at most 64 bits and the factor at most 40 bits, so
+/// their product fits in an `i128`.
 fn decimal(asset: &Asset, amount: impl Into<i128>) -> Value<'static> {
     Decimal(amount.into() * asset.factor)
 }

@@ -8,7 +8,8 @@ use super::{Converter, decimal, timestamp, unless_zero};
 use crate::rows::Value::{self, Integer, Json, Null, Text};
 use crate::schema::Table;
 
-/// What the later events of a record add to the rows of its earlier events.
+/// Details of a command, such as its annotations, that are stored in later events of its record but belong in the rows
+/// of the earlier events.
 #[derive(Default)]
 pub struct Command<'a> {
     pub annotations: Option<&'a api::Annotations>,

@@ -10,7 +10,7 @@ use crate::catalog::Asset;
 use crate::rows::Value::{self, Integer, Null, Text};
 use crate::schema::Table;
 
-/// What an event sets of an order. Zero means that a field is not set.
+/// The order fields that one event sets. Zero means that the event does not set the field.
 #[derive(Default)]
 struct OrderChange<'a> {
     open: Option<u64>,

@@ -1,4 +1,5 @@
-//! Commits files and the cursor together, in a store that can only create one object atomically.
+//! Commits data files and the cursor atomically, although the store's only atomic operation is to create a single
+//! object.
 //!
 //! 1. The files are written to `_staging/`, where readers do not look.
 //! 2. `_commits/NUMBER.json` is created, unless it exists. It has the cursor and lists the files. This is the commit point.
@@ -129,7 +130,7 @@ impl Destination {
         }
     }
 
-    /// Refuses tables without a cursor, because the export would duplicate their rows.
+    /// Fails if the destination has table files but no cursor, because the export would duplicate their rows.
     async fn check_empty(&self) -> Result<(), SinkError> {
         for table in Table::ALL {
             let first = self.store.list(Some(&self.path(table.name()))).next().await.transpose();

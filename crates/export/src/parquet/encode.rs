@@ -17,7 +17,8 @@ use crate::schema::{ACCOUNT_ID_PRECISION, Column, DECIMAL_PRECISION, DECIMAL_SCA
 
 const MICROSECONDS_PER_DAY: i64 = 86_400_000_000;
 
-/// The bytes of a decimal, and of an account id: the fewest that hold their precision, as Spark and Trino write them.
+/// The sizes in bytes of a decimal and of an account id. Each is the smallest size that holds the type's precision,
+/// which is also what Spark and Trino write.
 const DECIMAL_BYTES: usize = 16;
 const ACCOUNT_ID_BYTES: usize = 9;
 

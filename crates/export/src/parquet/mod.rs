@@ -27,7 +27,7 @@ use crate::rows::Rows;
 use crate::schema::Table;
 use crate::sink::{Batch, Cursor, Sink, SinkError};
 
-/// The memory of the rows that are encoded together, as one row group in each table.
+/// The amount of memory, in bytes, at which buffered rows are encoded. They become one row group in each table.
 const ROW_GROUP_BYTES: usize = 64 << 20;
 
 /// The maximum number of batches in a row group. It bounds the memory of batches with few rows.
@@ -39,9 +39,10 @@ const BATCHES_QUEUED_MAX: usize = 16;
 /// When to commit the files of all tables. They are also committed when the date changes.
 #[derive(Debug, Clone, Copy)]
 pub struct FileLimits {
-    /// The total size of the files, which they exceed by at most one row group each.
+    /// The total size of all open files at which they are committed. The total can exceed this limit by at most one row
+    /// group per file.
     pub bytes: usize,
-    /// How long the first row may wait.
+    /// The time for which the oldest uncommitted row may be buffered.
     pub age: Duration,
 }
 

@@ -184,7 +184,8 @@ async fn a_failure_at_any_write_leaves_no_gap_or_duplicate() {
 
 #[tokio::test]
 async fn the_exporter_that_commits_second_stops() {
-    // With batches of one event, the number that the late exporter uses has been deleted again.
+    // With batches of one event, the other exporter has already deleted the commit file whose number the late exporter
+    // uses.
     for size in [LAST, 1] {
         let store = Arc::new(InMemory::new());
         let mut late = sink(store.clone(), SMALL);

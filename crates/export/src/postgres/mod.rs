@@ -96,7 +96,8 @@ impl PostgresSink {
 
     async fn connect(&self) -> Result<(Connection, Option<Cursor>), Failure> {
         let mut connection = self.server.connect().await?;
-        // The server must abort the transaction of an exporter that is unreachable, because it locks the cursor.
+        // Make the server abort the transaction if this exporter becomes unreachable, because the transaction holds the
+        // lock on the cursor.
         let (milliseconds, seconds) = (self.timeout.as_millis(), self.timeout.as_secs().div_ceil(4));
         let settings = format!(
             "SET statement_timeout = {milliseconds}; SET idle_in_transaction_session_timeout = {milliseconds}; \
@@ -182,7 +183,7 @@ impl PostgresSink {
 
     async fn copy(&self, transaction: &Transaction<'_>, rows: &Rows) -> Result<(), tokio_postgres::Error> {
         let table = rows.table();
-        // The columns are listed so that users can add their own.
+        // List the columns explicitly, so that `COPY` still works if users add their own columns to a table.
         let columns: Vec<_> = table.columns().iter().map(|column| quote(column.name)).collect();
         let statement =
             format!("COPY {}.{} ({}) FROM STDIN (FORMAT binary)", self.schema, table.name(), columns.join(", "));
@@ -236,7 +237,8 @@ fn is_retryable(error: &tokio_postgres::Error) -> bool {
     if let Some(state) = error.code() {
         return !FATAL_CLASSES.iter().any(|class| state.code().starts_with(class));
     }
-    // A closed connection has no cause. Causes other than I/O are configuration errors, such as a missing password.
+    // An error without a source means that the connection was closed, which is retryable. A source that is not an I/O
+    // error is a configuration error, such as a missing password.
     error.source().is_none_or(|cause| {
         cause.downcast_ref::<std::io::Error>().is_some_and(|io| {
             let tls = io.get_ref().and_then(|inner| inner.downcast_ref());

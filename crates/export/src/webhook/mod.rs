@@ -72,7 +72,7 @@ impl Sink for WebhookSink {
                 continue;
             }
             if let Err(error) = self.endpoint.deliver(event.sequence, event.payload()).await {
-                // The exporter may exit, or back off for a long time.
+                // Save the cursor now, because after this error the exporter may exit, or back off for a long time.
                 self.save()?;
                 return Err(error);
             }

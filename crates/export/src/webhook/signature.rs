@@ -11,7 +11,7 @@ const SECRET_PREFIX: &str = "whsec_";
 /// The lengths of a secret that the specification allows.
 const SECRET_BYTES: RangeInclusive<usize> = 24..=64;
 
-/// Each secret adds a signature to the request's headers.
+/// The maximum number of secrets. It is limited because each secret adds a signature to the request's headers.
 const SECRETS_MAX: usize = 8;
 
 /// The signing secrets. Each signs every request, so a receiver can switch to a new one at any time.

@@ -41,7 +41,8 @@ impl Member {
     }
 }
 
-/// Validates a text key and returns its bytes. The services would report an invalid key under the name of the id field.
+/// Validates a text key and returns its bytes. The key is validated here because the services' error would name the id
+/// field (`id`) instead of the field that the client sent (`key`).
 pub(super) fn parse(text: String) -> Result<Vec<u8>, HttpError> {
     match command_id(text.as_bytes(), "") {
         Ok(_) => Ok(text.into_bytes()),

@@ -32,8 +32,8 @@ use crate::error::{HttpError, shortened};
 /// The initial capacity for the members of an object: enough for an order.
 const MEMBERS_TYPICAL: usize = 8;
 
-/// Converts a message from JSON to protobuf. If `symbols` has pending entries afterwards, the message is incomplete: resolve them and decode
-/// again.
+/// Converts a message from JSON to protobuf. If `symbols` has pending entries afterwards, the message is incomplete:
+/// resolve those entries and call this function again.
 ///
 /// # Errors
 /// Returns an error that names the field if the text is not a valid message.

@@ -2,11 +2,11 @@
 
 use prost_reflect::{FieldDescriptor, Kind};
 
-/// The last word of the name of a field that holds an asset id. Items are assets.
+/// A field holds an asset id if its name ends with one of these nouns and `_id` or `_ids`. Items are assets.
 const ASSET_NOUNS: [&str; 5] = ["asset", "component", "item", "product", "substitute"];
 
-/// The last word of the name of a field that holds an account number. Stock locations, including a work order's
-/// output location, are accounts.
+/// A field holds an account number if its name ends with one of these nouns and `_id` or `_ids`. Stock locations,
+/// including a work order's output location, are accounts.
 const ACCOUNT_NOUNS: [&str; 3] = ["account", "location", "output"];
 
 /// The fields whose names match a naming convention but that accept only numbers: `computed_at` is a sequence, not a

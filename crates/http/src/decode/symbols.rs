@@ -9,13 +9,13 @@ use crate::error::{HttpError, shortened};
 
 /// The maximum number of distinct market symbols and asset codes in a request.
 const SYMBOLS_MAX: usize = 10_000;
-/// The maximum number of distinct account names in a request. The largest batch of transfers can have 16,380.
+/// The maximum number of distinct account names in a request. The largest batch of transfers can name 16,380 accounts.
 const ACCOUNT_NAMES_MAX: usize = 20_000;
 
 /// The maximum number of resolved names that a session keeps for its next request.
 const CACHED_MAX: usize = 1_000;
 
-/// The text in one request, or in the requests of one session, that stands for numbers.
+/// The market symbols, asset codes and account names that one request, or one session, uses in place of numeric ids.
 #[derive(Debug, Default)]
 pub struct Symbols {
     /// The market symbols and asset codes.
@@ -32,7 +32,7 @@ impl Symbols {
         self.codes.0.len() + self.accounts.0.len() <= CACHED_MAX
     }
 
-    /// Returns the id of a market or an asset, or 0 while it is pending.
+    /// Returns the id of a market or an asset, or 0 if the symbol has not been looked up yet.
     pub(super) fn id(&mut self, symbol: Symbol) -> Result<u32, HttpError> {
         self.codes.get(&symbol, SYMBOLS_MAX, "symbols")?.ok_or_else(|| match &symbol {
             Symbol::Market(symbol) => HttpError::no_symbol("market", symbol),
@@ -40,7 +40,7 @@ impl Symbols {
         })
     }
 
-    /// Returns the number of a named account, or 0 while it is pending.
+    /// Returns the number of a named account, or 0 if the name has not been looked up yet.
     pub(super) fn account(&mut self, name: &String) -> Result<u64, HttpError> {
         // One invalid name would fail the lookup of all names, with an error that does not identify its field.
         if let Err(invalid) = new_account_name(name, "a name") {

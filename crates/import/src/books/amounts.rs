@@ -20,7 +20,8 @@ pub struct Money<'a> {
 /// Infers the decimal separator from a file's amounts.
 pub fn style<'a>(specified: Option<DecimalMark>, cells: impl Iterator<Item = &'a Cell>) -> Style {
     let texts = cells.filter(|cell| cell.kind == Kind::Text).filter_map(|cell| split(&cell.text));
-    // The field separator is not used as evidence, because a wrong amount cannot be removed from the ledger.
+    // Do not infer the decimal separator from the CSV field separator. That guess can be wrong, and a wrong amount
+    // cannot be removed from the ledger.
     Style::of(specified, None, texts.map(|[_, number, _]| number))
 }
 
@@ -29,7 +30,8 @@ pub fn is_empty(cell: &Cell) -> bool {
     cell.is_blank() || cell.text.trim_matches(['$', '€', '£', ' ']).strip_prefix(MINUS_SIGNS) == Some("")
 }
 
-/// Parses an amount. CR and DR mean a credit and a debit, unless `is_asset` accepts them.
+/// Parses an amount. The suffixes CR and DR mean a credit and a debit, unless `is_asset` reports that the suffix is an
+/// asset code.
 pub fn read(cell: &Cell, style: Style, is_asset: impl Fn(&str) -> bool) -> Result<Money<'_>, String> {
     let invalid = || format!("{:?} is not an amount", cell.text);
     let style = match cell.kind {

@@ -103,7 +103,8 @@ impl Chart {
         Ok(self.push(account))
     }
 
-    /// Like [`Self::resolve`], for the account that balances exchanges. It goes below zero in every asset that is sold.
+    /// Like [`Self::resolve`], for the account that balances currency exchanges. The account is made an issuer, because
+    /// it goes below zero in every asset that is sold.
     pub fn resolve_conversion(&mut self, text: &str) -> Result<AccountIndex, String> {
         let index = self.resolve(text)?;
         let open = &mut self.accounts[index].open;

@@ -29,7 +29,7 @@ pub fn choose(
     let mut note = |remark: &str| notes.push(format!("{}: {remark}", path.display()));
     let is_utf_8 = std::str::from_utf8(bytes).is_ok();
     match specified {
-        // The option applies to both files, and only one of them may require it.
+        // `--encoding` applies to both the accounts file and the journal, but it may be meant for only one of them.
         Some(code_page) if is_utf_8 && !bytes.is_ascii() && code_page.is_ascii_compatible() && code_page != UTF_8 => {
             note("is valid UTF-8, so --encoding does not apply to it");
             Ok(Some(UTF_8))
@@ -46,7 +46,8 @@ pub fn choose(
     }
 }
 
-/// Returns whether a byte may be a letter. A currency symbol next to a letter may be one: `£` is `Ł` in windows-1250.
+/// Returns whether a byte's meaning may depend on the code page. A currency symbol is doubtful only next to a letter,
+/// where it may be a letter too: the byte for `£` means `Ł` in windows-1250.
 fn is_doubtful(bytes: &[u8], offset: usize) -> bool {
     match bytes[offset] {
         0..=0x7f | NO_BREAK_SPACE => false,

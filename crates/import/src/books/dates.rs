@@ -95,8 +95,8 @@ impl DateStyle {
         Err(format!("{text:?} can be {first} or {other}: specify --date-order dmy, mdy or ymd"))
     }
 
-    /// Returns the order of a numeric date that is valid in only one. A date that starts with a four-digit year can
-    /// appear in any file, so it shows no order.
+    /// Returns the order of day, month and year if a numeric date is valid in only one order. A date that starts with a
+    /// four-digit year can appear in any file, so it is no evidence of the file's order.
     fn only_order(self, text: &str) -> Option<DateOrder> {
         let parts = split(text).filter(|parts| parts[0].len() <= 2 && parts.iter().all(|part| is_number(part)))?;
         let mut valid = ORDERS.into_iter().filter(|order| self.day(parts, *order).is_some());

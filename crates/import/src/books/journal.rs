@@ -58,7 +58,8 @@ impl<'a> Texts<'a> {
         if cell.is_multiline {
             notes.add("joined text of several lines into one line", line);
         }
-        // No field is longer than a memo, so further values would be cut off. The limit also bounds the search.
+        // Stop collecting values at the length of a memo, which is the longest field: further text would be cut off
+        // anyway. This limit also bounds the search for duplicates.
         if !cell.is_blank() && self.bytes <= Memo::LEN_MAX && !self.values.contains(&cell.text.as_str()) {
             self.values.push(&cell.text);
             self.bytes += cell.text.len();
@@ -173,7 +174,8 @@ impl EarlierPostings {
         self.count = postings.len();
     }
 
-    /// Returns whether the entry was complete, and already had all postings of a row.
+    /// Returns whether the entry was already complete (balanced, or a currency exchange) and contained all postings of
+    /// `row`.
     fn is_repeated_by(&self, row: &[Posting]) -> bool {
         let is_complete = self.imbalance.0.is_empty() || self.imbalance.is_exchange();
         is_complete && !row.is_empty() && row.iter().all(|posting| self.distinct.contains(posting))

@@ -86,7 +86,8 @@ impl PreparedBooks {
 
     pub(super) async fn check_periods(&self, client: &Client) -> Result<(), ImportError> {
         let Some(leg) = self.transactions.first().and_then(|first| first.legs.first()) else { return Ok(()) };
-        // Only a trial balance returns the closing date. The prefix keeps it small, and the caller may read that account.
+        // Only a trial balance returns the closing date. Limiting it to the first debit account keeps it small, and the
+        // caller is known to have permission to read that account.
         let request = api::GetTrialBalanceRequest {
             name_prefix: self.chart.name(leg.debit).to_owned(),
             page: Some(api::Page { size: 1, ..api::Page::default() }),

@@ -123,7 +123,8 @@ impl<'a> Sender<'a> {
                 return self.books.transactions[index].command(&self.books.chart, &self.books.label, attempt);
             }
         };
-        // Codes and names are unique, so a later import finds these without a key.
+        // A random id is sufficient. Asset codes and account names are unique, so a later import sees that the asset or
+        // account exists.
         api::Command { id: id_to_bytes(random_id()), linked: false, body: Some(body) }
     }
 

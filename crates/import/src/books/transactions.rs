@@ -120,7 +120,8 @@ struct Builder<'a> {
 }
 
 impl Builder<'_> {
-    /// Returns `None` if the entry changes no balance and has no id. An earlier import may have recorded amounts for an id.
+    /// Builds the transaction for an entry. Returns `None` if the entry changes no balance and has no id. An entry with
+    /// an id is kept even then, because it must be compared with what an earlier import recorded under that id.
     fn build(&mut self, mut entry: Entry<'_>) -> Result<Option<Transaction>, String> {
         let (line, day, legs) = (entry.line, entry.day, self.legs(&mut entry)?);
         let has_id = self.has_stable_ids && !entry.id.is_empty();

@@ -101,7 +101,8 @@ impl ArchiveConfig {
 
     /// Validates the non-numeric values.
     pub(super) fn check(&self, backup: &BackupConfig) -> Result<(), ConfigError> {
-        // A key cannot be added once a volume is uploaded, so a forgotten key must be found before the node starts.
+        // Encryption cannot be enabled after the first volume is uploaded, so report a missing `archive.key_file`
+        // before the node starts.
         let is_shared = self.is_on() && self.target.trim_end_matches('/') == backup.target.trim_end_matches('/');
         let needs_key = is_shared && backup.key_file().is_some();
         require(!needs_key || self.key_file().is_some(), "archive.key_file", || {

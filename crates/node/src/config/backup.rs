@@ -36,7 +36,8 @@ pub struct BackupConfig {
     pub keep_full: u64,
     /// Backups younger than this many days are never removed.
     pub keep_days: u64,
-    /// Rate limit in MiB per second, lifted while the retained log nears its limit. 0 means unlimited.
+    /// The rate limit of backups, in MiB per second; 0 means unlimited. The limit is lifted while the log that is
+    /// retained for the next backup is close to `log_mib`.
     pub mib_per_second: u64,
     /// Maximum size of the log retained for the next backup, in MiB.
     pub log_mib: u64,

@@ -43,7 +43,7 @@ fn errors_name_the_invalid_key() {
             "",
             &[],
             &["raft.heartbeat_ms=60"],
-            "`raft.election_min_ms`: must be at least three heartbeats, or one late heartbeat starts an election",
+            "`raft.election_min_ms`: must be at least three heartbeat intervals, or one late heartbeat starts an election",
         ),
         (
             "",

@@ -397,7 +397,7 @@ fn buy_purchase(wire: &pb::BuyPurchase) -> Validated<BuyPurchase> {
     let purchase = planning::purchase(wire.purchase_id)?;
     let order = wire.order.as_ref().ok_or_else(|| Invalid::missing("order"))?;
     if let Some(field) = first_term(order) {
-        return Err(Invalid::not_allowed(field, "is not allowed for orders that buy a purchase").within("order"));
+        return Err(Invalid::not_allowed(field, "is not allowed in a BuyPurchase command").within("order"));
     }
     let order = new_order(order).map_err(|e| e.within("order"))?;
     Ok(BuyPurchase { purchase, order })

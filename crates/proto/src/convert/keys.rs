@@ -51,7 +51,8 @@ pub fn id_of(given: &[u8]) -> CommandId {
     ))
 }
 
-/// Returns the key to store with a command that has this valid binary id or text key.
+/// Returns the text key to store with a command, given the valid binary id or text key that the client sent. Returns
+/// `None` for 16 bytes, which are stored as the id itself.
 #[inline]
 pub(super) fn stored_key(given: &[u8]) -> Option<TextKey> {
     if given.len() == ID_BYTES { None } else { TextKey::new(std::str::from_utf8(given).ok()?) }
@@ -66,7 +67,8 @@ pub fn as_text(given: &[u8]) -> Option<&str> {
     if given.len() == ID_BYTES && given.iter().any(is_control) { None } else { std::str::from_utf8(given).ok() }
 }
 
-/// Returns what a client sends as the id of a command with these annotations.
+/// Returns the bytes that a client sends to identify a command: the text key in `annotations` if there is one, and
+/// otherwise the binary id.
 #[must_use]
 pub fn given(id: CommandId, annotations: Option<&Annotations>) -> Bytes {
     let key = annotations.and_then(|annotations| annotations.key.as_ref());

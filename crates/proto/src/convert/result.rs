@@ -126,7 +126,8 @@ const RESULT_BYTES: usize = 96;
 /// An upper bound on a result's size without its key and lists: about 60 integers of 10 bytes each.
 const RESULT_BYTES_MAX: usize = 1_024;
 
-/// An upper bound on the size of a balance (six integers), a shortage (three) or a leg's amount.
+/// An upper bound on the encoded size of one list element: a balance (six integers), a shortage (three integers) or a
+/// leg's amount.
 const PART_BYTES_MAX: usize = 64;
 
 /// An upper bound on the size of a quarantined lot: three codes and five integers.

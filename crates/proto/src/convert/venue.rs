@@ -29,7 +29,7 @@ pub(super) fn amend_market(wire: &pb::AmendMarket) -> Validated<Box<AmendMarket>
         taker_fee: wire.taker_fee.map(FeeRate),
     };
     if amend == (AmendMarket { market: amend.market, ..AmendMarket::default() }) {
-        return Err(Invalid::new("tick", Reason::Missing, "or another term to change is required"));
+        return Err(Invalid::new("tick", Reason::Missing, "or at least one other market setting must be given"));
     }
     Ok(Box::new(amend))
 }
@@ -62,7 +62,7 @@ pub(super) fn set_reference_price(wire: &pb::SetReferencePrice) -> Validated<Set
 pub(super) fn set_auction_rules(wire: &pb::SetAuctionRules) -> Validated<SetAuctionRules> {
     let rules = wire.rules.map(auction_rules).transpose().map_err(|error| error.within("rules"))?.unwrap_or_default();
     if rules.random_end_seconds != 0 && wire.seed == 0 {
-        return Err(Invalid::new("seed", Reason::Missing, "is required with a random end"));
+        return Err(Invalid::new("seed", Reason::Missing, "is required when the auction has a random end"));
     }
     Ok(SetAuctionRules { market: market(wire.market_id, "market_id")?, rules, seed: wire.seed })
 }
@@ -175,7 +175,7 @@ pub(super) fn report_trade(wire: &pb::ReportTrade) -> Validated<Box<ReportTrade>
 }
 
 fn trade_fees(wire: pb::TradeFees) -> Validated<TradeFees> {
-    // A cancellation negates the fee.
+    // Refuse `i64::MIN`: cancelling the trade negates the fee, which would overflow.
     let fee = |fee: i64, field| match fee {
         i64::MIN => Err(Invalid::new(field, Reason::OutOfRange, format!("must be at least -{}", i64::MAX))),
         fee => Ok(Amount(fee)),

@@ -123,7 +123,7 @@ fn trade_terms(it: &TradeTerms) -> pb::TradeTerms {
     }
 }
 
-/// Converts a trade report. It does not name the resulting trade.
+/// Converts a trade report. `trade_id` is left 0, even if the report has settled.
 #[must_use]
 pub fn trade_report(it: &TradeReport) -> pb::TradeReport {
     pb::TradeReport {

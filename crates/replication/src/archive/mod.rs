@@ -27,6 +27,7 @@ use counterfoil_core::codec::Encode as _;
 use counterfoil_core::command::Proposal;
 use counterfoil_core::types::Timestamp;
 use counterfoil_machine as machine;
+use counterfoil_store::archive::upload::Source;
 use counterfoil_store::backup::Control;
 use counterfoil_store::engine::Pruner;
 use counterfoil_store::identity::ClusterId;
@@ -67,7 +68,16 @@ struct ArchiverInner {
     replica: Replica,
     readers: Readers,
     pruner: Pruner,
+    /// Cancels the repair of a volume when the node stops.
+    repair: Arc<Control>,
     state: Mutex<ArchiverState>,
+}
+
+impl ArchiverInner {
+    fn source(&self) -> Source<'_> {
+        let ArchiverOptions { cluster, disk, data_dir, .. } = &self.options;
+        Source { cluster: *cluster, journal: &self.readers.journal, disk, data_dir }
+    }
 }
 
 #[derive(Debug, Default)]
@@ -101,7 +111,14 @@ impl Archiver {
     /// Creates an archiver. It does nothing until [`Self::upload_loop`] and [`Self::prune_loop`] run.
     #[must_use]
     pub fn new(options: ArchiverOptions, replica: Replica, readers: Readers, pruner: Pruner) -> Self {
-        Self(Arc::new(ArchiverInner { options, replica, readers, pruner, state: Mutex::default() }))
+        Self(Arc::new(ArchiverInner {
+            options,
+            replica,
+            readers,
+            pruner,
+            repair: Arc::default(),
+            state: Mutex::default(),
+        }))
     }
 
     /// Returns the status.
@@ -130,8 +147,9 @@ impl Archiver {
         }
     }
 
-    /// Cancels the upload in progress.
+    /// Cancels the upload and the repair in progress.
     pub fn stop(&self) {
+        self.0.repair.stop();
         self.state().upload.stop();
     }
 

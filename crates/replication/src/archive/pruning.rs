@@ -12,6 +12,7 @@ use super::{Archiver, ArchiverInner, INTERVAL, LedgerStatus, Task};
 use counterfoil_core::archive::{ArchiveStep, Horizons, Volume};
 use counterfoil_core::types::{Sequence, Timestamp};
 use counterfoil_store::StoreError;
+use counterfoil_store::archive::upload::repair;
 use counterfoil_store::archive::verify::ChunkGroup;
 
 /// Sets how long pruning waits for a regular snapshot before it requests an extra one: the newest snapshot's size
@@ -21,6 +22,9 @@ const SNAPSHOT_BYTES_PER_SECOND: u64 = 1 << 20;
 /// The longest wait for an ordinary snapshot.
 const SNAPSHOT_WAIT_MAX: Duration = Duration::from_secs(30 * 60);
 
+/// The minimum interval between attempts to repair a volume, each of which reads the whole volume.
+const REPAIR_INTERVAL: Duration = Duration::from_secs(10 * 60);
+
 /// How far this node has pruned since it started.
 #[derive(Debug, Default)]
 struct Progress {
@@ -29,6 +33,8 @@ struct Progress {
     /// The index of the chunk group at which the last check stopped. The next check starts there, so that retries for one
     /// bad chunk do not download the rest of its volume.
     first_group: usize,
+    /// The end of the last attempt to repair the volume after `checked`.
+    repaired_at: Option<Instant>,
     pruned: Horizons,
 }
 
@@ -128,8 +134,8 @@ impl Archiver {
         let count_until = |event| volumes.partition_point(|volume| volume.last <= event);
         let volumes = &volumes[..count_until(records)];
         let Some(&last) = volumes.last().filter(|_| due != progress.pruned) else { return Ok(()) };
-        for &volume in volumes.iter().skip(count_until(base.max(progress.checked))) {
-            self.check_volume(volume, progress).await?;
+        for index in count_until(base.max(progress.checked))..volumes.len() {
+            self.check_volume(volumes[..index].last().copied(), volumes[index], progress).await?;
         }
         match self.blocking(move |inner| inner.pruner.prune(&last, due.keys)).await {
             Ok(true) => progress.pruned = due,
@@ -143,8 +149,13 @@ impl Archiver {
     }
 
     /// Reads a volume from this node's target and checks its digests. The leader verified the volume when it uploaded it,
-    /// but that may have been long ago, or in another target.
-    async fn check_volume(&self, volume: Volume, progress: &mut Progress) -> Result<(), StoreError> {
+    /// but that may have been long ago, or in another target. If the check fails, repairs the volume for the next round.
+    async fn check_volume(
+        &self,
+        previous: Option<Volume>,
+        volume: Volume,
+        progress: &mut Progress,
+    ) -> Result<(), StoreError> {
         let archive = self.0.readers.archive.for_bulk_transfer(&Arc::default());
         let source = archive.clone();
         let groups = self.blocking(move |_| ChunkGroup::all(&source, &volume)).await?;
@@ -152,10 +163,33 @@ impl Archiver {
         for index in (0..groups.len()).cycle().skip(progress.first_group).take(groups.len()) {
             progress.first_group = index;
             let (group, source) = (groups[index].clone(), archive.clone());
-            self.blocking(move |_| group.check(&source)).await?;
+            if let Err(error) = self.blocking(move |_| group.check(&source)).await {
+                if progress.repaired_at.is_none_or(|at| at.elapsed() >= REPAIR_INTERVAL) {
+                    progress.repaired_at = self.repair(previous, volume).await.then(Instant::now);
+                }
+                return Err(error);
+            }
         }
-        (progress.checked, progress.first_group) = (volume.last, 0);
+        (progress.checked, progress.first_group, progress.repaired_at) = (volume.last, 0, None);
         Ok(())
+    }
+
+    /// Replaces a volume's bad objects from the local journal. Returns `false` if the target could not be reached.
+    async fn repair(&self, previous: Option<Volume>, volume: Volume) -> bool {
+        let archive = self.0.readers.archive.for_bulk_transfer(&self.0.repair);
+        let repaired = self.blocking(move |inner| {
+            let is_reachable = archive.check_manifest(&volume).is_ok();
+            is_reachable.then(|| repair(&archive, inner.source(), previous.as_ref(), &volume)).transpose()
+        });
+        match repaired.await {
+            Ok(None) => return false,
+            Ok(Some(0)) => {}
+            Ok(Some(objects)) => {
+                tracing::warn!(objects, first = %volume.first, "replaced missing or corrupt objects in the archive")
+            }
+            Err(error) => tracing::warn!(%error, first = %volume.first, "failed to repair an archived volume"),
+        }
+        true
     }
 }
 

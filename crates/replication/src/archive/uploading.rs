@@ -8,7 +8,7 @@ use super::{Archiver, INTERVAL, Task};
 use counterfoil_core::archive::{ArchiveStep, Volume};
 use counterfoil_core::rules::ARCHIVE_SINCE;
 use counterfoil_store::StoreError;
-use counterfoil_store::archive::upload::{Source, discard, upload};
+use counterfoil_store::archive::upload::{discard, upload};
 use counterfoil_store::backup::Control;
 
 impl Archiver {
@@ -44,14 +44,7 @@ impl Archiver {
         let control = Arc::new(Control::default());
         self.state().upload = Arc::clone(&control);
         let mut uploading = std::pin::pin!(self.blocking(move |inner| {
-            let (options, readers) = (&inner.options, &inner.readers);
-            let source = Source {
-                cluster: options.cluster,
-                journal: &readers.journal,
-                disk: &options.disk,
-                data_dir: &options.data_dir,
-            };
-            upload(&readers.archive, source, previous.as_ref(), end, &control)
+            upload(&inner.readers.archive, inner.source(), previous.as_ref(), end, &control)
         }));
         tokio::select! {
             biased;
@@ -61,7 +54,7 @@ impl Archiver {
                 }
             }),
             () = self.other_leader() => {
-                self.stop();
+                self.state().upload.stop();
                 // Wait for the thread, because the next upload uses the same scratch directory.
                 Ok(uploading.await.ok())
             }

@@ -26,7 +26,7 @@ const NO_HOLD: u64 = u64::MAX;
 #[derive(Debug)]
 pub struct Hold {
     from: AtomicU64,
-    /// The first entry that the backup in progress in each lane retains.
+    /// For each lane, the index of the first entry that is retained for the lane's backup in progress, or `NO_HOLD`.
     writing: [Arc<AtomicU64>; 2],
     bytes_max: u64,
 }
@@ -44,12 +44,12 @@ impl Hold {
         self.from.store(index.0, Ordering::Relaxed);
     }
 
-    /// Stops retaining entries.
+    /// Stops retaining entries for the next backup. Backups in progress keep the entries that they retain.
     pub fn release(&self) {
         self.from.store(NO_HOLD, Ordering::Relaxed);
     }
 
-    /// Retains the whole log for the lane's backup, until the returned guard is narrowed or dropped.
+    /// Retains the whole log for the lane's backup, until [`WriteGuard::keep_from`] is called or the guard is dropped.
     pub fn write(&self, lane: Lane) -> WriteGuard {
         let guard = WriteGuard(Arc::clone(&self.writing[lane as usize]));
         guard.keep_from(Some(LogIndex(0)));
@@ -62,7 +62,7 @@ impl Hold {
         writing.fold(self.from.load(Ordering::Relaxed), u64::min)
     }
 
-    /// Returns the index of the first retained entry.
+    /// Returns the index of the first entry that is retained for the next backup. Ignores backups in progress.
     #[must_use]
     pub fn from(&self) -> Option<LogIndex> {
         Some(self.from.load(Ordering::Relaxed)).filter(|from| *from != NO_HOLD).map(LogIndex)
@@ -74,8 +74,8 @@ impl Hold {
         self.first_retained() != NO_HOLD && log_bytes > self.bytes_max / 2
     }
 
-    /// Returns the exclusive end of the range of entries that may be purged. `snapshot_end` is the index after the
-    /// newest snapshot, and the `kept` entries before it are never purged.
+    /// Returns the exclusive end of the range of entries that may be purged. `snapshot_end` is the index after the last
+    /// entry of the newest snapshot. The last `kept` entries before `snapshot_end` are never purged.
     fn purge_end(&self, snapshot_end: u64, kept: u64, log_bytes: u64) -> u64 {
         let free = snapshot_end.saturating_sub(kept);
         if log_bytes > self.bytes_max { free } else { free.min(self.first_retained()) }

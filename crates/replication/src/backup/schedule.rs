@@ -171,7 +171,8 @@ impl Schedule {
         let moment = self.trial.as_ref()?.last_ms(input.now_ms)?;
         let trials = input.findings.iter().filter(|finding| finding.depth == Depth::Trial);
         let tried = trials.map(|finding| finding.at_ms).filter(|at_ms| input.is_past(*at_ms)).max();
-        // The choice must not change when more backups complete, or each of them would queue another test restore.
+        // Choose the newest backup that was complete at the scheduled time, not the newest one now. Otherwise every
+        // backup that completes before the test restore ends would queue another test restore.
         let newest = restorable.backups.iter().rfind(|manifest| manifest.ended_ms <= moment);
         let newest = newest.or(restorable.backups.first())?;
         (tried.unwrap_or(0) < moment).then(|| Work::Check(newest.id.clone(), Depth::Trial))
@@ -194,7 +195,8 @@ impl Schedule {
                 self.grace
             ))
         };
-        // An overdue incremental backup is reported first, because it means that the recovery point has stalled.
+        // Report an overdue incremental backup before an overdue full or differential one, because it means that the
+        // newest restorable point no longer advances.
         bad.or_else(|| late(Lane::Incremental)).or_else(|| late(Lane::Long))
     }
 }

@@ -119,8 +119,8 @@ impl Clock {
         self.estimator().time(self.monotonic(Instant::now())).map(timestamp)
     }
 
-    /// Returns cluster time as it was last known, or this node's wall clock if it has never been known. Use
-    /// [`Self::now`] for any irreversible decision.
+    /// Returns the last known cluster time, advanced by this node's monotonic clock. Returns this node's wall clock if
+    /// cluster time has never been known. Use [`Self::now`] for any irreversible decision.
     #[must_use]
     pub fn best_effort(&self) -> Timestamp {
         let known = self.estimator().last_known_time(self.monotonic(Instant::now()));

@@ -1,9 +1,9 @@
 //! The φ accrual failure detector (Hayashibara et al., "The φ accrual failure detector", SRDS 2004).
 //!
 //! φ is −log₁₀ of the probability that a live peer would be silent for this long, estimated from the intervals between
-//! its recent messages. At φ = 1 that probability is 10%, and at φ = 8 it is 10⁻⁸. φ is displayed and exported as a
-//! metric, but never triggers an election. The published crates for φ read the system clock directly, which a simulated
-//! node must not do.
+//! its recent messages. At φ = 1 that probability is 10%, and at φ = 8 it is 10⁻⁸. φ is displayed, exported as a
+//! metric, and used to detect a hung leader (`leadership::liveness`). The published crates for φ read the system clock
+//! directly, which a simulated node must not do.
 
 use std::collections::VecDeque;
 use std::time::Duration;
@@ -19,6 +19,10 @@ const SAMPLES_MIN: usize = 8;
 /// The standard deviation is assumed to be at least the mean divided by this number. Otherwise, after perfectly regular
 /// messages, the first late message would yield a huge φ.
 const DEVIATION_MIN_PARTS: f64 = 4.0;
+
+/// Limits the sampling rate, to about twice the heartbeat rate. Every linearizable read can cause a heartbeat, and a
+/// burst of them would otherwise push the earlier stalls out of the window.
+const SAMPLES_PER_OUTAGE_MAX: f64 = 24.0;
 
 /// The largest φ reported. Beyond it, floating-point precision runs out.
 pub(crate) const PHI_MAX: f64 = 300.0;
@@ -37,6 +41,8 @@ pub(crate) enum SignalKind {
 pub(crate) struct Detector {
     signal_kind: SignalKind,
     last: Instant,
+    /// The end of the last interval that was sampled.
+    sampled: Instant,
     /// Recent inter-arrival times, in seconds. The next two fields are their sum and the sum of their squares.
     times: VecDeque<f64>,
     sum: f64,
@@ -46,13 +52,16 @@ pub(crate) struct Detector {
 impl Detector {
     /// Creates a detector from a first signal.
     pub fn new(signal_kind: SignalKind, at: Instant) -> Self {
-        Self { signal_kind, last: at, times: VecDeque::with_capacity(WINDOW), sum: 0.0, squares: 0.0 }
+        Self { signal_kind, last: at, sampled: at, times: VecDeque::with_capacity(WINDOW), sum: 0.0, squares: 0.0 }
     }
 
     /// Records a signal. The detector uses one kind of signal at a time, and switches to heartbeats as soon as one
     /// arrives. It falls back to digest responses once heartbeats have been missing for `fallback_after`, for example
     /// after a leader change.
-    pub fn record_contact(&mut self, signal_kind: SignalKind, at: Instant, fallback_after: Duration) {
+    ///
+    /// A gap between heartbeats that is longer than `outage` is not a sample, because it would delay the detection of
+    /// the next failure.
+    pub fn record_contact(&mut self, signal_kind: SignalKind, at: Instant, fallback_after: Duration, outage: Duration) {
         if signal_kind != self.signal_kind {
             if signal_kind < self.signal_kind && at.saturating_duration_since(self.last) < fallback_after {
                 return;
@@ -60,8 +69,15 @@ impl Detector {
             *self = Self::new(signal_kind, at);
             return;
         }
-        let time = at.saturating_duration_since(self.last).as_secs_f64();
         self.last = at;
+        let time = at.saturating_duration_since(self.sampled).as_secs_f64();
+        if time < outage.as_secs_f64() / SAMPLES_PER_OUTAGE_MAX {
+            return;
+        }
+        self.sampled = at;
+        if signal_kind == SignalKind::Heartbeat && time > outage.as_secs_f64() {
+            return;
+        }
         if self.times.len() == WINDOW
             && let Some(oldest) = self.times.pop_front()
         {
@@ -110,12 +126,13 @@ mod tests {
 
     const BEAT: Duration = Duration::from_millis(50);
     const TIMEOUT: Duration = Duration::from_secs(2);
+    const OUTAGE: Duration = Duration::from_millis(600);
 
     fn steady(count: u32) -> (Detector, Instant) {
         let start = Instant::now();
         let mut detector = Detector::new(SignalKind::Heartbeat, start);
         for beat in 1..=count {
-            detector.record_contact(SignalKind::Heartbeat, start + BEAT * beat, TIMEOUT);
+            detector.record_contact(SignalKind::Heartbeat, start + BEAT * beat, TIMEOUT, OUTAGE);
         }
         (detector, start + BEAT * count)
     }
@@ -136,9 +153,26 @@ mod tests {
         assert!(detector.phi(last + BEAT).expect("enough samples") < 1.0);
         let phis: Vec<f64> = (1..20).map(|beats| detector.phi(last + BEAT * beats).expect("enough samples")).collect();
         assert!(phis.is_sorted() && phis[4] > 8.0, "{phis:?}");
-        detector.record_contact(SignalKind::Heartbeat, last + BEAT * 4, TIMEOUT);
+        detector.record_contact(SignalKind::Heartbeat, last + BEAT * 4, TIMEOUT, OUTAGE);
         assert!(detector.phi(last + BEAT * 5).expect("enough samples") < 1.0);
         assert_eq!(steady(5).0.phi(last), None, "too few samples");
+    }
+
+    #[test]
+    fn an_outage_does_not_delay_the_next_detection() {
+        let (mut detector, last) = steady(20);
+        let back = last + OUTAGE * 2;
+        detector.record_contact(SignalKind::Heartbeat, back, TIMEOUT, OUTAGE);
+        assert_eq!(detector.silence(back), Duration::ZERO);
+        assert!(detector.phi(back + BEAT * 3).expect("enough samples") > 8.0);
+    }
+
+    #[test]
+    fn a_burst_of_heartbeats_does_not_erase_an_earlier_stall() {
+        let (mut detector, last) = steady(20);
+        let times = (0..1_000).map(|millis| last + BEAT * 8 + Duration::from_millis(millis));
+        times.for_each(|at| detector.record_contact(SignalKind::Heartbeat, at, TIMEOUT, OUTAGE));
+        assert!(detector.phi(detector.last + BEAT * 3).expect("enough samples") < 8.0);
     }
 
     #[test]
@@ -148,7 +182,7 @@ mod tests {
         let mut at = start;
         for beat in 0..100 {
             at += if beat % 2 == 0 { BEAT / 10 } else { BEAT * 19 / 10 };
-            irregular.record_contact(SignalKind::Heartbeat, at, TIMEOUT);
+            irregular.record_contact(SignalKind::Heartbeat, at, TIMEOUT, OUTAGE);
         }
         let (regular, last) = steady(100);
         let silence = BEAT * 3;
@@ -158,11 +192,11 @@ mod tests {
     #[test]
     fn heartbeat_and_digest_samples_are_not_mixed() {
         let (mut detector, last) = steady(100);
-        detector.record_contact(SignalKind::Digest, last + BEAT, TIMEOUT);
+        detector.record_contact(SignalKind::Digest, last + BEAT, TIMEOUT, OUTAGE);
         assert_eq!(detector.silence(last + BEAT), BEAT, "only heartbeats count");
-        detector.record_contact(SignalKind::Digest, last + TIMEOUT, TIMEOUT);
+        detector.record_contact(SignalKind::Digest, last + TIMEOUT, TIMEOUT, OUTAGE);
         assert_eq!((detector.silence(last + TIMEOUT), detector.phi(last + TIMEOUT)), (Duration::ZERO, None));
-        detector.record_contact(SignalKind::Heartbeat, last + TIMEOUT + BEAT, TIMEOUT);
+        detector.record_contact(SignalKind::Heartbeat, last + TIMEOUT + BEAT, TIMEOUT, OUTAGE);
         assert_eq!(detector.signal_kind, SignalKind::Heartbeat);
     }
 }

@@ -179,7 +179,16 @@ impl ClusterMetrics {
             signal_kind,
             now,
             self.fallback_after,
+            // After two leases, an election has started in any case.
+            self.lease * 2,
         );
+    }
+
+    /// Returns the failure detector's view of a peer, or `None` if there has been no contact with the peer.
+    pub fn liveness(&self, peer: NodeId) -> Option<PeerLiveness> {
+        let now = Instant::now();
+        let inner = self.lock();
+        inner.peers.get(&peer).map(|detector| PeerLiveness { silence: detector.silence(now), phi: detector.phi(now) })
     }
 
     /// Records the latency of a small request. Returns the round-trip estimate (the shortest latency) exactly once per

@@ -1,5 +1,9 @@
 //! The supervision loop: it tracks whether this node may serve, whether Raft is running, and whether the log has grown
 //! enough for a snapshot.
+//!
+//! The loop also replaces openraft's timer while the cluster has a working leader. That timer fires five times per
+//! heartbeat, and would be the largest cost of an idle node. A serving leader sends its heartbeats from this loop, and
+//! a follower re-enables the timer long before its election timeout can expire.
 
 use std::sync::atomic::Ordering;
 
@@ -40,6 +44,9 @@ impl Replica {
             // A new leader starts serving once a quorum has responded to its heartbeats. Until then, also wake this
             // loop when those responses arrive.
             let unconfirmed = !now.serving && now.leader.as_ref().is_some_and(|(id, _)| *id == shared.peers.me());
+            let is_serving = now.serving;
+            let has_working_leader = is_serving || (!unconfirmed && cluster_metrics.led_within(config.election_min));
+            shared.raft.runtime_config().tick(!has_working_leader);
             shared.leadership.send_if_modified(|published_leadership| {
                 let changed = *published_leadership != now;
                 if changed {
@@ -61,7 +68,11 @@ impl Replica {
                 fault = shared.apply.faults().wait() => return Err(fault),
                 _ = servers.changed() => {}
                 _ = data.changed(), if unconfirmed => {}
-                _ = tick.tick() => {}
+                _ = tick.tick() => {
+                    if is_serving && let Err(fatal) = shared.raft.trigger().heartbeat().await {
+                        return self.raft_ended(&fatal);
+                    }
+                }
             }
         }
     }

@@ -1,4 +1,4 @@
-//! Leadership: CheckQuorum, ReadIndex, leadership transfer, leader history, and detection of a dead leader or a stalled
+//! Leadership: CheckQuorum, ReadIndex, leadership transfer, leader history, and detection of a failed leader or a stalled
 //! disk.
 
 pub(crate) mod check_quorum;

@@ -8,7 +8,8 @@ use crate::health::status;
 use crate::replica::Replica;
 use crate::types::{Node, NodeId};
 
-/// A leader stops its own node after this many leadership transfer attempts have failed while it still had a quorum.
+/// The number of failed leadership transfer attempts after which the leader's node stops. Only attempts made while the
+/// leader still had a quorum count.
 const TRIES: u32 = 3;
 
 /// The reason a leadership transfer failed.

@@ -1,10 +1,10 @@
 //! Automatic bootstrap of a cluster from its configured members.
 //!
 //! The configured member with the lowest id initializes the cluster, once. That member must be pristine (never part of
-//! a cluster). Enough *other* members to form a majority (or all others, if there are too few) must report that they
-//! are pristine too. If a cluster already existed, a majority would have agreed on it, so at least one of those other
-//! members would know about it. A member that lost its disk therefore cannot bootstrap a second cluster. The other
-//! members wait to be contacted.
+//! a cluster), and so must enough *other* members to form a majority on their own (or all other members, if there are
+//! too few). Any existing cluster is known to a majority, so at least one of those other members would report it. A
+//! member that lost its disk therefore cannot bootstrap a second cluster. The members with higher ids wait to be
+//! contacted.
 
 use std::collections::BTreeMap;
 use std::time::Duration;

@@ -48,7 +48,7 @@ impl Invariants {
         let Some(mut promises) = self.promises() else { return };
         if let Some(last) = promises.committed.replace(position) {
             let is_later = position.index > last.index && position.term >= last.term;
-            assert!(is_later || position == last, "entry {position} is committed after entry {last}");
+            assert!(is_later || position == last, "the commit position went back from entry {last} to {position}");
         }
     }
 
@@ -58,7 +58,7 @@ impl Invariants {
         let Some(promises) = self.promises() else { return };
         if let Some(newest) = assert_consecutive(last, entries).filter(|newest| Some(*newest) != last) {
             let term = promises.vote.map_or(0, |vote| vote.leader_id.term);
-            assert!(newest.term.0 <= term, "entry {newest} is appended in term {term}");
+            assert!(newest.term.0 <= term, "appended entry {newest} is from a term after this node's term {term}");
         }
     }
 

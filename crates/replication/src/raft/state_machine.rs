@@ -119,7 +119,8 @@ impl StateMachine {
         Ok(Snapshot { meta: raft_meta, snapshot: SnapshotData::Local(Box::new(self.local(meta))) })
     }
 
-    /// Copies the file of another node that has not pruned its journal, as a transfer would. Blocks.
+    /// Copies another node's snapshot within this process, in place of a network transfer. The other node must not have
+    /// pruned its journal. Blocks.
     fn copy_here(&self, local: &LocalSnapshot) -> Result<ReceivedSnapshot, StoreError> {
         let outbox = local.snapshots.send(&local.meta)?;
         let incoming = local.incoming();

@@ -254,7 +254,7 @@ impl Repair {
         }
     }
 
-    /// Returns the response with which a node under repair denies a vote request.
+    /// Returns a response that denies a vote request without passing it to Raft.
     pub(crate) fn refusal(raft: &Raft) -> VoteResponse<TypeConfig> {
         VoteResponse { vote: raft.metrics().borrow_watched().vote, vote_granted: false, last_log_id: None }
     }

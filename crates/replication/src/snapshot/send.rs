@@ -1,7 +1,8 @@
-//! The sending side of a snapshot transfer. It sends the offer (the snapshot's metadata), then the snapshot file, then
-//! the journal records that the receiver is missing. If some of those records have been pruned, it sends the journal's
-//! base and the index runs with the command ids up to there, and only the records after the base. Pruning is suspended
-//! during a transfer, so neither node reads the archive.
+//! The sending side of a snapshot transfer. The sender sends the offer (the snapshot's metadata), then the snapshot
+//! file, then the journal records that the receiver is missing. The sender may have pruned some of those records. It
+//! then sends its journal's base (the point up to which it has pruned), the index runs that hold the command ids up to
+//! the base, and only the records after the base. Pruning is suspended during a transfer, so neither node reads the
+//! archive.
 //!
 //! An interrupted transfer restarts from the offer. Records already in the receiver's journal are not resent.
 
@@ -66,7 +67,7 @@ pub(crate) async fn send(
     let (copy, journal_end) = (local.clone(), Sequence(reply.journal_end));
     let history = blocking(move || copy.pruner.begin_transfer(&copy.meta, journal_end)).await;
     let history =
-        history.ok().flatten().ok_or_else(|| unreachable(&"the snapshot is older than the pruned journal"))?;
+        history.ok().flatten().ok_or_else(|| unreachable(&"the snapshot needs history that this node has pruned"))?;
     let faults = peers.faults().clone();
     stream(client, config, faults, offer, *local, Arc::new(history)).await
 }
@@ -81,14 +82,16 @@ async fn stream(
     history: Arc<HistorySource>,
 ) -> SendResult {
     let progress = TransferProgress::default();
-    // A stalled connection can keep the stream of parts after this function returns, and must not suspend pruning.
+    // Pruning is suspended as long as `history` exists. Give the stream only a weak reference, because a stalled
+    // connection can keep the stream alive after this function returns.
     let parts = parts(offer, local, Arc::downgrade(&history), progress.clone());
     let install = client.install_snapshot(parts);
     tokio::pin!(install);
     loop {
         let outcome = timeout(Duration::from_millis(200), &mut install).await;
         if let Some(error) = progress.failure() {
-            // Only a node that has lost its leadership and installed a snapshot itself can find its records pruned.
+            // Pruning is suspended, so the records can be missing only if this node has meanwhile lost its leadership
+            // and installed a snapshot itself. Fail the transfer, but do not stop the node.
             if matches!(error, StoreError::Pruned { .. }) {
                 return Err(unreachable(&error));
             }
@@ -105,7 +108,8 @@ async fn stream(
                 return Ok(SnapshotResponse::new(vote));
             }
             Ok(Err(status)) => {
-                // Runs are sent without being read. If one is corrupt here, every retry would fail in the same way.
+                // The receiver found corrupt data. Index runs are sent without being verified, so verify them now: if
+                // this node's copy of a run is corrupt, every retry would fail in the same way.
                 if status.code() == Code::DataLoss {
                     let runs = Arc::clone(&history.runs);
                     match off_runtime(move || runs.iter().try_for_each(|run| run.verify())).await {

@@ -18,6 +18,7 @@ use crate::clock::Clock;
 use crate::config::{CONNECTION_WINDOW_BYTES, ConfigError, MESSAGE_BYTES_MAX, ReplicationConfig, STREAM_WINDOW_BYTES};
 use crate::fault::{Fault, FaultCell};
 use crate::health::metrics::ClusterMetrics;
+use crate::leadership::liveness::DroppedLease;
 use crate::membership::fencing::SUPERSEDED_METADATA;
 use crate::membership::roster::Roster;
 use crate::transport::wire::Route;
@@ -70,6 +71,7 @@ struct PeersInner {
     quorum_lost: AtomicBool,
     /// Flushes delayed commit notifications. See `transport::commit_piggyback`.
     commit_flush: Arc<Notify>,
+    dropped_lease: DroppedLease,
 }
 
 impl std::fmt::Debug for Peers {
@@ -110,6 +112,7 @@ impl Peers {
             paused: AtomicBool::new(false),
             quorum_lost: AtomicBool::new(false),
             commit_flush: Arc::default(),
+            dropped_lease: DroppedLease::default(),
         };
         Ok(Self { shared: Arc::new(shared) })
     }
@@ -185,6 +188,10 @@ impl Peers {
 
     pub(crate) fn commit_flush(&self) -> &Arc<Notify> {
         &self.shared.commit_flush
+    }
+
+    pub(crate) fn dropped_lease(&self) -> &DroppedLease {
+        &self.shared.dropped_lease
     }
 
     pub(crate) fn faults(&self) -> &FaultCell {

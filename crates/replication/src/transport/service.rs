@@ -249,9 +249,9 @@ impl RaftService for Service {
                         "entry {matched} is acknowledged before its fsync"
                     );
                 }
-                // Report a conflict with the repair attempt number from when the stream was opened. The conflict may
-                // have been detected during a repair that has since completed, and without the number the leader would
-                // treat it as an unexpected loss of entries.
+                // If the response is a log conflict, attach the repair attempt number that applied when the stream was
+                // opened. The conflict may have been detected during a repair that has since completed. Without the
+                // number, the leader would treat the conflict as an unexpected loss of entries.
                 let number = if answer.is_ok() { repair.number() } else { begun };
                 Ok(wire::encode_append_response(answer, number))
             }
@@ -321,7 +321,9 @@ impl RaftService for Service {
         self.check(request.header.as_ref())?;
         let ballot = wire::parse_ballot(request.ballot)?;
         self.with_timeout(async {
-            let answer = match self.repair.may_vote(log_repair::last_of(&ballot)) {
+            let vote = self.raft.metrics().borrow_watched().vote;
+            let has_lease = self.peers.dropped_lease().is_renewed(&vote, &self.peers);
+            let answer = match !has_lease && self.repair.may_vote(log_repair::last_of(&ballot)) {
                 true => self.raft.pre_vote(ballot).await.map_err(stopped)?,
                 false => Repair::refusal(&self.raft),
             };

@@ -3,8 +3,9 @@
 //! The layer looks the RPC up in [`RPCS`] (`methods`) and refuses unlisted ones. It authenticates the caller, checks
 //! the permission that the RPC requires, applies concurrency and rate limits, enforces the [`Deadline`] (`deadline`)
 //! and attaches the [`Caller`] to the request. A stream also gets a [`StreamPermit`] (`stream_permit`). Permissions
-//! that depend on a request's content are checked by its handler: see [`crate::auth`]. The node catches up before it
-//! denies a request, and before it starts some RPCs: see [`crate::auth::freshness`].
+//! that depend on a request's content are checked by its handler: see [`crate::auth`]. The node catches up (applies
+//! every acknowledged change) before it denies a request, and before it starts some RPCs: see
+//! [`crate::auth::freshness`].
 
 mod deadline;
 mod methods;
@@ -15,7 +16,7 @@ pub use methods::{Kind, Purpose, RPCS, Rpc};
 pub use stream_permit::StreamPermit;
 
 use std::future::Future;
-use std::pin::Pin;
+use std::pin::{Pin, pin};
 use std::sync::Arc;
 use std::task::{Context, Poll};
 use std::time::Duration;
@@ -154,13 +155,13 @@ where
                     let freshness = &gate.freshness;
                     let serve = async move {
                         if let Some((catch_up, caller, permission)) = pending_check
-                            && let Err(api_error) = freshness.authorize(catch_up, &caller, permission).await
+                            && let Err(api_error) = Box::pin(freshness.authorize(catch_up, &caller, permission)).await
                         {
                             return Ok(Status::from(api_error).into_http());
                         }
                         inner.call(request).await.map(with_reason)
                     };
-                    within(timeout, serve).await.unwrap_or_else(|late| Ok(Status::from(late).into_http()))?
+                    within(timeout, pin!(serve)).await.unwrap_or_else(|late| Ok(Status::from(late).into_http()))?
                 }
             };
             let code = code_of(&response);
@@ -176,7 +177,8 @@ where
             if let Some(id) = id {
                 response.headers_mut().insert(LEDGER_METADATA, id);
             }
-            // Delay a quota error, so that immediate retries cost little. The call has already released its permits.
+            // Delay a quota error, so that a client that retries immediately cannot overload the node. The call has
+            // already released its permits.
             if let Some(pause) = pause.filter(|_| code == Code::ResourceExhausted) {
                 tokio::time::sleep(pause).await;
             }
@@ -185,8 +187,9 @@ where
     }
 }
 
-/// Runs `future` for at most `timeout`, if there is one.
-async fn within<T>(timeout: Option<Duration>, future: impl Future<Output = T>) -> Result<T, ApiError> {
+/// Runs `future` for at most `timeout`, if there is one. The caller pins it, because a future that is passed by value
+/// would be stored twice in the state of every request.
+async fn within<T>(timeout: Option<Duration>, future: impl Future<Output = T> + Unpin) -> Result<T, ApiError> {
     match timeout {
         Some(timeout) => tokio::time::timeout(timeout, future).await.map_err(|_| ApiError::DeadlineExceeded),
         None => Ok(future.await),
@@ -242,7 +245,8 @@ impl Gate {
         let (mut caller, mut verdict) = self.authorize(rpc, request.headers(), &link);
         if let Err(denial) = verdict {
             let began = Instant::now();
-            verdict = within(client_timeout, self.freshness.confirm(denial)).await.and_then(|confirmed| confirmed);
+            verdict =
+                within(client_timeout, Box::pin(self.freshness.confirm(denial))).await.and_then(|confirmed| confirmed);
             client_timeout = client_timeout.map(|time| time.saturating_sub(began.elapsed()));
             if verdict.is_ok() {
                 (caller, verdict) = self.authorize(rpc, request.headers(), &link);
@@ -266,8 +270,8 @@ impl Gate {
         AdmissionOutcome { admission, counted: Some(counted), audited, span, pause }
     }
 
-    /// Authenticates the caller and checks the RPC's permission, against this node's state. Returns the caller, who is
-    /// known even if the permission is missing, and the verdict of both steps.
+    /// Authenticates the caller and checks the RPC's permission, against this node's state. Returns the caller, which
+    /// is known even if it does not have the permission, and whether the request passed both checks.
     fn authorize(
         &self,
         &(_, purpose, _): &Rpc,

@@ -224,8 +224,8 @@ impl Caller {
         self.quota.iter().for_each(|quota| quota.charge(commands));
     }
 
-    /// Charges `commands` commands even if the caller is over its rate limit. Returns a caller without a rate limit, to
-    /// submit them as.
+    /// Charges `commands` commands even if the caller is over its rate limit. Returns a copy of the caller without a
+    /// quota. Submit the commands with that copy, so that they are not charged again.
     #[must_use]
     pub fn prepaid(&self, commands: usize) -> Self {
         self.charge(commands);
@@ -425,7 +425,7 @@ const AUTHORIZATION_MALFORMED: &str =
 const TLS_REQUIRED: &str = "tokens are accepted only over TLS";
 const CREDENTIAL_REQUIRED: &str = "authentication required: present a certificate or a token";
 
-/// Returns whether an error is a denial that a change of access could reverse.
+/// Returns whether an error is a denial that a change of access control, such as a new role or token, could reverse.
 pub(super) fn depends_on_access_state(api_error: &ApiError) -> bool {
     match api_error {
         ApiError::Unauthenticated(reason) => ![TLS_REQUIRED, CREDENTIAL_REQUIRED].contains(reason),

@@ -26,8 +26,8 @@ pub async fn authorized_read<T: Authorize, M, F: Future<Output = Result<M, ApiEr
     Ok(Response::new(freshness.serve_read(&caller, permission, read).await?))
 }
 
-/// A request that has passed authorization. Use it only for RPCs, such as streams, before which the admission layer
-/// makes the node catch up.
+/// A request that has passed authorization. Use this type only for RPCs that the admission layer starts after the node
+/// has applied every acknowledged change, such as streams.
 #[derive(Debug)]
 pub struct Authorized<T> {
     /// The request message.
@@ -60,9 +60,9 @@ impl<T: Authorize> Authorized<T> {
         let permission = req.required_permission();
         let responses = responses.map(move |answer| {
             let response = redacted(answer?, &caller);
-            // Check the permission again, because the stream permit can end the stream only between messages. This
-            // check runs after the message was read and redacted, so it sees every change of access up to the message's
-            // last event.
+            // Check the permission again for each message, because the stream permit can end the stream only between
+            // messages. The message has already been read and redacted, so this check sees every change of roles or
+            // tokens up to the message's last event.
             caller.check(permission)?;
             Ok(response?)
         });

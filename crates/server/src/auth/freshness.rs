@@ -120,7 +120,8 @@ impl Freshness {
     }
 
     /// Runs `read` if the caller has `permission`, and returns its outcome if the caller still has it afterwards.
-    /// `read` must include the redaction of its response. Its errors are withheld too, because they reveal state.
+    /// `read` must also redact the response. If the caller has lost the permission, an error from `read` is withheld
+    /// too, because errors reveal state.
     ///
     /// # Errors
     /// Returns the error of `read`, a denial, or a retryable error if the node cannot confirm a denial.
@@ -135,7 +136,8 @@ impl Freshness {
         let Err(denial) = caller.check(permission) else { return outcome };
         self.confirm(denial.clone()).await?;
         caller.check(permission)?;
-        // The permission was restored meanwhile, but the response may have been redacted without it.
+        // The permission was lost during the read and has since been granted again. The response may have been redacted
+        // while the caller did not have the permission, so return a retryable error instead.
         Err(unconfirmed(&denial))
     }
 

@@ -11,8 +11,9 @@ pub trait Authorize {
     /// Returns the required permission.
     fn required_permission(&self) -> Permission;
 
-    /// Returns the queried account and the requested consistency, for a request that a plant's reader may also make if
-    /// the account is one of that plant's stock locations. Returns `None` for other requests.
+    /// Returns the account that the request queries and the requested consistency, if read permission on a plant can
+    /// also authorize the request. It does so if the account is one of the plant's stock locations. Returns `None` for
+    /// other requests.
     fn location(&self) -> Option<(AccountId, Option<&pb::Consistency>)> {
         None
     }
@@ -86,7 +87,7 @@ required_permission! {
     GetTradeRequest { |_| Permission::AnyRole }
     GetTradeReportRequest { |_| Permission::AnyRole }
     ListTradeReportsRequest { |it| account(it.account_id, Permission::TO_READ_ALL) }
-    // A tier's rates are the terms of other accounts.
+    // Fee tiers reveal the rates that other accounts pay.
     ListFeeTiersRequest { |_| Permission::TO_READ_ALL }
     GetFeeRatesRequest { |it| account(it.account_id, Permission::AnyRole) }
     GetCancelTimersRequest { |it| account(it.account_id, Permission::AnyRole) }
@@ -106,7 +107,7 @@ required_permission! {
     ListStockPoliciesRequest { |it| plant(it.plant_id) }
     GetWorkOrderRequest { |_| Permission::AnyPlant }
     ListWorkOrdersRequest { |it| plant(it.plant_id) }
-    // A lot can pass through any account.
+    // A lot can pass through any account, so its trace can reveal any account's movements.
     TraceLotRequest { |_| Permission::TO_READ_ALL }
     GetRecallRequest { |_| Permission::TO_READ_ALL }
     GetCompositionRequest { |it| plant(it.plant_id) }

@@ -2,8 +2,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use tonic::metadata::MetadataValue;
 use tonic::{Request, Response, Status};
 
+use crate::auth::authenticate::Permission;
 use crate::auth::authorized::{Authorized, authorized_read};
 use crate::auth::freshness::Freshness;
 use crate::errors::ApiError;
@@ -15,6 +17,7 @@ use counterfoil_core::access::PrincipalEntry;
 use counterfoil_core::types::{Over, PrefixId};
 use counterfoil_proto::convert::access::{to_prefixes, to_principal, to_right};
 use counterfoil_proto::convert::request::Consistency;
+use counterfoil_proto::gateway::HAS_ACCESS_METADATA;
 use counterfoil_proto::v1 as pb;
 use counterfoil_replication::Principals;
 
@@ -88,7 +91,7 @@ impl pb::access_service_server::AccessService for Access {
         let entry = caller.name().and_then(|name| caller.principals().named(name));
         let (inherited_rights, prefixes) =
             entry.as_ref().map(|entry| inherited_rights(entry, caller.principals())).unwrap_or_default();
-        Ok(Response::new(pb::GetCallerResponse {
+        let mut response = Response::new(pb::GetCallerResponse {
             principal: caller.name().map(|name| name.to_string()).unwrap_or_default(),
             principal_id: caller.id().0,
             enabled: caller.access_policy().enforced,
@@ -96,7 +99,11 @@ impl pb::access_service_server::AccessService for Access {
             inherited_rights,
             prefixes,
             suspended: entry.is_some_and(|entry| entry.principal.suspended),
-        }))
+        });
+        if caller.check(Permission::AnyRole).is_ok() {
+            response.metadata_mut().insert(HAS_ACCESS_METADATA, MetadataValue::from_static("1"));
+        }
+        Ok(response)
     }
 
     async fn list_principals(

@@ -1,8 +1,8 @@
 //! The pool of cold reads: reads that need the object store.
 //!
 //! A read is not known to be cold until it misses the local files and the cache. It therefore starts with an ordinary
-//! permit, and exchanges that for a cold permit at its first request to the store. Each cold read blocks a thread, also
-//! while it waits for the permit, so the queue is bounded and a read that finds it full fails immediately.
+//! permit, and exchanges that for a cold permit at its first request to the store. Each cold read blocks a thread, even
+//! while it waits for the cold permit, so the queue is bounded and a read that finds it full fails immediately.
 
 use std::cell::RefCell;
 use std::pin::pin;
@@ -38,7 +38,8 @@ struct ColdPoolInner {
     /// commands.
     reads: [Pool; 2],
     queues: [Pool; 2],
-    /// Cold calculations have a limit of their own, because each may hold a copy of the state.
+    /// Permits for calculations, such as reports, that read the object store. They have a limit of their own, because
+    /// each may hold a copy of the state.
     calculations: Pool,
     admitted: AtomicU64,
     refused: AtomicU64,
@@ -67,7 +68,7 @@ impl ColdPool {
         Self { inner, is_for_commands: false }
     }
 
-    /// Returns a handle to the separate permits of commands. It shares the counters.
+    /// Returns a handle that uses the permits reserved for commands. It shares the counters with this handle.
     #[must_use]
     pub fn for_commands(&self) -> Self {
         Self { is_for_commands: true, ..self.clone() }
@@ -103,7 +104,8 @@ impl ColdPool {
         machine::lock(&self.inner.failure).as_ref().map(|failure| (failure.reason.clone(), failure.at.elapsed()))
     }
 
-    /// Records the cause of a failed read for operators. Clients do not receive it, because it names the target.
+    /// Records the cause of a failed read for operators. Clients do not receive the cause, because it contains the
+    /// archive's location.
     pub(super) fn note_failure(&self, reason: String) {
         let (mut failure, now) = (machine::lock(&self.inner.failure), Instant::now());
         let logged_at = failure.as_ref().map(|last| last.logged_at).filter(|at| at.elapsed() < LOG_INTERVAL);
@@ -131,9 +133,10 @@ impl ColdPool {
 /// A read's access to the object store.
 #[derive(Debug, Default)]
 pub struct ColdAccess {
-    /// The read's calculation permit, which it releases together with its ordinary permit.
+    /// The read's calculation permit. The read releases it, together with its ordinary permit, when it becomes a cold
+    /// read.
     pub calculation: Option<OwnedSemaphorePermit>,
-    /// Is notified of the read's first request to the store.
+    /// Signalled when the read makes its first request to the object store.
     pub started: Option<oneshot::Sender<()>>,
 }
 

@@ -32,6 +32,7 @@ use tokio_util::sync::CancellationToken;
 use self::cold::{ColdAccess, Gate};
 use crate::errors::ApiError;
 use crate::limits::{ARCHIVE_PARTIAL_AFTER, ServerConfig};
+use counterfoil_core::Record;
 use counterfoil_core::types::Sequence;
 use counterfoil_machine as machine;
 use counterfoil_replication::{AppliedPosition, FaultCell};
@@ -45,7 +46,8 @@ pub struct History {
     permits: Arc<Semaphore>,
     cold: ColdPool,
     faults: FaultCell,
-    /// The applied position that reads wait for, if an apply thread writes the history.
+    /// The last applied position that the apply thread has published. Reads wait for it: see [`Self::following`].
+    /// `None` if no apply thread writes this history.
     published: Option<watch::Receiver<AppliedPosition>>,
 }
 
@@ -84,6 +86,13 @@ impl History {
     #[must_use]
     pub fn archived_through(&self) -> Sequence {
         self.readers.archive.volumes().last().map_or(Sequence(0), |volume| volume.last)
+    }
+
+    /// Returns the first records of events `from..=to` if they are still in memory, without using the blocking pool.
+    /// The caller must have seen `to` published: see [`Self::following`].
+    #[must_use]
+    pub fn read_unwritten(&self, from: Sequence, to: Sequence, bytes_max: usize) -> Option<Vec<Record>> {
+        self.readers.journal.read_unwritten(from, to, bytes_max)
     }
 
     /// Runs `inspect` on the blocking pool. Dropping the future cancels the read at its next step.
@@ -178,7 +187,7 @@ impl History {
         }
     }
 
-    /// Runs a read. Without `access`, it is a partial read.
+    /// Runs a read. If `access` is `None`, the read may not use the object store, and sees only local and cached data.
     async fn run<T: Send + 'static>(
         &self,
         access: Option<ColdAccess>,

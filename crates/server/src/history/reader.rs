@@ -18,7 +18,8 @@ use counterfoil_store::candles::RecentCandles;
 use counterfoil_store::engine::Readers;
 use counterfoil_store::index::{Direction, HistoryKey, IndexReader};
 
-/// The position of an account or a market in creation order. It identifies the volume that has the creation.
+/// The position of an account or a market in creation order. It shows which archived volume contains the event that
+/// created the account or market.
 #[derive(Debug, Clone, Copy)]
 pub enum Creation {
     /// An account, with the number of accounts that were created before it.
@@ -28,13 +29,13 @@ pub enum Creation {
 }
 
 impl Creation {
-    /// Returns the creation of an account.
+    /// Returns an account's position in creation order.
     #[must_use]
     pub fn of_account(ledger: &Ledger, id: AccountId) -> Self {
         Self::Account(ledger.account_rank(id).unwrap_or_default())
     }
 
-    /// Returns the creation of a market.
+    /// Returns a market's position in creation order.
     #[must_use]
     pub fn of_market(ledger: &Ledger, id: MarketId) -> Self {
         Self::Market(ledger.market_rank(id).unwrap_or_default())
@@ -63,14 +64,16 @@ impl HistoryReader {
         if self.cancel.is_cancelled() { Err(ReadFault::Abandoned) } else { Ok(()) }
     }
 
-    /// Returns whether this is the second run of [`History::read_available`](super::History::read_available).
+    /// Returns whether this is a partial read, which sees only local and cached data.
+    /// [`History::read_available`](super::History::read_available) falls back to such a read if the archive is slow or
+    /// fails.
     #[must_use]
     pub const fn is_partial(&self) -> bool {
         self.is_partial
     }
 
-    /// Returns whether the read should return what it has instead of this error: it is a partial read, and has reached
-    /// history that only the object store has.
+    /// Returns whether the read should return its results so far instead of this error. That is the case if a partial
+    /// read has reached history that is only in the object store.
     #[must_use]
     pub const fn tolerates(&self, fault: &ReadFault) -> bool {
         self.is_partial && matches!(fault, ReadFault::Store(StoreError::Archive { .. }))
@@ -110,7 +113,7 @@ impl HistoryReader {
         self.readers.journal.last().unwrap_or_default()
     }
 
-    /// Returns the first event of the recent part, which is on the node's disk.
+    /// Returns the first event that is on the node's disk. Earlier events are only in the archive.
     #[must_use]
     pub fn first_local(&self) -> Sequence {
         self.readers.journal.base().last.plus(1)
@@ -163,7 +166,7 @@ impl HistoryReader {
         Ok(record)
     }
 
-    /// Returns the first event of a history within a range.
+    /// Returns the first event in `range` that the index lists under `key`.
     ///
     /// # Errors
     /// Returns an error if the index cannot be read.
@@ -171,7 +174,7 @@ impl HistoryReader {
         Ok(self.index().scan_between(key, *range.start(), *range.end(), Direction::Forward, 1)?.pop())
     }
 
-    /// Returns the last event of a history within a range.
+    /// Returns the last event in `range` that the index lists under `key`.
     ///
     /// # Errors
     /// Returns an error if the index cannot be read.
@@ -179,8 +182,9 @@ impl HistoryReader {
         Ok(self.index().scan_between(key, *range.start(), *range.end(), Direction::Backward, 1)?.pop())
     }
 
-    /// Returns the first event of the command that a client names by its id, if that event is after the ledger's key
-    /// horizon and at or before `last`. A node may still have older keys, but the response must not depend on the node.
+    /// Returns the first event of the command with this id, if that event is after `horizon` and at or before `last`.
+    /// `horizon` is the key horizon: the last event whose command id has expired. Some nodes may still store expired
+    /// ids, but ignore them so that every node gives the same response.
     ///
     /// # Errors
     /// Returns an error if the index cannot be read.
@@ -197,8 +201,8 @@ impl HistoryReader {
         Ok(self.index().find_until(&CommandKey::transfer(id), at)?.map(|used| used.sequence))
     }
 
-    /// Like [`Self::last_in`], for a history of the transfer or transaction `id` that was entered at the start of the
-    /// range. Skips the events of later commands that reused the id.
+    /// Like [`Self::last_in`], for a `key` that lists events of the transfer or transaction `id`. `range` must start at
+    /// the event that created that transfer or transaction. Skips the events of later commands that reused the id.
     ///
     /// # Errors
     /// Returns an error if the index cannot be read.

@@ -1,7 +1,7 @@
-//! Iterates over a history of the index.
+//! Iterates over the events that the index lists under one key, such as the orders of an account.
 //!
-//! A step stays within the recent part or within one volume. A caller that stops early therefore never pays for the
-//! volumes that it did not reach.
+//! Events are fetched in steps. Each step reads either the node's local index or the index of one archived volume. A
+//! caller that stops early therefore never reads the volumes that it did not reach.
 
 use std::ops::RangeInclusive;
 
@@ -18,7 +18,7 @@ const STEP_MAX: usize = 1_024;
 /// Returns whether a scan can skip a volume.
 type VolumeFilter<'a> = Box<dyn Fn(&Volume) -> bool + 'a>;
 
-/// The sequences of a history's events in a range.
+/// An iterator over the sequences that the index lists under one key, within a range.
 pub struct Scan<'a> {
     reading: &'a HistoryReader,
     key: HistoryKey,
@@ -59,7 +59,7 @@ impl<'a> Scan<'a> {
         Self { step, ..self }
     }
 
-    /// Omits the events of the pruned volumes for which `skips` returns true.
+    /// Skips each volume for which `skips` returns true, if the node has pruned that volume from its disk.
     #[must_use]
     pub fn skipping(self, skips: impl Fn(&Volume) -> bool + 'a) -> Self {
         Self { skips: Some(Box::new(skips)), ..self }

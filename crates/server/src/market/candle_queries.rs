@@ -43,7 +43,8 @@ impl CandleFeed {
         Self { market, interval, start, newest: None, revised_through: last, outdated: BTreeSet::new() }
     }
 
-    /// Returns the changes up to event `last`, as far as one message may go, and whether they are complete.
+    /// Returns as many of the changes up to event `last` as fit in one message, and whether those are all of the
+    /// changes.
     pub fn update(
         &mut self,
         minutes: &Minutes,
@@ -62,7 +63,7 @@ impl CandleFeed {
         for time in std::iter::from_fn(|| self.outdated.pop_first()).take(PAGE_SIZE_MAX) {
             match query(time, Some(interval.end_of(time))).all(minutes, reading)?.first() {
                 Some(candle) if time < from => response.candles.push(to_wire(candle)),
-                // The page below starts with this candle.
+                // This is the newest candle sent. The query after this loop starts with it and resends it.
                 Some(_) => {}
                 None => response.removed_times.push(time.0),
             }

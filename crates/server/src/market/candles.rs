@@ -183,8 +183,8 @@ impl CandleQuery {
         }
     }
 
-    /// Returns the candles of the days with trades in a period, up to the first day that one read cannot complete, and
-    /// whether they are complete.
+    /// Returns the candles of a period, and whether they are complete. Reads one day at a time, and stops at the first
+    /// day that exceeds the limit on journal events per read.
     fn read_days(
         &self,
         minutes: &Minutes,

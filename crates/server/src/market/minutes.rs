@@ -29,7 +29,7 @@ pub fn append(candles: &mut Vec<Candle>, next: Candle) {
 /// The cached candles of one market and day.
 #[derive(Debug, Clone, Default)]
 struct Day {
-    /// The candles of the trades as they were executed.
+    /// The candles of the trades as they were executed, ignoring later cancellations and corrections.
     minutes: Vec<Candle>,
     /// The last event scanned for trades, or `ENDED` once the day is complete.
     through: Sequence,
@@ -77,8 +77,9 @@ impl Minutes {
         Self { days: Lru::new(CACHED_CANDLES_MAX), events_max }
     }
 
-    /// Returns the candles of the day from `start`, as far as one read may go, and whether they are complete. They
-    /// cover at least the events up to `last`, which must not be before the day.
+    /// Returns the candles of the day that begins at `start`, and whether they are complete. They are incomplete if the
+    /// read reached its limit on journal events. Complete candles cover at least the events up to `last`, which must
+    /// not be before the day.
     pub fn day(
         &self,
         reading: &HistoryReader,
@@ -116,7 +117,7 @@ struct DayBuilder<'a> {
 }
 
 impl DayBuilder<'_> {
-    /// Returns the candles of the trades as they were executed, and whether they are complete.
+    /// Returns the day's candles without the effect of cancellations and corrections, and whether they are complete.
     fn executed(&mut self) -> Result<(Vec<Candle>, bool), ReadFault> {
         let end = Interval::DAY.end_of(self.start);
         let (mut growing, mut is_whole) = (None, true);

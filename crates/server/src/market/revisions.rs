@@ -1,7 +1,8 @@
 //! Reads the cancellations and corrections that revise earlier trades.
 //!
-//! The journal never changes, so a reader of trades looks up each trade here. A correction takes the position of its
-//! original: the first trade in its chain of corrections.
+//! A cancelled trade stays in the journal unchanged, so code that reads trades must check here whether each one was
+//! revised. A correction takes the place in trade order of its original, which is the first trade in its chain of
+//! corrections.
 
 use std::collections::BTreeMap;
 use std::ops::RangeInclusive;

@@ -98,7 +98,7 @@ impl LiveStatistics {
     }
 }
 
-/// Completes the statistics of one market after another, until `events_max` journal events have been read.
+/// Adds the trade statistics to each market in turn. Stops once `events_max` journal events have been read.
 pub fn complete_within(
     live: &[LiveStatistics],
     caches: &(Minutes, PreviousCloses),
@@ -110,7 +110,8 @@ pub fn complete_within(
     within.map(|live| live.complete(caches, reading, now, last)).collect()
 }
 
-/// The previous close of each market. It is cached because finding it reads every cancellation since that trade.
+/// The previous day's closing price of each market. The price is cached, because finding it requires reading every
+/// cancellation since the closing trade.
 #[derive(Debug, Clone)]
 pub struct PreviousCloses(Lru<MarketId, PreviousClose>);
 
@@ -140,7 +141,8 @@ impl PreviousCloses {
     ) -> Result<Option<Price>, ReadFault> {
         let (market, through) = (MarketId(live.statistics.market_id), reading.last_before(time, last)?);
         if reading.last_in(HistoryKey::TradesIn(market), through.plus(1)..=last)?.is_none() {
-            // The last trade can be of any age, but the state has its price.
+            // There has been no trade since `time`, so the last price in the state is the result. This avoids a search
+            // for a trade that may be very old.
             return Ok(Some(Price(live.statistics.last_price)).filter(|price| price.0 > 0));
         }
         let cancellation = reading.last_in(HistoryKey::CancellationsIn(market), through.plus(1)..=last)?;

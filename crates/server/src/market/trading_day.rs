@@ -18,7 +18,8 @@ pub struct DayStart {
 }
 
 impl DayStart {
-    /// Returns the open if it is on the previous evening, as for every session that spans midnight, and otherwise midnight.
+    /// Returns the time at which a calendar's trading days start. If the market opens on the evening before the trading
+    /// date, as every session that spans midnight does, the day starts at the open. Otherwise it starts at midnight.
     pub fn of(calendar: &TradingCalendar) -> Self {
         let open = calendar.periods.first().map_or(0, |period| period.open);
         Self { zone: calendar.zone.clone(), minute: open.min(0).rem_euclid(DAY_MINUTES) }
@@ -27,12 +28,13 @@ impl DayStart {
     /// Returns the start of the day that contains `now`. A time that daylight saving skips is moved forward by the
     /// length of the gap, and a time that it repeats counts once, at its first occurrence.
     fn latest(&self, now: Timestamp) -> Option<Timestamp> {
-        // With the bundled database, all nodes of one version agree, whatever their systems have installed.
+        // Use the bundled time zone database, so that all nodes of one version agree, whichever database their systems
+        // have installed.
         let zone = TimeZoneDatabase::bundled().get(self.zone.as_str()).unwrap_or(TimeZone::UTC);
         let now = jiff::Timestamp::from_nanosecond(now.0.into()).ok()?;
         let today =
             zone.to_datetime(now).start_of_day().checked_add(SignedDuration::from_mins(self.minute.into())).ok()?;
-        // Tomorrow can have started if the clocks were set back across midnight.
+        // Check tomorrow too: its start may already have passed if the clocks were set back across midnight.
         let mut starts =
             [1, 0, -1, -2].into_iter().filter_map(|days| zone.to_timestamp(today.checked_add(days.days()).ok()?).ok());
         starts.find(|start| *start <= now)?.as_nanosecond().try_into().ok().map(Timestamp)

@@ -22,6 +22,9 @@ pub const BOUNDS_US: [u64; 16] = [
     5_000_000, 10_000_000,
 ];
 
+/// The stages of a command on the leader, in order. The monitoring manual describes them.
+const STAGES: [&str; 4] = ["queue", "replicate", "apply", "respond"];
+
 /// The RPC path of sessions.
 pub const SESSION: &str = "/counterfoil.v1.CommandService/Session";
 
@@ -122,6 +125,7 @@ struct Counts {
     commands: Box<[Count]>,
     principals: Box<[Count]>,
     waits: Histogram,
+    stages: [Histogram; STAGES.len()],
 }
 
 /// The request counters of one node. Cheap to clone.
@@ -141,6 +145,7 @@ impl Default for RequestCounters {
             commands: counts(KINDS * RESULTS),
             principals: counts(PRINCIPALS_MAX + 1),
             waits: Histogram::default(),
+            stages: Default::default(),
         }))
     }
 }
@@ -264,9 +269,12 @@ impl RequestCounters {
         Run { request_counters: self, index: 0, length: 0 }
     }
 
-    /// Records that `commands` commands waited `time` for their outcome.
-    pub fn waited(&self, time: Duration, commands: usize) {
-        self.0.waits.add(time, commands as u64);
+    /// Records the latency of `commands` commands. `times` has their arrival time, followed by the end of each stage.
+    pub fn waited(&self, times: [Instant; STAGES.len() + 1], commands: usize) {
+        self.0.waits.add(times[STAGES.len()] - times[0], commands as u64);
+        for (histogram, stage) in self.0.stages.iter().zip(times.windows(2)) {
+            histogram.add(stage[1] - stage[0], commands as u64);
+        }
     }
 
     /// Returns the non-zero call counts by method and status code.
@@ -321,6 +329,11 @@ impl RequestCounters {
     #[must_use]
     pub fn waits(&self) -> HistogramSnapshot {
         self.0.waits.read()
+    }
+
+    /// Returns the name and the latency histogram of each stage.
+    pub fn stages(&self) -> impl Iterator<Item = (&'static str, HistogramSnapshot)> {
+        STAGES.into_iter().zip(self.0.stages.iter().map(Histogram::read))
     }
 }
 

@@ -157,7 +157,7 @@ fn clock(page: &mut Page, status: &Status) {
     page.seconds("clock_offset_max", "Largest tolerated clock offset", clock.offset_max);
     let agreed = u64::from(clock.state == ClockState::Agreed);
     page.gauge("clock_agreed", "1 if the clocks of a majority of the voters agree", agreed);
-    let help = "How far ledger time is ahead of cluster time; 0 up to twice the tolerated offset";
+    let help = "How far ledger time is ahead of cluster time; 0 unless that exceeds twice the tolerated offset";
     page.seconds("ledger_time_ahead", help, clock.ledger_ahead);
 }
 
@@ -232,6 +232,9 @@ fn commands(page: &mut Page, load: &Load, principals: &Principals) {
     let waits = load.request_counters.waits();
     let help = "Command latency from arrival at the leader until durable on a majority and applied";
     page.times("command_seconds", help, [(vec![], Value::Histogram(waits))]);
+    let stages = load.request_counters.stages();
+    let stages = stages.map(|(stage, times)| (vec![("stage", stage.to_owned())], Value::Histogram(times)));
+    page.times("command_stage_seconds", "Command latency on the leader, by stage", stages);
     let name = |id| principals.get(id).map(|entry| entry.principal.name.to_string());
     let by = load.request_counters.principals().map(|(id, count)| {
         let name = id.map_or_else(|| Some("(others)".to_owned()), name).unwrap_or_default();
@@ -245,7 +248,7 @@ fn schedules(page: &mut Page, ends: &[(Timestamp, types::Code)]) {
     let ends = ends.iter().map(|(end, symbol)| {
         (vec![("market", symbol.to_string())], Value::Whole(Duration::from_nanos(end.0).as_secs()))
     });
-    let help = "Last scheduled phase change, as Unix time, for the 100 earliest; 0 if a market's trading hours ran out";
+    let help = "Unix time at which a market's schedule ends (the 100 earliest); 0 if its trading hours have run out";
     page.gauges("market_schedule_end_timestamp_seconds", help, ends);
 }
 

@@ -85,8 +85,8 @@ impl Sources {
     }
 }
 
-/// Returns the schedules that end first, with their markets' symbols. A market that has trading hours but no remaining
-/// schedule has the time zero, so that its alert continues after the schedule has run out.
+/// Returns the end times of the market schedules that end first, with the markets' symbols. If a market has trading
+/// hours but its schedule has run out, its end time is reported as zero, so that the alert keeps firing.
 fn schedule_ends(ledger: &Ledger) -> Vec<(Timestamp, Code)> {
     let listed = ledger.markets().filter(|market| !ledger.is_delisted(market.id));
     let ends = listed.filter_map(|market| {

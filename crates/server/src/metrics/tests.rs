@@ -54,7 +54,8 @@ fn page() -> String {
     let load = Load::new(&ServerConfig::default(), DiskSpace::default());
     load.disk.set(Some(80 << 30));
     load.request_counters.call(0).end(Code::Ok);
-    load.request_counters.waited(Duration::from_millis(3), 2);
+    let arrived = counterfoil_machine::Instant::now();
+    load.request_counters.waited([0, 100, 2_100, 2_500, 3_000].map(|us| arrived + Duration::from_micros(us)), 2);
     let (order, with_terms) = (20, 25);
     let mut run = load.request_counters.run(PrincipalId(4_000), 3);
     run.add(order, CommandOutcome::Accepted);
@@ -133,6 +134,10 @@ fn every_metric_is_exported() {
         "counterfoil_command_seconds_bucket{le=\"0.005\"} 2",
         "counterfoil_command_seconds_bucket{le=\"+Inf\"} 2",
         "counterfoil_command_seconds_sum 0.006",
+        "counterfoil_command_stage_seconds_sum{stage=\"queue\"} 0.0002",
+        "counterfoil_command_stage_seconds_sum{stage=\"replicate\"} 0.004",
+        "counterfoil_command_stage_seconds_sum{stage=\"apply\"} 0.0008",
+        "counterfoil_command_stage_seconds_sum{stage=\"respond\"} 0.001",
         "counterfoil_commands_total{kind=\"new_order\",result=\"accepted\"} 2",
         "counterfoil_commands_total{kind=\"new_order\",result=\"account_frozen\"} 1",
         "counterfoil_principal_commands_total{principal=\"(others)\"} 3",

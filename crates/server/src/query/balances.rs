@@ -19,7 +19,7 @@ use counterfoil_proto::v1 as pb;
 struct CurrentBalance {
     balance: Balance,
     blocked: u64,
-    /// The lots, if they can be blocked in this account and a past balance is requested.
+    /// The balance's current lots. Set only if a past balance is requested and lots can be blocked in this account.
     lots: Option<Holdings>,
 }
 

@@ -8,8 +8,8 @@ use counterfoil_core::reply::OrderSummary;
 use counterfoil_core::types::{AccountId, Quantity, Sequence};
 use counterfoil_store::index::HistoryKey;
 
-/// Returns how an account's order ended, as of event `last`, or `None` if the account has no such ended order. A
-/// client order id must be after the key `horizon`.
+/// Returns how an account's order ended, as of event `last`, or `None` if the account has no such ended order. A client
+/// order id is found only if its order was placed after `horizon`, the last event whose command id has expired.
 ///
 /// # Errors
 /// Returns an error if the index or the journal cannot be read.

@@ -172,8 +172,8 @@ impl Queries {
         Ok(pb::ListOrdersResponse { orders, next_page_token, position: Some(state_read.position) })
     }
 
-    /// Returns a page of an account's orders, found through the index. None is older than `range`, and the
-    /// response must reflect at least its end.
+    /// Returns a page of an account's orders, found through the index. `range` starts at or before the oldest order to
+    /// list. The response reflects at least the events up to the end of `range`.
     ///
     /// A bounded number of ids is read from the index, and then a bounded number of open orders from the state. Orders
     /// can be entered between the two reads. They are the account's newest orders, so the read of the state fetches
@@ -204,7 +204,7 @@ impl Queries {
         let state_read = self.reads.inspect(request::Consistency::Stale, inspect).await?;
         let (open, last) = (state_read.value, state_read.sequence);
         if open.keys().filter(|id| id.0 > before.0).count() > CANDIDATES_MAX {
-            return Err(ApiError::Overloaded("new orders while the list was being read"));
+            return Err(ApiError::Overloaded("orders entered while the list was being read"));
         }
         // The page must not go beyond the candidates, because `open` does not cover later ones.
         let range = match end {
@@ -384,7 +384,8 @@ fn with_details(
     let (client_order_key, accepted_at) = (client_order_key(record, order.client_order_id), record.stamp.time);
     let mut terms = terms.unwrap_or_default();
     terms.stop = match stop {
-        // An order without a stop leg trades only after it is triggered, when its stop price is final.
+        // If the order has no stop leg (it is not one-cancels-the-other), it trades only after it is triggered. Its
+        // stop price is then final, so the rebuild can end at the first fill.
         None if terms.has_stop() => {
             rebuild(events, order.id, last, |_| terms.stop_leg.is_some())?.and_then(|past| past.terms.stop)
         }

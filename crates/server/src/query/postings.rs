@@ -226,12 +226,14 @@ fn by_journal(
     let mut listed: Vec<(Cursor, pb::PostingEntry)> = Vec::new();
     let (mut at, mut read) = (from, 0);
     while at >= least && at <= last && listed.len() <= page.size {
-        // Event `at` has not been scanned yet, so this marks the previous event in scan order as completely returned.
+        // Event `at` has not been scanned yet, so the cursor points to the event before it in scan order, and marks all
+        // of that event's postings as returned.
         let scanned = Cursor { key: if page.descending { at.0 + 1 } else { at.0 - 1 }, offset: u32::MAX };
         if read >= LIST_EVENTS_MAX as u64 {
             return Ok(page.finish(listed, Some(scanned)));
         }
-        // A backward step stops at the start of the recent part, in case that completes the page.
+        // End a backward step at the first event on the local disk. If that fills the page, the archive need not be
+        // read.
         let floor = Some(reading.first_local()).filter(|first_local| *first_local <= at).unwrap_or_default();
         let (first, end) = match page.descending {
             true => (Sequence(at.0.saturating_sub(STEP_EVENTS - 1)).max(least).max(floor), at),

@@ -1,5 +1,5 @@
-//! The accounts that a caller may read, found through its roles. A listing that starts here costs only the caller's own
-//! accounts, and its page tokens cannot refer to any others.
+//! The accounts that a caller may read, found through its roles. A list that is built from them scans only those
+//! accounts, and its page tokens cannot refer to any other account.
 
 use std::collections::BTreeMap;
 use std::ops::Bound;

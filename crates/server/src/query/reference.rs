@@ -132,7 +132,7 @@ const BY_NAME: u32 = 1;
 
 /// Returns the next accounts of a restricted caller's list, each with its part of the list. The accounts that were
 /// granted by number come first, in creation order. Those below the caller's prefixes follow in name order, because
-/// sorting them by creation would cost the whole subtree for every page.
+/// sorting them by creation would require reading all of them for every page.
 fn restricted_accounts<'a>(
     readable: &ReadableAccounts<'a>,
     page: &PageQuery,

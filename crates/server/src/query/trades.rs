@@ -105,7 +105,8 @@ pub(super) fn check_exists(
     Ok(())
 }
 
-/// Like [`check_exists`], and returns the creation of the account, or else that of the market.
+/// Like [`check_exists`], but also returns the account's position in creation order, or the market's if no account is
+/// given.
 pub(super) fn creation(
     ledger: &Ledger,
     account: Option<AccountId>,

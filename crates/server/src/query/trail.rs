@@ -9,7 +9,10 @@ use crate::history::{EventReader, ReadFault};
 use counterfoil_core::event::Posting;
 use counterfoil_core::ledger::records::Balance;
 use counterfoil_core::types::{Amount, Sequence};
-use counterfoil_store::index::{HistoryKey, POSTINGS_APART};
+use counterfoil_store::index::{Direction, HistoryKey, POSTINGS_APART};
+
+/// The maximum number of index entries that one lookup reads ahead.
+const READ_AHEAD_MAX: usize = 64;
 
 /// An iterator over the events that changed one balance, in either direction.
 #[derive(Debug)]
@@ -20,6 +23,11 @@ pub struct PostingChain {
     at: Sequence,
     /// Forward: events already found, with the next one last.
     found: Vec<Sequence>,
+    /// Forward: the indexed events at or after `at` that were read ahead, with the next one last.
+    indexed: Vec<Sequence>,
+    /// Forward: the number of index entries for the next lookup. It doubles with each lookup, so that a short page
+    /// reads few entries and a long page needs few lookups.
+    read_ahead: usize,
     begun: bool,
 }
 
@@ -42,7 +50,15 @@ impl PostingChain {
         backward: bool,
         events: &mut EventReader<'_>,
     ) -> Result<Self, ReadFault> {
-        let mut trail = Self { balance: *balance, backward, at: from, found: Vec::new(), begun: false };
+        let mut trail = Self {
+            balance: *balance,
+            backward,
+            at: from,
+            found: Vec::new(),
+            indexed: Vec::new(),
+            read_ahead: 1,
+            begun: false,
+        };
         if balance.postings == 1 {
             let last = balance.last_posting;
             match backward {
@@ -77,8 +93,8 @@ impl PostingChain {
         Ok(Some(self.at).filter(|event| *event > Sequence(0)))
     }
 
-    /// Returns a balance as it was after event `at`, or `None` if it had no posting by then. It is derived from the
-    /// first posting after `at`, because the last posting before it can be of any age.
+    /// Returns a balance as it was after event `at`, or `None` if it had no posting by then. The result is derived from
+    /// the first posting after `at`, because the last posting before `at` may be very old, and therefore archived.
     ///
     /// # Errors
     /// Same as [`Self::begin`].
@@ -103,7 +119,20 @@ impl PostingChain {
     }
 
     fn find_forward(&mut self, events: &mut EventReader<'_>) -> Result<(), ReadFault> {
-        let indexed = self.next_indexed(self.at, events)?;
+        // Read ahead only on the local disk, so that no archived volume is fetched before it is needed.
+        if self.indexed.is_empty() && self.read_ahead > 1 && self.at >= events.reading().first_local() {
+            let Balance { account, asset, last_posting, .. } = self.balance;
+            let (index, mark) = (events.reading().index(), HistoryKey::PostingMarks(account, asset));
+            self.indexed = index.scan_between(mark, self.at, last_posting, Direction::Forward, self.read_ahead)?;
+            self.indexed.reverse();
+            if self.indexed.is_empty() {
+                self.indexed.push(last_posting);
+            }
+        }
+        let indexed = self.indexed.pop().map_or_else(|| self.next_indexed(self.at, events), Ok)?;
+        if self.indexed.is_empty() {
+            self.read_ahead = (self.read_ahead * 2).min(READ_AHEAD_MAX);
+        }
         let mut event = indexed;
         while event >= self.at && event > Sequence(0) {
             self.found.push(event);
@@ -123,7 +152,8 @@ impl PostingChain {
         let next_from = |from| reading.first_in(mark, from..=last_posting).map(|next| next.unwrap_or(last_posting));
         let first_local = reading.first_local();
         if from < first_local && first_local <= last_posting {
-            // If the balance's first posting mark is on the local disk, the archive has none and need not be searched.
+            // If the balance's first index entry is on the local disk, the archive has no entries for this balance and
+            // need not be searched.
             let next = next_from(first_local)?;
             if self.first_posting(next, events)?.number <= POSTINGS_APART {
                 return Ok(next);

@@ -32,7 +32,7 @@ impl Queries {
             let Some(entered) = lookup.entered(reading)? else { return Ok(None) };
             let mut events = EventReader::new(reading);
             let record = events.record(entered)?;
-            // Nothing has happened to a pending transfer since it was entered.
+            // A transfer that is still pending has no later events, so the search can end at the event that created it.
             let last = lookup.pending.unwrap_or(lookup.last);
             if is_visible(record, &viewer) { transfer(reading, id, record, last) } else { Ok(None) }
         };
@@ -130,7 +130,8 @@ pub(super) fn transfer_id(body: &EventBody) -> Option<CommandId> {
 #[derive(Debug, Clone, Copy)]
 pub(super) struct TransferLookup {
     id: CommandId,
-    /// The event that created the hold, while it is pending. A hold keeps its id beyond the key horizon.
+    /// The event that created the hold, while the hold is pending. A pending hold can be found by its id even after the
+    /// key window has passed.
     pending: Option<Sequence>,
     horizon: Sequence,
     last: Sequence,
@@ -142,7 +143,8 @@ impl TransferLookup {
         Self { id, pending, horizon: ledger.horizons().keys, last: ledger.sequence() }
     }
 
-    /// Returns an event of the command that has the id.
+    /// Returns an event of the command that created the transfer or transaction, or `None` if the id is unknown or has
+    /// expired.
     pub(super) fn entered(&self, reading: &HistoryReader) -> Result<Option<Sequence>, ReadFault> {
         match self.pending {
             None => reading.command(&CommandKey::transfer(self.id), self.horizon, self.last),

@@ -40,7 +40,8 @@ impl Queries {
         let page = PageQuery::of(req.page.as_ref(), "trade reports", &[req.account_id])?;
         let list = move |ledger: &Ledger| {
             check_exists(ledger, account, None)?;
-            // The range includes the cursor, so that it is never inverted.
+            // Include the cursor in the range and filter it out below. Excluding it could put the range's start after
+            // its end.
             let after = page.after_within(ledger.sequence())?.map(|after| Sequence(after.key));
             let ids = match after {
                 Some(after) if page.descending => Sequence(0)..=after,

@@ -11,7 +11,8 @@ use counterfoil_core::event::EventBody;
 use counterfoil_core::types::Sequence;
 use counterfoil_store::index::{Direction, HistoryKey};
 
-/// Returns a scan of the events of a history that follow the previous page, in the page's direction.
+/// Returns a scan of the events that the index lists under one key, from the end of the previous page and in the page's
+/// direction.
 pub(super) fn scan_from<'a>(
     reading: &'a HistoryReader,
     key: HistoryKey,
@@ -56,8 +57,8 @@ pub(super) fn walk(
     }
 }
 
-/// Returns a page of the items that `item_at` builds from the events of a history, and the next page's token. A short
-/// page may still have a next page.
+/// Returns a page of the items that `item_at` builds from the events under one index key, and the next page's token. A
+/// short page may still have a next page.
 pub(super) fn page_of_items<T>(
     reading: &HistoryReader,
     key: HistoryKey,

@@ -20,17 +20,18 @@ const UNIT_BYTES_MAX: usize = 2 << 20;
 /// The maximum size of the records of one batch.
 const BATCH_BYTES_MAX: usize = 16 << 20;
 
-/// A record up to this size is attached even if it is in no volume yet, because it could be archived before the
-/// proposal is applied.
+/// A record that is not archived yet is attached only if it has at most this many bytes. It is attached because it
+/// could be archived before the proposal is applied.
 const RECENT_BYTES_MAX: usize = 512;
 
-/// The time limit for the reads of one batch, which holds its share of the sequencer's queue meanwhile.
+/// The timeout for reading the records of one batch. The batch holds its permits for the sequencer's queue during the
+/// read.
 const READ_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// A reversal in a batch.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Reversal {
-    /// The index of the reversal's unit.
+    /// The index in the batch of the unit (command or linked chain) that contains the reversal.
     pub unit: usize,
     pub original: Original,
 }

@@ -16,6 +16,7 @@ use crate::limits::SequencerConfig;
 use counterfoil_core::Encode;
 use counterfoil_core::command::{CallerRun, Ticket, append_attached, append_callers};
 use counterfoil_core::types::{PrincipalId, Sequence, Term, Timestamp};
+use counterfoil_machine::Instant;
 use counterfoil_replication::Applied;
 
 /// Space reserved for the header of a proposal.
@@ -87,7 +88,10 @@ struct Share {
 
 /// Maps the commands of one proposal to their requests.
 #[derive(Debug)]
-pub(super) struct Shares(Vec<Share>);
+pub(super) struct Shares {
+    shares: Vec<Share>,
+    pub proposed: Instant,
+}
 
 /// The records that are attached to the proposal being built.
 #[derive(Debug, Default)]
@@ -191,7 +195,7 @@ impl Batcher {
         if !attached.by_sequence.is_empty() {
             append_attached(&mut bytes, attached.by_sequence.values().map(Bytes::as_ref));
         }
-        (bytes, Shares(shares))
+        (bytes, Shares { shares, proposed: Instant::now() })
     }
 
     /// Moves the next request's units (single commands or linked chains) into the proposal while they fit. Returns the
@@ -226,8 +230,8 @@ impl Batcher {
     }
 
     /// Delivers a proposal's outcomes to its requests.
-    pub fn settle(&mut self, shares: Shares, outcome: &Result<Applied, ApiError>) {
-        for share in shares.0 {
+    pub fn settle(&mut self, Shares { shares, proposed }: Shares, outcome: &Result<Applied, ApiError>) {
+        for share in shares {
             // A request that failed in the meantime may already have been removed.
             let Some(queue_index) = share.request.checked_sub(self.first) else { continue };
             let open = &mut self.open[queue_index as usize];
@@ -237,7 +241,12 @@ impl Batcher {
                     self.unproposed.take(discarded);
                 }
                 Ok(applied) => {
-                    open.parts.push(Part { applied: applied.clone(), first: share.first, count: share.count });
+                    open.parts.push(Part {
+                        applied: applied.clone(),
+                        first: share.first,
+                        count: share.count,
+                        proposed,
+                    });
                     open.waiting -= share.count;
                     if open.waiting == 0
                         && let Some(reply) = open.reply.take()
@@ -308,7 +317,7 @@ mod tests {
 
     fn applied() -> Result<Applied, ApiError> {
         let stamp = Stamp { term: Term(1), index: LogIndex(2), time: Timestamp(9) };
-        Ok(Applied { stamp, effects: Arc::new(Effects::default()) })
+        Ok(Applied { stamp, effects: Arc::new(Effects::default()), timing: (Instant::now(), Instant::now()) })
     }
 
     #[test]

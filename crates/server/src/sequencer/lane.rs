@@ -41,7 +41,7 @@ impl Turn {
     /// Waits until the lane's earlier requests have been queued or refused.
     pub async fn wait(&mut self) {
         if let Some(previous) = self.previous.take() {
-            // Nothing is ever sent: the sender is dropped.
+            // No value is ever sent. The previous request signals by dropping its sender.
             let _ = previous.await;
         }
     }

@@ -1,9 +1,8 @@
 //! The leader's sequencer: batches the commands of all clients into proposals and stamps them with cluster time.
 //!
 //! Requests arrive on a bounded queue. An idle sequencer proposes immediately. While proposals are in flight, new
-//! requests accumulate into larger proposals; there is no batching timer. On loss of leadership, every queued request
-//! fails immediately. Proposals carry tickets: a proposal is void if Raft refused its predecessor, so commands are
-//! never reordered.
+//! requests accumulate into larger proposals. On loss of leadership, every queued request fails immediately.
+//! Proposals carry tickets: a proposal is void if Raft refused its predecessor, so commands are never reordered.
 //!
 //! The node runs the single [`SequencerTask`], and [`Sequencer`] is its handle. `batch` holds a request's encoded
 //! commands, `attach` reads the records that its reversals need, `batching` builds proposals, and `lane` keeps a
@@ -42,8 +41,15 @@ use counterfoil_replication::{Applied, AppliedPosition, Leadership, NodeId, Pend
 /// The longest interval between an idle leader's checks of the ledger's next deadline.
 const DEADLINE_CHECK_INTERVAL: Duration = Duration::from_secs(1);
 
-/// The minimum delay before a refused tick is proposed again, and between checks while cluster time is unknown.
+/// The minimum delay before a refused tick is proposed again.
 const TICK_RETRY: Duration = Duration::from_millis(5);
+
+/// The minimum delay before waiting commands are checked again, for example while cluster time is unknown.
+const PROPOSAL_RETRY: Duration = Duration::from_millis(1);
+
+/// A proposal that is not full waits until the previous proposal has completed, or has been in flight for this long.
+/// Within a data centre, completion usually comes first. Over longer distances, proposals are pipelined at this interval.
+const PARTIAL_INTERVAL: Duration = Duration::from_millis(3);
 
 /// The outcomes of part of a request: `count` commands from index `first` of an applied proposal.
 #[derive(Debug, Clone)]
@@ -54,12 +60,15 @@ pub struct Part {
     pub first: usize,
     /// The number of commands.
     pub count: usize,
+    /// When the proposal was submitted to Raft.
+    pub proposed: Instant,
 }
 
 /// The result of a request: the outcomes of its commands, in order.
 pub type RequestOutcome = Result<Vec<Part>, ApiError>;
 
-/// A future for the result of a request. Dropping it cancels the request only while its records are read.
+/// A future for the result of a request. Dropping it cancels the request only if the journal records for the request's
+/// reversals are still being read.
 #[derive(Debug)]
 pub struct PendingOutcome {
     answer: oneshot::Receiver<RequestOutcome>,
@@ -83,8 +92,11 @@ impl Future for PendingOutcome {
 
     fn poll(mut self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<RequestOutcome> {
         let answer = ready!(Pin::new(&mut self.answer).poll(context)).unwrap_or(Err(ApiError::ShuttingDown));
-        if let Some((request_counters, since, commands)) = self.counted.take().filter(|_| answer.is_ok()) {
-            request_counters.waited(since.elapsed(), commands);
+        if let Some((request_counters, arrived, commands)) = self.counted.take()
+            && let Ok([.., last]) = answer.as_deref()
+        {
+            let (started, finished) = last.applied.timing;
+            request_counters.waited([arrived, last.proposed, started, finished, Instant::now()], commands);
         }
         Poll::Ready(answer)
     }
@@ -95,7 +107,8 @@ impl Future for PendingOutcome {
 pub struct Sequencer {
     queue: mpsc::Sender<Request>,
     commands: Pool,
-    /// The share of `commands` that delayed requests may hold, so that a slow archive cannot fill the queue.
+    /// The part of the queue's capacity (`commands`) available to delayed requests, which wait for journal records to
+    /// be read. The limit keeps a slow archive from filling the queue.
     delayed: Pool,
     request_counters: RequestCounters,
     me: NodeId,
@@ -107,7 +120,7 @@ pub struct Sequencer {
 /// The number of command bytes that one queue permit covers. Most commands are smaller.
 const BYTES_PER_PERMIT: usize = 512;
 
-/// Delayed requests may hold one in this many of the queue's permits.
+/// Delayed requests may hold at most the queue's capacity divided by this number.
 const DELAYED_DIVISOR: usize = 4;
 
 impl Sequencer {
@@ -337,7 +350,7 @@ impl SequencerTask {
             self.ticket = Ticket { run: self.ticket.run + 1, number: 0 };
             self.broken = false;
         }
-        while self.batcher.has_commands() && self.has_room() {
+        while self.batcher.has_commands() && self.proposal_delay() == Some(Duration::ZERO) {
             if !self.leadership.borrow().serving {
                 self.refuse_not_leader();
                 return;
@@ -348,14 +361,17 @@ impl SequencerTask {
         }
     }
 
-    /// Returns whether to propose now. A full proposal only needs room in the window. A partial proposal also waits
-    /// until few are in flight: under load it fills up meanwhile, and fuller proposals cost less per command.
-    fn has_room(&self) -> bool {
-        if self.broken {
-            return false;
+    /// Returns how long the next proposal must wait, or `None` if it must wait for an earlier one to complete. A full
+    /// proposal only needs room in the window. A partial proposal has a smaller window, and must not follow an
+    /// in-flight proposal too closely: under load it fills up meanwhile, and fuller proposals cost less per command.
+    fn proposal_delay(&self) -> Option<Duration> {
+        let is_full = self.batcher.fills_proposal();
+        let window = if is_full { self.config.window } else { self.config.window_partial };
+        if self.broken || self.in_flight.len() >= window {
+            return None;
         }
-        let limit = if self.batcher.fills_proposal() { self.config.window } else { self.config.window_partial };
-        self.in_flight.len() < limit
+        let previous = self.in_flight.back().filter(|_| !is_full);
+        Some(previous.map_or(Duration::ZERO, |it| PARTIAL_INTERVAL.saturating_sub(it.shares.proposed.elapsed())))
     }
 
     fn propose(&mut self, now: Timestamp) {
@@ -376,7 +392,8 @@ impl SequencerTask {
         }
     }
 
-    /// Returns whether the feature level lets proposals record their senders, so that every member can decode them.
+    /// Returns whether proposals may record their senders. The feature level must be high enough that every member can
+    /// decode such proposals.
     fn records_callers(&self) -> bool {
         self.principals.access_policy().level >= CALLERS_SINCE
     }
@@ -411,11 +428,13 @@ impl SequencerTask {
         Duration::from_nanos(deadline.0.saturating_sub(now.max(self.published.borrow().time).0))
     }
 
-    /// Returns how long to wait before checking again for due deadlines, and for commands that could not be proposed
-    /// because cluster time was unknown.
+    /// Returns how long to wait before checking again for due deadlines, and for commands that were delayed or could
+    /// not be proposed because cluster time was unknown.
     fn next_check(&self) -> Duration {
-        if self.batcher.has_commands() && self.has_room() {
-            return TICK_RETRY;
+        if self.batcher.has_commands()
+            && let Some(delay) = self.proposal_delay()
+        {
+            return delay.max(PROPOSAL_RETRY);
         }
         let left =
             self.next_deadline().and_then(|deadline| Some(self.time_until(deadline, self.replica.clock().now()?)));

@@ -8,7 +8,7 @@
 //! Files are cut into chunks, so that reading one record transfers little. The replicated state lists the volumes, each
 //! with the digest of its manifest, and the manifest has the digest of every chunk. Every byte that is read is
 //! therefore authenticated by the state, and the archive needs no catalogue of its own. Each upload has a new
-//! directory, so no object is ever overwritten.
+//! directory, so an object is overwritten only to repair it.
 //!
 //! [`upload`](mod@upload) writes a volume and [`verify`] checks one. `files` presents the volumes as a read-only file
 //! system, which the readers of the journal and the index use like a local disk. `cache` holds recently read objects.

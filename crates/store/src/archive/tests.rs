@@ -3,7 +3,7 @@
 use std::cell::Cell;
 use std::rc::Rc;
 
-use super::upload::{Source, discard, upload};
+use super::upload::{Source, discard, repair, upload};
 use super::verify::{ChunkGroup, verify_volume};
 use super::*;
 use crate::backup::encryption::{EncryptedVault, EncryptionKey};
@@ -98,6 +98,27 @@ fn verification_names_every_corrupt_or_missing_object() {
         assert!(check_chunks().expect_err("missing").to_string().contains(&format!("{name} is missing")));
         vault.put(&name, intact).expect("written");
         check_chunks().expect("complete");
+    }
+}
+
+#[test]
+fn every_chunk_is_repaired_from_the_journal_of_another_node() {
+    let vault = Arc::new(MemoryVault::default());
+    let archive = Node::new().archive(vault.clone());
+    let (other, volumes) = (Node::new(), archive.volumes());
+    let journal = other.journal.reader();
+    let source = Source { cluster: ClusterId(1), journal: &journal, disk: &other.disk, data_dir: other.dir.path() };
+    let repair_all = || {
+        let first = repair(&archive, source, None, &volumes[0]).expect("the target works");
+        first + repair(&archive, source, Some(&volumes[0]), &volumes[1]).expect("the target works")
+    };
+    assert_eq!(repair_all(), 0);
+    for name in vault.names().into_iter().filter(|name| !name.ends_with("manifest")) {
+        vault.put(&name, Bytes::from_static(b"rot")).expect("written");
+        assert_eq!(repair_all(), 1, "{name}");
+        vault.remove(&name).expect("removed");
+        assert_eq!(repair_all(), 1, "{name}");
+        verify(&archive).expect("intact");
     }
 }
 

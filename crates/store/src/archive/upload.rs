@@ -25,6 +25,9 @@ use counterfoil_machine as machine;
 /// The subdirectory of the data directory in which a volume's index is built.
 pub const SCRATCH: &str = "archiving";
 
+/// The scratch directory of [`repair`]. It is separate because a repair can run during an upload.
+pub const REPAIR_SCRATCH: &str = "archive-repair";
+
 /// The chunk size of journal segments, which are often read sequentially.
 const JOURNAL_CHUNK_BYTES: u64 = 1 << 20;
 
@@ -80,6 +83,82 @@ pub fn upload(
     }
     let removed = remove_scratch(source.disk, &scratch);
     uploaded.and(removed).map(|()| upload.volume)
+}
+
+/// Uploads the missing or corrupt objects of a volume again, from this node's journal, and returns their number.
+///
+/// Only bytes that match the digest in the volume's manifest are written, so a repair cannot make a volume worse.
+///
+/// # Errors
+/// Returns [`StoreError::Archive`] if the target fails or the manifest itself is bad. Other errors concern the node's
+/// own disk.
+pub fn repair(
+    archive: &Archive,
+    source: Source<'_>,
+    previous: Option<&Volume>,
+    volume: &Volume,
+) -> Result<usize, StoreError> {
+    let scratch = source.data_dir.join(REPAIR_SCRATCH);
+    remove_scratch(source.disk, &scratch)?;
+    source.disk.create_dir(&scratch)?;
+    let repaired = repair_files(archive, source, previous, volume, &scratch);
+    let removed = remove_scratch(source.disk, &scratch);
+    repaired.and_then(|objects| removed.map(|()| objects))
+}
+
+fn repair_files(
+    archive: &Archive,
+    source: Source<'_>,
+    previous: Option<&Volume>,
+    volume: &Volume,
+    scratch: &Path,
+) -> Result<usize, StoreError> {
+    let manifest = archive.manifest(volume)?;
+    let mut repaired = 0;
+    let mut repair_file = |path: &Path, read: &dyn Fn(Range<u64>) -> Result<Vec<u8>, StoreError>| {
+        let name = path.file_name().unwrap_or_default().as_encoded_bytes();
+        let Some(file) = manifest.files.iter().find(|file| file.name == name) else { return Ok(()) };
+        for (chunk, offset) in (0..file.bytes).step_by(file.chunk_bytes as usize).enumerate() {
+            let (object, digest) = (file.object(volume, chunk), file.chunks[chunk]);
+            if archive.fetch(&[(object.clone(), digest)]).is_ok() {
+                continue;
+            }
+            let bytes = Bytes::from(read(offset..file.bytes.min(offset + file.chunk_bytes))?);
+            if blake3::hash(&bytes) == digest {
+                archive.request(|vault| vault.put(&object, bytes.clone()))?;
+                repaired += 1;
+            } else {
+                tracing::warn!(
+                    object,
+                    "cannot repair an archived object, because this node's copy differs from the original"
+                );
+            }
+        }
+        Ok::<_, StoreError>(())
+    };
+    let mut end = previous.map(JournalBase::from).unwrap_or_default();
+    let mut index = RunBuilder::new(source.disk, scratch, end.last);
+    while end.segments < volume.end_segment {
+        let (segment, contents) = source.journal.segment_files(end.segments)?;
+        repair_file(segment.path(), &|range| read_range(&segment, range))?;
+        let read =
+            |range: Range<u64>| Ok(contents.get(range.start as usize..range.end as usize).unwrap_or_default().to_vec());
+        repair_file(&segment.path().with_extension("contents"), &read)?;
+        end = read_segment(source.disk, segment.path().parent().unwrap_or(source.data_dir), end, |record| {
+            index.add(record)
+        })?;
+    }
+    let (run, _) = index.finish()?;
+    let file = source.disk.open(run.path(), crate::file::Access::Read)?;
+    repair_file(file.path(), &|range| read_range(&file, range))?;
+    Ok(repaired)
+}
+
+/// Reads a range of a file. Bytes past the end of the file are zero.
+fn read_range(file: &File, range: Range<u64>) -> Result<Vec<u8>, StoreError> {
+    let mut chunk = vec![0; (range.end - range.start) as usize];
+    let present = file.len()?.min(range.end).saturating_sub(range.start) as usize;
+    file.read_exact_at(&mut chunk[..present], range.start).map(|()| chunk)
 }
 
 /// Removes an upload of this node that can no longer be added to the ledger's list.
@@ -167,10 +246,7 @@ impl Upload {
     }
 
     fn put_file(&mut self, file: &File, chunk_bytes: u64) -> Result<(), StoreError> {
-        self.put(file.path(), file.len()?, chunk_bytes, |range| {
-            let mut chunk = vec![0; (range.end - range.start) as usize];
-            file.read_exact_at(&mut chunk, range.start).map(|()| chunk)
-        })
+        self.put(file.path(), file.len()?, chunk_bytes, |range| read_range(file, range))
     }
 
     /// Uploads a file of `bytes` bytes in chunks, and adds it to the manifest.

@@ -10,8 +10,9 @@ use crate::journal::JournalBase;
 use counterfoil_core::archive::Volume;
 use counterfoil_core::types::Sequence;
 
-/// The end of the archived volume after which a restored journal starts. It is at or before the archive horizon of the
-/// backup's image, so replaying the log from that image reads no earlier record.
+/// The point after which a restored journal starts, which is the end of an archived volume. This point is at or before
+/// the archive horizon of the backup's image, so replaying the log from that image never reads a record before this
+/// point.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Base {
@@ -29,7 +30,8 @@ pub struct Base {
     pub upload: String,
     /// The digest of the volume's manifest, in hexadecimal.
     pub manifest: String,
-    /// The image's key horizon. A restore fetches the command ids between it and `sequence` from the archive.
+    /// The image's key horizon: the last event whose command id has expired. A restore fetches the command ids of the
+    /// later events, up to `sequence`, from the archive.
     pub key_horizon: u64,
 }
 
@@ -71,7 +73,8 @@ impl Base {
     /// Checks that the archive has the manifest of this volume.
     ///
     /// # Errors
-    /// Returns [`BackupError::Archive`] if it does not, if it cannot be read, or if it has no target.
+    /// Returns [`BackupError::Archive`] if the manifest is missing, the archive cannot be read, or no archive is
+    /// configured.
     pub fn check(&self, archive: &Archive) -> Result<(), BackupError> {
         check_volume(archive, &self.volume().unwrap_or_default())
     }

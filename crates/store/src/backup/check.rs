@@ -42,7 +42,8 @@ const STATE_BYTES_PER_LOG_BYTE: u64 = 8;
 /// An estimated upper bound for the disk bytes that a test restore uses per backup byte, including temporary copies.
 const RESTORED_BYTES_PER_BYTE: u64 = 2;
 
-/// The number of archived events whose command ids a test restore may always fetch.
+/// A test restore may fetch the command ids of this many archived events, however short the restored journal is. See
+/// [`needs_few_archived_ids`].
 const ARCHIVED_EVENTS_MIN: u64 = 1_000_000;
 
 /// The location and limits of a test restore.
@@ -291,8 +292,9 @@ pub fn trial(
     Ok(applies)
 }
 
-/// Returns whether the command ids that a replay fetches from the archive are in proportion to the restored journal.
-/// Without a key window, they grow with the whole history.
+/// Returns whether a test restore can afford to fetch the command ids that replaying the log needs from the archive.
+/// The limit is as many archived events as the restored journal has, or [`ARCHIVED_EVENTS_MIN`] if that is more. A
+/// limit is needed because, without a key window, ids never expire and the replay needs those of the whole history.
 fn needs_few_archived_ids(plan: &Plan<'_>) -> bool {
     plan.base.is_none_or(|base| {
         let recent = plan.end.sequence.saturating_sub(base.sequence);

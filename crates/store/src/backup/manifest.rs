@@ -209,7 +209,8 @@ pub struct Manifest {
     pub ended_ms: u64,
     /// The image (a snapshot of the state), if the backup has one.
     pub image: Option<ImageFacts>,
-    /// The point after which a restore from the image starts its journal, if the node had pruned its own.
+    /// The point after which the journal starts in a restore from this backup's image. Set only if the node had pruned
+    /// its journal; the records up to this point are in the archive.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub base: Option<Base>,
     /// The backup's journal starts after this event.
@@ -365,7 +366,7 @@ impl Manifest {
         }
         let precedes_image = |base: &Base| self.image.as_ref().is_some_and(|image| base.sequence <= image.at.sequence);
         if self.base.as_ref().is_some_and(|base| base.volume().is_none() || !precedes_image(base)) {
-            return Err("the base is invalid or does not precede an image".to_owned());
+            return Err("the archive reference is invalid or ends after the image, or the image is missing".to_owned());
         }
         if self.chain.as_ref().is_some_and(|chain| chain.digest().is_none()) {
             return Err("invalid hash chain digest".to_owned());

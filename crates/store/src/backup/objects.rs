@@ -44,7 +44,8 @@ impl Timeouts {
     /// For backups and uploads: long enough for one part on a slow link.
     pub const BULK: Self = Self { request: Duration::from_secs(300), retry: Duration::from_secs(600), retries_max: 10 };
 
-    /// For small reads that a client waits for. A call on a dead connection fails after two requests.
+    /// For small reads that a client waits for. On a dead connection, a call fails after its request and one retry have
+    /// timed out.
     pub const INTERACTIVE: Self =
         Self { request: Duration::from_secs(5), retry: Duration::from_secs(8), retries_max: 2 };
 }

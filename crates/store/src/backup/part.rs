@@ -367,7 +367,7 @@ impl<'a> Records<'a> {
                 continue;
             }
             if record.sequence > self.next {
-                let reason = format!("found the record of event {}, expected {}", record.sequence, self.next);
+                let reason = format!("found the record of event {}, expected event {}", record.sequence, self.next);
                 return Err(self.pieces.corruption_error(reason));
             }
             self.next = record.view().last_sequence().plus(1);

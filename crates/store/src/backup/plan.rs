@@ -163,8 +163,9 @@ impl Catalogue {
 
     /// Returns the full and differential backups that can replace the parent of an incremental backup, newest first.
     ///
-    /// Incremental backups continue while a longer backup is written and verified, so none of them may name that backup
-    /// as its parent. The incremental backup whose range contains that backup's end continues it nevertheless.
+    /// Incremental backups keep running while a full or differential backup is written and verified, so it can happen
+    /// that no incremental backup names that backup as its parent. That backup can still serve as the parent of the
+    /// incremental backup whose range contains its end, because there is no gap between the two.
     pub fn parent_substitutes<'a>(&'a self, child: &'a Manifest) -> impl Iterator<Item = &'a Manifest> {
         fn order(manifest: &Manifest) -> (LogIndex, &str) {
             (manifest.end.next_index(), &manifest.id)
@@ -309,8 +310,9 @@ impl Catalogue {
         let after = |base: Option<&'a Base>| {
             cover(&journal, base.map_or(0, |base| base.sequence), start.sequence).map(|chosen| (base, chosen))
         };
-        // A differential backup may come from a node that has pruned less than the node that made its parent. The base
-        // of an older image is valid too, because the archive horizon never moves back.
+        // A differential backup may come from a node that has pruned less than the node that made its parent. No backup
+        // may then hold the journal right after this image's base, so fall back to the latest base of an older image.
+        // That base is valid for this image too, because the archive horizon never moves back.
         let inherited = |_| {
             let is_older =
                 |other: &&Manifest| other.image.as_ref().is_some_and(|it| it.at.next_index() <= start.next_index());

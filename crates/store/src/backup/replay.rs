@@ -33,7 +33,8 @@ impl Replay<'_> {
     /// Replays the log up to the restore point, writes a snapshot and closes the engine.
     pub fn finish(mut self, options: &RestoreOptions) -> Result<Restored, BackupError> {
         self.apply_entries()?;
-        // The new cluster prunes its journal and reads history in the belief that its archive has all of these volumes.
+        // Check that the archive has the ledger's newest volume. The new cluster will assume that all of the ledger's
+        // volumes are in its archive, both when it prunes its journal and when it reads old history.
         if let Some(newest) = self.engine.ledger().volumes().last().filter(|_| options.archive.vault().is_some()) {
             check_volume(&options.archive, newest)?;
         }
@@ -176,8 +177,9 @@ fn compare<'a>(made: impl Iterator<Item = RecordView<'a>>, stored: &[BackupRecor
 }
 
 /// Cuts an entry's proposal at the restore point: keeps the commands up to the one that produced the event `last`.
-/// Returns the shortened proposal, or `None` if the entry's records end before `last`, and the backed-up records that it
-/// must produce. A linked chain is never split, and neither are the expirations of one entry.
+/// Returns the shortened proposal and the backed-up records that it must produce. If the entry's records end before
+/// `last`, nothing is cut, and the result is `None` and all of `group`. A linked chain is never split, and neither are
+/// the expirations of one entry.
 pub(super) fn cut<'a>(
     proposal: &[u8],
     group: &'a [BackupRecord],

@@ -97,8 +97,9 @@ pub fn remove_unfinished(vault: &dyn Vault, listed: impl Fn(&str) -> bool, now_m
     }
     let is_old = |time_ms: u64| time_ms.saturating_add(UNFINISHED_MS) < now_ms;
     let parts = vault.list(PARTS)?;
-    // A backup may take longer than a day, so its latest upload counts. The time in its id counts too, because that is
-    // cluster time, whereas the target's clock may be behind.
+    // A backup may take longer than a day, so keep its parts as long as any of them was uploaded recently. Also keep
+    // them if the start time in the backup's id is recent: that is cluster time, whereas the upload times come from the
+    // target's clock, which may be behind.
     let recent = parts.iter().filter(|part| !is_old(part.written_ms));
     let active: BTreeSet<&str> = recent.map(|part| backup_id(&part.name)).collect();
     let mut removed = 0;

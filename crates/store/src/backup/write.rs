@@ -5,9 +5,9 @@
 //! this order, the end is never before the image, even if the node takes another snapshot in between. The history up to
 //! an applied position never changes. The backup stores the range between the image and the end as log entries.
 //!
-//! A backup with an image omits the part of the journal that the node has pruned, and records a [`Base`] instead. It
-//! reads the archive only for records that the node has pruned but that accompany log entries of the backup, and for
-//! records that are pruned while the backup runs.
+//! A backup with an image omits the part of the journal that the node has pruned, and records a [`Base`] instead. The
+//! backup reads the archive in only two cases: one of its log entries produced records that the node has already
+//! pruned, or the node prunes records while the backup runs.
 
 use super::base::Base;
 use super::control::Control;
@@ -111,13 +111,16 @@ pub fn write(
     if order.end.sequence == Sequence(0) {
         return Err(BackupError::Empty);
     }
-    // Do not read the archive to compare an old full backup. The backups that followed it have been compared with it.
+    // Skip the history check for a full backup that ends in the pruned part of the journal, because the check would
+    // read the archive. Its history was already checked when the backups after it were made.
     let full = order
         .full
         .filter(|full| full.chain.as_ref().is_none_or(|chain| chain.sequence >= origin.journal.base().last.0));
     for before in [order.newest, full].into_iter().flatten() {
         if before.end.next_index().0 > order.end.position.index.0 + 1 {
-            return Err(BackupError::NotCaughtUp { reason: format!("backup {} ends at a later log entry", before.id) });
+            return Err(BackupError::NotCaughtUp {
+                reason: format!("backup {} ends at a later log entry than this node has applied", before.id),
+            });
         }
         check_history(origin, before)?;
     }
@@ -180,7 +183,9 @@ fn check_history(origin: &Origin<'_>, before: &Manifest) -> Result<(), BackupErr
     if found.is_none() && written < sequence && Some(sequence) <= origin.journal.last() {
         // This node has the journal block at which the earlier backup's hash chain ends, but has not written the block
         // to disk yet, so the digests cannot be compared.
-        return Err(BackupError::NotCaughtUp { reason: format!("backup {} ends in a later block", before.id) });
+        return Err(BackupError::NotCaughtUp {
+            reason: format!("backup {} ends in a journal block that this node has not written yet", before.id),
+        });
     }
     if found.is_none() || found != chain.digest() { Err(other()) } else { Ok(()) }
 }
@@ -214,16 +219,17 @@ fn image<'a>(origin: &Origin<'a>, order: &BackupSpec<'_>) -> Result<Option<(Imag
     Ok(Some((facts, outbox)))
 }
 
-/// Returns the base for the image: the end of the pruned part of the journal, or the image's archive horizon if the node
-/// has meanwhile taken another snapshot and pruned further.
+/// Returns the base to record with the image. Normally this is the end of the pruned part of the journal. If the node
+/// has meanwhile taken another snapshot and pruned past the image's archive horizon, the base is that horizon.
 fn base(origin: &Origin<'_>) -> Option<Base> {
     let horizons = origin.image?.0.checkpoint.horizons;
     let last = origin.journal.base().last.min(horizons.records);
     origin.journal.volumes().iter().rfind(|volume| volume.last == last).map(|volume| Base::new(volume, horizons.keys))
 }
 
-/// Returns whether the records after the previous backup are readable. They are not if they have been pruned and the
-/// archive is unavailable. A backup that omits some restore points is then better than none.
+/// Returns whether the records after the previous backup are readable. They are unreadable if they have been pruned and
+/// the archive is unavailable. The new backup then omits the restore points between the previous backup and its own
+/// image, which is better than making no backup.
 fn has_records_after(journal: &JournalReader, previous: &Mark) -> Result<bool, BackupError> {
     match journal.record_at(previous.sequence().plus(1)) {
         Err(error @ StoreError::Archive { .. }) => {
@@ -272,7 +278,8 @@ fn scope<'a>(
     }
     let (image, outbox) = image.unzip();
     let base = image.as_ref().and_then(|_| base(origin));
-    // Every log entry of the backup needs its records, even if they are archived.
+    // The backup omits the journal up to the base. It must still include the records that its log entries produced,
+    // even if those records are before the base.
     let archived = base.as_ref().map_or(0, |base| base.sequence.min(log_after.sequence));
     let end = order.end;
     let manifest = Manifest {

@@ -1,7 +1,8 @@
 //! Installs a snapshot that was received from another node.
 //!
-//! Usually the node appends the received records to its journal. If its journal ends before the sender's base, it
-//! replaces the journal and the index with the ones in the [`staging`] directory.
+//! Usually the node appends the received records to its journal. That is impossible if the node's journal ends before
+//! the sender's base (the point up to which the sender has pruned). The node then replaces its journal and its index
+//! with the ones that were built in the [`staging`] directory.
 
 use super::Engine;
 use crate::StoreError;
@@ -31,17 +32,19 @@ impl Engine {
     fn try_install(&mut self, mut received: ReceivedSnapshot) -> Result<(), StoreError> {
         // Any write in progress belongs to the old state, so finish it first.
         self.finish_write()?;
-        // The old volumes are a prefix of the new ones, so readers of the old state are not affected.
+        // The new volume list only adds volumes to the end of the old list, so readers of the old state are not
+        // affected.
         self.readers.archive.set_volumes(received.ledger().volumes());
         let staged = received.take_staged();
         let was_staged = staged.is_some();
-        // The node applies its own log during the transfer, so its journal may have reached the base meanwhile.
+        // The node keeps applying its own log during the transfer, so its journal may have reached the sender's base
+        // meanwhile. The staged journal is then not needed.
         match staged.filter(|(base, _)| self.journal.last_sequence() < base.last) {
             Some((base, runs)) => self.replace_history(&mut received, base, runs)?,
             None => self.extend_history(&received)?,
         }
-        // Once renamed, the snapshot is newer than the stored state, so startup will use it. This is the commit point
-        // if the history was extended.
+        // Rename the snapshot into place. It is newer than the stored state, so from now on startup will use it. If
+        // `extend_history` was used, this rename commits the installation; `replace_history` has already committed it.
         let (checkpoint, ledger, tracker) = received.adopt(&self.snapshots)?;
         if was_staged {
             staging::clear(&self.options.disk, &staging::directory(&self.dirs.snapshots))?;
@@ -83,7 +86,8 @@ impl Engine {
         self.index.replace_runs(&disk, &self.dirs.index, runs, base.last)?;
         drop(no_pruning);
         tracing::info!(event = %base.last, "started a new journal at a base; earlier history is in the archive");
-        // The runs must have left the staging directory durably before the snapshot does.
+        // Make the move of the index runs out of the staging directory durable before the snapshot file is moved out.
+        // Startup completes an installation only while the snapshot is still in that directory.
         disk.sync_dir(&staging::directory(&self.dirs.snapshots))?;
         received.for_each_record(|record| self.index_received(&record))
     }

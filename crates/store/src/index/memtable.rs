@@ -68,6 +68,7 @@ impl Memtable {
         let room = |rows: usize| rows + rows / 8;
         Self {
             commands: Vec::with_capacity(room(self.commands.len())),
+            row_index: Index::with_capacity(random_seed(), self.commands.len()),
             events: Vec::with_capacity(room(self.events.len())),
             tags: Vec::with_capacity(room(self.tags.len())),
             ..Self::new(self.last)

@@ -39,8 +39,8 @@ impl ArchivedJournal {
         self.contents.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Finds the last block whose first event and its time satisfy `is_at_or_before`, which must hold for a prefix of
-    /// the blocks.
+    /// Finds the last block for which `is_at_or_before` returns true, given the sequence and the time of the block's
+    /// first event. The predicate must be true for all blocks up to some point, and false for all later ones.
     pub(super) fn last_matching(
         &self,
         is_at_or_before: impl Fn(Sequence, Timestamp) -> bool,

@@ -65,8 +65,9 @@ impl JournalBase {
         disk.replace_file(&dir.join(BASE_FILE), &bytes)
     }
 
-    /// Derives a lost base from the segments in `dir`: the end of the earliest of `volumes` after which no segment is
-    /// missing. Returns `None` if the journal starts at segment 0, or if no volume fits.
+    /// Reconstructs the base from the segments in `dir` after the base file was lost. The base is the end of the
+    /// earliest volume in `volumes` after which the local segments have no gap. Returns `None` if the journal starts at
+    /// segment 0, or if there is no such volume.
     pub(crate) fn derive(disk: &Disk, dir: &Path, volumes: &[Volume]) -> Result<Option<Self>, StoreError> {
         let numbers = scan::segments(disk, dir, 0)?;
         let newest = numbers.chunk_by(|a, b| a + 1 == *b).next_back();

@@ -88,7 +88,8 @@ impl BlockLocations {
         fills.then(|| [&self.rest[..], &[next]].concat())
     }
 
-    /// Finds the last block that satisfies `is_at_or_before`, which must hold for a prefix of the blocks.
+    /// Finds the last block that satisfies `is_at_or_before`. The predicate must be true for all blocks up to some
+    /// point, and false for all later ones.
     pub(super) fn last_matching(&self, is_at_or_before: impl Fn(&BlockLocation) -> bool) -> Option<BlockLookup> {
         if let Some(index) = last_matching(&self.rest, &is_at_or_before) {
             let number = self.full_segments() * self.segment_blocks + index as u64;
@@ -98,7 +99,8 @@ impl BlockLocations {
     }
 }
 
-/// Returns the index of the last block that satisfies `is_at_or_before`, which must hold for a prefix of the blocks.
+/// Returns the index of the last block that satisfies `is_at_or_before`. The predicate must be true for all blocks up
+/// to some point, and false for all later ones.
 pub(super) fn last_matching(
     blocks: &[BlockLocation],
     is_at_or_before: impl Fn(&BlockLocation) -> bool,

@@ -98,7 +98,8 @@ impl Journal {
         Self::recover(dir, &options, None, recovery::KeepRange::UpTo(keep))
     }
 
-    /// Like [`Self::open`], but replaces a lost base file if the journal can be opened at `base`.
+    /// Like [`Self::open`], but uses `base` instead of the base file. If the journal opens, a base file that is
+    /// missing, corrupt or different is rewritten with `base`.
     pub(crate) fn open_at(
         dir: &Path,
         options: JournalOptions,
@@ -126,7 +127,7 @@ impl Journal {
         Self::recover(dir, &options, None, recovery::KeepRange::IntactPrefix)
     }
 
-    /// Opens the journal at `base`, or else at its stored base.
+    /// Opens the journal that starts after `base`. If `base` is `None`, reads it from the base file.
     fn recover(
         dir: &Path,
         options: &JournalOptions,

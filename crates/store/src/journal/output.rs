@@ -22,7 +22,7 @@ const UNSYNCED_BYTES_MAX: u64 = 2 << 20;
 /// The number of bytes between writeback hints to the kernel.
 const WRITE_OUT_BYTES: u64 = 256 << 10;
 
-/// The number of recent full segments left in the page cache. The newest postings are read most often.
+/// The number of recent full segments that are left in the page cache, because recent records are read most often.
 const SEGMENTS_CACHED: u64 = 4;
 
 /// The write side of the journal, used by one flusher at a time.

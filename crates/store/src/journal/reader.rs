@@ -114,6 +114,16 @@ impl JournalReader {
         Ok(records)
     }
 
+    /// Like [`Self::read`], but never blocks on the disk: it reads one block that is still in memory, and no record that
+    /// starts after `to`. `bytes_max` applies only to the block that is still being filled.
+    /// Returns `None` if `from` is not in such a block, or if a record does not decode.
+    #[must_use]
+    pub fn read_unwritten(&self, from: Sequence, to: Sequence, bytes_max: usize) -> Option<Vec<Record>> {
+        let block = self.shared.lock().in_memory(from, bytes_max)?;
+        let end = block.locate(to).map_or(block.record_count(), |last| last + 1);
+        (block.locate(from)?..end).map(|position| block.record(position).ok()).collect()
+    }
+
     /// Returns the encoded records that contain the events `from` to `to` inclusive, for
     /// [`Journal::append_encoded`](super::Journal::append_encoded). The result is limited to `bytes_max`, which the
     /// first record may exceed. It is empty if `from` does not exist yet.
@@ -218,8 +228,9 @@ impl JournalReader {
         if is_written { self.with_last_matching(event, |first, _| first <= event, read) } else { Ok(None) }
     }
 
-    /// Applies `read` to the last written block whose first event and its time satisfy `is_at_or_before`, which must
-    /// hold for a prefix of the blocks. `event` is for the error of a handle without an archive.
+    /// Applies `read` to the last written block for which `is_at_or_before` returns true, given the sequence and the
+    /// time of the block's first event. The predicate must be true for all blocks up to some point, and false for all
+    /// later ones. `event` is only named in the error if the block is pruned and this handle has no archive.
     fn with_last_matching<T>(
         &self,
         event: Sequence,
@@ -257,8 +268,8 @@ impl JournalReader {
     }
 
     /// Runs a read of a local segment, and records any corruption for the next startup. Returns `None` if the read
-    /// failed and the segment has been pruned: the base moves before the files are removed, so their absence is then
-    /// no corruption.
+    /// failed and the segment is now before the journal's base. Pruning advances the base before it removes files, so
+    /// such a failure means that the segment was pruned, not that it is corrupt.
     fn unless_pruned<T>(
         &self,
         segment: u64,
@@ -335,7 +346,7 @@ impl JournalReader {
         })
     }
 
-    /// Returns the end of a full local segment.
+    /// Returns the end of a full local segment, as the base that the journal would have if it were pruned up to there.
     pub(super) fn end_of_segment(&self, number: u64) -> Result<JournalBase, StoreError> {
         self.with_full_segment(number, || {
             let location = self.blocks_of(number)?.last().copied().unwrap_or_default();
@@ -384,7 +395,7 @@ impl JournalReader {
     }
 
     /// Returns the hash chain's digest at the written block that ends with this event, or `None` if there is no such
-    /// block. The end of a volume needs no request to the archive.
+    /// block. If the event is the last one of a volume, the digest is known without a request to the archive.
     ///
     /// # Errors
     /// Same as [`JournalReader::record_at`].

@@ -116,7 +116,8 @@ impl JournalInner {
         self.contents.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Closes and removes the segments before the base. An open file would keep its disk space.
+    /// Closes and removes the segments before the base. They must be closed, because a removed file occupies disk space
+    /// as long as it is open.
     pub(super) fn release_pruned(&self) -> Result<(), StoreError> {
         let base = self.lock().locations.base();
         self.lock_files().forget_before(base.segments);
@@ -145,7 +146,8 @@ impl<T> Recent<T> {
         Self { kept: VecDeque::new(), max, first: 0 }
     }
 
-    /// Removes the segments before `first`, and keeps a reader that has just opened one from adding it again.
+    /// Evicts the segments before `first`, and refuses to cache them from now on. A reader that has just opened such a
+    /// segment could otherwise add it again.
     fn forget_before(&mut self, first: u64) {
         self.first = first;
         self.kept.retain(|(kept, _)| *kept >= first);
@@ -205,10 +207,12 @@ impl BlockCache {
         let mut fitting =
             near.filter(|((_, is_part), cached)| event <= cached.block.last() && (accept_partial || !is_part));
         let (key, cached) = fitting.next()?;
-        self.clock += 1;
-        self.used.remove(&cached.used);
-        self.used.insert(self.clock, *key);
-        cached.used = self.clock;
+        if cached.used != self.clock {
+            self.clock += 1;
+            self.used.remove(&cached.used);
+            self.used.insert(self.clock, *key);
+            cached.used = self.clock;
+        }
         Some(Arc::clone(&cached.block))
     }
 

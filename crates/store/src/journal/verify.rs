@@ -23,7 +23,8 @@ pub struct JournalReport {
     pub last: Sequence,
     /// The digest of the last full block.
     pub digest: BlockDigest,
-    /// Whether invalid data follows the last event, as a crash can leave it. The next startup truncates it.
+    /// Whether invalid data, such as a write torn by a crash, follows the last event. The next startup truncates that
+    /// data.
     pub torn: bool,
 }
 

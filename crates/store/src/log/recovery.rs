@@ -155,7 +155,10 @@ fn scan_all(
         let last = at + 1 == generations.len();
         if scanned.sealed && last {
             let missing = files::segment_path(dir, generation + 1);
-            return Err(StoreError::Missing { path: missing, reason: "the previous segment is sealed" });
+            return Err(StoreError::Missing {
+                path: missing,
+                reason: "the previous segment records that the log continues here",
+            });
         }
         if scanned.sealed {
             if at + 2 == generations.len() {

@@ -108,7 +108,8 @@ impl SpareWorker {
 
     fn after_chunk(&self, took: Duration) {
         if self.awaited.load(Ordering::Relaxed) {
-            // Zero-filling a whole segment may take longer than the stall limits on a disk that is only slow.
+            // Restart the log thread's stall timer. On a slow but working disk, zero-filling a whole segment can take
+            // so long that the disk would otherwise be reported as stalled.
             self.syncs.record_progress();
         } else {
             machine::sleep((took * ZERO_PAUSE_FACTOR).min(PAUSE_MAX));

@@ -87,7 +87,8 @@ impl Snapshots {
         self.lock().clone()
     }
 
-    /// Stops offering the latest snapshot, unless it satisfies `is_usable`.
+    /// Forgets the latest snapshot unless it satisfies `is_usable`, so that [`Self::latest`] no longer returns it. The
+    /// file is kept.
     pub(crate) fn retain_latest(&self, is_usable: impl FnOnce(&Checkpoint) -> bool) {
         self.lock().take_if(|meta| !is_usable(&meta.checkpoint));
     }

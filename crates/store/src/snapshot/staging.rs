@@ -7,9 +7,9 @@
 //! 2. *Commit*: the snapshot file is renamed into this directory.
 //! 3. *Roll forward*: the journal files and the runs move to their directories. The snapshot moves last.
 //!
-//! At startup, a staging directory with a snapshot is rolled forward, and any other is emptied. Rolling forward only
-//! renames files, so it can be repeated. Recovery then removes the old segments, which are all before the new base, and
-//! the old runs.
+//! At startup, the staging directory is rolled forward if it contains a snapshot, and is emptied otherwise. Rolling
+//! forward only renames files, so it can be repeated. Recovery then removes the old journal segments, which are all
+//! before the new base, and the old index runs.
 
 use std::path::{Path, PathBuf};
 
@@ -28,7 +28,7 @@ pub(crate) fn is_committed(disk: &Disk, staging: &Path) -> Result<bool, StoreErr
     Ok(disk.exists(staging)? && disk.list(staging)?.iter().any(|name| is_snapshot(name)))
 }
 
-/// Completes a committed installation, or discards any other. The engine must not be running.
+/// Completes an installation that was committed, or discards one that was not. The engine must not be running.
 pub(crate) fn settle(disk: &Disk, dirs: &DataDirs) -> Result<(), StoreError> {
     let staging = directory(&dirs.snapshots);
     if !disk.exists(&staging)? {

@@ -257,7 +257,7 @@ pub struct ReceivedSnapshot {
     journal_bytes: u64,
     /// The base of the staged journal and the staged key runs, if the transfer had a base.
     staged: Option<(JournalBase, Vec<Run>)>,
-    /// The size of the index runs received.
+    /// The total size of the index runs received, in bytes.
     run_bytes: u64,
 }
 
@@ -272,7 +272,7 @@ impl ReceivedSnapshot {
         let is_volume_end = self.ledger.volumes().iter().any(|volume| JournalBase::from(volume) == base);
         if !is_volume_end || base.last > horizons.records || first != base.last.plus(1) {
             return Err(malformed(format!(
-                "the snapshot cannot be used with a journal that starts after {}",
+                "the snapshot cannot be used with a journal that starts after event {}",
                 base.last
             )));
         }
@@ -286,7 +286,7 @@ impl ReceivedSnapshot {
 
         let (mut runs, mut after) = (Vec::new(), horizons.keys.min(base.last));
         for (name, path) in sources {
-            // A run can be opened only under its own name.
+            // `Run::open` derives the file name from the run's name, so rename the received file first.
             let named = self.directory().join(name.file_name());
             disk.rename(path, &named)?;
             let last = name.last.min(base.last);
@@ -296,7 +296,7 @@ impl ReceivedSnapshot {
                     .then(|| write_key_run(&disk, &staging, &[Arc::new(source)], after.plus(1), last))
                     .transpose()
             });
-            // A corrupt run has been renamed again.
+            // The file may be missing, because a run that is found to be corrupt is renamed.
             if disk.exists(&named)? {
                 disk.remove_file(&named)?;
             }
@@ -304,7 +304,10 @@ impl ReceivedSnapshot {
             after = after.max(last);
         }
         if after != base.last {
-            return Err(malformed(format!("the index runs end at event {after}, before the base at {}", base.last)));
+            return Err(malformed(format!(
+                "the index runs end at event {after}, but the sender pruned up to event {}",
+                base.last
+            )));
         }
 
         let mut journal = Journal::create_at(&staging, JournalOptions { disk: disk.clone(), cache_bytes: 0 }, base)?;

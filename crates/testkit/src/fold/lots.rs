@@ -11,7 +11,8 @@ use super::Fold;
 const BLOCKED_STOCK_SINCE: u32 = 3;
 
 impl Fold {
-    /// Asserts that an event's lots are reported in the next event and nowhere else.
+    /// Asserts that the lots that an event moves are reported by a `LotsMoved` event directly after it, and nowhere
+    /// else.
     pub(super) fn expect_lots(&mut self, body: &EventBody, postings: &[Posting]) {
         let unreported = std::mem::take(&mut self.production.unreported);
         let moving = self.production.moving.take();

@@ -226,8 +226,10 @@ impl Fold {
         }
     }
 
-    /// Returns the demand lines that the stock which left plants is delivered against: first the receiving accounts'
-    /// customer orders and those of their plants' other locations, then, except for transfers, other firmed plans.
+    /// Returns the demand lines, with quantities, that count as delivered by the stock that left plants. Stock counts
+    /// first against the receiving account's customer orders, and then against those of the other locations of that
+    /// account's plant. The rest counts against other firmed plans, unless it is a transfer that a stock policy
+    /// requires.
     fn consumed_demand(&self) -> Vec<((PlanId, PlanLineId), u64)> {
         let mut used = Vec::new();
         for (of, receivers) in &self.planning.taken {

@@ -18,7 +18,8 @@ impl Order {
         self.trail(last);
     }
 
-    /// Updates the stop after the cancellation of a trade, which leaves the last price `last`.
+    /// Updates the stop after a trade at the price `cancelled` was cancelled. `last` is the market's last price
+    /// afterwards.
     pub(super) fn forget_price(&mut self, cancelled: Price, last: Option<Price>) {
         let lost_best = self.best == Some(cancelled) && last != Some(cancelled);
         if !lost_best && (!self.is_reached || last.is_some_and(|last| self.is_passed_by(last))) {

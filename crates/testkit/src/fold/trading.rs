@@ -250,8 +250,8 @@ impl Fold {
             let mut most = i64::MAX;
             if side == Side::Sell {
                 order.fee_exact += i128::from(paid - earned) * i128::from(FeeRate::UNIT);
-                // The fee account refunds a unit withheld by rounding, if it can. A sell's fee never exceeds its
-                // proceeds.
+                // If rounding withheld one unit from the seller in an earlier fill, the fee account refunds it if it
+                // can. A sell's fee never exceeds its proceeds.
                 (least, most) = (least - rounding_refund, paid);
             }
             let rounded = (order.fee_exact + i128::from(FeeRate::UNIT) - 1).div_euclid(i128::from(FeeRate::UNIT));
@@ -297,7 +297,8 @@ impl Fold {
         i128::from(market.tick.0) * i128::from(market.lot.0) % self.base_unit(market) != 0
     }
 
-    /// Returns an order's accrued fees as the ledger stores them, with the fractional notional in the low digits.
+    /// Returns an order's accrued fees as the ledger stores them. In a market that rounds, the ledger packs two values
+    /// into one number: the fees times the base unit, plus the fractional part of the notional.
     pub fn fee_accrued(&self, order: &Order) -> i128 {
         let market = &self.markets[&order.market].0;
         let unit = self.base_unit(market);

@@ -32,7 +32,7 @@ pub struct Venue {
     pub trades: BTreeMap<Sequence, SettledTrade>,
     /// The ids of the cancelled trades.
     pub cancelled: BTreeSet<Sequence>,
-    /// The available amounts that cancellations with an overdraft left.
+    /// The available amount of each balance after a trade cancellation that was allowed to overdraw it.
     pub overdrafts: BTreeMap<(AccountId, AssetId), i128>,
 }
 
@@ -200,7 +200,7 @@ impl Fold {
             let Some(order) = self.orders.get_mut(id).filter(|it| loses_price && it.market == market) else { continue };
             order.forget_price(cancelled.trade.terms.price, *last);
             match last.filter(|_| *last != before) {
-                // During an auction, only the clearing price reaches a stop.
+                // During an auction, only the clearing price can trigger a stop, so only move trailing stops.
                 Some(price) if *phase == Phase::Auction => order.trail(price),
                 Some(price) => order.see_price(price),
                 None => {}

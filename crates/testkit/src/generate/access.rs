@@ -122,7 +122,7 @@ impl Generator {
                 let token = self.sent.iter().rfind(|command| matches!(command.body, Body::AddToken(_)));
                 Body::RemoveToken(RemoveToken { token: token.unwrap_or(&self.sent[0]).id })
             }
-            // The window is a year, so that no test that retries commands loses its ids.
+            // The key window is a year, so that no command id expires before a test retries the command.
             19 if fold.level >= ARCHIVE_SINCE => {
                 Body::SetKeyWindow(SetKeyWindow { seconds: rng.chance(50).then_some(365 * 86_400) })
             }

@@ -19,7 +19,8 @@ use crate::swarm::{AccountingKind, BANK};
 /// The feature level of accounting commands and annotations.
 const ACCOUNTING_SINCE: u32 = 3;
 
-/// Account names. Some are prefixes of others, by segment or only by spelling.
+/// Account names. Some are parents of others (`members` and `members:ann`), and some only start with the same letters
+/// (`members:ann` and `members:anna`).
 pub(super) const NAMES: [&str; 10] = [
     "members:ann",
     "members:bob",
@@ -199,7 +200,8 @@ impl Generator {
     }
 }
 
-/// Returns no amounts, or an amount for each leg that is usually within its `limit`. Rarely, there is one too many.
+/// Returns an empty list, or an amount for each leg that is usually within the leg's `limit`. Rarely, the list has one
+/// more amount than there are legs.
 fn amounts(rng: &mut Rng, fold: &Fold, transaction: CommandId, limit: impl Fn(&FoldLeg) -> i64) -> Vec<Amount> {
     let Some(legs) = fold.accounting.transactions.get(&transaction).filter(|_| rng.chance(70)) else {
         return Vec::new();

@@ -1,4 +1,5 @@
-//! Generates commands of market administration and trade capture, and the order terms that came with them.
+//! Generates commands of market administration and trade capture, and the order terms of the same feature level:
+//! sessions, trailing rates and activation prices.
 
 use counterfoil_core::command::{
     AmendMarket, AmendOrder, AssignFeeTier, AuctionRules, Body, CancelSessionAfter, CancelTrade, ConfirmTrade,
@@ -73,7 +74,8 @@ impl Generator {
         }
     }
 
-    /// Reads the current tick and lot sizes, and moves from delisted markets to their successors.
+    /// Reads the current tick and lot sizes, and switches the generator from each delisted market to the market that
+    /// replaced it.
     pub(super) fn follow_markets(&mut self, fold: &Fold) {
         for market in &mut self.swarm.markets {
             if fold.markets.contains_key(&successor(market).market) {
@@ -144,8 +146,9 @@ impl Generator {
         Body::SetFeeTier(Box::new(SetFeeTier { tier, market: rng.chance(30).then(|| self.market(rng).market), rates }))
     }
 
-    /// Returns a trading day that has usually begun. Its steps are nanoseconds apart, like the generator's commands, or
-    /// up to seconds apart, so that an auction's delays end before the next step.
+    /// Returns a schedule for a trading day that has usually begun. Its phase changes are either nanoseconds apart,
+    /// like the generator's commands, or about a second apart, so that a delayed auction can end before the next
+    /// change.
     fn hours(&self, rng: &mut Rng, market: MarketId) -> Body {
         use Phase::{Auction, Closed, Continuous, Halted};
         let step = *rng.pick(&[2, 2, SECOND / 2]);

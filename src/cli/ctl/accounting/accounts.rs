@@ -19,7 +19,7 @@ pub struct Open {
     /// Account type; asset and expense accounts are always issuers
     #[arg(long = "type", ignore_case = true, value_enum, value_name = "TYPE")]
     kind: Option<AccountType>,
-    /// Application-defined entry (repeatable)
+    /// Application-defined metadata entry (repeatable)
     #[arg(long, value_name = "KEY=VALUE", value_parser = metadata_entry)]
     metadata: Vec<api::MetadataEntry>,
     /// Account number [default: assigned by the ledger]
@@ -46,7 +46,7 @@ pub struct Describe {
     /// Account type; only an issuer can be an asset or expense account
     #[arg(long = "type", group = "change", ignore_case = true, value_enum, value_name = "TYPE")]
     kind: Option<AccountType>,
-    /// Entry to add or replace; KEY= removes the entry (repeatable)
+    /// Metadata entry to add or replace; KEY= without a value removes the entry (repeatable)
     #[arg(long, group = "change", value_name = "KEY=VALUE", value_parser = metadata_entry)]
     metadata: Vec<api::MetadataEntry>,
     #[command(flatten)]
@@ -56,7 +56,7 @@ pub struct Describe {
 /// The options of `account list` that select named accounts.
 #[derive(Debug, Default, PartialEq, clap::Args)]
 pub struct Filter {
-    /// List the named accounts in name order, with their balances; the three filters below imply this
+    /// List the named accounts in name order, with their balances; --prefix, --type and --metadata imply this option
     #[arg(long)]
     named: bool,
     /// List only the account with this name and those below it

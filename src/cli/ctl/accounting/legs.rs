@@ -84,8 +84,8 @@ impl Legs {
     }
 }
 
-/// Parses one amount for each leg of `transaction`, in that leg's asset. Only the assets are used, and they never
-/// change, so a retry sends the same amounts.
+/// Parses one amount for each leg of `transaction`, in that leg's asset. The result depends only on the legs' assets,
+/// which never change, so a retry sends the same amounts.
 pub async fn read_amounts(
     context: &mut Context,
     transaction: &api::TransactionDetails,

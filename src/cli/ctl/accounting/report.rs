@@ -1,7 +1,7 @@
 //! `ctl report`: trial balances and statements.
 //!
-//! Only the first page of a report has its totals or balances. They are copied to the later pages, because they are
-//! printed after the last row.
+//! The API returns a report's totals or balances only with the first page. This module copies them to the later pages,
+//! because it prints them after the last row.
 
 use super::super::account_names::{Account, label};
 use super::super::keys::key_or_id;
@@ -31,7 +31,8 @@ pub struct TrialBalance {
     /// Include only the account with this name and those below it
     #[arg(long, value_name = "NAME")]
     prefix: Option<String>,
-    /// Maximum number of segments in a prefix [default: no limit]
+    /// Maximum number of colon-separated name segments in the prefixes by which accounts are grouped [default: no
+    /// limit]
     #[arg(long, value_parser = clap::value_parser!(u32).range(1..))]
     depth: Option<u32>,
     /// Ignore the events after this sequence number, to reproduce an earlier report
@@ -222,7 +223,8 @@ async fn print_statement(
     }
     let mut columns = STATEMENT_COLUMNS.to_vec();
     if !context.is_for_spreadsheet() {
-        // A table omits the last columns, except for the recorded time if that selected the lines.
+        // A table ends at the `key` column. If the lines were selected by their recorded date, it extends to the
+        // `recorded` column.
         let last = if query.basis() == api::DateBasis::Recorded { "recorded" } else { "key" };
         columns.truncate(columns.iter().take_while(|column| column.heading() != last).count() + 1);
     }

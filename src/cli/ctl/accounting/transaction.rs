@@ -113,7 +113,7 @@ pub struct Annotations {
     /// Id in another system, such as an invoice number
     #[arg(long, default_value = "", hide_default_value = true)]
     reference: String,
-    /// Application-defined entry (repeatable)
+    /// Application-defined metadata entry (repeatable)
     #[arg(long, value_name = "KEY=VALUE", value_parser = metadata_entry)]
     metadata: Vec<api::MetadataEntry>,
     /// Effective date, on which the entry counts in reports [default: the day on which it is recorded]

@@ -9,7 +9,7 @@ use crate::client::api;
 pub struct Part {
     /// The item and its quantity, with the lot that the user specified.
     pub material: api::Material,
-    /// The lots that the part was built in from, each once. Empty if the part is not lot-tracked.
+    /// The lots of this part that went into the products, without duplicates. Empty if the part is not lot-tracked.
     pub sources: Vec<api::BuiltInPart>,
 }
 
@@ -48,7 +48,8 @@ impl Part {
         let is_quarantined = is_product_blocked && !is_released;
         let lot = &self.material.lot;
         if !lot.is_empty() {
-            // Earlier disassemblies may already have recovered all parts of the lots that are not blocked.
+            // If any source lot is blocked, the part must not become available without a release. Even an unblocked
+            // source lot is not a safe target: earlier disassemblies may already have recovered all of its parts.
             let stays_blocked = self.source(lot).is_some_and(is_blocked);
             return match self.sources.iter().find(|source| is_blocked(source)) {
                 Some(blocked) if !(stays_blocked || is_quarantined || is_released) => {
@@ -67,10 +68,11 @@ impl Part {
     }
 }
 
-/// Returns the lots that the ledger takes `quantity` from, or `None` if those that are not blocked hold too little.
+/// Returns the lots that the ledger would take `quantity` from, or `None` if the unblocked lots hold less than that.
 pub fn lots_taken(mut held: Vec<api::Lot>, mut quantity: u64) -> Option<Vec<String>> {
     held.retain(|lot| !lot.expired && !lot.quarantined);
-    // The list is ordered by age, which decides between lots with the same date.
+    // `held` is ordered oldest first and the sort is stable, so the older of two lots with the same expiry date comes
+    // first.
     held.sort_by_key(|lot| lot.expires_day.unwrap_or(i32::MAX));
     let last = held.iter().position(|lot| {
         quantity = quantity.saturating_sub(lot.quantity);

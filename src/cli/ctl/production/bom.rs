@@ -77,11 +77,12 @@ pub struct Define {
     /// First day on which this version is in effect. A product's earliest version also applies before its first day
     #[arg(long, value_parser = day, value_name = "DATE", default_value = "1970-01-01")]
     from: i32,
-    /// Quantity of the product that one run makes
+    /// Quantity of the product that one production run makes; component quantities are per run
     #[arg(long, default_value = "1")]
     makes: String,
-    /// A component and its quantity per run, such as WHEEL=4 or GLUE=0.5,loss=10,setup=1,multiple=0.5,optional; loss is
-    /// in percent (repeatable)
+    /// A component and its quantity per run, such as WHEEL=4 or GLUE=0.5,loss=10,setup=1,multiple=0.5,optional. Here,
+    /// loss is the extra consumption in percent, setup is an extra quantity per order, and multiple rounds the required
+    /// quantity up (repeatable)
     #[arg(long = "line", value_name = "ITEM=QUANTITY[,…]", required = true)]
     lines: Vec<String>,
     /// A by-product and its quantity per run (repeatable)

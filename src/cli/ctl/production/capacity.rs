@@ -19,7 +19,7 @@ pub struct WorkCentre {
     plant: String,
     /// Work centre name, as used in operations
     name: String,
-    /// Capacity in hours per working day; two machines count as twice the hours
+    /// Capacity in hours per working day, summed over the work centre's machines: two machines at 8 hours give 16
     #[arg(long, required_unless_present = "remove")]
     hours: Option<String>,
     /// Capacity on a specific date, which may be a non-working day, such as 2027-01-09=4 (repeatable)

@@ -32,20 +32,24 @@ pub struct Describe {
     /// An additional unit, such as box=12 or sack=25kg (repeatable)
     #[arg(long = "conversion", group = "any_detail", value_name = "UNIT=QUANTITY")]
     conversions: Vec<String>,
-    /// Add or change one additional unit, and keep the others (repeatable)
+    /// Add or change one additional unit, such as box=12, and keep the others (repeatable)
     #[arg(long = "set-conversion", group = "any_detail", value_name = "UNIT=QUANTITY")]
     set_conversions: Vec<String>,
     /// Remove one additional unit (repeatable)
     #[arg(long = "remove-conversion", group = "any_detail", value_name = "UNIT")]
     removed_conversions: Vec<String>,
-    /// A substitute item, such as WHEEL-B, or GLUE-B=3,per=2 if 3 units replace 2 (repeatable, in order of preference)
+    /// A substitute item, such as WHEEL-B, or GLUE-B=3,per=2 if 3 units of GLUE-B replace 2 units of this item
+    /// (repeatable, in order of preference)
     #[arg(long = "substitute", group = "any_detail", value_name = "ITEM[=QUANTITY[,per=QUANTITY]]")]
     substitutes: Vec<String>,
-    /// A supplier, such as 30,code=W-17,lead-days=5,minimum=100,multiple=1box,price=2.50,price=2.10@1000 (repeatable;
-    /// planning uses the first). A price can be per pack: price=21.00/reel or price=4.20/1000
+    /// A supplier's account and terms, such as
+    /// 30,code=W-17,lead-days=5,minimum=100,multiple=1box,price=2.50,price=2.10@1000, where @1000 means from a quantity
+    /// of 1000. A price can be per pack: price=21.00/reel or price=4.20/1000 (repeatable; planning uses the first
+    /// supplier)
     #[arg(long = "supplier", group = "any_detail", value_name = "ACCOUNT[,…]")]
     suppliers: Vec<String>,
-    /// Add one supplier or change the given settings of one, and keep the rest, such as 30,price=2.60 (repeatable)
+    /// Add a supplier, or change only the given terms of an existing supplier, such as 30,price=2.60. The other
+    /// suppliers are kept (repeatable)
     #[arg(long = "set-supplier", group = "any_detail", value_name = "ACCOUNT[,…]")]
     set_suppliers: Vec<String>,
     /// Remove one supplier (repeatable)
@@ -79,7 +83,8 @@ impl Describe {
         !entries.is_empty() || self.without.contains(&list)
     }
 
-    /// Returns the item's units after the options. On a retry, a unit to remove is already missing.
+    /// Returns the item's units with the options applied. On a retry, removing a missing unit is not an error, because
+    /// the first attempt has already removed it.
     fn units(&self, item: api::Item, asset: &api::Asset, is_retry: bool) -> Result<api::Units, CliError> {
         let mut units = items::merge_units(item, self.unit.clone(), self.replaces(List::Conversions));
         for unit in &self.removed_conversions {
@@ -106,7 +111,8 @@ impl Describe {
         Ok(units)
     }
 
-    /// Applies the options to the item's suppliers. On a retry, a supplier to remove is already missing.
+    /// Applies the options to the item's suppliers. On a retry, removing a missing supplier is not an error, because
+    /// the first attempt has already removed it.
     async fn change(
         &self,
         context: &mut Context,
@@ -183,8 +189,8 @@ pub async fn describe(context: &mut Context, args: Describe) -> Result<(), CliEr
     context.execute(args.key, Body::UpdateItem(Box::new(update))).await
 }
 
-/// Gives an item the units and suppliers that an earlier attempt sent, so that a retry includes them even if they
-/// have changed since.
+/// Sets the units and suppliers of `item` to those that an earlier attempt sent. A retry then sends the same lists,
+/// even if the stored item has changed since.
 fn restore_lists(item: &mut api::Item, earlier: api::event::Body) {
     let (describe, exact_prices) = match earlier {
         api::event::Body::ItemDescribed(describe) => (describe, None),

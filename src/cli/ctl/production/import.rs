@@ -26,7 +26,7 @@ pub struct Import {
     /// Plant name, or the id of an existing plant. A plant that does not exist is created with its own accounts
     #[arg(long)]
     plant: String,
-    /// Location of stock whose row names none [default: the plant's first location]
+    /// Location for the stock in rows that specify no location [default: the plant's first location]
     #[arg(long)]
     location: Option<Account>,
     /// Currency of the costs; created with two decimal places if it does not exist
@@ -45,15 +45,15 @@ pub struct Import {
     /// List of items without quantities, such as the output of `item list` (repeatable)
     #[arg(long, value_name = "FILE")]
     items: Vec<PathBuf>,
-    /// Name of the product that a parts list describes. A flat list requires this option. The default name applies only
-    /// to a list with a `times` column, which gives the quantity of each assembly in the product
+    /// Name of the product that a parts list describes. This option is required for a flat list of parts. The default
+    /// name is used only if the list has a `times` column, which gives the quantity of each assembly in the product
     #[arg(long, default_value = DEFAULT_PRODUCT, value_name = "NAME")]
     product: String,
     /// Show what would be created, changed or left unchanged, without changing anything
     #[arg(long)]
     dry_run: bool,
-    /// Column mapping, such as part=Article,quantity=#3, or the name of a saved mapping. An empty heading means that no
-    /// column has the field (repeatable)
+    /// Column mapping by heading or position, such as part=Article,quantity=#3, or the name of a saved mapping. With an
+    /// empty heading, as in price=, the field is not read (repeatable)
     #[arg(long, value_name = "COLUMNS")]
     columns: Vec<String>,
     /// Save the --columns mapping under this name
@@ -68,10 +68,11 @@ pub struct Import {
     /// Lines to ignore, such as 7,12-15, or bom.csv:7 if there are several files (repeatable)
     #[arg(long, value_name = "LINES")]
     skip_rows: Vec<String>,
-    /// Lines to import although they are hidden or struck out, or look like a total or an unplaced part (repeatable)
+    /// Lines to import although they are hidden or struck out, look like a total, or are marked as not placed (DNP)
+    /// (repeatable)
     #[arg(long, value_name = "LINES")]
     keep_rows: Vec<String>,
-    /// Quantity of rows that have none [default: such rows stop the import]
+    /// Quantity to use for rows without a quantity [default: such rows stop the import]
     #[arg(long, value_name = "QUANTITY")]
     missing_quantity: Option<String>,
     /// How to handle rows that have the same name or part number but differ in another column
@@ -98,7 +99,7 @@ pub struct Import {
     /// Count the stock that a file lists under NAME at this location of the plant (repeatable)
     #[arg(long, value_parser = location_pair, value_name = "NAME=ACCOUNT")]
     map_location: Vec<(String, String)>,
-    /// How to handle a location in a stock file that the plant does not have
+    /// How to handle a stock file's location that is not one of the plant's locations
     #[arg(long, value_enum, value_name = "CHOICE")]
     unknown_locations: Option<UnknownLocationsChoice>,
     /// How to handle a supplier that has no account [default: add for a supplier list, skip for other files]

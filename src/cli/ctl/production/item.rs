@@ -13,8 +13,8 @@ use api::lot_rule::Rule;
 pub enum Verb {
     /// Define an item, or change its planning parameters. For an existing item, omitted options are unchanged
     Define(item_define::Define),
-    /// Set an item's name, part number, units, substitutes and suppliers. Omitted options are unchanged; a given list replaces the
-    /// previous one
+    /// Set an item's name, part number, units, substitutes and suppliers. Omitted options leave their values unchanged.
+    /// --conversion, --substitute and --supplier each replace the item's whole list
     Describe(details::Describe),
     /// Show an item
     Get {
@@ -126,8 +126,8 @@ async fn print_costs(context: &mut Context, response: &api::RollUpCostResponse) 
         let mut lot = amount(cost.lot, asset.scale);
         let [mut materials, operations, mut total] =
             [cost.materials, cost.operations, cost.total].map(|it| amount(it, currency.scale));
-        // If an item's cost has more decimal places than its currency, the response states the cost of one million
-        // units, from a rounded unit cost. For a purchased item, print the exact cost of one unit instead.
+        // If an item's cost has more decimal places than its currency, the response gives the cost of one million
+        // units, calculated from a rounded unit cost. For a purchased item, print the exact cost of one unit instead.
         let whole = 10_u64.pow(asset.scale);
         if cost.lot == whole * 10_u64.pow(FINE_PLACES) {
             let item = context.names.item(cost.asset_id).await?;

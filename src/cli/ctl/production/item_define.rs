@@ -42,7 +42,7 @@ pub struct Define {
     /// Order the exact requirement: remove the fixed lot, the minimum and the multiple
     #[arg(long, conflicts_with_all = ["lot_fixed", "lot_minimum", "lot_multiple"])]
     lot_for_lot: bool,
-    /// Safety stock, which planning replenishes in addition to demand
+    /// Safety stock: the quantity that planning keeps in stock in addition to what demand requires
     #[arg(long)]
     safety_stock: Option<String>,
     /// List the item in `inventory reorder` when available plus on-order stock is at or below this level; 0 means no
@@ -132,7 +132,8 @@ pub async fn define(context: &mut Context, args: Define) -> Result<(), CliError>
     let before = earlier.or(existing.as_ref().map(items::definition)).unwrap_or_default();
     let changes = args.changes(&asset, &currency, earlier_rule.or(before.lot_rule))?;
 
-    // The ledger rejects a change to the currency or to lot tracking, which only a definition can express.
+    // `UpdateItem` cannot express a change to the currency or to lot tracking. Such a change is sent as `DefineItem`,
+    // so that the ledger rejects it.
     let keeps_fixed = before.currency_asset_id == currency.asset_id && (before.lot_tracked || !args.lot_tracked);
     if keeps_fixed && earlier.is_none() && has_level_3(context).await? {
         return context.execute(args.key, Body::UpdateItem(Box::new(changes))).await;
@@ -151,7 +152,8 @@ pub async fn define(context: &mut Context, args: Define) -> Result<(), CliError>
     };
     let fine_cost = match changes.standard_cost {
         Some(_) => changes.describe.and_then(|describe| describe.fine_cost),
-        // A definition resets the exact cost, so it is set again. A retry resets nothing.
+        // `DefineItem` clears the exact cost, so set that cost again. A retry is not applied again, so it clears
+        // nothing.
         None => existing.map(|item| item.fine_cost).filter(|cost| *cost > 0 && earlier.is_none()),
     };
     let Some(fine_cost) = fine_cost else {

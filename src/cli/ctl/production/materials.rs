@@ -35,8 +35,8 @@ pub enum Verb {
         #[command(flatten)]
         key: Key,
     },
-    /// Show a work order's actual cost, and compare its materials with the standard for its good units and, while it is
-    /// open, its remaining units
+    /// Show a work order's actual cost, and compare the materials that it used with the standard quantities. The
+    /// standard covers the good units and, while the work order is open, the units that remain to be made
     Cost {
         /// Work order id
         work_order: u64,
@@ -127,7 +127,7 @@ async fn cost(context: &mut Context, work_order_id: u64, fresh: ConsistencyArgs)
 
     let flows = actual.map(|actual| flows(actual).map(|value| amount(value, currency.scale)));
     if context.is_for_spreadsheet() {
-        // A sheet holds one table, so the order's totals extend the last row.
+        // CSV and XLSX output holds only one table, so the work order's totals are extra columns of the last row.
         columns.extend(FLOWS.map(Column::Number));
         if let Some(total) = rows.last_mut() {
             total.extend(flows.unwrap_or_default());
@@ -146,8 +146,9 @@ async fn cost(context: &mut Context, work_order_id: u64, fresh: ConsistencyArgs)
 /// The headings of [`flows`].
 const FLOWS: [&str; 5] = ["work", "other", "products", "scrap", "in progress"];
 
-/// Returns the value that entered a work order apart from its materials, the value that left it, and the rest:
-/// materials + work + other = products + scrap + in progress.
+/// Returns the amounts for the [`FLOWS`] columns: the value added to a work order besides its materials (work, other),
+/// the value that left it (products, scrap), and the remainder (in progress). Materials + work + other = products +
+/// scrap + in progress.
 fn flows(actual: &api::WorkOrderValue) -> [i128; 5] {
     let mut flows = [0, 0, 0, 0, actual.in_progress_value.into()];
     for change in &actual.changes {

@@ -16,7 +16,7 @@ const LOTS_SHOWN: usize = 10;
 
 /// A purchase or a work order, as the source of goods.
 pub struct Source<'a> {
-    /// The id, which is also the sequence at which the history starts.
+    /// The id of the purchase or work order. It is also the sequence number of the event that created it.
     pub id: u64,
     /// `purchase` or `work order`.
     pub noun: &'static str,
@@ -48,7 +48,7 @@ pub async fn choose(
     if let Some(earlier) = earlier_lot(context, key).await? {
         return Ok(if named.is_empty() { earlier } else { named });
     }
-    // No good units move, or the ledger rejects the quantity.
+    // No lot has to be chosen if no good units move, or if the ledger will reject the quantity as too large.
     if quantity == 0 || quantity > total {
         return Ok(named);
     }
@@ -114,7 +114,8 @@ async fn own_lots(context: &mut Context, source: &Source<'_>) -> Result<Quantiti
         }
         return Ok(lots);
     }
-    // A planner may read a plant without its accounts' postings. The node then has to scan the journal.
+    // A planner may be allowed to read a plant but not its accounts' postings. In that case use `Watch`, for which the
+    // node has to scan the journal.
     let filter = api::EventFilter { asset_ids: vec![source.item.asset_id], ..Default::default() };
     let mut watch = context.client.watch(source.id, Some(filter));
     loop {

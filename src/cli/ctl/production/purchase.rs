@@ -88,7 +88,7 @@ pub struct Receive {
     /// is in packs [default: the order's price]
     #[arg(long)]
     price: Option<String>,
-    /// Accept more than 25% above the purchase's quantity
+    /// Accept the receipt even if the total received would exceed the purchase's quantity by more than 25%
     #[arg(long)]
     allow_excess: bool,
     #[command(flatten)]
@@ -153,7 +153,7 @@ async fn receive(context: &mut Context, args: Receive) -> Result<(), CliError> {
     if price.is_some() {
         require_level_3(context, "--price", "a receipt's price").await?;
     }
-    // Earlier levels accept any excess.
+    // Below feature level 3 the ledger accepts any excess, so the flag is not sent.
     let allow_excess = allow_excess && has_level_3(context).await?;
     let terms = api::ReceiptTerms { expires_day, price, allow_excess, delivery_sequence: 0 };
     let terms = receipt_terms(context, &key, item.asset_id, &lot, terms).await?;
@@ -199,7 +199,7 @@ pub async fn fetch(
 }
 
 /// Returns a closed purchase as it was created, for the retry of a command. Returns `None` unless a command with this
-/// key was already applied after that.
+/// key was applied after the purchase was created.
 async fn as_created(context: &Context, key: &Key, purchase_id: u64) -> Result<Option<api::Purchase>, CliError> {
     let earlier = context.earlier_production_result(key).await?.and_then(|result| result.position);
     if earlier.is_none_or(|position| position.sequence <= purchase_id) || purchase_id == 0 {
@@ -216,7 +216,8 @@ async fn as_created(context: &Context, key: &Key, purchase_id: u64) -> Result<Op
 /// Prints purchases as a table. The columns of purchase orders appear only if a purchase has been ordered.
 pub async fn print_purchases(context: &mut Context, purchases: &[api::Purchase]) -> Result<(), CliError> {
     let are_ordered = purchases.iter().any(|purchase| purchase.terms.is_some());
-    // In a spreadsheet, the names were released before the prices, so their columns come first.
+    // In CSV and XLSX output, the name columns precede the price columns, because an earlier release added the names
+    // and existing columns must not move.
     let has_names = are_ordered && context.is_for_spreadsheet();
     if has_names {
         let suppliers = purchases.iter().filter_map(|it| Some(it.terms.as_ref()?.supplier_account_id));

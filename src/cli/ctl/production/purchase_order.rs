@@ -12,8 +12,8 @@ use api::command::Body;
 
 #[derive(Debug, clap::Subcommand)]
 pub enum Verb {
-    /// Place a purchase order with a supplier, for planned or unplanned goods. Each line becomes a purchase. A
-    /// quantity that breaks the supplier's minimum or multiple is accepted with a note
+    /// Place a purchase order with a supplier, for planned or unplanned goods. Each line becomes a purchase. A quantity
+    /// that is below the supplier's minimum or is not a multiple of its order multiple is accepted with a warning
     Order {
         /// Plant name or id
         #[arg(long)]
@@ -132,8 +132,8 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
     }
 }
 
-/// Parses a purchase order line, such as `SHADE=30,due=2027-01-20,price=6.50`. Also returns the price if the line
-/// cannot hold it.
+/// Parses a purchase order line, such as `SHADE=30,due=2027-01-20,price=6.50`. A price that the line's `price` field
+/// cannot represent exactly is returned separately.
 async fn line(
     context: &mut Context,
     text: &str,

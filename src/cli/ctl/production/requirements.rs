@@ -19,7 +19,7 @@ pub struct RequirementsArgs {
     /// Plan to calculate together with all firmed plans; it may be a draft (name or id)
     #[arg(group = "plan_or_plant")]
     plan: Option<String>,
-    /// Calculate only the firmed plans of this plant (name or id)
+    /// Plant whose firmed plans are calculated (name or id). Required unless PLAN is given
     #[arg(long, group = "plan_or_plant")]
     plant: Option<String>,
     /// Planning date: the first day on which work can start or orders can be placed
@@ -36,7 +36,8 @@ pub struct RequirementsArgs {
     /// Length of a time bucket, in days
     #[arg(long, default_value_t = 7)]
     bucket_days: u32,
-    /// Number of time buckets. The last bucket also includes all later requirements, but not later work centre load
+    /// Number of time buckets. Requirements after the last bucket are added to that bucket; work centre load after it
+    /// is left out
     #[arg(long, default_value_t = 26)]
     buckets: u32,
     /// Maximum number of demand sources (pegs) listed per order or bucket
@@ -55,7 +56,7 @@ pub struct WhatIfArgs {
     /// Assume that late open orders are expedited to the date they are needed, instead of ordering more
     #[arg(long)]
     pub expedited: bool,
-    /// Assume that the proposed substitutes are used, instead of buying
+    /// Assume that the proposed substitute items are taken from stock instead of buying the original items
     #[arg(long)]
     pub substituted: bool,
 }

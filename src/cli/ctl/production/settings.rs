@@ -19,7 +19,7 @@ fn is_word(name: &str) -> bool {
 }
 
 /// Splits `name=quantity,key=value,flag` into the name, the quantity and the settings. The name may contain commas and
-/// `=`: the quantity is the first number after a `=` that only settings follow.
+/// `=`: the text is split at the first `=` that is followed by a number and then by nothing but settings.
 pub fn split<'a>(option: &'static str, text: &'a str) -> Result<(&'a str, &'a str, Settings<'a>), CliError> {
     let is_setting = |part: &str| ITEM_SETTINGS.contains(&name_of(part).trim());
     let ends = text.match_indices(',').map(|(at, _)| at).chain([text.len()]);
@@ -29,7 +29,8 @@ pub fn split<'a>(option: &'static str, text: &'a str) -> Result<(&'a str, &'a st
         (!head.rsplit_once(',').is_some_and(|(_, last)| is_setting(last))).then_some((name, quantity, rest))
     });
     let is_plausible = |(name, quantity, rest): &(&str, &str, Option<&str>)| {
-        // After a simple name, a misspelled setting is more likely than the rest of a longer name.
+        // If the name has no comma, accept any word after the quantity as a setting. Such a word is more likely a
+        // misspelled setting than part of an item name that contains `=` and a comma.
         let follows = |part: &str| is_setting(part) || (!name.contains(',') && is_word(name_of(part)));
         quantity.trim_start().starts_with(|first: char| first.is_ascii_digit() || first == '.')
             && rest.is_none_or(|rest| rest.split(',').all(follows))

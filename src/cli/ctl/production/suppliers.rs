@@ -45,7 +45,10 @@ impl Suppliers<'_> {
                         return Err(usage("must be above 0".to_owned()));
                     }
                     if breaks.contains(&from) {
-                        return Err(usage(format!("two prices apply from {}", amount(from, self.item.scale))));
+                        return Err(usage(format!(
+                            "two prices apply from the same quantity, {}",
+                            amount(from, self.item.scale)
+                        )));
                     }
                     breaks.push(from);
                     prices::set_break(supplier, &mut self.exact_prices, from, price, self.item);

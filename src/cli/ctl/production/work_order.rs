@@ -22,7 +22,7 @@ pub enum Verb {
     Release {
         /// Work order id
         work_order: u64,
-        /// Reserve whatever is available instead of all or nothing
+        /// Reserve the materials that are available, even if some are short [default: reserve all or nothing]
         #[arg(long)]
         partial: bool,
         #[command(flatten)]

@@ -129,8 +129,8 @@ class QueryServiceServicer(object):
         raise NotImplementedError('Method not implemented!')
 
     def ListAccounts(self, request, context):
-        """Lists the accounts in creation order. For a caller with roles over name prefixes, the accounts that it may read
-        only through those roles follow the others, in name order.
+        """Lists the accounts in creation order. Accounts that the caller may read only through a role over a name prefix are
+        listed last, in name order.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')

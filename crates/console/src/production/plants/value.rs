@@ -26,7 +26,8 @@ impl PlantValue {
     /// Fetches the values. Returns `None` if that fails, or below feature level 3, where each refresh of the page would
     /// replay the plant's history.
     pub async fn fetch(client: &ApiClient, plant_id: u32) -> Option<Self> {
-        // A period that begins in the future has only the current values, which the node has in memory.
+        // Request a period that begins in the future. The response then has only the current values, which the node has
+        // in memory.
         let request = |moving_average, size, token| pb::ListStockValueRequest {
             plant_id,
             from_time: u64::MAX,
@@ -99,7 +100,7 @@ impl PlantValue {
                 }
             }
             @if self.items.values().any(|value| value.provisional) {
-                p.quiet { "Some values are provisional: the cluster is still carrying them over after an upgrade." }
+                p.quiet { "Some values are provisional: after an upgrade, their average costs are not restored yet." }
             }
         }
     }

@@ -365,8 +365,9 @@ impl<'a> Centres<'a> {
     }
 }
 
-/// Runs through the operations starting on `begin`. `work` returns the end of an operation, given its earliest start.
-/// Returns the order's ready day, counted in the same way as lead times.
+/// Steps through an order's operations, starting on the day `begin`. `work` returns the end of an operation, given its
+/// earliest start. Returns the day on which the order is ready: the first working day that begins at or after the end
+/// of its last operation, including lead days.
 fn run_steps(
     calendar: &Calendar,
     begin: Day,

@@ -8,10 +8,11 @@ use std::ops::Range;
 use super::calendar::{Calendar, Day};
 use crate::command::Capacity;
 
-/// The scheduling horizon: ten years.
+/// The scheduling horizon in days: ten years.
 const HORIZON_DAYS: usize = 3_653;
 
-/// A day and the working time elapsed in it. All work centres start their days at the same time.
+/// A point in working time: a day, and the seconds of working time elapsed on that day. All work centres start their
+/// days at the same time.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) struct Moment {
     pub day: Day,

@@ -1,7 +1,8 @@
 //! The demand of depots: other plants whose stock policies source an item from this plant.
 //!
-//! A depot can announce the same goods twice, by a planned transfer and by a customer order, and one delivery then
-//! consumes both. By any day, the depot's demand is therefore the larger of the two totals, not their sum.
+//! A depot can request the same goods twice, with a planned transfer and with a customer order, and one delivery then
+//! satisfies both. The depot's cumulative demand up to any day is therefore the larger of its transfer total and its
+//! customer order total, not their sum.
 
 use std::collections::BTreeMap;
 
@@ -10,8 +11,8 @@ use crate::ledger::Ledger;
 use crate::rules::Rule;
 
 impl Ledger {
-    /// Reduces the demand lines by the quantities that both a transfer and a customer order of a depot require. The
-    /// line that is due first keeps its quantity.
+    /// Removes double counting from the demand lines: a quantity that a depot requests with both a transfer and a
+    /// customer order is counted once. The line that is due first keeps its quantity, and the later line is reduced.
     pub(super) fn merge_depot_demand(&self, input: &mut RequirementsInput) {
         if !self.has(Rule::TransfersFillOrders) {
             return;

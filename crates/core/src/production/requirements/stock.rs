@@ -1,8 +1,9 @@
 //! The stock that a plan can use, by expiry date.
 //!
-//! A reservation does not refer to a lot. Planning assumes that it gets the first lots to expire among those that are
-//! still usable when its work order starts. Other reservations can be used at any moment, so they get the first lots of
-//! all. A work order is short of any reserved quantity that its location can cover only with lots that expire earlier.
+//! A reservation does not refer to a lot. Planning therefore assigns lots to reservations itself. Reservations that do
+//! not belong to a work order can be used at any moment, so they get the lots that expire first. Each work order then
+//! gets the earliest-expiring lots that are still usable on its start day. If its location can cover part of the
+//! reservation only with lots that expire before that day, the work order has a shortage of that part.
 
 use std::collections::BTreeMap;
 
@@ -26,7 +27,7 @@ pub(super) struct PlantStock {
 pub(super) struct Reservation {
     /// The quantity that expires before the order starts.
     pub lapsed: u64,
-    /// The last day on which all the rest is usable.
+    /// The last day on which the whole rest of the reservation is still usable.
     pub last: Day,
 }
 
@@ -49,7 +50,8 @@ impl Ledger {
             let available = self.stock_without_orders(&locations, item).available().max(0);
             let overflow = |_| RequirementsError::Plan(PlanError::Overflow(item));
             let mut left = i64::try_from(available).map_err(overflow)?.unsigned_abs();
-            // A deficit in another location reduces the stock without a date, and then the lots that expire first.
+            // If a location has a deficit, the plant's total is less than the sum of its lots. The difference is taken
+            // first from the stock without an expiry date, and then from the lots that expire first.
             let lots = dated.remove(&item).into_iter().flatten().rev().map(|(last, quantity)| (Some(last), quantity));
             for (expires, quantity) in lots.chain([(None, u64::MAX)]) {
                 let quantity = Quantity(quantity.min(left));

@@ -13,9 +13,11 @@ use crate::types::{ExactPrice, Quantity};
 pub const VALUE_MAX: i128 = i64::MAX as i128;
 
 /// Returns `value × part ÷ whole`, rounded to the nearest integer with halves away from zero. `part` must not be
-/// negative, and `whole` must be positive. The result saturates, which requires that `part` exceeds `whole`.
+/// negative, and `whole` must be positive. The result saturates on overflow, which is possible only if `part` exceeds
+/// `whole`.
 pub fn share(value: i128, part: i128, whole: i128) -> i128 {
-    // Reducing the ratio to 63 bits keeps the product below in range. It never affects a ratio of two balances.
+    // Shift `part` and `whole` down to 63 bits, so that `rest * part` cannot overflow. Quantities that fit in a balance
+    // have at most 63 bits, so they lose no precision.
     let excess = (i128::BITS - part.max(whole).leading_zeros()).saturating_sub(63);
     let (part, whole) = (part >> excess, (whole >> excess).max(1));
     let (quotient, rest) = (value.abs() / whole, value.abs() % whole);
@@ -35,13 +37,13 @@ pub fn apportion(total: i128, weights: &[i128]) -> Vec<i128> {
 }
 
 impl Valuation {
-    /// Returns a value without goods.
+    /// Returns a valuation with this value and a quantity of zero.
     pub(super) const fn of_value(value: i128) -> Self {
         Self { quantity: 0, value }
     }
 
-    /// Returns goods at a valid price, for at most [`VALUE_MAX`]. `quantity` must fit in a balance and must not be
-    /// negative.
+    /// Values `quantity` at `price`, which must be valid. The value is capped at [`VALUE_MAX`]. `quantity` must fit in
+    /// a balance and must not be negative.
     pub(super) fn at_price(quantity: i128, price: ExactPrice) -> Self {
         Self { quantity, value: price.total(Quantity(quantity as u64)).min(VALUE_MAX as u128) as i128 }
     }
@@ -69,7 +71,8 @@ impl Valuation {
     }
 }
 
-// The sums wrap, because the totals by cause grow with every movement. Their sum, which is what is held, stays exact.
+// Addition wraps on overflow, because the running total of each cause can grow without bound. The sum over all causes
+// is the quantity and value held, which fits in 128 bits, so wrapping leaves that sum exact.
 impl Add for Valuation {
     type Output = Self;
 

@@ -4,7 +4,8 @@ use crate::codec::{numbered, record};
 use crate::event::Valuation;
 use crate::types::{Code, CommandId, Sequence};
 
-/// The maximum number of layers in one list. Beyond it, the oldest two of one kind are merged at their average cost.
+/// The maximum number of layers in one list. If a list would exceed it, the two oldest layers of the same kind are
+/// merged at their average cost.
 const LAYERS_MAX: usize = 16;
 
 const _: () = assert!(LAYERS_MAX >= LayerKind::ALL.len(), "a full list must have two layers of the same kind");
@@ -43,7 +44,8 @@ record! {
 }
 
 record! {
-    /// The references by which a later command can name a movement. The default names none.
+    /// The identifiers by which a later command, such as a reversal or a return, can refer to a movement. The default
+    /// value refers to no movement.
     #[derive(Copy, Default)]
     pub struct Reference {
         /// The event. For a corrected trade, this is the original trade.

@@ -1,7 +1,7 @@
 //! The value of goods that enter, leave or move between plants, other than by trades and work orders.
 //!
-//! Goods that come without a price from an account that they were delivered to are a return. They come back at the cost
-//! that they left with.
+//! If goods arrive without a price from an account to which the item was delivered earlier, they count as a return.
+//! They re-enter stock at the cost of the earlier delivery.
 
 use std::collections::BTreeMap;
 
@@ -171,7 +171,8 @@ impl Ledger {
         }
     }
 
-    /// Moves goods at the sender's average. A reversal moves them back at the cost that they left with.
+    /// Values a movement between two plants at the sending plant's average cost. A reversal moves the goods back at the
+    /// cost of the original movement.
     fn value_between_plants(&mut self, from: StockKey, to: StockKey, movement: Movement) {
         let (Movement { item, quantity, reference, .. }, cause) = (movement, StockCause::Moved);
         let mut goods = Valuation::default();
@@ -187,7 +188,8 @@ impl Ledger {
         }
         goods += self.withdraw(from, cause, quantity - goods.quantity);
         self.receive_priced(to, cause, reference, goods);
-        // Record the cost for a reversal in a separate layer, because a purchase can claim and remove the receipt's.
+        // Record the cost in a separate layer for a later reversal. The receipt's own layer is not enough, because it
+        // is removed if the receipt is assigned to a purchase.
         if reference.transfer.is_some() {
             let sent = DeliveryKey { item, account: movement.to };
             self.production.values.deliveries.update(sent, |list| list.push(LayerKind::Moved, reference, goods));
@@ -248,7 +250,8 @@ impl Ledger {
         self.production.values.receipts.update(key, |list| list.push(LayerKind::Unpriced, reference, goods));
     }
 
-    /// Removes up to `quantity` units of a receipt from those that a purchase can claim, and returns their cost.
+    /// Removes up to `quantity` units of a receipt from the list of receipts that can still be assigned to a purchase.
+    /// Returns the removed units and their cost.
     pub(super) fn forget_receipt(&mut self, key: StockKey, receipt: Reference, quantity: i128) -> Valuation {
         let rank = |layer: &Layer| receipt.matches(layer.reference).then_some(0);
         self.production.values.receipts.update(key, |list| list.take(quantity, rank))
@@ -273,8 +276,8 @@ impl Ledger {
         }
     }
 
-    /// Returns the price of a purchase. One that was not ordered has the list price of the supplier that sent the
-    /// goods, or else of the item's first supplier.
+    /// Returns the price of a purchase. A purchase that was ordered from a supplier has its agreed price. Any other
+    /// purchase uses the list price of `sender`, or that of the item's first supplier if `sender` is `None`.
     fn price_of(&self, purchase: &Purchase, sender: Option<AccountId>) -> Option<ExactPrice> {
         if self.purchase_terms(purchase.id).is_some() {
             return self.purchase_price(purchase.id);
@@ -283,15 +286,17 @@ impl Ledger {
         self.list_price(purchase.item, supplier, purchase.quantity)
     }
 
-    /// Remembers the cost of received goods for a return to the supplier, which requires an ordered purchase.
+    /// Remembers the cost of received goods, for a later return to the supplier. Does nothing unless the purchase was
+    /// ordered from a supplier, because only such a purchase can be returned.
     fn add_to_purchase(&mut self, purchase: &Purchase, receipt: Reference, goods: Valuation) {
         if self.purchase_terms(purchase.id).is_some() {
             self.production.values.purchases.update(purchase.id, |list| list.push(LayerKind::Priced, receipt, goods));
         }
     }
 
-    /// Assigns receipts to a purchase whose goods arrived earlier, newest first. Receipts without a price come first,
-    /// and get the purchase's price. The others keep their own, unless the command states a price.
+    /// Assigns earlier stock receipts to a purchase whose goods were already in stock when the purchase was received.
+    /// Receipts without a price are taken first, and the newest first within each group. They are revalued at the
+    /// purchase's price. Receipts with a price keep it, unless the command states a price.
     pub(super) fn price_earlier_receipts(&mut self, record: RecordView<'_>, received: &PurchaseReceived) {
         let purchase = &received.purchase;
         let key = StockKey { plant: purchase.plant, item: purchase.item };

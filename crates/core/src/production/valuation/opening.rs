@@ -1,8 +1,9 @@
 //! Stock that enters the valuation without a posting.
 //!
 //! This happens when the feature level is raised, when an account becomes a location, and when an asset becomes an
-//! item. The stock is opened at standard cost. After a raise that value is provisional: the moving average of the
-//! earlier history is in the journal, which only the server can read, and arrives with [`CarryOverValue`].
+//! item. Such stock is *opened*: it gets an opening value at standard cost. If the cause is a raised feature level,
+//! that value is provisional. The correct moving average depends on the earlier history in the journal, which only the
+//! server can read. The server computes it and submits it in a [`CarryOverValue`] command.
 
 use std::collections::BTreeMap;
 
@@ -102,8 +103,8 @@ impl Ledger {
         }
     }
 
-    /// Opens an order's materials at the standard cost of their issues. The share that finished units used is not work
-    /// in progress, but it is remembered for returns and reversed completions.
+    /// Sets the opening value of an order's issued materials to their standard cost at the time of issue. The share
+    /// that finished units used is not work in progress, but it is remembered for returns and reversed completions.
     fn open_work_order(&mut self, slot: Slot) {
         let (order, lines) = (self.production.work_orders.entries[slot].order, self.lines_of(slot));
         let values = &mut self.production.values;

@@ -58,8 +58,9 @@ impl WorkOrder {
         StockKey { plant: self.plant, item: self.product }
     }
 
-    /// Returns the quantity of a component that `units` units use, and the quantity issued. Both are multiplied by the
-    /// order's quantity, because a unit can use a fraction. A backflush consumes whole quantities.
+    /// Returns the quantity of a component that `units` units of the product use, and the quantity issued. One unit can
+    /// use a fraction of a component, so both results are multiplied by the order's quantity to keep them integers. If
+    /// the order backflushes, the used quantity is first rounded up to a whole number.
     pub(super) fn usage(&self, line: &Requirement, units: u64) -> (i128, i128) {
         let (quantity, exact) = (u128::from(self.quantity.0), u128::from(line.required.0) * u128::from(units));
         let used = if self.backflush { exact.next_multiple_of(quantity) } else { exact };
@@ -165,7 +166,9 @@ impl Values {
         });
         let (keys, taken): (Vec<_>, Vec<_>) =
             self.inputs_of(order.id).map(|(key, input)| (key, input.total.value - input.in_progress)).unzip();
-        // Rounding a share of a value beyond 63 bits can leave a difference, which stays written off.
+        // Move the cost of the undone units back to work in progress, but no more than the total that the order's
+        // finished units took from the inputs. For values beyond 63 bits, rounding can make the cost of the undone
+        // units exceed that total. The excess stays written off.
         let returned = (made.value + scrapped.value).min(taken.iter().sum());
         let mut restored = 0;
         for ((key, part), most) in keys.into_iter().zip(apportion(returned, &taken)).zip(&taken) {

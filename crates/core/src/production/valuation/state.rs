@@ -51,7 +51,8 @@ tagged! {
     /// The key of a stored part of the valuation state.
     #[derive(Copy, PartialOrd, Ord)]
     pub enum ValueKey {
-        /// The event with which the valuation began. The key holds the whole value.
+        /// The sequence of the event with which the valuation began. The sequence is in the key, and the stored value
+        /// is only a placeholder.
         1 => Since(Sequence),
         /// A running total.
         2 => Total(TotalKey),
@@ -59,7 +60,7 @@ tagged! {
         3 => Stock(StockKey),
         /// The opening stock of an item, while its value is provisional.
         4 => Provisional(StockKey),
-        /// The recent receipts of an item that no purchase has claimed.
+        /// The recent receipts of an item that have not been assigned to a purchase.
         5 => Receipts(StockKey),
         /// The recent deliveries of an item to an account, including transfers from other plants.
         6 => Deliveries(DeliveryKey),

@@ -1,7 +1,7 @@
 //! The moving average of one item in one plant.
 //!
-//! A value has the sign of its quantity: empty stock has no value, and positive stock never has a negative value. A
-//! cost that the stock cannot carry under this rule belongs to goods that have already left, and is booked as
+//! A value has the sign of its quantity: empty stock has no value, and positive stock never has a negative value. If a
+//! change in cost would break this rule, the excess belongs to goods that have already left, and is booked as
 //! [`StockCause::Corrected`].
 
 use super::arithmetic::{VALUE_MAX, share};
@@ -18,7 +18,8 @@ record! {
     pub struct Stock {
         /// The quantity and the value.
         pub held: Valuation,
-        /// The last known average: the stock just before it ran out, or the receipt that exactly covered negative stock.
+        /// The quantity and value that give the last known average cost: either the stock just before it ran out, or
+        /// the receipt that brought negative stock back to exactly zero.
         pub last: Valuation,
         /// The range of unit costs since the stock last ran out.
         pub costs: Option<CostRange>,

@@ -1,8 +1,9 @@
 //! The value of goods that are bought and sold, and of cancelled and corrected trades.
 //!
-//! A purchase in the item's currency enters at its notional, without fees. A sale leaves at the average cost, so a trade
-//! between two plants changes the total value by the seller's margin. A purchase in another currency has no usable
-//! price, and enters at the buyer's own average. The buyer never receives the seller's cost, which would reveal it.
+//! A purchase in the item's currency enters at its notional, without fees. A sale leaves at the average cost, so a
+//! trade between two plants changes the total value by the seller's margin. A purchase in another currency has no
+//! usable price, and enters at the buyer's own average. The buying plant never takes over the selling plant's cost,
+//! because its stock value would then reveal that cost.
 
 use super::layers::Reference;
 use super::movements::Movement;
@@ -88,8 +89,8 @@ impl Ledger {
         self.receive_priced(key, TRADED, reference, new);
     }
 
-    /// Assigns the goods of the record's last trade before `event`, if there is one, to the purchase that its order is
-    /// linked to. No later command can then claim them.
+    /// Finds the record's last trade before `event`, if there is one, and assigns its goods to the purchase that the
+    /// buy order is linked to. No later command can then assign these goods to another purchase.
     pub(super) fn claim_trade(&mut self, record: RecordView<'_>, event: Sequence, received: &PurchaseReceived) {
         let mut earlier = (record.sequence.0..event.0).rev().map(Sequence);
         if let Some(trade) = earlier.find(|&at| matches!(record.event(at), Some((EventBody::Trade(_), _)))) {

@@ -44,7 +44,7 @@ type Kind = fn(&mut Generator, &mut Rng, &Fold) -> Vec<String>;
 pub struct Generator {
     pub names: Names,
     has_releases: bool,
-    /// The kinds of step in this history. Leaving some out makes the others meet more often.
+    /// The kinds of step in this history. Leaving some out makes the others interact more often.
     kinds: Vec<Kind>,
     today: i32,
     labels: u32,

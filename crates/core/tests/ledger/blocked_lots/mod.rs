@@ -28,7 +28,8 @@ use tracker::{Escape, Tracker};
 /// The maximum number of steps per history.
 const STEPS_MAX: usize = 120;
 
-/// The ways in which blocked units get a new lot number or date. Each was an escape at feature level 2.
+/// The ways in which blocked units get a new lot number or expiry date. At feature level 2, each of them made the units
+/// available without a release.
 const PATHS: [&str; 13] = [
     "made from an expired lot",
     "made from a blocked lot",

@@ -33,14 +33,14 @@ fn escape<T>(path: &'static str, detail: impl std::fmt::Debug) -> Result<T, Esca
 struct Unit {
     asset: AssetId,
     lot: Code,
-    /// How the unit came from a blocked lot, until its own lot is released.
+    /// If the unit came from a blocked lot, a description of how. Cleared when the unit's own lot is released.
     taint: Option<&'static str>,
     /// Whether the unit's lot was released for the work order that holds the unit.
     is_accepted: bool,
     was_released: bool,
 }
 
-/// The explicit state of a lot.
+/// A lot's own expiry date and block, regardless of where its units came from.
 #[derive(Debug, Clone, Copy, Default)]
 struct Status {
     expires: Option<Day>,
@@ -62,7 +62,8 @@ struct Contents {
 struct Holding {
     balance: i64,
     in_stock: Vec<Unit>,
-    /// The units that an issuer received, or that covered a deficit. They can come back without their number.
+    /// The units that an issuer received, or that covered a negative balance. The ledger stores no lot for them, so
+    /// they can come back without their lot number.
     absorbed: Vec<Unit>,
 }
 
@@ -73,7 +74,7 @@ enum Supply {
     New(Option<&'static str>),
     /// The units of a completion, with the taints of the product and of the by-products.
     Made(AssetId, Option<&'static str>, Option<&'static str>),
-    /// The units may be any that the sender absorbed, and arrive by this path.
+    /// The units may be any of the sender's `absorbed` units. The text describes how they came back.
     Unknown(&'static str),
     /// The command specified the number.
     Named,
@@ -112,7 +113,7 @@ impl Tracker {
         }
     }
 
-    /// Checks that the ledger blocks every blocked unit, and that no location has promised one.
+    /// Checks that the ledger blocks every blocked unit, and that no location has reserved a blocked unit.
     pub fn check(&self, ledger: &Ledger) -> Result<(), Escape> {
         for (&(account, asset), holding) in &self.holdings {
             let blocked = holding.in_stock.iter().filter_map(|unit| Some((block_of(&self.lots, unit)?, unit)));
@@ -218,7 +219,8 @@ impl Tracker {
         for moved in moves {
             for unit in self.send(moved, supply, may_be_blocked, fold)? {
                 self.coverage.see_if(unit.was_released && !may_be_blocked, "released and delivered");
-                // A supplier is trusted not to deliver unblocked goods again that were returned to it.
+                // Stop tracking unblocked units that are returned to a supplier: the supplier is trusted not to deliver
+                // them again.
                 if !matches!(command, Some(Body::ReturnPurchase(_))) || block_of(&self.lots, &unit).is_some() {
                     self.put(moved.to, unit, fold);
                 }
@@ -248,7 +250,8 @@ impl Tracker {
             _ if is_part && self.is_product_blocked => Supply::New(Some("recovered from a blocked lot")),
             _ if lot.is_some() => Supply::Named,
             _ if is_part => Supply::Unknown("recovered without a number"),
-            // A receipt with terms but without a lot number has a price.
+            // A `ReceiveGoods` without a lot number must have a price, so its goods are newly bought, like those of a
+            // purchase.
             Some(Body::ReceivePurchase(_) | Body::ReceiveGoods(_)) if !is_from_scrap => Supply::New(None),
             _ if is_difference && self.has_blocked(to, asset, None) => Supply::New(Some("found next to blocked stock")),
             _ if is_difference => Supply::Unknown("found without a number"),

@@ -29,7 +29,8 @@ fn outcome(case: &Case, priority_before: Option<Sequence>) -> (&'static str, Opt
         EventBody::Trade(trade) if trade.taker == id => Some(("take", None)),
         EventBody::Trade(trade) if trade.maker == id => Some(("make", None)),
         EventBody::AuctionCalled(_) => Some(("auction", None)),
-        // For a new order, the table shows what the triggered order then does.
+        // Report `trigger` only for an order that was already open. For a new order, the table shows what the order
+        // does after it is triggered.
         EventBody::OrderTriggered(it) if it.order == id && priority_before.is_some() => Some(("trigger", None)),
         EventBody::OrderCancelled(it) if it.order == id => match it.reason {
             CancelReason::Expired => Some(("expire", None)),

@@ -85,7 +85,8 @@ impl Venue {
         self.bench.ledger = Bench::restored_from(&self.bench).ledger;
     }
 
-    /// Sends a command that may be rejected. Returns the id that it gives to an order.
+    /// Sends a command that may be rejected. Returns the sequence of its record, which is the order id if it placed an
+    /// order.
     pub fn send(&mut self, body: Body) -> OrderId {
         self.propose(self.bench.ledger.time(), vec![body]);
         OrderId(self.bench.records.last().unwrap().sequence.0)

@@ -23,7 +23,8 @@ struct MarketBands {
     widths: PriceBands,
     last_price: Option<Price>,
     operator_price: Option<Price>,
-    /// The trades since the operator's price that still stand, by their original event.
+    /// The trades that were made after the operator set the reference price and are not cancelled, each identified by
+    /// the sequence of its original event.
     later_trades: BTreeSet<u64>,
     static_reference: Option<Price>,
     doublings: u32,
@@ -80,7 +81,8 @@ impl Bands {
             check_not_blocked(taker, &range, fold);
             counters.see("band breach");
         }
-        // A close during a suspension resets the doublings without an event, so a doubled range is only an upper bound.
+        // If the market closes while it is suspended, the ledger resets doubled bands to their normal width without an
+        // event. While the bands are doubled here, the ledger's range may therefore be narrower.
         for (id, bands) in self.0.iter().filter(|(id, _)| !fold.venue.delisted.contains(id)) {
             let (own, reported) = (bands.range(fold.markets[id].0.tick), ledger.band_range(*id).unwrap_or(UNBOUNDED));
             let is_within = bands.doublings > 0 && own.start() <= reported.start() && own.end() >= reported.end();
@@ -150,7 +152,8 @@ fn check_trade(trade: &Trade, Matching { range, taker }: &Matching, fold: &Fold,
     }
 }
 
-/// Asserts that an order that breached the bands has no price inside them in common with any resting order.
+/// Asserts that an order that breached the bands could not have traded with any resting order at a price inside the
+/// bands.
 fn check_not_blocked(taker: OrderId, range: &RangeInclusive<Price>, fold: &Fold) {
     let taker = &fold.orders[&taker];
     let limit = taker.pricing.limit().unwrap_or(Price(u64::MAX));

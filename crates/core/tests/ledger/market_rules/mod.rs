@@ -1,4 +1,4 @@
-//! The invariants of trading, over generated sequences in which the trading features meet.
+//! The invariants of trading, over generated sequences in which the trading features interact.
 //!
 //! The checks use only the events, the fold and the ledger's queries, and never the reference model. The fold itself
 //! checks delivery versus payment, the effect of a trade cancellation, and the price of every trailing stop.
@@ -99,7 +99,7 @@ impl Audit {
         reads::check_order_lists(&bench.ledger, fold);
         bands.check(records, fold, &bench.ledger, counters);
         limits.check(records, fold, counters);
-        // The indication is known only for the state before the first record.
+        // The indicative auction result was taken before the proposal, so compare it only with the first record.
         for (market, indication) in indicated {
             check_indication(&records[..records.len().min(1)], market, indication, counters);
         }

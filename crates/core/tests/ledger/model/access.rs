@@ -278,7 +278,8 @@ impl Model {
         (!self.access.may(self.caller, role, over)).then_some(Right { role, over })
     }
 
-    /// A report requires the consent of each side that it speaks for. An operator may speak for both, and may set fees.
+    /// Reporting a trade requires the trader role over each side on whose behalf it is reported. An operator may report
+    /// for both sides, and only an operator may set fees.
     fn missing_for_report(&self, report: &ReportTrade) -> Option<Right> {
         let operator = self.missing_right(Role::Operator, Over::Market(report.market));
         let [buyer, seller] =
@@ -290,7 +291,8 @@ impl Model {
         }
     }
 
-    /// Ending a report or a trade requires the operator role over its market, which the denial does not reveal.
+    /// Ending a report or a trade requires the operator role over its market. The denial names the role over everything
+    /// instead, so that it does not reveal the market.
     fn missing_for_trade(&self, terms: Option<TradeTerms>) -> Option<Right> {
         let missing = self.missing_right(Role::Operator, terms.map_or(Over::Everything, |it| Over::Market(it.market)));
         missing.map(|right| Right { over: Over::Everything, ..right })
@@ -309,7 +311,8 @@ impl Model {
         legs.iter().filter(|leg| !is_payee(leg)).find_map(|leg| self.missing_for_payment(leg.debit, leg.credit))
     }
 
-    /// A refund requires the trader role over each account that pays back, or over all payees if none does.
+    /// A refund requires the trader role over each account that pays money back. If no leg refunds anything, it
+    /// requires the role over all payees of the original transaction.
     fn missing_for_refund(&self, reverse: &ReverseTransaction) -> Option<Right> {
         let Some(original) = self.transactions.get(&reverse.original) else {
             return self.missing_for_resource(Role::Trader, None);

@@ -158,14 +158,16 @@ impl Model {
             } else if common.is_some() && self.is_too_good_for_limit(&sell, common, buy.shown.min(sell.shown)) {
                 self.cancel(sell.id, CancelReason::PositionLimit, events);
             } else if common.is_some() || self.level < VENUE_RULES {
-                // The older price rule ignores self-trade prevention, so a pair may not accept the auction price.
+                // Below `VENUE_RULES`, the auction price ignores self-trade prevention, so it may be outside the limits
+                // of this pair of orders.
                 self.cross(&pair, common.unwrap_or(limit(&pair[0])), events);
             } else if limit(&buy) < *range.start() {
                 self.cancel(sell.id, CancelReason::PriceBand, events);
             } else if limit(&sell) > *range.end() || range.is_empty() {
                 self.cancel(buy.id, CancelReason::PriceBand, events);
             } else {
-                // An order that the price relied on was cancelled.
+                // An order from which the auction price was calculated has been cancelled, so calculate the price
+                // again.
                 price = self.announce_price(market, &range, events);
             }
         }

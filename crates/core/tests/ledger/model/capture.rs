@@ -240,7 +240,8 @@ impl Model {
         rejections.extend(price.filter(|price| !price.0.is_multiple_of(tick.0)).map(|_| Rejection::PriceNotOnTick));
         let changes = self.cancellation(trade.terms, self.corrected(&trade.terms, cancel)).concat();
         for &(account, asset, _) in &changes {
-            // Only the net effect must be affordable, except that lots must exist before they can move.
+            // The account needs funds only for the net change. For a lot-tracked asset it needs all its debits, because
+            // lots must exist before they can move.
             let is_tracked = self.is_tracked(asset);
             let own = changes.iter().filter(|it| (it.0, it.1) == (account, asset) && (it.2 < 0 || !is_tracked));
             let mut shortage = Vec::new();

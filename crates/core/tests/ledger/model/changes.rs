@@ -120,7 +120,7 @@ impl Model {
         self.cancel_timers.remove(&account);
         self.cancel_timers.extend(at.map(|at| (account, at)));
         let mut events = vec![EventBody::CancelAllSet(CancelAllSet { account, at })];
-        // Disabling the switch also disables the cancel-on-disconnect timer that covers all orders.
+        // Disabling the dead man's switch also disables the cancel-on-disconnect timer that covers all orders.
         if at.is_none() && self.session_timers.contains_key(&(account, SessionId(0))) {
             events.push(self.set_session_timer(account, SessionId(0), 0));
         }

@@ -91,7 +91,8 @@ impl Model {
         parts.is_empty() || self.boms_of(asset).any(fits)
     }
 
-    /// Returns the components of `units` of one version. Phantoms are rounded up, and other components down.
+    /// Returns the components that `units` of a product contain according to one BOM version. The quantities of
+    /// phantoms are rounded up, and those of other components down.
     fn components(&self, bom: &DefineBom, units: u64) -> Parts {
         let of = |component: AssetId| {
             let lines = bom.lines.iter().filter(|line| line.component == component);
@@ -105,7 +106,8 @@ impl Model {
         self.item(asset).is_some_and(|item| item.phantom)
     }
 
-    /// Replaces the highest phantom by the most that any of its versions contains, until no phantom is left.
+    /// Returns the components of `units` of a product, with phantoms expanded from the top level down. For each
+    /// component of a phantom, it takes the largest quantity in any version of the phantom's BOM.
     fn contents_by_bom(&self, bom: &DefineBom, units: u64) -> Parts {
         let mut parts = self.components(bom, units);
         while let Some(&phantom) = parts.keys().filter(|it| self.is_phantom(**it)).max_by_key(|it| self.height(**it)) {
@@ -119,7 +121,8 @@ impl Model {
         parts
     }
 
-    /// Returns the parts that an allowance covers neither directly nor as substitutes.
+    /// Returns the parts whose quantity exceeds `allowance`, after the unused allowance of each item has been applied
+    /// to its substitutes.
     fn uncovered(&self, parts: Parts, allowance: Parts) -> Vec<AssetId> {
         let of = |parts: &Parts, item: &AssetId| parts.get(item).copied().unwrap_or(0);
         let mut excess: Parts =
@@ -158,7 +161,8 @@ impl Model {
         on_average.chain(added).collect()
     }
 
-    /// Remembers the substitute of an accepted change, or what it adds to the remaining units of a started order.
+    /// Records the effect of an accepted material change: the substitute that it uses, or the material that it adds to
+    /// the remaining units of a started order.
     pub(super) fn remember_change(&mut self, &ChangeMaterials { work_order, component, change }: &ChangeMaterials) {
         let OpenOrder { order, lines, .. } = self.open(work_order).expect("checked").clone();
         let before: u64 = lines.iter().filter(|line| line.component == component).map(|line| line.required.0).sum();

@@ -46,7 +46,7 @@ impl Model {
         self.exact_prices.extend(update.exact_prices.clone().map(|prices| (asset, prices)));
         let mut events = vec![EventBody::ItemUpdated(Box::new(update.clone()))];
         let mut describe = update.describe.clone();
-        // Each step numbers its own event from `sequence`.
+        // Each part of the update derives its event's number from `self.sequence`, so advance it for each part.
         let start = self.sequence;
         if after != before || kept != fraction {
             self.sequence += 1;

@@ -20,7 +20,8 @@ impl Model {
         if order.new.side == Side::Buy { market.base } else { market.quote }
     }
 
-    /// Returns what a quantity of an order adds to a position. A sell is valued at the best of its prices and `price`.
+    /// Returns the amount that `quantity` of an order adds to its account's position in the asset that it receives. A
+    /// sell's proceeds use the highest of its limit, its stop leg's limit and `price`.
     fn proceeds(&self, order: &Order, price: Option<Price>, quantity: i128) -> i128 {
         let (_, unit) = self.terms_of(order);
         let price = order.limit().max(order.terms.stop_leg.and_then(Pricing::limit)).max(price).unwrap_or_default();
@@ -41,7 +42,7 @@ impl Model {
             && exceeds(limit, self.balance(account, asset).posted + ordered.chain(reported).sum::<i128>() + increase)
     }
 
-    /// Rejects an acquisition other than by an order.
+    /// Rejects an increase of a balance that would exceed the position limit. Orders are checked separately.
     pub(super) fn check_position(
         &self,
         account: AccountId,
@@ -53,7 +54,8 @@ impl Model {
         rejections.extend(is_exceeded.then_some(Rejection::AboveTradingLimit));
     }
 
-    /// Returns whether a price above an open sell's limit would take its account beyond a position limit.
+    /// Returns whether an open sell would exceed its account's position limit by trading at `price`, because that price
+    /// brings in more than the order's limit price would.
     pub(super) fn is_too_good_for_limit(&self, order: &Order, price: Option<Price>, quantity: i128) -> bool {
         let increase = self.proceeds(order, price, quantity) - self.proceeds(order, None, quantity);
         let is_listed = self.orders.iter().any(|other| other.id == order.id);

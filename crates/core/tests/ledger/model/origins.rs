@@ -1,4 +1,4 @@
-//! Models the propagation of blocks to goods that get a new lot number.
+//! Models how a lot's block (expiry or quarantine) passes to goods that come from the lot and get a new lot number.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -33,7 +33,7 @@ pub struct Origins {
     /// Whether the next event returns unblocked goods to their supplier.
     pub is_clean_return: bool,
     pub released: BTreeSet<(WorkOrderId, AssetId, Code)>,
-    /// Each product, a component that an ended order consumed beyond the BOM, that quantity, and the order's units.
+    /// The material that ended orders consumed beyond their BOM, as (product, component, quantity, units of the order).
     pub contents: Vec<(AssetId, AssetId, u64, u64)>,
     /// The last substitution of each item by each substitute.
     pub substitutes: BTreeMap<(AssetId, AssetId), Substitute>,
@@ -66,7 +66,7 @@ impl Model {
         self.blocked(account, asset) > 0 || self.plant_of(account).is_some() && self.has_blocked_lots(asset)
     }
 
-    /// Returns the reason to quarantine the units of a debit that no lot covers.
+    /// Returns the reason, if any, to quarantine the new lot that is created when a debit exceeds the account's lots.
     pub(super) fn reason_for_new_lot(&self, debit: &Movement, is_named: bool) -> Option<&'static str> {
         let is_issuer = self.accounts[&debit.account].issuer;
         let is_suspect = match self.origins.next.filter(|_| is_issuer) {
@@ -141,7 +141,8 @@ impl Model {
         self.level >= LOT_RULES && blocked.any(|lot| !self.origins.released.contains(&lot))
     }
 
-    /// Rejects an output of a blocked order that has no lot to quarantine.
+    /// Rejects an output that is not lot-tracked if the order holds a blocked lot, because such an output cannot be
+    /// quarantined.
     pub(super) fn check_output(&self, open: &OpenOrder, asset: AssetId, rejections: &mut Vec<Rejection>) {
         rejections.extend((!self.is_tracked(asset) && self.is_blocked_order(open)).then_some(Rejection::SourceBlocked));
     }

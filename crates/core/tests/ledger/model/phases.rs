@@ -78,7 +78,7 @@ impl Model {
         rejections.extend(self.control(market).resumes_in.map(|_| Rejection::MarketSuspended));
     }
 
-    /// Returns the latest end of a closing auction that is already overdue.
+    /// If the end of the closing auction is being delayed, returns the latest time at which the auction ends.
     pub(super) fn delayed_close(&self, market: MarketId) -> Option<Timestamp> {
         self.control(market).end.filter(|end| end.phase == Phase::Closed).map(|end| end.until)
     }

@@ -43,7 +43,8 @@ impl Order {
         }
     }
 
-    /// Updates the stop after the cancellation of a trade in the order's market, which leaves the last price `last`.
+    /// Updates the stop after a trade at the price `cancelled` was cancelled in the order's market. `last` is the
+    /// market's last price afterwards.
     pub(super) fn forget_trade(&mut self, cancelled: Price, last: Option<Price>) {
         let lost_best = self.best == Some(cancelled) && last != Some(cancelled);
         if !lost_best && (self.reached.is_none() || last.is_some_and(|last| self.is_reached_by(last))) {
@@ -125,7 +126,8 @@ impl Model {
     fn trigger_next(&mut self, events: &mut Vec<EventBody>) -> bool {
         let ready = self.orders.iter().filter(|it| it.reached.is_some() && self.trades(it.new.market));
         let Some(id) = ready.min_by_key(|it| (it.reached, it.id)).map(|it| it.id) else {
-            // Under the older rule, the other stops wait for another trade.
+            // Below `VENUE_RULES`, stops that were reached but could not be triggered must be reached again by another
+            // trade.
             self.orders.iter_mut().filter(|_| self.level < VENUE_RULES).for_each(|order| order.reached = None);
             return false;
         };

@@ -258,8 +258,8 @@ impl Model {
         }
     }
 
-    /// Executes an order on a copy. The order is not fillable if any quantity is left open or removed, or if it meets a
-    /// seller's position limit.
+    /// Returns whether an order would be filled completely, by executing it on a copy of the model. It would not if any
+    /// quantity is left open or removed, or if a seller's position limit cancels an order during the matching.
     pub(super) fn can_fill(&self, order: &Order) -> bool {
         let (mut copy, mut tried, mut events) = (self.clone(), order.clone(), Vec::new());
         copy.hold(&mut tried);

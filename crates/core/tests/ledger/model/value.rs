@@ -1,5 +1,5 @@
-//! The events that the model takes from the core instead of predicting them: blocked stock and changes in value. They
-//! only advance its sequence. The fold and the tests in `value` check their content.
+//! The events that the model copies from the core instead of predicting them: blocked stock and changes in value. The
+//! model needs them to keep its sequence numbers in step. The fold and the tests in `value` check their content.
 
 use counterfoil_core::Rejection;
 use counterfoil_core::command::{Revaluation, RevalueStock};

@@ -219,7 +219,8 @@ impl<'a> Checker<'a> {
         }
     }
 
-    /// Returns the size of one order that covers `need`, and grows by whole multiples as long as it stays within `fill`.
+    /// Returns the size of one order that covers `need`, increased in steps of the lot rule's multiple for as long as
+    /// it does not exceed `fill`.
     fn filling(&self, item: &Item, need: u128, fill: u128) -> u128 {
         let step = match item.lot {
             LotRule::LotForLot => 1,

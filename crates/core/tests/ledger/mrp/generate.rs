@@ -110,7 +110,8 @@ impl<'a> CaseBuilder<'a> {
         let count = self.rng.between(1, 3);
         let lines = (0..count).map(|_| self.line(index)).collect();
         let by_products = if self.rng.chance(40) {
-            // The last item is the least likely to be a component, which would stop it from counting as supply.
+            // Favour the last item, which is the least likely to be a component of this product. A by-product that is
+            // also a component does not count as supply.
             let item = if self.rng.chance(50) { self.ids[self.ids.len() - 1] } else { self.below(index) };
             self.by_products.push(item);
             vec![ByProduct { item, quantity: self.quantity(3) }]

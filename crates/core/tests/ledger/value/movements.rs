@@ -7,10 +7,11 @@ use counterfoil_core::types::{Code, CommandId, Sequence};
 
 use super::oracle::take;
 
-/// The ledger keeps this many movements apart, and merges older ones. The oracle does not predict merged costs.
+/// The ledger stores this many recent movements separately, and merges older ones. The oracle does not predict merged
+/// costs.
 const RECENT: usize = 16;
 
-/// The names of a movement: its event, and its transfer or its transaction and leg.
+/// The ways to identify a movement: by its event's sequence, and by its transfer's id or its transaction's id and leg.
 pub type Name = (Option<Sequence>, Option<(CommandId, u16)>);
 
 #[derive(Clone, Copy, PartialEq)]

@@ -171,7 +171,7 @@ impl Oracle {
         let (Receipt::Stock(it), Some(event)) = (&receive.receipt, receive.terms.delivery) else { return };
         let named = self.deliveries().filter(|of| (of.0, of.1, of.2) == (it.asset, it.from, event));
         let delivered: u64 = named.map(|of| of.3).sum();
-        // Goods from a location are moved, not returned.
+        // Goods that come from a plant's location count as a stock transfer, never as the return of a delivery.
         let is_known = key_of(fold, it.from, it.asset).is_none() && delivered >= it.quantity.0;
         match record.events[0].body {
             EventBody::Rejected(Rejection::UnknownDelivery) => {
@@ -193,7 +193,8 @@ impl Oracle {
         self.stock.get(&key).copied().unwrap_or_default()
     }
 
-    /// Allows a correction, which is for goods that have already left.
+    /// Allows a `Corrected` change of any amount. Such a change adjusts the cost of goods that have already left the
+    /// stock.
     pub fn allow_correction(&mut self, key: Key) {
         self.expect(key, ValueStage::Stock, Corrected, None);
         self.corrected.insert(key);
@@ -217,7 +218,7 @@ impl Oracle {
         self.expect(key, ValueStage::Stock, cause, Some(change.value));
     }
 
-    /// Predicts that goods leave at the cost that they came with.
+    /// Predicts that goods leave the stock at the cost at which they were received.
     pub fn send_back(&mut self, key: Key, cause: StockCause, goods: Valuation) {
         if goods.quantity > 0 {
             self.change(key, cause, -goods);
@@ -225,7 +226,8 @@ impl Oracle {
         }
     }
 
-    /// Predicts a late cost for `quantity` units. It needs no correction if the stock can carry all of it.
+    /// Predicts an additional cost of `value` for `quantity` units that were received earlier. The part that the
+    /// remaining stock cannot absorb is predicted as a `Corrected` change.
     pub fn reprice(&mut self, key: Key, cause: StockCause, quantity: i128, value: i128) {
         let held = self.held(key);
         let carried = if quantity > 0 { rounded(value, held.quantity.clamp(0, quantity), quantity) } else { 0 };

@@ -38,7 +38,8 @@ pub const CASES: &[&str] = &[
 pub struct OrderCost {
     /// The material that was issued and not returned.
     issued: BTreeMap<AssetId, Valuation>,
-    /// The material that no unit has used yet. Its quantity is multiplied by the order's quantity.
+    /// The issued material that no finished unit has used yet. Quantities are stored multiplied by the order's
+    /// quantity, so that one unit's share is a whole number.
     materials: BTreeMap<AssetId, Valuation>,
     /// The unfinished units that have passed through each operation.
     operations: BTreeMap<u32, Valuation>,
@@ -62,7 +63,7 @@ impl Oracle {
         self.orders.entry(order.id).or_default()
     }
 
-    /// Predicts the work in progress at the raise of the feature level.
+    /// Predicts the initial work in progress of the open orders when the feature level is raised.
     pub(super) fn open_orders(&mut self, fold: &Fold) {
         for open in fold.production.orders.values() {
             let (order, mut most) = (&open.order, 0);
@@ -183,7 +184,8 @@ impl Oracle {
         self.add_by_products(order, &it.by_products);
     }
 
-    /// Returns the cost of units that finish after `last_operation`, if the order is regular.
+    /// Returns the cost of `units` that finish after `last_operation`, or `None` if the oracle no longer predicts this
+    /// order's cost, for example after a return.
     fn finish(&mut self, order: &WorkOrder, units: i128, last_operation: u32, fold: &Fold) -> Option<i128> {
         let cost = self.cost(order);
         let mut value = 0;

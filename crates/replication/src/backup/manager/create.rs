@@ -32,7 +32,8 @@ impl BackupManager {
         let snapshots = self.shared.replica.shared.apply.snapshots().clone();
         let image = self.blocking(control, move |_, _| Ok(snapshots.send_latest()?)).await?;
         let end = self.point().await.map_err(|error| BackupError::NotCaughtUp { reason: error.to_string() })?;
-        // Nothing else retains the entries that follow the first backup.
+        // The next backup will need the entries after this one's end. Normally they are retained from the end of an
+        // existing backup. If there is no such backup yet, this job must retain them itself.
         let keep_from = parents.newest().is_none().then(|| LogIndex(end.position.index.0 + 1));
         let log = RaftLog { log: self.shared.replica.shared.log.clone(), guard, keep_from };
         let job = move |manager: &Self, control: &Control| {
@@ -74,7 +75,8 @@ impl BackupManager {
         Ok(Point { position, sequence: applied.sequence, digest, feature_level })
     }
 
-    /// Writes a backup. An incremental backup becomes a differential one if its data is unavailable.
+    /// Writes a backup. If an incremental backup needs log entries that were purged, or records from an archive that is
+    /// unavailable, writes a differential backup instead.
     fn write(&self, origin: &Origin<'_>, spec: BackupSpec<'_>, control: &Control) -> Result<Manifest, BackupError> {
         let ManagerInner { options, replica, .. } = self.shared.as_ref();
         let id = spec.id.clone();
@@ -90,8 +92,8 @@ impl BackupManager {
         if made.is_err() {
             self.manager_state().abandoned.insert(id);
         }
-        // Stop the node if its own files are corrupt. It cannot create backups until the next startup has repaired the
-        // files from other nodes.
+        // If the node's own files are corrupt, it cannot create backups until a restart has repaired the files from
+        // other nodes. So stop the node, unless it is the only member.
         if let Err(BackupError::Store(error @ StoreError::Corrupt { .. })) = &made
             && replica.status().members.len() > 1
         {

@@ -39,8 +39,9 @@ impl ManagerState {
         self.findings.values().map(|(_, finding)| finding.clone()).collect()
     }
 
-    /// Returns the first log entry that the next backup needs. A backup that is not verified yet counts only if there
-    /// is no verified one, because incremental backups do not wait for its verification.
+    /// Returns the first log entry that the next backup needs: the entry after the newest verified backup or, if none
+    /// is verified, after the newest backup. A newer, unverified backup is ignored because an incremental backup does
+    /// not wait for its verification, and builds on the verified backup instead.
     pub fn next_backup_start(&self) -> Option<LogIndex> {
         let is_verified = |id: &str| self.findings.get(id).is_some_and(|(_, finding)| finding.problem.is_none());
         let verified = self.catalogue.backups.iter().rfind(|manifest| is_verified(&manifest.id));

@@ -14,7 +14,8 @@ impl BackupManager {
     /// its job is still running or was interrupted. If such a backup were corrupt, a new backup built on it would pass
     /// verification but could not be restored.
     ///
-    /// The incremental lane checks only incremental backups. It omits the others and leaves them to the long lane.
+    /// In the incremental lane, only incremental backups are checked here. An unchecked full or differential backup is
+    /// left out of the result, and the long lane checks it.
     pub(super) fn verified_backups(&self, lane: Lane, control: &Control) -> Result<Catalogue, BackupError> {
         let catalogue = self.read_catalogue()?;
         let (mut checked, mut corrupt) = (catalogue.clone(), Vec::new());
@@ -39,8 +40,8 @@ impl BackupManager {
         Ok(checked.restorable(|id| corrupt.contains(&id)))
     }
 
-    /// Queues a check if the long lane is idle. A busy lane is usually checking this backup already; otherwise a later
-    /// incremental backup queues the check.
+    /// Queues a check of the backup `id` if the long lane is idle. If that lane is busy, it is usually checking this
+    /// backup already. If it is busy with another job, a later incremental backup calls this function again.
     fn check_later(&self, id: &str) {
         let jobs = self.shared.replica.backup_jobs();
         if jobs.current(Lane::Long).is_none() {
@@ -72,7 +73,7 @@ impl BackupManager {
                 let catalogue = self.read_catalogue()?;
                 catalogue.find(id).ok_or_else(unknown)?;
                 let kept = match (depth, manifest.kind) {
-                    // A survey reads all backups, which would delay the next incremental backup.
+                    // Skip `survey` here: it reads all backups, which would delay the next incremental backup.
                     (Depth::Parts, Kind::Incremental) => self.last_restorable_without(&catalogue, id),
                     _ => self.survey(&catalogue, control)?,
                 };

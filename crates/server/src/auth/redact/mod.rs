@@ -2,10 +2,10 @@
 //! handler does not compile.
 //!
 //! **The rule: all data has owners, and a caller sees exactly the data for which it may read at least one owner,
-//! through every interface.** A posting, a balance, an order and a side of a trade belong to their account. A
-//! transfer, a leg of a transaction, a trade report and a stock movement belong to both accounts, a work order, a plan
-//! and a purchase to their plant, and the result of a command to its sender. The `owners` module has the table for
-//! events.
+//! through every interface.** A posting, a balance, an order and a side of a trade belong to their account. A transfer,
+//! a leg of a transaction, a trade report and a stock movement belong to both of their accounts. A work order, a plan
+//! and a purchase belong to their plant. The result of a command belongs to its sender. The `owners` module has the
+//! table for events.
 //!
 //! Lists and streams omit an item that is wholly invisible, and a lookup of it returns `NOT_FOUND`. In an item that is
 //! partly visible, each hidden value is cleared and marked as hidden. Filters and page tokens depend only on visible

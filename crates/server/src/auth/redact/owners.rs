@@ -1,5 +1,6 @@
-//! Lists the accounts, markets and plants whose readers may see each kind of event, and the id and sender of each
-//! command. `Watch`, `ListPostings` and `GetTransfer` share these tables, so they cannot disagree.
+//! Defines the owners (accounts, markets and plants) of each kind of event, and of each command's id and sender. A
+//! caller sees the data if it may read one of the owners. `Watch`, `ListPostings` and `GetTransfer` share these tables,
+//! so they cannot disagree.
 
 use super::viewer::{Owner, Viewer};
 use counterfoil_core::Record;
@@ -50,8 +51,8 @@ pub(super) fn book_trade_market(body: &EventBody) -> Option<MarketId> {
     }
 }
 
-/// Returns the accounts that know the id and the annotations of a record's command: both accounts of a new transfer,
-/// and those of every leg of a transaction.
+/// Returns the accounts whose readers may see the id and the annotations of a record's command: both accounts of a new
+/// transfer, or the accounts of every leg of a transaction.
 fn parties(record: &Record) -> impl Iterator<Item = Owner> {
     let is_payment = record.origin.is_some_and(|origin| origin.key.scope == Scope::Transfer);
     let bodies = record.events.iter().map(|event| &event.body).filter(move |_| is_payment);
@@ -66,7 +67,7 @@ fn acted_for(record: &Record) -> Option<Owner> {
     match key.scope {
         Scope::Admin => None,
         Scope::Trading => Some(Owner::Account(key.account)),
-        // Either side may send a command for a transaction, so only its sender is known.
+        // Either party may send a command for a transaction, so the record does not show for which account it was sent.
         Scope::Transfer if record.events.first().is_some_and(|event| event.body.transaction().is_some()) => None,
         // The debit account's posting is always the first.
         Scope::Transfer => record.postings.first().map(|debit| Owner::Account(debit.account)),
@@ -84,7 +85,8 @@ fn acted_for(record: &Record) -> Option<Owner> {
     }
 }
 
-/// Returns whether an event only adds to the others, and so does not show for whom the command was sent.
+/// Returns whether an event only adds details to other events of its record. Such an event does not show for which
+/// account or plant the command was sent.
 fn is_supplement(body: &EventBody) -> bool {
     use EventBody as Event;
     matches!(
@@ -207,8 +209,8 @@ pub(super) fn owners(record: &Record, body: &EventBody, postings: &[Posting]) ->
         Event::StockRevalued(it) => vec![Plant(it.plant)],
         Event::ValueCarriedOver(it) => vec![Plant(it.plant)],
 
-        // These events have no owner, so only readers of everything see them: a lot can pass through any account, a
-        // fee tier's rates are the terms of other accounts, and changes of access control belong to the audit trail.
+        // These events have no owner, so only readers of everything see them: a lot can pass through any account, a fee
+        // tier reveals the rates that other accounts pay, and changes of access control belong to the audit trail.
         Event::FeeTierSet(_)
         | Event::LotSet(_)
         | Event::LotExpired(_)

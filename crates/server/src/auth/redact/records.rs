@@ -40,7 +40,8 @@ impl Viewer {
                     match owner {
                         Owner::Location(_) if reads_any_plant => has_locations = true,
                         Owner::Plan(id) if reads_any_plant => plans.extend([id]),
-                        // The transfer may be archived, so look it up only if the event is not visible anyway.
+                        // Looking up the transfer may read the archive, so skip the lookup if the caller may already
+                        // read the event through another owner.
                         Owner::Payee(id, at) if !self.reads_event(record, body, postings) => {
                             transfers.extend([(id, at)])
                         }
@@ -52,7 +53,7 @@ impl Viewer {
         if has_locations || !plans.is_empty() {
             let find = move |ledger: &Ledger| {
                 self.find_locations(ledger);
-                // The creation of an open plan may be archived, so prefer the state.
+                // Take an open plan's plant from the state, because the event that created the plan may be archived.
                 self.plans = plans.iter().filter_map(|id| Some((*id, ledger.plan(*id)?.plant))).collect();
                 plans.retain(|id| !self.plans.contains_key(id));
                 (self, plans)
@@ -114,8 +115,8 @@ impl<'a> RedactedRecord<'a> {
             let postings: Vec<Posting> = all.iter().filter(|it| viewer.reads_account(it.account.0)).copied().collect();
             let is_visible = viewer.reads_event(record, body, all);
             if is_visible || !postings.is_empty() {
-                // A reader of the market already sees this trade in the market data, so its body may be shown. In this
-                // stream, such a reader gets only the trades that explain a visible posting, such as a fee.
+                // A reader of the market already sees this trade in the market data, so the body may be shown. But this
+                // stream includes the trade only if the reader may also see one of its postings, such as a fee.
                 let is_market_data = book_trade_market(body).is_some_and(|market| viewer.reads(Owner::Market(market)));
                 let body = (is_visible || is_market_data).then_some(body);
                 events.push(RedactedEvent { sequence, body, postings, knows_counterparties });

@@ -2,8 +2,8 @@
 
 use counterfoil_proto::v1 as pb;
 
-/// Hides each side of a book trade that the caller may not read. The order id is hidden too, because it would link
-/// trades.
+/// Hides each side of a book trade that the caller may not read. The order id is hidden too, because it would show
+/// which trades belong to the same order.
 pub(super) fn redact_trade(trade: &mut pb::Trade, reads: impl Fn(u64) -> bool) {
     if !reads(trade.maker_account_id) {
         (trade.maker_account_id, trade.maker_order_id, trade.maker_fee, trade.maker_open) = (0, 0, 0, 0);

@@ -20,7 +20,8 @@ pub enum Owner {
     Plant(PlantId),
     /// The sender of a command.
     Principal(PrincipalId),
-    /// An account and, if it is a stock location, its plant. Requires [`Viewer::find_locations`].
+    /// An account and, if it is a stock location, its plant. Call [`Viewer::find_locations`] before checking this
+    /// owner.
     Location(AccountId),
     /// The plant of a plan. Requires [`Viewer::plans`].
     Plan(PlanId),

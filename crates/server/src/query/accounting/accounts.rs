@@ -1,7 +1,7 @@
 //! Lists of accounts by name prefix, type and metadata.
 //!
-//! Lists in name order come from the state. A search by metadata uses the index, which has an entry for each time that
-//! an account was described with a value. Only the entry of the account's current description counts.
+//! Lists in name order come from the state. A search by metadata uses the index, which gets an entry for each metadata
+//! value whenever an account's description is set. Entries from the account's earlier descriptions are ignored.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -167,8 +167,9 @@ impl AccountQuery {
         Ok(Some(self.page.sized(self.page.size + 1).pick(sorted.into_iter().map(|it| (it.0, it))).0))
     }
 
-    /// Keeps the descriptions that are current, match and may be read. An account that was described again after event
-    /// `last` is kept too, because the search does not reach its new entry in the index.
+    /// Keeps the candidates that are an account's current description, if the account matches the filters and the
+    /// caller may read it. If the account's description changed after event `last`, the older candidate is kept,
+    /// because the search ends at `last` and will not find the new index entry.
     fn select_current(
         &self,
         ledger: &Ledger,

@@ -29,7 +29,7 @@ use counterfoil_store::index::HistoryKey;
 /// A search in progress.
 #[derive(Debug)]
 struct Search {
-    /// The history that lists the candidates.
+    /// The index key under which the candidate records are listed.
     key: HistoryKey,
     /// Empty for any reference.
     reference: String,
@@ -45,7 +45,7 @@ struct Step {
     /// The cursor of each transaction.
     cursors: Vec<Cursor>,
     transactions: Vec<pb::TransactionDetails>,
-    /// The last candidate that was read, unless the history has ended.
+    /// The last candidate that was read, or `None` if there are no more candidates.
     end: Option<Cursor>,
     events_read: usize,
     /// Whether the step may have ended early because of the archive.
@@ -96,7 +96,8 @@ impl Queries {
                 }
             }
             events_read += step.events_read;
-            // The token of a short page would reveal hidden transactions, so a restricted caller's search continues.
+            // If the caller may not read everything, continue the search instead of returning a short page, whose token
+            // would reveal hidden transactions.
             let is_exhausted = (events_read >= LIST_EVENTS_MAX || step.is_partial) && search.viewer.reads_everything();
             if is_full || is_exhausted || step.end.is_none() {
                 return Ok(page.fill(found.into_iter(), step.end));
@@ -130,8 +131,9 @@ impl Search {
         Ok(Step { end, events_read: events.events_read(), is_partial: reading.is_partial(), ..step })
     }
 
-    /// Returns the transaction of the record at `sequence` and the event that entered it, if the caller may read it and
-    /// this is its first match.
+    /// Returns the id of the transaction that the record at `sequence` belongs to, and the event that created that
+    /// transaction. Returns `None` unless the caller may read the transaction and this is the first of its records that
+    /// matches.
     fn listed_at(
         &self,
         events: &mut EventReader<'_>,

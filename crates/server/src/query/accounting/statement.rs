@@ -1,7 +1,8 @@
 //! Account statements.
 //!
 //! A statement is never held in memory as a whole. Each page follows the account's posting chains, and merges them with
-//! the entries that have a date of their own. Only those entries are read in advance and cached.
+//! the *dated* entries: those whose effective date differs from the day on which they were recorded. Only the dated
+//! entries are read in advance and cached.
 
 mod corrections;
 mod lines;
@@ -81,7 +82,7 @@ impl StatementQuery {
     }
 }
 
-/// The position of an event in a statement: by its date on the statement's basis, and then by its sequence.
+/// The position of an event in a statement: by date (effective or recorded, as requested), and then by sequence.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 struct LineKey {
     day: Day,

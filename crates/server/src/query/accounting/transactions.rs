@@ -65,7 +65,8 @@ impl Queries {
     }
 }
 
-/// Returns the record of the latest event in a history of the transaction that was entered at the start of `range`.
+/// Returns the record of a transaction's latest event under one index key. `range` must start at the event that created
+/// the transaction.
 pub(super) fn latest_record<'a>(
     events: &'a mut EventReader<'_>,
     key: fn(CommandId) -> HistoryKey,
@@ -89,8 +90,9 @@ pub(super) fn reads_leg(viewer: &Viewer, leg: &LegChanged) -> bool {
     viewer.reads_account(leg.debit.0) || viewer.reads_account(leg.credit.0)
 }
 
-/// Returns the transaction that was entered at the start of `range`, as of its end and without the names of its
-/// accounts. Returns `None` if that command is not a transaction, or if the caller may read none of it.
+/// Returns the transaction that was created at the start of `range`, in its state at the end of `range` and without
+/// account names. Returns `None` if the command at the start is not a transaction, or if the caller may read none of
+/// its legs.
 pub(super) fn details(
     events: &mut EventReader<'_>,
     id: CommandId,
@@ -225,7 +227,8 @@ fn change(
             amounts[index] = unsigned(changed.amount);
         }
     }
-    // A write-off can void a transaction, and the parties may not know that command.
+    // A stock write-off can void a transaction. The parties to the transaction may not be allowed to read that
+    // command's id and text.
     let origin = record.origin.filter(|_| kind != Some(LegChange::Expired) && !viewer.hidden_origin(record).command_id);
     let pb::Annotations { memo, reference, metadata, .. } =
         origin.and(view.annotations()).map(wire_accounting::annotations).unwrap_or_default();

@@ -1,8 +1,9 @@
 //! Trial balances.
 //!
-//! The balances are copied from the live state in chunks while writes continue, and then taken back to the report's
-//! sequence with the journal. A report by effective date is the report by recorded date, plus the later records that
-//! are dated within it, minus the earlier records that are dated after it.
+//! The balances are copied from the live state in chunks while writes continue, and then rolled back to the report's
+//! sequence by using the journal. A report by effective date starts from the report by recorded date. It adds the
+//! records that were recorded after the report's last day but are dated on or before it, and subtracts the records that
+//! were recorded by that day but are dated after it.
 
 mod rows;
 mod scope;
@@ -30,7 +31,8 @@ use counterfoil_proto::v1 as pb;
 use rows::{Layout, Report, Row};
 use scope::{Scope, Selection, StateCopy};
 
-/// The maximum number of accounts whose dated records are looked up separately.
+/// The maximum number of accounts for which backdated and postdated records are looked up per account. With more
+/// accounts, the index of the whole ledger is scanned.
 const DATED_ACCOUNTS_MAX: usize = 1_000;
 
 /// Everything that determines a report. It is the cache key: each page derives the scope from the caller's current
@@ -84,7 +86,7 @@ impl Queries {
         if let Some(report) = self.reports.get(key) {
             return Ok(report);
         }
-        // Acquire the permit first, so that no copy of the state occupies memory while it waits.
+        // Acquire the permit before copying the state, so that a waiting request does not hold a copy in memory.
         let permit = self.calculations.clone().acquire_owned().await.map_err(|_| ApiError::ShuttingDown)?;
         let StateCopy { balances, labels } = StateCopy::read(&self.reads, &key.scope, key.selection).await?;
         let key = key.clone();

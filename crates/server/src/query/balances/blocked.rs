@@ -35,7 +35,8 @@ pub(super) fn blocked_at(
         };
         for moved in moved.moves.iter().rev().filter(|moved| moved.asset == today.asset) {
             if moved.to == today.account {
-                // The subtraction saturates, because units that covered a negative balance never joined a lot.
+                // Saturate, because the lot may have received fewer units than were moved: units that offset a negative
+                // balance are not added to any lot.
                 let held = lots.entry(moved.counted_to.unwrap_or(moved.lot)).or_default();
                 *held = held.saturating_sub(moved.quantity.0);
             }

@@ -2,7 +2,7 @@
 //!
 //! Positions are a fold over the account's trades, in which a cancelled trade is skipped and a correction replaces its
 //! original. The fold leaves checkpoints in a cache. A query continues from the latest checkpoint that is valid for it,
-//! so a cancellation costs only the trades since the checkpoint before its original.
+//! so after a cancellation it rereads only the trades since the last checkpoint before the cancelled trade.
 
 mod average_cost;
 #[cfg(test)]
@@ -160,7 +160,8 @@ impl Queries {
             let cache = self.positions.clone();
             let events_max = if permit.is_some() { usize::MAX } else { EVENTS_WITHOUT_PERMIT_MAX };
             let read = move |reading: &HistoryReader| {
-                // The state has the current price of a market whose last trade is archived.
+                // For current positions, search only local events for a market's last price. If the last trade is
+                // archived, the price comes from the state instead.
                 let (prices_from, last) = match at_time {
                     0 => (reading.first_local(), now),
                     time => (Sequence(1), reading.last_before(Timestamp(time), now)?),

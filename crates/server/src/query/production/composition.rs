@@ -1,7 +1,8 @@
 //! The parts that work orders built into a product, rebuilt from the orders' events.
 //!
 //! A work order's history is divided into runs: the units that it made between two changes to its materials. The units
-//! of a run contain their share of the requirement without the BOM's allowances, but never more than was issued.
+//! of a run are assumed to contain their proportional share of each required component, excluding the BOM's allowances
+//! for loss, set-up and rounding. They never contain more than was issued.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -282,7 +283,8 @@ impl OrderHistory {
                 let required = quantity_of(&run.required, component);
                 let built = built.entry(component).or_default();
                 let due = share(allowances.net(component, required).saturating_sub(*built), units, remaining);
-                // Material beyond the requirement counts only when no unit is left that could still use it.
+                // Material that was issued beyond the requirement counts as built in only once the order has no units
+                // left to make.
                 let excess = if done >= ordered { issued.saturating_sub(share(required, done, ordered)) } else { 0 };
                 let used = due.saturating_add(excess).min(issued - *built);
                 *built += used;
@@ -349,7 +351,8 @@ impl Allowances {
         Self { planned, allowed }
     }
 
-    /// Returns the part of a requirement that the products contain. A reduced requirement loses its allowance first.
+    /// Returns the part of a requirement that ends up in the products, which excludes the allowance. If the requirement
+    /// was reduced, the reduction is taken from the allowance first.
     fn net(&self, component: AssetId, required: u64) -> u64 {
         let planned = quantity_of(&self.planned, component).max(required);
         planned.saturating_sub(quantity_of(&self.allowed, component)).min(required)

@@ -114,7 +114,8 @@ fn recalled(lot: &pb::TracedLot, account_roles: &AccountRoles) -> pb::RecalledLo
     }
 }
 
-/// Adds each lot's current status, and the quantities that the open ones among `orders` hold.
+/// Adds each lot's current status, and the quantities of the recalled lots that were issued to those work orders in
+/// `orders` that still have units to make.
 fn with_state(
     ledger: &Ledger,
     mut response: pb::GetRecallResponse,

@@ -43,7 +43,7 @@ impl Queries {
     ) -> Result<pb::GetRequirementsResponse, ApiError> {
         let consistency = request::consistency(wire.consistency.as_ref())?;
         let mrp_request = mrp_request(&wire)?;
-        // Acquire the permit first, so that no copy of the state occupies memory while it waits.
+        // Acquire the permit before copying the state, so that a waiting request does not hold a copy in memory.
         let permit = self.calculations.clone().acquire_owned().await.map_err(|_| ApiError::ShuttingDown)?;
         let view = mrp_request.view.clone();
         let state_read =

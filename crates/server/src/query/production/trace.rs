@@ -143,7 +143,8 @@ impl<'a> Trace<'a> {
             }
             for lot in next {
                 let key = (lot.asset, lot.number);
-                // A lot is traced again if the new link makes more of its history count.
+                // Trace a lot again if the new link reaches it earlier (later, in a backward trace), because more of
+                // the lot's links then count.
                 if visited.get(&key).is_none_or(|before| !self.counts(*before, lot.reached)) {
                     visited.insert(key, lot.reached);
                     waiting.push_back(lot);

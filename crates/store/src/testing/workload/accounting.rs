@@ -1,4 +1,5 @@
-//! Accounting workload. A cycle of entries opens an account, and takes a payment and a hold through their lives.
+//! Accounting workload. Each cycle of entries opens an account, and takes a payment and a hold through their
+//! lifecycles.
 
 use super::{ACCOUNTS, ISSUER, MONEY, SHARE, plain};
 use counterfoil_core::command::{
@@ -81,7 +82,8 @@ fn open(name: AccountName, cycle: u64) -> Body {
     })
 }
 
-/// Names an existing account. The length of its metadata varies, so that stored pieces are added and removed.
+/// Names an existing account. The length of its metadata varies, so that the state records that store the metadata are
+/// added and removed.
 fn describe(account: AccountId, cycle: u64) -> Body {
     let name = AccountName::new(&format!("merchants:m{account}"));
     let metadata = metadata(&"x".repeat(cycle as usize % 3 * 100));

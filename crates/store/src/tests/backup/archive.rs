@@ -18,7 +18,7 @@ use counterfoil_core::types::Term;
 /// The number of workload entries that fill at least one segment.
 const ROUND: u64 = 150;
 
-/// The key window of the test that forgets ids.
+/// The key window in the test in which old command ids expire.
 const KEY_WINDOW_SECONDS: u32 = 86_400;
 
 fn disk() -> Disk {

@@ -1,5 +1,5 @@
-//! A cancellation must find its trade and the market's last price in the same proposal, in memory and on disk, and
-//! after a restart, a snapshot transfer and a restore.
+//! A trade cancellation must find its trade and the market's last price wherever they are stored: in the same proposal,
+//! in memory or on disk. It must also find them after a restart, a snapshot transfer and a restore.
 
 use super::*;
 use crate::tests::transfer::send;

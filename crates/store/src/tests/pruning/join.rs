@@ -1,4 +1,4 @@
-//! Snapshot transfers from a node that has pruned the records that the receiver is missing. Neither has an archive.
+//! Snapshot transfers in which the sender has pruned records that the receiver is missing. Neither node has an archive.
 
 use super::*;
 use crate::index::RunName;
@@ -6,7 +6,7 @@ use crate::log::SEGMENT_BYTES_MIN;
 use crate::repair::{self, CorruptionReport, RepairHistory, Scope};
 use crate::snapshot::{Inbox, Incoming};
 
-/// The last entry of a receiver that was down for long.
+/// The last log entry of a receiver that has been down for a long time.
 const BEHIND: u64 = 150;
 
 /// A change to the bytes of a run in transit. Returns whether the run is sent at all.

@@ -119,7 +119,7 @@ impl Files {
         files
     }
 
-    /// Returns the directory of a stopped node that has pruned all that it may at [`LATE`].
+    /// Returns the directory of a stopped node that has applied the log up to [`LATE`] and pruned as far as possible.
     fn pruned() -> Self {
         static PRUNED: LazyLock<(SimDisk, PathBuf, BTreeMap<PathBuf, Vec<u8>>)> = LazyLock::new(|| {
             let files = Files::at(LATE);
@@ -167,9 +167,9 @@ impl Files {
         Alone::open_with(self.path(), small(self.disk(), archive))
     }
 
-    /// Runs `work` on a copy of the directory for each of its disk operations in turn, with a crash after that
-    /// operation. `check` receives the copy and whether `work` succeeded, which it does in the last round. `prepare`
-    /// runs before the operations are counted.
+    /// Runs `work` repeatedly, each time on a new copy of the directory, and simulates a power failure one disk
+    /// operation later in each round. `check` receives the copy and whether `work` succeeded. The first round in which
+    /// it succeeds is the last. The disk operations of `prepare`, which runs before `work`, are not counted.
     fn crash_at_every_step<T>(
         &self,
         prepare: impl Fn(&mut Alone) -> T,

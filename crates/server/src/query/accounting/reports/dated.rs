@@ -16,7 +16,8 @@ const INDEX_STEP: usize = 65_536;
 const GAP_EVENTS_MAX: u64 = 64;
 /// The maximum number of records per journal read.
 const RUN_RECORDS_MAX: usize = 1_024;
-/// The bytes allowed for each further record of a read. A small read decompresses only part of a journal block.
+/// The byte budget of a journal read for each record after the first. It is small, because a small read decompresses
+/// only part of a journal block.
 const RECORD_BYTES: usize = 512;
 
 /// Scans the backdated records in a range. It may omit those that follow event `end` and are dated after `through`.
@@ -40,7 +41,8 @@ pub fn postdated(reading: &HistoryReader, account: Option<AccountId>, last: Sequ
         .skipping(is_earlier)
 }
 
-/// Visits the records that a forward scan lists by their first events.
+/// Reads the records whose first sequences `scan` yields, and passes each to `visit`. The scan must be in ascending
+/// order.
 pub fn for_each_record(
     reading: &HistoryReader,
     mut scan: Scan<'_>,

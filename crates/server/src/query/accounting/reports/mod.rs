@@ -57,8 +57,8 @@ pub(super) fn name_at(ledger: &Ledger, account: AccountId, at: Sequence) -> Opti
     ledger.profile(account).filter(|profile| profile.named_at <= at)?.description.name.as_ref()
 }
 
-/// Converts a sum to the type of its response field. Entries in date order can add up to more than the ledger ever
-/// held, because it checks balances in recorded order.
+/// Converts a sum to the type of its response field, or fails if it does not fit. The ledger checks balances for
+/// overflow in recorded order, so a sum by effective date can exceed any balance that the ledger ever held.
 pub(super) fn narrow<T: TryFrom<i128>>(sum: i128) -> Result<T, ApiError> {
     let message =
         || format!("the report has an amount of {sum}, which does not fit in 64 bits; use the recorded basis");

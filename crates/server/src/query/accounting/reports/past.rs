@@ -9,7 +9,8 @@ use counterfoil_core::event::Posting;
 use counterfoil_core::ledger::records::Balance;
 use counterfoil_core::types::Sequence;
 
-/// The cost of a seek in a balance's chain, as a number of sequentially scanned events.
+/// The cost of a seek in a balance's chain of postings, expressed as the number of events that a sequential scan reads
+/// in the same time.
 const SEEK_EVENTS: u64 = 200;
 /// The maximum number of records and bytes per journal read.
 const STEP_RECORDS_MAX: usize = 4_096;

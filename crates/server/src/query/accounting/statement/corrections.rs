@@ -1,7 +1,8 @@
 //! The difference between an account's balances by effective date and by recorded date.
 //!
-//! An entry with a date of its own leaves the statement on the day on which it was recorded, and enters it on its
-//! effective date. The correction at any point of the statement is the sum of those steps up to that point.
+//! A backdated or postdated entry causes two steps: its amount is subtracted on the day on which it was recorded, and
+//! added on its effective date. The correction at any point of the statement is the sum of those steps up to that
+//! point.
 
 use std::collections::BTreeMap;
 
@@ -27,8 +28,8 @@ pub struct Corrections {
 struct AssetCorrections {
     /// The correction at the start of the period.
     opening: i128,
-    /// The steps within the period, in order, each with the correction after it. While the steps are being collected,
-    /// each has its own amount instead.
+    /// The steps within the period, in order, each with the total correction after that step. While the steps are still
+    /// being collected, each holds only its own amount.
     steps: Vec<(LineKey, i128)>,
 }
 
@@ -43,7 +44,7 @@ impl Corrections {
         Ok(false)
     }
 
-    /// Reads the account's dated records.
+    /// Reads the account's backdated and postdated records.
     pub fn load(reading: &HistoryReader, query: &StatementQuery) -> Result<Self, ReadFault> {
         let mut corrections = Self::default();
         for scan in histories(reading, query)? {
@@ -61,7 +62,8 @@ impl Corrections {
         Ok(corrections)
     }
 
-    /// Adds the entries of a dated record. Each of its events is a leg, which posts to an account at most once.
+    /// Adds the entries of a backdated or postdated record. Each event with postings is a leg, which posts to an
+    /// account at most once.
     fn add(&mut self, record: &Record, query: &StatementQuery) -> Result<(), ApiError> {
         let (recorded, effective) = (Day::of(record.stamp.time), record.view().effective_date());
         let period = query.from..=query.through;

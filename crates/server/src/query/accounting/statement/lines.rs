@@ -13,10 +13,11 @@ use counterfoil_proto::convert::{id_bytes, keys};
 use counterfoil_proto::v1 as pb;
 use pb::EntryKind;
 
-/// A statement line without its balance and the names of its counterparties, and the recorded balance after it.
+/// A statement line, and the account's balance after that line in recorded order. The line's own `balance` field and
+/// the names of its counterparties are not set yet.
 pub type Line = (pb::StatementLine, i128);
 
-/// A posting, or the part of a trade's posting that is or is not a fee.
+/// The amount of one statement line: a whole posting or, for a trade, either the fee or the rest of the posting.
 struct Part {
     kind: EntryKind,
     amount: i64,
@@ -110,7 +111,7 @@ impl<'a> LineBuilder<'a> {
             EventBody::TradeSettled(_) => (EntryKind::TradeCorrection, None, None),
             EventBody::TradeCancelled(_) => (EntryKind::TradeCancellation, None, None),
             EventBody::StockMoved(_) => (EntryKind::Stock, None, None),
-            // Only work orders move amounts in other events.
+            // Every other event that moves an amount belongs to a work order.
             _ => (EntryKind::Production, None, None),
         };
         let Texts { key, memo, reference } = match transaction.or(transfer) {

@@ -1,5 +1,5 @@
-//! Reads a page of a statement. The account's postings, which are in recorded order, are merged with its dated entries,
-//! so a page costs the same wherever it is in the period.
+//! Reads a page of a statement. The account's postings, which are in recorded order, are merged with its backdated and
+//! postdated entries, so a page costs the same wherever it is in the period.
 
 use std::collections::BTreeMap;
 
@@ -19,8 +19,8 @@ use counterfoil_core::ledger::records::Balance;
 use counterfoil_core::types::{AccountName, AssetId, Day, Sequence, Timestamp};
 use counterfoil_proto::v1 as pb;
 
-/// The number of batches of postings after which a page ends, even if it is short. Many postings make no line where
-/// they are recorded, because they only reserve an amount or have another date.
+/// The number of batches of postings after which a page ends, even if it is short. A batch can yield few lines, because
+/// many postings only reserve an amount or are listed under a different effective date.
 const BATCHES_MAX: usize = 100;
 
 /// The end of a page.
@@ -181,7 +181,7 @@ impl<'a> Pager<'a> {
         lines.into_iter().map(with_balance).collect()
     }
 
-    /// Returns the balance that the events recorded up to `key` leave.
+    /// Returns the balance of an asset at `key`, with every event counted on the day on which it was recorded.
     fn recorded_balance(&mut self, asset: AssetId, key: LineKey) -> Result<i64, ReadFault> {
         let at = self.last_recorded(key)?;
         if let Some(posted) = self.recorded.get(&(asset, at)) {
@@ -193,7 +193,7 @@ impl<'a> Pager<'a> {
         Ok(posted)
     }
 
-    /// Returns the last event that is at or before `key` on the recorded basis.
+    /// Returns the last event at or before `key`, with events ordered by the day on which they were recorded.
     fn last_recorded(&mut self, key: LineKey) -> Result<Sequence, ReadFault> {
         let before = self.day_end(Day(key.day.0.saturating_sub(1)))?;
         Ok(key.sequence.max(before).min(self.day_end(key.day)?))

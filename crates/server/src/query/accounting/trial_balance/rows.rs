@@ -53,7 +53,7 @@ impl Row {
     }
 }
 
-/// The rows that a trial balance has.
+/// The options that determine the rows of a trial balance.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Layout {
     pub grouping: pb::Grouping,

@@ -16,7 +16,8 @@ use counterfoil_core::production::{MovingAverage, StockValue, UnitCost};
 use counterfoil_core::types::{AccountId, Amount, AssetId, Day, MarketId, PlantId, Price, Sequence, StockCause};
 use counterfoil_store::index::HistoryKey;
 
-/// The weight of a cached report apart from its rows, in rows.
+/// The fixed overhead of a cached report, measured in rows. It is added to the report's row count to give its weight in
+/// the cache.
 const REPORT_WEIGHT: usize = 8;
 
 /// An item that a plant stocks or has stocked.
@@ -40,7 +41,8 @@ struct ReplayKey {
     period: (Sequence, Sequence),
     standard_cost: i128,
     currency: AssetId,
-    /// The numbers of balances, markets and locations. None is ever removed, so a count identifies each list.
+    /// The numbers of balances, markets and locations. These lists only grow, so an unchanged length means an unchanged
+    /// list.
     counts: [usize; 3],
 }
 
