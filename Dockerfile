@@ -1,13 +1,16 @@
-# Builds a static binary and puts it into an empty image.
+# Builds a static binary with profile-guided optimisation (PGO) and puts it into an empty image.
 FROM rust:1.95-bookworm AS build
 WORKDIR /source
+COPY rust-toolchain.toml .
+RUN rustup component add llvm-tools
 COPY . .
 # The build context has no .git. Pass --build-arg COUNTERFOIL_COMMIT=$(git rev-parse HEAD) for `--version` to show the commit.
 ARG COUNTERFOIL_COMMIT
-RUN RUSTFLAGS="-C target-feature=+crt-static" \
-    cargo ship --target "$(rustc -vV | sed -n 's/^host: //p')" \
+# Pass --build-arg COMPILE_OPTIONS=--no-pgo to compile once instead of twice. Training uses the base image's Python.
+ARG COMPILE_OPTIONS
+RUN binary=$(packaging/compile --static $COMPILE_OPTIONS) \
     && mkdir -p /image/data \
-    && strip -o /image/counterfoil target/*-linux-gnu/release/counterfoil
+    && strip -o /image/counterfoil "$binary"
 
 FROM scratch
 # The public CA certificates, which backups to an HTTPS object store require.

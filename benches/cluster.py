@@ -12,8 +12,8 @@ from contextlib import contextmanager
 
 PORT = 17_501
 NODES = (1, 2, 3)
-# The offset of the HTTP port from the client port in `counterfoil dev`.
-HTTP_OFFSET = 300
+# The offsets of the metrics and HTTP ports from the client port in `counterfoil dev`.
+METRICS_OFFSET, HTTP_OFFSET = 200, 300
 WAIT = 600
 
 
@@ -46,10 +46,11 @@ class Cluster:
         for command in commands:
             subprocess.run([self.binary, *command], check=True, stdout=subprocess.DEVNULL)
 
-    def start(self, only=None, settings=()):
+    def start(self, only=None, settings=(), wrapper=()):
+        """Starts nodes. `wrapper` is a command that executes each node without forking, such as `env` or `valgrind`."""
         for node in self.members if only is None else only:
             log = open(f"{self.directory}/node-{node}.log", "a")
-            command = [self.binary, "serve", "--config", f"{self.directory}/node-{node}.toml"]
+            command = [*wrapper, self.binary, "serve", "--config", f"{self.directory}/node-{node}.toml"]
             command += [f"--set={setting}" for setting in settings]
             self.nodes[node] = subprocess.Popen(command, stdout=log, stderr=log)
 
@@ -127,11 +128,11 @@ class Cluster:
     def memory_mib(self) -> int:
         return self.memory_bytes() >> 20
 
-    def disk_bytes(self):
-        """Returns the allocated size of the largest data directory."""
+    def disk_bytes(self, subdirectory: str = "") -> int:
+        """Returns the allocated size of the largest data directory, or of one of its subdirectories."""
 
         def taken(node):
-            files = (os.path.join(at, name) for at, _, names in os.walk(f"{self.directory}/node-{node}") for name in names)
+            files = (os.path.join(at, name) for at, _, names in os.walk(f"{self.directory}/node-{node}/{subdirectory}") for name in names)
             return sum(size_of(file) for file in files)
 
         return max(taken(node) for node in self.members)
@@ -161,7 +162,7 @@ def size_of(file):
 
 
 @contextmanager
-def running(binary, where, port=PORT, secure=False, size=len(NODES)):
+def running(binary, where, port=PORT, secure=False, size=len(NODES), settings=(), wrapper=()):
     """Runs a cluster in a temporary directory. Kills the nodes and removes the directory on exit, even after a signal."""
     for number in (signal.SIGTERM, signal.SIGHUP):
         if signal.getsignal(number) != signal.SIG_IGN:  # nohup ignores SIGHUP
@@ -170,7 +171,7 @@ def running(binary, where, port=PORT, secure=False, size=len(NODES)):
     try:
         cluster = Cluster(binary, directory, port, secure, size)
         try:
-            cluster.start()
+            cluster.start(settings=settings, wrapper=wrapper)
             cluster.wait_for_all(0)
             yield cluster
         finally:
@@ -179,10 +180,11 @@ def running(binary, where, port=PORT, secure=False, size=len(NODES)):
         shutil.rmtree(directory)
 
 
-def arguments_of(parser):
+def arguments_of(parser, accounts=True):
     """Adds the options common to all cluster benchmarks and parses the command line."""
     root = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
-    parser.add_argument("--accounts", type=int, default=10_000)
+    if accounts:
+        parser.add_argument("--accounts", type=int, default=10_000)
     parser.add_argument("--binary", default=os.path.join(root, "target/release/counterfoil"))
     parser.add_argument("--folder", default="/var/tmp", help="parent of the temporary data directory; must be on a disk")
     return parser.parse_args()

@@ -1,8 +1,8 @@
 //! The equivalent of `counterfoil bench --unary` for etcd. `benches/beside-etcd` runs it.
 //!
-//! Usage: `cargo bench --bench etcd -- put|read CLIENTS SECONDS URL…`. Each client has its own connection and makes one
-//! call at a time: a 128-byte put or a linearizable read of one of 10,000 keys. Puts go to the leader, and reads go to
-//! all nodes. Prints calls per second, then p50 and p99 in microseconds.
+//! Usage: `etcd-load put|read CLIENTS SECONDS URL…`. Each client has its own connection and makes one call at a time: a
+//! 128-byte put or a linearizable read of one of 10,000 keys. Puts go to the leader, and reads go to all nodes.
+//! Prints calls per second, then p50 and p99 in microseconds.
 
 use std::error::Error;
 use std::time::{Duration, Instant};
@@ -91,8 +91,7 @@ async fn client(
 
 #[tokio::main]
 async fn main() -> Result<(), Failure> {
-    // Skip the `--bench` option that Cargo adds.
-    let words: Vec<String> = std::env::args().skip(1).filter(|word| !word.starts_with("--")).collect();
+    let words: Vec<String> = std::env::args().skip(1).collect();
     let [what, clients, seconds, urls @ ..] = &words[..] else { return Err("put|read CLIENTS SECONDS URL…".into()) };
     let (clients, seconds): (usize, u64) = (clients.parse()?, seconds.parse()?);
     let mut asked = Vec::new();
@@ -106,8 +105,8 @@ async fn main() -> Result<(), Failure> {
     let calls = asked.into_iter().cycle().take(clients).zip(0..);
     let calls = calls.map(|(url, number)| tokio::spawn(client(url.clone(), what == "put", number, start, end)));
     let mut latencies = Histogram::<u64>::new(3)?;
-    for client in futures::future::try_join_all(calls).await? {
-        latencies.add(client?)?;
+    for client in calls.collect::<Vec<_>>() {
+        latencies.add(client.await??)?;
     }
     let at = |quantile| latencies.value_at_quantile(quantile);
     println!("{} {} {}", latencies.len() / seconds, at(0.5), at(0.99));
