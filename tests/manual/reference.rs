@@ -149,13 +149,17 @@ fn option_row(argument: &clap::Arg) -> String {
     let mut sentences = vec![help.trim_end_matches('.').to_owned()];
     let mut list = |label: &str, values: Vec<String>| {
         if takes_value && !values.is_empty() {
-            sentences.push(format!("{label}: `{}`", values.join("`, `")));
+            sentences.push(format!("{label}: {}", values.join(", ")));
         }
     };
-    list("Values", argument.get_possible_values().iter().map(|value| value.get_name().to_owned()).collect());
+    let describe = |value: &clap::builder::PossibleValue| match value.get_help() {
+        Some(help) => format!("`{}` ({})", value.get_name(), help.to_string().trim_end_matches('.')),
+        None => format!("`{}`", value.get_name()),
+    };
+    list("Values", argument.get_possible_values().iter().map(describe).collect());
     let defaults = argument.get_default_values().iter().filter(|value| !value.is_empty());
-    list("Default", defaults.map(|value| value.display().to_string()).collect());
-    list("Environment", argument.get_env().iter().map(|name| name.display().to_string()).collect());
+    list("Default", defaults.map(|value| format!("`{}`", value.display())).collect());
+    list("Environment", argument.get_env().iter().map(|name| format!("`{}`", name.display())).collect());
     sentences.extend(argument.is_required_set().then(|| "Required".to_owned()));
     format!("| `{}` | {}. |\n", name.replace('|', "\\|"), cell(&sentences.join(". ")))
 }
