@@ -37,7 +37,7 @@ pub async fn page(client: &ApiClient, query: &Query) -> Result<Page, PageError> 
     let next = &response.next_page_token;
     let body = html! {
         @if response.records.is_empty() {
-            p.quiet { @if next.is_empty() { "No audit records." } @else { "No matches in this part of the trail." } }
+            p.quiet { @if next.is_empty() { "No audit records." } @else { "No matches yet. Try older records." } }
         } @else {
             div.table {
                 table {

@@ -39,7 +39,8 @@ pub async fn page(client: &ApiClient, query: &Query, now_ms: u64) -> Result<Page
 async fn backup_parts(client: &ApiClient, query: &Query, now_ms: u64) -> Result<Page, PageError> {
     let page = Page::new(Section::Backups, "Backups").at(Refresh::Time);
     let Some(status) = client.call_cached(pb::GetBackupStatusRequest {}).await else {
-        let why = "The backup status is unavailable: the node is too busy, or you do not have permission to view it.";
+        let why = "The backup status is unavailable: the request failed or timed out, or you do not have \
+             permission to view it.";
         return Ok(page.part(
             "restore",
             html! {

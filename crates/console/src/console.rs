@@ -144,7 +144,7 @@ impl Console {
             return self.upload(address, request.into_body(), boundary).await;
         }
         let Some(form) = forms::read(request.into_body()).await else {
-            return refuse("The form is too large or incomplete.");
+            return refuse("The form is too large, is incomplete or took too long to arrive.");
         };
         address.query = form;
         match address.path.as_str() {

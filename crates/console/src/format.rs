@@ -51,7 +51,8 @@ pub fn format_with(milliseconds: u64, form: &str) -> String {
 /// The placeholder text of a time field.
 pub const TIME_EXAMPLE: &str = "2026-11-28 17:00";
 /// The error message for a time that cannot be parsed.
-pub const INVALID_TIME_MESSAGE: &str = "Invalid time. Use 2026-11-28 17:00, yesterday 17:00, or 17:00 for today.";
+pub const INVALID_TIME_MESSAGE: &str =
+    "Invalid time. Use 2026-11-28 17:00, yesterday 17:00, or 17:00 for today. Times are in UTC.";
 
 /// Parses a UTC time entered in a form into milliseconds since the Unix epoch.
 pub fn parse_time(text: &str) -> Option<u64> {

@@ -406,7 +406,8 @@ fn kind_of(address: &PageRequest) -> &str {
 async fn try_submit(address: &PageRequest, viewer: &Viewer) -> Result<Outcome, PageError> {
     let (kind, form) = (kind_of(address), &address.query);
     let entry = Entry::of(&address.client, viewer, kind, form).await?;
-    let no_id = || PageError::Failed(Status::invalid_argument("The form's command ID is missing or invalid."));
+    let no_id =
+        || PageError::Failed(Status::invalid_argument("The form's command ID is missing or invalid. Reload the form."));
     let id: Bytes = parse_hex(form.get("id")).ok_or_else(no_id)?.into();
     let body = match &entry {
         Entry::Order(order) => order.command.clone(),

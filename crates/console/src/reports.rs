@@ -30,7 +30,9 @@ async fn request(client: &ApiClient, query: &Query) -> Result<pb::GetTrialBalanc
     let grouping = report_filter::choice(query, "by", GROUPINGS)?;
     let depth = match query.get("depth") {
         text if text.is_empty() || grouping != Grouping::Prefix => 0,
-        text => text.parse().map_err(|_| Status::invalid_argument(format!("\"{text}\" is not a valid depth.")))?,
+        text => text.parse().map_err(|_| {
+            Status::invalid_argument(format!("\"{text}\" is not a valid depth. Enter a number of name segments."))
+        })?,
     };
     Ok(pb::GetTrialBalanceRequest {
         through_date: report_filter::date(query, "through")?,

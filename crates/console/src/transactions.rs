@@ -74,7 +74,9 @@ pub fn metadata(entries: &[pb::MetadataEntry]) -> Markup {
 
 /// Renders the page of the transaction with this hexadecimal id.
 pub async fn page(client: &ApiClient, query: &Query, id: &str) -> Result<Page, PageError> {
-    let id = parse_hex(id).ok_or_else(|| PageError::Missing(format!("{id:?} is not a valid transaction ID.")))?;
+    let id = parse_hex(id).ok_or_else(|| {
+        PageError::Missing(format!("{id:?} is not a valid transaction ID. Use up to 32 hexadecimal digits or a UUID."))
+    })?;
     let (path, page) = (transaction_path(&id), query.page("page", CHANGES_SHOWN));
     let request = pb::GetTransactionRequest { transaction_id: id.into(), consistency: client.read_consistency(), page };
     let response = client.of(request).await?;

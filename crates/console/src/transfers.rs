@@ -11,7 +11,9 @@ use crate::transactions::{text_entry, transfer_link};
 
 /// Renders a transfer's page.
 pub async fn page(client: &ApiClient, id: &str) -> Result<Page, PageError> {
-    let bytes = parse_hex(id).ok_or_else(|| PageError::Missing(format!("{id:?} is not a valid transfer ID.")))?;
+    let bytes = parse_hex(id).ok_or_else(|| {
+        PageError::Missing(format!("{id:?} is not a valid transfer ID. Use up to 32 hexadecimal digits or a UUID."))
+    })?;
     let answer =
         client.of(pb::GetTransferRequest { transfer_id: bytes.into(), consistency: client.read_consistency() }).await?;
     let transfer = answer.transfer.unwrap_or_default();

@@ -193,7 +193,11 @@ impl NewAccounts {
             return fail("account names require feature level 3. Create the account, and use its id in the file");
         }
         if !is_name(&name) {
-            return fail(&format!("{name:?} is not a valid account name. Change it in the file"));
+            return fail(&format!(
+                "{name:?} is not a valid account name. Change it in the file. A name has at most 256 bytes \
+                 and 32 colon-separated segments, has no control characters, and is not only digits. A segment \
+                 cannot be empty, or start or end with a space"
+            ));
         }
         let id = match named(client, known, &name).await? {
             None => self.derive(client, [prefix, &name], &name, issuer).await?,

@@ -210,7 +210,8 @@ impl Bills {
             };
             if usage(entry).is_some_and(is_itself) {
                 let skip = reader.sheet.option("--skip-rows", &row.line.to_string());
-                let reason = format!("names the part itself, which is a cycle: rename one of them, or specify {skip}");
+                let reason =
+                    format!("makes the part its own assembly, which is a cycle: rename one of them, or specify {skip}");
                 return Err(columns.invalid(row, field, reason));
             }
             if columns.has(Field::Times) {

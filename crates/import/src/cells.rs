@@ -318,8 +318,9 @@ impl<'a> Reader<'a> {
             let is_code = field == Field::Status && self.columns.has(Field::PartId) && evidence::whole(text).is_some();
             let flag = words::flag(text).filter(|_| field == Field::Blocked);
             let known = flag.or(is_code.then(|| !INVENTREE_USABLE.contains(&text))).or_else(|| words::is_blocked(text));
-            is_blocked |=
-                known.ok_or_else(|| (field, format!("{text:?} is not known to mean available or blocked")))?;
+            is_blocked |= known.ok_or_else(|| {
+                (field, format!("the stock status {text:?} is not known to mean available or blocked"))
+            })?;
         }
         Ok(is_blocked)
     }

@@ -49,8 +49,8 @@ pub fn read(options: &Options, report: &mut Report) -> Result<Lists, ImportError
         if numbers.has_unscoped()
             && (has_others || settings.sheet.as_deref() == Some(ALL_SHEETS) && option != "--table")
         {
-            let reason =
-                "the import has several files or worksheets: name one before the numbers, as in bom.csv:7".to_owned();
+            let reason = "the import has several files or worksheets: prefix the numbers with a name, as in bom.csv:7"
+                .to_owned();
             return Err(ImportError::InvalidOption { option, reason });
         }
     }

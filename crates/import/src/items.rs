@@ -128,7 +128,7 @@ impl Item<'_> {
         let rule = match size {
             LotSize::AsNeeded => return Ok(None),
             LotSize::Fixed(size) | LotSize::Multiple { multiple: size, .. } if size.is_zero() => {
-                return Err("is ordered in lots of 0".to_owned());
+                return Err("must have a fixed order quantity or order multiple above 0".to_owned());
             }
             LotSize::Fixed(size) => Rule::Fixed(self.units(size)?),
             LotSize::Multiple { minimum, multiple } => {
@@ -242,9 +242,9 @@ fn update(
         })));
     }
     if prices.is_some_and(|prices| !prices.is_empty()) {
-        return Err(
-            "has a supplier's price per pack or finer than the currency, which requires feature level 3".to_owned()
-        );
+        return Err("has a supplier's price per pack or with more decimal places than the currency, which requires \
+             feature level 3"
+            .to_owned());
     }
     Ok(Body::DescribeItem(Box::new(describe)))
 }

@@ -89,7 +89,8 @@ impl Currencies<'_> {
             return Ok(asset.clone());
         }
         if Code::new(name).is_none() {
-            let reason = format!("{name:?} is not a valid code for a new currency");
+            let reason =
+                format!("{name:?} is not a valid code for a new currency: use 1 to 24 ASCII characters, no spaces");
             return Err(ImportError::InvalidOption { option: "--currency", reason });
         }
         let others = || self.parts.ids.values().chain(self.new.iter().map(|asset| &asset.asset_id));
@@ -122,7 +123,10 @@ fn items<'a>(
             _ => currencies.get(part.currency.as_ref().unwrap_or(&options.currency))?,
         };
         if let Some(own) = own.filter(|own| own.asset_id != currency.asset_id) {
-            let reason = format!("{} is costed in {}, not in {}", part.name, own.code, currency.code);
+            let reason = format!(
+                "{} is costed in {}, not in {}; an item's currency cannot change",
+                part.name, own.code, currency.code
+            );
             return Err(match part.currency {
                 Some(_) => ImportError::Invalid(reason),
                 None => ImportError::InvalidOption { option: "--currency", reason },

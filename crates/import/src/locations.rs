@@ -225,7 +225,10 @@ async fn new_plant(
     accounts: &mut NewAccounts,
 ) -> Result<api::DefinePlant, ImportError> {
     if name.parse::<u32>().is_ok() || Code::new(name).is_none() {
-        let reason = format!("plant {name} does not exist, and that is not a valid name for a new plant");
+        let reason = format!(
+            "plant {name} does not exist, and that is not a valid name for a new plant: use 1 to 24 ASCII \
+             characters without spaces, and not a number"
+        );
         return Err(ImportError::InvalidOption { option: "--plant", reason });
     }
     Ok(api::DefinePlant {

@@ -227,7 +227,9 @@ impl Part {
         agree("has lead time", &mut self.lead_days, new.lead_days)?;
         agree("is priced in", &mut self.currency, new.currency)?;
         if self.settings.is_some() && new.settings.is_some() && self.settings != new.settings {
-            return Err("has different settings in an earlier row".to_owned());
+            return Err("differs from an earlier row in its id, name, decimal places, source, order quantity rule, \
+                 safety stock or traits"
+                .to_owned());
         }
         self.settings = self.settings.take().or(new.settings);
         if self.description.is_empty() && row.description != self.name {

@@ -12,11 +12,11 @@ use crate::numbers::{Decimal, DecimalMark};
 
 /// The names that [`ReadSettings::set`] accepts, each with a description.
 pub const READ_SETTINGS: &[(&str, &str)] = &[
-    ("columns", "Meanings of columns, such as part=Article,quantity=Pieces"),
+    ("columns", "Column mapping as FIELD=HEADING pairs, such as part=Article,quantity=Pieces"),
     ("ignore-columns", "Headings of columns to ignore"),
     ("fill-down", "Headings of columns whose empty cells repeat the cell above"),
     ("skip-rows", "Lines to ignore, such as 7,12-15"),
-    ("keep-rows", "Lines to import although they are hidden, struck out or look like a total"),
+    ("keep-rows", "Lines to import although they are hidden, struck out, marked do-not-place or look like a total"),
     ("missing-quantity", "Quantity to use for rows without a quantity"),
     ("similar-rows", "merge or separate rows that have the same name or number but differ in another column"),
     ("sheet", "Worksheet to import, or * for all"),

@@ -335,8 +335,8 @@ impl<C: Cluster> Counter<'_, C> {
             (Some(day), Some(known)) if day != known => {
                 let (day, known) = (dates::format(day), dates::format(known));
                 let reason = format!(
-                    "has lot {lot} with the last day {day} in the file but {known} in the ledger: correct the file, or \
-                     change the date with `inventory expiry`"
+                    "has lot {lot} with the expiry date {day} in the file but {known} in the ledger: correct the file, \
+                     or change the date with `inventory expiry`"
                 );
                 return Err(item.invalid(&reason));
             }

@@ -51,7 +51,7 @@ impl Suppliers {
             *listed.entry(&offer.supplier).or_default() |= offer.is_listed;
         }
         if !known.supports_details && listed.values().any(|is_listed| *is_listed) {
-            return Err(ImportError::Invalid("suppliers require feature level 2".to_owned()));
+            return Err(ImportError::Invalid("suppliers require feature level 2; see `cluster upgrade`".to_owned()));
         }
         if listed.is_empty() {
             return Ok(Self::default());

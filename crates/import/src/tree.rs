@@ -122,7 +122,7 @@ fn by_levels<'a>(columns: &Columns, rows: &[&'a Row]) -> Parents<'a> {
     let mut levels: Vec<u32> = Vec::with_capacity(rows.len());
     for row in rows {
         let text = &columns.cell(row, Field::Level).text;
-        let level = level(text).ok_or_else(|| (*row, format!("{text:?} is not a level")))?;
+        let level = level(text).ok_or_else(|| (*row, format!("{text:?} is not a level such as 2, ..2 or L2")))?;
         let (least, most) = (levels.first().map_or(level, |it| *it), levels.last().map_or(level, |it| it + 1));
         if !(least..=most).contains(&level) {
             return Err((row, format!("found level {level}, expected {}", level.clamp(least, most))));

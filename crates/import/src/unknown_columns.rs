@@ -72,7 +72,8 @@ fn check_numbers(columns: &Columns, rows: &[&Row]) -> Result<(), FileError> {
     let Some(column) = columns.column(Field::Number).filter(is_counter) else { return Ok(()) };
     let [number, item] = [Field::Number, Field::ItemNumber].map(|field| columns.header.assign_option(field, column));
     Err(FileError::Layout(format!(
-        "column {:?} counts the rows: specify {number} if these are part numbers, or {item} if they are positions",
+        "column {:?} holds consecutive numbers: specify {number} if these are part numbers, or {item} if they are \
+         positions in the list",
         columns.header.name(column)
     )))
 }

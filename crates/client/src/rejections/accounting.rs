@@ -44,7 +44,7 @@ pub async fn details(
     match rejection {
         Rejection::TransactionNotPending => Some(format!("Its state is {}.", transaction_state(transaction.state))),
         Rejection::LegCountDiffers if !transaction.legs_hidden => {
-            Some(format!("Legs: {}; amounts: {}.", transaction.legs.len(), amounts.len()))
+            Some(format!("Legs in the transaction: {}; amounts given: {}.", transaction.legs.len(), amounts.len()))
         }
         _ => {
             let state = transaction.legs.iter().find(|state| state.leg == leg)?;

@@ -25,7 +25,7 @@ pub async fn numbers(client: &Client, names: &mut Names, body: &Body, rejection:
             let order = client.get_order(request).await.ok()?.order?;
             let state = match order {
                 api::Order { trail: 1.., .. } | api::Order { trail_rate: 1.., .. } => "is a trailing stop",
-                api::Order { stop_price: 0, .. } => "has no stop",
+                api::Order { stop_price: 0, .. } => "has no stop price",
                 api::Order { waiting: true, .. } => "has reached its stop price, and triggers in continuous trading",
                 _ => "has already reached its stop price",
             };
@@ -34,7 +34,7 @@ pub async fn numbers(client: &Client, names: &mut Names, body: &Body, rejection:
         (Body::CancelSessionAfter(api::CancelSessionAfter { account_id, .. }), Rejection::SessionTimersAboveMax) => {
             let request = api::GetCancelTimersRequest { account_id: *account_id, consistency: None };
             let timers = client.get_cancel_timers(request).await.ok()?.sessions.len();
-            Some(format!("Account {account_id} currently has {timers} timers."))
+            Some(format!("Account {account_id} currently has {timers} cancel-on-disconnect timers."))
         }
         (Body::ReportTrade(it), Rejection::InsufficientAvailable) => {
             let market = names.market_by_id(it.market_id).await.ok()?;
@@ -88,8 +88,10 @@ async fn get_report(client: &Client, report_id: u64) -> Option<api::TradeReport>
 fn report_state(report: &api::TradeReport) -> Option<String> {
     let terms = report.terms?;
     let state = match (report.state(), report.reporter()) {
-        (api::ReportState::Unconfirmed, Side::Buy) => format!("waiting for account {}", terms.seller_account_id),
-        (api::ReportState::Unconfirmed, _) => format!("waiting for account {}", terms.buyer_account_id),
+        (api::ReportState::Unconfirmed, Side::Buy) => {
+            format!("waiting for account {} to confirm", terms.seller_account_id)
+        }
+        (api::ReportState::Unconfirmed, _) => format!("waiting for account {} to confirm", terms.buyer_account_id),
         (state, _) => enum_name(state.as_str_name(), "REPORT_STATE"),
     };
     Some(format!("Report {} is currently {state}.", report.report_id))

@@ -106,7 +106,7 @@ fn layout(view: View, prefix: &str, subtotals: Markup, accounts: Markup) -> Page
 async fn table(client: &ApiClient, rows: &[Row<'_>], has_next_page: bool) -> Result<Markup, Status> {
     match (rows.is_empty(), has_next_page) {
         (false, _) => tree::table(client, rows).await,
-        (true, true) => Ok(html! { p.quiet { "No matches in this part of the list." } }),
+        (true, true) => Ok(html! { p.quiet { "No matches yet. Try the next page." } }),
         (true, false) => Ok(html! { p.quiet { "There are no accounts here that you have permission to view." } }),
     }
 }

@@ -48,8 +48,8 @@ const SETTINGS: [Setting; 11] = [
     ("unknown-suppliers", "Suppliers that have no account", values(PARTS)),
     ("unlisted-lots", "Lots in stock that the file does not list", values(LOTS)),
     ("lot-tracked", "Track new items by lot", values(YES_OR_NO)),
-    ("lead-days", "Lead time of new purchased items, in working days", None),
-    ("from", "First day of new bills of materials, as in 2027-01-31", None),
+    ("lead-days", "Lead time of new purchased items, in working days; 0 by default", None),
+    ("from", "Date on which new bills of materials take effect, as in 2027-01-31; 1970-01-01 by default", None),
     ("label", "Enter a new label to import the same stock count again", None),
 ];
 

@@ -168,11 +168,11 @@ impl PreparedBooks {
             let names = listed(self.new_accounts().filter(|it| applies(it)).map(|account| &account.name), ", ");
             notes.extend((!names.is_empty()).then(|| format!("{remark}: {names}")));
         };
-        note("new accounts that only transactions mention, with the type that their first segment implies", |it| {
+        note("new accounts found only in transactions, with the type inferred from the name's first segment", |it| {
             it.line.is_none() && it.open.r#type() != Unspecified
         });
         note("new accounts without a type (--type SEGMENT=TYPE sets one)", |it| it.open.r#type() == Unspecified);
-        note("new issuers besides asset and expense accounts, which may permanently go below zero", |it| {
+        note("new issuers, which may permanently go below zero (asset and expense accounts are not listed)", |it| {
             it.open.issuer && !matches!(it.open.r#type(), Asset | Expense)
         });
     }

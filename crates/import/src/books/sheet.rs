@@ -50,7 +50,7 @@ impl Sheet {
         let in_file = |source| {
             let source = match source {
                 FileError::Sheets(names) => FileError::Layout(format!(
-                    "has several worksheets that fit ({names}): choose one with {}",
+                    "has several worksheets with the required columns ({names}): choose one with {}",
                     layout.sheet_option
                 )),
                 other => other,

@@ -17,7 +17,7 @@ const PERCENT_SCALE: u32 = 4;
 
 #[derive(Debug, clap::Subcommand)]
 pub enum Verb {
-    /// Define a version of a product's bill of materials
+    /// Define a version of a product's bill of materials; a version cannot be changed later
     Define(Define),
     /// Show a bill of materials, selected by version or by effective date
     #[command(group = clap::ArgGroup::new("which").required(true))]
@@ -27,7 +27,7 @@ pub enum Verb {
         /// Version number
         #[arg(long, group = "which")]
         bom_version: Option<u32>,
-        /// Show the version in effect on this date
+        /// Show the version in effect on this date (YYYY-MM-DD)
         #[arg(long, group = "which", value_parser = day, value_name = "DATE")]
         on: Option<i32>,
         #[command(flatten)]
@@ -49,13 +49,13 @@ pub enum Verb {
         /// Quantity of the product
         #[arg(long, default_value = "1")]
         quantity: String,
-        /// Use the bills of materials in effect on this date
+        /// Use the bills of materials in effect on this date (YYYY-MM-DD)
         #[arg(long, value_parser = day, value_name = "DATE")]
         on: i32,
         #[command(flatten)]
         fresh: ConsistencyArgs,
     },
-    /// List the bills of materials that use an item
+    /// List the bills of materials that have an item as a direct component
     WhereUsed {
         /// Component code or id
         component: String,
@@ -74,22 +74,24 @@ pub struct Define {
     /// Version number to define
     #[arg(long, default_value_t = 1)]
     bom_version: u32,
-    /// First day on which this version is in effect. A product's earliest version also applies before its first day
+    /// First day (YYYY-MM-DD) on which this version is in effect. A product's earliest version also applies before its
+    /// first day
     #[arg(long, value_parser = day, value_name = "DATE", default_value = "1970-01-01")]
     from: i32,
     /// Quantity of the product that one production run makes; component quantities are per run
     #[arg(long, default_value = "1")]
     makes: String,
     /// A component and its quantity per run, such as WHEEL=4 or GLUE=0.5,loss=10,setup=1,multiple=0.5,optional. Here,
-    /// loss is the extra consumption in percent, setup is an extra quantity per order, and multiple rounds the required
-    /// quantity up (repeatable)
+    /// loss is the extra consumption in percent, setup is an extra quantity per work order, multiple rounds the
+    /// required quantity up, and an optional line applies only to work orders created with --optional (repeatable)
     #[arg(long = "line", value_name = "ITEM=QUANTITY[,…]", required = true)]
     lines: Vec<String>,
     /// A by-product and its quantity per run (repeatable)
     #[arg(long = "by-product", value_name = "ITEM=QUANTITY")]
     by_products: Vec<String>,
-    /// An operation, such as SAW or PAINT,setup=600,run=30,days=1,cost=45.00; setup and run are in seconds, days in
-    /// working days, and cost is per hour (repeatable, in routing order)
+    /// An operation at a work centre, such as SAW or PAINT,setup=600,run=30,days=1,cost=45.00. Here, setup is seconds
+    /// per work order, run is seconds per production run (see --makes), days is extra working days, such as for drying,
+    /// and cost is per hour in the product's currency; each defaults to 0 (repeatable, in routing order)
     #[arg(long = "operation", value_name = "WORK-CENTRE[,…]")]
     operations: Vec<String>,
     #[command(flatten)]

@@ -22,7 +22,7 @@ pub struct WorkCentre {
     /// Capacity in hours per working day, summed over the work centre's machines: two machines at 8 hours give 16
     #[arg(long, required_unless_present = "remove")]
     hours: Option<String>,
-    /// Capacity on a specific date, which may be a non-working day, such as 2027-01-09=4 (repeatable)
+    /// Capacity in hours on one date, such as 2027-01-09=4; the date may be a non-working day (repeatable)
     #[arg(long = "on", value_name = "DATE=HOURS")]
     days: Vec<String>,
     /// Remove the capacity setting, so that the plant's working hours apply
@@ -43,7 +43,7 @@ pub struct ScheduleArgs {
 
 fn seconds(option: &'static str, text: &str) -> Result<u32, CliError> {
     let seconds = parse(option, text, HOUR_PLACES)?.checked_mul(SECONDS).and_then(|it| u32::try_from(it).ok());
-    seconds.ok_or_else(|| CliError::Usage { option, reason: "is out of range".to_owned() })
+    seconds.ok_or_else(|| CliError::Usage { option, reason: "the number of hours is out of range".to_owned() })
 }
 
 /// Formats seconds as hours, rounding up so that a small load is not shown as zero.

@@ -20,10 +20,10 @@ pub struct CustomerOrder {
     /// Account of the customer
     #[arg(long)]
     customer: Account,
-    /// Customer order number
+    /// Customer order number: 1 to 24 ASCII characters, no spaces. The `plan` commands accept it as the plan name
     #[arg(long)]
     number: String,
-    /// An order line, such as LAMP=10,due=2027-02-01 (repeatable)
+    /// An order line, such as LAMP=10,due=2027-02-01. Lines without line=NUMBER are numbered automatically (repeatable)
     #[arg(long = "line", value_name = "ITEM=QUANTITY,due=DATE[,line=NUMBER]", required = true)]
     lines: Vec<String>,
     #[command(flatten)]
@@ -38,7 +38,7 @@ pub struct Promise {
     /// Item code or id
     #[arg(long)]
     item: String,
-    /// Planning date: the earliest date that can be promised
+    /// Planning date (YYYY-MM-DD): the earliest date that can be promised
     #[arg(long, value_parser = day, value_name = "DATE")]
     on: i32,
     /// Also show the earliest date on which this quantity can be promised

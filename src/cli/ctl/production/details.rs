@@ -29,27 +29,29 @@ pub struct Describe {
     /// Stock unit, such as kg, m or l. Related units, such as g and mm, are then converted automatically
     #[arg(long, group = "any_detail")]
     unit: Option<String>,
-    /// An additional unit, such as box=12 or sack=25kg (repeatable)
+    /// An additional unit and its size, such as box=12 (12 stock units) or sack=25kg. Replaces all of the item's
+    /// additional units (repeatable)
     #[arg(long = "conversion", group = "any_detail", value_name = "UNIT=QUANTITY")]
     conversions: Vec<String>,
-    /// Add or change one additional unit, such as box=12, and keep the others (repeatable)
+    /// Add or change one additional unit, such as box=12 (12 stock units), and keep the others (repeatable)
     #[arg(long = "set-conversion", group = "any_detail", value_name = "UNIT=QUANTITY")]
     set_conversions: Vec<String>,
     /// Remove one additional unit (repeatable)
     #[arg(long = "remove-conversion", group = "any_detail", value_name = "UNIT")]
     removed_conversions: Vec<String>,
-    /// A substitute item, such as WHEEL-B, or GLUE-B=3,per=2 if 3 units of GLUE-B replace 2 units of this item
-    /// (repeatable, in order of preference)
+    /// A substitute item, such as WHEEL-B (one for one), or GLUE-B=3,per=2 if 3 units of GLUE-B replace 2 units of this
+    /// item. Replaces all of the item's substitutes (repeatable, in order of preference)
     #[arg(long = "substitute", group = "any_detail", value_name = "ITEM[=QUANTITY[,per=QUANTITY]]")]
     substitutes: Vec<String>,
     /// A supplier's account and terms, such as
-    /// 30,code=W-17,lead-days=5,minimum=100,multiple=1box,price=2.50,price=2.10@1000, where @1000 means from a quantity
-    /// of 1000. A price can be per pack: price=21.00/reel or price=4.20/1000 (repeatable; planning uses the first
-    /// supplier)
+    /// 30,code=W-17,lead-days=5,minimum=100,multiple=1box,price=2.50,price=2.10@1000. Here, code is the supplier's part
+    /// number, lead-days is in working days, minimum and multiple apply to the order quantity, and @1000 means for
+    /// orders of 1000 or more. A price is per stock unit, unless written as price=21.00/reel or price=4.20/1000.
+    /// Replaces all of the item's suppliers (repeatable; planning uses the first supplier)
     #[arg(long = "supplier", group = "any_detail", value_name = "ACCOUNT[,…]")]
     suppliers: Vec<String>,
-    /// Add a supplier, or change only the given terms of an existing supplier, such as 30,price=2.60. The other
-    /// suppliers are kept (repeatable)
+    /// Add a supplier, or change only the given terms of an existing supplier, such as 30,price=2.60 for account 30;
+    /// see --supplier for the terms. The other suppliers are kept (repeatable)
     #[arg(long = "set-supplier", group = "any_detail", value_name = "ACCOUNT[,…]")]
     set_suppliers: Vec<String>,
     /// Remove one supplier (repeatable)
@@ -178,7 +180,7 @@ pub async fn describe(context: &mut Context, args: Describe) -> Result<(), CliEr
     }
     match args.part_number {
         Some(_) => require_level_3(context, "--part-number", "a part number").await?,
-        None => require_level_3(context, "--supplier", "a unit price finer than the currency").await?,
+        None => require_level_3(context, "--supplier", "a unit price more precise than the currency").await?,
     }
     let update = api::UpdateItem {
         describe: Some(describe),

@@ -12,10 +12,10 @@ use crate::client::firming::{self, Firming, FirmingError};
 pub struct Firm {
     /// Plan name or id
     plan: String,
-    /// Planning date: the first day on which work can start or orders can be placed
+    /// Planning date (YYYY-MM-DD): the first day on which work can start or orders can be placed
     #[arg(long, value_parser = day, value_name = "DATE")]
     on: i32,
-    /// Firm only orders that must start on or before this date
+    /// Create only the orders that must start or be placed on or before this date (YYYY-MM-DD) [default: no limit]
     #[arg(long, value_parser = day, value_name = "DATE")]
     until: Option<i32>,
     /// Account of the location that supplies the work orders' materials and receives the purchases

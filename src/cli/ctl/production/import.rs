@@ -36,7 +36,8 @@ pub struct Import {
     /// docs/reference/import.md (repeatable)
     #[arg(long = "bom", value_name = "FILE")]
     boms: Vec<PathBuf>,
-    /// Stock-on-hand file (repeatable)
+    /// Stock-on-hand file; its quantities replace the current stock of the listed items at the listed locations
+    /// (repeatable)
     #[arg(long = "stock", value_name = "FILE")]
     stocks: Vec<PathBuf>,
     /// Supplier list with part numbers, prices, lead times, minimums and multiples (repeatable)
@@ -52,14 +53,14 @@ pub struct Import {
     /// Show what would be created, changed or left unchanged, without changing anything
     #[arg(long)]
     dry_run: bool,
-    /// Column mapping by heading or position, such as part=Article,quantity=#3, or the name of a saved mapping. With an
-    /// empty heading, as in price=, the field is not read (repeatable)
+    /// Column mapping as FIELD=COLUMN pairs, such as part=Article,quantity=#3 (the third column), or the name of a
+    /// saved mapping. With an empty heading, as in price=, the field is not read (repeatable)
     #[arg(long, value_name = "COLUMNS")]
     columns: Vec<String>,
-    /// Save the --columns mapping under this name
+    /// Save the --columns mapping under this name in your configuration directory, for later use as --columns NAME
     #[arg(long, value_name = "NAME", requires = "columns")]
     remember_columns: Option<String>,
-    /// Columns to ignore, by heading or position, such as Checked,#7 (repeatable)
+    /// Columns to ignore, by heading or position, such as Checked,#7 (#7 is the seventh column) (repeatable)
     #[arg(long, value_name = "COLUMNS")]
     ignore_columns: Vec<String>,
     /// Columns whose empty cells repeat the cell above (repeatable)
@@ -68,17 +69,18 @@ pub struct Import {
     /// Lines to ignore, such as 7,12-15, or bom.csv:7 if there are several files (repeatable)
     #[arg(long, value_name = "LINES")]
     skip_rows: Vec<String>,
-    /// Lines to import although they are hidden or struck out, look like a total, or are marked as not placed (DNP)
-    /// (repeatable)
+    /// Lines to import although they are hidden or struck out, look like a total, or are marked do-not-place (DNP);
+    /// same format as --skip-rows (repeatable)
     #[arg(long, value_name = "LINES")]
     keep_rows: Vec<String>,
     /// Quantity to use for rows without a quantity [default: such rows stop the import]
     #[arg(long, value_name = "QUANTITY")]
     missing_quantity: Option<String>,
-    /// How to handle rows that have the same name or part number but differ in another column
+    /// How to handle rows that have the same name or part number but differ in another column: merge adds them up as
+    /// one part, and separate makes them different parts [default: such rows stop the import]
     #[arg(long, value_parser = ["merge", "separate"], value_name = "CHOICE")]
     similar_rows: Option<String>,
-    /// Tables to import from a file that has several, such as 1,3 or all (repeatable)
+    /// Tables to import from a file that has several, numbered from 1, such as 1,3 or all (repeatable)
     #[arg(long = "table", value_name = "NUMBERS")]
     tables: Vec<String>,
     /// Order of day, month and year in expiry dates, if the file is ambiguous
@@ -93,19 +95,24 @@ pub struct Import {
     /// Character encoding of a text file that is not UTF-8, such as windows-1251
     #[arg(long, value_parser = encoding_by_name, value_name = "NAME")]
     encoding: Option<&'static Encoding>,
-    /// How to handle a part in a stock file that is not an existing item and is in no bill of materials
+    /// How to handle a part in a stock file that is not an existing item and is in no bill of materials [default: stop
+    /// the import, but add the parts of an `InvenTree` export, or of a stock-only import in which no part is known]
     #[arg(long, value_enum, value_name = "CHOICE")]
     unknown_parts: Option<UnknownPartsChoice>,
-    /// Count the stock that a file lists under NAME at this location of the plant (repeatable)
+    /// Record the stock that a file lists at location NAME in ACCOUNT, which must be a location of the plant
+    /// (repeatable)
     #[arg(long, value_parser = location_pair, value_name = "NAME=ACCOUNT")]
     map_location: Vec<(String, String)>,
-    /// How to handle a stock file's location that is not one of the plant's locations
+    /// How to handle a stock file's location that is not one of the plant's locations. By default the import stops. If
+    /// no listed location is known, merge is the default when --location is given or when the files and the plant each
+    /// have one location
     #[arg(long, value_enum, value_name = "CHOICE")]
     unknown_locations: Option<UnknownLocationsChoice>,
     /// How to handle a supplier that has no account [default: add for a supplier list, skip for other files]
     #[arg(long, value_enum, value_name = "CHOICE")]
     unknown_suppliers: Option<UnknownPartsChoice>,
-    /// How to handle a lot that is in stock, if the files list only other lots of that item and location
+    /// How to handle a lot that is in stock, if the files list only other lots of that item and location [default: stop
+    /// the import]
     #[arg(long, value_enum, value_name = "CHOICE")]
     unlisted_lots: Option<UnlistedLotsChoice>,
     /// Lead time of new purchased items, in working days
@@ -114,10 +121,11 @@ pub struct Import {
     /// Enable lot tracking for new items
     #[arg(long)]
     lot_tracked: bool,
-    /// First day on which new bills of materials are in effect
+    /// First day (YYYY-MM-DD) on which new bills of materials are in effect
     #[arg(long, value_parser = day, value_name = "DATE", default_value = "1970-01-01")]
     from: i32,
-    /// Label included in the idempotency keys of stock counts; use a new label to count the same files again
+    /// Label for this stock count. The same stock files are applied only once per label; use a new label to apply them
+    /// again
     #[arg(long, default_value = "", hide_default_value = true)]
     label: String,
 }
@@ -160,7 +168,7 @@ impl From<UnknownPartsChoice> for UnknownParts {
 enum UnknownLocationsChoice {
     /// Add them to the plant
     Add,
-    /// Count their stock at --location
+    /// Record their stock at --location
     Merge,
 }
 
@@ -168,7 +176,7 @@ enum UnknownLocationsChoice {
 enum UnlistedLotsChoice {
     /// Leave them in stock
     Keep,
-    /// Count them as zero
+    /// Set their stock to zero
     Zero,
 }
 

@@ -27,7 +27,7 @@ pub enum Verb {
     Cost {
         /// Item code or id
         asset: String,
-        /// Use the bills of materials in effect on this date
+        /// Use the bills of materials in effect on this date (YYYY-MM-DD)
         #[arg(long, value_parser = day, value_name = "DATE")]
         on: i32,
         #[command(flatten)]

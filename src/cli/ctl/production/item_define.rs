@@ -21,10 +21,11 @@ pub struct Define {
     #[arg(long, ignore_case = true, value_enum)]
     source: Option<Source>,
     /// Lead time in working days. For a manufactured item, planning uses this value or the duration of the item's
-    /// operations, whichever is longer
+    /// operations, whichever is longer [default: unchanged; 0 for a new item]
     #[arg(long)]
     lead_days: Option<u32>,
-    /// Standard cost per whole unit, with up to six more decimal places than the currency
+    /// Standard cost of one unit in the item's currency, such as 2.50; it may have up to six more decimal places than
+    /// the currency [default: unchanged; 0 for a new item]
     #[arg(long)]
     cost: Option<String>,
     /// Currency of the cost (code or id); required for a new item, and cannot be changed later
@@ -49,7 +50,8 @@ pub struct Define {
     /// reorder point
     #[arg(long)]
     reorder_point: Option<String>,
-    /// Track the item by lot number; cannot be changed later
+    /// Track the item by lot number. Allowed only for a new item whose asset no account has ever held; cannot be
+    /// changed later
     #[arg(long)]
     lot_tracked: bool,
     /// Make it a phantom item: it is never stocked, and its components replace it in bills of materials

@@ -29,14 +29,16 @@ pub enum Verb {
         /// Component and the quantity to replace, such as WHEEL=4
         #[arg(long, value_name = "ITEM=QUANTITY")]
         material: String,
-        /// Substitute to use (code or id); must be one of the component's substitutes
+        /// Substitute to use (code or id); must be one of the component's substitutes, as set with
+        /// `item describe --substitute`
         #[arg(long)]
         by: String,
         #[command(flatten)]
         key: Key,
     },
-    /// Show a work order's actual cost, and compare the materials that it used with the standard quantities. The
-    /// standard covers the good units and, while the work order is open, the units that remain to be made
+    /// Show a work order's actual cost, and compare the materials that it used with the standard quantities: those that
+    /// the bill of materials requires for the good units and, while the work order is open, the units that remain to be
+    /// made
     Cost {
         /// Work order id
         work_order: u64,

@@ -43,12 +43,15 @@ pub enum Noun {
     /// Manage work orders
     #[command(subcommand)]
     WorkOrder(Box<work_order::Verb>),
-    /// Manage production plans, calculate their requirements (MRP) and firm them into orders
+    /// Manage production plans, calculate their material requirements (MRP), and create work orders and purchases from
+    /// them
     #[command(subcommand)]
     Plan(Box<plan::Verb>),
-    /// Enter a customer order: a plan whose demand is consumed by deliveries to the customer
+    /// Enter a customer order. It is stored as a plan whose demand counts in planning immediately and is reduced by
+    /// deliveries to that customer
     CustomerOrder(Box<customer_order::CustomerOrder>),
-    /// Show an item's available-to-promise quantities by date
+    /// Show an item's available-to-promise quantities by date: stock plus expected receipts, minus the demand of plans,
+    /// customer orders and work orders
     Promise(Box<customer_order::Promise>),
     /// Manage planned purchases and purchase orders
     #[command(subcommand)]

@@ -13,12 +13,12 @@ use api::command::Body;
 
 #[derive(Debug, clap::Subcommand)]
 pub enum Verb {
-    /// Create an empty draft plan; a draft does not affect other plans
+    /// Create an empty draft plan; its demand does not affect other plans until you run `plan firm`
     Create {
         /// Plant name or id
         #[arg(long)]
         plant: String,
-        /// Short name by which other commands can refer to the plan
+        /// Plan name: 1 to 24 ASCII characters, no spaces
         #[arg(long)]
         name: String,
         #[command(flatten)]
@@ -69,13 +69,14 @@ pub enum Verb {
     /// Calculate requirements and list only the proposed orders, with suppliers and prices; supports CSV and XLSX
     /// output
     Orders(RequirementsArgs),
-    /// Calculate the load on each work centre and compare it with the capacity
+    /// Calculate the hours of work for each work centre in each period, and compare them with its capacity
     Load(super::capacity::ScheduleArgs),
-    /// Calculate a finite-capacity schedule with each order's completion date
+    /// Calculate when each work order can be completed within the work centres' capacity, without changing anything
     Schedule(super::capacity::ScheduleArgs),
-    /// Calculate requirements and create the planned work orders and planned purchases
+    /// Firm a plan: create the work orders and planned purchases that it requires. Its demand then counts in every
+    /// calculation for the plant
     Firm(Firm),
-    /// Close a plan; its existing orders are kept
+    /// Close a plan, so that planning ignores its demand; its work orders and purchases are kept
     Close {
         /// Plan name or id
         plan: String,

@@ -19,32 +19,35 @@ pub enum Verb {
         /// Plant id: any number above 0
         #[arg(long)]
         plant_id: u32,
-        /// Plant name: 1 to 24 characters, no spaces
+        /// Plant name: 1 to 24 ASCII characters, no spaces
         #[arg(long)]
         name: String,
-        /// Issuer account that receives consumed materials and issues finished products
+        /// Account that receives consumed materials and supplies finished products; must be an issuer (an account that
+        /// may go below zero)
         #[arg(long)]
         production: Account,
-        /// Issuer account that receives scrap
+        /// Account that receives scrap; must be an issuer (an account that may go below zero)
         #[arg(long)]
         scrap: Account,
-        /// Issuer account against which stock differences are posted
+        /// Account against which stock count differences and adjustments are posted; must be an issuer (an account that
+        /// may go below zero)
         #[arg(long)]
         adjustment: Account,
-        /// Accounts that hold the plant's stock, comma-separated
+        /// Accounts that hold the plant's stock, comma-separated; at most 32, none of which may belong to another plant
         #[arg(long = "locations", value_delimiter = ',', required = true, value_name = "ACCOUNTS")]
         location_ids: Vec<Account>,
         #[command(flatten)]
         key: Key,
     },
-    /// Set a plant's working calendar
+    /// Set a plant's working calendar, replacing the previous one and its holidays. A plant without a calendar works
+    /// every day
     Calendar {
         /// Plant name or id
         plant: String,
         /// Working days of the week, comma-separated
         #[arg(long, value_delimiter = ',', value_parser = weekday, required = true, value_name = "mon,tue,…")]
         weekdays: Vec<u32>,
-        /// Dates on which the plant is closed, comma-separated
+        /// Dates (YYYY-MM-DD) on which the plant is closed, comma-separated
         #[arg(long, value_delimiter = ',', value_parser = day)]
         holidays: Vec<i32>,
         /// Working time per day, in seconds
@@ -53,7 +56,8 @@ pub enum Verb {
         #[command(flatten)]
         key: Key,
     },
-    /// Set a work centre's capacity; by default, a work centre has the plant's working hours
+    /// Set the capacity of a work centre (a machine or group of machines), replacing any earlier --hours and --on
+    /// values. By default, a work centre has the plant's working hours
     WorkCentre(capacity::WorkCentre),
     /// Show a plant
     Get {

@@ -44,8 +44,8 @@ pub enum Verb {
     /// Record a receipt against a purchase. The purchase closes when it is fully received, unless it is part of a
     /// purchase order
     Receive(Receive),
-    /// Link a purchase to an open buy order for the same location and item, so that the order's later trades count as
-    /// receipts. `order place --purchase` places an order that is already linked
+    /// Link a purchase to an open buy order on a market, for the same location and item, so that the order's later
+    /// trades count as receipts. `order place --purchase` places an order that is already linked
     Link {
         /// Purchase id
         purchase: u64,
@@ -78,14 +78,14 @@ pub struct Receive {
     /// in stock, for example because you received them separately or bought them in a market
     #[arg(long)]
     from: Option<Account>,
-    /// Lot number [default: generated for lot-tracked goods from an issuer]
+    /// Lot number [default: generated if the item is lot-tracked and --from is an issuer account]
     #[arg(long, requires = "from", default_value = "", hide_default_value = true)]
     lot: String,
-    /// Last day on which the lot may be used; it must match any date that the lot already has
+    /// Last day (YYYY-MM-DD) on which the lot may be used; it must match any date that the lot already has
     #[arg(long, requires = "lot", value_parser = day, value_name = "DATE")]
     expires: Option<i32>,
-    /// Price paid, such as 6.50 or 21.00/reel. Without a slash, it is per stock unit, or per pack if --quantity
-    /// is in packs [default: the order's price]
+    /// Price paid in the item's currency, such as 6.50 or 21.00/reel. Without a slash, it is per stock unit, or per
+    /// pack if --quantity is in packs [default: the order's price]
     #[arg(long)]
     price: Option<String>,
     /// Accept the receipt even if the total received would exceed the purchase's quantity by more than 25%

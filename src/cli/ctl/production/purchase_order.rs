@@ -24,7 +24,7 @@ pub enum Verb {
         /// Account of the supplier
         #[arg(long)]
         supplier: Account,
-        /// Purchase order number
+        /// Purchase order number: 1 to 24 ASCII characters, no spaces
         #[arg(long)]
         number: String,
         /// An order line, such as SHADE=30,due=2027-01-20. Add planned=93 to order planned purchase 93, or
@@ -41,10 +41,10 @@ pub enum Verb {
     Confirm {
         /// Purchase id
         purchase: u64,
-        /// Confirmed total quantity [default: unchanged]
+        /// Confirmed total quantity, including what was already received [default: unchanged]
         #[arg(long)]
         quantity: Option<String>,
-        /// Confirmed delivery date of the outstanding quantity [default: unchanged]
+        /// Confirmed delivery date (YYYY-MM-DD) of the outstanding quantity [default: unchanged]
         #[arg(long, value_parser = day, value_name = "DATE")]
         due: Option<i32>,
         #[command(flatten)]
@@ -61,10 +61,11 @@ pub enum Verb {
         /// purchase's only lot]
         #[arg(long, default_value = "", hide_default_value = true)]
         lot: String,
-        /// Reason code: 1 to 24 characters, no spaces
+        /// Reason code of your choice: 1 to 24 ASCII characters, no spaces
         #[arg(long)]
         reason: String,
-        /// Expect a replacement delivery for the returned goods
+        /// Expect a replacement delivery for the returned goods [default: reduce the purchase's quantity by the
+        /// quantity returned]
         #[arg(long)]
         replace: bool,
         #[command(flatten)]
@@ -92,7 +93,7 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
             let body = if prices.iter().all(Option::is_none) {
                 Body::PlacePurchaseOrder(order)
             } else {
-                require_level_3(context, "--line", "a unit price finer than the currency").await?;
+                require_level_3(context, "--line", "a unit price more precise than the currency").await?;
                 let prices = prices.into_iter().map(Option::unwrap_or_default).collect();
                 Body::PlacePricedOrder(api::PlacePricedOrder { order: Some(order), prices })
             };

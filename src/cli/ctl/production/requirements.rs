@@ -16,13 +16,13 @@ use api::RequirementsPart as Part;
 #[derive(Debug, clap::Args)]
 #[command(group = clap::ArgGroup::new("plan_or_plant").required(true))]
 pub struct RequirementsArgs {
-    /// Plan to calculate together with all firmed plans; it may be a draft (name or id)
+    /// Plan name or id; it may be a draft. The calculation also includes the plant's firmed plans (see `plan firm`)
     #[arg(group = "plan_or_plant")]
     plan: Option<String>,
-    /// Plant whose firmed plans are calculated (name or id). Required unless PLAN is given
+    /// Plant name or id: calculate its firmed plans (see `plan firm`) and no draft. Specify either this option or PLAN
     #[arg(long, group = "plan_or_plant")]
     plant: Option<String>,
-    /// Planning date: the first day on which work can start or orders can be placed
+    /// Planning date (YYYY-MM-DD): the first day on which work can start or orders can be placed
     #[arg(long, value_parser = day, value_name = "DATE")]
     on: i32,
     #[command(flatten)]
@@ -33,14 +33,16 @@ pub struct RequirementsArgs {
     /// Show only the requirements and orders of this item, by code or id (repeatable)
     #[arg(long = "item")]
     items: Vec<String>,
-    /// Length of a time bucket, in days
+    /// Length of each reporting period (time bucket), in calendar days, from 1 to 366. The first period starts on the
+    /// planning date
     #[arg(long, default_value_t = 7)]
     bucket_days: u32,
-    /// Number of time buckets. Requirements after the last bucket are added to that bucket; work centre load after it
-    /// is left out
+    /// Number of reporting periods (time buckets), from 1 to 366. Later requirements are added to the last period;
+    /// later work centre load is omitted
     #[arg(long, default_value_t = 26)]
     buckets: u32,
-    /// Maximum number of demand sources (pegs) listed per order or bucket
+    /// Maximum number of demand sources (pegs), such as plan lines, listed per order or period, up to 1000; the rest
+    /// are summed as "others". 0 means the default
     #[arg(long, default_value_t = 10)]
     pegs: u32,
     #[command(flatten)]
@@ -50,10 +52,11 @@ pub struct RequirementsArgs {
 /// The what-if assumptions of a calculation.
 #[derive(Debug, clap::Args)]
 pub struct WhatIfArgs {
-    /// Use this version of an item's bill of materials (repeatable)
+    /// Use this version of an item's bill of materials instead of the version in effect, such as LAMP=2 (repeatable)
     #[arg(long = "by-version", value_name = "ITEM=VERSION")]
     versions: Vec<String>,
-    /// Assume that late open orders are expedited to the date they are needed, instead of ordering more
+    /// Assume that late work orders and purchases are brought forward to the date they are needed, instead of ordering
+    /// more
     #[arg(long)]
     pub expedited: bool,
     /// Assume that the proposed substitute items are taken from stock instead of buying the original items

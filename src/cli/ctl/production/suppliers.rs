@@ -42,7 +42,7 @@ impl Suppliers<'_> {
                     let (text, from) = value.split_once('@').unwrap_or((value, "0"));
                     let (price, from) = (price(option, text, self.item, self.units, self.currency)?, quantity(from)?);
                     if (price.amount, price.millionths) == (0, 0) {
-                        return Err(usage("must be above 0".to_owned()));
+                        return Err(usage("a price must be above 0".to_owned()));
                     }
                     if breaks.contains(&from) {
                         return Err(usage(format!(

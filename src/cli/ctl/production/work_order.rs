@@ -28,7 +28,7 @@ pub enum Verb {
         #[command(flatten)]
         key: Key,
     },
-    /// Start a work order
+    /// Mark a released work order as in progress; reporting work on it also does this
     Start(Change),
     /// Issue materials to a work order: all outstanding materials, or those given with --material
     Issue {
@@ -53,7 +53,7 @@ pub enum Verb {
     },
     #[command(flatten)]
     Materials(materials::Verb),
-    /// Report progress on an operation
+    /// Report the units that passed or were scrapped at one operation; the quantities are added to earlier reports
     Report {
         /// Work order id
         work_order: u64,
@@ -87,22 +87,23 @@ pub enum Verb {
         /// New total quantity, including the units already completed, scrapped or lost [default: unchanged]
         #[arg(long)]
         quantity: Option<String>,
-        /// New start date [default: unchanged]
+        /// New start date (YYYY-MM-DD) [default: unchanged]
         #[arg(long, value_parser = day, value_name = "DATE")]
         start: Option<i32>,
-        /// New due date [default: unchanged]
+        /// New due date (YYYY-MM-DD) [default: unchanged]
         #[arg(long, value_parser = day, value_name = "DATE")]
         due: Option<i32>,
         #[command(flatten)]
         key: Key,
     },
-    /// Reverse a completion that was reported by mistake
+    /// Reverse a completion that was reported by mistake. The good units are removed from stock; the materials remain
+    /// issued
     Undo {
         /// Work order id
         work_order: u64,
         #[command(flatten)]
         units: Units,
-        /// Quantity reported as lost in the process
+        /// Quantity to reverse from the units reported as lost
         #[arg(long, default_value = "0")]
         loss: String,
         /// Lot of the good units; the work order must have made it [default: the work order's only lot]
@@ -111,15 +112,16 @@ pub enum Verb {
         #[command(flatten)]
         key: Key,
     },
-    /// Put a work order on hold; it keeps its reserved materials
+    /// Put a work order on hold; it keeps its reserved materials, and can only be resumed, closed or cancelled
     Hold(Change),
     /// Resume a work order that is on hold
     Resume(Change),
-    /// Close a work order that is in progress or completed, with the quantity completed so far
+    /// Close a work order that is in progress or completed, with the quantity completed so far, and free its reserved
+    /// materials
     Close(Change),
-    /// Cancel a work order before it is completed
+    /// Cancel a work order before it is completed, and free its reserved materials
     Cancel(Change),
-    /// Show a work order, open or ended
+    /// Show a work order, even if it is closed or cancelled
     Get {
         /// Work order id
         work_order: u64,
@@ -133,7 +135,7 @@ pub enum Verb {
         /// Show only work orders in this state [default: all open work orders]
         #[arg(long, ignore_case = true, value_enum)]
         state: Option<WorkOrderState>,
-        /// Include work orders that have ended
+        /// Include closed and cancelled work orders
         #[arg(long)]
         all: bool,
         /// Show only work orders for this product (code or id)
@@ -166,10 +168,10 @@ pub struct Create {
     /// Account of the location that receives the products [default: same as --location]
     #[arg(long, default_value = "0", hide_default_value = true)]
     output_location: Account,
-    /// Start date
+    /// Start date (YYYY-MM-DD)
     #[arg(long, value_parser = day, value_name = "DATE")]
     start: i32,
-    /// Due date
+    /// Due date (YYYY-MM-DD)
     #[arg(long, value_parser = day, value_name = "DATE")]
     due: i32,
     /// Consume materials automatically when products are completed
