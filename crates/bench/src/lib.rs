@@ -305,8 +305,7 @@ fn check_overload(options: &Options) -> Result<(), BenchError> {
     if in_flight <= queued as u64 {
         return Ok(());
     }
-    let reason =
-        format!("with --clients and --in-flight, {in_flight} commands are in flight, but a node queues only {queued}");
+    let reason = format!("--clients x --in-flight x --batch is {in_flight} commands, but a node queues only {queued}");
     Err(BenchError::Usage { option: "--batch", reason })
 }
 

@@ -60,7 +60,7 @@ pub enum CalendarError {
     #[error("the opening auction would start before the previous session has closed: shorten it, or open later")]
     AuctionOverlaps,
     /// A phase change cannot be represented as a timestamp.
-    #[error("the date is out of range")]
+    #[error("the date is out of range: a schedule must lie between 1970 and April 2262")]
     OutOfRange,
     /// The schedule has more phase changes than the ledger stores.
     #[error("a schedule holds at most {} phase changes: choose an earlier last day", SetMarketSchedule::CHANGES_MAX)]
@@ -69,10 +69,13 @@ pub enum CalendarError {
     #[error("the market never opens between now and the end of the schedule's last day")]
     NeverOpens,
     /// A break is empty, is outside the hours, or overlaps another.
-    #[error("a break must lie between the opening and the closing time, and must not touch another break")]
+    #[error(
+        "a break must lie between the opening and the closing time, must not be empty, and must not touch \
+         another break"
+    )]
     InvalidBreak,
     /// A day has more periods than the ledger stores.
-    #[error("a day has at most {} breaks", TradingCalendar::PERIODS_MAX - 1)]
+    #[error("a day can have at most {} breaks", TradingCalendar::PERIODS_MAX - 1)]
     TooManyBreaks,
     /// An early close is outside the hours, or leaves no time for the closing auction.
     #[error("the early close on {0} must be within the usual hours, with enough time for the closing auction")]

@@ -25,7 +25,7 @@ pub enum PriceError {
     #[error(transparent)]
     Per(#[from] QuantityError),
     /// The quantity that the price is for is zero or too large.
-    #[error("the quantity after the slash must be above 0 and fit in 63 bits")]
+    #[error("the quantity after the slash in a price must be above 0 and below 2^63 smallest units")]
     PerOutOfRange,
 }
 

@@ -126,7 +126,10 @@ impl Source {
         if !self.options.allow_permission_change {
             return Err(ExportError::PermissionsChanged(cursor.sequence));
         }
-        tracing::warn!(after_sequence = cursor.sequence, "the principal's read permissions changed");
+        tracing::warn!(
+            after_sequence = cursor.sequence,
+            "the principal's read permissions changed; later rows may cover different accounts"
+        );
         // Forget the last record, because the new permissions may hide it, which would look like a diverged ledger.
         (cursor.scope, cursor.record) = (scope, None);
         Ok(())

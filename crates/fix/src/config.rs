@@ -198,7 +198,7 @@ impl SessionConfig {
         require(self.key_file.is_none() || gateway.cluster.ca_file.is_some(), "key_file requires cluster.ca_file")?;
         require(self.market_protection_percent <= 100, "market_protection_percent must be at most 100")?;
         let seconds = self.cancel_on_disconnect_seconds;
-        require(seconds <= CANCEL_SECONDS_MAX, "cancel_on_disconnect_seconds must be at most one day")?;
+        require(seconds <= CANCEL_SECONDS_MAX, "cancel_on_disconnect_seconds must be at most one day (86400)")?;
         let can_cancel = self.kind == SessionKind::Trading && distinct > 0;
         require(seconds == 0 || can_cancel, "cancel_on_disconnect_seconds requires a trading session with accounts")
     }

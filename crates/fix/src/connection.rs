@@ -70,7 +70,9 @@ pub async fn first_message(stream: &mut (impl AsyncRead + Unpin), input: &mut By
     loop {
         match decode(input) {
             Frame::Message(message) => return Ok(message),
-            Frame::Garbled | Frame::Oversized => return Err(Error::session("the first message is garbled")),
+            Frame::Garbled | Frame::Oversized => {
+                return Err(Error::session("the first message is garbled or too large"));
+            }
             Frame::Incomplete => {
                 if read(stream, input).await.map_err(Error::Connection)? == 0 {
                     return Err(Error::Connection(io::ErrorKind::UnexpectedEof.into()));
@@ -194,7 +196,7 @@ impl<A: Application> Connection<A> {
 
     fn tick(&mut self, is_reading: bool, shutdown: &CancellationToken) -> Result<(), Error> {
         if self.output.waiting_since.is_some_and(|since| since.elapsed() > SLOW_READER_TIMEOUT) {
-            return Err(Error::session("the client does not read its messages"));
+            return Err(Error::session(format!("the client has not read its messages for {SLOW_READER_TIMEOUT:?}")));
         }
         if shutdown.is_cancelled() {
             self.session.log_out("the gateway is shutting down");

@@ -179,7 +179,7 @@ impl Acceptor {
         let result = tokio::select! {
             result = self.handshake(&mut stream) => result,
             () = sleep(LOGON_TIMEOUT) => Err(Error::session("the client or the cluster did not respond in time")),
-            _ = eviction => Err(Error::session("the gateway is stopping or has too many new connections")),
+            _ = eviction => Err(Error::session("the gateway is stopping or too many connections await logon")),
         };
         let (connection, metrics) = match result {
             Ok(started) => started,

@@ -33,7 +33,10 @@ pub async fn authenticate(
         return Err(Error::session("Password(554) is not a token that the cluster recognizes"));
     }
     if Some(&caller.principal) != session.principal.as_ref() || caller.suspended {
-        return Err(Error::session(format!("principal {:?} is suspended or is not the session's", caller.principal)));
+        return Err(Error::session(format!(
+            "principal {:?} is suspended or is not the session's configured principal",
+            caller.principal
+        )));
     }
     Ok(client)
 }

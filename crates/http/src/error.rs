@@ -151,7 +151,7 @@ impl HttpError {
 
     /// Returns the error for a request body that did not arrive in time.
     pub fn late() -> Self {
-        Self::new(Code::DeadlineExceeded, "DEADLINE_EXCEEDED", "the request did not arrive in time")
+        Self::new(Code::DeadlineExceeded, "DEADLINE_EXCEEDED", "the request body did not arrive in time")
     }
 
     /// Returns the error for a response that cannot be converted to JSON.

@@ -98,7 +98,9 @@ impl RequestReader {
     ) -> Result<(Vec<u8>, Symbols), HttpError> {
         let (bytes, json) = (json.0.len(), Arc::new(json));
         if bytes > OBJECTS_MAX && json.0.iter().filter(|byte| **byte == b'{').count() > OBJECTS_MAX {
-            return Err(HttpError::too_large(format!("the request exceeds the limit of {OBJECTS_MAX} objects")));
+            return Err(HttpError::too_large(format!(
+                "the request exceeds the limit of {OBJECTS_MAX} objects (every '{{' counts, even in a string)"
+            )));
         }
         // The first pass collects the symbols and names. If any are new, a second pass substitutes their ids.
         loop {

@@ -44,7 +44,8 @@ pub fn pass_on<B>(
     if tickets.next().is_some() || request.headers().contains_key(AUTHORIZATION) {
         return Err(HttpError::malformed(PARAMETER, "send either one ticket or an Authorization header"));
     }
-    let mut ticket = HeaderValue::from_str(&ticket).map_err(|_| HttpError::malformed(PARAMETER, "not a ticket"))?;
+    let mut ticket =
+        HeaderValue::from_str(&ticket).map_err(|_| HttpError::malformed(PARAMETER, "contains invalid characters"))?;
     ticket.set_sensitive(true);
     metadata.insert(TICKET_METADATA, ticket);
     extensions.insert(TicketAllowed);

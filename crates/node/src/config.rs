@@ -417,7 +417,11 @@ impl Config {
         self.console.check()?;
         if !self.cluster.administrator.is_empty() {
             require(self.administrator().is_some(), "cluster.administrator", || {
-                format!("{:?} is not a valid principal name", self.cluster.administrator)
+                format!(
+                    "{:?} is not a valid principal name: use 1 to 64 bytes, with no control characters or \
+                     surrounding spaces",
+                    self.cluster.administrator
+                )
             })?;
             require(self.tls.is_on(), "cluster.administrator", || {
                 "requires TLS for authentication: set the keys in [tls]".to_owned()

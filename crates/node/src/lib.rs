@@ -288,7 +288,10 @@ impl Node {
         if let NodeError::Fault(Fault::Superseded(reason)) = &error
             && let Err(error) = self.mark_superseded(reason.clone()).await
         {
-            tracing::error!(%error, "failed to record that the cluster is superseded; do not restart this node");
+            tracing::error!(
+                %error,
+                "failed to record that `counterfoil recover` replaced this cluster; do not restart this node"
+            );
         }
         Err(error)
     }

@@ -129,7 +129,7 @@ pub(crate) async fn open(
                 tracing::info!(blocks = count, bytes, "repaired the journal");
                 block_repair = BlockRepair::Done;
             }
-            Err(reason) => tracing::warn!(reason, "failed to repair the corrupt journal blocks individually"),
+            Err(reason) => tracing::warn!(reason, "failed to repair the corrupt journal blocks from other nodes"),
         }
     }
     match open(block_repair).await.map_err(failed)?? {
@@ -312,8 +312,8 @@ impl Opening<'_> {
         };
         let Some(vote) = vote.filter(|vote| is_vote(vote)) else {
             return stop(
-                "the data directory is corrupt, and this node's vote is not known for certain: it might vote twice, \
-                 so it must be replaced with a new node",
+                "the data directory is corrupt, and this node's Raft vote is not known for certain: it might vote \
+                 twice, so it must be replaced with a new node",
             );
         };
         // If a repair is already in progress, the log was recreated, so its last entry does not show what the node

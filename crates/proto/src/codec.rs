@@ -116,7 +116,7 @@ impl<D: Message + Shaped + Default> tonic::codec::Decoder for RequestDecoder<D> 
             if !is_allowed(memory, bytes.len()) {
                 // Use the same prefix as the transport's error for oversized messages.
                 let message = "decoded message length too large: its lists of mostly empty messages would occupy";
-                return Err(Status::out_of_range(format!("{message} {memory} bytes")));
+                return Err(Status::out_of_range(format!("{message} {memory} bytes of memory")));
             }
         }
         decode(bytes)

@@ -162,7 +162,10 @@ impl Audit {
             Body::OrderDisplayed(it) => {
                 self.findings.slices += u64::from(it.queued);
                 let is_slice = |order: &Order| order.open == it.open && it.shown <= order.display;
-                self.expect(self.orders.get(&it.order_id).is_some_and(is_slice), "an iceberg order shows too much");
+                self.expect(
+                    self.orders.get(&it.order_id).is_some_and(is_slice),
+                    "an iceberg order shows too much, has the wrong open quantity, or is not open",
+                );
             }
             Body::Trade(trade) => self.trade(trade),
             Body::OrderReplaced(it) => {
@@ -195,7 +198,7 @@ impl Audit {
         self.expect(trade.maker_account_id != trade.taker_account_id, "an account trades with itself");
         for (order_id, open) in [(trade.maker_order_id, trade.maker_open), (trade.taker_order_id, trade.taker_open)] {
             let accepts = self.orders.get(&order_id).is_some_and(|order| order.accepts(trade.price));
-            self.expect(accepts, "an order trades beyond its price");
+            self.expect(accepts, "an order trades beyond its price limit, or is not open");
             self.take_off(order_id, trade.quantity, open);
         }
     }

@@ -99,7 +99,7 @@ impl Report {
     /// Returns [`ReplayError::Check`] if there is such a difference, which is a failure of the cluster.
     pub fn check(&self) -> Result<(), ReplayError> {
         if !self.assets_sum_to_zero {
-            return Err(ReplayError::Check("an asset does not sum to zero".to_owned()));
+            return Err(ReplayError::Check("the balances of an asset do not sum to zero".to_owned()));
         }
         if let Some(broken) = self.audit.as_ref().and_then(|audit| audit.broken.clone()) {
             return Err(ReplayError::Check(broken));

@@ -158,7 +158,7 @@ impl ReplicationConfig {
             );
         }
         if self.election_min >= self.election_max {
-            return wrong("election_max", "must be above election_min, or followers split the vote");
+            return wrong("election_max", "must be above raft.election_min_ms, or followers split the vote");
         }
         if self.quorum_loss < self.election_max {
             return wrong("quorum_loss", "must be at least election_max, during which no other node can become leader");

@@ -437,7 +437,7 @@ impl Replica {
         // Once all permits are returned, no proposal is in flight.
         let drained = timeout(grace + Duration::from_millis(100), self.shared.in_flight.acquire_many(UNITS_MAX)).await;
         if drained.is_err() {
-            tracing::warn!("stopping with proposals still in flight");
+            tracing::warn!("stopping with Raft proposals still in flight; their commands may or may not be committed");
         }
         // openraft treats a call to a stopped Raft as an error. Refuse new calls, and let those in flight finish.
         self.shared.serves_peers.send_replace(false);

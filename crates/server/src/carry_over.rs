@@ -89,7 +89,11 @@ impl CarryOverTask {
             }
         }
         if let Some(status) = failure {
-            tracing::warn!(%status, "failed to carry stock values over; they stay provisional until a retry succeeds");
+            tracing::warn!(
+                %status,
+                "failed to set the average cost of stock after the upgrade to feature level 3; its value stays \
+                 provisional until a retry succeeds"
+            );
             tokio::time::sleep(RETRY_INTERVAL).await;
         } else {
             tracing::info!(items = plants.values().map(Vec::len).sum::<usize>(), "carried stock values over");

@@ -127,7 +127,7 @@ pub enum ApiError {
         level: u32,
     },
     /// The client reads a stream too slowly.
-    #[error("the reader is too slow; resume from sequence {resume_from}")]
+    #[error("the client reads the stream too slowly; resume from sequence {resume_from}")]
     SlowReader {
         /// The sequence from which to resume.
         resume_from: Sequence,
@@ -149,7 +149,7 @@ pub enum ApiError {
     Incalculable(String),
     /// The node cannot read its own history, or found it inconsistent. After a storage fault the node also stops,
     /// unless it tolerates a corrupt journal because there is no peer to repair it from.
-    #[error("the node failed to read its journal or index")]
+    #[error("the node failed to read its journal or index, or found them inconsistent")]
     Faulty,
     /// The request needs archived history, and the node cannot read the object store. The node is otherwise healthy.
     /// Commands may have been applied, and a retry then returns their results.

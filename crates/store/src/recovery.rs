@@ -114,7 +114,11 @@ pub(crate) fn recover(dirs: &DataDirs, options: &EngineOptions) -> Result<Recove
             return Err(StoreError::corrupt(&dirs.state, 0, reason));
         }
         if ledger.horizons() != checkpoint.horizons {
-            return Err(StoreError::corrupt(&dirs.state, 0, "the ledger's horizons differ from its checkpoint's"));
+            return Err(StoreError::corrupt(
+                &dirs.state,
+                0,
+                "the ledger and its checkpoint disagree on which events are archived or which command ids have expired",
+            ));
         }
         options.archive.set_volumes(ledger.volumes());
         let pruned = journal.reader().base().last;
@@ -148,7 +152,11 @@ pub(crate) fn recover(dirs: &DataDirs, options: &EngineOptions) -> Result<Recove
         }
         let intact = journal.reader().chain_before(index.last())?.map_or(Sequence(0), |(last, _)| last);
         let Some(mut older) = replayable_base(options, &snapshots, pruned, intact)? else { return Err(error) };
-        tracing::warn!(%error, after = %older.checkpoint.sequence, "the journal is corrupt; regenerating it from the Raft log");
+        tracing::warn!(
+            %error,
+            after = %older.checkpoint.sequence,
+            "the journal is corrupt; regenerating it from the Raft log"
+        );
         drop((store, journal));
         abandon_state(dirs, options)?;
         journal = open_journal(dirs, options, &mut older)?;
@@ -302,7 +310,10 @@ fn open_journal(dirs: &DataDirs, options: &EngineOptions, candidate: &mut Base) 
             disk.create_dir(&dirs.journal)?;
             let derived = JournalBase::derive(disk, &dirs.journal, hidden)?;
             if let Some(derived) = derived {
-                tracing::warn!(event = %derived.last, "the journal's base file is missing or corrupt; rebuilding it");
+                tracing::warn!(
+                    event = %derived.last,
+                    "the file that records where the pruned journal starts is missing or corrupt; rebuilding it"
+                );
             }
             derived.map_or(stored, Ok)?
         }

@@ -226,8 +226,10 @@ pub fn verify_data_dir(disk: &Disk, dir: &Path) -> Result<VerifyReport, StoreErr
 fn check_volumes(report: &mut VerifyReport, journal: &JournalReader, directory: &Path) {
     let (base, volumes) = (journal.base(), report.volumes.clone());
     if base != JournalBase::default() && !volumes.iter().any(|volume| JournalBase::from(volume) == base) {
-        report
-            .add(directory, format!("the journal starts after event {}, which is not the end of a volume", base.last));
+        report.add(
+            directory,
+            format!("the journal starts after event {}, which is not the end of an archived volume", base.last),
+        );
     }
     for volume in volumes.iter().filter(|volume| volume.last > base.last && Some(volume.last) <= journal.last()) {
         if report.take(directory, journal.digest_at(volume.last)).is_some_and(|digest| digest != Some(volume.chain)) {
@@ -340,7 +342,10 @@ fn check_ledger(report: &mut VerifyReport, file: &Path, ledger: &Ledger, checkpo
         report.volumes = ledger.volumes().to_vec();
     }
     if ledger.horizons() != checkpoint.horizons {
-        report.add(file, "the ledger's horizons differ from its checkpoint's");
+        report.add(
+            file,
+            "the ledger and its checkpoint disagree on which events are archived or which command ids have expired",
+        );
     }
     let sequence = checkpoint.sequence;
     if ledger.sequence() != sequence {
@@ -502,7 +507,7 @@ fn check_index(
     for name in names {
         let path = directory.join(name.file_name());
         if name.first != after.plus(1) {
-            report.add(&path, format!("the run does not start right after event {after}"));
+            report.add(&path, format!("the index run does not start right after event {after}"));
         }
         after = name.last;
         let run = Run::open(dry, directory, *name).and_then(|run| run.verify().map(|()| run));

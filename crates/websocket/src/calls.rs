@@ -74,7 +74,12 @@ impl Dispatcher {
             ClientMessage::Start { id, method, params } => self.start(id, &method, params).await?,
             ClientMessage::Request { id, params } => {
                 let Some(session) = self.state.calls().get(&id).map(|call| call.session.clone()) else { return Ok(()) };
-                let session = session.ok_or_else(|| HttpError::malformed("id", &format!("{id} is not a session")))?;
+                let session = session.ok_or_else(|| {
+                    HttpError::malformed(
+                        "id",
+                        &format!("call {id} is not a session, so it accepts no further requests"),
+                    )
+                })?;
                 self.enqueue(&session, params).await;
             }
             ClientMessage::Cancel { id } => {

@@ -47,7 +47,9 @@ pub async fn run(liveness: &Liveness, has_session: impl Fn() -> bool, outbox: &O
             return CloseCause::Timeout(format!("no response to heartbeats for {SILENT_TICKS_MAX} seconds"));
         }
         if tick >= FIRST_CALL_TICKS_MAX && !liveness.is_admitted.load(Ordering::Relaxed) {
-            return CloseCause::Timeout(format!("no call succeeded within {FIRST_CALL_TICKS_MAX} seconds"));
+            return CloseCause::Timeout(format!(
+                "no call succeeded within {FIRST_CALL_TICKS_MAX} seconds of connecting"
+            ));
         }
         if has_session() {
             outbox.send(message::ping(tick)).await;

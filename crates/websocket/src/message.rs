@@ -62,7 +62,12 @@ pub fn parse(text: &str) -> Result<ClientMessage<'_>, HttpError> {
         (Some(id), ..) if id > ID_MAX => return Err(invalid(&format!("the id must be at most {ID_MAX}"))),
         (Some(id), Some(method), params, None, None, None) if method == AUTHENTICATE => {
             // The error must not echo the input, which may contain a token.
-            let error = || invalid("the params of Authenticate may have only the strings token and ledgerId");
+            let error = || {
+                invalid(&format!(
+                    "the params of Authenticate may have only the strings token and ledgerId, with no control \
+                     characters and at most {CREDENTIALS_BYTES_MAX} bytes in total"
+                ))
+            };
             ClientMessage::Authenticate { id, metadata: credentials(params.unwrap_or("{}")).ok_or_else(error)? }
         }
         (Some(id), Some(method), params, None, None, None) => ClientMessage::Start { id, method, params },

@@ -95,7 +95,7 @@ async fn recover(lookup: &Lookup, recovery: &Recovery) -> Result<(OrderTable, u6
     }
     cursor.ledger_id = ledger_id;
     if recovery.may_be_stale {
-        tracing::warn!("the session's previous host failed; reports may repeat, with PossResend");
+        tracing::warn!("the session's previous host failed; execution reports may repeat, with PossResend(97)=Y");
         cursor.uncertain = head;
     }
     Ok((table, head))

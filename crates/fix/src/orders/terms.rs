@@ -28,7 +28,8 @@ pub fn side(request: &Message) -> Result<Side, Failure> {
 fn positive(text: &str, tag: u32, scale: u32) -> Result<u64, Failure> {
     let units = Decimal::units(text, scale).filter(|units| (1..=i64::MAX.cast_unsigned()).contains(units));
     units.ok_or_else(|| {
-        let rule = format!("tag {tag} must be a positive multiple of {}, and in range", Decimal(1, scale));
+        let rule =
+            format!("tag {tag} must be a positive multiple of {}, below 2^63 times that step", Decimal(1, scale));
         if tag == tags::ORDER_QTY { Failure::InvalidQuantity(rule) } else { invalid(rule) }
     })
 }
@@ -111,7 +112,9 @@ fn expiry(request: &Message) -> Result<u64, Failure> {
         (None, None) if is_replace || !is_dated => Ok(0),
         (Some(time), None) if is_replace || is_dated => Ok(time.0),
         (None, Some(date)) if is_replace || is_dated => Ok(date.0 + DAY_NANOSECONDS),
-        _ => Err(invalid("either ExpireTime(126) or ExpireDate(432) is required with TimeInForce 6, and only with it")),
+        _ => Err(invalid(
+            "TimeInForce 6 requires exactly one of ExpireTime(126) and ExpireDate(432); other values allow neither",
+        )),
     }
 }
 
@@ -179,8 +182,9 @@ pub async fn protection_price(lookup: &Lookup, terms: &api::NewOrder) -> Result<
     let best = if is_buy { book.asks.first() } else { book.bids.first() };
     let reference =
         [terms.stop_price, best.map_or(0, |level| level.price), book.last_price].into_iter().find(|it| *it != 0);
-    let reference =
-        u128::from(reference.ok_or_else(|| invalid("the market has no price yet; send a worst price in Price(44)"))?);
+    let reference = u128::from(reference.ok_or_else(|| {
+        invalid("the market has no price yet (no opposite order or last trade); send a worst price in Price(44)")
+    })?);
     let rate = u128::from(lookup.config.market_protection_percent) * RATE_UNIT / 100 + u128::from(terms.trail_rate);
     let distance = reference * rate / RATE_UNIT + u128::from(terms.trail);
     let ticks = if is_buy { (reference + distance) / tick } else { reference.saturating_sub(distance).div_ceil(tick) };

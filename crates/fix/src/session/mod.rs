@@ -133,7 +133,7 @@ impl Session {
         let (seq_num, requests_reset) = (logon.seq_num(), logon.flag(tags::RESET_SEQ_NUM_FLAG));
         let Some(seconds) = logon.number(tags::HEART_BT_INT).filter(|it| HEARTBEAT_SECONDS.contains(it)) else {
             let (min, max) = HEARTBEAT_SECONDS.into_inner();
-            return self.abort(&format!("HeartBtInt must be between {min} and {max}"));
+            return self.abort(&format!("HeartBtInt must be between {min} and {max} seconds"));
         };
         if logon.number(tags::ENCRYPT_METHOD) != Some(0) {
             return self.abort("EncryptMethod must be 0");

@@ -225,7 +225,7 @@ impl Store {
             let (earlier, later) = segments.split_at(segments.partition_point(|it| it.first_seq_num <= *range.start()));
             let through = later.first().map_or(u64::MAX, |next| next.first_seq_num - 1).min(*range.end());
             let Some(segment) = earlier.last() else {
-                tracing::warn!(from = range.start(), through, "the requested messages are no longer stored");
+                tracing::warn!(from = range.start(), through, "cannot resend messages that are no longer stored");
                 return Ok((Vec::new(), through));
             };
             let messages = segment.commits(&self.dir)?.into_iter().flat_map(|commit| commit.messages);

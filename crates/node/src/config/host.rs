@@ -42,7 +42,10 @@ impl Config {
         let (host, members) = (&self.node.host, &self.cluster.members);
         let ids: Vec<u64> = members.iter().filter(|member| member.is_at(host)).map(|member| member.id).collect();
         require(ids.len() == 1, "node.host", || {
-            format!("{} of cluster.members have their raft_endpoint at {host:?}; expected exactly one", ids.len())
+            format!(
+                "{} entries of cluster.members have their raft_endpoint at {host:?}; expected exactly one",
+                ids.len()
+            )
         })?;
         require(members.iter().all(|member| member.id < SUCCESSOR_STEP), "cluster.members", || {
             format!(

@@ -309,7 +309,10 @@ fn terms(wire: &pb::NewOrder, order: &NewOrder) -> Validated<Vec<OrderTerm>> {
     }
     if wire.display_quantity != 0 {
         if !rests(order) {
-            return Err(Invalid::not_allowed("display_quantity", "is allowed only for limit orders that can rest"));
+            return Err(Invalid::not_allowed(
+                "display_quantity",
+                "is allowed only for limit orders that can rest (not IOC or FOK)",
+            ));
         }
         terms.push(OrderTerm::Display(quantity(wire.display_quantity, "display_quantity")?));
     }
@@ -350,7 +353,7 @@ fn stop_leg(wire: &pb::NewOrder, order: &NewOrder) -> Validated<Option<Pricing>>
     if !(has_stop(wire) && rests(order)) {
         return Err(Invalid::not_allowed(
             field,
-            "requires a limit order that can rest, and stop_price, trail or trail_rate",
+            "requires a limit order that can rest (not IOC or FOK), and one of stop_price, trail or trail_rate",
         ));
     }
     Ok(Some(pricing))
@@ -376,7 +379,10 @@ fn new_order(wire: &pb::NewOrder) -> Validated<NewOrder> {
         (_, Some(_)) => return Err(Invalid::not_allowed("expires_at", "is allowed only for good-till-date orders")),
     }
     if wire.post_only && !rests_in_book(time_in_force) {
-        return Err(Invalid::not_allowed("post_only", "is allowed only for limit orders that can rest"));
+        return Err(Invalid::not_allowed(
+            "post_only",
+            "is allowed only for limit orders that can rest (not IOC or FOK)",
+        ));
     }
     let prevention =
         optional_enum(wire.self_trade_prevention, SelfTradePrevention::from_number, "self_trade_prevention")?;

@@ -60,7 +60,9 @@ fn receipt_terms(wire: &pb::ReceiptTerms, receipt: &Receipt) -> Validated<Receip
     };
     let conflict = match receipt {
         Receipt::Stock(_) if terms.allow_excess => ("allow_excess", "is allowed only for a purchase"),
-        Receipt::Stock(_) if terms.delivery.and(terms.price).is_some() => ("price", "is not allowed for a return"),
+        Receipt::Stock(_) if terms.delivery.and(terms.price).is_some() => {
+            ("price", "is not allowed for a return (delivery_sequence is set)")
+        }
         Receipt::Purchase(_) if terms.delivery.is_some() => ("delivery_sequence", "is not allowed for a purchase"),
         _ if terms.expires.is_some() && lot.is_none() => ("expires_day", "requires a receipt with a lot number"),
         _ => return Ok(terms),

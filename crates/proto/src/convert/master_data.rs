@@ -97,9 +97,12 @@ pub(super) fn set_stock_policy(wire: &pb::SetStockPolicy) -> Validated<Box<SetSt
             lead_days: it.lead_days,
         };
         if policy.lead_days > 0 && (policy.from.is_none() || key.location.is_some()) {
-            return Err(Invalid::not_allowed("lead_days", "is allowed only for transfers between plants"));
+            return Err(Invalid::not_allowed(
+                "lead_days",
+                "is allowed only for transfers between plants: set from_location_id and omit location_id",
+            ));
         }
-        ensure(policy.is_whole(), "maximum", "must be above the reorder point, and not below the safety stock")
+        ensure(policy.is_whole(), "maximum", "must be above the reorder point and at least the safety stock, or 0")
             .map(|()| policy)
     };
     Ok(Box::new(SetStockPolicy { key, policy: part(wire.policy.as_ref(), "policy", policy)? }))

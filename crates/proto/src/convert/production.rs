@@ -75,7 +75,8 @@ pub(super) fn set_calendar(wire: &pb::SetCalendar) -> Validated<SetCalendar> {
     }
     Ok(SetCalendar {
         plant: plant(wire.plant_id)?,
-        weekdays: weekdays.ok_or_else(|| out_of_range("weekdays", "must be between 1 and 127"))?,
+        weekdays: weekdays
+            .ok_or_else(|| out_of_range("weekdays", "must be a bit mask from 1 to 127; bit 0 is Monday"))?,
         holidays: wire.holidays.iter().copied().map(Day).collect(),
         seconds_per_day: wire.seconds_per_day,
     })
@@ -128,7 +129,7 @@ pub(super) fn define_bom(wire: &pb::DefineBom) -> Validated<DefineBom> {
 
 fn bom_line(wire: &pb::BomLine) -> Validated<BomLine> {
     if wire.attrition > Attrition::UNIT {
-        let message = format!("must be at most {}", Attrition::UNIT);
+        let message = format!("must be at most {} parts per million (100%)", Attrition::UNIT);
         return Err(Invalid::new("attrition", Reason::OutOfRange, message));
     }
     Ok(BomLine {
@@ -180,7 +181,7 @@ pub(super) fn issue_stock(wire: &pb::IssueStock) -> Validated<IssueStock> {
 /// Validates and converts an `AdjustStock` command.
 pub(super) fn adjust_stock(wire: &pb::AdjustStock) -> Validated<AdjustStock> {
     if wire.difference == 0 || wire.difference == i64::MIN {
-        return Err(Invalid::new("difference", Reason::OutOfRange, "must be non-zero and fit in 63 bits"));
+        return Err(Invalid::new("difference", Reason::OutOfRange, "must be non-zero and greater than -2^63"));
     }
     Ok(AdjustStock {
         location: account(wire.location_id, "location_id")?,
@@ -286,7 +287,11 @@ pub(super) fn return_materials(wire: &pb::ReturnMaterials) -> Validated<ReturnMa
 /// Checks that at least one of the quantities is positive.
 pub(super) fn some(quantities: &[Quantity], field: &str) -> Validated<()> {
     let nothing = quantities.iter().all(|quantity| quantity.0 == 0);
-    if nothing { Err(Invalid::new(field, Reason::Missing, "or another quantity must be positive")) } else { Ok(()) }
+    if nothing {
+        Err(Invalid::new(field, Reason::Missing, "or scrap (or loss, if the command has it) must be positive"))
+    } else {
+        Ok(())
+    }
 }
 
 /// Validates and converts a `ReportOperation` command.

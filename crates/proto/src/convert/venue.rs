@@ -62,7 +62,7 @@ pub(super) fn set_reference_price(wire: &pb::SetReferencePrice) -> Validated<Set
 pub(super) fn set_auction_rules(wire: &pb::SetAuctionRules) -> Validated<SetAuctionRules> {
     let rules = wire.rules.map(auction_rules).transpose().map_err(|error| error.within("rules"))?.unwrap_or_default();
     if rules.random_end_seconds != 0 && wire.seed == 0 {
-        return Err(Invalid::new("seed", Reason::Missing, "is required when the auction has a random end"));
+        return Err(Invalid::new("seed", Reason::Missing, "must be non-zero when rules.random_end_seconds is set"));
     }
     Ok(SetAuctionRules { market: market(wire.market_id, "market_id")?, rules, seed: wire.seed })
 }
@@ -128,7 +128,11 @@ fn periods(wire: &[pb::TradingPeriod]) -> Validated<Vec<TradingPeriod>> {
         return Err(Invalid::not_allowed("periods", "must be in time order, with a break between them"));
     }
     if last.close_minute - first.open_minute > i32::from(MINUTES_PER_DAY) {
-        return Err(Invalid::new("periods", Reason::OutOfRange, "must be within 24 hours"));
+        return Err(Invalid::new(
+            "periods",
+            Reason::OutOfRange,
+            "must span at most 24 hours from first open to last close",
+        ));
     }
     Ok(periods)
 }
@@ -155,7 +159,7 @@ fn day(text: &str, field: &str) -> Validated<Day> {
 
 fn minute(minute: i32, field: &str) -> Validated<i32> {
     if minute.unsigned_abs() > u32::from(MINUTES_PER_DAY) {
-        let message = format!("must be between -{MINUTES_PER_DAY} and {MINUTES_PER_DAY}");
+        let message = format!("must be between -{MINUTES_PER_DAY} and {MINUTES_PER_DAY} minutes from midnight");
         return Err(Invalid::new(field, Reason::OutOfRange, message));
     }
     Ok(minute)

@@ -197,7 +197,7 @@ impl Archiver {
         state.failures += 1;
         drop(state);
         match task {
-            Task::Upload => tracing::warn!(%error, "failed to archive a volume; the history stays on the nodes"),
+            Task::Upload => tracing::warn!(%error, "failed to archive a range of events; it stays on the nodes"),
             Task::Prune => tracing::warn!(%error, "failed to remove archived history from this node"),
         }
         (pause * 2).min(BACKOFF_MAX)

@@ -122,7 +122,7 @@ impl Replica {
             if hold.from().is_some_and(|from| from.0 < end) {
                 tracing::error!(
                     entries = end,
-                    "the log exceeded backup.log_mib before it was backed up and is being purged; points \
+                    "the Raft log exceeded backup.log_mib before it was backed up and is being purged; points in time \
                      between the last backup and the next cannot be restored"
                 );
             }

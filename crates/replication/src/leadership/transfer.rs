@@ -22,7 +22,7 @@ pub enum TransferError {
         leader: Option<(NodeId, Node)>,
     },
     /// The requested node is not an eligible voter, or no voter is eligible.
-    #[error("no eligible voter to transfer leadership to")]
+    #[error("no eligible voter to transfer leadership to: it must be another node, reachable and not under repair")]
     NoCandidate,
     /// No other node became leader in time.
     #[error("leadership transfer timed out")]

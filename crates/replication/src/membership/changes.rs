@@ -148,7 +148,9 @@ impl Replica {
             ));
         }
         if let Some((other, _)) = view.membership.nodes().find(|(_, other)| other.disk == Some(contact.disk)) {
-            return refused(format!("node {id} has the same disk id as node {other}"));
+            return refused(format!(
+                "node {id} has the same disk id as node {other}: its data directory may be a copy"
+            ));
         }
         let node = Node { disk: Some(contact.disk), ..node };
         self.change(&view, ChangeMembers::AddNodes([(id, node)].into())).await
@@ -229,7 +231,10 @@ impl Replica {
         view.check_addresses(id, &node)?;
         let disk = self.reach(id, &node).await?.disk;
         if existing.disk.is_some_and(|existing| existing != disk) {
-            return refused(format!("the node at {} has a different disk id than node {id}", node.raft));
+            return refused(format!(
+                "the node at {} has a different disk id than node {id}: it uses another data directory",
+                node.raft
+            ));
         }
         let node = Node { disk: Some(disk), ..node };
         if *existing == node {

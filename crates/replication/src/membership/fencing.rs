@@ -29,7 +29,10 @@ impl Peers {
         // Also require the request to name this node's disk id. An unrelated cluster may reuse the old cluster's name,
         // and so its id, but cannot have this disk as a member.
         let Some(route) = route.filter(|route| route.target_disk == Some(self.disk())) else { return Ok(()) };
-        tracing::warn!(node = route.source, "fenced a node of the cluster that this node was recovered from");
+        tracing::warn!(
+            node = route.source,
+            "fenced a node of the old cluster that `counterfoil recover` replaced: refused its request"
+        );
         let mut status = Status::failed_precondition(format!(
             "this cluster was superseded by cluster {:032x}, which `counterfoil recover` created on node {}",
             self.cluster().0,

@@ -104,7 +104,11 @@ impl Replica {
                     continue;
                 };
                 match self.replace_in_place(old, new, &member.node, member.voter).await {
-                    Ok(()) => tracing::warn!(old, new, "a node that lost its disk was replaced by its successor"),
+                    Ok(()) => tracing::warn!(
+                        old,
+                        new,
+                        "a node that lost its disk was replaced by the new node at its address"
+                    ),
                     Err(MembershipError::NotInSync { .. }) => {}
                     Err(error) => {
                         tracing::warn!(old, new, %error, "failed to replace a node that lost its disk; will retry")

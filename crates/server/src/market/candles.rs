@@ -33,7 +33,7 @@ impl Interval {
     pub fn of(seconds: u32, field: &str) -> Result<Self, Invalid> {
         let interval = if seconds == 0 { Self::MINUTE } else { Self(u64::from(seconds) * SECOND) };
         let divides_day = interval.0.is_multiple_of(Self::MINUTE.0) && Self::DAY.0.is_multiple_of(interval.0);
-        let message = "must be whole minutes that divide a day evenly, such as 3600, or 604800 for a week";
+        let message = "must be a multiple of 60 seconds that divides a day evenly, or 604800 (one week)";
         let is_valid = divides_day || interval == Self::WEEK;
         if is_valid { Ok(interval) } else { Err(Invalid::new(field, Reason::OutOfRange, message)) }
     }

@@ -176,7 +176,8 @@ impl Sequencer {
         if needs_records || lane.is_some_and(Lane::is_delayed) {
             // The permits also bound the number of these tasks.
             let delayed = self.delayed.take(permits.min(self.delayed.size()));
-            let delayed = delayed.ok_or(ApiError::Overloaded("commands that wait for the records of reversals"))?;
+            let delayed =
+                delayed.ok_or(ApiError::Overloaded("commands waiting while reversals look up their originals"))?;
             let queued = queue_with_records(request, lane.map(Lane::delay), self.history.clone(), self.queue.clone());
             tokio::spawn(async move {
                 queued.await;

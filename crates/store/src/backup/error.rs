@@ -54,7 +54,7 @@ pub enum BackupError {
         id: String,
     },
     /// This node has not yet caught up with the end of the existing backups.
-    #[error("this node has not caught up: {reason}")]
+    #[error("this node has not caught up with the existing backups: {reason}")]
     NotCaughtUp {
         /// The cause.
         reason: String,

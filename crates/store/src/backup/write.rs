@@ -233,7 +233,12 @@ fn base(origin: &Origin<'_>) -> Option<Base> {
 fn has_records_after(journal: &JournalReader, previous: &Mark) -> Result<bool, BackupError> {
     match journal.record_at(previous.sequence().plus(1)) {
         Err(error @ StoreError::Archive { .. }) => {
-            tracing::warn!(%error, after = previous.sequence, "the backup omits the restore points between the previous backup and its image");
+            tracing::warn!(
+                %error,
+                after = previous.sequence,
+                "failed to read the archive; this backup cannot restore points in time between the previous backup \
+                 and its own snapshot"
+            );
             Ok(false)
         }
         found => Ok(found.map(|_| true)?),

@@ -191,7 +191,10 @@ impl Inbox {
         }
         let ledger = restore(&contents.image, self.file.path())?;
         if ledger.horizons() != checkpoint.horizons {
-            return Err(malformed("the snapshot's horizons differ from its header".to_owned()));
+            return Err(malformed(
+                "the snapshot and its header disagree on which events are archived or which command ids have expired"
+                    .to_owned(),
+            ));
         }
         let mut received = ReceivedSnapshot {
             disk: self.disk,

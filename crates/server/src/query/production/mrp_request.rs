@@ -69,7 +69,13 @@ pub fn mrp_request(wire: &pb::GetRequirementsRequest) -> Checked<MrpRequest> {
     let days = request::size(wire.bucket_days, "bucket_days", BUCKET_DAYS_DEFAULT, BUCKET_DAYS_MAX)?;
     let count = request::size(wire.bucket_count, "bucket_count", BUCKETS_DEFAULT, BUCKETS_MAX)?;
     let planning_date = Day(wire.planning_day);
-    let no_days = || Invalid::new("planning_day", Reason::OutOfRange, "is too late: the horizon would overflow");
+    let no_days = || {
+        Invalid::new(
+            "planning_day",
+            Reason::OutOfRange,
+            "is too late: the planning horizon would end after the last supported day",
+        )
+    };
     let mut items = list(&wire.item_ids, FILTER_IDS_MAX, "item_ids", |item| asset(*item, "item_ids"))?;
     items.sort_unstable();
     let part = |part: &i32| {

@@ -61,6 +61,6 @@ pub(super) fn name_at(ledger: &Ledger, account: AccountId, at: Sequence) -> Opti
 /// overflow in recorded order, so a sum by effective date can exceed any balance that the ledger ever held.
 pub(super) fn narrow<T: TryFrom<i128>>(sum: i128) -> Result<T, ApiError> {
     let message =
-        || format!("the report has an amount of {sum}, which does not fit in 64 bits; use the recorded basis");
+        || format!("the report has an amount of {sum}, which does not fit in 64 bits; use the recorded date basis");
     T::try_from(sum).map_err(|_| ApiError::Incalculable(message()))
 }

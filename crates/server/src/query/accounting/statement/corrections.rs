@@ -84,7 +84,7 @@ impl Corrections {
         if self.count > STATEMENT_DATED_MAX {
             return Err(ApiError::Incalculable(format!(
                 "the period has more than {STATEMENT_DATED_MAX} backdated or postdated entries; request a shorter \
-                 period, one asset, or the recorded basis"
+                 period, one asset, or the recorded date basis"
             )));
         }
         Ok(())
