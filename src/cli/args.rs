@@ -44,7 +44,8 @@ pub struct Connection {
     /// Access token to authenticate with instead of a client certificate
     #[arg(long, global = true, help_heading = CONNECTION, env = "COUNTERFOIL_TOKEN", hide_env_values = true, value_name = "TOKEN")]
     pub token: Option<String>,
-    /// Read connection options from this profile in counterfoil/profiles.toml in the user's configuration directory
+    /// Read omitted connection options from this profile in counterfoil/profiles.toml, under `$XDG_CONFIG_HOME` or
+    /// ~/.config
     #[arg(long, global = true, help_heading = CONNECTION, env = "COUNTERFOIL_PROFILE", value_name = "NAME")]
     pub profile: Option<String>,
     /// Request timeout in seconds, including retries
@@ -147,7 +148,8 @@ impl Connection {
 /// Options that specify a node's configuration.
 #[derive(Debug, Clone, clap::Args)]
 pub struct ConfigSource {
-    /// Node configuration file
+    /// Node configuration file (TOML). Environment variables such as `COUNTERFOIL_RAFT_HEARTBEAT_MS` override it
+    /// [default: the built-in settings]
     #[arg(long, value_name = "FILE")]
     config: Option<PathBuf>,
     /// Set a configuration key, such as raft.heartbeat_ms=50; overrides the file and the environment (repeatable)

@@ -37,7 +37,7 @@ enum Verb {
     /// Print a new encryption key to store in the file named by `backup.key_file`. Encrypted backups cannot be restored
     /// without their key
     Key,
-    /// List the complete backups in a target
+    /// List the complete backups in a directory or an object store
     List {
         #[command(flatten)]
         target: Target,
@@ -45,7 +45,7 @@ enum Verb {
         #[arg(long, value_enum, default_value_t)]
         output: Output,
     },
-    /// Verify every part of the backups; with --trial, also run a test restore
+    /// Read the backups and check them for corruption; with --trial, also run a test restore
     Verify(VerifyArgs),
 }
 
@@ -53,14 +53,14 @@ enum Verb {
 pub struct VerifyArgs {
     #[command(flatten)]
     target: Target,
-    /// Verify only this backup
+    /// Verify only the backup with this id, as shown by `backup list` [default: all backups]
     #[arg(long, value_name = "ID")]
     backup: Option<String>,
     /// Also restore each backup into a temporary directory
     #[arg(long)]
     trial: bool,
-    /// Directory or URL of the archive that the backups refer to, as in `archive.target`. By default, the archive is
-    /// expected in the backups' target, with the same options and key
+    /// Directory or URL of the archive of old events that the backups depend on, as in `archive.target` [default: the
+    /// same as --from, with the same options and key]
     #[arg(long, value_name = "TARGET")]
     archive: Option<String>,
     /// Object store setting of the archive, as in `archive.options` (repeatable)
@@ -77,7 +77,7 @@ pub struct VerifyArgs {
 /// The location of the backups.
 #[derive(Debug, Clone, clap::Args)]
 pub struct Target {
-    /// Directory or URL of the backups, as in `backup.target`
+    /// Directory of the backups, or a URL such as s3://bucket/prefix, as in the configuration key `backup.target`
     #[arg(long, value_name = "TARGET")]
     pub from: String,
     /// Object store setting, such as region=eu-central-1, as in `backup.options` (repeatable)

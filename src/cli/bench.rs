@@ -21,7 +21,7 @@ const SECONDS_MAX: u64 = 86_400;
 enum Workload {
     /// Transfers between random accounts
     Transfers,
-    /// Transactions with three legs by account name, a text key and a memo
+    /// Transactions that have three legs between named accounts, a text idempotency key and a memo
     Transactions,
     /// 45% resting orders, 35% cancels, 10% replacements and 10% orders that trade
     Orders,
@@ -77,20 +77,20 @@ pub struct Args {
     /// Kind of load
     #[arg(long, value_enum, default_value = "transfers")]
     workload: Workload,
-    /// Number of clients, each with its own session and connections
+    /// Number of concurrent clients, each with its own connections
     #[arg(long, default_value_t = 8, value_parser = clap::value_parser!(u32).range(1..=1_024))]
     clients: u32,
     /// Number of requests that each client keeps in flight; with --rate, this is an upper limit
     #[arg(long, default_value_t = 8, value_parser = clap::value_parser!(u32).range(1..=4_096))]
     in_flight: u32,
-    /// Commands per request
+    /// Commands per request; always 1 with --unary, --fix and the read workloads
     #[arg(long, default_value_t = 10, value_parser = clap::value_parser!(u32).range(1..=8_190))]
     batch: u32,
-    /// Send each command in its own call instead of a session
+    /// Send each command in its own unary gRPC call, instead of in batches on a stream
     #[arg(long, conflicts_with = "batch")]
     unary: bool,
-    /// Send the `orders` workload to this FIX gateway, without TLS. The clients log on to COUNTERFOIL as BENCH1, BENCH2
-    /// and so on
+    /// Send the `orders` workload to this FIX gateway, without TLS. The clients log on with TargetCompID COUNTERFOIL
+    /// and SenderCompID BENCH1, BENCH2 and so on
     #[arg(long, value_name = "HOST:PORT", conflicts_with_all = ["batch", "unary", "spawn", "websocket"])]
     fix: Option<String>,
     /// Send the `orders` workload to the WebSocket endpoint on this HTTP port, without TLS
@@ -100,14 +100,14 @@ pub struct Args {
     #[arg(long, value_enum, value_name = "NODES", default_value = "leader")]
     read_from: ReadFrom,
     /// Send at this fixed rate without waiting for responses (open loop), in commands or reads per second for all
-    /// clients together
+    /// clients together [default: send as fast as responses arrive]
     #[arg(long, value_name = "COMMANDS", value_parser = clap::value_parser!(u64).range(1..=100_000_000))]
     rate: Option<u64>,
-    /// Number of accounts
+    /// Number of accounts that the load uses; missing accounts are created before the run
     #[arg(long, default_value_t = 10_000, value_parser = clap::value_parser!(u64).range(2..=90_000_000))]
     accounts: u64,
     /// Skew the choice of accounts (Zipf): the n-th account is used 1/n^EXPONENT times as often as the first; 0 is
-    /// uniform
+    /// uniform, and the exponent must be below 1
     #[arg(long, default_value_t = 0.0, value_name = "EXPONENT", value_parser = exponent)]
     zipf: f64,
     /// Give each transaction of the `transactions` workload a unique reference, which the nodes must index

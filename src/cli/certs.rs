@@ -11,7 +11,8 @@ use crate::config::Config;
 
 #[derive(Debug, Clone, clap::Args)]
 pub struct Args {
-    /// Certificate directory; created if it does not exist
+    /// Directory of the certificates, their keys and the certificate authorities (CAs). The directory and the CAs are
+    /// created if they do not exist
     #[arg(long, global = true, value_name = "DIR", default_value = "certificates")]
     dir: PathBuf,
     /// Validity of issued certificates, in days
@@ -33,7 +34,7 @@ enum Verb {
     },
     /// Issue a certificate for a client
     Client {
-        /// Principal name to which roles are granted; also names the files
+        /// Name that the client authenticates as (its principal), to which roles are granted; also names the files
         name: String,
     },
     /// Renew the certificates that expire soon

@@ -13,7 +13,7 @@ use crate::telemetry;
 
 #[derive(Debug, clap::Args)]
 pub struct Args {
-    /// Configuration file of the gateway and its sessions
+    /// Configuration file (TOML) of the gateway and its sessions
     #[arg(long, value_name = "FILE", required_unless_present = "dictionary")]
     config: Option<PathBuf>,
     /// Print the data dictionary for clients, in the XML format of QuickFIX, and exit

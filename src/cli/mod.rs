@@ -70,17 +70,16 @@ enum Command {
     Export(Box<export::Args>),
     /// Run a FIX 4.4 gateway for order entry, drop copy and market data
     Fix(fix::Args),
-    /// Replay recorded order flow into a market and check the result
+    /// Replay a recorded trading day's orders into a market; with --check, compare the result with the recording
     Replay(replay::Args),
     /// Measure a cluster's throughput and latency
     Bench(bench::Args),
     /// Kill, pause and partition nodes under load, and check that nothing was lost
     Chaos(Box<chaos::Args>),
-    /// Check the data directory of a stopped node, or a directory of backups
+    /// Check the data directory of a stopped node, or a directory of backups, for corruption
     Verify(verify::Args),
     Backup(backup::Args),
     Restore(restore::Args),
-    /// Create a new cluster from one surviving node after the quorum is permanently lost
     Recover(recover::Args),
     /// Print a shell completion script; in bash: source <(counterfoil completions bash)
     Completions(completions::Args),

@@ -12,7 +12,7 @@ use crate::node::restore::Recovery;
 use crate::replication::membership::recover::Survivor;
 use crate::store::identity::ClusterId;
 
-/// Create a new cluster from one surviving node's data directory
+/// Create a new cluster from one surviving node after the quorum is permanently lost.
 ///
 /// This is the last resort after a majority of the voters is permanently lost. Commands that the other nodes
 /// acknowledged but this node never received are lost. Run it on the node with the most recent log (`--dry-run` prints
@@ -59,7 +59,8 @@ pub fn run(args: &Args) -> Result<(), CliError> {
              then add nodes with new ids and empty data directories (`counterfoil ctl cluster add`). Never start an old \
              node's data directory under the new name.\n\
              \n\
-             If access control was enabled, it still is, and the administrator authenticates with the same NAME. {}",
+             If access control was enabled, it still is. Authenticate with the name of an existing administrator \
+             (NAME below). {}",
             config.node.id,
             config.cluster.name,
             access_instructions(&config, "NAME")

@@ -35,10 +35,11 @@ pub(super) struct Args {
     /// the recording, so --check verifies the ledger's invariants instead
     #[arg(long, value_name = "SEED")]
     random_orders: Option<u32>,
-    /// Symbol of the market to create and replay into [default: TICKER.LOBSTER, or TICKER.R followed by the seed]
+    /// Symbol of the market to create and replay into [default: the recording's ticker with a suffix, such as
+    /// AAPL.LOBSTER, or AAPL.R7 with --random-orders 7]
     #[arg(long, value_name = "SYMBOL")]
     market: Option<String>,
-    /// Speed as a whole multiple of real time, or max
+    /// Speed as a whole multiple of real time (1 is the recorded pace), or `max` for as fast as possible
     #[arg(long, default_value = "max", value_parser = speed)]
     speed: Speed,
     /// Output format

@@ -19,7 +19,7 @@ use crate::node::restore::{Restore, RestoreError, RestoreReport};
 use crate::store::backup::plan::Goal;
 use crate::store::backup::{BackupError, Control, parse_time};
 
-/// Restore a backup, fully or to a point in time, as the first node of a new cluster
+/// Restore a backup as the first node of a new cluster, to the newest restorable point or an earlier one.
 ///
 /// Pass the new node's configuration. It must have a new `cluster.name`, so that old and new nodes cannot be mixed up,
 /// and a data directory that is new or empty. If the backups refer to an archive, it must also have the old cluster's
@@ -57,7 +57,7 @@ struct Point {
     /// Stop after the last event at or before this time: 2026-05-04T03:02:01Z, or nanoseconds since 1970
     #[arg(long, value_name = "TIME")]
     to_time: Option<String>,
-    /// Stop at the end of this backup
+    /// Stop at the end of the backup with this id, as shown by `backup list`
     #[arg(long, value_name = "ID")]
     backup: Option<String>,
 }
@@ -68,7 +68,7 @@ impl Point {
             return Ok(Goal::Sequence(Sequence(sequence)));
         }
         if let Some(text) = &self.to_time {
-            let reason = format!("{text:?} is neither a time such as 2026-05-04T03:02:01Z nor nanoseconds");
+            let reason = format!("{text:?} is neither a time such as 2026-05-04T03:02:01Z nor nanoseconds since 1970");
             let time = parse_time(text).or_else(|| dates::parse_time(text).ok().map(Timestamp));
             return time.map(Goal::Time).ok_or(CliError::Usage { option: "--to-time", reason });
         }

@@ -20,7 +20,7 @@ pub struct Args {
     /// Data directory of a stopped node, or a local `backup.target` directory; for remote backups, use `backup verify`
     #[arg(value_name = "DIR")]
     folder: PathBuf,
-    /// Also read the data directory's archived history, from the configuration's `archive.target`
+    /// Also verify the node's archived events. They are read from `archive.target`, so pass the node's --config
     #[arg(long)]
     archive: bool,
     #[command(flatten)]
@@ -59,7 +59,7 @@ pub fn run(args: &Args) -> Result<(), CliError> {
             }
             Ok(())
         }
-        count => Err(CliError::Check(format!("{}: {count} problem(s)", args.folder.display()))),
+        count => Err(CliError::Check(format!("{}: {count} problem(s) found", args.folder.display()))),
     }
 }
 

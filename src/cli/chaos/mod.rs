@@ -77,7 +77,7 @@ impl From<Scenario> for counterfoil_chaos::Scenario {
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
 enum Workload {
-    /// Orders, pending transfers, linked chains and transactions
+    /// Orders, pending transfers, atomic chains of transfers, and transactions
     Trading,
     /// Stock movements, work orders and sales of the products
     Inventory,
@@ -100,10 +100,10 @@ pub struct Args {
     /// Faults to inject; `all` injects every fault that the target supports, except `upgrade`
     #[arg(long, value_enum, default_value = "all")]
     scenario: Scenario,
-    /// Duration in seconds; the test continues until each kind of fault has been injected
+    /// Minimum duration in seconds; the test continues until each kind of fault has been injected
     #[arg(long, default_value_t = 60, value_parser = clap::value_parser!(u64).range(1..))]
     seconds: u64,
-    /// Stop after this many faults instead of after --seconds
+    /// Stop after this many faults of any kind, instead of after --seconds
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(1..))]
     kills: Option<u64>,
     /// Load to run in addition to the transfers that --writers send
@@ -119,7 +119,8 @@ pub struct Args {
     /// How long a client waits for one node before it tries another, in milliseconds
     #[arg(long, default_value_t = 500, value_parser = clap::value_parser!(u64).range(10..))]
     attempt_ms: u64,
-    /// Duration of a pause or network fault, in milliseconds; `flap` lasts twice as long
+    /// Duration of a pause or network fault, in milliseconds; `flap` lasts twice as long. A killed or stopped node
+    /// stays down for this time, but at most 2 seconds
     #[arg(long, default_value_t = 5_000, value_parser = clap::value_parser!(u64).range(100..))]
     hold_ms: u64,
     /// Fault-free interval before and after each fault, in milliseconds
@@ -131,7 +132,7 @@ pub struct Args {
     /// Number of nodes to start if no existing cluster is specified
     #[arg(long, default_value_t = 3, value_parser = clap::value_parser!(u16).range(1..=9))]
     nodes: u16,
-    /// Directory for the started nodes' data, kept afterwards [default: a temporary directory]
+    /// New directory for the data of the nodes that the test starts, kept afterwards [default: a temporary directory]
     #[arg(long, value_name = "DIR")]
     dir: Option<PathBuf>,
     /// Configuration of the started nodes, such as timeouts
@@ -146,7 +147,8 @@ pub struct Args {
     /// Test the containers of this Docker Compose project
     #[arg(long, value_name = "PROJECT", conflicts_with = "endpoint")]
     compose: Option<String>,
-    /// Test the nodes at these endpoints, using the --*-command options to inject faults
+    /// Test the nodes at these endpoints (comma-separated). The --*-command options inject the faults: each runs in a
+    /// local shell, with {node} and {endpoint} replaced by the node's name and endpoint
     #[arg(long, value_delimiter = ',', value_name = "URL")]
     endpoint: Vec<String>,
     #[command(flatten)]
@@ -179,7 +181,7 @@ struct NodeCommands {
     /// Command that heals a node's partition; it must have no effect on a connected node
     #[arg(long, value_name = "COMMAND")]
     heal_command: Option<String>,
-    /// Value of {node} for each endpoint, in order, such as host names [default: 1, 2, 3 …]
+    /// Value of {node} for each endpoint, comma-separated and in order, such as host names [default: 1, 2, 3 …]
     #[arg(long, value_delimiter = ',', value_name = "NAME")]
     node_names: Vec<String>,
 }

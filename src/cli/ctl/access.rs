@@ -14,7 +14,7 @@ use crate::client::{api, id_to_bytes, id_to_hex};
 
 #[derive(Debug, clap::Subcommand)]
 pub enum Verb {
-    /// Show your principal and its roles
+    /// Show your principal (the name that you are authenticated as) and its roles
     Whoami,
     /// List all principals that have or had a role
     List {
@@ -69,7 +69,7 @@ pub enum Verb {
         #[command(flatten)]
         key: Key,
     },
-    /// Enable access control
+    /// Enable access control, so that roles are enforced. A principal must already have the administrator role
     Enable {
         #[command(flatten)]
         key: Key,
@@ -87,7 +87,7 @@ pub enum Verb {
 pub struct Right {
     /// Principal name: the name in the client certificate, or the name that the token was created for
     name: String,
-    /// Role
+    /// Role to grant or revoke
     #[arg(ignore_case = true, value_enum)]
     role: words::Role,
     #[command(flatten)]
@@ -97,13 +97,14 @@ pub struct Right {
 #[derive(Debug, clap::Args)]
 #[group(required = true, multiple = false)]
 pub struct Over {
-    /// Scope the role to everything
+    /// Scope the role to the whole ledger, including all accounts, markets and plants
     #[arg(long)]
     everything: bool,
     /// Scope the role to one account (name or number)
     #[arg(long)]
     account: Option<Account>,
-    /// Scope the role to the account with this name and all accounts below it, including future ones
+    /// Scope the role to the account with this name and all accounts below it, including future ones: customers covers
+    /// customers:ann
     #[arg(long, value_name = "NAME")]
     prefix: Option<String>,
     /// Scope the role to one market (symbol or id)

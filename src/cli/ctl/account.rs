@@ -15,7 +15,7 @@ pub enum Verb {
     Open(accounts::Open),
     /// Set an account's name, type or metadata
     Describe(accounts::Describe),
-    /// Create an account that has only a number
+    /// Create an account that has a number but no name; for a named account, use `account open`
     Create {
         /// Id of the new account: any unused number above 0
         #[arg(long)]
@@ -26,7 +26,7 @@ pub enum Verb {
         /// Let the account receive only the assets allowed with `set-asset`
         #[arg(long)]
         restricted: bool,
-        /// Application-defined value: up to 32 hexadecimal digits
+        /// Application-defined value to store with the account: 1 to 32 hexadecimal digits, not all 0
         #[arg(long, value_name = "HEX")]
         user_data: Option<String>,
         #[command(flatten)]
@@ -40,7 +40,7 @@ pub enum Verb {
         #[command(flatten)]
         fresh: ConsistencyArgs,
     },
-    /// List all accounts by number, or named accounts with their balances
+    /// List all accounts in order of their numbers or, with --named, the named accounts with their balances
     List {
         #[command(flatten)]
         filter: accounts::Filter,
@@ -70,7 +70,8 @@ pub enum Verb {
         #[command(flatten)]
         key: Key,
     },
-    /// Set an account's trading limits for one asset; an omitted limit is removed
+    /// Set an account's trading limits for one asset. Each limit is a decimal amount of that asset; a limit that is
+    /// omitted or 0 is removed
     SetLimits {
         /// Account name or number
         account: Account,
@@ -80,7 +81,8 @@ pub enum Verb {
         /// Maximum amount that one order may reserve; a buy reserves the quote asset, a sell the base asset
         #[arg(long, default_value = "0", hide_default_value = true)]
         order_max: String,
-        /// Maximum total reserved amount, checked when an order is placed
+        /// Maximum total amount that the account may have reserved, including a new order; checked when an order is
+        /// placed or increased
         #[arg(long, default_value = "0", hide_default_value = true)]
         open_max: String,
         /// Maximum position: the account's balance plus the quantity that its open orders would buy
@@ -89,17 +91,19 @@ pub enum Verb {
         #[command(flatten)]
         key: Key,
     },
-    /// Set an account's credit limit for an asset, and whether it may receive the asset
+    /// Set an account's credit limit for an asset, and whether it may receive the asset. An omitted option resets its
+    /// setting to the default
     SetAsset {
         /// Account name or number
         account: Account,
         /// Asset code or id
         #[arg(long)]
         asset: String,
-        /// Forbid a restricted account to receive the asset; it keeps its balance [default: allow]
+        /// Stop the account from receiving the asset; it keeps its balance. Affects only accounts created with
+        /// --restricted [default: allow]
         #[arg(long)]
         forbid: bool,
-        /// Credit limit: how far below zero the available balance may go
+        /// Credit limit: how far below zero the available balance may go, as a decimal amount of the asset
         #[arg(long, default_value = "0")]
         credit_limit: String,
         #[command(flatten)]

@@ -16,7 +16,7 @@ pub enum Verb {
     /// Set how long the ledger remembers command ids (idempotency keys). It forgets the ids of archived commands that
     /// are older than this window, and executes a retry of such a command as a new command
     KeyWindow {
-        /// Duration such as 30d or 12h, at least 10s, or "unlimited"
+        /// Minimum time to remember an id, such as 30d or 12h (at least 10s), or "unlimited", the initial setting
         #[arg(value_parser = key_window)]
         window: u32,
         #[command(flatten)]

@@ -15,10 +15,10 @@ pub enum Verb {
         /// Id of the new asset: any unused number above 0
         #[arg(long)]
         asset_id: u32,
-        /// Unique asset code, such as USD or BOLT-M6
+        /// Unique asset code, such as USD or BOLT-M6: 1 to 24 ASCII characters without spaces
         #[arg(long)]
         code: String,
-        /// Number of decimal places, such as 2 for a currency with cents; cannot be changed later
+        /// Number of decimal places (0 to 12), such as 2 for a currency with cents; cannot be changed later
         #[arg(long, default_value_t = 0)]
         scale: u32,
         /// Kind of asset

@@ -40,20 +40,20 @@ pub enum Verb {
         /// Kind of backup
         #[arg(ignore_case = true, value_enum)]
         kind: Kind,
-        /// Wait up to this many seconds for the backup to complete and be verified
+        /// Wait up to this many seconds for the backup to complete and be verified [default: do not wait]
         #[arg(long, value_name = "SECONDS")]
         wait: Option<u64>,
     },
     /// List completed backups
     List,
-    /// Verify a backup now
+    /// Start checking a backup for corruption
     Verify {
         /// Backup id, as shown by `ctl backup list`
         backup: String,
         /// Also run a test restore
         #[arg(long)]
         trial: bool,
-        /// Wait up to this many seconds for the verification to finish
+        /// Wait up to this many seconds for the verification to finish [default: do not wait]
         #[arg(long, value_name = "SECONDS")]
         wait: Option<u64>,
     },

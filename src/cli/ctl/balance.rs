@@ -21,10 +21,10 @@ pub enum Verb {
         /// is given
         #[arg(long, value_name = "TIME", value_parser = moment, conflicts_with = "at_sequence")]
         at: Option<u64>,
-        /// Maximum number of entries [default: all, read at one sequence number]
+        /// Maximum number of balances; 0 lists all [default: all, from one consistent snapshot]
         #[arg(long, value_name = "COUNT")]
         limit: Option<u32>,
-        /// Continue an earlier listing from its next_page_token
+        /// Continue a truncated list from the token that it printed (`next_page_token` in JSON)
         #[arg(long, value_name = "TOKEN")]
         page_token: Option<String>,
         #[command(flatten)]

@@ -15,7 +15,7 @@ const DEPTH_MAX: u32 = 1_000;
 pub struct Args {
     /// Market symbol or id
     market: String,
-    /// Number of price levels (or orders, with --by-order) per side
+    /// Number of price levels per side, up to 1,000; with --by-order, number of orders per side, up to 10,000
     #[arg(long, default_value_t = 10)]
     depth: u32,
     /// Show individual orders instead of price levels

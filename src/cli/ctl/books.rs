@@ -36,7 +36,7 @@ pub struct Import {
     /// transactions
     #[arg(long, default_value = "books")]
     label: String,
-    /// Asset of the amounts that have no currency
+    /// Asset code, such as USD, for amounts whose currency the file does not specify
     #[arg(long, value_name = "CODE")]
     currency: Option<String>,
     /// Asset that a currency symbol means, such as '$=CAD' (repeatable)
@@ -45,8 +45,8 @@ pub struct Import {
     /// Create a currency with this code and number of decimal places, such as CHF=2, unless it exists (repeatable)
     #[arg(long = "new-asset", value_name = "CODE=DECIMALS", value_parser = new_asset)]
     new_assets: Vec<(String, u32)>,
-    /// Account that takes the difference in each currency when a currency exchange does not balance; opened as an
-    /// issuer
+    /// Account to which the difference in each currency is posted when a currency exchange does not balance. It is
+    /// opened as an issuer, so it may go below zero
     #[arg(long, value_name = "NAME")]
     conversion_account: Option<String>,
     /// Open the accounts at or below this name as issuers. An issuer may go below zero, and this cannot be changed
@@ -66,7 +66,7 @@ pub struct Import {
     /// Decimal separator, if the file is ambiguous
     #[arg(long, value_enum, ignore_case = true, value_name = "MARK")]
     decimal: Option<DecimalSeparator>,
-    /// Round amounts that have more decimal places than their asset
+    /// Round amounts half up if they have more decimal places than their asset [default: report an error]
     #[arg(long)]
     round: bool,
     /// Column mapping for the journal, such as date=Datum,amount=Betrag. With an empty heading, as in side=, the field

@@ -26,7 +26,8 @@ pub struct Addresses {
 /// The timeout for a new node to catch up.
 #[derive(Debug, Clone, Copy, clap::Args)]
 pub struct CatchUp {
-    /// Seconds to wait for the new node to catch up
+    /// Seconds to wait for the new node to catch up with the leader's log. After that, the command fails and the node
+    /// stays a learner
     #[arg(long = "catch-up", value_name = "SECONDS", default_value_t = 600)]
     seconds: u64,
 }
@@ -59,7 +60,7 @@ pub enum Verb {
         #[command(flatten)]
         catch_up: CatchUp,
     },
-    /// Promote a learner to voter as soon as it has caught up
+    /// Promote a learner (non-voting member) to voter as soon as it has caught up with the leader's log
     Promote {
         /// Node id
         node: u64,
@@ -71,7 +72,8 @@ pub enum Verb {
         /// Node id
         node: u64,
     },
-    /// Replace a node that has failed or lost its disk with a new node
+    /// Replace a node that has failed or lost its disk with a new node. The new node must be running, as for
+    /// `cluster add`
     Replace {
         /// Id of the node to remove
         old: u64,
@@ -93,8 +95,8 @@ pub enum Verb {
         #[command(flatten)]
         at: Addresses,
     },
-    /// Raise the feature level. Every member must already run the new version, and downgrading is not possible
-    /// afterwards
+    /// Raise the feature level (the version of the ledger's rules) to enable the features of a new release. Every
+    /// member must already run that release, and downgrading is not possible afterwards
     Upgrade,
     /// Change the log filter of the first node that responds, until that node restarts
     LogFilter {

@@ -12,13 +12,13 @@ use crate::core::types::CommandId;
 pub enum Verb {
     /// Show the result of an earlier command
     Result {
-        /// Command id (idempotency key), in hexadecimal
+        /// Command id (idempotency key), in hexadecimal or as a UUID
         #[arg(value_parser = command_id, required_unless_present = "command_key")]
         command: Option<CommandId>,
-        /// Text key of the command, instead of its id
+        /// The --key that the command was sent with, instead of its id
         #[arg(long, value_name = "TEXT", value_parser = text_key, conflicts_with = "command")]
         command_key: Option<String>,
-        /// Scope in which the id is unique
+        /// Kind of command to look up; each kind has its own set of ids
         #[arg(long, ignore_case = true, value_enum)]
         scope: CommandScope,
         /// Account name or number; required for the trading scope

@@ -18,15 +18,16 @@ use api::command::Body;
 pub struct Disassemble {
     #[command(flatten)]
     goods: Goods,
-    /// Lot of the products; it may be expired or quarantined
+    /// Lot of the products; it may be expired or quarantined [default: the usable lots that expire first, then the
+    /// oldest]
     #[arg(long, default_value = "", hide_default_value = true)]
     lot: String,
     /// Work order that made the products; required if several orders made them from different parts
     #[arg(long, value_name = "ID", value_parser = clap::value_parser!(u64).range(1..))]
     work_order: Option<u64>,
-    /// If several work orders made the products, prefer those that used the bill of materials in effect on this date.
-    /// If no work order made them, recover the components of that bill of materials, without its losses, setup
-    /// quantities and optional lines
+    /// If several work orders made the products, prefer those that used the bill of materials in effect on this date
+    /// (YYYY-MM-DD). If no work order made them, recover the components of that bill of materials, without its losses,
+    /// setup quantities and optional lines
     #[arg(long, value_parser = dates::parse, value_name = "DATE", conflicts_with = "recovered")]
     as_made_on: Option<i32>,
     /// Component to return to stock, such as WHEEL=4 or GLUE=0.5,lot=G-9 (repeatable) [default: all components that the
@@ -83,7 +84,7 @@ pub async fn run(context: &mut Context, args: Disassemble) -> Result<(), CliErro
     };
     context.execute(args.key, body).await?;
     if !merged.is_empty() {
-        warn(&format!("{}: built in from several lots, and returned in a new lot", merged.join(", ")));
+        warn(&format!("{}: production used several lots, so the parts were returned in a new lot", merged.join(", ")));
     }
     Ok(())
 }
@@ -146,7 +147,7 @@ async fn find_products(
                 return unavailable(
                     products,
                     "--lot",
-                    "the location has too few products in lots that are not blocked",
+                    "the location has too few products in lots that are not blocked (expired or quarantined)",
                 );
             };
             taken = lots;
@@ -168,7 +169,7 @@ async fn find_products(
             ..Default::default()
         };
         let Some(made_by) = compositions(context, &plants, request).await? else {
-            let reason = "the node is too old to report what was built in; use --as-made-on or --recovered";
+            let reason = "the node is too old to report which parts were used; use --as-made-on or --recovered";
             if args.work_order.is_some() {
                 return Err(CliError::Usage { option: "--work-order", reason: reason.to_owned() });
             }
@@ -298,7 +299,7 @@ async fn built_in(
     }
     let reason = match parts::listed(&candidates, product.quantity, listed) {
         Ok(parts) => return Ok(parts),
-        Err(None) => format!("none of {orders} built in all of these parts"),
+        Err(None) => format!("no single work order used all of these parts; checked {orders}"),
         Err(Some((item, most))) => {
             let item = context.names.asset_by_id(item).await?;
             let most = if most == 0 { "no".to_owned() } else { format!("at most {}", amount(most, item.scale)) };
@@ -317,7 +318,7 @@ async fn assign_lots(
     parts: Vec<Part>,
 ) -> Result<(Vec<api::Material>, Vec<String>), CliError> {
     if let Some(lot) = args.part_lot.iter().find(|lot| !parts.iter().any(|part| part.source(lot).is_some())) {
-        let reason = format!("no recovered part was built in from lot {lot}");
+        let reason = format!("no recovered part came from lot {lot}");
         return Err(CliError::Usage { option: "--part-lot", reason });
     }
     let (mut recovered, mut merged) = (Vec::new(), Vec::new());
@@ -339,16 +340,16 @@ async fn assign_lots(
             }
             Err(Unclear::SeveralLots) => {
                 let lots: Vec<&str> = part.sources.iter().map(|source| source.lot.as_str()).collect();
-                format!("{code} was built in from lots {}; specify the lot that it returns to", lots.join(", "))
+                format!("{code} came from lots {}; specify the lot to return it to", lots.join(", "))
             }
             Err(Unclear::FromBlocked(lot)) => {
-                format!("{code} was built in from lot {lot}, which is blocked; return it to that lot, or use --release")
+                format!("{code} came from lot {lot}, which is blocked; return it to that lot, or use --release")
             }
         };
         return Err(CliError::Usage { option: "--part-lot", reason });
     }
     if let Some(lot) = args.part_lot.iter().find(|lot| recovered.iter().all(|part| part.lot != **lot)) {
-        let reason = format!("no part returns to lot {lot}, because another lot is specified for it");
+        let reason = format!("no part returns to lot {lot}, because another lot is already specified for that part");
         return Err(CliError::Usage { option: "--part-lot", reason });
     }
     Ok((recovered, merged))

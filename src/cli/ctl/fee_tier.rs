@@ -13,10 +13,11 @@ pub enum Verb {
     Set {
         #[command(flatten)]
         entry: Entry,
-        /// Fee for the resting order, in hundredths of a basis point; a negative fee is a rebate
+        /// Fee rate for the resting order, in millionths of the trade's value (100 is 0.01%); a negative rate is a
+        /// rebate
         #[arg(long, allow_negative_numbers = true)]
         maker_fee: i32,
-        /// Fee for the incoming order, in hundredths of a basis point
+        /// Fee rate for the incoming order, in millionths of the trade's value (100 is 0.01%)
         #[arg(long, allow_negative_numbers = true)]
         taker_fee: i32,
         #[command(flatten)]

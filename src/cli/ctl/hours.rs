@@ -22,13 +22,15 @@ use crate::machine;
         .conflicts_with_all(["add_holiday", "remove_holiday", "remove_early_close", "renew"])
 )]
 pub struct Args {
-    /// Market symbol or id. With no options, the upcoming schedule and the calendar are shown
+    /// Market symbol or id. With no options, the command shows the market's calendar (its hours and holidays) and its
+    /// schedule (the upcoming phase changes computed from the calendar)
     market: String,
     /// Opening time, such as 09:00. If it is after --close, the session is overnight and opens on the day before. If
     /// it equals --close, the session lasts 24 hours
     #[arg(long, value_name = "HH:MM", value_parser = clock, requires = "close")]
     open: Option<Time>,
-    /// Closing time. New hours replace the whole stored calendar
+    /// Closing time, such as 17:30. Setting --open and --close replaces the whole stored calendar, including its breaks
+    /// and holidays
     #[arg(long, value_name = "HH:MM", value_parser = clock, requires = "open")]
     close: Option<Time>,
     /// Break during which the market is halted, such as 11:30-12:30 (repeatable)
@@ -37,10 +39,10 @@ pub struct Args {
     /// Time zone of all times and dates, such as Europe/Berlin
     #[arg(long, default_value = "UTC", value_parser = zone, requires = "open")]
     zone: TimeZone,
-    /// Duration of the auction before the opening time, in minutes
+    /// Duration of the auction before the opening time, in minutes; 0, the default, means no auction
     #[arg(long, value_name = "MINUTES", default_value_t = 0, hide_default_value = true, requires = "open")]
     opening_auction: u16,
-    /// Duration of the auction before the closing time, in minutes
+    /// Duration of the auction before the closing time, in minutes; 0, the default, means no auction
     #[arg(long, value_name = "MINUTES", default_value_t = 0, hide_default_value = true, requires = "open")]
     closing_auction: u16,
     /// Trading days of the week, comma-separated. An overnight session belongs to the day on which it closes
@@ -49,22 +51,24 @@ pub struct Args {
     /// Date on which the market stays closed, such as 2027-01-01 (repeatable)
     #[arg(long, value_name = "DATE", value_parser = date, value_delimiter = ',', requires = "open")]
     holiday: Vec<Date>,
-    /// Half day, such as 2027-12-24=13:00, for the new hours or for the stored calendar (repeatable)
+    /// Date and time of an early close, such as 2027-12-24=13:00. Without --open, it is added to the stored calendar
+    /// (repeatable)
     #[arg(long, value_name = "DATE=HH:MM", value_parser = early_close, value_delimiter = ',', conflicts_with = "none")]
     early_close: Vec<(Date, Time)>,
-    /// Add a holiday to the stored calendar (repeatable)
+    /// Add a holiday (YYYY-MM-DD) to the stored calendar (repeatable)
     #[arg(long, value_name = "DATE", value_parser = date, value_delimiter = ',', conflicts_with_all = ["open", "none"])]
     add_holiday: Vec<Date>,
-    /// Remove a holiday from the stored calendar (repeatable)
+    /// Remove a holiday (YYYY-MM-DD) from the stored calendar (repeatable)
     #[arg(long, value_name = "DATE", value_parser = date, value_delimiter = ',', conflicts_with_all = ["open", "none"])]
     remove_holiday: Vec<Date>,
-    /// Remove a half day from the stored calendar (repeatable)
+    /// Remove the early close on this date (YYYY-MM-DD) from the stored calendar (repeatable)
     #[arg(long, value_name = "DATE", value_parser = date, value_delimiter = ',', conflicts_with_all = ["open", "none"])]
     remove_early_close: Vec<Date>,
     /// Extend the market's schedule to one year from now, using its stored calendar
     #[arg(long, conflicts_with_all = ["open", "none", "until"])]
     renew: bool,
-    /// Last day of the schedule [default: one year from now for new hours, otherwise unchanged]
+    /// Last day for which phase changes are scheduled (YYYY-MM-DD) [default: one year from now for new hours, otherwise
+    /// unchanged]
     #[arg(long, value_name = "DATE", value_parser = date)]
     until: Option<Date>,
     /// Remove the schedule and the calendar. The phase then changes only manually or through a price band auction

@@ -28,7 +28,7 @@ pub enum Verb {
     Revalue(stock_value::RevalueArgs),
     /// Receive goods into stock
     Receive(Receive),
-    /// Issue goods from stock
+    /// Issue goods from stock to another account, such as a customer's
     Issue {
         #[command(flatten)]
         goods: Goods,
@@ -58,7 +58,7 @@ pub enum Verb {
     Count {
         #[command(flatten)]
         place: ItemLocation,
-        /// Counted quantity; refers to one lot if --lot is given
+        /// Total quantity of the item found at the location or, with --lot, the quantity of that lot
         #[arg(long)]
         counted: String,
         #[command(flatten)]
@@ -93,7 +93,7 @@ pub enum Verb {
     },
     /// List a plant's stock, in total and by location
     OnHand(on_hand::OnHand),
-    /// List the items that are at or below their reorder point
+    /// List the items whose available plus on-order stock is at or below their reorder point
     Reorder {
         /// Plant name or id
         plant: String,
@@ -127,14 +127,14 @@ pub struct Receive {
     /// Source account, such as a supplier's
     #[arg(long)]
     from: Account,
-    /// Lot number [default: generated for lot-tracked goods from an issuer]
+    /// Lot number [default: generated if the item is lot-tracked and --from is an issuer account]
     #[arg(long, default_value = "", hide_default_value = true)]
     lot: String,
-    /// Last day on which the lot may be used; must match any date that the lot already has
+    /// Last day on which the lot may be used (YYYY-MM-DD); must match any expiry date that the lot already has
     #[arg(long, requires = "lot", value_parser = dates::parse, value_name = "DATE")]
     expires: Option<i32>,
-    /// Price paid, such as 6.50, 0.0042 or 21.00/reel. Without a slash, it is per stock unit, or per pack if
-    /// --quantity is in packs [default: the average cost]
+    /// Price paid in the item's currency, such as 6.50, 0.0042 or 21.00/reel. Without a slash, it is per stock unit, or
+    /// per pack if --quantity is in packs [default: the average cost]
     #[arg(long)]
     price: Option<String>,
     /// For returned goods: the sequence number of the event that delivered them. The goods are received at that
@@ -150,7 +150,7 @@ pub struct Receive {
 pub struct Goods {
     #[command(flatten)]
     place: ItemLocation,
-    /// Quantity, optionally with one of the item's units, such as 12, 3box or 250g
+    /// Quantity in the item's stock unit, such as 12, or in another of its units, such as 3box or 250g
     #[arg(long)]
     quantity: String,
 }
@@ -178,7 +178,7 @@ pub struct Lot {
 /// The reason recorded with a stock movement.
 #[derive(Debug, clap::Args)]
 pub struct Reason {
-    /// Reason code: 1 to 24 characters, no spaces
+    /// Reason code of your choice, such as DAMAGED: 1 to 24 ASCII characters without spaces
     #[arg(long)]
     reason: String,
 }

@@ -20,7 +20,7 @@ pub enum Verb {
     Expiry {
         #[command(flatten)]
         lot: LotArgs,
-        /// Last day on which the lot may be used
+        /// Last day on which the lot may be used (YYYY-MM-DD)
         #[arg(long, group = "until", value_parser = dates::parse, value_name = "DATE")]
         day: Option<i32>,
         /// Remove the expiry date
@@ -33,7 +33,7 @@ pub enum Verb {
     Quarantine {
         #[command(flatten)]
         lot: LotArgs,
-        /// Reason code: 1 to 24 characters, no spaces
+        /// Reason code of your choice: 1 to 24 ASCII characters without spaces
         #[arg(long)]
         reason: String,
         #[command(flatten)]
@@ -43,11 +43,11 @@ pub enum Verb {
     Release {
         #[command(flatten)]
         lot: LotArgs,
-        /// Release only the units that were issued to this work order, so that they do not block the products made from
-        /// them
+        /// Release only the units that were issued to this work order, so that they do not cause its products to be
+        /// quarantined
         #[arg(long, value_name = "ID")]
         work_order: Option<u64>,
-        /// Reason code: 1 to 24 characters, no spaces
+        /// Reason code of your choice: 1 to 24 ASCII characters without spaces
         #[arg(long)]
         reason: String,
         #[command(flatten)]
@@ -67,7 +67,7 @@ pub enum Verb {
     Expiring {
         /// Plant name or id
         plant: String,
-        /// Include lots that expire on or before this date
+        /// Include lots that expire on or before this date (YYYY-MM-DD)
         #[arg(long, value_parser = dates::parse, value_name = "DATE")]
         by: i32,
         #[command(flatten)]
@@ -193,7 +193,7 @@ async fn note_products(context: &mut Context, recall: &api::GetRecallResponse) {
     }
     if !free.is_empty() {
         warn(&format!(
-            "the lot already went into {}; use `inventory recall --quarantine REASON` to block those too",
+            "the lot already went into {}; use `inventory recall --quarantine REASON` to quarantine those too",
             joined(&named, free.len())
         ));
     }

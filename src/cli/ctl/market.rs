@@ -60,14 +60,16 @@ pub enum Verb {
     Bands {
         /// Market symbol or id
         market: String,
-        /// Maximum deviation from the last auction price, such as 10%
+        /// Maximum deviation, such as 10%, from the last auction price or a later `market reference` price; 0% disables
+        /// the band
         #[arg(long = "static", value_name = "PERCENT", value_parser = percent, group = "bands")]
         static_band: Option<u32>,
-        /// Maximum deviation from the last trade price before the order arrived, such as 2%
+        /// Maximum deviation, such as 2%, from the last trade price before the order arrived or a later
+        /// `market reference` price; 0% disables the band
         #[arg(long = "dynamic", value_name = "PERCENT", value_parser = percent, group = "bands")]
         dynamic_band: Option<u32>,
         /// When an order that can rest in the book would trade outside a band, hold an auction of this many seconds
-        /// instead of cancelling the order's remainder
+        /// instead of cancelling the order's remainder; 0, the default, cancels the remainder
         #[arg(long, value_name = "SECONDS", default_value_t = 0, hide_default_value = true, requires = "bands")]
         auction: u32,
         /// Remove the price bands
@@ -104,25 +106,25 @@ pub struct Create {
     /// Quote asset, in which prices are expressed (code or id)
     #[arg(long)]
     quote: String,
-    /// Tick size: prices must be multiples of it
+    /// Tick size in the quote asset, such as 0.01: prices must be multiples of it
     #[arg(long)]
     tick: String,
-    /// Lot size: quantities must be multiples of it
+    /// Lot size in the base asset, such as 1 or 0.001: quantities must be multiples of it
     #[arg(long)]
     lot: String,
-    /// Fee for the resting order, in hundredths of a basis point; a negative fee is a rebate
+    /// Fee rate for the resting order, in millionths of the trade's value (100 is 0.01%); a negative rate is a rebate
     #[arg(long, default_value_t = 0, allow_negative_numbers = true)]
     maker_fee: i32,
-    /// Fee for the incoming order, in hundredths of a basis point
+    /// Fee rate for the incoming order, in millionths of the trade's value (100 is 0.01%)
     #[arg(long, default_value_t = 0, allow_negative_numbers = true)]
     taker_fee: i32,
     /// Account that collects the fees
     #[arg(long)]
     fee_account: Account,
-    /// Maximum quantity of one order
+    /// Maximum quantity of one order, in the base asset
     #[arg(long)]
     quantity_max: String,
-    /// Maximum notional value (price × quantity) of one order
+    /// Maximum notional value (price × quantity) of one order, in the quote asset
     #[arg(long)]
     notional_max: String,
     /// Initial trading phase

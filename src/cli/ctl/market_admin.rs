@@ -13,7 +13,8 @@ pub const EMPTY_RANGE: &str = "empty, so nothing can trade: set a reference pric
 
 #[derive(Debug, clap::Subcommand)]
 pub enum Verb {
-    /// Change a market's tick, lot, size limits or fees. Open orders that do not fit a new tick or lot are cancelled
+    /// Change a market's tick size, lot size, order limits or fees; omitted settings keep their values. Open orders
+    /// that do not fit a new tick or lot size are cancelled
     Amend(Box<Amend>),
     /// Halt a market until `market resume`, whatever its schedule
     Suspend(Target),
@@ -27,11 +28,12 @@ pub enum Verb {
         #[command(flatten)]
         target: Target,
     },
-    /// Set the reference price of the price bands and auctions; it is not a trade
+    /// Set the reference price, which centres the price bands and breaks ties between auction prices. This creates no
+    /// trade and triggers no stop order
     Reference {
         #[command(flatten)]
         target: Target,
-        /// New reference price
+        /// New reference price in the quote asset; must be a multiple of the tick size
         price: String,
     },
     /// Set or show how auctions end. Setting any rule resets the rules that you omit to their defaults
@@ -50,22 +52,23 @@ pub struct Target {
 #[derive(Debug, clap::Args)]
 #[command(group = clap::ArgGroup::new("terms").required(true).multiple(true))]
 pub struct Amend {
-    /// New tick size
+    /// New tick size (price increment) in the quote asset, such as 0.01
     #[arg(long, group = "terms")]
     tick: Option<String>,
-    /// New lot size
+    /// New lot size (quantity increment) in the base asset, such as 1 or 0.001
     #[arg(long, group = "terms")]
     lot: Option<String>,
-    /// New maximum quantity of one order
+    /// New maximum quantity of one order, in the base asset
     #[arg(long, group = "terms")]
     quantity_max: Option<String>,
-    /// New maximum notional value (price × quantity) of one order
+    /// New maximum notional value (price × quantity) of one order, in the quote asset
     #[arg(long, group = "terms")]
     notional_max: Option<String>,
-    /// New fee for the resting order, in hundredths of a basis point; a negative fee is a rebate
+    /// New fee rate for the resting order, in millionths of the trade's value (100 is 0.01%); a negative rate is a
+    /// rebate
     #[arg(long, group = "terms", allow_negative_numbers = true)]
     maker_fee: Option<i32>,
-    /// New fee for the incoming order, in hundredths of a basis point
+    /// New fee rate for the incoming order, in millionths of the trade's value (100 is 0.01%)
     #[arg(long, group = "terms", allow_negative_numbers = true)]
     taker_fee: Option<i32>,
     #[command(flatten)]
@@ -74,17 +77,18 @@ pub struct Amend {
 
 #[derive(Debug, clap::Args)]
 pub struct Rules {
-    /// Seconds by which an auction is extended if its price is outside the price bands [default: the --auction of
-    /// `market bands`]
+    /// Seconds by which an auction is extended if its price is outside the price bands; 0, the default, uses the
+    /// --auction duration of `market bands`
     #[arg(long, value_name = "SECONDS")]
     extension: Option<u32>,
-    /// Maximum number of extensions of one auction [default: 3]
+    /// Maximum number of extensions of one auction, up to 20; 0 disables extensions [default: 3]
     #[arg(long, value_name = "COUNT")]
     extensions: Option<u32>,
     /// Delay each timed end of an auction by a random time of up to this many seconds [default: 0]
     #[arg(long, value_name = "SECONDS")]
     random_end: Option<u32>,
-    /// Secret number from which the random delays are derived; required with --id or --key [default: random]
+    /// Secret number from which the delays of --random-end are derived; required if --random-end is used with --id or
+    /// --key [default: random]
     #[arg(long, value_name = "NUMBER", requires = "random_end")]
     seed: Option<u64>,
     /// If several auction prices are equally good, choose the limit order price that is nearest to the reference price.

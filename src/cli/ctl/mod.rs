@@ -105,7 +105,8 @@ const OUTPUT_ORDER: usize = 900;
 #[command(
     after_help = "Specify accounts by name or number. Specify assets, markets, plants and plans by code, name or id: \
                   a number is looked up as a name first and then as an id; write id:7203 to force an id. \
-                  Times are in UTC."
+                  Amounts and prices are decimals, such as 12.50. Dates are YYYY-MM-DD, and times are in UTC. \
+                  A sequence number is the position of an event in the ledger's history."
 )]
 pub struct Args {
     #[command(flatten)]
@@ -120,7 +121,8 @@ pub struct Args {
 /// The consistency option shared by all reads.
 #[derive(Debug, Clone, Copy, clap::Args)]
 struct ConsistencyArgs {
-    /// Read consistency: linearizable, stale, or a sequence number that the node must have applied
+    /// Read consistency: `linearizable` sees every acknowledged command; `stale` reads the node's local state, which
+    /// may lag; a sequence number waits until the node has applied that event
     #[arg(long, value_parser = level, default_value = "linearizable")]
     consistency: api::consistency::Level,
 }
@@ -133,7 +135,7 @@ impl ConsistencyArgs {
 
 #[derive(Debug, Subcommand)]
 enum Noun {
-    /// Manage assets
+    /// Manage assets: currencies, securities, materials and products
     #[command(subcommand)]
     Asset(asset::Verb),
     /// Manage accounts
@@ -197,7 +199,7 @@ enum Noun {
     /// Run, list and verify backups
     #[command(subcommand)]
     Backup(backup::Verb),
-    /// Manage the archive of old history
+    /// Show the status of the archive of old events, and set how long idempotency keys are remembered
     #[command(subcommand)]
     Archive(archive::Verb),
 }

@@ -33,7 +33,7 @@ pub struct OnHand {
 #[derive(Debug, clap::Args)]
 #[command(group = clap::ArgGroup::new("of").required(true).multiple(true))]
 pub struct Lots {
-    /// Item code or id
+    /// Item code or id; required unless --plant is given
     #[arg(long, required_unless_present = "plant")]
     asset: Option<String>,
     /// List the lots held by this account, oldest first
@@ -42,7 +42,7 @@ pub struct Lots {
     /// List the accounts that hold this lot
     #[arg(long, group = "of", conflicts_with_all = ["location", "plant"])]
     lot: Option<String>,
-    /// List this plant's stock by item, location and lot, in a form that `production import` reads
+    /// List the stock of this plant (name or id) by item, location and lot. `production import` can read the CSV output
     #[arg(long, group = "of")]
     plant: Option<String>,
     #[command(flatten)]

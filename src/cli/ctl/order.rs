@@ -63,11 +63,11 @@ pub enum Verb {
         /// Account whose orders are cancelled
         #[arg(long)]
         account: Account,
-        /// Timeout in seconds from now; 0 disables the switch
+        /// Timeout in seconds from now, up to 86,400; 0 disables the timer
         #[arg(value_parser = clap::value_parser!(u32).range(0..=86_400))]
         seconds: u32,
-        /// Set a separate timer, which cancels only the orders placed with this --session. The timer of session 0
-        /// cancels all orders
+        /// Set a separate timer, which cancels only the orders placed with this `order place --session` number. The
+        /// timer of session 0 cancels all of the account's orders
         #[arg(long, value_name = "NUMBER")]
         session: Option<u64>,
         #[command(flatten)]
@@ -83,15 +83,16 @@ pub enum Verb {
     },
     /// Show an order and its fills
     Get {
-        /// Order id, `c:` followed by the client order id, or `k:` followed by the text key
+        /// The order's id, such as 123; or `c:` and the --id that it was placed with (its client order id), such as
+        /// c:1f; or `k:` and its --key, such as k:order-7
         order: String,
-        /// Account name or number; required with a client order id or a text key
+        /// Account name or number; required if ORDER starts with `c:` or `k:`
         #[arg(long, default_value = "0", hide_default_value = true)]
         account: Account,
         #[command(flatten)]
         fresh: ConsistencyArgs,
     },
-    /// List the orders of an account or a market
+    /// List the open orders of an account or a market
     List {
         /// Account name or number. Omit it to list the orders of all accounts in the market given by --market
         #[arg(long, default_value = "0", hide_default_value = true)]
@@ -123,7 +124,7 @@ pub struct Place {
     /// Order side
     #[arg(long, ignore_case = true, value_enum)]
     side: Side,
-    /// Order quantity; with --budget, the maximum quantity to buy
+    /// Quantity of the base asset, such as 10 or 0.5; with --budget, the maximum quantity to buy
     #[arg(long)]
     quantity: String,
     /// Limit order: trade at this price or better, and rest the remainder in the book
@@ -132,7 +133,7 @@ pub struct Place {
     /// Market order: trade at this price or better, and cancel the remainder
     #[arg(long, group = "pricing")]
     worst: Option<String>,
-    /// Market buy order: spend at most this amount, including fees
+    /// Market buy order: spend at most this amount of the quote asset, including fees
     #[arg(long, group = "pricing")]
     budget: Option<String>,
     /// Stop order: trigger on a trade at or above this price (buy), or at or below it (sell)
@@ -152,7 +153,7 @@ pub struct Place {
     /// Like --then-limit, but the remainder is entered as a market order with this worst price
     #[arg(long, group = "leg", requires = "trigger", value_name = "PRICE")]
     then_worst: Option<String>,
-    /// Iceberg order: display only this quantity in the book at a time
+    /// Iceberg order: display only this quantity in the book at a time; at least 1% of --quantity
     #[arg(long, value_name = "QUANTITY")]
     display: Option<String>,
     /// Time in force [default: gtc; gtd if an expiry is given; ioc for a market order without --stop or --trail]
@@ -164,13 +165,15 @@ pub struct Place {
     #[arg(long)]
     post_only: bool,
     /// Self-trade prevention: the action taken when the order would match an order of the same account
+    /// [default: cancel-newest]
     #[arg(long, ignore_case = true, value_enum)]
     stp: Option<SelfTradePrevention>,
-    /// Session number of your choice, so that `order cancel-all-after --session` can cancel the order
+    /// Tag the order with a number of your choice, so that `order cancel-all-after --session` with the same number
+    /// cancels it
     #[arg(long, value_name = "NUMBER", value_parser = clap::value_parser!(u64).range(1..))]
     session: Option<u64>,
     /// Id of the planned purchase that this order fulfils; the order's trades count as receipts. The market must trade
-    /// the purchased item
+    /// the purchased item, and --account must be the purchase's receiving location
     #[arg(long)]
     purchase: Option<u64>,
     #[command(flatten)]
@@ -180,12 +183,12 @@ pub struct Place {
 /// Options that set an expiry time.
 #[derive(Debug, Clone, clap::Args)]
 pub struct Expiry {
-    /// Expiry time, such as 2027-01-31T17:00:00Z (UTC unless a zone is given), or Unix time in seconds; 0 means
-    /// no expiry
+    /// Expiry time of an order or a pending transfer, such as 2027-01-31T17:00:00Z (UTC unless a zone is given), or
+    /// Unix time in seconds; 0 means no expiry
     #[arg(long, value_name = "TIME")]
     expires_at: Option<String>,
-    /// Expiry in seconds from now. A retry computes a different time, so use --expires-at when retrying with `--id` or
-    /// `--key`
+    /// Expiry in seconds from now. Use --expires-at if you may retry with the same `--id` or `--key`: a retry with
+    /// --expires-in computes a different time and is rejected
     #[arg(long, value_name = "SECONDS", conflicts_with = "expires_at")]
     expires_in: Option<u64>,
 }
@@ -234,7 +237,8 @@ impl Expiry {
 /// Arguments that identify an account's order.
 #[derive(Debug, Clone, clap::Args)]
 pub struct Reference {
-    /// Order id, `c:` followed by the client order id, or `k:` followed by the text key
+    /// The order's id, such as 123; or `c:` and the --id that it was placed with (its client order id), such as c:1f;
+    /// or `k:` and its --key, such as k:order-7
     order: String,
     /// Account that owns the order
     #[arg(long)]
@@ -249,7 +253,7 @@ fn reference(text: &str) -> Result<api::OrderReference, CliError> {
         Some(("k", key)) => text_key(key).ok().map(|key| Reference::ClientOrderId(key_to_bytes(&key))),
         _ => text.parse().ok().map(Reference::OrderId),
     };
-    let reason = || format!("{text:?} is not an order id, c: and a hexadecimal client order id, or k: and a text key");
+    let reason = || format!("{text:?} is not an order id (123), a client order id (c:1f) or a text key (k:order-7)");
     match reference {
         Some(reference) => Ok(api::OrderReference { reference: Some(reference) }),
         None => Err(CliError::Usage { option: "ORDER", reason: reason() }),

@@ -24,7 +24,7 @@ pub struct PageArgs {
     /// List in reverse order: the newest entries or the highest ids first
     #[arg(long)]
     newest_first: bool,
-    /// Continue an earlier listing from its next_page_token
+    /// Continue a truncated list from the token that it printed (`next_page_token` in JSON)
     #[arg(long, value_name = "TOKEN", default_value = "", hide_default_value = true)]
     page_token: String,
 }

@@ -9,7 +9,8 @@ use crate::client::api;
 
 #[derive(Debug, clap::Subcommand)]
 pub enum Verb {
-    /// Set an item's stock policy for a plant or a location: its stock levels and replenishment source
+    /// Set an item's stock policy for a plant or a location: its stock levels and replenishment source. This replaces
+    /// the whole previous policy
     Keep(Keep),
     /// List the stock policies of a plant and its locations
     Policies(List),
@@ -37,8 +38,8 @@ pub struct Keep {
     /// Replenish up to this level; 0 replenishes only the quantity needed
     #[arg(long, default_value = "0")]
     maximum: String,
-    /// Location to replenish from. The source must be in the same plant if --location is given, and in another plant
-    /// otherwise
+    /// Account of the location to replenish from. The source must be in the same plant if --location is given, and in
+    /// another plant otherwise
     #[arg(long, value_name = "LOCATION")]
     from: Option<Account>,
     /// Lead time of a transfer between plants, in working days

@@ -20,8 +20,8 @@ pub enum Verb {
         /// Show only postings in this asset (code or id)
         #[arg(long)]
         asset: Option<String>,
-        /// Print a statement: the opening balances, all postings in the period, and the closing balances (not in JSON
-        /// output)
+        /// Print a statement: the opening balances, all postings in the period, and the closing balances. JSON output
+        /// has only the postings
         #[arg(long, conflicts_with_all = ["limit", "newest_first", "page_token"])]
         statement: bool,
         #[command(flatten)]
@@ -39,7 +39,8 @@ pub struct Period {
     /// Start of the period (inclusive), such as 2026-12-01 or 2026-12-01T17:00:00Z; UTC unless a zone is given
     #[arg(long, value_name = "TIME", value_parser = moment)]
     from: Option<u64>,
-    /// End of the period (exclusive)
+    /// End of the period (exclusive), in the format of --from. A date means 00:00 UTC, so that day is not included
+    /// [default: no limit]
     #[arg(long, alias = "until", value_name = "TIME", value_parser = moment)]
     to: Option<u64>,
 }

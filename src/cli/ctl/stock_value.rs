@@ -44,13 +44,14 @@ pub struct RevalueArgs {
     /// Item code or id
     #[arg(long)]
     item: String,
-    /// New price for all of the plant's stock of the item, such as 4.50 or 21.00/reel
+    /// Unit price at which to value all of the plant's stock of the item, such as 4.50 (per stock unit) or 21.00/reel
     #[arg(long, group = "change")]
     price: Option<String>,
-    /// Amount to add to the stock's value, such as a freight charge; a negative amount writes the stock down
+    /// Amount in the item's currency to add to the stock's total value, such as a freight charge; a negative amount
+    /// writes the stock down
     #[arg(long, group = "change", value_name = "AMOUNT", allow_negative_numbers = true)]
     by: Option<String>,
-    /// Reason code, such as FREIGHT or OBSOLETE
+    /// Reason code of your choice, such as FREIGHT: 1 to 24 ASCII characters without spaces
     #[arg(long)]
     reason: String,
     #[command(flatten)]

@@ -11,7 +11,7 @@ use crate::client::api;
 
 #[derive(Debug, clap::Subcommand)]
 pub enum Verb {
-    /// List trades by account, by market, or both
+    /// List the trades of an account or a market; requires --account, --market or both
     List {
         /// Account name or number
         #[arg(long, default_value = "0", hide_default_value = true)]
@@ -29,7 +29,7 @@ pub enum Verb {
         /// Market symbol or id
         #[arg(long)]
         market: String,
-        /// Sequence number to start from [default: the next event]
+        /// Sequence number of the event to start from; 0, the default, shows only new trades
         #[arg(long, default_value_t = 0, hide_default_value = true, value_name = "SEQUENCE")]
         from: u64,
     },

@@ -21,7 +21,7 @@ pub enum Verb {
     },
     /// Report a trade that was agreed elsewhere, such as a block trade
     Report(Box<Report>),
-    /// Confirm a trade that the other side reported
+    /// Confirm a trade that the other side reported, within 24 hours of the report and before its settlement time
     Confirm {
         /// Report id
         report: u64,
@@ -36,7 +36,7 @@ pub enum Verb {
         /// Report id
         report: u64,
         /// Account that withdraws or declines: the buyer or the seller of an unconfirmed report. An operator can omit
-        /// this option to end any report
+        /// this option to withdraw any report that has not settled
         #[arg(long)]
         account: Option<Account>,
         #[command(flatten)]
@@ -107,13 +107,14 @@ pub struct Report {
     /// Selling account
     #[arg(long)]
     seller: Account,
-    /// Price; it need not be a multiple of the tick size
+    /// Price per unit, in the quote asset; it need not be a multiple of the tick size
     #[arg(long)]
     price: String,
-    /// Quantity; it need not be a multiple of the lot size
+    /// Quantity of the base asset; it need not be a multiple of the lot size
     #[arg(long)]
     quantity: String,
-    /// Side that reports the trade [default: both, which requires an operator or a trader of both accounts]
+    /// Side that reports the trade [default: both, which requires the operator role, or the trader role for both
+    /// accounts]
     #[arg(long = "as", value_name = "SIDE", ignore_case = true, value_enum)]
     reporter: Option<Party>,
     /// Time of settlement, such as 2027-01-05 or 2027-01-05T16:00:00Z; UTC unless a zone is given [default: as soon as
@@ -123,7 +124,7 @@ pub struct Report {
     /// Buyer's fee as an amount of the quote asset; only an operator may set it [default: the taker rate]
     #[arg(long, value_name = "AMOUNT", requires = "seller_fee", allow_negative_numbers = true)]
     buyer_fee: Option<String>,
-    /// Seller's fee, like --buyer-fee
+    /// Seller's fee as an amount of the quote asset; must be given together with --buyer-fee [default: the taker rate]
     #[arg(long, value_name = "AMOUNT", requires = "buyer_fee", allow_negative_numbers = true)]
     seller_fee: Option<String>,
     #[command(flatten)]

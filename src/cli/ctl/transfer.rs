@@ -23,7 +23,7 @@ pub enum Verb {
     Post {
         #[command(flatten)]
         transfer: Reference,
-        /// Amount to post [default: the full amount]
+        /// Amount to post; the rest of the reservation is released [default: the full amount]
         #[arg(long)]
         amount: Option<String>,
         #[command(flatten)]
@@ -40,7 +40,7 @@ pub enum Verb {
     Reverse {
         #[command(flatten)]
         transfer: Reference,
-        /// Amount to reverse [default: the full posted amount]
+        /// Amount to reverse; required if the transfer is already partly reversed [default: the full posted amount]
         #[arg(long)]
         amount: Option<String>,
         #[command(flatten)]
@@ -54,7 +54,7 @@ pub enum Verb {
         /// Show only transfers of this asset (code or id)
         #[arg(long)]
         asset: Option<String>,
-        /// Show only transfers with this reason code
+        /// Show only transfers with this numeric reason code; 0 shows all
         #[arg(long, default_value_t = 0, hide_default_value = true)]
         code: u32,
         /// Show only transfers with this user data, in hexadecimal
@@ -83,7 +83,7 @@ pub struct Reference {
     /// Transfer id, in hexadecimal or as a UUID
     #[arg(value_parser = command_id)]
     transfer: Option<CommandId>,
-    /// Text key that the transfer was created with, instead of its id
+    /// The --key that the transfer was created with, instead of its id
     #[arg(long, value_name = "TEXT", value_parser = text_key)]
     transfer_key: Option<String>,
 }
@@ -105,7 +105,7 @@ pub struct Create {
     /// Asset code or id
     #[arg(long)]
     asset: String,
-    /// Amount to transfer
+    /// Amount to transfer, as a decimal such as 12.50
     #[arg(long)]
     amount: String,
     /// Create a pending transfer, which reserves the amount until it is posted, is voided or expires
@@ -113,10 +113,10 @@ pub struct Create {
     pending: bool,
     #[command(flatten)]
     expiry: Expiry,
-    /// Application-defined value: up to 32 hexadecimal digits
+    /// Application-defined value to store with the transfer: 1 to 32 hexadecimal digits, not all 0
     #[arg(long, value_name = "HEX")]
     user_data: Option<String>,
-    /// Application-defined reason code
+    /// Application-defined numeric reason code; 0 means none
     #[arg(long, default_value_t = 0)]
     code: u32,
     #[command(flatten)]

@@ -12,10 +12,10 @@ use crate::client::api;
 
 #[derive(Debug, clap::Args)]
 pub struct Args {
-    /// Sequence number to start from [default: the next event]
+    /// Sequence number of the first event to show; 0, the default, shows only new events
     #[arg(long, default_value_t = 0, hide_default_value = true, value_name = "SEQUENCE")]
     from: u64,
-    /// Exit after printing all events of the command or expiry that produced the event with this sequence number
+    /// Exit after the event with this sequence number and any further events of the same command or expiry
     /// [default: run until interrupted]
     #[arg(long, value_name = "SEQUENCE")]
     to: Option<u64>,

@@ -96,7 +96,7 @@ words! {
         Ioc => ImmediateOrCancel,
         /// Fill or kill
         Fok => FillOrKill,
-        /// Good until the market closes
+        /// Good until the market's scheduled close; requires trading hours
         Day => Day,
         /// Good for the current auction
         Gfa => GoodForAuction,
@@ -128,11 +128,11 @@ words! {
 
     /// A scope within which command ids are unique.
     CommandScope {
-        /// Commands for assets, accounts, markets and access control
+        /// All other commands, such as those for assets, accounts, markets and access control
         Admin => Admin,
         /// Transfers and transactions, including posting and voiding
         Transfer => Transfer,
-        /// Order commands of one account
+        /// Commands for the orders, cancel timers and trade reports of one account
         Trading => Trading,
         /// Commands for plants, items, bills of materials, stock and work orders
         Production => Production,

@@ -30,7 +30,8 @@ pub struct Args {
     /// Do not load the demo data
     #[arg(long)]
     bare: bool,
-    /// Run demo traders, and allow trading for the demo accounts in the web console without signing in
+    /// Run simulated traders in the demo markets, and let web console users trade for the demo accounts without signing
+    /// in
     #[arg(long, conflicts_with = "bare")]
     traders: bool,
     /// Run a FIX gateway with sessions for the demo accounts, on the first client port plus 400

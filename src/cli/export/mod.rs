@@ -32,10 +32,10 @@ pub struct Args {
     /// Serve Prometheus metrics at /metrics on this address, such as 127.0.0.1:7700
     #[arg(long, global = true, help_heading = EXPORT, value_name = "ADDRESS")]
     metrics_listen: Option<SocketAddr>,
-    /// Export even if the principal may read only a part of the ledger
+    /// Export even if your roles let you read only part of the ledger; only that part is exported
     #[arg(long, global = true, help_heading = EXPORT)]
     allow_restricted: bool,
-    /// Continue when the principal's read permissions change; earlier events are not exported again
+    /// Continue instead of failing when your read permissions change; earlier events are not exported again
     #[arg(long, global = true, help_heading = EXPORT)]
     allow_permission_change: bool,
     #[command(flatten)]

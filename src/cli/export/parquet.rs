@@ -11,16 +11,16 @@ use crate::store::backup::objects::open_object_store;
 
 #[derive(Debug, clap::Args)]
 pub struct Options {
-    /// Directory, or URL such as s3://bucket/prefix
+    /// Destination of the files: a directory, or a URL such as s3://bucket/prefix
     #[arg(long, value_name = "TARGET", value_parser = clap::builder::NonEmptyStringValueParser::new())]
     to: String,
     /// Object store setting, such as region=eu-central-1, as in `backup.options` (repeatable)
     #[arg(long = "option", value_name = "NAME=VALUE", value_parser = setting)]
     options: Vec<(String, String)>,
-    /// Commit the files when their oldest row has been buffered for this many seconds
+    /// Write out the buffered files when their oldest row has waited for this many seconds
     #[arg(long, value_name = "SECONDS", default_value_t = 300, value_parser = clap::value_parser!(u64).range(1..=86_400))]
     max_file_age: u64,
-    /// Commit the files when they total this many MiB; they are held in memory until then
+    /// Write out the buffered files when together they reach this many MiB; they are held in memory until then
     #[arg(long, value_name = "MIB", default_value_t = 128, value_parser = clap::value_parser!(u16).range(1..=1_024))]
     max_file_mb: u16,
 }

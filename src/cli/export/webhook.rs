@@ -14,10 +14,11 @@ pub struct Options {
     #[arg(long, value_name = "URL", env = "COUNTERFOIL_WEBHOOK_URL", hide_env_values = true)]
     #[allow(rustdoc::bare_urls, reason = "the comment is a help text")]
     to: String,
-    /// File with the signing secret (whsec_…); during a rotation, one secret per line
+    /// File with the secret that signs each request: `whsec_` followed by a Base64 key. During a rotation, list one
+    /// secret per line
     #[arg(long, value_name = "FILE")]
     secret_file: PathBuf,
-    /// File that stores the position of the export; it is created if it does not exist
+    /// File that records the delivery progress, so that a restart resumes there; it is created if it does not exist
     #[arg(long, value_name = "FILE")]
     cursor_file: PathBuf,
     /// Deliver only events of these types, comma-separated, such as transferred,leg_changed,trade

@@ -16,7 +16,7 @@ use api::command::Body;
 pub struct Open {
     /// Unique, permanent name, with colons between the levels, such as customers:ann:cash
     name: String,
-    /// Account type; asset and expense accounts are always issuers
+    /// Account type; asset and expense accounts are always issuers, which may go below zero [default: no type]
     #[arg(long = "type", ignore_case = true, value_enum, value_name = "TYPE")]
     kind: Option<AccountType>,
     /// Application-defined metadata entry (repeatable)
@@ -43,7 +43,7 @@ pub struct Describe {
     /// Unique, permanent name, for an account that has none
     #[arg(long, group = "change", value_parser = NonEmptyStringValueParser::new())]
     name: Option<String>,
-    /// Account type; only an issuer can be an asset or expense account
+    /// Account type; only an issuer (an account that may go below zero) can be an asset or expense account
     #[arg(long = "type", group = "change", ignore_case = true, value_enum, value_name = "TYPE")]
     kind: Option<AccountType>,
     /// Metadata entry to add or replace; KEY= without a value removes the entry (repeatable)
@@ -59,13 +59,13 @@ pub struct Filter {
     /// List the named accounts in name order, with their balances; --prefix, --type and --metadata imply this option
     #[arg(long)]
     named: bool,
-    /// List only the account with this name and those below it
+    /// List only the account with this name and those below it: customers includes customers:ann
     #[arg(long, value_name = "NAME")]
     prefix: Option<String>,
     /// List only accounts of this type
     #[arg(long = "type", ignore_case = true, value_enum, value_name = "TYPE")]
     kind: Option<AccountType>,
-    /// List only accounts that have a metadata entry with this value
+    /// List only accounts that have a metadata entry with this value; without KEY=, any key matches
     #[arg(long, value_name = "[KEY=]VALUE", value_parser = metadata_filter)]
     metadata: Option<api::MetadataEntry>,
 }

@@ -28,7 +28,8 @@ impl clap::Args for Legs {
         let option = |name| Arg::new(name).long(name).num_args(4).value_names(VALUE_NAMES).action(ArgAction::Append);
         let leg = "Move AMOUNT of ASSET from the account FROM (debit) to the account TO (credit); legs apply in \
                    command-line order (repeatable)";
-        let up_to = "Like --leg, but move only as much of AMOUNT as FROM has available (repeatable)";
+        let up_to = "Like --leg, but move only as much of AMOUNT as FROM has available, not counting its credit \
+                     limit (repeatable)";
         let group = ArgGroup::new("legs").args([LEG, LEG_UP_TO]).required(true).multiple(true);
         command.arg(option(LEG).help(leg)).arg(option(LEG_UP_TO).help(up_to)).group(group)
     }
@@ -105,7 +106,7 @@ pub async fn read_amounts(
         numbers.push(match legs.next_if(|leg| leg.leg == number) {
             Some(leg) => parse(OPTION, text, context.names.asset_by_id(leg.asset_id).await?.scale)?,
             None if amounts::parse(text, 0) == Ok(0) => 0,
-            None => return usage(format!("you may not read leg {number}, so its amount must be 0")),
+            None => return usage(format!("you have no permission to read leg {number}, so its amount must be 0")),
         });
     }
     Ok(numbers)

@@ -9,7 +9,7 @@ use crate::client::api;
 pub enum Verb {
     /// Close the books through a date, so that entries dated on or before it are rejected
     Close {
-        /// Last closed day, which must have ended in UTC
+        /// Last day to close (YYYY-MM-DD); it must have ended in UTC
         #[arg(value_parser = date)]
         date: String,
         #[command(flatten)]
@@ -17,7 +17,7 @@ pub enum Verb {
     },
     /// Reopen the days after a date, or all days
     Reopen {
-        /// Last day that stays closed [default: reopen all days]
+        /// Last day that stays closed (YYYY-MM-DD) [default: reopen all days]
         #[arg(value_parser = date)]
         date: Option<String>,
         #[command(flatten)]

@@ -28,14 +28,14 @@ pub struct TrialBalance {
     /// How to combine accounts into rows [default: account; prefix with --depth]
     #[arg(long, ignore_case = true, value_enum)]
     by: Option<Grouping>,
-    /// Include only the account with this name and those below it
+    /// Include only the account with this name and those below it: customers includes customers:ann
     #[arg(long, value_name = "NAME")]
     prefix: Option<String>,
     /// Maximum number of colon-separated name segments in the prefixes by which accounts are grouped [default: no
     /// limit]
     #[arg(long, value_parser = clap::value_parser!(u32).range(1..))]
     depth: Option<u32>,
-    /// Ignore the events after this sequence number, to reproduce an earlier report
+    /// Ignore the events after this sequence number, to reproduce an earlier report; 0 ignores none
     #[arg(long, default_value_t = 0, hide_default_value = true, value_name = "SEQUENCE")]
     at_sequence: u64,
     /// Include rows whose balance is zero
@@ -49,7 +49,7 @@ pub struct TrialBalance {
 pub struct Statement {
     /// Account name or number
     account: Account,
-    /// First day to include [default: no limit]
+    /// First day to include (YYYY-MM-DD) [default: no limit]
     #[arg(long, value_name = "DATE", value_parser = date)]
     from: Option<String>,
     #[command(flatten)]
@@ -61,10 +61,10 @@ pub struct Statement {
 /// The options that select the entries of both reports.
 #[derive(Debug, clap::Args)]
 struct Selection {
-    /// Last day to include [default: no limit]
+    /// Last day to include (YYYY-MM-DD) [default: no limit]
     #[arg(long, value_name = "DATE", value_parser = date)]
     through: Option<String>,
-    /// Date by which entries are selected
+    /// Kind of date that determines whether an entry is in the report's period
     #[arg(long, ignore_case = true, value_enum, default_value = "effective")]
     basis: DateBasis,
     /// Include only this asset (code or id)

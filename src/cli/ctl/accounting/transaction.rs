@@ -19,7 +19,8 @@ const ID_DIGITS: usize = 32;
 
 #[derive(Debug, clap::Subcommand)]
 pub enum Verb {
-    /// Apply several legs atomically, or hold their amounts; later commands refer to the transaction by its `--key`
+    /// Apply one or more legs (movements between two accounts) atomically or, with --pending, hold their amounts. Later
+    /// commands refer to the transaction by its `--key` or its id
     Create(Create),
     /// Post (capture) a pending transaction, in full or in part
     Post {
@@ -40,7 +41,7 @@ pub enum Verb {
     Increase {
         #[command(flatten)]
         transaction: Reference,
-        /// Amount to add to each leg, in order
+        /// Amount to add to each leg, in order [default: add nothing]
         #[arg(value_name = "AMOUNT", required_unless_present = "expires_after")]
         amounts: Vec<String>,
         /// New lifetime, counted from now, such as 15m, 2h or 7d [default: unchanged]
@@ -107,7 +108,7 @@ pub struct Create {
 /// The text and the date of a transaction, a capture or a reversal.
 #[derive(Debug, clap::Args)]
 pub struct Annotations {
-    /// Description for statements. The journal keeps it permanently, so do not include personal data
+    /// Description to show on account statements. It is stored permanently, so do not include personal data
     #[arg(long, default_value = "", hide_default_value = true)]
     memo: String,
     /// Id in another system, such as an invoice number
@@ -116,7 +117,7 @@ pub struct Annotations {
     /// Application-defined metadata entry (repeatable)
     #[arg(long, value_name = "KEY=VALUE", value_parser = metadata_entry)]
     metadata: Vec<api::MetadataEntry>,
-    /// Effective date, on which the entry counts in reports [default: the day on which it is recorded]
+    /// Effective date (YYYY-MM-DD), on which the entry counts in reports [default: the UTC day on which it is recorded]
     #[arg(long, value_parser = date)]
     date: Option<String>,
 }
@@ -124,7 +125,7 @@ pub struct Annotations {
 /// Arguments that identify a transaction.
 #[derive(Debug, clap::Args)]
 pub struct Reference {
-    /// Text key that the transaction was created with
+    /// The --key that the transaction was created with or, with --by-id, the transaction's id
     #[arg(value_name = "KEY", value_parser = text_key)]
     transaction: String,
     /// Read KEY as a transaction id in hexadecimal or as a UUID
@@ -138,10 +139,10 @@ pub struct List {
     /// List the transactions with this reference
     #[arg(long, group = "search")]
     reference: Option<String>,
-    /// List the transactions that have a metadata entry with this value
+    /// List the transactions that have a metadata entry with this value; without KEY=, any key matches
     #[arg(long, group = "search", value_name = "[KEY=]VALUE", value_parser = metadata_filter)]
     metadata: Option<api::MetadataEntry>,
-    /// List only transactions with a leg on an account at or below this name
+    /// List only transactions with a leg on an account at or below this name: customers includes customers:ann
     #[arg(long, value_name = "NAME")]
     prefix: Option<String>,
     #[command(flatten)]
