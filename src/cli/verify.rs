@@ -36,6 +36,10 @@ pub fn run(args: &Args) -> Result<(), CliError> {
         return Err(CliError::File { path: args.folder.clone(), source });
     }
     if backup::holds_backups(&args.folder) {
+        if args.archive {
+            let reason = "requires a node's data directory, but this directory contains backups".to_owned();
+            return Err(CliError::Usage { option: "--archive", reason });
+        }
         return backup::verify_in(&args.folder, args.output);
     }
     let mut report = verify::verify_data_dir(&Disk::real(), &args.folder)

@@ -157,7 +157,8 @@ fn option_row(argument: &clap::Arg) -> String {
         None => format!("`{}`", value.get_name()),
     };
     list("Values", argument.get_possible_values().iter().map(describe).collect());
-    let defaults = argument.get_default_values().iter().filter(|value| !value.is_empty());
+    let defaults =
+        argument.get_default_values().iter().filter(|value| !value.is_empty() && !argument.is_hide_default_value_set());
     list("Default", defaults.map(|value| format!("`{}`", value.display())).collect());
     list("Environment", argument.get_env().iter().map(|name| format!("`{}`", name.display())).collect());
     sentences.extend(argument.is_required_set().then(|| "Required".to_owned()));

@@ -8,8 +8,9 @@ use crate::client::api;
 use crate::client::names::Market;
 use api::stream_book_response::Update;
 
-/// The maximum depth that the API returns.
-const DEPTH_MAX: u32 = 1_000;
+/// The maximum numbers of price levels and of orders that the API returns per side.
+const LEVELS_MAX: u32 = 1_000;
+const ORDERS_MAX: u32 = 10_000;
 
 #[derive(Debug, clap::Args)]
 pub struct Args {
@@ -61,8 +62,9 @@ async fn show(
     consistency: Option<api::Consistency>,
 ) -> Result<u64, CliError> {
     let market_id = market.market.market_id;
+    let depth_max = if args.by_order { ORDERS_MAX } else { LEVELS_MAX };
     // Fetch one extra entry to detect whether the output is truncated.
-    let fetches_extra = !context.prints_json() && (1..DEPTH_MAX).contains(&args.depth);
+    let fetches_extra = !context.prints_json() && (1..depth_max).contains(&args.depth);
     let depth = args.depth + u32::from(fetches_extra);
     let (is_cut, position) = if args.by_order {
         let request = api::GetOrderBookRequest { market_id, limit: depth, consistency };

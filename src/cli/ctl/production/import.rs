@@ -57,7 +57,8 @@ pub struct Import {
     /// saved mapping. With an empty heading, as in price=, the field is not read (repeatable)
     #[arg(long, value_name = "COLUMNS")]
     columns: Vec<String>,
-    /// Save the --columns mapping under this name in your configuration directory, for later use as --columns NAME
+    /// Save the --columns mapping under this name in your configuration directory, for later use as --columns NAME.
+    /// It is saved even with --dry-run
     #[arg(long, value_name = "NAME", requires = "columns")]
     remember_columns: Option<String>,
     /// Columns to ignore, by heading or position, such as Checked,#7 (#7 is the seventh column) (repeatable)

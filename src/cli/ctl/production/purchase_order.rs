@@ -29,7 +29,8 @@ pub enum Verb {
         number: String,
         /// An order line, such as SHADE=30,due=2027-01-20. Add planned=93 to order planned purchase 93, or
         /// price=6.50, price=21.00/reel or price=4.20/1000 to override the supplier's price. A price without a slash is
-        /// per stock unit, or per pack for a quantity in packs: 2reel,price=21.00 costs 42.00 (repeatable)
+        /// per stock unit, or per pack for a quantity in packs: 2reel,price=21.00 costs 42.00. A price of 0 also
+        /// means the supplier's price (repeatable)
         #[arg(long = "line", value_name = "ITEM=QUANTITY,due=DATE[,price=PRICE][,planned=ID]", required = true)]
         lines: Vec<String>,
         #[command(flatten)]
