@@ -342,8 +342,8 @@ where
     retry_at(nodes, options, None, call).await.map(|(_, response)| response)
 }
 
-/// Like [`retry`], but also retries as soon as a new leader is elected. Other calls must not do this: a leadership
-/// transfer, for example, would be repeated because it succeeded.
+/// Like [`retry`], but retries an overdue command as soon as a new leader is found. Use it only for commands: a
+/// successful leadership transfer, for example, would trigger its own retry.
 pub(crate) async fn retry_commands<T, F>(
     nodes: &Nodes,
     options: &ClientOptions,

@@ -12,10 +12,10 @@ use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
 
 use futures::FutureExt as _;
-use futures::future::{BoxFuture, Shared, WeakShared, select_ok};
-use tokio::time::timeout;
-use tonic::Status;
+use futures::future::{BoxFuture, Shared, WeakShared, select_all};
+use tokio::time::{Instant, sleep, timeout};
 use tonic::transport::Channel;
+use tonic::{Code, Status};
 use tonic_health::pb::HealthCheckRequest;
 use tonic_health::pb::health_check_response::ServingStatus;
 use tonic_health::pb::health_client::HealthClient;
@@ -33,7 +33,7 @@ pub(crate) type NewLeader = Shared<BoxFuture<'static, String>>;
 /// The state that a client's calls and sessions share.
 #[derive(Debug, Default)]
 pub(crate) struct FailoverDetector {
-    /// The latency of the last command, in microseconds; 0 before the first.
+    /// The last wait for a response, including retries, in microseconds. It is 0 before the first response.
     latency_us: AtomicU64,
     /// The watches, by the endpoint that commands are waiting for. A watch closes when no command refers to it.
     watches: Mutex<BTreeMap<String, WeakShared<BoxFuture<'static, String>>>>,
@@ -47,7 +47,7 @@ impl FailoverDetector {
     /// Returns the time after which a command is overdue, or `None` if no latency is known yet.
     pub fn overdue_after(&self) -> Option<Duration> {
         let latency = Duration::from_micros(self.latency_us.load(Ordering::Relaxed));
-        (!latency.is_zero()).then(|| OVERDUE_MIN.max(latency * OVERDUE_FACTOR))
+        (!latency.is_zero()).then(|| overdue_after(latency))
     }
 
     /// Watches `nodes`, which must not be empty, for a leader to replace the node at `overdue`. All commands that wait
@@ -59,19 +59,20 @@ impl FailoverDetector {
             return watch;
         }
         let suspect = nodes.iter().find(|(endpoint, _)| endpoint == overdue).map(|(_, channel)| channel);
-        let leaders = select_ok(
-            nodes
-                .iter()
-                .map(|node| wait_until_leader(node.clone(), suspect.filter(|_| node.0 != overdue).cloned()).boxed()),
-        );
-        let watch = async move {
-            match leaders.await {
-                Ok((endpoint, _)) => endpoint,
-                // The nodes are down, or too old to have the service. The per-node timeout still applies.
-                Err(_) => pending().await,
-            }
-        };
-        let watch = watch.boxed().shared();
+        let candidates = nodes.iter().cloned().map(|(endpoint, channel)| {
+            let suspect = suspect.filter(|_| endpoint != overdue).cloned();
+            Box::pin(async move {
+                while let Err(status) = wait_until_leader(channel.clone(), suspect.as_ref()).await {
+                    if status.code() == Code::NotFound {
+                        // The node is too old to have the service. The per-node timeout still applies.
+                        pending::<()>().await;
+                    }
+                    sleep(OVERDUE_MIN).await;
+                }
+                endpoint
+            })
+        });
+        let watch = select_all(candidates).map(|(endpoint, ..)| endpoint).boxed().shared();
         watches.extend(watch.downgrade().map(|weak| (overdue.to_owned(), weak)));
         watch
     }
@@ -81,23 +82,38 @@ fn leader_request() -> HealthCheckRequest {
     HealthCheckRequest { service: LEADER_SERVICE.to_owned() }
 }
 
-/// Returns a node's endpoint once it becomes leader. A node that already is the leader counts only if `suspect`, the
-/// node with the overdue command, is hung. Otherwise `suspect` may be forwarding the command, or may be the same busy
-/// leader at another address.
-async fn wait_until_leader((endpoint, channel): (String, Channel), suspect: Option<Channel>) -> Result<String, Status> {
-    let mut statuses = HealthClient::new(channel).watch(leader_request()).await?.into_inner();
-    let mut was_follower = false;
-    while let Some(response) = statuses.message().await? {
+/// Waits until a node becomes leader. A node that already is the leader counts only once `suspect`, the node with the
+/// overdue command, is hung. Until then, `suspect` may be forwarding the command, or may be the same busy leader at
+/// another address.
+async fn wait_until_leader(node: Channel, suspect: Option<&Channel>) -> Result<(), Status> {
+    let started = Instant::now();
+    let mut statuses = HealthClient::new(node).watch(leader_request()).await?.into_inner();
+    // Allow for the client's distance from the cluster.
+    let check_timeout = overdue_after(started.elapsed());
+    let mut was_leader = None;
+    loop {
+        let response = tokio::select! {
+            biased;
+            response = statuses.message() => response?,
+            () = wait_until_hung(suspect, check_timeout), if was_leader == Some(true) => return Ok(()),
+        };
+        let response = response.ok_or_else(|| Status::unavailable("the node closed the health stream"))?;
         let is_leader = response.status() == ServingStatus::Serving;
-        if is_leader && (was_follower || is_hung(suspect.clone()).await) {
-            return Ok(endpoint);
+        if was_leader.replace(is_leader) == Some(false) && is_leader {
+            return Ok(());
         }
-        was_follower = !is_leader;
     }
-    Err(Status::unavailable("the node closed the health stream"))
 }
 
-async fn is_hung(node: Option<Channel>) -> bool {
-    let Some(channel) = node else { return false };
-    timeout(OVERDUE_MIN, HealthClient::new(channel).check(leader_request())).await.is_err()
+/// Repeats a health check until one gets no response within `limit`. Without a node, it never returns.
+async fn wait_until_hung(node: Option<&Channel>, limit: Duration) {
+    let Some(channel) = node else { return pending().await };
+    let mut client = HealthClient::new(channel.clone());
+    while timeout(limit, client.check(leader_request())).await.is_ok() {
+        sleep(limit).await;
+    }
+}
+
+fn overdue_after(latency: Duration) -> Duration {
+    OVERDUE_MIN.max(latency * OVERDUE_FACTOR)
 }

@@ -273,7 +273,7 @@ impl Driver {
                     Err(status) => Err(status.into()),
                 },
                 leader = &mut new_leader => {
-                    let refusal = Refusal::from(Status::unavailable("a new leader was elected"));
+                    let refusal = Refusal::from(Status::unavailable("the response is overdue; retrying on the leader"));
                     Err(StreamEnd::Retry(Refusal { leader: Some(leader), ..refusal }))
                 }
                 () = &mut stall_timer, if !self.pending.is_empty() => {

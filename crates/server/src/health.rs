@@ -1,4 +1,4 @@
-//! gRPC health reporting. A node reports `SERVING` only while there is a leader in contact with a majority.
+//! gRPC health reporting. The node and its API services report `SERVING` only while a leader has a quorum.
 
 use std::time::Duration;
 
@@ -34,24 +34,23 @@ const LEADER: &str = "leader";
 /// The polling interval. Polling is needed because no notification arrives when a leader goes silent.
 const POLL_INTERVAL: Duration = Duration::from_millis(250);
 
-/// Keeps the reported health in sync with the node's ability to serve clients. Runs until the replica stops.
+/// Keeps the reported health in sync with the node's ability to serve clients. Runs until the task is cancelled.
 pub async fn report_health(reporter: HealthReporter, replica: Replica) {
     reporter.set_service_status(LIVENESS, ServingStatus::Serving).await;
     let mut leadership = replica.leadership();
     let (mut reported, mut reported_leader) = (None, None);
     loop {
-        let is_leader = leadership.borrow_and_update().serving;
+        let accepts_commands = leadership.borrow_and_update().serving;
+        let serves = replica.can_serve();
+        let is_leader = accepts_commands && serves;
         if reported_leader.replace(is_leader) != Some(is_leader) {
             reporter.set_service_status(LEADER, status(is_leader)).await;
         }
-        let serves = replica.can_serve();
         if reported.replace(serves) != Some(serves) {
             report_status(&reporter, status(serves)).await;
         }
-        if let Ok(Err(_)) = timeout(POLL_INTERVAL, leadership.changed()).await {
-            report_stopped(&reporter).await;
-            return;
-        }
+        // `replica` owns the sender, so the channel cannot close.
+        let _ = timeout(POLL_INTERVAL, leadership.changed()).await;
     }
 }
 

@@ -157,7 +157,7 @@ pub struct HealthTask {
 }
 
 impl HealthTask {
-    /// Runs until the replica stops.
+    /// Runs until the task is cancelled.
     pub async fn run(self) {
         let Self { reporter, replica, cluster, ledger, journal } = self;
         tokio::join!(health::report_health(reporter, replica.clone()), ledger.learn(cluster, &replica, &journal));
