@@ -50,8 +50,8 @@ pub struct Surveys {
 
 impl Surveys {
     /// Requests a new survey and returns the latest one. If the latest one is still stale after [`WAIT`], the other
-    /// members' status is omitted. A page with live updates requests surveys often enough to keep them fresh, so it
-    /// never waits for an unresponsive member.
+    /// members' status is omitted. With the default timeouts, a page with live updates keeps the survey fresh, so the
+    /// page does not wait for an unresponsive member.
     pub(crate) async fn recent(&self) -> Survey {
         self.wanted.notify_one();
         let mut last = self.last.clone();

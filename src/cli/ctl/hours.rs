@@ -67,8 +67,8 @@ pub struct Args {
     /// Extend the market's schedule to one year from now, using its stored calendar
     #[arg(long, conflicts_with_all = ["open", "none", "until"])]
     renew: bool,
-    /// Last day for which phase changes are scheduled (YYYY-MM-DD) [default: one year from now for new hours, otherwise
-    /// unchanged]
+    /// Last day for which phase changes are scheduled (YYYY-MM-DD) [default: one year from now for new hours or an
+    /// expired schedule, otherwise unchanged]
     #[arg(long, value_name = "DATE", value_parser = date)]
     until: Option<Date>,
     /// Remove the schedule and the calendar. The phase then changes only manually or through a price band auction
