@@ -137,7 +137,10 @@ impl<'a> StockList<'a> {
             {
                 let (name, inward, outward) =
                     (self.name(column), &inward.cell(column).text, &outward.cell(column).text);
-                return Err(error(&format!("column {name:?} marks rows as {inward:?} and {outward:?}"), ""));
+                return Err(error(
+                    &format!("column {name:?} marks rows as {inward:?} and {outward:?} (incoming and outgoing)"),
+                    "",
+                ));
             }
         }
         Ok(())

@@ -20,7 +20,8 @@ pub struct CalendarEdit {
     pub early_closes: Vec<(Date, Time)>,
     /// The dates that close at the usual time again.
     pub remove_early_closes: Vec<Date>,
-    /// The last day to schedule. By default, new hours cover a year and a stored calendar keeps its last day.
+    /// The last day to schedule. By default, new hours and an expired calendar cover a year from now, and any other
+    /// calendar keeps its last day.
     pub last_day: Option<Date>,
     /// Whether to schedule a stored calendar for a year from now, unless `last_day` is set.
     pub renew: bool,
