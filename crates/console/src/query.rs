@@ -28,7 +28,7 @@ impl Query {
     }
 
     /// Returns the request for the page of a list whose token is in the field `name`.
-    #[expect(clippy::unnecessary_wraps, reason = "the page of every request is optional")]
+    #[expect(clippy::unnecessary_wraps, reason = "the `page` field of an API list request is an `Option`")]
     pub fn page(&self, name: &str, size: u32) -> Option<pb::Page> {
         Some(pb::Page { size, token: self.get(name).to_owned(), descending: false })
     }

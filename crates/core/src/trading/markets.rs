@@ -192,7 +192,8 @@ impl Ledger {
         book.flat_map(|book| book.orders(Side::Buy).chain(book.orders(Side::Sell)))
     }
 
-    /// Returns all open orders of a market: those in the book, and then the waiting stop orders, oldest first.
+    /// Returns all open orders of a market: bids and then asks, each in matching order. The waiting stop orders follow,
+    /// oldest first.
     pub fn market_open_orders(&self, market: MarketId) -> impl Iterator<Item = &Order> {
         let with_stop = self.markets.find(market).into_iter().flat_map(|entry| entry.stops.slots());
         let waiting = with_stop.map(|slot| &self.orders.entries[slot].order).filter(|order| order.waits());
