@@ -16,7 +16,7 @@ use crate::report_filter::choice_input;
 
 impl Screen<'_> {
     /// Renders the amendment form if the URL selects an order, and otherwise the order form. Returns `None` if the user
-    /// may not use the form.
+    /// may not use the form, or if the market is delisted.
     pub(super) async fn ticket(&self) -> Result<Option<Markup>, Status> {
         let market = &self.instrument.market;
         let is_own = |order: &pb::Order| {
