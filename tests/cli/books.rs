@@ -118,7 +118,7 @@ fn a_dry_run_predicts_the_import_of_a_chart_and_a_journal() {
     let before = books.sequence();
     let (code, predicted, notes) = books.run(journal, &["--accounts", &chart, "--dry-run"]);
     assert_eq!((code, books.sequence()), (0, before), "{notes}");
-    assert!(notes.contains("ignored columns: \"Class\"") && notes.contains("implies: expenses:fees"), "{notes}");
+    assert!(notes.contains("ignored columns: \"Class\"") && notes.contains("segment: expenses:fees"), "{notes}");
     let (_, reported, notes) = books.run(journal, &["--accounts", &chart, "--metadata", "class"]);
     assert_eq!(predicted.replace("\"dry_run\": true", "\"dry_run\": false"), reported, "{notes}");
 
@@ -194,7 +194,7 @@ fn a_wallet_becomes_an_issuer_only_on_request() {
     let overdrawn = format!("{NUMBERED}4,2024-02-01,wallets:ann,income:sales,1\n");
     books.assert_fails(&overdrawn, &["--issuer", "wallets"], 3, &["wallets:ann (existing) is 1.00 USD short"]);
     let (code, _, notes) = books.run(overdrawn.replace("ann", "bob"), &["--issuer", "wallets"]);
-    assert!(code == 0 && notes.contains("go below zero: wallets:bob"), "{notes}");
+    assert!(code == 0 && notes.contains("are not listed): wallets:bob"), "{notes}");
     assert!(books.account("wallets:bob").issuer);
 
     books.dev.ctl(&["account", "freeze", &ann.account_id.to_string()]);

@@ -215,7 +215,7 @@ fn a_node_finds_itself_among_the_members_by_its_host() {
     let members = [(11, "pod-10.a"), (2, "pod-1.a"), (3, "pod-2"), (4, "twin.a"), (5, "twin.b")].map(member).concat();
     let id = |text: &str, host| load(text, &[("COUNTERFOIL_NODE_HOST", host)], &[]).map(|config| config.node.id);
     assert_eq!(["pod-1", "pod-10", "pod-2", "twin.b"].map(|host| id(&members, host)), [2, 11, 3, 5].map(Ok));
-    assert!(id(&members, "pod").unwrap_err().starts_with("`node.host`: 0 of cluster.members"));
-    assert!(id(&members, "twin").unwrap_err().starts_with("`node.host`: 2 of cluster.members"));
+    assert!(id(&members, "pod").unwrap_err().starts_with("`node.host`: 0 entries of cluster.members"));
+    assert!(id(&members, "twin").unwrap_err().starts_with("`node.host`: 2 entries of cluster.members"));
     assert!(id(&member((100, "pod")), "pod").unwrap_err().contains("below 100"));
 }
