@@ -1,5 +1,5 @@
 //! Simulates, for a [`Bench`], the work of the archiver and of the leader's server. The bench's own list of journal
-//! records stands in for the archive.
+//! records replaces the archive.
 
 use std::collections::BTreeMap;
 
