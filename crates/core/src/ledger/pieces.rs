@@ -5,13 +5,14 @@
 //! also holds the key of the whole value.
 
 use std::collections::BTreeMap;
+use std::collections::btree_map::Entry;
 
 use super::Ledger;
 use super::persist::{in_order, restore_error};
 use super::slots::Slab;
 use super::volumes::RetentionKey;
 use crate::capture::CaptureKey;
-use crate::codec::{Decode, Encode, record, tagged};
+use crate::codec::{Decode, Encode, optional, record, tagged};
 use crate::command::{PolicyKey, WorkCentreKey};
 use crate::production::{OriginKey, ValueKey};
 use crate::state::{RestoreError, Table};
@@ -77,21 +78,43 @@ pub struct Pieces {
     pub entries: Slab<Piece>,
     /// The slot of each piece, by its value's key and its index.
     slots: BTreeMap<(PieceKey, u32), Slot>,
+    /// A reusable buffer for encoding a value.
+    buffer: Vec<u8>,
 }
 
 impl Ledger {
     /// Stores a value, replacing the previous one. `None` deletes it.
     pub(crate) fn put_pieces(&mut self, of: PieceKey, value: Option<&impl Encode>) {
-        for index in 0.. {
+        let mut encoded = std::mem::take(&mut self.pieces.buffer);
+        encoded.clear();
+        if let Some(value) = value {
+            optional::put_last(value, &mut encoded);
+        }
+        let mut count = 0;
+        for bytes in encoded.chunks(PIECE_BYTES) {
+            self.put_piece(of, count, bytes);
+            count += 1;
+        }
+        for index in count.. {
             let Some(slot) = self.pieces.slots.remove(&(of, index)) else { break };
             self.touch(Table::Piece, slot);
             self.pieces.entries.remove(slot);
         }
-        let bytes = value.map(Encode::to_bytes).unwrap_or_default();
-        for (index, bytes) in (0..).zip(bytes.chunks(PIECE_BYTES)) {
-            let slot = self.pieces.entries.insert(Piece { of, index, bytes: bytes.to_vec() });
-            self.pieces.slots.insert((of, index), slot);
-            self.touch_new(Table::Piece, slot);
+        self.pieces.buffer = encoded;
+    }
+
+    /// Stores one piece. An existing piece is overwritten in place, because stock values change with every movement.
+    fn put_piece(&mut self, of: PieceKey, index: u32, bytes: &[u8]) {
+        match self.pieces.slots.entry((of, index)) {
+            Entry::Occupied(entry) => {
+                let slot = *entry.get();
+                self.touch(Table::Piece, slot);
+                bytes.clone_into(&mut self.pieces.entries[slot].bytes);
+            }
+            Entry::Vacant(entry) => {
+                let slot = *entry.insert(self.pieces.entries.insert(Piece { of, index, bytes: bytes.to_vec() }));
+                self.touch_new(Table::Piece, slot);
+            }
         }
     }
 
