@@ -267,3 +267,30 @@ async fn clusters_that_share_a_target_are_listed_and_selected_by_name_or_id() {
         }
     }
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_cluster_rebuilt_under_its_old_name_does_not_continue_the_old_backups() {
+    let dir = tempfile::tempdir().unwrap();
+    let start = async || {
+        let mut cluster = Cluster::prepare("rebuilt", 1, &settings(dir.path()));
+        cluster.start_node(0);
+        set_up(&[cluster.channel(0)]).await;
+        cluster
+    };
+    let old = start().await;
+    old.back_up("full");
+    drop(old);
+    // The new ledger is longer than the old one, so its log has the entry at which the old backup ends.
+    let new = start().await;
+    for number in 100..120 {
+        execute(&[new.channel(0)], transfer(number)).await;
+    }
+    let endpoints = new.running_endpoints();
+    let (succeeded, _, error) = run(&["ctl", "--endpoint", &endpoints, "backup", "run", "incremental", "--wait", "60"]);
+    assert!(!succeeded && error.contains("differs from this node's"), "{error}");
+
+    let target = dir.path().to_str().unwrap();
+    json(&["verify", target]);
+    let (succeeded, _, error) = run(&["verify", target, "--archive"]);
+    assert!(!succeeded && error.contains("this directory contains backups"), "{error}");
+}

@@ -74,7 +74,8 @@ pub enum BackupError {
     /// The target holds backups whose history diverges from this node's.
     #[error(
         "the history in backup {id} differs from this node's, although the cluster name is the same: either another \
-         cluster writes to this target, or a restored cluster does so under its old name"
+         cluster writes to this target, or this cluster was rebuilt or restored under its old name; configure a new, \
+         empty target"
     )]
     OtherHistory {
         /// The backup that does not match.

@@ -85,7 +85,7 @@ pub struct BackupSpec<'a> {
     pub newest: Option<&'a Manifest>,
     /// The newest complete full backup.
     pub full: Option<&'a Manifest>,
-    /// The point at which the backup ends.
+    /// The point at which the backup ends. It must include every entry that was committed when `newest` was selected.
     pub end: Point,
     /// Returns the time in milliseconds since the Unix epoch.
     pub now_ms: &'a dyn Fn() -> u64,
@@ -117,12 +117,7 @@ pub fn write(
         .full
         .filter(|full| full.chain.as_ref().is_none_or(|chain| chain.sequence >= origin.journal.base().last.0));
     for before in [order.newest, full].into_iter().flatten() {
-        if before.end.next_index().0 > order.end.position.index.0 + 1 {
-            return Err(BackupError::NotCaughtUp {
-                reason: format!("backup {} ends at a later log entry than this node has applied", before.id),
-            });
-        }
-        check_history(origin, before)?;
+        check_history(origin, before, order.end)?;
     }
     let image = image(origin, order)?;
     let (manifest, image) = scope(origin, order, image)?;
@@ -166,12 +161,21 @@ fn ship(
     Ok(manifest)
 }
 
-/// Checks that an earlier backup's journal is a prefix of this node's journal, up to the last block that the backup's
-/// hash chain covers. Later records are not compared. Nothing is compared if that block is archived and unreadable.
-fn check_history(origin: &Origin<'_>, before: &Manifest) -> Result<(), BackupError> {
+/// Checks that an earlier backup's journal is a prefix of this node's journal. The hash chain covers only full blocks,
+/// which a small backup does not have, so the time of the last event is compared too. Archived records that cannot be
+/// read are not compared.
+fn check_history(origin: &Origin<'_>, before: &Manifest, end: Point) -> Result<(), BackupError> {
     let other = || BackupError::OtherHistory { id: before.id.clone() };
-    if before.cluster() != Some(origin.cluster) {
+    if before.cluster() != Some(origin.cluster) || before.end.next_index().0 > end.position.index.0 + 1 {
         return Err(other());
+    }
+    let last = before.end.sequence();
+    if last > origin.journal.base().last {
+        match time_of(origin.journal, last) {
+            Ok(time) if time != before.end.time() => return Err(other()),
+            Ok(_) | Err(BackupError::Store(StoreError::Archive { .. })) => {}
+            Err(error) => return Err(error),
+        }
     }
     let Some(chain) = &before.chain else { return Ok(()) };
     let sequence = Sequence(chain.sequence);

@@ -402,6 +402,20 @@ fn a_diverged_history_is_rejected() {
 }
 
 #[test]
+fn a_small_backup_of_another_ledger_is_not_continued() {
+    let vault = MemoryVault::default();
+    let mut node = Node::new();
+    node.apply_to(20);
+    let mut other = node.back_up(&vault, Kind::Full).expect("written");
+    assert_eq!(other.chain, None, "too short for a full block");
+    other.end.time += 1;
+    vault.put(&Manifest::object(&other.id), other.encode().into()).expect("written");
+    node.apply_to(40);
+    let refused = node.back_up(&vault, Kind::Incremental);
+    assert!(matches!(refused, Err(BackupError::OtherHistory { .. })), "{refused:?}");
+}
+
+#[test]
 fn an_interrupted_backup_is_not_listed() {
     let vault = MemoryVault::default();
     let mut node = Node::new();
