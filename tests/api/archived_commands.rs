@@ -7,6 +7,7 @@ use counterfoil::client::{Client, ClientOptions};
 use counterfoil::net::dial_tcp;
 use counterfoil::proto::v1 as pb;
 use counterfoil::store::Disk;
+use counterfoil_devcluster::FixturePlant;
 use counterfoil_devcluster::fixture::Fixture;
 use pb::Rejection;
 use pb::cluster_service_client::ClusterServiceClient;
@@ -27,6 +28,20 @@ const FIXTURE: Fixture = Fixture {
     maker_fee: 0,
     taker_fee: 0,
     funds: 1_000,
+};
+
+const PLANT: FixturePlant = FixturePlant {
+    purpose: "load",
+    plant: 900,
+    money: FIXTURE.money,
+    tracked: 910,
+    plain: 911,
+    product: 912,
+    issuer: 910,
+    supplier: 911,
+    shelf: 912,
+    yard: 913,
+    parts: 100,
 };
 
 /// Starts a node that archives each journal block as soon as it is full.
@@ -130,11 +145,13 @@ async fn a_forgotten_id_is_unused_unless_an_open_order_has_it() {
     let (paid, order) = (pay(100), buy(ANN, 1, 1));
     let client = Client::new(std::slice::from_ref(&node.endpoint), ClientOptions::default()).expect("a client");
     FIXTURE.prepare(&client, 901..903).await.expect("the fixture is created");
+    PLANT.prepare(&client).await.expect("the plant is created");
     let window = command(Body::SetKeyWindow(pb::SetKeyWindow { seconds: 10 }));
     node.submit(vec![window, paid.clone(), order.clone(), reverse(&paid, 60)]).await;
     archive_until(node, |status| status.key_horizon_sequence).await;
 
     FIXTURE.prepare(&client, 901..903).await.expect("a load generator reuses its fixture");
+    PLANT.prepare(&client).await.expect("a load generator reuses its plant");
     Fixture { purpose: "other", ..FIXTURE }.prepare(&client, 901..903).await.expect_err("the assets are not its own");
     let retried = node.send(order).await;
     assert_eq!((retried.rejection(), retried.conflicting_sequence), (Rejection::IdReused, 0));

@@ -12,9 +12,6 @@ pub enum ChaosError {
     /// A request failed.
     #[error(transparent)]
     Client(#[from] ClientError),
-    /// The ledger rejected a setup command.
-    #[error("rejected: {0}")]
-    Rejected(String),
     /// Starting local nodes or loading the fixture data failed.
     #[error(transparent)]
     Cluster(#[from] ClusterError),

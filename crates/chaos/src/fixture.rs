@@ -2,7 +2,7 @@
 //! reuses them.
 
 use crate::ChaosError;
-use counterfoil_client::{Client, api, derived_id, id_to_bytes};
+use counterfoil_client::{Client, api, derived_id};
 use counterfoil_devcluster::FixturePlant;
 use counterfoil_devcluster::fixture::{self, Fixture};
 
@@ -111,11 +111,7 @@ pub async fn prepare(client: &Client) -> Result<(), ChaosError> {
         notional_max: FUNDS,
         ..api::CreateMarket::default()
     };
-    let id = id_to_bytes(derived_id(&[b"chaos", b"market of products"]));
-    let body = Some(api::command::Body::CreateMarket(market));
-    let made = client.execute(api::Command { id, linked: false, body }).await?;
-    match made.rejection {
-        0 => Ok(()),
-        _ => Err(ChaosError::Rejected(format!("creating the product market: {}", made.rejection().as_str_name()))),
-    }
+    let id = derived_id(&[b"chaos", b"market of products"]);
+    let command = fixture::command(id, api::command::Body::CreateMarket(market));
+    Ok(fixture::prepare(client, std::iter::once(command)).await?)
 }

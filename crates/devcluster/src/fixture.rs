@@ -42,21 +42,14 @@ impl Fixture {
         client: &Client,
         accounts: impl DoubleEndedIterator<Item = u64> + Clone,
     ) -> Result<(), ClusterError> {
+        // Accounts are created and funded in order, so only the last one is checked.
         let exists = match accounts.clone().next_back() {
-            Some(last) => self.has_funds(client, last).await,
+            Some(last) => has_balances(client, last, self.funded()).await,
             None => true,
         };
         // Generate the commands lazily, because there may be millions of accounts.
         let accounts = accounts.take_while(|_| !exists).flat_map(|account| self.account(account));
         prepare(client, self.assets().chain(accounts).chain(self.markets())).await
-    }
-
-    /// Returns whether the account exists and has a balance in every asset. Accounts are created and funded in order,
-    /// so a true result also holds for all earlier accounts.
-    async fn has_funds(&self, client: &Client, account_id: u64) -> bool {
-        let request = api::ListBalancesRequest { account_id, ..api::ListBalancesRequest::default() };
-        let found = client.list_balances(request).await.map_or_else(|_| Vec::new(), |response| response.balances);
-        self.funded().all(|asset| found.iter().any(|balance| balance.asset_id == asset))
     }
 
     /// Returns the ids of the assets that every account is funded with.
@@ -153,6 +146,13 @@ pub async fn prepare(client: &Client, mut commands: impl Iterator<Item = api::Co
             }
         }
     }
+}
+
+/// Returns whether the account exists and has a balance in each of the assets.
+pub(crate) async fn has_balances(client: &Client, account_id: u64, assets: impl IntoIterator<Item = u32>) -> bool {
+    let request = api::ListBalancesRequest { account_id, ..api::ListBalancesRequest::default() };
+    let found = client.list_balances(request).await.map_or_else(|_| Vec::new(), |response| response.balances);
+    assets.into_iter().all(|asset| found.iter().any(|balance| balance.asset_id == asset))
 }
 
 /// Returns whether the command creates an asset or a market that already exists with the same id and name. Retrying the

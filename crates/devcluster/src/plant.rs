@@ -1,9 +1,9 @@
 //! A small manufacturing plant for load generators: two parts, one product made from them, and two locations. The ids
 //! are fixed, so a later run reuses the data of an earlier one.
 
-use crate::ClusterError;
+use crate::{ClusterError, fixture};
 use api::command::Body;
-use counterfoil_client::{Client, api, derived_id, id_to_bytes};
+use counterfoil_client::{Client, api, derived_id};
 
 /// The ids of the plant, its items and its accounts.
 #[derive(Debug, Clone, Copy)]
@@ -36,17 +36,13 @@ impl FixturePlant {
     /// Creates the plant unless it already exists. The currency must exist.
     pub async fn prepare(&self, client: &Client) -> Result<(), ClusterError> {
         let command = |(name, body): (&str, Body)| {
-            let id = id_to_bytes(derived_id(&[b"works", self.purpose.as_bytes(), name.as_bytes()]));
-            api::Command { id, linked: false, body: Some(body) }
+            fixture::command(derived_id(&[b"works", self.purpose.as_bytes(), name.as_bytes()]), body)
         };
-        let commands = self.bodies().into_iter().map(command).collect();
-        let response = client.submit(api::SubmitRequest { commands }).await?;
-        match response.results.iter().find(|result| result.rejection != 0) {
-            Some(result) => {
-                Err(ClusterError::Rejected(format!("creating the plant: {}", result.rejection().as_str_name())))
-            }
-            None => Ok(()),
+        // The last command receives this part. Retrying the commands would fail once the key window has passed.
+        if fixture::has_balances(client, self.shelf, [self.plain]).await {
+            return Ok(());
         }
+        fixture::prepare(client, self.bodies().into_iter().map(command)).await
     }
 
     fn bodies(&self) -> Vec<(&'static str, Body)> {

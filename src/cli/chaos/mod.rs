@@ -205,7 +205,6 @@ impl From<ChaosError> for CliError {
     fn from(error: ChaosError) -> Self {
         match error {
             ChaosError::Client(error) => Self::Client(error),
-            ChaosError::Rejected(reason) => Self::Rejected(reason),
             ChaosError::Cluster(error) => error.into(),
             ChaosError::Usage { option, reason } => Self::Usage { option, reason },
             other => Self::Failed(Box::new(other)),
