@@ -5,6 +5,9 @@ mod region_loss;
 use std::path::Path;
 use std::process::Command;
 
+use nix::sys::signal::{Signal, kill};
+use nix::unistd::Pid;
+
 use crate::support::cluster::Cluster;
 use crate::support::traffic::{SMALL, Writers, assert_balance, assert_results_stored, cluster_of};
 
@@ -174,6 +177,19 @@ async fn dead_node_is_replaced_and_a_change_that_loses_quorum_is_refused() {
     cluster.wait_for_same_digest().await;
     assert_results_stored(&cluster.channel(2), &acked).await;
     assert_balance(&cluster, &cluster.channel(2), acked.len()).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn leadership_transfer_to_a_hung_node_fails_and_names_the_actual_leader() {
+    // The leader accepts a target that has acknowledged a heartbeat within the maximum election timeout.
+    let (cluster, _) = cluster_of(3, "[raft]\nelection_max_ms = 4000\n").await;
+    let leader = cluster.leader().await;
+    let (hung, other) = ((leader + 1) % 3, (leader + 2) % 3);
+    kill(Pid::from_raw(cluster.process_id(hung).cast_signed()), Signal::SIGSTOP).expect("the node is running");
+    let (endpoint, id) = (&cluster.members[leader].client_endpoint, cluster.members[hung].id.to_string());
+    let printed = run(&["ctl", "--endpoint", endpoint, "--timeout", "30", "cluster", "transfer", &id], false);
+    assert!(printed.contains(&format!("node {id} did not become the leader")), "{printed}");
+    assert!(printed.contains(&format!("node {} is the leader", cluster.members[other].id)), "{printed}");
 }
 
 #[tokio::test(flavor = "multi_thread")]
