@@ -49,6 +49,7 @@ export class Session {
   #waitingSince = 0;
   /** The number of consecutive connections that were closed because a response was late. */
   #stalls = 0;
+  #socket: Socket | undefined;
   #call: SocketCall | undefined;
   #isConnecting = false;
   #isClosing = false;
@@ -116,7 +117,8 @@ export class Session {
     if (this.#pending.length === 0) return;
     try {
       const attempt = this.#retry.begin();
-      this.#call = new Socket(this.#cluster, attempt.endpoint).start(METHODS.Session.path, undefined, attempt.token, {
+      this.#socket = new Socket(this.#cluster, attempt.endpoint, this.#socket?.nextTimeoutFactor);
+      this.#call = this.#socket.start(METHODS.Session.path, undefined, attempt.token, {
         onMessage: ({ data }) =>
           data && this.#receive(decode(METHODS.Session.output, data) as SessionResponse, attempt),
         onError: (error) => this.#reconnect(error, attempt),

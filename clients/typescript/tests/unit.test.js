@@ -230,6 +230,18 @@ test("a stream allows more time for a snapshot after a timeout", async (t) => {
   assert.equal((await first).value.sequence, 2n);
 });
 
+test("a session allows more time for a response after a timeout", async (t) => {
+  t.mock.timers.enable({ apis: ["setInterval"] });
+  const { client, accept } = scripted(t, { failoverMs: 4, timeoutMs: 5_000 });
+  const result = client.session().execute({ massCancel: { accountId: 1n } });
+  for (const duplicate of [false, true]) {
+    const socket = await accept();
+    for (let elapsed = 0; elapsed < 7; elapsed++) t.mock.timers.tick(1);
+    socket.reply({ data: { requestNumber: "1", results: [{ duplicate }] } });
+  }
+  assert.equal((await result).duplicate, true);
+});
+
 test("a stream times out if the archive stays unavailable", async (t) => {
   let now = 0;
   t.mock.method(performance, "now", () => now);
