@@ -237,7 +237,6 @@
       <field name="AvgPx" required="Y"/>
       <field name="Commission" required="N"/>
       <field name="CommType" required="N"/>
-      <field name="CommCurrency" required="N"/>
       <field name="TransactTime" required="N"/>
       <field name="Text" required="N"/>
       <field name="MassStatusReqID" required="N"/>
@@ -737,7 +736,6 @@
     <field number="452" name="PartyRole" type="INT"/>
     <field number="453" name="NoPartyIDs" type="NUMINGROUP"/>
     <field number="464" name="TestMessageIndicator" type="BOOLEAN"/>
-    <field number="479" name="CommCurrency" type="CURRENCY"/>
     <field number="523" name="PartySubID" type="STRING"/>
     <field number="526" name="SecondaryClOrdID" type="STRING"/>
     <field number="527" name="SecondaryExecID" type="STRING"/>

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
-use counterfoil_fix::codec::Message;
+use counterfoil_fix::codec::{Message, frame};
 use nix::sys::signal::Signal;
 
 use super::support::{LOGON, Trader, Venue, connect};
@@ -174,13 +174,46 @@ fn a_store_serves_only_its_own_ledger_and_open_orders_survive_its_removal() {
 }
 
 #[test]
-fn an_outage_ends_a_subscription_without_revealing_the_nodes() {
+fn a_request_with_a_stale_sending_time_is_rejected_last_and_never_resent() {
     let venue = Venue::start(&[]);
-    let gateway = venue.gateway("session = [{ comp_id = 'PRICES', kind = 'market_data' }]");
+    let gateway = venue.gateway(ANN);
+    let mut ann = Trader::log_on(&gateway.address, "ANN");
+    ann.send("D|11=a|38=1|40=2|44=10|59=1");
+    let stale = "35=D|34=3|49=ANN|52=20200101-00:00:00|56=COUNTERFOIL|11=b|55=AAPL/USD|54=1|38=1|40=2|44=10|59=1|";
+    frame(&[&stale.replace('|', "\x01")], &mut ann.output);
+    ann.next_seq_num += 1;
+    ann.expect("8|11=a|150=0");
+    ann.expect("3|45=3|373=10");
+    ann.expect("5");
+    assert!(ann.send("5").receive().is_none());
+    // A ResendRequest would come first.
+    ann.reconnect(&gateway).expect("A");
+    ann.send("AF|584=m|585=7").expect("8|11=a|911=1");
+}
+
+#[test]
+fn a_reused_id_is_rejected_after_the_report_of_its_order() {
+    let venue = Venue::start(&[]);
+    let gateway = venue.gateway(ANN);
+    let mut ann = Trader::log_on(&gateway.address, "ANN");
+    ann.send("5").expect("5");
+    // The ledger has an order of the session that has not been reported, as after a crash of the gateway.
+    venue.ctl("order place --account 1001 --market AAPL/USD --side buy --quantity 1 --limit 10 --key fix:ANN:a");
+    ann.reconnect(&gateway).send("D|11=a|38=2|40=2|44=10|59=1").expect("A");
+    let accepted = ann.expect("8|11=a|150=0");
+    assert_eq!(ann.expect("8|11=a|150=8|103=6|39=0").get(37), accepted.get(37));
+}
+
+#[test]
+fn an_outage_ends_a_subscription_and_a_logon_without_revealing_the_nodes() {
+    let venue = Venue::start(&[]);
+    let gateway = venue.gateway("session = [{ comp_id = 'PRICES', kind = 'market_data' }, { comp_id = 'ANN' }]");
     let mut prices = Trader::log_on(&gateway.address, "PRICES");
     prices.send("V|262=a|263=1|264=0|267=1|269=0|146=1|55=AAPL/USD").expect("W|262=a");
     drop(venue.dev);
-    prices.expect("Y|262=a|281=|58=market data is unavailable; send the request again");
+    let mut ann = Trader::new(connect(&gateway.address), "ANN");
+    ann.send(&format!("{LOGON}|141=Y")).expect("5|58=the service is unavailable; log on again");
+    prices.expect("Y|262=a|281=|58=market data is unavailable; retry the request");
 }
 
 #[test]

@@ -199,7 +199,7 @@ impl<A: Application> Connection<A> {
             return Err(Error::session(format!("the client has not read its messages for {SLOW_READER_TIMEOUT:?}")));
         }
         if shutdown.is_cancelled() {
-            self.session.log_out("the gateway is shutting down");
+            self.session.start_logout("the gateway is shutting down");
         }
         if !is_reading {
             self.session.note_activity();
@@ -213,7 +213,7 @@ impl<A: Application> Connection<A> {
     }
 
     fn can_respond(&self) -> bool {
-        self.can_send() && matches!(self.session.stage(), Stage::Active | Stage::LogoutReceived)
+        self.can_send() && matches!(self.session.stage(), Stage::Active | Stage::LogoutReceived | Stage::Draining)
     }
 
     fn can_accept(&self) -> bool {
@@ -226,9 +226,9 @@ impl<A: Application> Connection<A> {
         let needs_input = self.process_input().await?;
         if self.can_respond() {
             self.respond().await?;
-        }
-        if self.session.stage() == Stage::LogoutReceived && self.application.in_flight().is_none() {
-            self.session.close();
+            if self.application.in_flight().is_none() {
+                self.session.continue_logout();
+            }
         }
         if !self.session.outbox.is_empty() || self.session.stage() == Stage::Closed {
             self.checkpoint()?;

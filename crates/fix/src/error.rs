@@ -7,6 +7,9 @@ use std::path::PathBuf;
 use counterfoil_client::ClientError;
 use counterfoil_net::tls::TlsError;
 
+/// The text of a Logout for a failure of the gateway or the cluster.
+pub(crate) const UNAVAILABLE: &str = "the service is unavailable; log on again";
+
 /// The reason why a gateway did not start or a connection ended.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
@@ -43,7 +46,7 @@ impl Error {
         match self {
             Self::Session(text) => text.clone(),
             Self::Cluster(ClientError::Refused(refusal)) => refusal.to_string(),
-            _ => "the service is unavailable; log on again".to_owned(),
+            _ => UNAVAILABLE.to_owned(),
         }
     }
 }

@@ -7,7 +7,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::BytesMut;
-use counterfoil_client::{Client, ClientError};
+use counterfoil_client::Client;
 use counterfoil_net::Listener;
 use counterfoil_net::tls::{Credentials, TlsFiles, TlsListener};
 use prometheus_client::metrics::counter::Counter;
@@ -25,7 +25,7 @@ use crate::codec::{Body, Header, Message, Timestamp};
 use crate::config::{Config, SessionConfig};
 use crate::connection::{Connection, first_message};
 use crate::dictionary::DICTIONARY;
-use crate::error::Error;
+use crate::error::{Error, UNAVAILABLE};
 use crate::metrics::SessionMetrics;
 use crate::rate_limit::RateLimit;
 use crate::services::Services;
@@ -35,7 +35,7 @@ use crate::{logon, tags};
 
 /// The pause after a connection could not be accepted, such as when the process has no file descriptors left.
 const ACCEPT_PAUSE: Duration = Duration::from_millis(100);
-/// The time within which a new connection must authenticate.
+/// The time allowed for each step of a logon: receiving the client's Logon, and starting the session.
 const LOGON_TIMEOUT: Duration = Duration::from_secs(10);
 /// The maximum number of connections that have not logged on. A new one replaces the oldest, so that idle connections
 /// cannot lock clients out.
@@ -45,8 +45,8 @@ const LOCK_ATTEMPTS: u32 = 20;
 const LOCK_PAUSE: Duration = Duration::from_millis(50);
 /// The interval between checks for a renewed certificate.
 const RELOAD_INTERVAL: Duration = Duration::from_secs(10);
-/// The time that sessions have to log out when the gateway stops.
-const SHUTDOWN_TIMEOUT: Duration = Duration::from_secs(5);
+/// The time that sessions have to log out when the gateway stops. A logout has three steps of up to 2 s each.
+const SHUTDOWN_TIMEOUT: Duration = Duration::from_secs(7);
 /// The size of a connection's send buffer. Linux resumes a blocked writer only after a third of the buffer has drained,
 /// so with the default of up to 4 MiB, a client that reads slowly would appear not to read at all.
 const SEND_BUFFER_BYTES: u32 = 128 << 10;
@@ -178,7 +178,6 @@ impl Acceptor {
     async fn serve(self: Arc<Self>, mut stream: Stream, eviction: oneshot::Receiver<()>) {
         let result = tokio::select! {
             result = self.handshake(&mut stream) => result,
-            () = sleep(LOGON_TIMEOUT) => Err(Error::session("the client or the cluster did not respond in time")),
             _ = eviction => Err(Error::session("the gateway is stopping or too many connections await logon")),
         };
         let (connection, metrics) = match result {
@@ -203,22 +202,24 @@ impl Acceptor {
 
     async fn handshake(&self, stream: &mut Stream) -> Result<(Connection<Services>, &SessionMetrics), Error> {
         let mut input = BytesMut::new();
-        let logon = first_message(stream, &mut input).await?;
+        let logon = timeout(LOGON_TIMEOUT, first_message(stream, &mut input)).await;
+        let logon = logon.map_err(|_| Error::session(format!("no Logon arrived within {LOGON_TIMEOUT:?}")))??;
         check_logon(&logon, &self.config.comp_id, &DICTIONARY)?;
         let comp_id = logon.get(tags::SENDER_COMP_ID).unwrap_or_default();
         let unknown = || Error::session(format!("unknown SenderCompID {:.64}", comp_id.escape_debug().to_string()));
         let profile = self.profiles.get(comp_id).ok_or_else(unknown)?;
         tracing::Span::current().record("session", comp_id);
         let peer = TlsListener::<TcpListener>::peer(stream);
-        let (text, error) =
-            match logon::authenticate(&self.config.cluster, &profile.config, &logon, peer.identity()).await {
-                Ok(client) => match self.start(profile, client, &logon, input).await {
-                    Ok(connection) => return Ok((connection, &profile.metrics)),
-                    Err(error) => (error.client_text(), error),
-                },
-                Err(error @ Error::Cluster(ClientError::Deadline { .. })) => (error.client_text(), error),
-                Err(error) => ("authentication failed".to_owned(), error),
-            };
+        let start = async {
+            let client = logon::authenticate(&self.config.cluster, &profile.config, &logon, peer.identity()).await;
+            let client = client.map_err(|error| ("authentication failed".to_owned(), error))?;
+            self.start(profile, client, &logon, input).await.map_err(|error| (error.client_text(), error))
+        };
+        let (text, error) = match timeout(LOGON_TIMEOUT, start).await {
+            Ok(Ok(connection)) => return Ok((connection, &profile.metrics)),
+            Ok(Err(refusal)) => refusal,
+            Err(_) => (UNAVAILABLE.to_owned(), Error::session("the cluster did not respond in time")),
+        };
         // This Logout is outside the session's sequence. A client that continues the sequence would count it and then
         // skip a real message, so only a client that resets its numbers gets an explanation.
         if logon.flag(tags::RESET_SEQ_NUM_FLAG) {

@@ -33,6 +33,17 @@ impl Instrument {
     }
 }
 
+/// Queries a market.
+pub async fn market(client: &Client, key: Key) -> Result<api::Market, ClientError> {
+    Ok(client.get_market(api::GetMarketRequest { key: Some(key), consistency: None }).await?.market.unwrap_or_default())
+}
+
+/// Queries an asset.
+pub async fn asset(client: &Client, asset_id: u32) -> Result<api::Asset, ClientError> {
+    let request = api::GetAssetRequest { key: Some(get_asset_request::Key::AssetId(asset_id)), consistency: None };
+    Ok(client.get_asset(request).await?.asset.unwrap_or_default())
+}
+
 /// Returns all markets that are not delisted.
 pub async fn listed_markets(client: &Client) -> Result<Vec<api::Market>, ClientError> {
     let (mut markets, mut token) = (Vec::new(), String::new());
@@ -76,9 +87,10 @@ impl Instruments {
     }
 
     async fn fetch(&mut self, key: Key) -> Result<Arc<Instrument>, ClientError> {
-        let request = api::GetMarketRequest { key: Some(key), consistency: None };
-        let market = self.client.get_market(request).await?.market.unwrap_or_default();
-        let (base, quote) = tokio::try_join!(self.asset(market.base_asset_id), self.asset(market.quote_asset_id))?;
+        let client = &self.client;
+        let market = market(client, key).await?;
+        let (base, quote) =
+            tokio::try_join!(asset(client, market.base_asset_id), asset(client, market.quote_asset_id))?;
         let instrument = Arc::new(Instrument {
             market_id: market.market_id,
             symbol: market.symbol.clone(),
@@ -90,10 +102,5 @@ impl Instruments {
         self.by_id.insert(market.market_id, Arc::clone(&instrument));
         self.by_symbol.insert(market.symbol, Arc::clone(&instrument));
         Ok(instrument)
-    }
-
-    async fn asset(&self, asset_id: u32) -> Result<api::Asset, ClientError> {
-        let request = api::GetAssetRequest { key: Some(get_asset_request::Key::AssetId(asset_id)), consistency: None };
-        Ok(self.client.get_asset(request).await?.asset.unwrap_or_default())
     }
 }

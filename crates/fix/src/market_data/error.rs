@@ -37,7 +37,7 @@ pub enum DataError {
     ListType,
     #[error(transparent)]
     Denied(ClientError),
-    #[error("market data is unavailable; send the request again")]
+    #[error("market data is unavailable; retry the request")]
     Unavailable(ClientError),
 }
 

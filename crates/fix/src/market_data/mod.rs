@@ -26,7 +26,7 @@ use tracing::Instrument as _;
 use self::error::DataError;
 use self::request::{DataRequest, Kind, Mode};
 use crate::codec::{Body, Message};
-use crate::instruments::listed_markets;
+use crate::instruments::{listed_markets, market};
 
 /// The maximum number of subscriptions and unanswered requests of one connection.
 const REQUESTS_MAX: usize = 256;
@@ -122,8 +122,7 @@ impl Context {
     /// Returns the market with this symbol, or all listed markets.
     async fn markets(&self, symbol: Option<&str>) -> Result<Vec<api::Market>, DataError> {
         let Some(symbol) = symbol else { return Ok(listed_markets(&self.client).await?) };
-        let key = Some(api::get_market_request::Key::Symbol(symbol.to_owned()));
-        let response = self.client.get_market(api::GetMarketRequest { key, consistency: None }).await;
-        Ok(response.map_err(|error| DataError::of_lookup(symbol, error))?.market.into_iter().collect())
+        let found = market(&self.client, api::get_market_request::Key::Symbol(symbol.to_owned())).await;
+        Ok(vec![found.map_err(|error| DataError::of_lookup(symbol, error))?])
     }
 }

@@ -8,6 +8,7 @@ use super::error::DataError;
 use super::request::{DataRequest, Mode};
 use super::{Context, tags};
 use crate::codec::Decimal;
+use crate::instruments::asset;
 
 /// The maximum number of markets in one SecurityList.
 const FRAGMENT_MARKETS_MAX: usize = 100;
@@ -57,8 +58,7 @@ async fn assets(client: &Client, markets: &[api::Market]) -> Result<BTreeMap<u32
     let ids: BTreeSet<u32> = markets.iter().flat_map(|market| [market.base_asset_id, market.quote_asset_id]).collect();
     let mut assets = BTreeMap::new();
     for id in ids {
-        let request = api::GetAssetRequest { key: Some(api::get_asset_request::Key::AssetId(id)), consistency: None };
-        assets.insert(id, client.get_asset(request).await?.asset.unwrap_or_default());
+        assets.insert(id, asset(client, id).await?);
     }
     Ok(assets)
 }

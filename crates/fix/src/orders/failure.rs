@@ -11,6 +11,8 @@ use crate::{reject, tags};
 
 /// The value for "other" in OrdRejReason(103) and CxlRejReason(102).
 const OTHER: u32 = 99;
+/// The ExecID of a status report, as FIX 4.4 prescribes.
+pub const STATUS_EXEC_ID: u32 = 0;
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Failure {
@@ -107,7 +109,7 @@ impl Failure {
         match request.msg_type() {
             _ if *self == Self::Throttled => reject::throttled(request),
             "D" => self.add_to_report(report_without_order(request, '8', rejection_id())),
-            "H" => self.add_to_report(report_without_order(request, 'I', 0)),
+            "H" => self.add_to_report(report_without_order(request, 'I', STATUS_EXEC_ID)),
             "F" | "G" => self.cancel_reject(request, order),
             "q" => mass_cancel_report(request, NONE)
                 .with(tags::MASS_CANCEL_RESPONSE, 0)

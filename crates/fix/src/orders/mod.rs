@@ -61,7 +61,7 @@ pub struct Orders {
 }
 
 /// Directs the client to the leader, which saves a hop for commands and events. Returns the ledger's id and last sequence.
-async fn locate(client: &Client) -> Result<(String, u64), Error> {
+async fn follow_leader(client: &Client) -> Result<(String, u64), Error> {
     let request = api::ListAssetsRequest { page: Some(api::Page { size: 1, ..Default::default() }), consistency: None };
     let head = client.list_assets(request).await?.position.unwrap_or_default().sequence;
     let status = client.get_status(api::GetStatusRequest {}).await?;
@@ -81,7 +81,7 @@ async fn recover(lookup: &Lookup, recovery: &Recovery) -> Result<(OrderTable, u6
         true => timeout(SEARCH_TIMEOUT, lookup.newest_open_order()).await.ok().and_then(Result::ok),
         false => None,
     };
-    let (ledger_id, head) = locate(&lookup.client).await?;
+    let (ledger_id, head) = follow_leader(&lookup.client).await?;
     let mut table = OrderTable::restore(&recovery.checkpoints)?;
     let cursor = &mut table.cursor;
     if is_new {

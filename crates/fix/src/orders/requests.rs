@@ -10,6 +10,7 @@ use counterfoil_proto::convert;
 
 use super::failure::{Failure, RequestError, invalid};
 use super::keys::{self, CL_ORD_ID_BYTES_MAX};
+use super::lookup::Lookup;
 use super::order::Order;
 use super::queue::is_retry;
 use super::{Orders, Request, terms};
@@ -57,6 +58,12 @@ impl Orders {
         if self.config.covers(account_id) { Ok(Some(account_id)) } else { Err(Rejection::UnknownAccount.into()) }
     }
 
+    /// Sends the current batch before a query, so that earlier commands, such as cancels, do not wait for the query.
+    async fn lookup_after_flush(&mut self) -> Result<&Lookup, RequestError> {
+        self.commands.flush().await?;
+        Ok(&self.reporter.lookup)
+    }
+
     async fn instrument(&mut self, request: &Message) -> Result<Arc<Instrument>, RequestError> {
         let symbol = request.get(tags::SYMBOL).ok_or(Rejection::UnknownMarket)?;
         Ok(self.reporter.instruments.by_symbol(symbol).await?.ok_or(Rejection::UnknownMarket)?)
@@ -81,12 +88,12 @@ impl Orders {
         if terms.time_in_force() == TimeInForce::GoodForAuction {
             let code = request.message.get(tags::TIME_IN_FORCE).unwrap_or_default();
             if code != "B" {
-                Box::pin(terms::check_auction(&self.reporter.lookup, terms.market_id, code == "7")).await?;
+                Box::pin(terms::check_auction(self.lookup_after_flush().await?, terms.market_id, code == "7")).await?;
             }
             order.auction_time_in_force = code.to_owned();
         }
         if terms.pricing.is_none() {
-            let price = Box::pin(terms::protection_price(&self.reporter.lookup, &terms)).await?;
+            let price = Box::pin(terms::protection_price(self.lookup_after_flush().await?, &terms)).await?;
             order.terms.pricing = Some(Pricing::WorstPrice(price));
         }
         Ok(Body::NewOrder(request.order.insert(order).terms))
@@ -120,7 +127,7 @@ impl Orders {
             Some(Pricing::LimitPrice(price) | Pricing::WorstPrice(price)) => price,
             // If a stop order without Price gets a new stop price, its worst price is recalculated.
             None if new.stop_price != 0 && new.stop_price != order.terms.stop_price => {
-                Box::pin(terms::protection_price(&self.reporter.lookup, &new)).await?
+                Box::pin(terms::protection_price(self.lookup_after_flush().await?, &new)).await?
             }
             _ => 0,
         };

@@ -2,7 +2,9 @@
 
 use counterfoil_client::api::{self, Rejection, Side};
 
-use super::failure::{Failure, RequestError, invalid, mass_cancel_report, rejection_id, report_without_order};
+use super::failure::{
+    Failure, RequestError, STATUS_EXEC_ID, invalid, mass_cancel_report, rejection_id, report_without_order,
+};
 use super::keys::CL_ORD_ID_BYTES_MAX;
 use super::order::Order;
 use super::queue::{Outcome, Progress, Request, is_retry};
@@ -10,9 +12,6 @@ use super::{Orders, terms};
 use crate::codec::{Body, Message, Timestamp};
 use crate::error::Error;
 use crate::tags;
-
-/// The ExecID of a status report, as FIX 4.4 prescribes.
-const STATUS_EXEC_ID: u32 = 0;
 
 /// Returns whether the command for a request depends on the current state of its order or market.
 fn depends_on_state(request: &Message) -> bool {
@@ -40,7 +39,10 @@ impl Orders {
             Ok(results) => results,
             Err(failure) => return Ok(Progress::Decided(0, Outcome::Failure(failure))),
         };
-        let sequence = results.iter().filter_map(|result| result.position).map(|it| it.sequence).max().unwrap_or(0);
+        // A command that reuses an id creates no record. Its rejection waits for the report of the first command.
+        let sequence_of =
+            |result: &api::CommandResult| result.position.map_or(result.conflicting_sequence, |it| it.sequence);
+        let sequence = results.iter().map(sequence_of).max().unwrap_or(0);
         // A result's `duplicate` flag is unreliable here, because the gateway itself retries after a change of leader.
         let is_duplicate = sequence <= self.reporter.table.cursor.reported;
         let rejection = results.iter().find(|result| result.rejection != 0).map(api::CommandResult::rejection);

@@ -7,7 +7,7 @@ use super::failure::{Failure, RequestError, invalid};
 use super::lookup::Lookup;
 use super::order::{BASIS_POINT_SCALE, Order};
 use crate::codec::{Decimal, Message, Timestamp};
-use crate::instruments::Instrument;
+use crate::instruments::{self, Instrument};
 use crate::tags;
 
 const MILLISECOND: u64 = 1_000_000;
@@ -161,9 +161,7 @@ pub fn check_replacement(request: &Message, order: &Order, new: &api::NewOrder) 
 }
 
 async fn market(lookup: &Lookup, market_id: u32) -> Result<api::Market, RequestError> {
-    let request =
-        api::GetMarketRequest { key: Some(api::get_market_request::Key::MarketId(market_id)), consistency: None };
-    Ok(lookup.client.get_market(request).await?.market.unwrap_or_default())
+    Ok(instruments::market(&lookup.client, api::get_market_request::Key::MarketId(market_id)).await?)
 }
 
 /// Rejects an order for the opening or closing auction if the market's current auction is of another kind.

@@ -40,6 +40,8 @@ pub enum Stage {
     Active,
     /// The client has sent a Logout, and the requests in flight may finish.
     LogoutReceived,
+    /// The gateway sends a Logout once the requests in flight have finished.
+    Draining,
     /// The gateway has sent a Logout, and waits for the client's.
     LogoutSent,
     Closed,
@@ -53,6 +55,10 @@ pub struct Session {
     stage: Stage,
     stage_since: Instant,
     end_reason: Option<String>,
+    /// The message whose invalid header ends the session. The Reject is delayed until all earlier requests have
+    /// responses. Otherwise the client could resend the rejected message with a valid header, and the gateway would
+    /// execute it.
+    invalid_header: Option<(Message, Violation)>,
     next_incoming: u64,
     /// The messages that arrived after a gap. `None` stands for a message that was processed on arrival.
     queued: BTreeMap<u64, Option<Message>>,
@@ -99,6 +105,7 @@ impl Session {
             stage: Stage::Active,
             stage_since: Instant::now(),
             end_reason: None,
+            invalid_header: None,
             next_incoming,
             queued: BTreeMap::new(),
             last_dequeued: 0,
@@ -260,15 +267,14 @@ impl Session {
         let (own, client) = self.outbox.comp_ids();
         let is_foreign = differs(tags::SENDER_COMP_ID, client) || differs(tags::TARGET_COMP_ID, own);
         if version != VERSION {
-            self.log_out(&format!("Incorrect BeginString ({version})"));
+            self.start_logout(&format!("Incorrect BeginString ({version})"));
+            self.count(seq_num);
         } else if let Err(violation) = if is_foreign { Err(Violation::CompId) } else { check_times(message) } {
-            self.reject(message, violation);
-            self.outbox.send_transient(&Body::new("5"));
-            self.enter(Stage::LogoutSent, &violation.describe().2);
+            self.start_logout(&violation.describe().2);
+            self.invalid_header = Some((message.clone(), violation));
         } else {
             return Some(seq_num);
         }
-        self.count(seq_num);
         None
     }
 
@@ -324,7 +330,7 @@ impl Session {
                 Some(seq_num) => self.next_incoming = seq_num,
                 None => self.reject(&message, Violation::OutOfRange(None)),
             },
-            "A" => self.log_out("the session is already logged on"),
+            "A" => self.start_logout("the session is already logged on"),
             _ => return Some(message),
         }
         None
@@ -353,17 +359,41 @@ impl Session {
         self.end_reason.get_or_insert_with(|| reason.to_owned());
     }
 
-    /// Sends a Logout and waits for the client's.
-    pub fn log_out(&mut self, text: &str) {
+    /// Starts a logout, in which the requests in flight may finish.
+    pub fn start_logout(&mut self, text: &str) {
         if self.stage == Stage::Active {
-            self.outbox.send_transient(&Body::new("5").with(tags::TEXT, text));
-            self.enter(Stage::LogoutSent, text);
+            self.enter(Stage::Draining, text);
         }
+    }
+
+    /// Continues a logout, if one has started. The caller must have stored a response to every request.
+    pub fn continue_logout(&mut self) {
+        match self.stage {
+            Stage::LogoutReceived => self.close(),
+            Stage::Draining => match self.invalid_header.take() {
+                // A message that follows a gap cannot be counted, so it will be resent and must not be rejected.
+                Some((message, violation)) if message.seq_num() <= self.next_incoming => {
+                    self.reject(&message, violation);
+                    self.count(message.seq_num());
+                    self.send_logout(None);
+                }
+                _ => self.send_logout(self.end_reason.clone()),
+            },
+            Stage::Active | Stage::LogoutSent | Stage::Closed => {}
+        }
+    }
+
+    fn send_logout(&mut self, text: Option<String>) {
+        self.outbox.send_transient(&Body::new("5").with_some(tags::TEXT, text));
+        (self.stage, self.stage_since) = (Stage::LogoutSent, Instant::now());
     }
 
     /// Sends a Logout and ends the connection without waiting.
     pub fn abort(&mut self, text: &str) {
-        self.log_out(text);
+        self.start_logout(text);
+        if self.stage == Stage::Draining {
+            self.send_logout(self.end_reason.clone());
+        }
         self.close();
     }
 
@@ -389,7 +419,7 @@ impl Session {
         let timeout = self.heartbeat + self.heartbeat / 5;
         if self.stage != Stage::Active {
             if self.stage_since.elapsed() >= LOGOUT_TIMEOUT {
-                self.close();
+                if self.stage == Stage::Draining { self.send_logout(self.end_reason.clone()) } else { self.close() }
             }
         } else if let Some(sent) = self.test_request_at {
             if sent.elapsed() >= timeout {
