@@ -4,10 +4,11 @@
 //! 1. The files are written to `_staging/`, where readers do not look.
 //! 2. `_commits/NUMBER.json` is created, unless it exists. It has the cursor and lists the files. This is the commit point.
 //! 3. The files are renamed to their tables.
-//! 4. Older commits and abandoned staged files are deleted.
+//! 4. The commit is rewritten without its list of files, because users may delete the files from now on.
+//! 5. Older commits and abandoned staged files are deleted.
 //!
-//! A restart repeats step 3 for the newest commit. A file in a table therefore always belongs to a commit, and is never
-//! replaced or deleted. If two exporters run, only one can create the next commit, and the other stops.
+//! A restart repeats steps 3 to 5 for the newest commit. A file in a table therefore always belongs to a commit, and is
+//! never replaced or deleted. If two exporters run, only one can create the next commit, and the other stops.
 
 use std::sync::Arc;
 
@@ -33,7 +34,7 @@ struct Commit {
     /// A random id of the exporter that made the commit.
     exporter: String,
     cursor: Cursor,
-    /// The staged name and the final name of each file.
+    /// The staged name and the final name of each file. It is empty once all files are published.
     files: Vec<(String, String)>,
 }
 
@@ -60,7 +61,7 @@ impl Destination {
         };
         let read = async { self.store.get(&path).await?.bytes().await };
         let contents = read.await.map_err(|error| self.failed("read the cursor", &error))?;
-        let commit: Commit = serde_json::from_slice(&contents).map_err(|error| {
+        let mut commit: Commit = serde_json::from_slice(&contents).map_err(|error| {
             SinkError::Fatal(format!(
                 "the cursor {path} in {} is corrupt: {error}; export to a new destination",
                 self.name
@@ -69,7 +70,7 @@ impl Destination {
         if previous.is_some_and(|previous| previous != number) && commit.exporter != self.exporter {
             return Err(SinkError::Fatal(format!("another exporter is writing to {}: run only one", self.name)));
         }
-        self.publish(number, &commit).await?;
+        self.publish(number, &mut commit).await?;
         Ok((number, Some(commit.cursor)))
     }
 
@@ -79,7 +80,7 @@ impl Destination {
         let attempt = random_id().0;
         let staged = |index: usize| format!("{STAGING}/{number:020}.{attempt:032x}.{index}");
         let names = files.iter().enumerate().map(|(index, file)| (staged(index), file.name.clone())).collect();
-        let commit = Commit { exporter: self.exporter.clone(), cursor, files: names };
+        let mut commit = Commit { exporter: self.exporter.clone(), cursor, files: names };
         for (files, names) in files.chunks(FILES_IN_FLIGHT).zip(commit.files.chunks(FILES_IN_FLIGHT)) {
             let uploads = files
                 .iter()
@@ -88,20 +89,26 @@ impl Destination {
             try_join_all(uploads).await?;
         }
 
-        let contents = serde_json::to_vec(&commit).map_err(|error| SinkError::Fatal(error.to_string()))?;
-        self.put(&format!("{COMMITS}/{number:020}.json"), contents.into(), PutMode::Create).await?;
+        self.put_commit(number, &commit, PutMode::Create).await?;
         // Creating the file does not prove that this commit is the newest. Another exporter may have used the same
         // number, committed again, and deleted its older commit file.
         if self.list(COMMITS).await?.last().map(|(newest, _)| *newest) != Some(number) {
             return Err(SinkError::Retryable(format!("failed to commit to {}: it has a newer commit", self.name)));
         }
-        self.publish(number, &commit).await
+        self.publish(number, &mut commit).await
     }
 
-    /// Performs steps 3 and 4, which may be repeated.
-    async fn publish(&self, number: u64, commit: &Commit) -> Result<(), SinkError> {
+    /// Performs steps 3 to 5, which may be repeated.
+    async fn publish(&self, number: u64, commit: &mut Commit) -> Result<(), SinkError> {
         for files in commit.files.chunks(FILES_IN_FLIGHT) {
-            try_join_all(files.iter().map(|(staged, name)| self.rename(staged, name))).await?;
+            let published = try_join_all(files.iter().map(|(staged, name)| self.rename(staged, name))).await?;
+            if let Some(lost) = published.iter().position(|is_published| !is_published) {
+                return Err(self.lost(&files[lost].1, number, commit));
+            }
+        }
+        if !commit.files.is_empty() {
+            commit.files.clear();
+            self.put_commit(number, commit, PutMode::Overwrite).await?;
         }
         let (mut commits, mut staged) = (self.list(COMMITS).await?, self.list(STAGING).await?);
         commits.retain(|(other, _)| *other < number);
@@ -115,19 +122,42 @@ impl Destination {
         Ok(())
     }
 
+    async fn put_commit(&self, number: u64, commit: &Commit, mode: PutMode) -> Result<(), SinkError> {
+        let contents = serde_json::to_vec(commit).map_err(|error| SinkError::Fatal(error.to_string()))?;
+        self.put(&commit_name(number), contents.into(), mode).await
+    }
+
     async fn put(&self, name: &str, contents: object_store::PutPayload, mode: PutMode) -> Result<(), SinkError> {
         let written = self.store.put_opts(&self.path(name), contents, mode.into()).await;
         written.map(drop).map_err(|error| self.failed(&format!("write {name}"), &error))
     }
 
-    async fn rename(&self, staged: &str, name: &str) -> Result<(), SinkError> {
-        let staged = self.path(staged);
-        let Err(error) = self.store.rename(&staged, &self.path(name)).await else { return Ok(()) };
+    /// Moves a staged file to its table. Returns `false` if the file exists under neither name.
+    async fn rename(&self, staged: &str, name: &str) -> Result<bool, SinkError> {
+        let (staged, published) = (self.path(staged), self.path(name));
+        let Err(error) = self.store.rename(&staged, &published).await else { return Ok(true) };
         // An earlier attempt may have renamed the file. Stores differ in their error for that: SeaweedFS returns 400.
-        match self.store.head(&staged).await {
-            Err(Error::NotFound { .. }) => Ok(()),
-            _ => Err(self.failed(&format!("publish {name}"), &error)),
+        if !matches!(self.store.head(&staged).await, Err(Error::NotFound { .. })) {
+            return Err(self.failed(&format!("publish {name}"), &error));
         }
+        match self.store.head(&published).await {
+            Ok(_) => Ok(true),
+            Err(Error::NotFound { .. }) => Ok(false),
+            Err(error) => Err(self.failed(&format!("publish {name}"), &error)),
+        }
+    }
+
+    /// Returns the error for a file that was lost before step 4. Step 5 has not deleted the previous commit, so the
+    /// export can continue from there.
+    fn lost(&self, name: &str, number: u64, commit: &Commit) -> SinkError {
+        let files: Vec<&str> = commit.files.iter().map(|(_, name)| name.as_str()).collect();
+        SinkError::Fatal(format!(
+            "failed to publish {name} in {}: the file is in neither {STAGING}/ nor its table. If you compacted or moved \
+             it, restore it. Otherwise, delete whichever of these files exist, and restart the exporter: {} {}",
+            self.name,
+            files.join(" "),
+            commit_name(number)
+        ))
     }
 
     /// Fails if the destination has table files but no cursor, because the export would duplicate their rows.
@@ -169,4 +199,8 @@ impl Destination {
             _ => SinkError::Retryable(text),
         }
     }
+}
+
+fn commit_name(number: u64) -> String {
+    format!("{COMMITS}/{number:020}.json")
 }

@@ -183,6 +183,42 @@ async fn a_failure_at_any_write_leaves_no_gap_or_duplicate() {
 }
 
 #[tokio::test]
+async fn a_lost_staged_file_stops_the_export_until_its_commit_is_deleted() {
+    let mut losses = 0;
+    for fails_at in 0_usize.. {
+        let inner = Arc::new(InMemory::new());
+        let fails_at = Arc::new(fails_at.into());
+        let faulty = Faulty { inner: Arc::clone(&inner), writes: Arc::default(), fails_at, takes_effect: false };
+        if run(&mut sink(Arc::new(faulty), SMALL), 2).await.is_ok() {
+            break;
+        }
+        for name in names(&*inner, "_staging").await {
+            inner.delete(&name.into()).await.unwrap();
+        }
+        if let Err(error) = run(&mut sink(inner.clone(), SMALL), 3).await {
+            let SinkError::Fatal(text) = error else { panic!("{error}") };
+            for name in text.split_once("restart the exporter: ").unwrap().1.split(' ') {
+                inner.delete(&name.into()).await.unwrap();
+            }
+            run(&mut sink(inner.clone(), SMALL), 3).await.unwrap();
+            losses += 1;
+        }
+        assert_complete(&*inner).await;
+    }
+    assert!(losses >= 3, "each commit can lose a file, but only {losses} did");
+}
+
+#[tokio::test]
+async fn the_files_of_the_newest_commit_may_be_deleted() {
+    let store = Arc::new(InMemory::new());
+    run(&mut sink(store.clone(), SMALL), 2).await.unwrap();
+    for name in names(&*store, "postings").await {
+        store.delete(&name.into()).await.unwrap();
+    }
+    assert_eq!(sink(store, SMALL).open().await.unwrap().map(|cursor| cursor.sequence), Some(LAST));
+}
+
+#[tokio::test]
 async fn the_exporter_that_commits_second_stops() {
     // With batches of one event, the other exporter has already deleted the commit file whose number the late exporter
     // uses.

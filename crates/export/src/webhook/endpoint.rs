@@ -5,6 +5,7 @@ use std::path::Path;
 use std::time::Duration;
 
 use chrono::DateTime;
+use percent_encoding::percent_decode_str;
 use reqwest::header::{CONTENT_TYPE, RETRY_AFTER};
 use reqwest::{StatusCode, redirect};
 use tokio::time::Instant;
@@ -38,6 +39,13 @@ impl Endpoint {
     pub fn new(url: &str, secrets: Secrets, ca_file: Option<&Path>, timeout: Duration) -> Result<Self, String> {
         let url = Url::parse(url).ok().filter(|url| matches!(url.scheme(), "http" | "https"));
         let url = url.ok_or("expected a URL such as https://example.com/webhooks")?;
+        // The HTTP client would silently drop credentials that it cannot decode.
+        if [url.username(), url.password().unwrap_or_default()]
+            .iter()
+            .any(|it| percent_decode_str(it).decode_utf8().is_err())
+        {
+            return Err("the URL's user and password must be percent-encoded UTF-8; write % as %25".to_owned());
+        }
         let client = reqwest::Client::builder()
             .tls_backend_preconfigured(tls::client_config(Verification::Full(tls::roots(ca_file)?), None)?)
             .redirect(redirect::Policy::none())
@@ -115,6 +123,16 @@ fn root_cause(error: &dyn Error) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn credentials_that_are_not_utf8_are_refused() {
+        let endpoint = |url| {
+            let secrets = Secrets::parse(&format!("whsec_{}", "A".repeat(32))).unwrap();
+            Endpoint::new(url, secrets, None, Duration::from_secs(1))
+        };
+        assert!(endpoint("http://ann:100%ff@localhost/").err().unwrap().contains("UTF-8"));
+        endpoint("http://ann:100%25ff@localhost/").unwrap();
+    }
 
     #[test]
     fn retry_after_is_seconds_or_a_date_and_is_bounded() {
