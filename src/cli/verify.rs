@@ -119,7 +119,8 @@ fn facts(report: &VerifyReport, has_read_archive: bool) -> Vec<(&'static str, St
         facts.push(("journal digest", journal.digest.clone()));
     }
     if let Some(last) = report.volumes.last() {
-        let how = if has_read_archive { "all read" } else { "not read: pass --archive to verify them" };
+        let how =
+            if has_read_archive { "checked against the target" } else { "not read: pass --archive to verify them" };
         facts.push(("archive", format!("{} volumes up to sequence {}, {how}", report.volumes.len(), last.last)));
     }
     if let Some(index) = &report.index {

@@ -149,7 +149,7 @@ impl Archiver {
     }
 
     /// Reads a volume from this node's target and checks its digests. The leader verified the volume when it uploaded it,
-    /// but that may have been long ago, or in another target. If the check fails, repairs the volume for the next round.
+    /// but that may have been long ago, or in another target. If the check fails, repairs the volume and checks again.
     async fn check_volume(
         &self,
         previous: Option<Volume>,
@@ -162,12 +162,16 @@ impl Archiver {
         // Each group has its own blocking call, so that a node that stops does not wait for the whole volume.
         for index in (0..groups.len()).cycle().skip(progress.first_group).take(groups.len()) {
             progress.first_group = index;
-            let (group, source) = (groups[index].clone(), archive.clone());
-            if let Err(error) = self.blocking(move |_| group.check(&source)).await {
-                if progress.repaired_at.is_none_or(|at| at.elapsed() >= REPAIR_INTERVAL) {
-                    progress.repaired_at = self.repair(previous, volume).await.then(Instant::now);
+            let check = || {
+                let (group, source) = (groups[index].clone(), archive.clone());
+                self.blocking(move |_| group.check(&source))
+            };
+            while let Err(error) = check().await {
+                let was_repaired = progress.repaired_at.is_some_and(|at| at.elapsed() < REPAIR_INTERVAL);
+                if was_repaired || !self.repair(previous, volume).await {
+                    return Err(error);
                 }
-                return Err(error);
+                progress.repaired_at = Some(Instant::now());
             }
         }
         (progress.checked, progress.first_group, progress.repaired_at) = (volume.last, 0, None);

@@ -102,6 +102,24 @@ fn verification_names_every_corrupt_or_missing_object() {
 }
 
 #[test]
+fn a_corrupt_chunk_does_not_fail_a_sequential_read_of_earlier_chunks() {
+    let vault = Arc::new(MemoryVault::default());
+    let archive = Node::new().archive(vault.clone());
+    let (volume, contents) = (archive.volumes()[0], b"abcdef");
+    let chunks = contents.chunks(1).map(|chunk| blake3::hash(chunk).into()).collect();
+    let file = manifest::ArchivedFile { name: b"file".to_vec(), bytes: 6, chunk_bytes: 1, chunks };
+    for (number, chunk) in b"abcd?f".chunks(1).enumerate() {
+        vault.put(&file.object(&volume, number), Bytes::from_static(chunk)).expect("written");
+    }
+    let manifest = Arc::new(Manifest { files: vec![file], segments: Vec::new() });
+    let file = files::disk(&archive, Some((volume, manifest))).open(Path::new("file"), Access::Read).expect("opens");
+    let mut start = [0; 4];
+    file.read_exact_at(&mut start, 0).expect("intact");
+    assert_eq!(start, contents[..4]);
+    assert!(file.read_all().expect_err("corrupt").to_string().contains("file.000004 is corrupt"));
+}
+
+#[test]
 fn every_chunk_is_repaired_from_the_journal_of_another_node() {
     let vault = Arc::new(MemoryVault::default());
     let archive = Node::new().archive(vault.clone());
