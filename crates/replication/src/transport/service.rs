@@ -401,7 +401,10 @@ impl RaftService for Service {
     async fn get_state(&self, request: Request<pb::GetStateRequest>) -> Result<Response<pb::GetStateResponse>, Status> {
         self.check(request.into_inner().header.as_ref())?;
         self.with_timeout(async {
-            let initialized = self.raft.is_initialized().await.map_err(stopped)?;
+            // openraft logs an error if this call is cancelled, as it would be if the peer cancelled its request.
+            let raft = self.raft.clone();
+            let initialized = tokio::spawn(async move { raft.is_initialized().await.map_err(stopped) });
+            let initialized = initialized.await.map_err(|error| Status::unavailable(error.to_string()))??;
             Ok(pb::GetStateResponse {
                 initialized,
                 disk: wire::disk(self.peers.disk()),
