@@ -38,7 +38,8 @@ impl FixturePlant {
         let command = |(name, body): (&str, Body)| {
             fixture::command(derived_id(&[b"works", self.purpose.as_bytes(), name.as_bytes()]), body)
         };
-        // The last command receives this part. Retrying the commands would fail once the key window has passed.
+        // The last setup command adds this part to the shelf, so a balance shows that the setup is complete. Retrying
+        // the commands would fail once the key window has passed.
         if fixture::has_balances(client, self.shelf, [self.plain]).await {
             return Ok(());
         }

@@ -161,9 +161,9 @@ fn ship(
     Ok(manifest)
 }
 
-/// Checks that an earlier backup's journal is a prefix of this node's journal. The hash chain covers only full blocks,
-/// which a small backup does not have, so the time of the last event is compared too. Archived records that cannot be
-/// read are not compared.
+/// Checks that an earlier backup belongs to this node's history. Compares the cluster id, the last log index, the time
+/// of the last event, and the hash chain. A small backup has no hash chain, because the chain covers only full blocks.
+/// Unreadable archived records are skipped.
 fn check_history(origin: &Origin<'_>, before: &Manifest, end: Point) -> Result<(), BackupError> {
     let other = || BackupError::OtherHistory { id: before.id.clone() };
     if before.cluster() != Some(origin.cluster) || before.end.next_index().0 > end.position.index.0 + 1 {
