@@ -41,6 +41,7 @@ impl Mirror {
             if let Some(violation) = report.kept.first() {
                 return Err(violation.to_string());
             }
+            self.fold.horizons = self.replay.horizons();
             for (record, command) in self.replay.records() {
                 self.fold.add(&record.to_record(), command);
                 self.fold.check_limits();

@@ -8,7 +8,7 @@ use crate::foreign::{self, AccountMetadata};
 use crate::history::{History, Operation, matches_result};
 use crate::report::{Report, Violation};
 use counterfoil_client::api;
-use counterfoil_core::archive::{ArchiveStep, Volume};
+use counterfoil_core::archive::{ArchiveStep, Horizons, Volume};
 use counterfoil_core::command::{CallerRun, Command, Proposal};
 use counterfoil_core::event::{Effects, Record, RecordView};
 use counterfoil_core::history::Original;
@@ -67,6 +67,12 @@ impl Replay {
             report.add(Violation::Diverged { sequence: Sequence(sequence), what });
             self.abandoned = true;
         }
+    }
+
+    /// Returns the archive's horizons at the last replayed log entry.
+    #[must_use]
+    pub fn horizons(&self) -> Horizons {
+        self.ledger.horizons()
     }
 
     /// Returns the records of the last replayed log entry, each with the command that produced it, if any.
