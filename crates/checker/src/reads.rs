@@ -1,7 +1,7 @@
 //! Checks that each read shows the ledger as of the read's sequence.
 
 use crate::history::{History, Read, ReadKind};
-use crate::replay::Replay;
+use crate::replay::{LEVEL_ACCOUNTING, Replay};
 use crate::report::{Report, Violation};
 use crate::trial_balance;
 use counterfoil_core::Ledger;
@@ -58,7 +58,15 @@ fn difference(saw: &ReadKind, ledger: &Ledger) -> Option<String> {
 fn account_difference(saw: &api::GetAccountResponse, ledger: &Ledger) -> Option<String> {
     let returned = saw.account.as_ref()?;
     let id = AccountId(returned.account_id);
-    if ledger.account(id).map(|account| state::account(ledger, account)).as_ref() != Some(returned) {
+    let mut expected = ledger.account(id).map(|account| state::account(ledger, account));
+    // During an upgrade, a node of an earlier release responds without the normal side.
+    if let Some(expected) = &mut expected
+        && returned.normal_side == 0
+        && ledger.feature_level() < LEVEL_ACCOUNTING
+    {
+        expected.normal_side = 0;
+    }
+    if expected.as_ref() != Some(returned) {
         return Some(format!("account {id} with the wrong attributes"));
     }
     let balances: Vec<_> = ledger.balances(id).map(|balance| state::balance(ledger, balance)).collect();
