@@ -197,6 +197,20 @@ async fn a_linearizable_read_waits_for_a_leader() {
     cluster.stop().await;
 }
 
+/// Client requests may fill a node's main runtime. This test blocks the only thread of that runtime for longer than a node
+/// stays serving without heartbeats.
+#[tokio::test]
+async fn heartbeats_do_not_wait_for_the_runtime_that_serves_clients() {
+    let cluster = TestCluster::start(3).await;
+    std::thread::sleep(std::time::Duration::from_secs(2));
+    let deadline = std::time::Instant::now() + TIMEOUT;
+    while !cluster.nodes.iter().filter_map(|node| node.node.as_ref()).all(|node| node.replica().can_serve()) {
+        assert!(std::time::Instant::now() < deadline, "a node receives no heartbeats");
+        std::thread::sleep(std::time::Duration::from_millis(20));
+    }
+    cluster.stop().await;
+}
+
 /// An overloaded node is still alive.
 #[tokio::test(flavor = "multi_thread")]
 async fn health_check_succeeds_under_overload() {

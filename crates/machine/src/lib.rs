@@ -7,6 +7,8 @@
 //!
 //! Depends on no other Counterfoil crate.
 
+mod runtime;
+
 use std::cell::RefCell;
 use std::io;
 use std::rc::Rc;
@@ -19,6 +21,7 @@ use std::time::{Duration, SystemTime};
 use nix::sys::resource::{Resource, UsageWho, getrlimit, getrusage, setrlimit};
 use nix::sys::time::{TimeVal, TimeValLike as _};
 
+pub use runtime::DedicatedRuntime;
 /// An instant of the monotonic clock. This is tokio's type, so that it can be simulated.
 pub use tokio::time::Instant;
 

@@ -74,7 +74,7 @@ pub struct NodeConfig {
     pub client_listen: SocketAddr,
     /// The listen address for the other nodes.
     pub raft_listen: SocketAddr,
-    /// Number of async runtime threads.
+    /// Number of async runtime threads that serve clients. Raft runs on a separate thread.
     pub runtime_threads: usize,
 }
 

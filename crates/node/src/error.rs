@@ -1,6 +1,7 @@
 //! Errors that prevent a node from starting, or stop it.
 
 use std::net::SocketAddr;
+use std::time::Duration;
 
 use crate::config::ConfigError;
 use counterfoil_net::tls::TlsError;
@@ -52,6 +53,9 @@ pub enum NodeError {
     /// A node configured by `node.host` started under an id that the cluster associates with a different disk.
     #[error("node id {0} is registered with a different disk; this node will pick a new id at its next start")]
     IdUsed(u64),
+    /// The runtime that serves clients has not run a task for this long.
+    #[error("the threads that serve clients have been blocked for {0:?}")]
+    Hung(Duration),
     /// A thread or task ended unexpectedly, most likely because it panicked.
     #[error("the {0} ended unexpectedly")]
     Ended(&'static str),

@@ -1,8 +1,9 @@
 //! Assembles one node, and starts every thread and task that runs for its lifetime.
 //!
 //! Dedicated OS threads do the work that blocks or must not be delayed: writing the log, applying entries, and writing
-//! the journal and state in the background. Everything else runs on the async runtime. If a thread or task ends
-//! unexpectedly, the node stops, and [`Node::stopped`] returns the cause.
+//! the journal and state in the background. Raft and its connections have a dedicated async runtime, so that
+//! heartbeats never queue behind client requests. Everything else runs on the caller's runtime. If a thread or task
+//! ends unexpectedly, the node stops, and [`Node::stopped`] returns the cause.
 //!
 //! | module | contents |
 //! | --- | --- |
@@ -11,7 +12,7 @@
 //! | `opening` | opening the data directory, and starting its repair if it is corrupt |
 //! | `restore` | creating a new cluster offline, from a backup or a surviving node |
 //! | `links` | TLS credentials and their reloading |
-//! | `startup`, `tasks` | starting and supervising the subsystems |
+//! | `startup`, `tasks`, `watchdog` | starting and supervising the subsystems |
 //! | `web`, `survey` | the HTTP API, the console, and the console's view of the cluster |
 //! | [`telemetry`], `log_queue`, `otlp` | logging and trace export |
 //!
@@ -32,6 +33,7 @@ mod startup;
 mod survey;
 mod tasks;
 pub mod telemetry;
+mod watchdog;
 mod web;
 
 use std::net::SocketAddr;
@@ -56,7 +58,7 @@ use self::startup::server::{server_config, spawn_service};
 use self::survey::{LEADERS_FILE, Surveyor};
 use self::tasks::Tasks;
 use crate::config::Config;
-use counterfoil_machine as machine;
+use counterfoil_machine::{self as machine, DedicatedRuntime};
 use counterfoil_net::Bind;
 use counterfoil_net::tls::TlsListener;
 use counterfoil_replication::archive::Archiver;
@@ -83,6 +85,9 @@ const WEB: &str = "HTTP server";
 
 /// The name of the task that serves the other nodes.
 const PEERS: &str = "Raft server";
+
+/// The name of the thread that runs Raft.
+const RAFT: &str = "raft";
 
 /// A running node. Dropping it without [`Node::shutdown`] leaves its threads running.
 #[derive(Debug)]
@@ -137,7 +142,9 @@ impl Node {
         adopt_stored_id(&mut config, &disk)?;
         let open_files = machine::raise_open_files_limit();
         let clients: L = listen(config.node.client_listen).await?;
-        let peers: L = listen(config.node.raft_listen).await?;
+        let raft_failed = |source| NodeError::Thread { name: RAFT, source };
+        let raft_runtime = DedicatedRuntime::start(RAFT).await.map_err(raft_failed)?;
+        let peers: L = raft_runtime.run(listen(config.node.raft_listen)).await.map_err(raft_failed)??;
         let client_endpoint = clients.local_addr().unwrap_or(config.node.client_listen);
         let metrics = match config.telemetry.metrics_address() {
             Some(address) => Some(listen::<TcpListener>(address).await?),
@@ -178,7 +185,8 @@ impl Node {
 
         let identity = directory.identity.ok_or(NodeError::Ended("recovery"))?;
         let others = peers_of(identity)?;
-        let replica = Replica::open(others.clone(), log, apply, repair).await?;
+        let replica =
+            raft_runtime.run(Replica::open(others.clone(), log, apply, repair)).await.map_err(raft_failed)??;
         if config.node.is_identified_by_host() {
             parts.task("node id monitor", own_id::watch(others, replica.clone(), own_id::others(&config)));
         }
@@ -242,7 +250,11 @@ impl Node {
             service,
             TlsListener::new(clients, links.clients).with_member_detection(links.nodes.clone()),
         );
-        spawn_replication(&parts, &replica, &config, open_files, TlsListener::new(peers, links.nodes));
+        let watchdog = watchdog::watch_runtime(tokio::runtime::Handle::current());
+        raft_runtime.enter(|| {
+            parts.task("runtime watchdog", watchdog);
+            spawn_replication(&parts, &replica, &config, open_files, TlsListener::new(peers, links.nodes));
+        });
         if let Some(backup_manager) = &backup_manager {
             spawn_backup_manager(&parts, backup_manager);
         }

@@ -133,6 +133,8 @@ impl Replica {
     /// [`Self::exchange_digests`] and the service's [`Service::router`]. Proposals are refused until
     /// [`Self::check_not_superseded`] and, in a new cluster, [`Self::settle`] have finished.
     ///
+    /// Raft and its connections run on the runtime that polls the returned future.
+    ///
     /// # Errors
     /// Returns a fault if the data on disk is unreadable or inconsistent.
     pub fn open(peers: Peers, log: Log, apply: ApplyHandle, repair: Repair) -> BoxFuture<'static, Result<Self, Fault>> {
@@ -146,7 +148,7 @@ impl Replica {
         let mut config = peers.config().to_raft().map_err(|error| stopped(&error))?;
         config.enable_elect = !repair.is_in_progress();
         let config = Arc::new(config);
-        peers.send_from(&log);
+        peers.attach(&log);
         apply.principals().set_clock(peers.clock());
         let invariants = Invariants::enforced();
         let log_store = LogStore::new(log.clone(), apply.faults().clone()).checked_by(invariants.clone());

@@ -16,6 +16,7 @@ use openraft::StorageError;
 use openraft::errors::{NetworkError, StreamingError, Unreachable};
 use openraft::raft::SnapshotResponse;
 use openraft::type_config::TypeConfigExt;
+use tokio::runtime::Handle;
 use tokio::time::{Instant, timeout};
 use tonic::Code;
 
@@ -167,7 +168,7 @@ impl TransferProgress {
 /// The stage of a transfer.
 enum Stage {
     Begin(pb::OfferSnapshotRequest),
-    File(Arc<Outbox>, u64),
+    File(OpenSnapshot, u64),
     Base,
     /// Sending index runs. Holds the number of the current run and the offset in its file.
     Run(usize, u64),
@@ -203,6 +204,18 @@ fn parts(
     stages.map(|part| InstallSnapshotRequest { part: Some(part) })
 }
 
+/// The snapshot file that is being sent. It is closed on the blocking pool: newer snapshots may have replaced it, and
+/// closing a large deleted file takes long enough to delay heartbeats.
+struct OpenSnapshot(Option<Arc<Outbox>>);
+
+impl Drop for OpenSnapshot {
+    fn drop(&mut self) {
+        if let (Some(outbox), Ok(runtime)) = (self.0.take(), Handle::try_current()) {
+            runtime.spawn(blocking(move || drop(outbox)));
+        }
+    }
+}
+
 async fn next_part(
     stage: Stage,
     local: &LocalSnapshot,
@@ -220,10 +233,10 @@ async fn next_part(
         Stage::Begin(offer) => {
             let copy = local.clone();
             let outbox = off_runtime(move || copy.snapshots.send(&copy.meta)).await?;
-            Ok(Some((Part::Begin(offer), Stage::File(Arc::new(outbox), 0))))
+            Ok(Some((Part::Begin(offer), Stage::File(OpenSnapshot(Some(Arc::new(outbox))), 0))))
         }
         Stage::File(outbox, offset) => {
-            let reader = outbox.clone();
+            let reader = outbox.0.clone().ok_or(StoreError::Closed)?;
             let data = off_runtime(move || reader.read_chunk(offset, SNAPSHOT_PART_BYTES_MAX)).await?;
             let next = offset + data.len() as u64;
             let stage =

@@ -10,6 +10,7 @@ use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 use std::time::Duration;
 
 use openraft::errors::{RPCError, Unreachable};
+use tokio::runtime::Handle;
 use tokio::sync::Notify;
 use tonic::transport::{Channel, Endpoint};
 use tonic::{Response, Status};
@@ -64,6 +65,8 @@ struct PeersInner {
     clock: Clock,
     /// The log that entries are sent from.
     log: OnceLock<Log>,
+    /// The runtime that Raft runs on.
+    runtime: OnceLock<Handle>,
     clients: Mutex<BTreeMap<(NodeId, ConnectionKind), (String, Client)>>,
     /// Whether heartbeats are paused so that the other nodes can elect a leader. See `leadership::check_quorum`.
     paused: AtomicBool,
@@ -108,6 +111,7 @@ impl Peers {
             cluster_metrics,
             clock,
             log,
+            runtime: OnceLock::new(),
             clients,
             paused: AtomicBool::new(false),
             quorum_lost: AtomicBool::new(false),
@@ -117,10 +121,11 @@ impl Peers {
         Ok(Self { shared: Arc::new(shared) })
     }
 
-    /// Sets the log from which entries are sent.
-    pub(crate) fn send_from(&self, log: &Log) {
-        // Only the first call has an effect: a node has one log.
+    /// Sets the log from which entries are sent, and makes new connections run on the current runtime.
+    pub(crate) fn attach(&self, log: &Log) {
+        // Only the first call has an effect: a node starts Raft once.
         let _ = self.shared.log.set(log.clone());
+        let _ = self.shared.runtime.set(Handle::current());
     }
 
     /// Returns the log from which entries are sent.
@@ -250,6 +255,9 @@ impl Peers {
             .http2_keep_alive_interval(self.shared.config.append_timeout)
             .keep_alive_timeout(self.shared.config.append_timeout)
             .keep_alive_while_idle(true);
+        // A connection's tasks run on the runtime that is current when it is created. Enter Raft's runtime, because a
+        // client request may create a connection that heartbeats also use.
+        let _context = self.shared.runtime.get().map(Handle::enter);
         let client = RaftServiceClient::new((self.shared.dial)(endpoint))
             .max_decoding_message_size(MESSAGE_BYTES_MAX)
             .max_encoding_message_size(MESSAGE_BYTES_MAX);
