@@ -25,6 +25,7 @@ use counterfoil_core::rules::LEVEL_NEWEST;
 use counterfoil_core::types::PrincipalName;
 use counterfoil_replication::ReplicationConfig;
 use counterfoil_replication::config::PROPOSALS_MAX;
+use counterfoil_replication::membership::succession::SUCCESSOR_STEP;
 
 pub use archive::ArchiveConfig;
 pub use backup::BackupConfig;
@@ -76,6 +77,16 @@ pub struct NodeConfig {
     pub raft_listen: SocketAddr,
     /// Number of async runtime threads that serve clients. Raft runs on a separate thread.
     pub runtime_threads: usize,
+}
+
+impl NodeConfig {
+    /// Reduces an interval or threshold of background work by 0-18%, depending on the node id. All nodes apply the same
+    /// entries at the same time. With equal values they would also write checkpoints, snapshots and index files at the
+    /// same time, and every quorum would be slow.
+    pub(crate) fn staggered(&self, value: u64) -> u64 {
+        // A node that replaces another after a disk loss gets the same value as its predecessor.
+        value - value / 100 * 3 * (self.id % SUCCESSOR_STEP % 7)
+    }
 }
 
 /// The `[cluster]` section: the cluster's identity and initial members.
@@ -140,7 +151,8 @@ pub struct StoreConfig {
     pub log_segment_mib: u64,
     /// Size of the in-memory cache of recent log entries, in MiB.
     pub log_cache_mib: u64,
-    /// Checkpoint interval of the state, in milliseconds. It is extended when checkpoints are slow.
+    /// Checkpoint interval of the state, in milliseconds. It is staggered between nodes, and extended when checkpoints
+    /// are slow.
     pub state_sync_ms: u64,
     /// A leader transfers its leadership if a write or fsync of the log stalls for this long, in milliseconds.
     pub sync_slow_ms: u64,

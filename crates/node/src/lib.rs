@@ -158,12 +158,15 @@ impl Node {
         let faults = FaultCell::default();
 
         let cluster = cluster_id(&config);
+        let configured = config.raft.replication();
         let replication = ReplicationConfig {
+            snapshot_entries: config.node.staggered(configured.snapshot_entries),
+            snapshot_bytes: config.node.staggered(configured.snapshot_bytes),
             sync_slow: Duration::from_millis(config.store.sync_slow_ms),
             sync_hung: Duration::from_millis(config.store.sync_hung_ms),
             hold_log: config.backup.is_on(),
             predecessors: fencing::predecessors(&disk, &config.node.data_dir)?,
-            ..config.raft.replication()
+            ..configured
         };
         let peers_of = |Identity { cluster, node, disk }| -> Result<Peers, NodeError> {
             Ok(Peers::new(cluster, node.0, disk, replication.clone(), links.dial.clone(), faults.clone())?)

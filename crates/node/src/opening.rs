@@ -245,16 +245,18 @@ impl Opening<'_> {
         // If a repair discarded only the log, the log is empty although the state has applied entries. Treat the log as
         // purged, so that recovery does not assume that it can replay the log from an empty state.
         let empty = bounds.last.is_none() && keeps_state(history);
+        let (defaults, node) = (EngineOptions::default(), &self.config.node);
         let options = EngineOptions {
             disk: self.disk.clone(),
             cluster: self.cluster,
             log_purged: if empty { Some(Position::default()) } else { bounds.purged },
-            sync_interval: Duration::from_millis(self.config.store.state_sync_ms),
+            sync_interval: Duration::from_millis(node.staggered(self.config.store.state_sync_ms)),
+            index_table_entries: node.staggered(defaults.index_table_entries as u64) as usize,
             replay_corrupt_journal: self.corrupt_history,
             archive: self.archive.clone(),
             filter_cache_bytes: (self.config.store.filter_cache_mib << 20) as usize,
             index_run_bytes_max: self.config.store.index_run_mib << 20,
-            ..EngineOptions::default()
+            ..defaults
         };
         let suspicion = match self.fail_on_corruption {
             true => journal::recheck_suspected_corruption(&self.disk, &self.dir().join("journal")).transpose(),

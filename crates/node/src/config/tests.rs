@@ -219,3 +219,13 @@ fn a_node_finds_itself_among_the_members_by_its_host() {
     assert!(id(&members, "twin").unwrap_err().starts_with("`node.host`: 2 entries of cluster.members"));
     assert!(id(&member((100, "pod")), "pod").unwrap_err().contains("below 100"));
 }
+
+#[test]
+fn members_and_their_successors_stagger_background_work() {
+    let staggered = |id, value| NodeConfig { id, ..NodeConfig::default() }.staggered(value);
+    assert_eq!(
+        [1, 2, 103, 4, 205, 6, 7].map(|id| staggered(id, 10_000)),
+        [9_700, 9_400, 9_100, 8_800, 8_500, 8_200, 10_000]
+    );
+    assert_eq!(staggered(6, 1), 1);
+}
