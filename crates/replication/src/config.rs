@@ -232,11 +232,13 @@ impl ReplicationConfig {
             // shrink. If any other follower has lost acknowledged entries, the transport hides that follower's
             // responses from openraft.
             allow_log_reversion: Some(true),
-            // A restarted leader must win a new election instead of resuming its leadership, because it has no valid
-            // lease.
+            // A restarted leader must pass a PreVote like any other node. If it campaigned at once, its new term could
+            // depose the leader that replaced it. It would also campaign while under repair.
             enable_leader_restore: Some(false),
             enable_pre_vote: Some(true),
-            backoff: "20ms 40ms 80ms ...400ms".to_owned(),
+            backoff: Some("20ms 40ms 80ms ...400ms".to_owned()),
+            // The supervision loop triggers the heartbeats. This setting does not affect the election timer.
+            enable_tick: false,
             ..Config::default()
         };
         config.validate().map_err(|error| ConfigError { key: "raft", reason: error.to_string() })

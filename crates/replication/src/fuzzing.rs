@@ -7,7 +7,7 @@ use prost::Message as _;
 use crate::raft::codec;
 use crate::snapshot::receive;
 use crate::transport::wire;
-use crate::types::{Membership, Node, ProposalBytes};
+use crate::types::{Membership, Node, ProposalBytes, Vote};
 use counterfoil_core::types::{LogIndex, Term};
 use counterfoil_proto::raft::v1 as pb;
 use counterfoil_store::Position;
@@ -50,7 +50,7 @@ pub fn peer_message(bytes: &[u8]) {
         let _ = wire::parse_append_response(response);
     }
     if let Ok(ballot) = pb::Ballot::decode(bytes) {
-        let _ = wire::parse_ballot(Some(ballot));
+        let _ = wire::parse_ballot(Some(ballot), Vote::new_committed(1, 1));
     }
     if let Ok(reply) = pb::BallotAnswer::decode(bytes) {
         let _ = wire::parse_vote_response(Some(reply));

@@ -3,7 +3,7 @@
 use futures::stream::BoxStream;
 use futures::{Stream, StreamExt};
 use openraft::errors::RPCError;
-use openraft::raft::{AppendEntriesRequest, StreamAppendResult, VoteRequest};
+use openraft::raft::{AppendEntriesRequest, AppendResult, VoteRequest};
 
 use crate::types::{LogId, TypeConfig};
 use counterfoil_core::injected_bugs::{self, Bug};
@@ -20,7 +20,7 @@ pub(crate) fn should_fake_acknowledgements() -> bool {
 /// Returns fake responses that acknowledge every request.
 pub(crate) fn fake_acknowledgements<'s>(
     requests: impl Stream<Item = AppendEntriesRequest<TypeConfig>> + Send + 's,
-) -> BoxStream<'s, Result<StreamAppendResult<TypeConfig>, RPCError<TypeConfig>>> {
+) -> BoxStream<'s, Result<AppendResult<TypeConfig>, RPCError<TypeConfig>>> {
     let last = |request: AppendEntriesRequest<TypeConfig>| {
         request.entries.last().map(|entry| entry.log_id).or(request.prev_log_id)
     };

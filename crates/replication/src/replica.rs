@@ -444,7 +444,7 @@ impl Replica {
         // openraft treats a call to a stopped Raft as an error. Refuse new calls, and let those in flight finish.
         self.shared.serves_peers.send_replace(false);
         sleep(self.shared.peers.config().heartbeat).await;
-        if let Err(error) = self.shared.raft.shutdown().await {
+        if let Err(error) = self.shared.raft.try_shutdown().await {
             tracing::error!(%error, "raft did not stop cleanly");
         }
         self.shared.apply.close();

@@ -1,18 +1,37 @@
 //! The supervision loop: it tracks whether this node may serve, whether Raft is running, and whether the log has grown
 //! enough for a snapshot.
 //!
-//! The loop also replaces openraft's timer while the cluster has a working leader. That timer fires five times per
-//! heartbeat, and would be the largest cost of an idle node. A serving leader sends its heartbeats from this loop, and
-//! a follower re-enables the timer long before its election timeout can expire.
+//! The loop also triggers a leader's heartbeats. It runs once per heartbeat interval anyway, and openraft's own
+//! heartbeat timer would wake an idle leader a second time.
 
 use std::sync::atomic::Ordering;
 
+use openraft::alias::WatchReceiverOf;
 use openraft::async_runtime::watch::WatchReceiver;
+use openraft::metrics::RaftServerMetrics;
 use tokio::time::{MissedTickBehavior, interval};
 
 use crate::fault::Fault;
 use crate::health::status;
 use crate::replica::Replica;
+use crate::types::TypeConfig;
+
+type ServerMetrics = RaftServerMetrics<TypeConfig>;
+
+/// Waits until the vote, the role, the leader or the membership differs from `before`, or Raft has stopped. Ignores the
+/// time of the last leader contact, which changes with every message from the leader.
+async fn server_changed(metrics: &mut WatchReceiverOf<TypeConfig, ServerMetrics>, before: &ServerMetrics) {
+    while metrics.changed().await.is_ok() {
+        let now = metrics.borrow_watched();
+        if now.vote != before.vote
+            || now.state != before.state
+            || now.current_leader != before.current_leader
+            || now.membership_config.log_id() != before.membership_config.log_id()
+        {
+            return;
+        }
+    }
+}
 
 impl Replica {
     /// Supervises Raft until the node shuts down. An openraft leader stays leader when it loses its quorum; this loop
@@ -28,6 +47,7 @@ impl Replica {
         let mut tick = interval(config.heartbeat);
         tick.set_missed_tick_behavior(MissedTickBehavior::Delay);
         loop {
+            let server = servers.borrow_watched().clone();
             let membership = status::metrics(&shared.raft).membership_config;
             shared.peers.roster().set_members(membership.membership());
             self.clock().tick(membership.membership().get_joint_config());
@@ -44,10 +64,7 @@ impl Replica {
             // A new leader starts serving once a quorum has responded to its heartbeats. Until then, also wake this
             // loop when those responses arrive.
             let unconfirmed = !now.serving && now.leader.as_ref().is_some_and(|(id, _)| *id == shared.peers.me());
-            let is_serving = now.serving;
-            let has_working_leader = is_serving || (!unconfirmed && cluster_metrics.led_within(config.election_min));
-            shared.raft.runtime_config().tick(!has_working_leader);
-            shared.leadership.send_if_modified(|published_leadership| {
+            let has_changed = shared.leadership.send_if_modified(|published_leadership| {
                 let changed = *published_leadership != now;
                 if changed {
                     let leader = now.leader.as_ref().map(|(id, _)| *id);
@@ -56,6 +73,10 @@ impl Replica {
                 }
                 changed
             });
+            if has_changed && unconfirmed {
+                // A new leader sends its first heartbeat at once.
+                tick.reset_immediately();
+            }
             if let Err(fatal) = status::metrics(&shared.raft).running_state {
                 return self.raft_ended(&fatal);
             }
@@ -66,10 +87,10 @@ impl Replica {
             }
             tokio::select! {
                 fault = shared.apply.faults().wait() => return Err(fault),
-                _ = servers.changed() => {}
+                () = server_changed(&mut servers, &server) => {}
                 _ = data.changed(), if unconfirmed => {}
                 _ = tick.tick() => {
-                    if is_serving && let Err(fatal) = shared.raft.trigger().heartbeat().await {
+                    if shared.raft.is_leader() && let Err(fatal) = shared.raft.trigger().heartbeat().await {
                         return self.raft_ended(&fatal);
                     }
                 }

@@ -4,6 +4,9 @@
 //! each linearizable read. If the network delivers the heartbeats but drops the responses, the followers never time
 //! out, and the cluster has no working leader for as long as that lasts. So the leader stops sending for long enough
 //! that the others can hold an election. It then resumes its heartbeats, in case they could not elect a leader either.
+//!
+//! openraft's `quorum_loss_probe_interval` is not used, because its pause starts as soon as the lease expires. Every
+//! stall of the leader for longer than one lease would then cause an election.
 
 use crate::fault::Fault;
 use crate::health::status::Leadership;

@@ -2,7 +2,8 @@
 //!
 //! A change is validated against the leader's applied state, and is proposed only if the membership has not changed
 //! since. A change is refused, with an explanation, if the reachable voters could not commit it or would not form a
-//! quorum afterwards. Voters change by joint consensus. If a leader dies halfway through a change, the next leader
+//! quorum afterwards. A change takes one log entry if every old majority overlaps every new one, as when one voter is
+//! added or removed. Other changes use joint consensus. If a leader dies halfway through such a change, the next leader
 //! completes the change.
 
 use std::collections::{BTreeMap, BTreeSet};

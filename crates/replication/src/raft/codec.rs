@@ -32,7 +32,7 @@ pub(crate) fn log_id(position: Position) -> LogId {
 }
 
 /// Encodes an entry's payload with its tag.
-pub(crate) fn encode_payload(payload: &EntryPayload<ProposalBytes, u64, Node>) -> Bytes {
+pub(crate) fn encode_payload(payload: &EntryPayload<ProposalBytes, Membership>) -> Bytes {
     match payload {
         EntryPayload::Blank => Bytes::from_static(&[TAG_BLANK]),
         EntryPayload::Normal(proposal) => proposal.tagged(),
@@ -92,6 +92,10 @@ pub(crate) fn decode_membership(bytes: &[u8]) -> Result<Membership, DecodeError>
         nodes.insert(id, Node { raft, client, disk });
     }
     input.finish()?;
+    // An empty voter set has no quorum, and `Membership::new` accepts it.
+    if sets.iter().any(BTreeSet::is_empty) {
+        return Err(DecodeError::UnknownTag("membership", 0));
+    }
     Membership::new(sets, nodes).map_err(|_| DecodeError::UnknownTag("membership", 0))
 }
 
@@ -206,5 +210,12 @@ mod tests {
         let id = LogId::new_term_index(4, 5);
         assert_eq!(decode_log_id(&encode_log_id(id)).unwrap(), id);
         assert!(decode_vote(b"short").is_err());
+    }
+
+    #[test]
+    fn an_empty_voter_set_is_refused() {
+        let mut bytes = Vec::new();
+        encode_membership(&Membership::new_with_defaults(vec![[1].into(), [].into()], []), &mut bytes);
+        assert_eq!(decode_membership(&bytes), Err(DecodeError::UnknownTag("membership", 0)));
     }
 }

@@ -5,7 +5,6 @@ use std::io;
 use std::ops::{Bound, RangeBounds};
 use std::sync::Arc;
 
-use futures::Stream;
 use openraft::entry::RaftEntry;
 use openraft::storage::{IOFlushed, LogState, RaftLogReader, RaftLogStorage};
 use openraft::{LogId as RaftLogId, OptionalSend};
@@ -143,49 +142,9 @@ impl RaftLogReader<TypeConfig> for LogStore {
         if from == start { self.read_some(from, to).await } else { Ok(Vec::new()) }
     }
 
-    async fn entries_stream<RB>(&mut self, range: RB) -> impl Stream<Item = io::Result<Entry>> + OptionalSend
-    where
-        RB: RangeBounds<u64> + Clone + Debug + OptionalSend,
-    {
-        let (next, to) = self.clip(&range);
-        let steps = StepReader { store: self.clone(), next, to, step: Vec::new().into_iter(), failed: false };
-        futures::stream::unfold(steps, |mut steps| async move { steps.next_entry().await.map(|entry| (entry, steps)) })
-    }
-
     async fn read_vote(&mut self) -> io::Result<Option<Vote>> {
         let read = |bytes: bytes::Bytes| codec::decode_vote(&bytes).map_err(io::Error::other);
         self.log.vote().map(read).transpose()
-    }
-}
-
-/// Reads a range in chunks, so that a long range is never fully in memory.
-struct StepReader {
-    store: LogStore,
-    next: u64,
-    to: u64,
-    step: std::vec::IntoIter<Entry>,
-    failed: bool,
-}
-
-impl StepReader {
-    async fn next_entry(&mut self) -> Option<io::Result<Entry>> {
-        if let Some(entry) = self.step.next() {
-            return Some(Ok(entry));
-        }
-        if self.failed || self.next >= self.to {
-            return None;
-        }
-        match self.store.read_some(self.next, self.to).await {
-            Ok(step) => {
-                self.next = step.last().map_or(self.to, |last| last.index() + 1);
-                self.step = step.into_iter();
-                self.step.next().map(Ok)
-            }
-            Err(error) => {
-                self.failed = true;
-                Some(Err(error))
-            }
-        }
     }
 }
 
@@ -267,6 +226,29 @@ mod tests {
     use counterfoil_store::Position;
     use counterfoil_store::log::LogOptions;
     use counterfoil_store::testing::SimDisk;
+
+    /// Returns a log with the entries 1 to 9, of which the first 5 are purged.
+    async fn purged_log() -> Log {
+        let options = LogOptions { disk: SimDisk::default().disk(), ..LogOptions::default() };
+        let (log, writer) = Log::open(std::path::Path::new("/log"), options).expect("opens");
+        machine::spawn("log", move || drop(writer.run())).expect("a thread");
+        let position = |index| Position { term: Term(1), index: LogIndex(index) };
+        let bytes = codec::encode_payload(&openraft::EntryPayload::Blank);
+        let entries = (1..10).map(|index| LogEntry { position: position(index), bytes: bytes.clone() }).collect();
+        let (sender, done) = tokio::sync::oneshot::channel();
+        log.append(entries, Box::new(|_| ()));
+        log.purge_to(position(5), Box::new(|result| drop(sender.send(result))));
+        done.await.expect("a response").expect("purged");
+        log
+    }
+
+    #[tokio::test]
+    async fn read_from_a_purged_index_returns_nothing() {
+        let mut store = LogStore::new(purged_log().await, Default::default());
+        assert!(store.limited_get_log_entries(4, 9).await.expect("read").is_empty());
+        let entries = store.limited_get_log_entries(6, 9).await.expect("read");
+        assert_eq!(entries.first().map(|entry| entry.log_id.index), Some(6));
+    }
 
     #[test]
     fn only_cached_entries_are_read_on_the_runtime_thread() {

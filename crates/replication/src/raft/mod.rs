@@ -6,3 +6,5 @@ pub(crate) mod log_store;
 pub(crate) mod network;
 pub(crate) mod runtime;
 pub(crate) mod state_machine;
+#[cfg(test)]
+mod tests;

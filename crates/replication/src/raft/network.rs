@@ -13,8 +13,8 @@ use openraft::network::{
     RaftNetworkFactory,
 };
 use openraft::raft::{
-    AppendEntriesRequest, SnapshotResponse, StreamAppendResult, TransferLeaderRequest, TransferLeaderResponse,
-    VoteRequest, VoteResponse,
+    AppendEntriesRequest, AppendResult, SnapshotResponse, TransferLeaderRequest, TransferLeaderResponse, VoteRequest,
+    VoteResponse,
 };
 use tonic::{Response, Status};
 
@@ -23,14 +23,13 @@ use crate::raft::state_machine::{RaftSnapshot, SnapshotData};
 use crate::snapshot::send;
 use crate::transport::append;
 use crate::transport::peers::{Client, ConnectionKind, Peers, unreachable};
-use crate::transport::purged;
 use crate::transport::wire::{self, Route};
 use crate::types::{Node, NodeId, TypeConfig, Vote};
 use counterfoil_core::injected_bugs::{self, Bug};
 use counterfoil_machine::Instant;
 use counterfoil_proto::raft::v1 as pb;
 
-/// openraft's client for one peer.
+/// openraft's client for one peer. openraft replaces it when the peer's address changes.
 #[derive(Debug, Clone)]
 pub struct Peer {
     peers: Peers,
@@ -45,12 +44,7 @@ impl Peer {
         self.peers.route(self.target)
     }
 
-    /// Returns the peer's current address. The address that openraft supplied when it created this client may be out of
-    /// date.
-    fn node(&self) -> Node {
-        self.peers.roster().node(self.target).unwrap_or_else(|| self.node.clone())
-    }
-
+    /// Makes a unary call with a timeout. openraft itself never cancels an overdue call.
     async fn request_peer<T, F>(
         &self,
         action: RPCTypes,
@@ -61,7 +55,7 @@ impl Peer {
         F: Future<Output = Result<Response<T>, Status>>,
     {
         let limit = option.soft_ttl();
-        let answer = self.peers.request_peer(self.target, &self.node(), limit, call).await;
+        let answer = self.peers.request_peer(self.target, &self.node, limit, call).await;
         answer.map_err(|status| self.error(action, limit, &status))
     }
 
@@ -99,7 +93,7 @@ impl NetStreamAppend<TypeConfig> for Peer {
         option: RPCOption,
     ) -> BoxFuture<
         's,
-        Result<BoxStream<'s, Result<StreamAppendResult<TypeConfig>, RPCError<TypeConfig>>>, RPCError<TypeConfig>>,
+        Result<BoxStream<'s, Result<AppendResult<TypeConfig>, RPCError<TypeConfig>>>, RPCError<TypeConfig>>,
     >
     where
         S: Stream<Item = AppendEntriesRequest<TypeConfig>> + OptionalSend + Unpin + 'static,
@@ -112,12 +106,8 @@ impl NetStreamAppend<TypeConfig> for Peer {
                 return Ok(crate::injected_bugs::fake_acknowledgements(input));
             }
             let client =
-                self.peers.client(self.target, &self.node(), ConnectionKind::Entries).map_err(|e| unreachable(&e))?;
-            let peers = self.peers.clone();
-            match self.peers.log().cloned() {
-                Some(log) => purged::open(client, peers, self.target, input, log).await,
-                None => append::open(client, peers, self.target, input).await,
-            }
+                self.peers.client(self.target, &self.node, ConnectionKind::Entries).map_err(|e| unreachable(&e))?;
+            append::open(client, self.peers.clone(), self.target, input).await
         })
     }
 }
@@ -135,7 +125,7 @@ impl Peer {
         &'s self,
         input: S,
         option: RPCOption,
-    ) -> impl Stream<Item = Result<StreamAppendResult<TypeConfig>, RPCError<TypeConfig>>> + Send + 's
+    ) -> impl Stream<Item = Result<AppendResult<TypeConfig>, RPCError<TypeConfig>>> + Send + 's
     where
         S: Stream<Item = AppendEntriesRequest<TypeConfig>> + Send + Unpin + 'static,
     {
@@ -186,7 +176,7 @@ impl NetVote<TypeConfig> for Peer {
         let rpc = crate::injected_bugs::ballot(rpc);
         let request = pb::PreVoteRequest { header: Some(self.route().header()), ballot: Some(wire::ballot(&rpc)) };
         let request_peer = |mut client: Client| async move { client.pre_vote(request).await };
-        let response = self.request_peer(RPCTypes::Vote, &option, request_peer).await?;
+        let response = self.request_peer(RPCTypes::PreVote, &option, request_peer).await?;
         self.read_ballot(response.answer)
     }
 }
@@ -214,7 +204,7 @@ impl NetSnapshot<TypeConfig> for Peer {
         cancel: impl Future<Output = ReplicationClosed> + OptionalSend + 'static,
         _option: RPCOption,
     ) -> Result<SnapshotResponse<TypeConfig>, StreamingError<TypeConfig>> {
-        let client = self.peers.client(self.target, &self.node(), ConnectionKind::Snapshots);
+        let client = self.peers.client(self.target, &self.node, ConnectionKind::Snapshots);
         let client = client.map_err(|status| StreamingError::Unreachable(Unreachable::new(&status)))?;
         let send = send::send(client, self.route(), &self.peers, vote, snapshot);
         tokio::select! {

@@ -3,8 +3,8 @@
 //! A node may apply an entry and store the resulting state as soon as a majority has the entry on disk. A node with a
 //! slow disk need not be part of that majority. If such a node is killed before it has written the entry, it restarts
 //! with a state beyond the end of its log. openraft then treats the log as purged up to the state's position, as after
-//! a snapshot. So a snapshot must exist at that position. Otherwise this node, as leader, would send a lagging follower
-//! an older snapshot, and would not have the entries that follow that snapshot.
+//! a snapshot. So a snapshot must exist at that position. openraft would take one, but only after the purge. A crash
+//! between those two steps would leave the purged entries in neither the log nor a snapshot.
 
 use crate::apply::ApplyHandle;
 use crate::fault::Fault;

@@ -6,7 +6,7 @@ use std::time::Duration;
 use futures::stream::{BoxStream, unfold};
 use futures::{Stream, StreamExt};
 use openraft::errors::RPCError;
-use openraft::raft::{AppendEntriesRequest, StreamAppendError, StreamAppendResult};
+use openraft::raft::{AppendEntriesRequest, AppendError, AppendResult};
 use tokio::time::{Instant, timeout};
 use tonic::Streaming;
 
@@ -54,15 +54,12 @@ impl Progress {
 
 /// Opens a stream that sends `input` without waiting for responses, which arrive in order. The stream fails if the
 /// follower takes too long to respond, so that a paused follower does not keep the leader from purging its log.
-///
-/// This function waits for the first request from `input` before it calls the follower, because openraft delays that
-/// request by its retry backoff. Otherwise a refused connection would be retried without a pause.
 pub(crate) async fn open<'s, S>(
     mut client: Client,
     peers: Peers,
     target: NodeId,
     mut input: S,
-) -> Result<BoxStream<'s, Result<StreamAppendResult<TypeConfig>, RPCError<TypeConfig>>>, RPCError<TypeConfig>>
+) -> Result<BoxStream<'s, Result<AppendResult<TypeConfig>, RPCError<TypeConfig>>>, RPCError<TypeConfig>>
 where
     S: Stream<Item = AppendEntriesRequest<TypeConfig>> + Send + Unpin + 'static,
 {
@@ -101,7 +98,7 @@ struct ResponseStream {
     term: u64,
 }
 
-type AppendOutcome = Result<StreamAppendResult<TypeConfig>, RPCError<TypeConfig>>;
+type AppendOutcome = Result<AppendResult<TypeConfig>, RPCError<TypeConfig>>;
 
 /// Parses a follower's response to an append. Returns an error instead if the response shows that the follower has
 /// unexpectedly lost entries.
@@ -119,14 +116,14 @@ pub(crate) fn read_response(
     let repair = response.repair;
     let reply = wire::parse_append_response(response).map_err(|error| unreachable(&error))?;
     match &reply {
-        Err(StreamAppendError::HigherVote(_)) => return Ok(reply),
+        Err(AppendError::HigherVote(_)) => return Ok(reply),
         _ if repair == 0 => roster.clear_repair(from),
         _ => roster.under_repair(from, term, repair, last),
     }
     match &reply {
         Ok(matched) => roster.acknowledge(from, term, *matched),
-        Err(StreamAppendError::Conflict(_)) if repair != 0 => roster.reset_acknowledged(from),
-        Err(StreamAppendError::Conflict(conflict)) if roster.reverted(from, term, *conflict) => {
+        Err(AppendError::Conflict { .. }) if repair != 0 => roster.reset_acknowledged(from),
+        Err(AppendError::Conflict { log_id, .. }) if roster.reverted(from, term, *log_id) => {
             return Err(unreachable(&"the follower is missing entries that it acknowledged"));
         }
         Err(_) => {}

@@ -128,14 +128,9 @@ impl Peers {
         let _ = self.shared.runtime.set(Handle::current());
     }
 
-    /// Returns the log from which entries are sent.
-    pub(crate) fn log(&self) -> Option<&Log> {
-        self.shared.log.get()
-    }
-
     /// Returns the last index of this node's log, including entries not yet on disk, or 0 if the log is empty.
     pub(crate) fn last_index(&self) -> u64 {
-        self.log().and_then(|log| log.bounds().last).map_or(0, |last| last.index.0)
+        self.shared.log.get().and_then(|log| log.bounds().last).map_or(0, |last| last.index.0)
     }
 
     /// Returns the cluster id.

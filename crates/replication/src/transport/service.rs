@@ -7,7 +7,7 @@ use std::time::Duration;
 use futures::stream::unfold;
 use futures::{Stream, StreamExt};
 use openraft::async_runtime::watch::WatchReceiver;
-use openraft::raft::{AppendEntriesRequest, AppendEntriesResponse};
+use openraft::raft::{AppendEntriesRequest, AppendError};
 use openraft::vote::RaftVote;
 use tokio::sync::watch;
 use tokio::time::{sleep, timeout};
@@ -30,11 +30,10 @@ use crate::raft::codec;
 use crate::raft::state_machine::{Raft, SnapshotData};
 use crate::repair::journal_repair;
 use crate::repair::log_repair::{self, Heartbeat, Repair};
-use crate::snapshot::install::install;
 use crate::snapshot::receive::Receiver;
 use crate::transport::peers::{IDENTITY_ERROR_METADATA, Peers};
 use crate::transport::wire::{self, Route, check_header};
-use crate::types::{NodeId, TypeConfig};
+use crate::types::{NodeId, TypeConfig, Vote};
 use counterfoil_core::injected_bugs::{self, Bug};
 use counterfoil_core::types::{Sequence, Term};
 use counterfoil_machine as machine;
@@ -153,6 +152,10 @@ impl Service {
         Err(status)
     }
 
+    fn own_vote(&self) -> Vote {
+        self.raft.metrics().borrow_watched().vote
+    }
+
     /// Runs a handler with a short timeout.
     async fn with_timeout<T>(&self, answer: impl Future<Output = Result<T, Status>>) -> Result<Response<T>, Status> {
         let limit = self.config.call_timeout.max(self.config.election_max);
@@ -164,7 +167,7 @@ impl Service {
 }
 
 /// Returns the status for a node whose Raft has stopped. Such a node cannot serve its peers and is about to exit.
-pub(crate) fn stopped(error: impl std::fmt::Display) -> Status {
+fn stopped(error: impl std::fmt::Display) -> Status {
     Status::unavailable(format!("raft has stopped: {error}"))
 }
 
@@ -275,14 +278,13 @@ impl RaftService for Service {
         if !append.entries.is_empty() {
             return Err(wire::WireError("a heartbeat must not carry entries").into());
         }
-        let (previous, term) = (append.prev_log_id, Term(append.vote.leader_id.term));
+        let term = Term(append.vote.leader_id.term);
         self.with_timeout(async {
             let answer = self.raft.append_entries(append).await.map_err(stopped)?;
             self.peers.cluster_metrics().record_contact(source, SignalKind::Heartbeat);
-            if leads && !matches!(answer, AppendEntriesResponse::HigherVote(_)) {
+            if leads && !matches!(answer, Err(AppendError::HigherVote(_))) {
                 self.peers.cluster_metrics().led_by(source, term, self.peers.clock().best_effort_ms());
             }
-            let answer = wire::heartbeat_response(answer, previous);
             if let (Ok(Some(matched)), true) = (&answer, self.repair.is_in_progress()) {
                 let heartbeat = Heartbeat { leader: source, matched: matched.index, goal };
                 if self.repair.record_contact(heartbeat) {
@@ -304,7 +306,7 @@ impl RaftService for Service {
     async fn vote(&self, request: Request<pb::VoteRequest>) -> Result<Response<pb::VoteResponse>, Status> {
         let request = request.into_inner();
         self.check(request.header.as_ref())?;
-        let ballot = wire::parse_ballot(request.ballot)?;
+        let ballot = wire::parse_ballot(request.ballot, self.own_vote())?;
         self.with_timeout(async {
             let answer = match self.repair.may_vote(log_repair::last_of(&ballot)) {
                 true => self.raft.vote(ballot).await.map_err(stopped)?,
@@ -319,9 +321,9 @@ impl RaftService for Service {
     async fn pre_vote(&self, request: Request<pb::PreVoteRequest>) -> Result<Response<pb::PreVoteResponse>, Status> {
         let request = request.into_inner();
         self.check(request.header.as_ref())?;
-        let ballot = wire::parse_ballot(request.ballot)?;
+        let ballot = wire::parse_ballot(request.ballot, self.own_vote())?;
         self.with_timeout(async {
-            let vote = self.raft.metrics().borrow_watched().vote;
+            let vote = self.own_vote();
             let has_lease = self.peers.dropped_lease().is_renewed(&vote, &self.peers);
             let answer = match !has_lease && self.repair.may_vote(log_repair::last_of(&ballot)) {
                 true => self.raft.pre_vote(ballot).await.map_err(stopped)?,
@@ -357,7 +359,7 @@ impl RaftService for Service {
         self.check(request.header.as_ref())?;
         let theirs = wire::parse_vote(request.vote)?;
         wire::parse_snapshot_meta(&request.meta.unwrap_or_default())?;
-        let mine = self.raft.metrics().borrow_watched().vote;
+        let mine = self.own_vote();
         let newer = RaftVote::partial_cmp(&mine, &theirs).is_some_and(std::cmp::Ordering::is_gt);
         let higher_vote = newer.then(|| wire::vote(&mine));
         Ok(Response::new(pb::OfferSnapshotResponse { higher_vote, journal_end: self.receiver.journal_end().0 }))
@@ -370,7 +372,7 @@ impl RaftService for Service {
         let mut source = 0;
         let check = |header: Option<&pb::Header>| self.check(header).map(|from| source = from);
         let arrived = self.receiver.receive(request.into_inner(), check).await?;
-        let Self { receiver, repair, raft, log, .. } = self.clone();
+        let Self { receiver, repair, raft, .. } = self.clone();
         // Use a separate task, so that installation continues if the leader stops waiting. If the installation were
         // cancelled, every retry would take just as long and be cancelled too.
         let installing = tokio::spawn(async move {
@@ -378,7 +380,7 @@ impl RaftService for Service {
             if let SnapshotData::Received(received) = &snapshot.snapshot {
                 repair.count_snapshot(source, received.snapshot.bytes());
             }
-            install(&raft, &log, vote, snapshot).await
+            raft.install_full_snapshot(vote, snapshot).await.map_err(stopped)
         });
         let answer = installing.await.map_err(|_| Status::unavailable("the node is stopping"))??;
         Ok(Response::new(pb::InstallSnapshotResponse { vote: Some(wire::vote(&answer.vote)) }))

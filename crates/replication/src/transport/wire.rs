@@ -2,8 +2,7 @@
 
 use bytes::Bytes;
 use openraft::raft::{
-    AppendEntriesRequest, AppendEntriesResponse, StreamAppendError, TransferLeaderError, TransferLeaderRequest,
-    VoteRequest, VoteResponse,
+    AppendEntriesRequest, AppendError, TransferLeaderError, TransferLeaderRequest, VoteRequest, VoteResponse,
 };
 use openraft::vote::RaftLeaderId;
 use tonic::Status;
@@ -161,16 +160,17 @@ pub(crate) fn parse_append(request: pb::AppendRequest) -> Result<AppendEntriesRe
     Ok(AppendEntriesRequest { vote: parse_vote(request.vote)?, prev_log_id, entries, leader_commit })
 }
 
-/// A follower's response to one append request of a stream.
-pub(crate) type AppendResult = Result<Option<LogId>, StreamAppendError<TypeConfig>>;
+/// A follower's response to an append request or a heartbeat.
+pub(crate) type AppendResult = openraft::raft::AppendResult<TypeConfig>;
 
-/// Encodes an append response. `repair` is the responding node's repair attempt number, or 0.
+/// Encodes an append response. `repair` is the responding node's repair attempt number, or 0. A conflict's hint is
+/// not sent, so the leader finds the last matching entry by binary search.
 pub(crate) fn encode_append_response(answer: AppendResult, repair: u64) -> pb::AppendResponse {
     use pb::append_response::Result as Answer;
     let result = match answer {
         Ok(id) => Answer::Matched(pb::Matched { id: id.map(log_id) }),
-        Err(StreamAppendError::Conflict(id)) => Answer::Conflict(log_id(id)),
-        Err(StreamAppendError::HigherVote(higher)) => Answer::HigherVote(vote(&higher)),
+        Err(AppendError::Conflict { log_id: id, .. }) => Answer::Conflict(log_id(id)),
+        Err(AppendError::HigherVote(higher)) => Answer::HigherVote(vote(&higher)),
     };
     pb::AppendResponse { result: Some(result), repair }
 }
@@ -179,36 +179,31 @@ pub(crate) fn parse_append_response(response: pb::AppendResponse) -> Result<Appe
     use pb::append_response::Result as Answer;
     Ok(match response.result.ok_or(WireError("missing result"))? {
         Answer::Matched(matched) => Ok(matched.id.map(parse_log_id)),
-        Answer::Conflict(id) => Err(StreamAppendError::Conflict(parse_log_id(id))),
-        Answer::HigherVote(higher) => Err(StreamAppendError::HigherVote(parse_vote(Some(higher))?)),
+        Answer::Conflict(id) => Err(AppendError::Conflict { log_id: parse_log_id(id), hint: None }),
+        Answer::HigherVote(higher) => Err(AppendError::HigherVote(parse_vote(Some(higher))?)),
     })
-}
-
-/// Converts a heartbeat response to the form used in streams. `previous` is the heartbeat's previous log id.
-pub(crate) fn heartbeat_response(answer: AppendEntriesResponse<TypeConfig>, previous: Option<LogId>) -> AppendResult {
-    match (answer, previous) {
-        (AppendEntriesResponse::Success, previous) => Ok(previous),
-        (AppendEntriesResponse::PartialSuccess(upto), _) => Ok(upto),
-        (AppendEntriesResponse::HigherVote(higher), _) => Err(StreamAppendError::HigherVote(higher)),
-        (AppendEntriesResponse::Conflict, Some(previous)) => Err(StreamAppendError::Conflict(previous)),
-        // A heartbeat without a previous entry cannot conflict with the log, so treat this as a success that matched no
-        // entry.
-        (AppendEntriesResponse::Conflict, None) => Ok(None),
-    }
 }
 
 pub(crate) fn ballot(request: &VoteRequest<TypeConfig>) -> pb::Ballot {
     pb::Ballot {
         vote: Some(vote(&request.vote)),
         last: request.last_log_id.map(log_id),
-        leadership_transfer: request.leadership_transfer,
+        leadership_transfer: request.leadership_transfer_from.is_some(),
     }
 }
 
-pub(crate) fn parse_ballot(ballot: Option<pb::Ballot>) -> Result<VoteRequest<TypeConfig>, WireError> {
+/// Parses a vote request for a voter whose current vote is `own_vote`.
+///
+/// A leadership transfer overrides only the lease of the leader that requested it, so openraft needs that leader's vote.
+/// The message does not name the leader, but its term identifies it: the target of a transfer campaigns in the term
+/// directly after the leader's, and a term has at most one leader.
+pub(crate) fn parse_ballot(ballot: Option<pb::Ballot>, own_vote: Vote) -> Result<VoteRequest<TypeConfig>, WireError> {
     let ballot = ballot.ok_or(WireError("missing ballot"))?;
-    let mut request = VoteRequest::new(parse_vote(ballot.vote)?, ballot.last.map(parse_log_id));
-    request.leadership_transfer = ballot.leadership_transfer;
+    let mut request = VoteRequest::<TypeConfig>::new(parse_vote(ballot.vote)?, ballot.last.map(parse_log_id));
+    let is_next_term = own_vote.leader_id.term.checked_add(1) == Some(request.vote.leader_id.term);
+    if ballot.leadership_transfer && own_vote.committed && is_next_term {
+        request.leadership_transfer_from = Some(own_vote);
+    }
     Ok(request)
 }
 
@@ -399,7 +394,7 @@ mod tests {
             }
             "Vote request" => {
                 let it: pb::VoteRequest = read(bytes);
-                let ballot = ballot(&parse_ballot(it.ballot).unwrap());
+                let ballot = ballot(&parse_ballot(it.ballot, leader_vote(0)).unwrap());
                 pb::VoteRequest { header: Some(route(&it.header).header()), ballot: Some(ballot) }.encode_to_vec()
             }
             "Vote answer" => {
@@ -435,12 +430,42 @@ mod tests {
         }
     }
 
+    /// Node 2's ballot for term 5 after a leadership transfer, in the encoding of feature levels 1 to 3.
+    const TRANSFER_BALLOT: &[u8] = &[0x0a, 4, 0x08, 5, 0x10, 2, 0x12, 4, 0x08, 4, 0x10, 9, 0x18, 1];
+
+    fn leader_vote(term: u64) -> Vote {
+        Vote::new_committed(term, 1)
+    }
+
+    #[test]
+    fn transfer_ballot_keeps_its_released_encoding() {
+        let mut request = VoteRequest::new(Vote::new(5, 2), Some(LogId::new_term_index(4, 9)));
+        assert!(!ballot(&request).leadership_transfer);
+        request.leadership_transfer_from = Some(leader_vote(4));
+        assert_eq!(ballot(&request).encode_to_vec(), TRANSFER_BALLOT);
+        assert_eq!(parse_ballot(pb::Ballot::decode(TRANSFER_BALLOT).ok(), leader_vote(4)), Ok(request));
+    }
+
+    #[test]
+    fn transfer_is_attributed_only_to_the_leader_of_the_previous_term() {
+        let transfer = pb::Ballot::decode(TRANSFER_BALLOT).unwrap();
+        for own_vote in [leader_vote(3), leader_vote(5), leader_vote(u64::MAX), Vote::new(4, 1)] {
+            assert_eq!(parse_ballot(Some(transfer), own_vote).unwrap().leadership_transfer_from, None, "{own_vote}");
+        }
+        let election = pb::Ballot { leadership_transfer: false, ..transfer };
+        assert_eq!(parse_ballot(Some(election), leader_vote(4)).unwrap().leadership_transfer_from, None);
+    }
+
     #[test]
     fn append_responses_round_trip() {
         let id = LogId::new_term_index(2, 9);
         let vote = Vote { leader_id: RaftLeaderId::new(5, 3), committed: false };
-        let replies: [AppendResult; 4] =
-            [Ok(Some(id)), Ok(None), Err(StreamAppendError::Conflict(id)), Err(StreamAppendError::HigherVote(vote))];
+        let replies: [AppendResult; 4] = [
+            Ok(Some(id)),
+            Ok(None),
+            Err(AppendError::Conflict { log_id: id, hint: None }),
+            Err(AppendError::HigherVote(vote)),
+        ];
         for answer in replies {
             assert_eq!(parse_append_response(encode_append_response(answer.clone(), 0)).unwrap(), answer);
         }
