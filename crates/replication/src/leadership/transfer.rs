@@ -4,12 +4,11 @@ use openraft::{Instant as _, ServerState};
 use tokio::time::timeout;
 
 use crate::fault::Fault;
-use crate::health::status;
+use crate::health::status::{self, Leadership};
 use crate::replica::Replica;
 use crate::types::{Node, NodeId};
 
-/// The number of failed leadership transfer attempts after which the leader's node stops. Only attempts made while the
-/// leader still had a quorum count.
+/// The number of aborted attempts after which a transfer fails, and of stalled attempts after which the node stops.
 const TRIES: u32 = 3;
 
 /// The reason a leadership transfer failed.
@@ -32,14 +31,26 @@ pub enum TransferError {
     ShuttingDown,
 }
 
+/// Returns the leader once a transfer that node `me` started in `term` has ended: another node, or `me` if it serves in
+/// a later term.
+fn leader_after_transfer(now: &Leadership, me: NodeId, term: u64) -> Option<NodeId> {
+    let (leader, _) = now.leader.as_ref()?;
+    let is_reelected = now.serving && now.term.0 > term;
+    (*leader != me || is_reelected).then_some(*leader)
+}
+
 impl Replica {
     /// Transfers leadership to the voter `to`, or else to the voter with the most complete log, and waits until it has
     /// taken over. Returns the new leader, which may differ from `to`.
     ///
-    /// A leader that has started a transfer accepts no more proposals, and openraft cannot abort a transfer. So the
-    /// transfer continues even if the caller stops waiting. If the target does not take over, the transfer is retried
-    /// with the reachable voter that has the most complete log. After three attempts that failed while this leader
-    /// still had a quorum, this node stops and the others elect a leader.
+    /// A leader that has started a transfer accepts no more proposals in its term, so the transfer continues even if the
+    /// caller stops waiting. If the target does not take over, the transfer is retried with the reachable voter that has
+    /// the most complete log. An attempt can fail in two ways:
+    ///
+    /// - It is aborted: after an election timeout, openraft campaigns and this node wins a new term. After three aborted
+    ///   attempts, this node remains the leader.
+    /// - It stalls: voters that missed the transfer request keep their lease and deny that campaign. After three
+    ///   attempts that stalled while this leader had a quorum, this node stops and the others elect a leader.
     ///
     /// # Errors
     /// See [`TransferError`]. After [`TransferError::TimedOut`] the transfer may still complete.
@@ -56,18 +67,27 @@ impl Replica {
     async fn run_transfer(self, mut target: NodeId) -> Result<NodeId, TransferError> {
         let me = self.shared.peers.me();
         let mut leadership = self.leadership();
-        let mut tries = 0;
-        while tries < TRIES {
+        let mut aborted = 0;
+        let mut stalled = 0;
+        while stalled < TRIES {
+            let term = status::metrics(&self.shared.raft).current_term;
             let trigger = self.shared.raft.trigger().transfer_leader(target).await;
             trigger.map_err(|_| TransferError::ShuttingDown)?;
-            let moved = leadership.wait_for(|now| now.leader.as_ref().is_some_and(|(id, _)| *id != me));
-            match timeout(self.shared.peers.config().transfer_timeout, moved).await {
-                Ok(Ok(now)) => return now.leader.as_ref().map(|(id, _)| *id).ok_or(TransferError::TimedOut),
+            let ended = leadership.wait_for(|now| leader_after_transfer(now, me, term).is_some());
+            let now = match timeout(self.shared.peers.config().transfer_timeout, ended).await {
+                Ok(Ok(now)) => now.clone(),
                 Ok(Err(_)) => return Err(TransferError::ShuttingDown),
-                Err(_) => {}
+                Err(_) => self.shared.leadership.borrow().clone(),
+            };
+            match leader_after_transfer(&now, me, term) {
+                Some(leader) if leader != me => return Ok(leader),
+                Some(_) => aborted += 1,
+                // Only count attempts made with a quorum: a partitioned leader cannot know whether it was replaced.
+                None => stalled += u32::from(now.serving),
             }
-            // Only count attempts made with a quorum: a partitioned leader cannot know whether it was already replaced.
-            tries += u32::from(leadership.borrow().serving);
+            if aborted == TRIES {
+                return Err(TransferError::TimedOut);
+            }
             match self.successor(|_| true) {
                 Ok(other) => target = other,
                 Err(TransferError::NotLeader { leader: Some((id, _)) }) if id != me => return Ok(id),
@@ -96,5 +116,24 @@ impl Replica {
         let voters = metrics.membership_config.voter_ids().filter(|id| *id != me).filter(fit);
         let matched = |id: &NodeId| metrics.replication.as_ref().and_then(|peers| *peers.get(id)?);
         voters.max_by_key(matched).ok_or(TransferError::NoCandidate)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use counterfoil_core::types::Term;
+
+    #[test]
+    fn a_transfer_ends_with_another_leader_or_a_reelection() {
+        let outcome = |term, leader: Option<NodeId>, serving| {
+            let leader = leader.map(|id| (id, Node::at("h:1", "h:2")));
+            leader_after_transfer(&Leadership { term: Term(term), leader, serving }, 1, 4)
+        };
+        assert_eq!(outcome(4, Some(1), true), None, "the transfer is in progress");
+        assert_eq!(outcome(5, None, false), None, "an election is in progress");
+        assert_eq!(outcome(5, Some(1), false), None, "no voter has responded in the new term");
+        assert_eq!(outcome(5, Some(1), true), Some(1));
+        assert_eq!(outcome(5, Some(2), false), Some(2));
     }
 }
