@@ -3,7 +3,7 @@
 use clap::Parser as _;
 
 // Messages, proposals and journal blocks are allocated by one thread and freed by another. Under that pattern glibc's
-// allocator keeps returning memory to the kernel and requesting it again. docs/reference/performance.md compares the two.
+// allocator keeps returning memory to the kernel and requesting it again. benches/README.md compares the two.
 #[cfg(feature = "jemalloc")]
 #[global_allocator]
 static ALLOCATOR: tikv_jemallocator::Jemalloc = tikv_jemallocator::Jemalloc;

@@ -65,7 +65,7 @@ pub use run::Run;
 pub use writer::{IndexGuard, IndexWriter};
 
 /// The number of entries (about 10 MB) at which the memtable is frozen and written as a run. Larger memtables need
-/// fewer merges, but their lookups miss the CPU cache more often; see docs/reference/performance.md.
+/// fewer merges, but their lookups miss the CPU cache more often; see benches/README.md.
 pub const MEMTABLE_ENTRIES: usize = 100_000;
 
 /// The number of unwritten frozen memtables at which the apply thread waits for the persister.
