@@ -11,6 +11,7 @@ mod audit;
 mod backup_target;
 mod backups;
 mod clocks;
+mod coverage;
 mod disk;
 mod faults;
 mod generated;
@@ -34,8 +35,11 @@ mod world;
 use std::process::ExitCode;
 
 use clap::Parser;
+use clap::builder::PossibleValuesParser;
+use counterfoil_core::injected_bugs;
 use tracing::Level;
 
+use crate::coverage::Requirement;
 use crate::lockstep::Lockstep;
 use crate::trace::Trace;
 use crate::world::Options;
@@ -59,6 +63,9 @@ pub struct Arguments {
     /// Start no new seed after this many minutes of real time.
     #[arg(long)]
     minutes: Option<u64>,
+    /// What the seeds must cover together, or the run fails.
+    #[arg(long, value_enum, default_value_t = Requirement::All)]
+    cover: Requirement,
     /// Run only this seed and print its log.
     #[arg(long)]
     seed: Option<u64>,
@@ -66,7 +73,7 @@ pub struct Arguments {
     #[arg(long)]
     jobs: Option<usize>,
     /// Name of a bug to inject, or `all` to try each bug in docs/internals/injected-bugs.md.
-    #[arg(long)]
+    #[arg(long, value_parser = PossibleValuesParser::new([vec!["all"], injected_bugs::names()].concat()))]
     inject: Option<String>,
     /// Run every seed twice, and require identical traces.
     #[arg(long, conflicts_with_all = ["seed", "inject"])]
@@ -128,9 +135,9 @@ fn state_dir() -> std::io::Result<tempfile::TempDir> {
 /// Runs one seed.
 fn one(arguments: &Arguments, seed: u64) -> ExitCode {
     if let Some(name) = &arguments.inject
-        && !counterfoil_core::injected_bugs::inject(name)
+        && !injected_bugs::inject(name)
     {
-        eprintln!("unknown bug {name:?}: docs/internals/injected-bugs.md lists the names");
+        eprintln!("--seed requires the name of one bug, not {name:?}");
         return ExitCode::from(2);
     }
     let dir = state_dir().expect("failed to create a directory for sled's files");

@@ -1,16 +1,18 @@
 //! Runs many seeds, one process each and a few at a time, after checking that the simulation is deterministic.
 
+use std::collections::BTreeMap;
 use std::process::{Child, Command, ExitCode, Stdio};
+use std::sync::OnceLock;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::thread::JoinHandle;
 use std::time::{Duration, Instant};
 
 use counterfoil_checker::Verdict;
-use counterfoil_core::command::Body;
+use counterfoil_core::injected_bugs;
 use serde_json::{Value, json};
 
 use crate::Arguments;
-use crate::archiving::COUNTERS;
+use crate::coverage::Coverage;
 use crate::world::{ACCESS_CONTROL_EVERY, Outcome, describe};
 
 /// The duration of the runs of the determinism check, in simulated seconds.
@@ -21,14 +23,10 @@ const TIMEOUT_PER_SECOND_MS: u64 = 3_000;
 const TIMEOUT_BASE_MS: u64 = 60_000;
 /// The failure of a process that exceeded that time. It does not count as detecting an injected bug.
 const TIMED_OUT: &str = "timed out";
+/// The text that marks a panic message.
+const PANICKED: &str = "panicked at";
 /// The maximum length of a failure description in the table of injected bugs.
 const REASON_CHARS_MAX: usize = 160;
-/// A suite with at least this many seeds, of at least this many seconds each, must apply every kind of command and
-/// increment every counter of archiving.
-const COVERAGE_SEEDS_MIN: u64 = 12;
-const COVERAGE_SECONDS_MIN: u64 = 120;
-/// A suite with at least this many seeds of that length must archive and prune.
-const PRUNING_SEEDS_MIN: u64 = 4;
 /// The interval for polling the child processes.
 const POLL_INTERVAL: Duration = Duration::from_millis(20);
 
@@ -91,6 +89,11 @@ impl SeedResult {
         self.verdict() == "ok"
     }
 
+    /// Returns whether a check or an assertion failed. A process that could not start, was killed or hung found nothing.
+    fn found_fault(&self) -> bool {
+        self.verdict() == "failed" || (self.line.is_null() && self.failure.contains(PANICKED))
+    }
+
     fn why(&self) -> String {
         let args_of =
             |key: &str| self.line[key].as_array().into_iter().flatten().filter_map(Value::as_str).map(str::to_owned);
@@ -145,44 +148,39 @@ fn finish(running: SeedProcess) -> SeedResult {
     let [out, failure] = running.texts.map(|text| text.join().unwrap_or_default());
     let line = out.lines().last().and_then(|line| serde_json::from_str(line).ok()).unwrap_or(Value::Null);
     // Report the first panic, which causes any later ones.
-    let failure =
-        failure.lines().skip_while(|line| !line.contains("panicked at")).take(3).collect::<Vec<_>>().join(" ");
+    let failure = failure.lines().skip_while(|line| !line.contains(PANICKED)).take(3).collect::<Vec<_>>().join(" ");
     SeedResult { seed: running.seed, line, failure }
 }
 
-/// Runs the seeds, `jobs` at a time, and passes each result to `on_result`. Stops when `on_result` returns `true`.
+/// Runs the seeds, `jobs` at a time, and passes each result to `on_result`.
 fn run_all(
     seeds: impl Iterator<Item = u64>,
     jobs: usize,
     start: impl Fn(u64, usize) -> std::io::Result<SeedProcess>,
-    mut on_result: impl FnMut(SeedResult) -> bool,
+    mut on_result: impl FnMut(SeedResult),
 ) {
     let mut seeds = seeds.peekable();
     let mut running: Vec<SeedProcess> = Vec::new();
-    let mut stop = false;
-    while !(running.is_empty() && (stop || seeds.peek().is_none())) {
+    while !running.is_empty() || seeds.peek().is_some() {
         while running.len() < jobs
-            && !stop
             && let Some(seed) = seeds.next()
         {
             let free = (0..jobs).find(|core| running.iter().all(|other| other.core != *core));
             match start(seed, free.unwrap_or(0)) {
                 Ok(begun) => running.push(begun),
-                Err(error) => stop = on_result(SeedResult { seed, line: Value::Null, failure: error.to_string() }),
+                Err(error) => on_result(SeedResult { seed, line: Value::Null, failure: error.to_string() }),
             }
         }
         let mut at = 0;
         while at < running.len() {
             let ended = matches!(running[at].child.try_wait(), Ok(Some(_)) | Err(_));
-            if !ended && (stop || Instant::now() > running[at].until) {
+            if !ended && Instant::now() > running[at].until {
                 let _ = running[at].child.kill();
                 let _ = running[at].child.wait();
                 let hung = running.swap_remove(at);
-                if !stop {
-                    stop = on_result(SeedResult { seed: hung.seed, line: Value::Null, failure: TIMED_OUT.to_owned() });
-                }
+                on_result(SeedResult { seed: hung.seed, line: Value::Null, failure: TIMED_OUT.to_owned() });
             } else if ended {
-                stop |= on_result(finish(running.swap_remove(at)));
+                on_result(finish(running.swap_remove(at)));
             } else {
                 at += 1;
             }
@@ -212,8 +210,9 @@ pub fn run(arguments: &Arguments) -> ExitCode {
         return ExitCode::FAILURE;
     }
     match arguments.inject.as_deref() {
-        Some("all") => table(arguments),
-        inject => seeds(arguments, inject),
+        Some("all") => table(arguments, &injected_bugs::names()),
+        Some(name) => table(arguments, &[name]),
+        None => seeds(arguments),
     }
 }
 
@@ -226,12 +225,9 @@ fn is_deterministic(arguments: &Arguments, seeds: &[u64], seconds: u64) -> bool 
         twice,
         jobs(arguments),
         |seed, core| start(seed, core, seconds, None, true),
-        |done| {
-            match done.line["trace"].as_str() {
-                Some(trace) => traces.push((done.seed, trace.to_owned())),
-                None => died = Some(format!("seed {}: {}", done.seed, done.failure)),
-            }
-            false
+        |done| match done.line["trace"].as_str() {
+            Some(trace) => traces.push((done.seed, trace.to_owned())),
+            None => died = Some(format!("seed {}: {}", done.seed, done.failure)),
         },
     );
     if let Some(died) = died {
@@ -248,41 +244,34 @@ fn is_deterministic(arguments: &Arguments, seeds: &[u64], seconds: u64) -> bool 
     differ.is_empty()
 }
 
-fn seeds(arguments: &Arguments, inject: Option<&str>) -> ExitCode {
+fn seeds(arguments: &Arguments) -> ExitCode {
     let began = Instant::now();
     let is_time = || arguments.minutes.is_none_or(|minutes| began.elapsed() < Duration::from_secs(minutes * 60));
     let (mut all, mut ok, mut simulated_ms) = (0, 0, 0);
-    let mut sums = std::collections::BTreeMap::new();
-    let mut applied: Vec<(u64, &str)> = Body::VARIANTS.iter().map(|(_, kind)| (0, *kind)).collect();
-    let mut archive = COUNTERS.map(|counter| (counter, 0));
+    let mut sums = BTreeMap::new();
+    let mut coverage = Coverage::new();
     let seeds = arguments.first..arguments.first + arguments.seeds;
     run_all(
         seeds.take_while(|_| is_time()),
         jobs(arguments),
-        |seed, core| start(seed, core, arguments.seconds, inject, false),
+        |seed, core| start(seed, core, arguments.seconds, None, false),
         |done| {
             all += 1;
             simulated_ms += done.number("simulated_ms");
             for key in ["acknowledged", "reads", "faults", "leader_changes", "unknown", "restored", "repairs"] {
                 *sums.entry(key).or_insert(0) += done.number(key);
             }
-            for (count, kind) in &mut applied {
-                *count += done.line["applied"][*kind].as_u64().unwrap_or(0);
-            }
-            for (counter, count) in &mut archive {
-                *count += done.line["archive"][*counter].as_u64().unwrap_or(0);
-            }
+            coverage.add(&done.line);
             if done.is_ok() {
                 ok += 1;
             } else {
                 println!("{:7} seed {}: {}", done.verdict().to_uppercase(), done.seed, done.why());
-                println!("        to reproduce: cargo sim {}", args_of(done.seed, arguments.seconds, inject).join(" "));
+                println!("        to reproduce: cargo sim {}", args_of(done.seed, arguments.seconds, None).join(" "));
             }
             if all % 10 == 0 {
                 let rate = simulated_ms as f64 / began.elapsed().as_millis() as f64;
                 println!("{all} of {} seeds, {ok} ok, {rate:.1} simulated seconds per second", arguments.seeds);
             }
-            false
         },
     );
     let rate = simulated_ms as f64 / began.elapsed().as_millis() as f64;
@@ -293,46 +282,24 @@ fn seeds(arguments: &Arguments, inject: Option<&str>) -> ExitCode {
         "{ok} of {all} seeds ok in {:.0} s ({rate:.1} simulated seconds per second): {sums:?}",
         began.elapsed().as_secs_f64()
     );
-    println!("archiving: {archive:?}");
-    let is_covered = match all {
-        _ if arguments.seconds < COVERAGE_SECONDS_MIN => true,
-        COVERAGE_SEEDS_MIN.. => covers_all(applied) & covers_archiving(&archive),
-        PRUNING_SEEDS_MIN.. => covers_archiving(&archive[..2]),
-        _ => true,
-    };
+    let is_covered = coverage.report(arguments.cover);
     if ok == all && all > 0 && is_covered { ExitCode::SUCCESS } else { ExitCode::FAILURE }
 }
 
-/// Returns whether all of these counters of archiving are above zero, and prints those that are not.
-fn covers_archiving(counters: &[(&str, u64)]) -> bool {
-    let missing: Vec<&str> = counters.iter().filter(|(_, count)| *count == 0).map(|(counter, _)| *counter).collect();
-    if !missing.is_empty() {
-        println!("FAILED  archiving was not covered: no {}", missing.join(", "));
-    }
-    missing.is_empty()
-}
+/// Whether each seed passes without an injected bug. A seed runs when its result is first needed.
+type Controls = BTreeMap<u64, OnceLock<bool>>;
 
-/// Prints the rarest kinds of command. Returns whether every kind was applied at least once.
-fn covers_all(mut applied: Vec<(u64, &str)>) -> bool {
-    applied.sort_unstable();
-    let missing: Vec<&str> = applied.iter().filter(|(count, _)| *count == 0).map(|(_, kind)| *kind).collect();
-    if missing.is_empty() {
-        println!("all {} kinds of command were applied; the rarest: {:?}", applied.len(), &applied[..3]);
-    } else {
-        println!("FAILED  never applied: {missing:?}; the generator in crates/testkit must produce every kind");
-    }
-    missing.is_empty()
-}
-
-/// Prints a table of the first seed that detects each injected bug.
-fn table(arguments: &Arguments) -> ExitCode {
-    let bugs = counterfoil_core::injected_bugs::names();
+/// Prints a table of the first seed that detects each injected bug. Fails if a bug is not detected, or if a seed fails
+/// without a bug.
+fn table(arguments: &Arguments, bugs: &[&str]) -> ExitCode {
+    let controls: Controls =
+        (arguments.first..arguments.first + arguments.seeds).map(|seed| (seed, OnceLock::new())).collect();
     println!("| bug | seed | detected by |\n| --- | --- | --- |");
     // Bugs run in parallel, but each bug's seeds run in order, so that the reported seed is the first to detect it.
     let (next, all_found) = (AtomicUsize::new(0), AtomicBool::new(true));
     let search = |core| {
         while let Some(name) = bugs.get(next.fetch_add(1, Ordering::Relaxed)) {
-            let found = first_detecting_seed(arguments, name, core);
+            let found = first_detecting_seed(arguments.seconds, name, core, &controls);
             all_found.fetch_and(found.is_some(), Ordering::Relaxed);
             match found {
                 Some(done) => {
@@ -348,20 +315,29 @@ fn table(arguments: &Arguments) -> ExitCode {
             scope.spawn(move || search(core));
         }
     });
-    if all_found.into_inner() { ExitCode::SUCCESS } else { ExitCode::FAILURE }
+    let controls_pass = controls.values().all(|control| control.get() != Some(&false));
+    if all_found.into_inner() && controls_pass { ExitCode::SUCCESS } else { ExitCode::FAILURE }
 }
 
-/// Returns the result of the first seed that detects a bug.
-fn first_detecting_seed(arguments: &Arguments, name: &str, core: usize) -> Option<SeedResult> {
-    let mut found = None;
-    run_all(
-        arguments.first..arguments.first + arguments.seeds,
-        1,
-        |seed, _| start(seed, core, arguments.seconds, Some(name), false),
-        |done| {
-            found = Some(done).filter(|done| matches!(done.verdict(), "failed" | "died"));
-            found.is_some()
-        },
-    );
-    found
+/// Returns the result of the first seed that fails with the bug and passes without it.
+fn first_detecting_seed(seconds: u64, bug: &str, core: usize, controls: &Controls) -> Option<SeedResult> {
+    controls.iter().find_map(|(seed, control)| {
+        let result = run_one(*seed, core, seconds, Some(bug));
+        let is_detected = result.found_fault() && *control.get_or_init(|| passes_without_bug(*seed, core, seconds));
+        is_detected.then_some(result)
+    })
+}
+
+fn passes_without_bug(seed: u64, core: usize, seconds: u64) -> bool {
+    let result = run_one(seed, core, seconds, None);
+    if !result.is_ok() {
+        println!("FAILED  seed {seed} does not pass without an injected bug: {}", result.why());
+    }
+    result.is_ok()
+}
+
+fn run_one(seed: u64, core: usize, seconds: u64, inject: Option<&str>) -> SeedResult {
+    let mut result = None;
+    run_all(std::iter::once(seed), 1, |seed, _| start(seed, core, seconds, inject, false), |done| result = Some(done));
+    result.expect("every seed has a result")
 }
