@@ -106,9 +106,7 @@ async fn run_whose_fault_has_no_effect_is_inconclusive() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn disk_failure_stops_the_node_and_loses_no_data() {
-    if !crate::support::tools::has_strace() {
-        return;
-    }
+    crate::support::tools::require("strace");
     let mut cluster = Cluster::start(3, "").await;
     let channels: Vec<_> = cluster.endpoints().iter().map(|endpoint| channel(endpoint)).collect();
     set_up(&channels).await;

@@ -49,9 +49,8 @@ struct Scenario {
 
 impl Scenario {
     /// Starts the nodes with this cron expression for incremental backups, creates the pending transfer, and waits for
-    /// the first backup. Returns `None` if libfaketime is not installed.
-    async fn start(nodes: u64, incremental: &str) -> Option<Self> {
-        let library = faketime::library()?;
+    /// the first backup.
+    async fn start(nodes: u64, incremental: &str) -> Self {
         let target = tempfile::tempdir().unwrap();
         // libfaketime slows the nodes down, so the Raft timeouts are longer. The retention settings keep a full backup
         // other than the newest only while it is less than a day old.
@@ -61,12 +60,12 @@ impl Scenario {
              trial = \"\"\nkeep_full = 1\nkeep_days = 1\n",
             target.path()
         );
-        let cluster = Cluster::start_in(nodes, &settings, |dir| faketime::environment(&library, dir)).await;
+        let cluster = Cluster::start_in(nodes, &settings, faketime::environment).await;
         let scenario = Self { cluster, target, last_id: 100 };
         set_up(&scenario.channels()).await;
         assert_eq!(hold(&scenario.channels(), PENDING).await.rejection, 0);
         scenario.wait_for_backup_since(0).await;
-        Some(scenario)
+        scenario
     }
 
     fn running(&self) -> Vec<usize> {
@@ -189,7 +188,7 @@ async fn record_of(node: &Channel, result: &CommandResult) -> Record {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn leader_whose_clock_is_a_year_ahead_does_no_harm_and_steps_down() {
-    let Some(mut scenario) = Scenario::start(3, "").await else { return };
+    let mut scenario = Scenario::start(3, "").await;
     let leader = scenario.cluster.leader().await;
     scenario.survive(&[leader], YEAR_SECONDS).await;
     let log = std::fs::read_to_string(scenario.cluster.log_file(leader)).unwrap();
@@ -200,7 +199,7 @@ async fn leader_whose_clock_is_a_year_ahead_does_no_harm_and_steps_down() {
 #[ignore = "slow: .ci/nightly runs it"]
 async fn any_minority_of_wrong_clocks_does_no_harm() {
     for nodes in [3, 5] {
-        let Some(mut scenario) = Scenario::start(nodes, "* * * * *").await else { return };
+        let mut scenario = Scenario::start(nodes, "* * * * *").await;
         for error_seconds in [1, -1, HOUR_SECONDS, -HOUR_SECONDS, YEAR_SECONDS, -YEAR_SECONDS] {
             for after_leader in [0, 1] {
                 let (first, nodes) = (scenario.cluster.leader().await + after_leader, nodes as usize);
@@ -221,7 +220,7 @@ async fn any_minority_of_wrong_clocks_does_no_harm() {
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "slow: .ci/nightly runs it"]
 async fn two_remaining_nodes_that_disagree_keep_the_correct_time() {
-    let Some(mut scenario) = Scenario::start(3, "").await else { return };
+    let mut scenario = Scenario::start(3, "").await;
     scenario.pay_until("all clocks agree", all_agree).await;
     let leader = scenario.cluster.leader().await;
     scenario.cluster.kill(&[leader]);
@@ -238,7 +237,7 @@ async fn two_remaining_nodes_that_disagree_keep_the_correct_time() {
 /// The runbook in docs/operations/clocks.md. A single node has no protection against its own clock.
 #[tokio::test(flavor = "multi_thread")]
 async fn ledger_in_the_future_is_rewound_by_a_restore_without_losing_commands() {
-    let Some(mut old) = Scenario::start(1, "").await else { return };
+    let mut old = Scenario::start(1, "").await;
     let deadline = Instant::now() + TIMEOUT;
     old.set_clocks(&[0], YEAR_SECONDS);
     while old.cluster.status(0).await.is_none_or(|status| status.time < now() + 3_600 * SECOND) {

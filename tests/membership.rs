@@ -306,9 +306,7 @@ impl Drop for SlowDisk {
 #[tokio::test(flavor = "multi_thread")]
 async fn slow_disk_transfers_leadership_and_hung_disk_stops_the_node() {
     use std::time::Duration;
-    if !crate::support::tools::has_strace() {
-        return;
-    }
+    crate::support::tools::require("strace");
     let (mut cluster, channels) = cluster_of(3, "[store]\nsync_slow_ms = 300\nsync_hung_ms = 4000\n").await;
     let writers = Writers::start(&cluster.endpoints(), 4, 1);
     writers.more(200).await;
@@ -345,9 +343,7 @@ async fn slow_disk_transfers_leadership_and_hung_disk_stops_the_node() {
 #[tokio::test(flavor = "multi_thread")]
 async fn stalled_write_transfers_leadership_and_stops_the_node() {
     use std::time::{Duration, Instant};
-    if !crate::support::tools::has_strace() {
-        return;
-    }
+    crate::support::tools::require("strace");
     let (mut cluster, channels) = cluster_of(3, "[store]\nsync_slow_ms = 300\nsync_hung_ms = 4000\n").await;
     let writers = Writers::start(&cluster.endpoints(), 4, 1);
     writers.more(100).await;
@@ -373,9 +369,7 @@ async fn stalled_write_transfers_leadership_and_stops_the_node() {
 #[tokio::test(flavor = "multi_thread")]
 async fn stalled_statfs_does_not_block_requests() {
     use std::time::{Duration, Instant};
-    if !crate::support::tools::has_strace() {
-        return;
-    }
+    crate::support::tools::require("strace");
     let console = format!("[console]\nlisten = \"127.0.0.1:{}\"\n", crate::support::ports::free_port());
     let cluster = Cluster::start(1, &console).await;
     let process = cluster.process_id(0);

@@ -153,9 +153,7 @@ async fn node_with_corrupt_files_is_repaired_from_its_peers_under_load() {
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "slow: .ci/nightly runs it"]
 async fn node_with_read_errors_is_repaired() {
-    if !crate::support::tools::has_strace() {
-        return;
-    }
+    crate::support::tools::require("strace");
     let (mut cluster, channels) = cluster_of(3, SMALL).await;
     let writers = Writers::start(&cluster.endpoints(), 8, 1);
     writers.more(1_000).await;

@@ -2,21 +2,18 @@
 
 use std::path::{Path, PathBuf};
 
-/// Returns the path of libfaketime, or `None` if it is not installed and the test must be skipped.
-pub fn library() -> Option<PathBuf> {
+/// Returns the path of libfaketime. Fails the test if it is not installed.
+fn library() -> PathBuf {
     let dirs = std::fs::read_dir("/usr/lib").unwrap().filter_map(Result::ok);
     let library = dirs.map(|dir| dir.path().join("faketime/libfaketimeMT.so.1")).find(|path| path.exists());
-    if library.is_none() {
-        super::tools::skip_without("libfaketime");
-    }
-    library
+    library.unwrap_or_else(|| super::tools::missing("libfaketime"))
 }
 
 /// Returns the environment variables for the node with this data directory. Its clock is initially correct.
-pub fn environment(library: &Path, dir: &Path) -> Vec<(&'static str, PathBuf)> {
+pub fn environment(dir: &Path) -> Vec<(&'static str, PathBuf)> {
     write_clock(dir, 0);
     vec![
-        ("LD_PRELOAD", library.to_owned()),
+        ("LD_PRELOAD", library()),
         ("FAKETIME_TIMESTAMP_FILE", dir.with_extension("clock")),
         ("FAKETIME_CACHE_DURATION", PathBuf::from("1")),
         ("FAKETIME_DONT_FAKE_MONOTONIC", PathBuf::from("1")),

@@ -1,27 +1,16 @@
-//! External tools that some tests require.
+//! External tools that some tests require. A test whose tool is missing fails, because the test harness can report it
+//! only as passed or failed.
 
 use std::process::{Command, Stdio};
 
-/// Reports that the current test is skipped because `tool` is missing. Panics if `CI` is set.
-pub fn skip_without(tool: &str) {
-    assert!(std::env::var_os("CI").is_none(), "this test requires {tool}, which is not installed");
-    eprintln!("SKIPPED: this test requires {tool}, which is not installed");
+/// Fails the current test because `tool` is missing.
+pub fn missing(tool: &str) -> ! {
+    panic!("NOT RUN: this test requires {tool}, which is not installed");
 }
 
-/// Returns whether strace, which injects disk faults into a process, is installed. If not, calls [`skip_without`].
-pub fn has_strace() -> bool {
-    has("strace")
-}
-
-/// Returns whether hledger, an independent accounting program, is installed. If not, calls [`skip_without`].
-pub fn has_hledger() -> bool {
-    has("hledger")
-}
-
-fn has(tool: &str) -> bool {
-    let is_installed = Command::new(tool).arg("--version").stdout(Stdio::null()).status().is_ok();
-    if !is_installed {
-        skip_without(tool);
+/// Fails the current test unless `program` is installed.
+pub fn require(program: &str) {
+    if Command::new(program).arg("--version").stdout(Stdio::null()).status().is_err() {
+        missing(program);
     }
-    is_installed
 }

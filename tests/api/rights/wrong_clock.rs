@@ -22,8 +22,8 @@ const CORRECT: usize = 0;
 const WRONG: usize = 2;
 
 /// Starts three processes with access control, stream tickets and settable clocks. "admin" is their administrator.
-fn start(pki: &TestPki) -> Option<(Cluster, HttpClient)> {
-    let (library, node) = (faketime::library()?, pki.member());
+fn start(pki: &TestPki) -> (Cluster, HttpClient) {
+    let node = pki.member();
     // libfaketime slows the nodes down.
     let settings = format!(
         "[raft]\nheartbeat_ms = 200\nelection_min_ms = 800\nelection_max_ms = 1600\n\
@@ -34,13 +34,13 @@ fn start(pki: &TestPki) -> Option<(Cluster, HttpClient)> {
     let (mut cluster, mut web) = (Cluster::prepare("test", 3, &settings), HttpClient::default());
     for index in 0..3 {
         let (member, address) = (&mut cluster.members[index], free_address());
-        member.environment = faketime::environment(&library, &member.dir);
+        member.environment = faketime::environment(&member.dir);
         member.environment.push(("COUNTERFOIL_CLUSTER_ADMINISTRATOR", "admin".into()));
         member.environment.push(("COUNTERFOIL_CONSOLE_LISTEN", address.to_string().into()));
         web.addresses.push(address);
         cluster.start_node(index);
     }
-    Some((cluster, web))
+    (cluster, web)
 }
 
 fn client(pki: &TestPki, endpoints: &[String]) -> Client {
@@ -91,7 +91,7 @@ async fn status_of(web: &HttpClient, node: usize, path: &str) -> StatusCode {
 async fn tokens_and_tickets_expire_by_cluster_time() {
     const QUERY: &str = "/v1/QueryService/ListAssets";
     let pki = TestPki::new();
-    let Some((cluster, web)) = start(&pki) else { return };
+    let (cluster, web) = start(&pki);
     let administrator = client(&pki, &cluster.endpoints());
     let right = Some(pb::Right { role: pb::Role::Reader.into(), over: Some(Over::Everything(true)) });
     let grant = command(Body::SetRole(pb::SetRole { principal: "ann".to_owned(), right, granted: true }));

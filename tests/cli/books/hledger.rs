@@ -10,7 +10,7 @@ use counterfoil::core::decimal;
 use counterfoil_rng::Rng;
 
 use super::Books;
-use crate::support::tools::has_hledger;
+use crate::support::tools;
 
 const SEED: u64 = 54_321;
 const TRANSACTIONS: u64 = 1_500;
@@ -138,9 +138,7 @@ fn assert_agrees(books: &Books, expected: &BTreeMap<String, Report>, grouping: G
 
 #[test]
 fn hledger_agrees_at_every_month_end() {
-    if !has_hledger() {
-        return;
-    }
+    tools::require("hledger");
     let books = Books::start();
     let transactions = journal(&mut Rng::new(SEED));
     let declarations = "decimal-mark .\naccount assets  ; type: A\naccount liabilities  ; type: L\n\
