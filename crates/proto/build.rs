@@ -2,7 +2,8 @@
 
 use std::path::{Path, PathBuf};
 
-use prost_build::{Service, ServiceGenerator};
+use heck::ToSnakeCase as _;
+use prost_build::{Method, Service, ServiceGenerator};
 use prost_types::field_descriptor_proto::{Label, Type};
 use prost_types::{DescriptorProto, FileDescriptorSet};
 
@@ -45,8 +46,6 @@ fn main() -> Result<(), Box<dyn std::error::Error>> {
 struct Services {
     clients: Box<dyn ServiceGenerator>,
     servers: Box<dyn ServiceGenerator>,
-    /// The generator for the servers of the node-to-node API.
-    peer_servers: Box<dyn ServiceGenerator>,
     command_server: Box<dyn ServiceGenerator>,
 }
 
@@ -56,8 +55,7 @@ impl Services {
         let codec = "crate::Codec";
         Self {
             clients: configure().build_server(false).codec_path(codec).service_generator(),
-            servers: configure().build_client(false).codec_path("crate::RequestCodec").service_generator(),
-            peer_servers: configure().build_client(false).codec_path(codec).service_generator(),
+            servers: configure().build_client(false).codec_path(codec).service_generator(),
             command_server: configure().build_client(false).codec_path("crate::EncodedCodec").service_generator(),
         }
     }
@@ -66,11 +64,13 @@ impl Services {
 impl ServiceGenerator for Services {
     fn generate(&mut self, mut service: Service, code: &mut String) {
         self.clients.generate(service.clone(), code);
+        *code += &payloads(&service);
         if service.package != CLIENT_PACKAGE {
-            return self.peer_servers.generate(service, code);
+            return self.servers.generate(service, code);
         }
         *code += &calls(&service);
         if service.proto_name != "CommandService" {
+            *code += &methods(&service);
             return self.servers.generate(service, code);
         }
         for method in &mut service.methods {
@@ -80,12 +80,75 @@ impl ServiceGenerator for Services {
     }
 }
 
+fn path(service: &Service, method: &Method) -> String {
+    format!("/{}.{}/{}", service.package, service.proto_name, method.proto_name)
+}
+
+fn is_unary(method: &Method) -> bool {
+    !method.client_streaming && !method.server_streaming
+}
+
+/// Implements `rpc::Payload` for a service's requests and responses, and `rpc::UnaryRequest` for its unary requests.
+fn payloads(service: &Service) -> String {
+    let request_check = match service.package.as_str() {
+        CLIENT_PACKAGE => "crate::rpc::check_expansion(<Self as crate::weight::Shaped>::SHAPE, &bytes)?;",
+        _ => "",
+    };
+    let mut code = String::new();
+    for method in &service.methods {
+        let Method { input_type, output_type, .. } = method;
+        code += &payload(input_type, request_check);
+        code += &payload(output_type, "");
+        if is_unary(method) {
+            let path = path(service, method);
+            code += &format!(
+                "impl crate::rpc::UnaryRequest for {input_type} {{
+                    const PATH: &'static str = {path:?};
+                    type Response = {output_type};
+                }}"
+            );
+        }
+    }
+    code
+}
+
+/// Implements `rpc::Payload` for one message. `check` is a statement that may refuse the bytes before they are decoded.
+fn payload(message: &str, check: &str) -> String {
+    format!(
+        "impl crate::rpc::Payload for {message} {{
+            fn to_bytes(&self) -> bytes::Bytes {{ prost::Message::encode_to_vec(self).into() }}
+            fn from_bytes(bytes: bytes::Bytes) -> Result<Self, tonic::Status> {{ {check} crate::rpc::decode(bytes) }}
+        }}"
+    )
+}
+
+/// Generates a function that lists the `rpc::Method`s of an implementation of the service.
+fn methods(service: &Service) -> String {
+    let mut rows = String::new();
+    for method in &service.methods {
+        assert!(!method.client_streaming, "{} streams its requests, which requires tonic's server", method.proto_name);
+        let kind = if method.server_streaming { "server_streaming" } else { "unary" };
+        let path = path(service, method);
+        let name = &method.name;
+        rows += &format!("crate::rpc::Method::{kind}({path:?}, &service, |service, request| service.{name}(request)),");
+    }
+    let name = &service.name;
+    let prefix = name.trim_end_matches("Service").to_snake_case();
+    format!(
+        "/// Lists the methods of {name}, for [`crate::rpc::add_routes`].
+        pub fn {prefix}_methods(service: impl {prefix}_service_server::{name}) -> Vec<crate::rpc::Method> {{
+            let service = std::sync::Arc::new(service);
+            vec![{rows}]
+        }}\n"
+    )
+}
+
 /// Generates a macro that lists a service's calls, so that no other code has to repeat them. The macro invokes `$rows!`
 /// with its remaining arguments, followed by one row per unary call.
 fn calls(service: &Service) -> String {
     let name = service.proto_name.strip_suffix("Service").unwrap_or(&service.proto_name).to_lowercase();
     let mut rows = String::new();
-    for method in service.methods.iter().filter(|method| !method.client_streaming && !method.server_streaming) {
+    for method in service.methods.iter().filter(|method| is_unary(method)) {
         for line in &method.comments.leading {
             rows += &format!("#[doc = {line:?}] ");
         }

@@ -16,12 +16,14 @@ mod workload;
 
 use std::cell::RefCell;
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use counterfoil_client::{Client, ClientError, ClientOptions, SessionOptions, api};
 use counterfoil_devcluster::ClusterError;
 use counterfoil_machine as machine;
 use counterfoil_server::ServerConfig;
+use futures::future::LocalBoxFuture;
 use serde::Serialize;
 
 pub use cost::NodeUsage;
@@ -254,14 +256,14 @@ pub enum BenchError {
 pub async fn run(
     options: &Options,
     client: &Client,
-    connect: impl Fn(Option<&str>) -> Result<Client, BenchError> + Clone + Send + 'static,
+    connect: impl Fn(Option<&str>) -> Result<Client, BenchError> + Send + Sync + 'static,
     progress: &dyn Fn(Phase),
 ) -> Result<Report, BenchError> {
     let options = &options.effective();
     options.validate()?;
     // Each client has its own connections, so a run can need many file descriptors.
     machine::raise_open_files_limit();
-    measure(options, client, connect, &[], progress).await
+    measure(options, client, Arc::new(connect), &[], progress).await
 }
 
 /// Starts three nodes in a temporary directory under `parent`, measures them, and stops them.
@@ -286,7 +288,7 @@ pub async fn run_spawned(
         Ok(layout.client(&endpoints, ClientOptions::default())?)
     };
     let report = tokio::select! {
-        report = measure(options, &client, connect, &pids, progress) => report,
+        report = measure(options, &client, Arc::new(connect), &pids, progress) => report,
         error = spawned.ended() => Err(error),
         () = shutdown => Err(BenchError::Run("interrupted before the measurement finished".to_owned())),
     };
@@ -309,11 +311,24 @@ fn check_overload(options: &Options) -> Result<(), BenchError> {
     Err(BenchError::Usage { option: "--batch", reason })
 }
 
-/// Runs the load, and measures the resource usage of the nodes whose process ids are in `pids`.
-async fn measure(
+type Connect = Arc<dyn Fn(Option<&str>) -> Result<Client, BenchError> + Send + Sync>;
+
+/// Runs the load, and measures the resource usage of the nodes whose process ids are in `pids`. The future is boxed so
+/// that the load generator is compiled with this crate's optimisation level, not the caller's.
+fn measure<'a>(
+    options: &'a Options,
+    client: &'a Client,
+    connect: Connect,
+    pids: &'a [(u16, u32)],
+    progress: &'a dyn Fn(Phase),
+) -> LocalBoxFuture<'a, Result<Report, BenchError>> {
+    Box::pin(run_phases(options, client, connect, pids, progress))
+}
+
+async fn run_phases(
     options: &Options,
     client: &Client,
-    connect: impl Fn(Option<&str>) -> Result<Client, BenchError> + Clone + Send + 'static,
+    connect: Connect,
     pids: &[(u16, u32)],
     progress: &dyn Fn(Phase),
 ) -> Result<Report, BenchError> {
@@ -327,7 +342,7 @@ async fn measure(
         planner::prepare(&fresh()?, lines).await?;
     }
     let clients = match options.workload.reads() {
-        true => readers(client, options, connect).await?,
+        true => readers(client, options, &*connect).await?,
         false => writers(client, options.clients, &fresh).await?,
     };
     progress(Phase::Running);

@@ -1,20 +1,12 @@
 //! Unary calls. Each request is retried on other nodes until its deadline.
 
 use std::sync::Arc;
-use std::time::Duration;
 
+use bytes::Bytes;
+use futures::future::BoxFuture;
 use tonic::{Code, Request};
 
 use crate::api;
-use crate::api::access_service_client::AccessServiceClient;
-use crate::api::accounting_service_client::AccountingServiceClient;
-use crate::api::backup_service_client::BackupServiceClient;
-use crate::api::cluster_service_client::ClusterServiceClient;
-use crate::api::command_service_client::CommandServiceClient;
-use crate::api::market_data_service_client::MarketDataServiceClient;
-use crate::api::production_service_client::ProductionServiceClient;
-use crate::api::query_service_client::QueryServiceClient;
-use crate::api::trading_service_client::TradingServiceClient;
 use crate::connect::{ClientOptions, ConnectionOptions, MESSAGE_BYTES_MAX, Nodes, retry, retry_commands, with_options};
 use crate::error::ClientError;
 use crate::feed::{Feed, Subscription};
@@ -24,6 +16,7 @@ use crate::session::{Session, SessionOptions};
 use crate::watch::Watch;
 use counterfoil_core::types::CommandId;
 use counterfoil_net::{Dial, dial_tcp};
+use counterfoil_proto::rpc::{self, Payload as _, UnaryRequest};
 
 /// A client for one cluster. Cloning is cheap, and clones share their connections and the known leader.
 #[derive(Debug, Clone)]
@@ -33,55 +26,39 @@ pub struct Client {
     pub(crate) metadata: RequestMetadata,
 }
 
-/// Wraps a message in a request with a gRPC timeout, so that the node abandons work that the client no longer awaits.
-fn with_timeout<T>(message: T, timeout: Duration) -> Request<T> {
-    let mut request = Request::new(message);
-    request.set_timeout(timeout);
-    request
-}
-
 /// Calls for which a single attempt may use the whole deadline, because a calculation can take seconds.
-const LONG_CALLS: &[&str] = &["get_requirements", "get_statement", "get_trial_balance", "list_positions"];
+const LONG_CALLS: &[&str] = &[
+    api::GetRequirementsRequest::PATH,
+    api::GetStatementRequest::PATH,
+    api::GetTrialBalanceRequest::PATH,
+    api::ListPositionsRequest::PATH,
+];
+
+/// Calls that are retried as soon as a new leader is found.
+const COMMAND_CALLS: &[&str] = &[api::ExecuteRequest::PATH, api::SubmitRequest::PATH];
 
 macro_rules! calls {
-    ($service:ident; $($calls:tt)*) => { calls!($service, retry; $($calls)*); };
-    ($service:ident, $retry:ident; $($(#[$doc:meta])* $name:ident($request:ident) -> $response:ident;)*) => {
+    (; $($(#[$doc:meta])* $name:ident($request:ident) -> $response:ident;)*) => {
         impl Client {$(
             $(#[$doc])*
             ///
             /// # Errors
             /// Returns an error if a node returns a non-retryable error or the deadline expires.
             pub async fn $name(&self, request: api::$request) -> Result<api::$response, ClientError> {
-                let options = self.options_of(stringify!($name));
-                $retry(&self.nodes, &options, |channel, timeout| {
-                    let (request, metadata) = (with_timeout(request.clone(), timeout), self.metadata.clone());
-                    async move {
-                        let mut node = $service::new(channel)
-                            .max_decoding_message_size(MESSAGE_BYTES_MAX)
-                            .max_encoding_message_size(MESSAGE_BYTES_MAX);
-                        node.$name(metadata.attach(request)).await.map(|response| metadata.receive(response))
-                    }
-                })
-                .await
+                self.call(&request).await
             }
         )*}
     };
 }
 
-counterfoil_proto::query_calls!(calls QueryServiceClient);
-counterfoil_proto::accounting_calls!(calls AccountingServiceClient);
-counterfoil_proto::production_calls!(calls ProductionServiceClient);
-counterfoil_proto::marketdata_calls!(calls MarketDataServiceClient);
-counterfoil_proto::trading_calls!(calls TradingServiceClient);
-counterfoil_proto::cluster_calls!(calls ClusterServiceClient);
-counterfoil_proto::backup_calls!(calls BackupServiceClient);
-counterfoil_proto::access_calls!(calls AccessServiceClient);
-
-calls! {
-    CommandServiceClient, retry_commands;
-    /// Executes a batch of commands, each exactly once.
-    submit(SubmitRequest) -> SubmitResponse;
-}
+counterfoil_proto::query_calls!(calls);
+counterfoil_proto::accounting_calls!(calls);
+counterfoil_proto::production_calls!(calls);
+counterfoil_proto::marketdata_calls!(calls);
+counterfoil_proto::trading_calls!(calls);
+counterfoil_proto::cluster_calls!(calls);
+counterfoil_proto::backup_calls!(calls);
+counterfoil_proto::access_calls!(calls);
 
 impl Client {
     /// Creates a client for the cluster at these endpoints. List every node: the client does not fetch the cluster's
@@ -131,16 +108,16 @@ impl Client {
     /// Returns an error if a node returns a non-retryable error, such as for a malformed command, or the deadline
     /// expires.
     pub async fn execute(&self, command: api::Command) -> Result<api::CommandResult, ClientError> {
-        let response = retry_commands(&self.nodes, &self.options, |channel, timeout| {
-            let request = with_timeout(api::ExecuteRequest { command: Some(command.clone()) }, timeout);
-            let metadata = self.metadata.clone();
-            async move {
-                let response = CommandServiceClient::new(channel).execute(metadata.attach(request)).await;
-                response.map(|response| metadata.receive(response))
-            }
-        });
-        let result = response.await?.result;
+        let result = self.call(&api::ExecuteRequest { command: Some(command) }).await?.result;
         result.ok_or_else(|| ClientError::Protocol("the response has no result".to_owned()))
+    }
+
+    /// Executes a batch of commands, each exactly once.
+    ///
+    /// # Errors
+    /// Returns an error if a node returns a non-retryable error or the deadline expires.
+    pub async fn submit(&self, request: api::SubmitRequest) -> Result<api::SubmitResponse, ClientError> {
+        self.call(&request).await
     }
 
     /// Returns the stored result of the command with this id, or `None` if the id is unused in `scope`. `account_id`
@@ -193,9 +170,29 @@ impl Client {
         Ok(last.map_or(0, |last| last.sequence) + 1)
     }
 
-    fn options_of(&self, call: &str) -> ClientOptions {
-        let attempt = if LONG_CALLS.contains(&call) { self.options.deadline } else { self.options.attempt };
-        ClientOptions { attempt, ..self.options }
+    async fn call<R: UnaryRequest>(&self, request: &R) -> Result<R::Response, ClientError> {
+        let response = self.call_encoded(R::PATH, request.to_bytes()).await?;
+        R::Response::from_bytes(response).map_err(|status| ClientError::Protocol(status.message().to_owned()))
+    }
+
+    /// Makes a call, with retries. The future is boxed so that it is compiled once, instead of in every calling crate.
+    fn call_encoded(&self, path: &'static str, message: Bytes) -> BoxFuture<'_, Result<Bytes, ClientError>> {
+        let attempt = if LONG_CALLS.contains(&path) { self.options.deadline } else { self.options.attempt };
+        let options = ClientOptions { attempt, ..self.options };
+        let send = move |channel, timeout| {
+            let mut request = self.metadata.attach(Request::new(message.clone()));
+            // The node then abandons work that the client no longer awaits.
+            request.set_timeout(timeout);
+            rpc::call(channel, path, request, MESSAGE_BYTES_MAX)
+        };
+        Box::pin(async move {
+            let response = if COMMAND_CALLS.contains(&path) {
+                retry_commands(&self.nodes, &options, send).await?
+            } else {
+                retry(&self.nodes, &options, send).await?
+            };
+            Ok(self.metadata.receive(response))
+        })
     }
 
     /// Sends future requests to this endpoint first. Choosing the leader saves forwarding commands between nodes.

@@ -1,5 +1,7 @@
 //! Streams the ledger's records from any sequence number, and resumes after node failures.
 
+use futures::FutureExt as _;
+use futures::future::BoxFuture;
 use tonic::{Request, Streaming};
 
 use crate::api;
@@ -57,7 +59,7 @@ impl Watch {
         }
     }
 
-    async fn open(&self) -> Result<(String, Streaming<api::WatchResponse>), ClientError> {
+    fn open(&self) -> BoxFuture<'_, Result<(String, Streaming<api::WatchResponse>), ClientError>> {
         retry_at(&self.client.nodes, &self.client.options, None, |channel, _| {
             let mut node = EventServiceClient::new(channel).max_decoding_message_size(MESSAGE_BYTES_MAX);
             // The request has no timeout, because the stream is open-ended.
@@ -67,7 +69,7 @@ impl Watch {
                 node.watch(metadata.attach(Request::new(request))).await.map(|response| metadata.receive(response))
             }
         })
-        .await
+        .boxed()
     }
 }
 

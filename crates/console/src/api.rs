@@ -1,24 +1,21 @@
 //! API calls on behalf of the console's user. They use the same methods and access control as any other client.
 
-use std::any::{Any, type_name};
 use std::collections::{HashMap, HashSet};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
+use bytes::Bytes;
 use counterfoil_http::Api;
+use counterfoil_proto::PassThroughCodec;
+use counterfoil_proto::rpc::Payload as _;
+pub use counterfoil_proto::rpc::UnaryRequest;
 use counterfoil_proto::v1 as pb;
-use pb::access_service_client::AccessServiceClient;
-use pb::accounting_service_client::AccountingServiceClient;
-use pb::backup_service_client::BackupServiceClient;
-use pb::cluster_service_client::ClusterServiceClient;
-use pb::command_service_client::CommandServiceClient;
+use futures::future::BoxFuture;
 use pb::event_service_client::EventServiceClient;
-use pb::market_data_service_client::MarketDataServiceClient;
-use pb::production_service_client::ProductionServiceClient;
-use pb::query_service_client::QueryServiceClient;
-use pb::trading_service_client::TradingServiceClient;
 use tokio::time::{Instant, timeout};
+use tonic::client::Grpc;
 use tonic::codegen::http::Extensions;
+use tonic::codegen::http::uri::PathAndQuery;
 use tonic::metadata::{Ascii, MetadataMap, MetadataValue};
 use tonic::{Code, Request, Status, Streaming};
 
@@ -58,43 +55,11 @@ pub struct ApiClient {
     pub names: Arc<AssetCache>,
 }
 
-/// A cache key: the request's type name and its encoded bytes.
-type CacheKey = (&'static str, Vec<u8>);
+/// A cache key: the RPC's path and the encoded request.
+type CacheKey = (&'static str, Bytes);
 
 /// A cached response and the time it was stored. The response is `None` if the call failed or timed out.
-type CacheEntry = (Instant, Option<Arc<dyn Any + Send + Sync>>);
-
-/// A request of a unary API method.
-pub trait UnaryRequest: prost::Message + Sized {
-    /// The response type.
-    type Response: Clone + Send + Sync + 'static;
-
-    /// Sends the request.
-    fn send(api: Api, request: Request<Self>) -> impl Future<Output = Result<Self::Response, Status>> + Send;
-}
-
-macro_rules! impl_unary_request {
-    ($service:ident; $($(#[$doc:meta])* $name:ident($request:ident) -> $response:ident;)*) => {$(
-        impl UnaryRequest for pb::$request {
-            type Response = pb::$response;
-
-            async fn send(api: Api, request: Request<Self>) -> Result<Self::Response, Status> {
-                let mut service = $service::new(api).max_decoding_message_size(RESPONSE_BYTES_MAX);
-                service.$name(request).await.map(tonic::Response::into_inner)
-            }
-        }
-    )*};
-}
-
-counterfoil_proto::command_calls!(impl_unary_request CommandServiceClient);
-counterfoil_proto::query_calls!(impl_unary_request QueryServiceClient);
-counterfoil_proto::accounting_calls!(impl_unary_request AccountingServiceClient);
-counterfoil_proto::production_calls!(impl_unary_request ProductionServiceClient);
-counterfoil_proto::marketdata_calls!(impl_unary_request MarketDataServiceClient);
-counterfoil_proto::cluster_calls!(impl_unary_request ClusterServiceClient);
-counterfoil_proto::trading_calls!(impl_unary_request TradingServiceClient);
-counterfoil_proto::backup_calls!(impl_unary_request BackupServiceClient);
-counterfoil_proto::access_calls!(impl_unary_request AccessServiceClient);
+type CacheEntry = (Instant, Option<Bytes>);
 
 impl ApiClient {
     /// Creates a client that acts as the peer of the connection that `extensions` describes.
@@ -133,7 +98,16 @@ impl ApiClient {
     /// # Errors
     /// Returns the API's error if the call fails.
     pub async fn of<T: UnaryRequest>(&self, message: T) -> Result<T::Response, Status> {
-        T::send(self.api.clone(), self.request(message)).await
+        T::Response::from_bytes(self.send(T::PATH, message.to_bytes()).await?)
+    }
+
+    fn send(&self, path: &'static str, message: Bytes) -> BoxFuture<'_, Result<Bytes, Status>> {
+        Box::pin(async move {
+            let mut api = Grpc::new(self.api.clone()).max_decoding_message_size(RESPONSE_BYTES_MAX);
+            let Ok(()) = api.ready().await;
+            let response = api.unary(self.request(message), PathAndQuery::from_static(path), PassThroughCodec).await?;
+            Ok(response.into_inner())
+        })
     }
 
     /// Like [`ApiClient::of`], but returns `None` if the data is not found, not permitted or not provided by this node.
@@ -142,11 +116,15 @@ impl ApiClient {
     /// # Errors
     /// Returns the API's error if the call fails for any other reason.
     pub async fn call_optional<T: UnaryRequest>(&self, message: T) -> Result<Option<T::Response>, Status> {
-        let key = (type_name::<T>(), message.encode_to_vec());
+        self.send_optional(T::PATH, message.to_bytes()).await?.map(T::Response::from_bytes).transpose()
+    }
+
+    async fn send_optional(&self, path: &'static str, message: Bytes) -> Result<Option<Bytes>, Status> {
+        let key = (path, message.clone());
         if self.denied().contains(&key) {
             return Ok(None);
         }
-        match self.of(message).await {
+        match self.send(path, message).await {
             Ok(response) => Ok(Some(response)),
             Err(status) if means_no_data(status.code()) => {
                 if status.code() == Code::PermissionDenied {
@@ -162,15 +140,18 @@ impl ApiClient {
     /// Returns `None` on an error or after a short timeout: a page that reports a failure must not wait for the failed
     /// component.
     pub async fn call_cached<T: UnaryRequest>(&self, message: T) -> Option<T::Response> {
-        let key = (type_name::<T>(), message.encode_to_vec());
+        T::Response::from_bytes(self.send_cached(T::PATH, message.to_bytes()).await?).ok()
+    }
+
+    async fn send_cached(&self, path: &'static str, message: Bytes) -> Option<Bytes> {
+        let key = (path, message.clone());
         let entry = self.cache().get(&key).cloned();
         if let Some((_, response)) = entry.filter(|(at, _)| at.elapsed() < CACHE_TTL) {
-            return response?.downcast_ref::<T::Response>().cloned();
+            return response;
         }
         let response =
-            timeout(CACHED_CALL_TIMEOUT, self.call_optional(message)).await.ok().and_then(Result::ok).flatten();
-        let erased = response.clone().map(|response| Arc::new(response) as Arc<dyn Any + Send + Sync>);
-        self.cache().insert(key, (Instant::now(), erased));
+            timeout(CACHED_CALL_TIMEOUT, self.send_optional(path, message)).await.ok().and_then(Result::ok).flatten();
+        self.cache().insert(key, (Instant::now(), response.clone()));
         response
     }
 

@@ -10,6 +10,7 @@ use bytes::BytesMut;
 use counterfoil_client::Client;
 use counterfoil_net::Listener;
 use counterfoil_net::tls::{Credentials, TlsFiles, TlsListener};
+use futures::future::BoxFuture;
 use prometheus_client::metrics::counter::Counter;
 use prometheus_client::registry::Registry;
 use tokio::io::AsyncWriteExt as _;
@@ -115,7 +116,16 @@ impl Gateway {
     }
 
     /// Serves sessions until `shutdown` completes, and then logs them out.
-    pub async fn run(self, shutdown: impl Future<Output = ()>) {
+    pub async fn run(self, shutdown: impl Future<Output = ()> + Send) {
+        self.run_boxed(Box::pin(shutdown)).await;
+    }
+
+    /// Boxed so that the gateway is compiled with this crate's optimisation level, not the caller's.
+    fn run_boxed(self, shutdown: BoxFuture<'_, ()>) -> BoxFuture<'_, ()> {
+        Box::pin(self.accept_until(shutdown))
+    }
+
+    async fn accept_until(self, shutdown: BoxFuture<'_, ()>) {
         let (tasks, mut shutdown, mut reloads) = (TaskTracker::new(), pin!(shutdown), interval(RELOAD_INTERVAL));
         let mut handshakes = VecDeque::<oneshot::Sender<()>>::new();
         loop {

@@ -14,7 +14,7 @@ use tonic::metadata::MetadataMap;
 use tonic::{Request, Status};
 
 use crate::Api;
-use crate::method::PassThroughCodec;
+use counterfoil_proto::PassThroughCodec;
 
 const GET_ACCOUNT_NAMES: &str = "/counterfoil.v1.AccountingService/GetAccountNames";
 /// The maximum number of names in one call of `GetAccountNames`.

@@ -10,10 +10,11 @@ use tonic::{Request, Response, Streaming};
 use crate::accounts::AccountResolver;
 use crate::decode::Symbols;
 use crate::error::HttpError;
-use crate::method::{Method, PassThroughCodec};
+use crate::method::Method;
 use crate::request::RequestReader;
 use crate::response;
 use crate::text::Reservation;
+use counterfoil_proto::PassThroughCodec;
 
 /// Calls the services with the credentials of one connection.
 #[derive(Clone)]

@@ -21,12 +21,13 @@ use tower::ServiceExt as _;
 use crate::accounts::AccountResolver;
 use crate::cors::{self, Cors, CrossOrigin};
 use crate::error::HttpError;
-use crate::method::{self, Method, PassThroughCodec, ROOT};
+use crate::method::{self, Method, ROOT};
 use crate::request::{self, RequestReader};
 use crate::response::{self, Body};
 use crate::text::Budget;
 use crate::ticket::{self, IssueTicket};
 use crate::{Api, ApiClient, Config, Names, Pages, Upgrade, openapi};
+use counterfoil_proto::PassThroughCodec;
 
 /// The time allowed for reading a response of any size, except an API stream. A slower client loses its connection.
 pub const RESPONSE_READ_TIMEOUT: Duration = Duration::from_secs(300);

@@ -1,12 +1,9 @@
-//! Maps HTTP paths to RPCs, and provides the pass-through codec for in-process calls.
+//! Maps HTTP paths to RPCs.
 
 use std::collections::HashMap;
 use std::sync::LazyLock;
 
-use bytes::{Buf as _, BufMut as _, Bytes};
 use prost_reflect::{Kind, MessageDescriptor, MethodDescriptor};
-use tonic::Status;
-use tonic::codec::{Codec, DecodeBuf, Decoder, EncodeBuf, Encoder};
 use tonic::codegen::http::uri::PathAndQuery;
 
 use crate::json::{PACKAGE, pool};
@@ -71,44 +68,6 @@ pub fn find(path: &str) -> Option<&'static Method> {
     static METHODS: LazyLock<HashMap<String, Method>> =
         LazyLock::new(|| methods().map(|method| (method.path(), method)).collect());
     METHODS.get(path)
-}
-
-/// A codec that passes already encoded messages through unchanged.
-#[derive(Debug, Default, Clone, Copy)]
-pub struct PassThroughCodec;
-
-impl Codec for PassThroughCodec {
-    type Encode = Bytes;
-    type Decode = Bytes;
-    type Encoder = Self;
-    type Decoder = Self;
-
-    fn encoder(&mut self) -> Self {
-        Self
-    }
-
-    fn decoder(&mut self) -> Self {
-        Self
-    }
-}
-
-impl Encoder for PassThroughCodec {
-    type Item = Bytes;
-    type Error = Status;
-
-    fn encode(&mut self, message: Bytes, buffer: &mut EncodeBuf<'_>) -> Result<(), Status> {
-        buffer.put(message);
-        Ok(())
-    }
-}
-
-impl Decoder for PassThroughCodec {
-    type Item = Bytes;
-    type Error = Status;
-
-    fn decode(&mut self, buffer: &mut DecodeBuf<'_>) -> Result<Option<Bytes>, Status> {
-        Ok(Some(buffer.copy_to_bytes(buffer.remaining())))
-    }
 }
 
 #[cfg(test)]

@@ -7,10 +7,12 @@
 //!
 //! Depends on no other Counterfoil crate.
 
+mod erased;
 mod runtime;
 
 use std::cell::RefCell;
 use std::io;
+use std::pin::Pin;
 use std::rc::Rc;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::sync::mpsc::{Receiver, RecvError, TryRecvError};
@@ -21,6 +23,7 @@ use std::time::{Duration, SystemTime};
 use nix::sys::resource::{Resource, UsageWho, getrlimit, getrusage, setrlimit};
 use nix::sys::time::{TimeVal, TimeValLike as _};
 
+pub use erased::Erased;
 pub use runtime::DedicatedRuntime;
 /// An instant of the monotonic clock. This is tokio's type, so that it can be simulated.
 pub use tokio::time::Instant;
@@ -53,9 +56,13 @@ pub fn simulate(machine: Box<dyn Machine>) -> bool {
 /// # Errors
 /// Returns an error if the thread cannot be created.
 pub fn spawn(name: &'static str, body: impl FnOnce() + Send + 'static) -> io::Result<()> {
+    spawn_boxed(name, Box::new(body))
+}
+
+fn spawn_boxed(name: &'static str, body: Body) -> io::Result<()> {
     match SIMULATED.get() {
         None => std::thread::Builder::new().name(name.to_owned()).spawn(body).map(drop),
-        Some(machine) => machine.spawn(name, Box::new(body)),
+        Some(machine) => machine.spawn(name, body),
     }
 }
 
@@ -70,12 +77,20 @@ pub fn environment() -> impl Iterator<Item = (String, String)> {
 /// # Errors
 /// Returns an error if the work panicked or the runtime is shutting down.
 pub async fn blocking<T: Send + 'static>(work: impl FnOnce() -> T + Send + 'static) -> io::Result<T> {
-    let Some(machine) = SIMULATED.get() else {
-        return tokio::task::spawn_blocking(work).await.map_err(io::Error::other);
-    };
-    let (sender, receiver) = tokio::sync::oneshot::channel();
-    machine.spawn("blocking", Box::new(move || drop(sender.send(work()))))?;
-    receiver.await.map_err(io::Error::other)
+    blocking_erased(Box::new(move || Erased::new(work()))).await.map(Erased::restore)
+}
+
+fn blocking_erased(
+    work: Box<dyn FnOnce() -> Erased + Send>,
+) -> Pin<Box<dyn Future<Output = io::Result<Erased>> + Send>> {
+    Box::pin(async move {
+        let Some(machine) = SIMULATED.get() else {
+            return tokio::task::spawn_blocking(work).await.map_err(io::Error::other);
+        };
+        let (sender, receiver) = tokio::sync::oneshot::channel();
+        machine.spawn("blocking", Box::new(move || drop(sender.send(work()))))?;
+        receiver.await.map_err(io::Error::other)
+    })
 }
 
 /// Raises this process's limit on open file descriptors to the hard limit, and returns the resulting limit.

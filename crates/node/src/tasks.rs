@@ -3,6 +3,7 @@
 use std::sync::Mutex;
 use std::time::Duration;
 
+use futures::future::BoxFuture;
 use tokio::sync::{mpsc, oneshot};
 use tokio::task::{AbortHandle, JoinHandle};
 use tokio_util::sync::CancellationToken;
@@ -15,6 +16,9 @@ const EXIT_REPORTS_MAX: usize = 16;
 
 /// How long each thread may take to flush its data at shutdown.
 const WRITE_OUT_MAX: Duration = Duration::from_secs(30);
+
+/// Tasks are boxed, because tokio's task machinery is compiled four times for each type of future.
+type TaskBody = BoxFuture<'static, Result<(), NodeError>>;
 
 /// A task, and the watcher that reports its exit.
 #[derive(Debug)]
@@ -70,9 +74,13 @@ impl Tasks {
         name: &'static str,
         body: impl Future<Output = Result<(), E>> + Send + 'static,
     ) {
+        self.supervise(name, Box::pin(async move { body.await.map_err(Into::into) }));
+    }
+
+    fn supervise(&self, name: &'static str, body: TaskBody) {
         let (ended, stopping) = (self.ended.clone(), self.stopping.clone());
         // Run the body in its own task, so that a panic can be observed here.
-        let body = tokio::spawn(async move { body.await.map_err(Into::into) });
+        let body = tokio::spawn(body);
         let abort = body.abort_handle();
         let watch = tokio::spawn(async move {
             let error = match body.await {
@@ -95,17 +103,21 @@ impl Tasks {
     }
 
     /// Runs a task that is expected to finish. Only its failure stops the node.
-    pub fn startup_task<E: Into<NodeError> + Send>(
+    pub fn startup_task<E: Into<NodeError>>(
         &self,
         name: &'static str,
         body: impl Future<Output = Result<(), E>> + Send + 'static,
     ) {
+        self.supervise_startup(name, Box::pin(async move { body.await.map_err(Into::into) }));
+    }
+
+    fn supervise_startup(&self, name: &'static str, body: TaskBody) {
         let (ended, stopping) = (self.ended.clone(), self.stopping.clone());
         let watch = tokio::spawn(async move {
             if let Err(error) = body.await
                 && !stopping.is_cancelled()
             {
-                let _ = ended.send(error.into()).await;
+                let _ = ended.send(error).await;
             }
         });
         let task = Task { name, abort: watch.abort_handle(), watch };

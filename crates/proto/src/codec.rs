@@ -3,21 +3,17 @@
 use std::marker::PhantomData;
 
 use bytes::{Buf as _, BufMut as _, Bytes};
-use prost::Message;
 use tonic::Status;
 use tonic::codec::{DecodeBuf, EncodeBuf};
 use tonic_prost::ProstEncoder;
 
-use crate::weight::{ESTIMATED_BYTES_MIN, Shaped, is_allowed, memory};
+use crate::rpc::Payload;
 
 /// A codec that sends `E` and receives `D`. It differs from prost's codec only in the buffers that it uses.
 pub type Codec<E, D> = GenericCodec<E, D, Encoder<E>, Decoder<D>>;
 
-/// A codec for client-facing services. It [estimates](crate::weight) a request's memory use before decoding it.
-pub type RequestCodec<E, D> = GenericCodec<E, D, Encoder<E>, RequestDecoder<D>>;
-
-/// Like [`RequestCodec`], but for [pre-encoded](crate::Encoded) responses, whose bytes are copied only once.
-pub type EncodedCodec<E, D> = GenericCodec<E, D, ProstEncoder<E>, RequestDecoder<D>>;
+/// Like [`Codec`], but for [pre-encoded](crate::Encoded) responses, whose bytes are copied only once.
+pub type EncodedCodec<E, D> = GenericCodec<E, D, ProstEncoder<E>, Decoder<D>>;
 
 /// A codec with the encoder `W` and the decoder `R`.
 #[derive(Debug)]
@@ -61,12 +57,12 @@ impl<E> Default for Encoder<E> {
     }
 }
 
-impl<E: Message> tonic::codec::Encoder for Encoder<E> {
+impl<E: Payload> tonic::codec::Encoder for Encoder<E> {
     type Item = E;
     type Error = Status;
 
     fn encode(&mut self, message: E, buffer: &mut EncodeBuf<'_>) -> Result<(), Status> {
-        buffer.put_slice(&message.encode_to_vec());
+        buffer.put_slice(&message.to_bytes());
         Ok(())
     }
 }
@@ -82,43 +78,49 @@ impl<D> Default for Decoder<D> {
     }
 }
 
-impl<D: Message + Default> tonic::codec::Decoder for Decoder<D> {
+impl<D: Payload> tonic::codec::Decoder for Decoder<D> {
     type Item = D;
     type Error = Status;
 
     fn decode(&mut self, buffer: &mut DecodeBuf<'_>) -> Result<Option<D>, Status> {
-        decode(buffer.copy_to_bytes(buffer.remaining()))
+        D::from_bytes(buffer.copy_to_bytes(buffer.remaining())).map(Some)
     }
 }
 
-fn decode<D: Message + Default>(bytes: Bytes) -> Result<Option<D>, Status> {
-    D::decode(bytes).map(Some).map_err(|error| Status::internal(error.to_string()))
-}
+/// A codec that passes already encoded messages through unchanged.
+#[derive(Debug, Default, Clone, Copy)]
+pub struct PassThroughCodec;
 
-/// Like [`Decoder`], but rejects requests whose decoded size would far exceed their encoded size.
-#[derive(Debug)]
-pub struct RequestDecoder<D>(PhantomData<fn() -> D>);
+impl tonic::codec::Codec for PassThroughCodec {
+    type Encode = Bytes;
+    type Decode = Bytes;
+    type Encoder = Self;
+    type Decoder = Self;
 
-impl<D> Default for RequestDecoder<D> {
-    fn default() -> Self {
-        Self(PhantomData)
+    fn encoder(&mut self) -> Self {
+        Self
+    }
+
+    fn decoder(&mut self) -> Self {
+        Self
     }
 }
 
-impl<D: Message + Shaped + Default> tonic::codec::Decoder for RequestDecoder<D> {
-    type Item = D;
+impl tonic::codec::Encoder for PassThroughCodec {
+    type Item = Bytes;
     type Error = Status;
 
-    fn decode(&mut self, buffer: &mut DecodeBuf<'_>) -> Result<Option<D>, Status> {
-        let bytes = buffer.copy_to_bytes(buffer.remaining());
-        if bytes.len() >= ESTIMATED_BYTES_MIN {
-            let memory = memory(D::SHAPE, &bytes);
-            if !is_allowed(memory, bytes.len()) {
-                // Use the same prefix as the transport's error for oversized messages.
-                let message = "decoded message length too large: its lists of mostly empty messages would occupy";
-                return Err(Status::out_of_range(format!("{message} {memory} bytes of memory")));
-            }
-        }
-        decode(bytes)
+    fn encode(&mut self, message: Bytes, buffer: &mut EncodeBuf<'_>) -> Result<(), Status> {
+        buffer.put(message);
+        Ok(())
+    }
+}
+
+impl tonic::codec::Decoder for PassThroughCodec {
+    type Item = Bytes;
+    type Error = Status;
+
+    fn decode(&mut self, buffer: &mut DecodeBuf<'_>) -> Result<Option<Bytes>, Status> {
+        Ok(Some(buffer.copy_to_bytes(buffer.remaining())))
     }
 }

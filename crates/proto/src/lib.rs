@@ -10,10 +10,11 @@ pub mod convert;
 mod encoded;
 pub mod gateway;
 mod permissions;
+pub mod rpc;
 pub mod text;
 mod weight;
 
-pub use codec::{Codec, EncodedCodec, RequestCodec};
+pub use codec::{Codec, EncodedCodec, PassThroughCodec};
 pub use encoded::Encoded;
 
 /// The client API.

@@ -88,6 +88,7 @@ use self::symbols::SymbolResolver;
 use self::trace::Tracer;
 use self::watch::Events;
 use counterfoil_net::Listener;
+use counterfoil_proto::rpc::{SizeLimits, add_routes};
 use counterfoil_proto::v1 as pb;
 use counterfoil_replication::archive::Archiver;
 use counterfoil_replication::backup::BackupManager;
@@ -226,14 +227,8 @@ impl Service {
         let _ = health::report_stopped(&reporter).now_or_never();
         let mut routes = Routes::new(health_service);
         routes = add_reflection(routes)?;
-        let (request_max, response_max) = (config.request_bytes_max, config.response_bytes_max);
-        macro_rules! add {
-            ($server:ty, $service:expr) => {
-                let service = <$server>::new($service);
-                let service = service.max_decoding_message_size(request_max).max_encoding_message_size(response_max);
-                routes = routes.add_service(service);
-            };
-        }
+        let limits =
+            SizeLimits { request_bytes_max: config.request_bytes_max, response_bytes_max: config.response_bytes_max };
         let audit = AuditTask {
             audit: Audit::default(),
             commands: commands.clone(),
@@ -248,22 +243,31 @@ impl Service {
         let carry_over = CarryOverTask::new(&replica, reads.clone(), queries.clone(), commands.clone());
         let market = MarketData::new(reads.clone(), streamed.clone(), freshness.clone(), config.clone());
         let events = Events::new(reads.clone(), streamed, config.clone());
-        add!(pb::command_service_server::CommandServiceServer<_>, commands);
-        add!(pb::query_service_server::QueryServiceServer<_>, queries.clone());
-        add!(pb::accounting_service_server::AccountingServiceServer<_>, queries.clone());
-        add!(pb::trading_service_server::TradingServiceServer<_>, queries.clone());
-        add!(pb::production_service_server::ProductionServiceServer<_>, queries);
-        add!(pb::market_data_service_server::MarketDataServiceServer<_>, market);
-        add!(pb::event_service_server::EventServiceServer<_>, events);
         let cluster_service = Cluster::new(
             (cluster, ledger.clone()),
             replica.clone(),
             reads.clone(),
             (load.clone(), archive.clone(), log_filter),
         );
-        add!(pb::cluster_service_server::ClusterServiceServer<_>, cluster_service.clone());
-        add!(pb::access_service_server::AccessServiceServer<_>, access);
-        add!(pb::backup_service_server::BackupServiceServer<_>, Backups::new(backup_manager));
+        // Commands use tonic's own server, because a session streams its requests.
+        routes = routes.add_service(
+            pb::command_service_server::CommandServiceServer::new(commands)
+                .max_decoding_message_size(limits.request_bytes_max)
+                .max_encoding_message_size(limits.response_bytes_max),
+        );
+        for methods in [
+            pb::query_methods(queries.clone()),
+            pb::accounting_methods(queries.clone()),
+            pb::trading_methods(queries.clone()),
+            pb::production_methods(queries),
+            pb::market_data_methods(market),
+            pb::event_methods(events),
+            pb::cluster_methods(cluster_service.clone()),
+            pb::access_methods(access),
+            pb::backup_methods(Backups::new(backup_manager)),
+        ] {
+            routes = add_routes(routes, methods, limits);
+        }
         let (stopping, watchdog) = (CancellationToken::new(), SlowReaderWatchdog::default());
         let (this, auth_parts) = ((cluster, ledger.clone()), (replica.principals(), freshness, audit.audit.clone()));
         let access =

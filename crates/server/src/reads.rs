@@ -2,12 +2,13 @@
 
 use std::time::Duration;
 
+use futures::future::BoxFuture;
 use tokio::sync::watch;
 
 use crate::errors::ApiError;
 use counterfoil_core::Ledger;
 use counterfoil_core::types::{Sequence, Timestamp};
-use counterfoil_machine::Instant;
+use counterfoil_machine::{Erased, Instant};
 use counterfoil_proto::convert::request::Consistency;
 use counterfoil_proto::v1 as pb;
 use counterfoil_replication::{AppliedPosition, Leadership, ReadError, Replica};
@@ -85,12 +86,25 @@ impl Reads {
         consistency: Consistency,
         inspect: impl FnOnce(&Ledger) -> T + Send + 'static,
     ) -> Result<StateRead<T>, ApiError> {
-        self.wait_for_consistency(consistency).await?;
-        // The sequence comes from the ledger. The log position is the last published one, at or before that sequence.
-        let before = *self.published.borrow();
-        let (value, sequence) = self.replica.state().read(move |ledger| (inspect(ledger), ledger.sequence())).await?;
-        let position = pb::Position { term: before.term.0, index: before.index.0, sequence: sequence.0 };
-        Ok(StateRead { value, sequence, position })
+        let inspect = Box::new(move |ledger: &Ledger| Erased::new(inspect(ledger)));
+        let StateRead { value, sequence, position } = self.inspect_erased(consistency, inspect).await?;
+        Ok(StateRead { value: value.restore(), sequence, position })
+    }
+
+    fn inspect_erased(
+        &self,
+        consistency: Consistency,
+        inspect: Box<dyn FnOnce(&Ledger) -> Erased + Send>,
+    ) -> BoxFuture<'_, Result<StateRead<Erased>, ApiError>> {
+        Box::pin(async move {
+            self.wait_for_consistency(consistency).await?;
+            // The sequence comes from the ledger. The log position is the last published one, at or before that sequence.
+            let before = *self.published.borrow();
+            let (value, sequence) =
+                self.replica.state().read(move |ledger| (inspect(ledger), ledger.sequence())).await?;
+            let position = pb::Position { term: before.term.0, index: before.index.0, sequence: sequence.0 };
+            Ok(StateRead { value, sequence, position })
+        })
     }
 
     /// Waits until this node has applied the event.

@@ -29,7 +29,7 @@ impl JsonPages {
         let (output, is_first) = (self.output, self.pages == 0);
         let needs_comma = self.entries > 0 && page.count() > 0;
         (self.pages, self.entries) = (self.pages + 1, self.entries + page.count());
-        self.printing = Some(spawn_blocking(move || {
+        self.spawn(Box::new(move || {
             if is_first && is_last {
                 return print(&format!("{:#}", output.to_json(&page)));
             }
@@ -45,6 +45,10 @@ impl JsonPages {
             }
             if is_last { print_end(&output.to_json(&page), &name) } else { Ok(()) }
         }));
+    }
+
+    fn spawn(&mut self, print_page: Box<dyn FnOnce() -> Result<(), CliError> + Send>) {
+        self.printing = Some(spawn_blocking(print_page));
     }
 
     /// Waits until the last page that was started has been written.

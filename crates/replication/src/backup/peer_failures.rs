@@ -4,7 +4,6 @@ use futures::future::join_all;
 
 use super::failures::{Failure, from_wire};
 use crate::replica::Replica;
-use crate::transport::peers::Client;
 use crate::types::NodeId;
 use counterfoil_proto::raft::v1 as pb;
 
@@ -17,8 +16,7 @@ impl Replica {
         let requests = others.map(|(&id, member)| async move {
             let peers = &self.shared.peers;
             let request = pb::GetStateRequest { header: Some(peers.route(id).header()) };
-            let request_peer = |mut client: Client| async move { client.get_state(request).await };
-            let reply = peers.request_peer(id, &member.node, peers.config().call_timeout, request_peer).await;
+            let reply = peers.call(id, &member.node, peers.config().call_timeout, &request).await;
             let failures = reply.map(|reply| reply.backup_failures).unwrap_or_default();
             failures.into_iter().map(move |failure| (id, from_wire(failure)))
         });

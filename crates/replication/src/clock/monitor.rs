@@ -14,7 +14,6 @@ use tonic::Code;
 use super::{ClockState, ClockStatus, SAMPLE_INTERVAL};
 use crate::health::status;
 use crate::replica::Replica;
-use crate::transport::peers::Client;
 use crate::types::{Node, NodeId};
 use counterfoil_proto::raft::v1 as pb;
 
@@ -128,9 +127,8 @@ impl Replica {
     async fn sample_clock(&self, id: NodeId, node: &Node) {
         let peers = &self.shared.peers;
         let request = pb::GetClockRequest { header: Some(peers.route(id).header()) };
-        let request_peer = |mut client: Client| async move { client.get_clock(request).await };
         let sent = Instant::now();
-        match peers.request_peer(id, node, peers.config().call_timeout, request_peer).await {
+        match peers.call(id, node, peers.config().call_timeout, &request).await {
             Ok(response) => peers.clock().record(id, sent, Some(response.clock_ns)),
             // The peer is reachable, but runs a release that reports no clock.
             Err(status) if status.code() == Code::Unimplemented => peers.clock().record(id, sent, None),

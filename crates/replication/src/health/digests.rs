@@ -11,7 +11,6 @@ use crate::fault::Fault;
 use crate::health::failure_detector::SignalKind;
 use crate::health::status;
 use crate::replica::Replica;
-use crate::transport::peers::Client;
 use crate::types::{Node, NodeId};
 use counterfoil_core::StateDigest;
 use counterfoil_core::injected_bugs::{self, Bug};
@@ -89,9 +88,8 @@ impl Replica {
     async fn digests_of(&self, id: NodeId, node: &Node) -> Option<Digests> {
         let peers = &self.shared.peers;
         let request = pb::GetDigestsRequest { header: Some(peers.route(id).header()) };
-        let request_peer = |mut client: Client| async move { client.get_digests(request).await };
         let started = Instant::now();
-        let response = peers.request_peer(id, node, peers.config().call_timeout, request_peer).await.ok()?;
+        let response = peers.call(id, node, peers.config().call_timeout, &request).await.ok()?;
         if let Some(round_trip) = peers.cluster_metrics().record_round_trip(id, started.elapsed()) {
             check_distance(peers.config(), id, round_trip);
         }

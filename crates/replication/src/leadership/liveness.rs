@@ -135,8 +135,8 @@ impl Replica {
     async fn hold_liveness_stream(&self, id: NodeId, node: &Node) -> bool {
         let peers = &self.shared.peers;
         let request = pb::AttendRequest { header: Some(peers.route(id).header()) };
-        let request_peer = |mut client: Client| async move { client.attend(request).await };
-        match peers.request_peer(id, node, peers.config().call_timeout, request_peer).await {
+        let open = |mut client: Client| async move { client.attend(request).await };
+        match peers.open_stream(id, node, peers.config().call_timeout, open).await {
             Ok(mut open) => {
                 // The leader never sends a message, so any result means that the stream ended.
                 let _ = open.message().await;
@@ -150,8 +150,7 @@ impl Replica {
     async fn probe(&self, id: NodeId, node: &Node) -> ProbeResult {
         let peers = &self.shared.peers;
         let request = pb::GetStateRequest { header: Some(peers.route(id).header()) };
-        let request_peer = |mut client: Client| async move { client.get_state(request).await };
-        classify_probe(&peers.request_peer(id, node, peers.config().heartbeat, request_peer).await)
+        classify_probe(&peers.call(id, node, peers.config().heartbeat, &request).await)
     }
 
     /// Waits until the leader has been silent for the minimum election timeout, is suspected by the failure detector,

@@ -1,7 +1,7 @@
 //! ReadIndex (Raft thesis section 6.4): the log index that a linearizable read must wait for.
 //!
-//! A quorum always confirms the index. Leases are never used, because a node that restarts quickly may not honour a
-//! lease that it granted before.
+//! A quorum always confirms the index. Leases are never used, because followers drop a suspected leader's lease
+//! early, and a lease depends on clocks.
 //!
 //! Callers that arrive while a round is in flight share the next round. Sharing is correct because that round starts
 //! after all of them arrived.
@@ -18,7 +18,7 @@ use crate::config::BARRIER_CALLERS_MAX;
 use crate::errors::ReadError;
 use crate::health::status::leader;
 use crate::raft::state_machine::Raft;
-use crate::transport::peers::{Client, Peers};
+use crate::transport::peers::Peers;
 use counterfoil_core::types::LogIndex;
 use counterfoil_proto::raft::v1 as pb;
 
@@ -129,11 +129,10 @@ async fn confirm_anywhere(raft: Raft, here: Arc<Rounds>, peers: Peers) -> ReadIn
         Some((id, _)) if id == peers.me() => here.join().await,
         Some((id, node)) => {
             let request = pb::GetReadIndexRequest { header: Some(peers.route(id).header()) };
-            let request_peer = |mut client: Client| async move { client.get_read_index(request).await };
             // Allow at least one leader lease (`election_max`), because the leader may wait that long for its quorum to
             // respond.
             let limit = peers.config().call_timeout.max(peers.config().election_max);
-            let reply = timeout(limit, peers.request_peer(id, &node, limit, request_peer)).await;
+            let reply = timeout(limit, peers.call(id, &node, limit, &request)).await;
             match reply {
                 Ok(Ok(response)) => Ok(LogIndex(response.index)),
                 Ok(Err(status)) if status.code() == tonic::Code::ResourceExhausted => Err(ReadError::Overloaded),

@@ -16,7 +16,6 @@ use tonic::Status;
 use crate::errors::MembershipError;
 use crate::fault::Fault;
 use crate::replica::Replica;
-use crate::transport::peers::Client;
 use crate::transport::wire;
 use crate::types::{Node, NodeId};
 use counterfoil_core::rules::LEVEL_FIRST;
@@ -89,16 +88,14 @@ impl Replica {
     pub(crate) async fn contact(&self, id: NodeId, node: &Node) -> Result<Contact, Status> {
         let peers = &self.shared.peers;
         let request = pb::GetStateRequest { header: Some(peers.route(id).header()) };
-        let request_peer = |mut client: Client| async move { client.get_state(request).await };
-        let reply =
-            peers.request_peer(id, node, peers.config().call_timeout, request_peer).await.and_then(|response| {
-                Ok(Contact {
-                    initialized: response.initialized,
-                    disk: wire::parse_disk(&response.disk)?,
-                    // A node that runs Counterfoil's first release does not report its feature level.
-                    level: response.feature_level.max(LEVEL_FIRST),
-                })
-            });
+        let reply = peers.call(id, node, peers.config().call_timeout, &request).await.and_then(|response| {
+            Ok(Contact {
+                initialized: response.initialized,
+                disk: wire::parse_disk(&response.disk)?,
+                // A node that runs Counterfoil's first release does not report its feature level.
+                level: response.feature_level.max(LEVEL_FIRST),
+            })
+        });
         reply.inspect_err(|status| tracing::debug!(id, %node, %status, "node did not respond"))
     }
 }

@@ -65,7 +65,7 @@ impl Replica {
         let calls = others.map(|(id, node)| {
             let request = pb::AttendRequest { header: Some(shared.peers.route(*id).header()) };
             let call = |mut client: Client| async move { client.attend(request).await };
-            shared.peers.request_peer(*id, node, shared.peers.config().call_timeout, call).map(drop)
+            shared.peers.open_stream(*id, node, shared.peers.config().call_timeout, call).map(drop)
         });
         join_all(calls).await;
         shared.peers.faults().get().map_or(Ok(()), Err)?;

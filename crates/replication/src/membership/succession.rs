@@ -16,7 +16,7 @@ use crate::errors::MembershipError;
 use crate::fault::Fault;
 use crate::health::status;
 use crate::replica::Replica;
-use crate::transport::peers::{Client, Peers};
+use crate::transport::peers::Peers;
 use crate::transport::service::Service;
 use crate::transport::wire;
 use crate::types::{Node, NodeId};
@@ -62,8 +62,7 @@ impl Peers {
     /// Queries whichever node runs at the address of member `id`.
     async fn discover(&self, id: NodeId, node: &Node) -> Option<pb::DiscoverResponse> {
         let request = pb::DiscoverRequest { header: Some(self.route(id).header()) };
-        let request_peer = |mut client: Client| async move { client.discover(request).await };
-        let reply = self.request_peer(id, node, self.config().call_timeout, request_peer).await;
+        let reply = self.call(id, node, self.config().call_timeout, &request).await;
         reply.inspect_err(|status| tracing::debug!(%node, %status, "discovery request failed")).ok()
     }
 }

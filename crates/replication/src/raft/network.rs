@@ -16,18 +16,19 @@ use openraft::raft::{
     AppendEntriesRequest, AppendResult, SnapshotResponse, TransferLeaderRequest, TransferLeaderResponse, VoteRequest,
     VoteResponse,
 };
-use tonic::{Response, Status};
+use tonic::Status;
 
 use crate::health::failure_detector::SignalKind;
 use crate::raft::state_machine::{RaftSnapshot, SnapshotData};
 use crate::snapshot::send;
 use crate::transport::append;
-use crate::transport::peers::{Client, ConnectionKind, Peers, unreachable};
+use crate::transport::peers::{ConnectionKind, Peers, unreachable};
 use crate::transport::wire::{self, Route};
 use crate::types::{Node, NodeId, TypeConfig, Vote};
 use counterfoil_core::injected_bugs::{self, Bug};
 use counterfoil_machine::Instant;
 use counterfoil_proto::raft::v1 as pb;
+use counterfoil_proto::rpc::UnaryRequest;
 
 /// openraft's client for one peer. openraft replaces it when the peer's address changes.
 #[derive(Debug, Clone)]
@@ -45,17 +46,14 @@ impl Peer {
     }
 
     /// Makes a unary call with a timeout. openraft itself never cancels an overdue call.
-    async fn request_peer<T, F>(
+    async fn call<R: UnaryRequest>(
         &self,
         action: RPCTypes,
         option: &RPCOption,
-        call: impl FnOnce(Client) -> F,
-    ) -> Result<T, RPCError<TypeConfig>>
-    where
-        F: Future<Output = Result<Response<T>, Status>>,
-    {
+        request: &R,
+    ) -> Result<R::Response, RPCError<TypeConfig>> {
         let limit = option.soft_ttl();
-        let answer = self.peers.request_peer(self.target, &self.node, limit, call).await;
+        let answer = self.peers.call(self.target, &self.node, limit, request).await;
         answer.map_err(|status| self.error(action, limit, &status))
     }
 
@@ -141,9 +139,8 @@ impl Peer {
                 let append = wire::append(&self.route(), request, acknowledged, goal);
                 let append = pb::AppendRequest { without_majority, ..append };
                 let request = pb::HeartbeatRequest { append: Some(append) };
-                let request_peer = |mut client: Client| async move { client.heartbeat(request).await };
                 let sent = Instant::now();
-                let response = self.request_peer(RPCTypes::AppendEntries, &option, request_peer).await?;
+                let response = self.call(RPCTypes::AppendEntries, &option, &request).await?;
                 self.peers.clock().record(self.target, sent, response.clock_ns);
                 self.peers.cluster_metrics().record_contact(self.target, SignalKind::Heartbeat);
                 let answer = response.append.unwrap_or_default();
@@ -161,9 +158,8 @@ impl NetVote<TypeConfig> for Peer {
     ) -> Result<VoteResponse<TypeConfig>, RPCError<TypeConfig>> {
         let rpc = crate::injected_bugs::ballot(rpc);
         let request = pb::VoteRequest { header: Some(self.route().header()), ballot: Some(wire::ballot(&rpc)) };
-        let request_peer = |mut client: Client| async move { client.vote(request).await };
         let sent = Instant::now();
-        let response = self.request_peer(RPCTypes::Vote, &option, request_peer).await?;
+        let response = self.call(RPCTypes::Vote, &option, &request).await?;
         self.peers.clock().record(self.target, sent, response.clock_ns);
         self.read_ballot(response.answer)
     }
@@ -175,8 +171,7 @@ impl NetVote<TypeConfig> for Peer {
     ) -> Result<VoteResponse<TypeConfig>, RPCError<TypeConfig>> {
         let rpc = crate::injected_bugs::ballot(rpc);
         let request = pb::PreVoteRequest { header: Some(self.route().header()), ballot: Some(wire::ballot(&rpc)) };
-        let request_peer = |mut client: Client| async move { client.pre_vote(request).await };
-        let response = self.request_peer(RPCTypes::PreVote, &option, request_peer).await?;
+        let response = self.call(RPCTypes::PreVote, &option, &request).await?;
         self.read_ballot(response.answer)
     }
 }
@@ -188,8 +183,7 @@ impl NetTransferLeader<TypeConfig> for Peer {
         option: RPCOption,
     ) -> Result<TransferLeaderResponse<TypeConfig>, RPCError<TypeConfig>> {
         let request = wire::transfer(&self.route(), &rpc);
-        let request_peer = |mut client: Client| async move { client.transfer_leader(request).await };
-        let response = self.request_peer(RPCTypes::TransferLeader, &option, request_peer).await?;
+        let response = self.call(RPCTypes::TransferLeader, &option, &request).await?;
         wire::parse_transfer_response(response).map_err(|error| unreachable(&error))
     }
 }

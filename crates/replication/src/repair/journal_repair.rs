@@ -82,8 +82,8 @@ async fn repair_block(
 async fn fetch(peers: &Peers, id: NodeId, node: &Node, (first, last): (Sequence, Sequence)) -> Result<Vec<u8>, Status> {
     let limit = peers.config().call_timeout;
     let request = pb::GetJournalRequest { header: Some(peers.route(id).header()), first: first.0, last: last.0 };
-    let request_peer = |mut client: Client| async move { client.get_journal(request).await };
-    let mut parts = peers.request_peer(id, node, limit, request_peer).await?;
+    let open = |mut client: Client| async move { client.get_journal(request).await };
+    let mut parts = peers.open_stream(id, node, limit, open).await?;
     let mut records = Vec::new();
     loop {
         let late = |_| Status::deadline_exceeded("the journal transfer stalled");

@@ -26,6 +26,7 @@ use crate::transport::wire::Route;
 use crate::types::{Node, NodeId, TypeConfig};
 use counterfoil_net::Dial;
 use counterfoil_proto::raft::v1::raft_service_client::RaftServiceClient;
+use counterfoil_proto::rpc::{self, Payload as _, UnaryRequest};
 use counterfoil_store::identity::{ClusterId, DiskId};
 use counterfoil_store::log::Log;
 
@@ -67,7 +68,7 @@ struct PeersInner {
     log: OnceLock<Log>,
     /// The runtime that Raft runs on.
     runtime: OnceLock<Handle>,
-    clients: Mutex<BTreeMap<(NodeId, ConnectionKind), (String, Client)>>,
+    channels: Mutex<BTreeMap<(NodeId, ConnectionKind), (String, Channel)>>,
     /// Whether heartbeats are paused so that the other nodes can elect a leader. See `leadership::check_quorum`.
     paused: AtomicBool,
     /// Whether this node is nominally the leader but has lost its quorum.
@@ -97,7 +98,7 @@ impl Peers {
         faults: FaultCell,
     ) -> Result<Self, ConfigError> {
         config.validate()?;
-        let (roster, log, clients) = (Roster::default(), OnceLock::new(), Mutex::default());
+        let (roster, log, channels) = (Roster::default(), OnceLock::new(), Mutex::default());
         let cluster_metrics = ClusterMetrics::new(config.election_max, config.digest_interval * 3);
         let clock = Clock::new(me, &config);
         let shared = PeersInner {
@@ -112,7 +113,7 @@ impl Peers {
             clock,
             log,
             runtime: OnceLock::new(),
-            clients,
+            channels,
             paused: AtomicBool::new(false),
             quorum_lost: AtomicBool::new(false),
             commit_flush: Arc::default(),
@@ -224,18 +225,25 @@ impl Peers {
         }
     }
 
-    /// Returns the client for a peer, recreating it if the peer's address has changed.
+    /// Returns a client for a peer.
     pub(crate) fn client(
         &self,
         target: NodeId,
         node: &Node,
         connection_kind: ConnectionKind,
     ) -> Result<Client, Status> {
-        let mut clients = self.shared.clients.lock().unwrap_or_else(PoisonError::into_inner);
-        if let Some((address, client)) = clients.get(&(target, connection_kind))
+        Ok(RaftServiceClient::new(self.channel(target, node, connection_kind)?)
+            .max_decoding_message_size(MESSAGE_BYTES_MAX)
+            .max_encoding_message_size(MESSAGE_BYTES_MAX))
+    }
+
+    /// Returns the connection to a peer, recreating it if the peer's address has changed.
+    fn channel(&self, target: NodeId, node: &Node, connection_kind: ConnectionKind) -> Result<Channel, Status> {
+        let mut channels = self.shared.channels.lock().unwrap_or_else(PoisonError::into_inner);
+        if let Some((address, channel)) = channels.get(&(target, connection_kind))
             && *address == node.raft
         {
-            return Ok(client.clone());
+            return Ok(channel.clone());
         }
         let endpoint = Endpoint::from_shared(format!("http://{}", node.raft))
             .map_err(|error| {
@@ -253,15 +261,26 @@ impl Peers {
         // A connection's tasks run on the runtime that is current when it is created. Enter Raft's runtime, because a
         // client request may create a connection that heartbeats also use.
         let _context = self.shared.runtime.get().map(Handle::enter);
-        let client = RaftServiceClient::new((self.shared.dial)(endpoint))
-            .max_decoding_message_size(MESSAGE_BYTES_MAX)
-            .max_encoding_message_size(MESSAGE_BYTES_MAX);
-        clients.insert((target, connection_kind), (node.raft.clone(), client.clone()));
-        Ok(client)
+        let channel = (self.shared.dial)(endpoint);
+        channels.insert((target, connection_kind), (node.raft.clone(), channel.clone()));
+        Ok(channel)
     }
 
-    /// Makes a call to a peer on the control connection, with the timeout `limit`.
-    pub(crate) async fn request_peer<T, F>(
+    /// Makes a unary call to a peer on the control connection, with the timeout `limit`.
+    pub(crate) async fn call<R: UnaryRequest>(
+        &self,
+        target: NodeId,
+        node: &Node,
+        limit: Duration,
+        request: &R,
+    ) -> Result<R::Response, Status> {
+        let channel = self.channel(target, node, ConnectionKind::Control)?;
+        let response = rpc::call(channel, R::PATH, tonic::Request::new(request.to_bytes()), MESSAGE_BYTES_MAX);
+        R::Response::from_bytes(self.receive(target, limit, response).await?)
+    }
+
+    /// Opens a response stream from a peer on the control connection. The timeout `limit` applies only to opening it.
+    pub(crate) async fn open_stream<T, F>(
         &self,
         target: NodeId,
         node: &Node,
@@ -272,7 +291,16 @@ impl Peers {
         F: Future<Output = Result<Response<T>, Status>>,
     {
         let client = self.client(target, node, ConnectionKind::Control)?;
-        match tokio::time::timeout(limit, call(client)).await {
+        self.receive(target, limit, call(client)).await
+    }
+
+    async fn receive<T>(
+        &self,
+        target: NodeId,
+        limit: Duration,
+        response: impl Future<Output = Result<Response<T>, Status>>,
+    ) -> Result<T, Status> {
+        match tokio::time::timeout(limit, response).await {
             Ok(reply) => reply.map(Response::into_inner).inspect_err(|status| self.refused(target, status)),
             Err(_) => Err(Status::deadline_exceeded(format!("node {target} did not respond within {limit:?}"))),
         }

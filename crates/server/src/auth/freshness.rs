@@ -133,7 +133,13 @@ impl Freshness {
     ) -> Result<M, ApiError> {
         self.authorize(CatchUp::Never, caller, permission).await?;
         let outcome = read.await;
-        let Err(denial) = caller.check(permission) else { return outcome };
+        self.authorize_again(caller, permission).await?;
+        outcome
+    }
+
+    /// Checks that the caller still has `permission` after a read.
+    async fn authorize_again(&self, caller: &Caller, permission: Permission) -> Result<(), ApiError> {
+        let Err(denial) = caller.check(permission) else { return Ok(()) };
         self.confirm(denial.clone()).await?;
         caller.check(permission)?;
         // The permission was lost during the read and has since been granted again. The response may have been redacted

@@ -22,10 +22,10 @@ pub use events::EventReader;
 pub use reader::{Creation, HistoryReader};
 pub use scan::Scan;
 
-use std::pin::pin;
 use std::sync::Arc;
 use std::time::Duration;
 
+use futures::future::BoxFuture;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, oneshot, watch};
 use tokio_util::sync::CancellationToken;
 
@@ -34,7 +34,7 @@ use crate::errors::ApiError;
 use crate::limits::{ARCHIVE_PARTIAL_AFTER, ServerConfig};
 use counterfoil_core::Record;
 use counterfoil_core::types::Sequence;
-use counterfoil_machine as machine;
+use counterfoil_machine::{self as machine, Erased};
 use counterfoil_replication::{AppliedPosition, FaultCell};
 use counterfoil_store::StoreError;
 use counterfoil_store::engine::Readers;
@@ -104,7 +104,7 @@ impl History {
         &self,
         inspect: impl FnOnce(&HistoryReader) -> Result<T, ReadFault> + Send + 'static,
     ) -> Result<T, ApiError> {
-        self.run(Some(ColdAccess::default()), inspect).await
+        self.run(Some(ColdAccess::default()), erase(inspect)).await.map(Erased::restore)
     }
 
     /// Like [`Self::read`], but gives up `timeout` after the read's first request to the object store.
@@ -125,7 +125,7 @@ impl History {
         };
         tokio::select! {
             biased;
-            outcome = self.run(Some(ColdAccess { calculation: None, started: Some(started) }), inspect) => outcome,
+            outcome = self.run(Some(ColdAccess { calculation: None, started: Some(started) }), erase(inspect)) => outcome.map(Erased::restore),
             () = expired => Err(ApiError::ArchiveUnavailable),
         }
     }
@@ -140,7 +140,7 @@ impl History {
         permit: Option<OwnedSemaphorePermit>,
         inspect: impl FnOnce(&HistoryReader) -> Result<T, ReadFault> + Send + 'static,
     ) -> Result<T, ApiError> {
-        self.run(Some(ColdAccess { calculation: permit, started: None }), inspect).await
+        self.run(Some(ColdAccess { calculation: permit, started: None }), erase(inspect)).await.map(Erased::restore)
     }
 
     /// Like [`Self::read`], for a read that can return a useful part of its result, such as a short page.
@@ -155,13 +155,17 @@ impl History {
         &self,
         inspect: impl Fn(&HistoryReader) -> Result<T, ReadFault> + Send + Sync + 'static,
     ) -> Result<T, ApiError> {
-        let inspect = Arc::new(inspect);
+        let inspect = Arc::new(move |reading: &HistoryReader| inspect(reading).map(Erased::new));
+        self.run_available(inspect).await.map(Erased::restore)
+    }
+
+    async fn run_available(&self, inspect: RepeatableRead) -> Result<Erased, ApiError> {
         let run = |access| {
             let inspect = Arc::clone(&inspect);
-            self.run(access, move |reading| inspect(reading))
+            self.run(access, Box::new(move |reading| inspect(reading)))
         };
         let (started, is_cold) = oneshot::channel();
-        let mut whole = pin!(run(Some(ColdAccess { calculation: None, started: Some(started) })));
+        let mut whole = run(Some(ColdAccess { calculation: None, started: Some(started) }));
         let partial = async {
             if is_cold.await.is_err() {
                 // The read has ended without a request to the object store.
@@ -169,7 +173,7 @@ impl History {
             }
             loop {
                 tokio::time::sleep(ARCHIVE_PARTIAL_AFTER).await;
-                if let Ok(partial) = Box::pin(run(None)).await {
+                if let Ok(partial) = run(None).await {
                     return partial;
                 }
             }
@@ -180,47 +184,50 @@ impl History {
             partial = partial => Ok(partial),
         };
         match outcome {
-            Err(error @ (ApiError::ArchiveUnavailable | ApiError::Overloaded(_))) => {
-                Box::pin(run(None)).await.or(Err(error))
-            }
+            Err(error @ (ApiError::ArchiveUnavailable | ApiError::Overloaded(_))) => run(None).await.or(Err(error)),
             outcome => outcome,
         }
     }
 
     /// Runs a read. If `access` is `None`, the read may not use the object store, and sees only local and cached data.
-    async fn run<T: Send + 'static>(
-        &self,
-        access: Option<ColdAccess>,
-        inspect: impl FnOnce(&HistoryReader) -> Result<T, ReadFault> + Send + 'static,
-    ) -> Result<T, ApiError> {
-        let cancel = CancellationToken::new();
-        let reading = HistoryReader::new(self.readers.clone(), cancel.clone(), access.is_none());
-        let _cancel_guard = cancel.clone().drop_guard();
-        let permit = self.permits.clone().acquire_owned().await.map_err(|_| ApiError::ShuttingDown)?;
-        let gate = Gate::new(self.cold.clone(), permit, access, cancel);
-        let read_task = machine::blocking(move || {
-            let outcome = gate.guard(|| reading.check().and_then(|()| inspect(&reading)));
-            (outcome, reading.last_event())
-        });
-        let (outcome, last) = read_task.await.map_err(|_| ApiError::ShuttingDown)?;
-        let outcome = match outcome {
-            Ok(found) => Ok(found),
-            Err(ReadFault::Refused(api_error)) => Err(api_error),
-            Err(ReadFault::Abandoned) => return Err(ApiError::DeadlineExceeded),
-            Err(ReadFault::Store(StoreError::Archive { reason })) => {
-                self.cold.note_failure(reason);
-                return Err(ApiError::ArchiveUnavailable);
+    fn run(&self, access: Option<ColdAccess>, inspect: Read) -> BoxFuture<'_, Result<Erased, ApiError>> {
+        Box::pin(async move {
+            let cancel = CancellationToken::new();
+            let reading = HistoryReader::new(self.readers.clone(), cancel.clone(), access.is_none());
+            let _cancel_guard = cancel.clone().drop_guard();
+            let permit = self.permits.clone().acquire_owned().await.map_err(|_| ApiError::ShuttingDown)?;
+            let gate = Gate::new(self.cold.clone(), permit, access, cancel);
+            let read_task = machine::blocking(move || {
+                let outcome = gate.guard(|| reading.check().and_then(|()| inspect(&reading)));
+                (outcome, reading.last_event())
+            });
+            let (outcome, last) = read_task.await.map_err(|_| ApiError::ShuttingDown)?;
+            let outcome = match outcome {
+                Ok(found) => Ok(found),
+                Err(ReadFault::Refused(api_error)) => Err(api_error),
+                Err(ReadFault::Abandoned) => return Err(ApiError::DeadlineExceeded),
+                Err(ReadFault::Store(StoreError::Archive { reason })) => {
+                    self.cold.note_failure(reason);
+                    return Err(ApiError::ArchiveUnavailable);
+                }
+                Err(ReadFault::Store(fault)) => {
+                    self.faults.report_read_error(fault);
+                    return Err(ApiError::Faulty);
+                }
+            };
+            if let Some(mut published) = self.published.clone() {
+                published.wait_for(|now| now.sequence >= last).await.map(drop).map_err(|_| ApiError::ShuttingDown)?;
             }
-            Err(ReadFault::Store(fault)) => {
-                self.faults.report_read_error(fault);
-                return Err(ApiError::Faulty);
-            }
-        };
-        if let Some(mut published) = self.published.clone() {
-            published.wait_for(|now| now.sequence >= last).await.map(drop).map_err(|_| ApiError::ShuttingDown)?;
-        }
-        outcome
+            outcome
+        })
     }
+}
+
+type Read = Box<dyn FnOnce(&HistoryReader) -> Result<Erased, ReadFault> + Send>;
+type RepeatableRead = Arc<dyn Fn(&HistoryReader) -> Result<Erased, ReadFault> + Send + Sync>;
+
+fn erase<T: Send + 'static>(inspect: impl FnOnce(&HistoryReader) -> Result<T, ReadFault> + Send + 'static) -> Read {
+    Box::new(move |reading| inspect(reading).map(Erased::new))
 }
 
 /// An error from reading the history.

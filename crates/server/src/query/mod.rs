@@ -77,7 +77,7 @@ impl Queries {
     /// Returns the permission through which the caller may make a request. This is the permission that the request
     /// declares or, if the request is about a plant's stock location, the permission to read that plant. Only the
     /// ledger knows which plant a location belongs to.
-    async fn held_permission(&self, req: &(impl Authorize + Sync), caller: &Caller) -> Result<Permission, ApiError> {
+    async fn held_permission(&self, req: &(dyn Authorize + Sync), caller: &Caller) -> Result<Permission, ApiError> {
         let permission = req.required_permission();
         let Err(denial) = caller.check(permission) else { return Ok(permission) };
         let Some((location, consistency)) = req.location().filter(|_| caller.check(Permission::AnyPlant).is_ok())
@@ -93,7 +93,7 @@ impl Queries {
     }
 
     /// Like [`Self::held_permission`], but after a denial the node catches up and checks again.
-    async fn authorize(&self, req: &(impl Authorize + Sync), caller: &Caller) -> Result<Permission, ApiError> {
+    async fn authorize(&self, req: &(dyn Authorize + Sync), caller: &Caller) -> Result<Permission, ApiError> {
         match self.held_permission(req, caller).await {
             Ok(permission) => return Ok(permission),
             Err(denial) => self.freshness.confirm(denial).await?,

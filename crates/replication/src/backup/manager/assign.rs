@@ -6,7 +6,6 @@ use super::BackupManager;
 use crate::backup::schedule::ScheduleInput;
 use crate::backup::work::{DeclineReason, Lane, Work};
 use crate::health::status::Role;
-use crate::transport::peers::Client;
 use crate::transport::wire;
 use crate::types::{Node, NodeId};
 use counterfoil_core::types::Sequence;
@@ -98,11 +97,8 @@ impl BackupManager {
         let peers = &self.shared.replica.shared.peers;
         let request =
             pb::AssignBackupWorkRequest { header: Some(peers.route(id).header()), work: Some(wire::backup_work(work)) };
-        let request_peer = |mut client: Client| async move { client.assign_backup_work(request).await };
-        let reply = peers
-            .request_peer(id, node, peers.config().call_timeout, request_peer)
-            .await
-            .map_err(|error| error.to_string())?;
+        let reply =
+            peers.call(id, node, peers.config().call_timeout, &request).await.map_err(|error| error.to_string())?;
         if reply.accepted { Ok(reply.backup_id) } else { Err(reply.reason) }
     }
 }
