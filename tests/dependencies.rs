@@ -1,4 +1,5 @@
-//! Checks that every dependency comes from the registry, is locked, and has a licence that deny.toml allows.
+//! Checks that every dependency comes from the registry, is locked, and has a licence that deny.toml allows, and
+//! that each build enables the right features.
 
 use std::collections::BTreeSet;
 use std::process::Command;
@@ -64,4 +65,39 @@ fn licence_expressions_are_evaluated() {
     assert!(permitted("MIT/Apache-2.0", &allowed));
     assert!(!permitted("GPL-3.0", &allowed));
     assert!(!permitted("MIT AND GPL-3.0", &allowed));
+}
+
+/// Returns each package that `cargo tree` lists with these arguments, followed by its features.
+fn packages_with_features(arguments: &[&str]) -> BTreeSet<String> {
+    let output = Command::new(env!("CARGO"))
+        .args(["tree", "--locked", "--prefix", "none", "--format", "{p} [{f}]"])
+        .args(arguments)
+        .current_dir(env!("CARGO_MANIFEST_DIR"))
+        .output()
+        .expect("cargo runs");
+    assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
+    let packages: BTreeSet<String> =
+        String::from_utf8_lossy(&output.stdout).lines().map(|line| line.replace(" (*)", "")).collect();
+    assert!(packages.len() > 100, "the whole tree was read");
+    packages
+}
+
+#[test]
+fn tests_reuse_the_libraries_of_a_plain_build() {
+    let built = packages_with_features(&["--edges", "normal,no-proc-macro"]);
+    let tested = packages_with_features(&["--edges", "normal,dev,no-proc-macro"]);
+    let recompiled: Vec<&String> = built.difference(&tested).collect();
+    assert!(recompiled.is_empty(), "tests add features to {recompiled:?}: enable them in tests/features/Cargo.toml");
+}
+
+#[test]
+fn the_release_binary_has_no_test_features() {
+    let config: toml::Table = include_str!("../.cargo/config.toml").parse().expect("the file is TOML");
+    let ship = config["alias"]["ship"].as_str().expect("a command");
+    let mut arguments = vec!["--edges", "normal"];
+    arguments.extend(ship.split(' ').filter(|word| !["build", "--locked", "--release"].contains(word)));
+    for package in packages_with_features(&arguments) {
+        let features = package.rsplit('[').next().unwrap();
+        assert!(!features.contains("testing") && !features.contains("test-util"), "{package}");
+    }
 }
