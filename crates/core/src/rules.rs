@@ -2,8 +2,8 @@
 //!
 //! A log entry that was applied under an old rule must give the same result when it is replayed. The state therefore
 //! stores its level, and the level is raised through the log ([`Proposal::level`](crate::command::Proposal::level)).
-//! Each changed rule is a [`Rule`] variant, which the affected code checks. Once no cluster runs below a rule's level,
-//! remove the variant, and the compiler points out the code for the old rule.
+//! Each changed rule is a [`Rule`] variant, which the affected code checks. The variant and the old behaviour stay
+//! permanently, because a restart or a restore replays the log of any release at that release's level.
 
 use crate::codec::{Decode as _, Reader};
 use crate::command::{Body, BuyPurchase, Command, CreateAccount, CreateMarket, NewOrder, OrderTerm, SetMarketPhase};
