@@ -3,6 +3,7 @@
 use std::process::{Command, Output};
 
 use counterfoil::config::{Config, MemberConfig};
+use counterfoil::core::rules::LEVEL_NEWEST;
 use counterfoil::node::Node;
 use serde_json::Value;
 
@@ -106,7 +107,7 @@ const STOCK: &str = "Item,Warehouse,Batch,Expiry Date,Quantity,Unit price\n\
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 1)]
 async fn stock_arrives_by_location_and_lot_with_its_value() {
-    let firm = Firm::start(3).await;
+    let firm = Firm::start(LEVEL_NEWEST).await;
     firm.stops("--stock", STOCK, "--unknown-locations");
     assert_eq!(firm.import("--unknown-locations add --stock", STOCK)["balances_counted"], 5);
     let imported = [
@@ -140,7 +141,7 @@ async fn stock_arrives_by_location_and_lot_with_its_value() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 1)]
 async fn stock_is_not_doubled_by_other_options_or_revived_by_another_spelling() {
-    let firm = Firm::start(3).await;
+    let firm = Firm::start(LEVEL_NEWEST).await;
     let list = "Part,Qty,Location,Lot,Expiry\nOIL,5,Shelf A,L1,2024-01-31\nOIL,7,Shelf B,L2,\n";
     firm.import("--unknown-locations merge --stock", list);
     firm.stops("--unknown-locations add --stock", list, "already counted from these files");
@@ -160,7 +161,7 @@ const SUPPLIERS: &str = "Part number,Name,Supplier,Supplier part number,Lead tim
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 1)]
 async fn supplier_lists_change_only_what_they_give() {
-    let firm = Firm::start(3).await;
+    let firm = Firm::start(LEVEL_NEWEST).await;
     // The part is first known only by its name.
     firm.import("--lead-days 9 --stock", "Part,On hand,Minimum stock,Unit price\nResistor,10,3,0.0042\n");
     let done = firm.import("--suppliers", SUPPLIERS);
@@ -185,7 +186,7 @@ async fn supplier_lists_change_only_what_they_give() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 1)]
 async fn parts_with_different_numbers_or_units_are_never_merged() {
-    let firm = Firm::start(3).await;
+    let firm = Firm::start(LEVEL_NEWEST).await;
     firm.write("bom.csv", "Part number,Name,Qty,Unit\nB-1,Bolt,4,pcs\nW-1,Wire,2,m\n");
     let (with_bom, other_bolt) =
         ("--product KIT --bom bom.csv --stock", "Part number,Name,On hand\nB-2,Bolt,7\nW-1,Wire,1\n");
@@ -214,7 +215,7 @@ fn state(firm: &Firm) -> Vec<String> {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 1)]
 async fn exports_import_again_to_the_same_state() {
-    let firm = Firm::start(3).await;
+    let firm = Firm::start(LEVEL_NEWEST).await;
     firm.import("--unknown-locations add --stock", STOCK);
     firm.import("--suppliers", SUPPLIERS);
     for line in [
@@ -232,7 +233,7 @@ async fn exports_import_again_to_the_same_state() {
     }
     let original = state(&firm);
     for format in ["csv", "xlsx"] {
-        let copy = Firm::start(3).await;
+        let copy = Firm::start(LEVEL_NEWEST).await;
         let export = |name: &str, list: &str| {
             let content = firm.bytes(&format!("--output {format} {list}"));
             [&firm, &copy].iter().for_each(|it| it.write(name, &content));

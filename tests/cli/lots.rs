@@ -5,6 +5,7 @@ use std::process::Command;
 use counterfoil::client::api::command::Body;
 use counterfoil::client::{Client, ClientOptions, api, id_to_bytes, random_id};
 use counterfoil::config::{Config, MemberConfig};
+use counterfoil::core::rules::LEVEL_NEWEST;
 use counterfoil::node::Node;
 use serde_json::Value;
 
@@ -58,12 +59,12 @@ impl Shop {
         shop
     }
 
-    /// Restarts the node with support for feature level 3, and raises the level.
+    /// Restarts the node with support for the newest feature level, and raises the level.
     async fn upgrade(mut self) -> Self {
         self.node.shutdown().await;
-        self.config.raft.level_known = 3;
+        self.config.raft.level_known = LEVEL_NEWEST;
         self.node = Node::start(self.config.clone()).await.expect("the node restarts");
-        self.expect("cluster upgrade", 0, &["feature level 3"]);
+        self.expect("cluster upgrade", 0, &[format!("feature level {LEVEL_NEWEST}").as_str()]);
         self
     }
 
@@ -156,7 +157,7 @@ async fn a_receipt_never_changes_a_lots_date() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 1)]
 async fn every_output_excludes_blocked_lots_from_available() {
-    let shop = Shop::start(3).await;
+    let shop = Shop::start(LEVEL_NEWEST).await;
     shop.receive("GLUE", 5, "--lot NEW");
     shop.receive("GLUE", 10, "--lot OLD --expires 2024-01-31");
     let count = "inventory count --location 20 --asset GLUE --counted 8 --lot OLD --reason STOCKTAKE";
@@ -180,7 +181,7 @@ async fn every_output_excludes_blocked_lots_from_available() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 1)]
 async fn a_receipt_takes_a_price_or_the_cost_of_a_delivery() {
-    let shop = Shop::start(3).await;
+    let shop = Shop::start(LEVEL_NEWEST).await;
     shop.receive("PIN", 10, "--price 2.00");
     let delivery = shop.json("inventory issue --location 20 --asset PIN --quantity 10 --to 40");
     shop.receive("PIN", 1_000, "--price 4.20/1000");
@@ -192,7 +193,7 @@ async fn a_receipt_takes_a_price_or_the_cost_of_a_delivery() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 1)]
 async fn a_recall_reaches_finished_open_and_untracked_products() {
-    let shop = Shop::start(3).await;
+    let shop = Shop::start(LEVEL_NEWEST).await;
     shop.receive("PIN", 100, "");
     shop.receive("GLUE", 20, "--lot BAD");
     shop.order("--product BOX --quantity 2", &["release", "issue", "complete --good 2 --lot B-1"]);
@@ -223,7 +224,7 @@ async fn a_recall_reaches_finished_open_and_untracked_products() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 1)]
 async fn a_recall_follows_serial_numbers_and_fails_if_it_is_incomplete() {
-    let shop = Shop::start(3).await;
+    let shop = Shop::start(LEVEL_NEWEST).await;
     shop.receive("PIN", 2_400, "");
     shop.receive("GLUE", 1_200, "--lot BAD");
     let work_order_id = shop.order("--product BOX --quantity 1200", &["release", "issue"]);
@@ -241,7 +242,7 @@ async fn a_recall_follows_serial_numbers_and_fails_if_it_is_incomplete() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 1)]
 async fn disassembly_returns_what_was_built_in_and_no_more() {
-    let shop = Shop::start(3).await;
+    let shop = Shop::start(LEVEL_NEWEST).await;
     shop.json("production item describe PIN --substitute PIN-B");
     shop.receive("PIN-B", 20, "");
     shop.receive("GLUE", 10, "--lot G-1 --expires 2099-06-30");
@@ -276,7 +277,7 @@ async fn disassembly_returns_what_was_built_in_and_no_more() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 1)]
 async fn disassembly_asks_when_orders_or_lots_differ() {
-    let shop = Shop::start(3).await;
+    let shop = Shop::start(LEVEL_NEWEST).await;
     shop.receive("PIN", 14, "");
     shop.receive("GLUE", 2, "--lot G-1 --expires 2099-01-31");
     shop.receive("GLUE", 3, "--lot G-2 --expires 2099-02-28");
@@ -301,7 +302,7 @@ async fn disassembly_asks_when_orders_or_lots_differ() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 1)]
 async fn parts_of_blocked_goods_stay_blocked_until_released() {
-    let shop = Shop::start(3).await;
+    let shop = Shop::start(LEVEL_NEWEST).await;
     shop.receive("PIN", 8, "");
     shop.receive("GLUE", 4, "--lot G-1");
     shop.order("--product BOX --quantity 4 --backflush", &["release", "complete --good 4 --lot B-1"]);
@@ -325,7 +326,7 @@ async fn parts_of_blocked_goods_stay_blocked_until_released() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 1)]
 async fn parts_from_good_and_blocked_lots_cannot_all_return_to_the_good_lot() {
-    let shop = Shop::start(3).await;
+    let shop = Shop::start(LEVEL_NEWEST).await;
     shop.receive("PIN", 8, "");
     shop.receive("GLUE", 2, "--lot GOOD");
     shop.receive("GLUE", 2, "--lot BAD");
@@ -399,7 +400,7 @@ async fn level_2_names_the_missing_level_and_its_commands_can_be_retried_after_a
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 1)]
 async fn a_change_to_an_item_can_be_retried_after_later_changes() {
-    let shop = Shop::start(3).await;
+    let shop = Shop::start(LEVEL_NEWEST).await;
     let new = &shop.json("production item get PIN")["item"];
     assert_eq!(["standard_cost", "lead_days", "safety_stock", "reorder_point"].map(|it| number(&new[it])), [0; 4]);
     let lines = [

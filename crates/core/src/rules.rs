@@ -17,7 +17,7 @@ use crate::types::{Over, Phase, Sequence, Stamp, TimeInForce};
 pub const LEVEL_FIRST: u32 = 1;
 
 /// The newest level that this version supports. New clusters start at this level.
-pub const LEVEL_NEWEST: u32 = 3;
+pub const LEVEL_NEWEST: u32 = 4;
 
 /// The first level at which proposals include the callers of their commands.
 pub const CALLERS_SINCE: u32 = 2;

@@ -46,18 +46,32 @@ pub enum ResultPosition {
     Taken(u64),
 }
 
+/// Chooses a feature level that has the accounting, venue and stock value commands. Tests of those commands thus cover
+/// the closed levels as well as the newest.
+pub fn level_3_or_later(seed: u64) -> u32 {
+    // Keeps the level independent of the other choices that are made from the seed.
+    const SALT: u64 = u64::from_le_bytes(*b"level 3+");
+    Rng::new(seed ^ SALT).between(3, u64::from(LEVEL_NEWEST)) as u32
+}
+
 impl Session {
-    /// Creates a session with assets, funded accounts and markets.
+    /// Creates a session with assets, funded accounts and markets. It may start at a closed feature level, which
+    /// [`Self::step`] raises.
     pub fn new(seed: u64) -> Self {
-        Self::with(Generator::new(seed))
+        Self::start(Generator::new(seed), level_3_or_later(seed))
     }
 
     /// Like [`Self::new`], with the given generator.
     pub fn with(generator: Generator) -> Self {
+        Self::start(generator, LEVEL_NEWEST)
+    }
+
+    /// Starts at `level`, or at the first level if that supports the generator's features.
+    fn start(generator: Generator, level: u32) -> Self {
         let (mut bench, mut fold, counters) = (Bench::new(), Fold::default(), Coverage::default());
         if generator.swarm.fractions || generator.swarm.has_accounting() || generator.swarm.has_venue() {
-            bench.raise(LEVEL_NEWEST);
-            fold.level = LEVEL_NEWEST;
+            bench.raise(level);
+            fold.level = level;
         }
         let time = Timestamp(0);
         let mut session = Self { generator, bench, fold, counters, results: Vec::new(), is_audited: true, time };

@@ -17,6 +17,7 @@ use counterfoil_testkit::coverage::{
 };
 use counterfoil_testkit::fold::Fold;
 use counterfoil_testkit::generate::Generator;
+use counterfoil_testkit::session::level_3_or_later;
 use counterfoil_testkit::swarm::Swarm;
 
 /// The number of sequences, and of proposals in each. A failure names a seed and a step.
@@ -150,9 +151,10 @@ fn run(seed: u64, Features { access_control: has_access_control, accounting, ven
     let (bench, model, fold, counters) = (Bench::new(), Model::default(), Fold::default(), Coverage::default());
     let mut pair = Pair { bench, model, fold, counters };
     if generator.swarm.fractions || has_access_control || accounting || generator.swarm.has_venue() {
-        // Some venue sequences start at the previous level, and are upgraded with orders and auctions in progress.
-        let lowest = if accounting || (venue && !seed.is_multiple_of(3)) { LEVEL_NEWEST } else { CALLERS_SINCE };
-        pair = Pair::at_level(lowest + (seed % u64::from(LEVEL_NEWEST - lowest + 1)) as u32);
+        // Some sequences start at a closed level, and are upgraded with orders and auctions in progress.
+        let requires_level_3 = accounting || (venue && !seed.is_multiple_of(3));
+        let is_level_2 = !requires_level_3 && seed.is_multiple_of(2);
+        pair = Pair::at_level(if is_level_2 { CALLERS_SINCE } else { level_3_or_later(seed) });
     }
     let preamble = generator.preamble();
     pair.propose(generator.now, preamble);

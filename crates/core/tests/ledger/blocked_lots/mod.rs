@@ -12,12 +12,12 @@ use std::collections::BTreeSet;
 
 use counterfoil_core::command::Command;
 use counterfoil_core::event::{EventBody, Record};
-use counterfoil_core::rules::LEVEL_NEWEST;
 use counterfoil_core::types::{Day, Timestamp};
 use counterfoil_rng::Rng;
 use counterfoil_testkit::bench::Bench;
 use counterfoil_testkit::coverage::Coverage;
 use counterfoil_testkit::scale::scaled;
+use counterfoil_testkit::session::level_3_or_later;
 
 use crate::against_model::Pair;
 use crate::golden::parse;
@@ -116,7 +116,7 @@ fn count_rejection(coverage: &mut Coverage, record: &Record) {
 fn nothing_blocked_becomes_available_without_a_release() {
     let total = RefCell::new(Coverage::default());
     for_sequences(STEPS_MAX, |seed, words| {
-        let mut history = History::new(LEVEL_NEWEST, seed);
+        let mut history = History::new(level_3_or_later(seed), seed);
         for (index, word) in words.iter().enumerate() {
             // The second half runs on a ledger that was restored from its stored records.
             if index == words.len() / 2 {

@@ -20,6 +20,7 @@ use counterfoil_testkit::bench::Bench;
 use counterfoil_testkit::coverage::Coverage;
 use counterfoil_testkit::fold::Fold;
 use counterfoil_testkit::scale::scaled;
+use counterfoil_testkit::session::level_3_or_later;
 
 use crate::properties::for_sequences;
 use factory::Factory;
@@ -97,7 +98,7 @@ impl History {
 fn value_is_conserved() {
     let total = RefCell::new(Coverage::default());
     for_sequences(STEPS_MAX, |seed, words| {
-        let mut history = History::new(if seed % 4 == 0 { UNVALUED } else { LEVEL_NEWEST });
+        let mut history = History::new(if seed % 4 == 0 { UNVALUED } else { level_3_or_later(seed) });
         let factory = Factory::new(seed);
         history.propose(factory::opening_stock(&mut Rng::new(seed)), false);
         for (step, word) in words.iter().enumerate() {
