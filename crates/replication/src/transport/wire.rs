@@ -372,14 +372,13 @@ mod tests {
         assert!(parse_append(request(None, &[(1, 1)])).is_err(), "not the first entry");
     }
 
-    /// Parses a message that was captured from Counterfoil's first release, and encodes it again.
-    fn written_again(message: &str, bytes: &[u8]) -> Vec<u8> {
-        const CLUSTER: ClusterId = ClusterId(0x6883_a5a2_9f91_8234_8806_ceb9_1212_9d01);
+    /// Parses a message that was captured from a release, and encodes it again.
+    fn written_again(cluster: ClusterId, message: &str, bytes: &[u8]) -> Vec<u8> {
         fn read<T: Message + Default>(bytes: &[u8]) -> T {
             T::decode(bytes).unwrap()
         }
         let route = |header: &Option<pb::Header>| {
-            check_header(header.as_ref(), CLUSTER, header.as_ref().unwrap().target).unwrap()
+            check_header(header.as_ref(), cluster, header.as_ref().unwrap().target).unwrap()
         };
         match message {
             "Append request" => {
@@ -398,9 +397,9 @@ mod tests {
                 pb::VoteRequest { header: Some(route(&it.header).header()), ballot: Some(ballot) }.encode_to_vec()
             }
             "Vote answer" => {
-                let answer = read::<pb::VoteResponse>(bytes).answer;
+                let pb::VoteResponse { answer, clock_ns } = read::<pb::VoteResponse>(bytes);
                 let answer = vote_response(&parse_vote_response(answer).unwrap(), answer.unwrap().under_repair);
-                pb::VoteResponse { answer: Some(answer), clock_ns: None }.encode_to_vec()
+                pb::VoteResponse { answer: Some(answer), clock_ns }.encode_to_vec()
             }
             "TransferLeader request" => {
                 let it: pb::TransferLeaderRequest = read(bytes);
@@ -418,15 +417,21 @@ mod tests {
         }
     }
 
-    /// The messages were captured in a cluster that ran Counterfoil's first release, during leader changes and a
-    /// catch-up by snapshot.
+    /// The messages were captured in clusters of released builds, during leader changes and a catch-up by snapshot.
     #[test]
-    fn first_release_messages_round_trip() {
-        for line in include_str!("../../../../tests/released/9098fec/raft-messages.txt").lines() {
+    fn released_messages_round_trip() {
+        let level_1 = include_str!("../../../../tests/released/9098fec/raft-messages.txt");
+        assert_round_trips(ClusterId(0x6883_a5a2_9f91_8234_8806_ceb9_1212_9d01), level_1);
+        let level_3 = include_str!("../../../../tests/released/86b1b5a/raft-messages.txt");
+        assert_round_trips(ClusterId(0x362a_87f4_27d6_92fc_bfe3_1d45_1575_0048), level_3);
+    }
+
+    fn assert_round_trips(cluster: ClusterId, messages: &str) {
+        for line in messages.lines() {
             let (message, hex) = line.rsplit_once(' ').unwrap();
             let digits = hex.as_bytes().chunks(2).map(|digits| std::str::from_utf8(digits).unwrap());
             let bytes: Vec<u8> = digits.map(|digits| u8::from_str_radix(digits, 16).unwrap()).collect();
-            assert_eq!(written_again(message, &bytes), bytes, "{line}");
+            assert_eq!(written_again(cluster, message, &bytes), bytes, "{line}");
         }
     }
 
