@@ -9,20 +9,23 @@ use std::time::{Duration, Instant};
 use counterfoil::core::rules::LEVEL_NEWEST;
 use serde_json::Value;
 
-use super::{LEVEL_1, LEVEL_2, counterfoil, json_values, outputs, read, unpack};
+use super::{LEVEL_1, LEVEL_2, LEVEL_3, counterfoil, json_values, outputs, read, unpack};
 
 /// The state digests when the clusters were stopped.
 const LEVEL_1_DIGEST: &str = "bacb95579da870a8495eca1286008143";
 const LEVEL_2_DIGEST: &str = "b1e6cbeb4c9cae0a4d9751d026787223";
-/// The digest after event 383, where the last backup ends.
+const LEVEL_3_DIGEST: &str = "2861a906bd612b6d96ac5e6ae690e59f";
+/// The digests where the last backups end, one event earlier.
 const LEVEL_2_BACKUP_DIGEST: &str = "d02bc2018a014a822c7acfcd3a32a575";
+const LEVEL_3_BACKUP_DIGEST: &str = "8bc87ff4b2cd8f35595d3453ce07ddb2";
 
-/// The addresses in the stored membership of both clusters.
+/// The addresses in the stored membership of the level 1 and level 2 clusters.
 pub const ENDPOINTS: &str = "127.0.0.1:25101,127.0.0.1:25102,127.0.0.1:25103";
+pub const LEVEL_3_ENDPOINTS: &str = "127.0.0.1:24101,127.0.0.1:24102,127.0.0.1:24103";
 const TIMEOUT: Duration = Duration::from_secs(60);
 
 /// Runs the binary with JSON output. Returns its messages if it fails.
-fn run(directory: &Path, endpoints: &str, arguments: &str) -> Result<Vec<Value>, String> {
+pub fn run(directory: &Path, endpoints: &str, arguments: &str) -> Result<Vec<Value>, String> {
     let output = counterfoil(directory, endpoints, arguments).args(["--output", "json"]).output().expect("it runs");
     if !output.status.success() {
         return Err(format!("{arguments}: {}", String::from_utf8_lossy(&[output.stdout, output.stderr].concat())));
@@ -34,7 +37,7 @@ fn run(directory: &Path, endpoints: &str, arguments: &str) -> Result<Vec<Value>,
 pub struct Cluster<'a> {
     directory: &'a Path,
     nodes: [Child; 3],
-    /// Locked while the cluster runs, because all released clusters use the same ports.
+    /// Locked while the cluster runs, because the stored membership fixes its ports.
     _ports: File,
 }
 
@@ -87,13 +90,26 @@ impl<'a> Cluster<'a> {
         json_values(&std::fs::read(self.directory.join("expected").join(file)).expect("an expected result"))
     }
 
+    /// Checks that the node at `endpoint` gives the released result for each line of `expected/queries`.
+    pub fn assert_queries(&self, endpoint: &str) {
+        let queries = std::fs::read_to_string(self.directory.join("expected/queries")).expect("the queries");
+        for (line, query) in (1..).zip(queries.lines()) {
+            let mut released = self.expected(&format!("{line}.json"));
+            for response in released.iter_mut().filter_map(Value::as_object_mut) {
+                // A restart begins a new term, so the position in the log differs.
+                response.remove("position");
+            }
+            assert_includes(&released.into(), &self.ctl(endpoint, query).into(), query);
+        }
+    }
+
     /// Checks that the cluster stays at `level` until an operator upgrades it.
-    fn assert_upgrades_from(&self, level: u64) {
+    pub fn assert_upgrades_from(&self, level: u64, endpoints: &str) {
         let newest = u64::from(LEVEL_NEWEST);
         let levels = |values: Vec<Value>, keys: [&str; 2]| keys.map(|key| values[0][key].as_u64().expect("a level"));
-        let status = || levels(self.ctl(ENDPOINTS, "cluster status"), ["feature_level", "feature_level_known"]);
+        let status = || levels(self.ctl(endpoints, "cluster status"), ["feature_level", "feature_level_known"]);
         assert_eq!(status(), [level, newest]);
-        let upgraded = self.ctl(ENDPOINTS, "cluster upgrade");
+        let upgraded = self.ctl(endpoints, "cluster upgrade");
         assert_eq!(levels(upgraded, ["previous_feature_level", "feature_level"]), [level, newest]);
         assert_eq!(status(), [newest, newest]);
     }
@@ -123,7 +139,7 @@ fn assert_includes(released: &Value, current: &Value, path: &str) {
     }
 }
 
-fn assert_verifies(directory: &Path, data: &str, digest: &str) {
+pub fn assert_verifies(directory: &Path, data: &str, digest: &str) {
     let report = run(directory, ENDPOINTS, &format!("verify {data}")).expect("no problems");
     assert_eq!(report[0]["state"]["digest"], digest);
 }
@@ -151,7 +167,7 @@ fn level_1_data_opens_and_upgrades() {
     let events = cluster.ctl("127.0.0.1:25101", "watch --from 1 --to 190");
     assert_includes(&cluster.expected("watch.json").into(), &events.into(), "watch");
     outputs::assert_transcript(&read(LEVEL_1, "outputs.txt"), &[], directory.path(), ENDPOINTS);
-    cluster.assert_upgrades_from(1);
+    cluster.assert_upgrades_from(1, ENDPOINTS);
 }
 
 #[test]
@@ -159,17 +175,19 @@ fn level_2_data_opens_and_upgrades() {
     let directory = unpack(LEVEL_2);
     assert_verifies(directory.path(), "data/node-1", LEVEL_2_DIGEST);
     let cluster = Cluster::start(directory.path());
-    let queries = std::fs::read_to_string(directory.path().join("expected/queries")).expect("the queries");
-    for (line, query) in (1..).zip(queries.lines()) {
-        let mut released = cluster.expected(&format!("{line}.json"));
-        for response in released.iter_mut().filter_map(Value::as_object_mut) {
-            // A restart begins a new term, so the position in the log differs.
-            response.remove("position");
-        }
-        // Node 3 was down, and must catch up to serve these queries.
-        assert_includes(&released.into(), &cluster.ctl("127.0.0.1:25103", query).into(), query);
-    }
-    cluster.assert_upgrades_from(2);
+    // Node 3 was down, and must catch up to serve these queries.
+    cluster.assert_queries("127.0.0.1:25103");
+    cluster.assert_upgrades_from(2, ENDPOINTS);
+}
+
+#[test]
+fn level_3_data_opens_and_upgrades() {
+    let directory = unpack(LEVEL_3);
+    assert_verifies(directory.path(), "data/node-1", LEVEL_3_DIGEST);
+    let cluster = Cluster::start(directory.path());
+    // Node 3 was down, and must catch up to serve these queries.
+    cluster.assert_queries("127.0.0.1:24103");
+    cluster.assert_upgrades_from(3, LEVEL_3_ENDPOINTS);
 }
 
 #[test]
@@ -181,4 +199,9 @@ fn level_1_backups_restore() {
 #[test]
 fn level_2_backups_restore() {
     assert_restores(LEVEL_2, LEVEL_2_BACKUP_DIGEST);
+}
+
+#[test]
+fn level_3_backups_restore() {
+    assert_restores(LEVEL_3, LEVEL_3_BACKUP_DIGEST);
 }

@@ -5,7 +5,7 @@ use std::net::{Ipv4Addr, TcpStream};
 
 use serde_json::Value;
 
-use super::{LEVEL_2, Names, assert_none_removed, read};
+use super::{Names, assert_none_removed};
 
 /// The distances from the client port of a `dev` node to its other ports.
 const METRICS_OFFSET: u16 = 200;
@@ -22,14 +22,13 @@ fn get(port: u16, path: &str) -> String {
     body.to_owned()
 }
 
-/// Checks the routes of the `dev` node with this client port. The pages refer to objects that outputs.txt creates,
-/// including a work order whose id was `released` and is now `actual`.
-pub fn assert_routes(port: u16, (released, actual): (u64, u64)) {
+/// Checks the routes of the `dev` node with this client port. `pages` has one console path on each line.
+pub fn assert_routes(port: u16, pages: &str) {
     for path in ["/metrics", "/livez", "/readyz"] {
         get(port + METRICS_OFFSET, path);
     }
-    for path in read(LEVEL_2, "http-pages.txt").lines() {
-        get(port + HTTP_OFFSET, &path.replace(&format!("/work-orders/{released}"), &format!("/work-orders/{actual}")));
+    for path in pages.lines() {
+        get(port + HTTP_OFFSET, path);
     }
     // The OpenAPI document and the router are built from the same table.
     let document: Value = serde_json::from_str(&get(port + HTTP_OFFSET, "/v1/openapi.json")).expect("JSON");

@@ -113,6 +113,7 @@ fn a_configuration_of_changes_omits_unchanged_sections() {
 #[test]
 fn alerts_keep_their_names() {
     let rules = [
+        include_str!("../../config/prometheus/archive.yml"),
         include_str!("../../config/prometheus/backup.yml"),
         include_str!("../../config/prometheus/certificates.yml"),
         include_str!("../../config/prometheus/cluster.yml"),

@@ -7,6 +7,8 @@ mod interfaces;
 mod naming;
 mod outputs;
 mod rust_client;
+#[path = "86b1b5a/rust_client.rs"]
+mod rust_client_level_3;
 
 use std::collections::BTreeSet;
 use std::fs::File;
@@ -15,10 +17,14 @@ use std::process::Command;
 
 use serde_json::Value;
 
+use crate::support::dev::Dev;
+
 /// The commit that released feature level 1.
 const LEVEL_1: &str = "9098fec";
 /// The commit that released feature level 2.
 const LEVEL_2: &str = "3854503";
+/// The commit that released feature level 3.
+pub const LEVEL_3: &str = "86b1b5a";
 
 /// An interface, with one line for each name.
 type Names = BTreeSet<String>;
@@ -55,12 +61,22 @@ fn assert_none_removed(file: &str, current: &Names) {
     }
 }
 
+fn extract(release: &str, file: &str, directory: &Path) {
+    let archive = File::open(root().join(release).join(file)).expect("the release has this file");
+    zip::ZipArchive::new(archive).expect("a zip file").extract(directory).expect("it unpacks");
+}
+
 /// Unpacks the data of a release into a temporary directory.
 fn unpack(release: &str) -> tempfile::TempDir {
     let directory = tempfile::tempdir().expect("a temporary directory");
-    let archive = File::open(root().join(release).join("data.zip")).expect("the release has data");
-    zip::ZipArchive::new(archive).expect("a zip file").extract(directory.path()).expect("it unpacks");
+    extract(release, "data.zip", directory.path());
     directory
+}
+
+/// Unpacks a release's `dev.zip` into `directory`, and starts its node. A single node can run on any port.
+pub fn start_dev(release: &str, directory: &Path, port: u16) -> Dev {
+    extract(release, "dev.zip", directory);
+    Dev::start_with(&directory.join("dev"), port, &["--nodes", "1", "--bare"])
 }
 
 /// Builds a command that runs the binary in `directory`. Spaces separate the arguments.

@@ -8,7 +8,7 @@ use std::path::Path;
 use counterfoil::client::{Client, ClientOptions};
 use counterfoil_devcluster::demo;
 
-use super::{LEVEL_2, Names, counterfoil, http, json_keys, json_values, read, unpack};
+use super::{LEVEL_2, LEVEL_3, Names, counterfoil, http, json_keys, json_values, read, start_dev, unpack};
 use crate::support::dev::{Dev, free_ports};
 
 /// The first sequence of each command in the level 2 transcript that creates work orders or purchases.
@@ -75,6 +75,21 @@ fn level_2_outputs_and_pages_still_exist() {
     });
     let endpoints = dev.endpoints().collect::<Vec<_>>().join(",");
     let created = assert_transcript(&read(LEVEL_2, "outputs.txt"), &LEVEL_2_CREATIONS, directory.path(), &endpoints);
-    http::assert_routes(port, created[0]);
+    // The pages refer to objects that the transcript creates, including its first work order.
+    let (released, actual) = created[0];
+    let pages =
+        read(LEVEL_2, "http-pages.txt").replace(&format!("/work-orders/{released}"), &format!("/work-orders/{actual}"));
+    http::assert_routes(port, &pages);
+    dev.stop();
+}
+
+/// The transcript runs on the release's own ledger, and so at level 3. Its ids therefore need no translation.
+#[test]
+fn level_3_outputs_and_pages_still_exist() {
+    let directory = unpack(LEVEL_3);
+    let port = free_ports();
+    let mut dev = start_dev(LEVEL_3, directory.path(), port);
+    assert_transcript(&read(LEVEL_3, "outputs.txt"), &[], directory.path(), &format!("127.0.0.1:{port}"));
+    http::assert_routes(port, &read(LEVEL_3, "http-pages.txt"));
     dev.stop();
 }

@@ -156,6 +156,7 @@ fn released_metrics_keep_their_types_and_labels() {
     let releases = [
         include_str!("../../../../tests/released/9098fec/metrics.txt"),
         include_str!("../../../../tests/released/3854503/metrics.txt"),
+        include_str!("../../../../tests/released/86b1b5a/metrics.txt"),
     ];
     for line in releases.iter().flat_map(|release| release.lines()) {
         let [name, kind, labels @ ..] = &line.split(' ').collect::<Vec<_>>()[..] else { panic!("{line}") };
