@@ -4,4 +4,5 @@ mod limits;
 mod logon;
 mod orders;
 mod recovery;
+mod released;
 mod support;
