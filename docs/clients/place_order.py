@@ -4,7 +4,10 @@
     python docs/clients/place_order.py 127.0.0.1:7401 127.0.0.1:7402 127.0.0.1:7403
 """
 
-import pathlib, sys, time, uuid
+import pathlib
+import sys
+import time
+import uuid
 
 import grpc
 

@@ -1,16 +1,14 @@
 """Tests the console in a real browser: every page of a three-node cluster before, during and after a leader failure, many open
 tabs, and the pages of a cluster with access control.
 
-    python tests/console/browser.py [--binary target/debug/counterfoil] [--port 27100] [--pictures docs/console]
+    python tests/console/browser.py [--binary target/debug/counterfoil] [--pictures docs/console]
 
-Requires playwright (PyPI) and Chromium, from Debian or playwright; prints SKIPPED if either is missing. Screenshots require
-pillow. The test uses nine ports.
+Requires playwright (PyPI) and Chromium, from Debian or playwright. Screenshots require pillow.
 """
 
 import argparse
 import csv
 import io
-import os
 import re
 import shutil
 import sys
@@ -21,13 +19,17 @@ from pathlib import Path
 from typing import TYPE_CHECKING
 from urllib.parse import quote
 
-from cluster import ADMINISTRATOR, ANN, BIKE, BOB, FORMULA, SCRIPT, SHELF, SUPPLIER, WHEEL, Cluster, Json, fill
+sys.path.append(str(Path(__file__).resolve().parents[1] / "launcher"))
+from cluster import ADMINISTRATOR, Cluster, Json
+from sample import ANN, BIKE, BOB, FORMULA, SCRIPT, SHELF, SUPPLIER, WHEEL, backup_settings, fill, trade
 from tabs import TIMEOUT_MS, Pictures, Tabs, shows
 
 if TYPE_CHECKING:
     from playwright.sync_api import Browser, Page
 
 ROOT = Path(__file__).parents[2]
+# The exit status of a check whose tool is missing.
+NOT_RUN = 77
 # Pages without live updates.
 STATIC_PAGES = ("search", "search-for-a-lot", "lot", "accounts-by-number", "statement", "reports")
 
@@ -92,11 +94,11 @@ def check_failover(cluster: Cluster, tabs: Tabs, pictures: Pictures) -> None:
     print(f"{len(opened)} pages show the expected content")
 
     before = datetime.now(timezone.utc)
-    cluster.trade(survivor, 18_728)
+    trade(cluster, survivor, 18_728)
     shows(opened["market"], ["Trades 4"], "#day")
     cluster.kill(old)
     new = cluster.leader(survivor, excluded=old)
-    cluster.trade(survivor, 18_731, 2)
+    trade(cluster, survivor, 18_731, 2)
     standing = f"Node {survivor} " + ("(leader)" if new == survivor else f"(follower of node {new})")
     for name, page in opened.items():
         if name not in STATIC_PAGES:
@@ -125,7 +127,7 @@ def check_many_tabs(cluster: Cluster, tabs: Tabs, _: Pictures) -> None:
     hidden = [tabs.open_beside(first, url, is_hidden=True) for _tab in range(CONNECTIONS_MAX)]
     assert all(page.evaluate("source === null") for page in hidden), "a hidden tab opened a stream"
     visible = [first] + [tabs.open_beside(first, url) for _window in range(CONNECTIONS_MAX + 1)]
-    cluster.trade(1, 18_729)
+    trade(cluster, 1, 18_729)
     for page in visible:
         shows(page, ["187.29"], "#trades")
         assert page.locator("#silent").is_hidden(), page.inner_text("#silent")
@@ -218,7 +220,7 @@ def check_access_control(cluster: Cluster, tabs: Tabs, pictures: Pictures) -> No
     confirm(page, "reader on accounts under merchants:hotel")
     pictures.check_layout("principals", page)
 
-    audit = tabs.open(f"{url}/audit", certificate=cluster.administrator())
+    audit = tabs.open(f"{url}/audit", certificate=cluster.credentials())
     shows(audit, [f"{ADMINISTRATOR} Created a token for ann", f"Created asset {SCRIPT}"])
     pictures.check_layout("audit", audit)
     print("the administrator received stock, and read the audit trail with a client certificate")
@@ -230,7 +232,7 @@ def run(arguments: argparse.Namespace, browser: "Browser") -> None:
     for check, is_secure in ((check_failover, False), (check_many_tabs, False), (check_access_control, True)):
         with (
             tempfile.TemporaryDirectory() as directory,
-            Cluster(arguments.binary, Path(directory), arguments.port, is_secure) as cluster,
+            Cluster(arguments.binary, Path(directory), secure=is_secure, settings=backup_settings(Path(directory))) as cluster,
             Tabs(browser) as tabs,
         ):
             cluster.leader()
@@ -239,28 +241,27 @@ def run(arguments: argparse.Namespace, browser: "Browser") -> None:
     pictures.finish()
 
 
-def main(test: Callable[[argparse.Namespace, "Browser"], None], description: str, port: int) -> int:
+def main(test: Callable[[argparse.Namespace, "Browser"], None], description: str) -> int:
     """Parses the command line, starts the browser and runs `test`."""
     options = argparse.ArgumentParser(description=description, formatter_class=argparse.RawDescriptionHelpFormatter)
     options.add_argument("--binary", type=Path, default=ROOT / "target/debug/counterfoil")
-    options.add_argument("--port", type=int, default=port)
     options.add_argument("--pictures", type=Path)
     arguments = options.parse_args()
     try:
         from playwright.sync_api import Error, sync_playwright
     except ImportError:
-        print("SKIPPED: playwright is not installed")
-        return 1 if "CI" in os.environ else 0
+        print("NOT RUN: playwright is not installed")
+        return NOT_RUN
     with sync_playwright() as playwright:
         try:
             browser = playwright.chromium.launch(executable_path=shutil.which("chromium"), args=["--no-sandbox"])
         except Error as error:
-            print(f"SKIPPED: failed to start the browser: {error.message.splitlines()[0]}")
-            return 1 if "CI" in os.environ else 0
+            print(f"NOT RUN: failed to start the browser: {error.message.splitlines()[0]}")
+            return NOT_RUN
         test(arguments, browser)
         browser.close()
     return 0
 
 
 if __name__ == "__main__":
-    sys.exit(main(run, __doc__, port=27_100))
+    sys.exit(main(run, __doc__))

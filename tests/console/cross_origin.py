@@ -1,18 +1,15 @@
 """Tests docs/clients/order.html in a real browser: a page from another origin places an order with a token, and follows its
 fills across a restart of its node. The same page fails from an origin that is not listed.
 
-    python tests/console/cross_origin.py [--binary target/debug/counterfoil] [--port 27120]
+    python tests/console/cross_origin.py [--binary target/debug/counterfoil]
 
-Requires playwright (PyPI) and Chromium, from Debian or playwright; prints SKIPPED if either is missing. The test uses eleven
-ports.
+The requirements are those of browser.py.
 """
 
 import argparse
 import functools
 import json
-import os
 import re
-import shutil
 import sys
 import tempfile
 import threading
@@ -22,7 +19,11 @@ from http.server import SimpleHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 from typing import TYPE_CHECKING
 
-from cluster import ADMINISTRATOR, ANN, BOB, NODES, Cluster, ledger
+sys.path.append(str(Path(__file__).resolve().parents[1] / "launcher"))
+from browser import main
+from cluster import ADMINISTRATOR, NODES, Cluster
+from ports import free_port
+from sample import ANN, BOB, ledger
 from tabs import Tabs, shows
 
 if TYPE_CHECKING:
@@ -33,7 +34,7 @@ PRICE = 18_730
 
 
 class QuietHandler(SimpleHTTPRequestHandler):
-    def log_message(self, format: str, *args: object) -> None:
+    def log_message(self, *_: object) -> None:
         pass
 
 
@@ -99,7 +100,8 @@ def check(cluster: Cluster, tabs: Tabs, listed: str, unlisted: str) -> None:
     print("the stream ended when the token was revoked")
 
     tickets = re.findall(r"ticket=(\w+)", " ".join(urls))
-    assert len(tickets) >= 2 and token.split("_")[2] not in " ".join(urls), urls
+    assert len(tickets) >= 2, urls
+    assert token.split("_")[2] not in " ".join(urls), urls
     records = "".join(log.read_text() for log in cluster.directory.glob("*.log"))
     records += json.dumps(cluster.call(other, "AccessService/ListAuditTrail", {"page": {"size": 1000}}))
     assert not any(ticket in records for ticket in tickets)
@@ -107,38 +109,18 @@ def check(cluster: Cluster, tabs: Tabs, listed: str, unlisted: str) -> None:
 
 
 def run(arguments: argparse.Namespace, browser: "Browser") -> None:
-    with site(arguments.port + 3 * NODES) as listed, site(arguments.port + 3 * NODES + 1) as unlisted:
-        # The nodes inherit the environment.
-        os.environ["COUNTERFOIL_CONSOLE_CORS_ORIGINS"] = json.dumps([listed])
-        os.environ["COUNTERFOIL_TELEMETRY_LOG_FILTER"] = "info,openraft=error,counterfoil=trace"
+    with site(free_port()) as listed, site(free_port()) as unlisted:
+        settings = [
+            f"console.cors_origins={json.dumps([listed])}",
+            "telemetry.log_filter=info,openraft=error,counterfoil=trace",
+        ]
         with (
             tempfile.TemporaryDirectory() as directory,
-            Cluster(arguments.binary, Path(directory), arguments.port, is_secure=True) as cluster,
+            Cluster(arguments.binary, Path(directory), secure=True, settings=settings) as cluster,
             Tabs(browser) as tabs,
         ):
             check(cluster, tabs, listed, unlisted)
 
 
-def main() -> int:
-    options = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    options.add_argument("--binary", type=Path, default=ROOT / "target/debug/counterfoil")
-    options.add_argument("--port", type=int, default=27_120)
-    arguments = options.parse_args()
-    try:
-        from playwright.sync_api import Error, sync_playwright
-    except ImportError:
-        print("SKIPPED: playwright is not installed")
-        return 1 if "CI" in os.environ else 0
-    with sync_playwright() as playwright:
-        try:
-            browser = playwright.chromium.launch(executable_path=shutil.which("chromium"), args=["--no-sandbox"])
-        except Error as error:
-            print(f"SKIPPED: failed to start the browser: {error.message.splitlines()[0]}")
-            return 1 if "CI" in os.environ else 0
-        run(arguments, browser)
-        browser.close()
-    return 0
-
-
 if __name__ == "__main__":
-    sys.exit(main())
+    sys.exit(main(run, __doc__))

@@ -12,7 +12,15 @@ TIMEOUT_MS = 30_000
 DESKTOP: "ViewportSize" = {"width": 1200, "height": 800}
 PHONE: "ViewportSize" = {"width": 375, "height": 760}
 # Pages whose screenshot would duplicate another one.
-UNPICTURED = ("market-of-a-script", "plant-by-its-number", "search-for-a-lot", "cluster", "account", "accounts-by-number", "amend")
+UNPICTURED = (
+    "market-of-a-script",
+    "plant-by-its-number",
+    "search-for-a-lot",
+    "cluster",
+    "account",
+    "accounts-by-number",
+    "amend",
+)
 # Pages that appear side by side in the phone screenshot.
 ON_PHONES = ("failover", "market", "account", "production")
 # The maximum height of a screenshot, in pixels.
@@ -101,7 +109,9 @@ class Pictures:
         assert not page.evaluate(is_cut), f"{name} has a table that is cut off"
         if self.directory and name not in UNPICTURED:
             height = min(page.evaluate("document.querySelector('main').getBoundingClientRect().bottom + scrollY"), HEIGHT_MAX)
-            self.keep(name, [page.screenshot(full_page=True, clip={"x": 0, "y": 0, "width": DESKTOP["width"], "height": height})])
+            self.keep(
+                name, [page.screenshot(full_page=True, clip={"x": 0, "y": 0, "width": DESKTOP["width"], "height": height})]
+            )
         page.set_viewport_size(PHONE)
         assert page.evaluate(fits), f"{name} is too wide for a phone"
         if self.directory and name in ON_PHONES:

@@ -1,71 +1,36 @@
 """Tests the trading screen in a real browser, on a cluster that `counterfoil dev --traders` starts: places, amends and cancels
 orders and sees fills, while the leader is killed.
 
-    python tests/console/trading.py [--binary target/debug/counterfoil] [--port 27400] [--pictures docs/console]
+    python tests/console/trading.py [--binary target/debug/counterfoil] [--pictures docs/console]
 
-The requirements are those of browser.py. The test uses three ports each at offsets 0, 100, 200 and 300.
+The requirements are those of browser.py.
 """
 
 import argparse
-import os
 import re
-import signal
-import subprocess
 import sys
 import tempfile
-import time
 from pathlib import Path
 from typing import TYPE_CHECKING
 
+sys.path.append(str(Path(__file__).resolve().parents[1] / "launcher"))
 from browser import main
-from cluster import ANN, Json, call
+from cluster import DevCluster, Json
+from sample import ANN
 from tabs import TIMEOUT_MS, Pictures, Tabs, shows
 
 if TYPE_CHECKING:
     from playwright.sync_api import Browser, Page, Route
 
-HTTP_PORT_OFFSET = 300
+
+def orders(dev: DevCluster) -> list[Json]:
+    """Returns all of Ann's orders, including those that have ended."""
+    return list(dev.call(1, "QueryService/ListOrders", {"accountId": ANN, "includeEnded": True}).get("orders", []))
 
 
-class Dev:
-    """A running `counterfoil dev --traders`, which restarts the nodes that the test kills."""
-
-    def __init__(self, binary: Path, directory: Path, port: int) -> None:
-        self.port = port
-        self.output = directory / "output"
-        command: list[str | Path] = [binary, "dev", "--traders", "--dir", directory / "dev", "--port", str(port)]
-        with self.output.open("wb") as output:
-            self.process = subprocess.Popen(command, stdout=output)
-
-    def __enter__(self) -> "Dev":
-        return self
-
-    def __exit__(self, *_: object) -> None:
-        self.process.terminate()
-        assert self.process.wait() == 0, self.output.read_text()
-
-    def printed(self, pattern: str) -> str:
-        """Waits for output that matches `pattern`, and returns the group of its last match."""
-        deadline = time.monotonic() + 90
-        while not (found := re.findall(pattern, self.output.read_text())):
-            assert self.process.poll() is None and time.monotonic() < deadline, self.output.read_text()
-            time.sleep(0.1)
-        return str(found[-1])
-
-    def url(self, node: int) -> str:
-        return f"http://127.0.0.1:{self.port + HTTP_PORT_OFFSET + node - 1}"
-
-    def leader(self) -> int:
-        self.orders()  # A linearizable read waits for an election to end.
-        return int(call(self.url(1), "ClusterService/GetStatus", {}, None)["leaderId"])
-
-    def kill(self, node: int) -> None:
-        os.kill(int(self.printed(rf"node {node}: pid (\d+)")), signal.SIGKILL)
-
-    def orders(self) -> list[Json]:
-        """Returns all of Ann's orders, including those that have ended."""
-        response = call(self.url(1), "QueryService/ListOrders", {"accountId": ANN, "includeEnded": True}, None)
-        return list(response.get("orders", []))
+def current_leader(dev: DevCluster) -> int:
+    orders(dev)  # A linearizable read waits for an election to end.
+    return dev.leader(1)
 
 
 def fill_in(page: "Page", fields: dict[str, str]) -> None:
@@ -105,15 +70,16 @@ def check_typing_survives_updates(page: "Page") -> None:
         page.wait_for_function(changed, arg=page.inner_text("#book"), timeout=TIMEOUT_MS, polling=100)
     page.keyboard.type("0")
     values = [page.locator("#enter").get_by_label(label).input_value() for label in ("Account", "Quantity", "Limit price")]
-    assert values == ["customers:ann", "10", "250"] and page.get_by_label("Sell").is_checked(), values
+    assert values == ["customers:ann", "10", "250"], values
+    assert page.get_by_label("Sell").is_checked(), values
     print("live updates kept the form's values and the focus")
 
 
-def check_place_across_a_lost_response(dev: Dev, page: "Page", pictures: Pictures) -> None:
+def check_place_across_a_lost_response(dev: DevCluster, page: "Page", pictures: Pictures) -> None:
     """The page's node is the leader. It applies the order, but is killed before the browser receives the response."""
     follow(page, "button", "Review", ["will sell 10 AAPL at 250.00 USD", "Fee (0.02%) 0.50 USD Total to receive 2,499.50 USD"])
     pictures.check_layout("confirm", page)
-    confirmation, leader = page.url, dev.leader()
+    confirmation, leader = page.url, current_leader(dev)
 
     def lose_response(route: "Route") -> None:
         headers = route.request.headers | {"sec-fetch-site": "same-origin"}
@@ -125,15 +91,15 @@ def check_place_across_a_lost_response(dev: Dev, page: "Page", pictures: Picture
     confirm(page, ["to sell 10 AAPL at 250.00 is open"])
     page.goto(confirmation)
     confirm(page, ["to sell 10 AAPL at 250.00 is open"])
-    assert len(dev.orders()) == 1, dev.orders()
+    assert len(orders(dev)) == 1, orders(dev)
     print(f"node {leader} was killed; a lost response, a double click and a second confirmation placed one order")
 
 
-def check_amend_and_cancel(dev: Dev, page: "Page", pictures: Pictures) -> None:
+def check_amend_and_cancel(dev: DevCluster, page: "Page", pictures: Pictures) -> None:
     follow(page, "link", "Amend", ["Amend order"], "#own-orders")
     fill_in(page, {"Total quantity": "8", "Limit price": "240.50"})
     follow(page, "button", "Review", ["will be amended to 8 AAPL at 240.50 USD", "Total to receive 1,923.61 USD"])
-    dev.kill(dev.leader())
+    dev.kill(current_leader(dev))
     confirm(page, ["sell 240.50 8 Amend"])
 
     fill_in(page, {"Quantity": "5", "Limit price": "231", "Stop price": "230"})
@@ -154,7 +120,7 @@ def check_amend_and_cancel(dev: Dev, page: "Page", pictures: Pictures) -> None:
     for remaining in ("sell 240.50 8 Amend", "No open orders."):
         follow(page, "link", "Cancel", ["will be cancelled"], "#own-orders")
         confirm(page, ["is cancelled", remaining])
-    assert [order["status"] for order in dev.orders()] == [f"ORDER_STATUS_{it}" for it in ("CANCELLED", "CANCELLED", "FILLED")]
+    assert [order["status"] for order in orders(dev)] == [f"ORDER_STATUS_{it}" for it in ("CANCELLED", "CANCELLED", "FILLED")]
     print("orders were amended across another leader kill, filled and cancelled")
 
 
@@ -172,12 +138,12 @@ def run(arguments: argparse.Namespace, browser: "Browser") -> None:
     pictures = Pictures(arguments.pictures)
     with (
         tempfile.TemporaryDirectory() as directory,
-        Dev(arguments.binary, Path(directory), arguments.port) as dev,
+        DevCluster(arguments.binary, Path(directory), options=["--traders"]) as dev,
         Tabs(browser) as tabs,
     ):
-        path = dev.printed(r"trade: http://[^/]+(\S+)\n")
+        path = dev.printed(r"trade: http://[^/]+(\S+)")
         # The browser logs the requests that fail while a node is down, so only script errors count.
-        page = tabs.open(dev.url(dev.leader()) + path, allow_errors=True)
+        page = tabs.open(dev.url(current_leader(dev)) + path, allow_errors=True)
         page.on("pageerror", lambda error: tabs.errors.append(f"{page.url}: {error}"))
         page.wait_for_selector("#chart line.last", state="attached", timeout=TIMEOUT_MS)
         check_typing_survives_updates(page)
@@ -188,4 +154,4 @@ def run(arguments: argparse.Namespace, browser: "Browser") -> None:
 
 
 if __name__ == "__main__":
-    sys.exit(main(run, __doc__, port=27_400))
+    sys.exit(main(run, __doc__))

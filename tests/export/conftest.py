@@ -7,10 +7,11 @@ from pathlib import Path
 
 import pytest
 
-from cluster import NODES, Cluster
+from cluster import Cluster
 from postgres import PASSWORD, Postgres, program_directory
 from receiver import Receiver
-from support import Exporter, free_ports
+from sample import backup_settings
+from support import Exporter
 from workload import prepare
 
 
@@ -31,7 +32,8 @@ def certificates(pytestconfig: pytest.Config, tmp_path_factory: pytest.TempPathF
 
 @pytest.fixture(scope="session")
 def cluster(pytestconfig: pytest.Config, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Cluster]:
-    with Cluster(pytestconfig.getoption("binary"), tmp_path_factory.mktemp("cluster"), free_ports(3 * NODES)) as cluster:
+    directory = tmp_path_factory.mktemp("cluster")
+    with Cluster(pytestconfig.getoption("binary"), directory, settings=backup_settings(directory)) as cluster:
         cluster.leader()
         prepare(cluster)
         yield cluster
@@ -40,7 +42,7 @@ def cluster(pytestconfig: pytest.Config, tmp_path_factory: pytest.TempPathFactor
 @pytest.fixture(scope="session")
 def postgres(certificates: Path) -> Iterator[Postgres]:
     if not (programs := program_directory()):
-        (pytest.fail if "CI" in os.environ else pytest.skip)("this test requires PostgreSQL, which is not installed")
+        pytest.fail("this test requires PostgreSQL, which is not installed")
     server = Postgres(programs)
     try:
         # The tests crash the server but not the operating system, which therefore keeps unsynced writes.
@@ -71,10 +73,9 @@ def receiver(tmp_path: Path) -> Iterator[Receiver]:
 def export(cluster: Cluster, tmp_path: Path) -> Iterator[Callable[..., Exporter]]:
     """Returns a function that creates an exporter from the arguments of `counterfoil export`."""
     exporters: list[Exporter] = []
-    endpoints = ",".join(f"127.0.0.1:{cluster.port + index}" for index in range(NODES))
 
     def create(*arguments: str | Path, password: str | None = PASSWORD) -> Exporter:
-        environment = {"COUNTERFOIL_ENDPOINT": endpoints} | ({"PGPASSWORD": password} if password else {})
+        environment = {"COUNTERFOIL_ENDPOINT": cluster.endpoints} | ({"PGPASSWORD": password} if password else {})
         exporters.append(Exporter([cluster.binary, "export", *arguments], tmp_path / f"{len(exporters)}.log", environment))
         return exporters[-1]
 

@@ -14,7 +14,8 @@ from decimal import Decimal
 from pathlib import Path
 from typing import Any
 
-from support import disconnect, free_ports, wait_until
+from ports import free_port
+from support import disconnect, wait_until
 
 PASSWORD = "correct horse@battery/staple"
 # PostgreSQL refuses to run as root.
@@ -33,7 +34,7 @@ class Postgres:
     def __init__(self, programs: Path, parent: str | None = None) -> None:
         self.programs = programs
         self.directory = Path(tempfile.mkdtemp(prefix="counterfoil-postgres-", dir=parent))
-        self.port = free_ports()
+        self.port = free_port()
         self.settings = {"port": self.port, "listen_addresses": "127.0.0.1", "unix_socket_directories": self.directory}
         self.process: subprocess.Popen[bytes] | None = None
         self.options: dict[str, Any] = {"cwd": self.directory}

@@ -14,7 +14,8 @@ from typing import Any
 
 from standardwebhooks.webhooks import Webhook, WebhookVerificationError
 
-from support import disconnect, free_ports
+from ports import free_port
+from support import disconnect
 
 # Responses that are not an HTTP status.
 HANG, ENDLESS_BODY = -1, -2
@@ -36,7 +37,7 @@ class Receiver:
         self.secrets = [f"whsec_{base64.b64encode(os.urandom(size)).decode()}" for size in (24, 64)]
         self.secret_file, self.cursor_file = directory / "secrets", directory / "cursor.json"
         self.secret_file.write_text("".join(f"{secret}\n" for secret in self.secrets))
-        self.port = free_ports()
+        self.port = free_port()
         self.tls: ssl.SSLContext | None = None
         self.responses: list[tuple[int, dict[str, str]]] = []
         self.requests: list[Request] = []

@@ -1,8 +1,6 @@
-"""Helpers for all export tests: ports, waiting, and exporter processes."""
+"""Helpers for all export tests: waiting, and exporter processes."""
 
 import contextlib
-import itertools
-import os
 import socket
 import subprocess
 import time
@@ -10,20 +8,6 @@ from collections.abc import Callable
 from pathlib import Path
 
 WAIT_SECONDS = 120
-# Below the range that outgoing connections use, so that a restarted server finds its port free.
-PORTS = itertools.count(10_000 + os.getpid() % 50 * 100)
-
-
-def free_ports(count: int = 1) -> int:
-    """Returns the first of `count` consecutive free ports that this process has not returned before."""
-    while True:
-        ports = list(itertools.islice(PORTS, count))
-        try:
-            for port in ports:
-                socket.create_server(("127.0.0.1", port)).close()
-        except OSError:
-            continue
-        return ports[0]
 
 
 def wait_until(condition: Callable[[], object], what: str) -> None:

@@ -5,14 +5,14 @@ import urllib.request
 from decimal import Decimal
 from pathlib import Path
 
-from cluster import ADMINISTRATOR, NODES, Cluster
+from cluster import ADMINISTRATOR, Cluster
 from oracle import assert_balances, parquet_table, query_duckdb
-from support import Exporter, free_ports
+from ports import free_port
+from support import Exporter
 
 
 def exporter_of(cluster: Cluster, directory: Path, *options: str | Path) -> Exporter:
-    endpoints = ",".join(f"127.0.0.1:{cluster.port + index}" for index in range(NODES))
-    command = [cluster.binary, "export", "parquet", "--to", directory, "--endpoint", endpoints, *options]
+    command = [cluster.binary, "export", "parquet", "--to", directory, "--endpoint", cluster.endpoints, *options]
     return Exporter(command, directory.with_suffix(".log"), {})
 
 
@@ -33,7 +33,7 @@ def postings(directory: Path) -> list[tuple[str, str, Decimal]]:
 def test_a_restart_has_names_and_scales_and_refuses_another_history(cluster, tmp_path):
     files, nodes, copy = tmp_path / "files", tmp_path / "nodes", tmp_path / "copy"
     nodes.mkdir()
-    own = Cluster(cluster.binary, nodes, free_ports(3 * NODES))
+    own = Cluster(cluster.binary, nodes)
     exporter = exporter_of(own, files)
     with own:
         open_accounts(own)
@@ -58,7 +58,7 @@ def test_a_restart_has_names_and_scales_and_refuses_another_history(cluster, tmp
 
 def test_a_restricted_export_is_explicit_and_stops_when_permissions_change(pytestconfig, tmp_path):
     files = tmp_path / "files"
-    with Cluster(pytestconfig.getoption("binary"), tmp_path, free_ports(3 * NODES), is_secure=True) as cluster:
+    with Cluster(pytestconfig.getoption("binary"), tmp_path, secure=True) as cluster:
         for role in ("operator", "trader"):
             cluster.ctl("access", "grant", ADMINISTRATOR, role, "--everything")
         open_accounts(cluster)
@@ -87,7 +87,7 @@ def test_a_restricted_export_is_explicit_and_stops_when_permissions_change(pytes
 def test_an_interrupted_run_to_the_end_fails(export, tmp_path):
     secret = tmp_path / "secret"
     secret.write_text("whsec_" + "A" * 32)
-    unused = f"http://127.0.0.1:{free_ports()}"
+    unused = f"http://127.0.0.1:{free_port()}"
     exporter = export("webhook", "--to", unused, "--secret-file", secret, "--cursor-file", tmp_path / "cursor")
     exporter.start("--until-end")
     exporter.wait_until(lambda: "retrying" in exporter.log(), "a failed delivery")
@@ -97,7 +97,7 @@ def test_an_interrupted_run_to_the_end_fails(export, tmp_path):
 
 
 def test_metrics_show_the_lag_and_sigterm_commits(cluster, export, tmp_path):
-    files, address = tmp_path / "files", f"127.0.0.1:{free_ports()}"
+    files, address = tmp_path / "files", f"127.0.0.1:{free_port()}"
     exporter = export("parquet", "--to", files, "--metrics-listen", address)
     exporter.start()
     exporter.wait_until(lambda: "caught up" in exporter.log(), "the exporter to catch up")

@@ -2,8 +2,8 @@
 
 import ssl
 
-from cluster import ANN
 from receiver import ENDLESS_BODY, HANG
+from sample import ANN
 
 # A type of which the ledger has few events, and whose last event is far from the end.
 ASSETS = ("--event", "asset_created")

@@ -4,24 +4,8 @@ import http.client
 import random
 from collections.abc import Iterator
 
-from cluster import (
-    AAPL,
-    ANN,
-    BOB,
-    BOLT,
-    CUSTOMER,
-    FEES,
-    ISSUER,
-    NODES,
-    SHELF,
-    SUPPLIER,
-    USD,
-    YARD,
-    Cluster,
-    Json,
-    Refused,
-    fill,
-)
+from cluster import NODES, Cluster, Json, Refused
+from sample import AAPL, ANN, BOB, BOLT, CUSTOMER, FEES, ISSUER, SHELF, SUPPLIER, USD, YARD, fill
 from support import wait_until
 
 # Assets with the smallest and the largest scale, and an account whose number exceeds a signed 64-bit integer.

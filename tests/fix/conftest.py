@@ -8,7 +8,7 @@ import pytest
 from cluster import NODES, Cluster
 from engine import Engine
 from gateway import Gateway
-from support import free_ports
+from ports import free_port
 from venue import ISSUER, Market
 
 
@@ -23,7 +23,7 @@ def pytest_addoption(parser):
 
 @pytest.fixture(scope="session")
 def cluster(pytestconfig, tmp_path_factory):
-    with Cluster(pytestconfig.getoption("binary"), tmp_path_factory.mktemp("cluster"), free_ports(3 * NODES)) as cluster:
+    with Cluster(pytestconfig.getoption("binary"), tmp_path_factory.mktemp("cluster")) as cluster:
         cluster.leader()
         cluster.submit(1, {"createAccount": {"accountId": ISSUER, "issuer": True}})
         yield cluster
@@ -46,7 +46,7 @@ def start_gateway(cluster, tmp_path, processes):
         # With the leader first, killing the leader also breaks the gateway's streams.
         leader = cluster.leader()
         endpoints = [f"127.0.0.1:{cluster.port + (leader - 1 + offset) % NODES}" for offset in range(NODES)]
-        return processes.enter_context(Gateway(cluster.binary, tmp_path, free_ports(), endpoints, sessions))
+        return processes.enter_context(Gateway(cluster.binary, tmp_path, free_port(), endpoints, sessions))
 
     return start
 

@@ -10,7 +10,7 @@ class Gateway:
 
     def __init__(
         self,
-        binary: Path,
+        binary: str | Path,
         directory: Path,
         port: int,
         endpoints: list[str],

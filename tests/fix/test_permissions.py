@@ -3,17 +3,17 @@
 import ssl
 import subprocess
 
-from cluster import ADMINISTRATOR, NODES, Cluster
+from cluster import ADMINISTRATOR, Cluster
 from gateway import Gateway
 from link import Link
+from ports import free_port
 from subscriber import Subscriber, market_data_request
-from support import free_ports
 from venue import ISSUER, Market
 
 
 def test_a_session_sees_only_the_books_that_it_may_read(pytestconfig, tmp_path, processes, start_engine):
     binary = pytestconfig.getoption("binary")
-    cluster = processes.enter_context(Cluster(binary, tmp_path, free_ports(3 * NODES), is_secure=True))
+    cluster = processes.enter_context(Cluster(binary, tmp_path, secure=True))
     cluster.ctl("access", "grant", ADMINISTRATOR, "operator", "--everything")
     cluster.ctl("access", "grant", ADMINISTRATOR, "trader", "--everything")
     cluster.submit(1, {"createAccount": {"accountId": ISSUER, "issuer": True}})
@@ -24,7 +24,7 @@ def test_a_session_sees_only_the_books_that_it_may_read(pytestconfig, tmp_path, 
     subprocess.run([binary, "certs", "client", "vendor", "--dir", cluster.certificates], check=True, capture_output=True)
     certificate, key = f"{cluster.certificates}/vendor.pem", f"{cluster.certificates}/vendor-key.pem"
     sessions = {"PRICES": {"kind": "market_data", "principal": "vendor", "certificate_file": certificate, "key_file": key}}
-    gateway = Gateway(binary, tmp_path, free_ports(), [f"127.0.0.1:{cluster.port}"], sessions, cluster.certificates)
+    gateway = Gateway(binary, tmp_path, free_port(), [f"127.0.0.1:{cluster.port}"], sessions, cluster.certificates)
     tls = ssl.create_default_context(cafile=cluster.certificates / "node-ca.pem")
     tls.load_cert_chain(certificate, key)
     session = start_engine({"PRICES": [Link(processes.enter_context(gateway), tls)]}).sessions["PRICES"]

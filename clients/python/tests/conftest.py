@@ -5,7 +5,7 @@ from collections.abc import Callable, Iterator
 from pathlib import Path
 
 import pytest
-from dev_cluster import DevCluster
+from cluster import DevCluster
 from fake_node import FakeNode
 
 import counterfoil

@@ -2,21 +2,16 @@
 
 from __future__ import annotations
 
-import itertools
-import os
 import threading
 from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
 import grpc
+from ports import free_port
 
 from counterfoil.error_details_pb2 import BadRequest, ErrorInfo, Status
 from counterfoil.v1 import cluster_pb2, cluster_pb2_grpc, commands_pb2, commands_pb2_grpc, queries_pb2, queries_pb2_grpc
-
-# Clusters use 50 ports from this one, and the same ranges at offsets 100 and 300. Single nodes use the next 50.
-PORTS = int(os.environ.get("COUNTERFOIL_TEST_PORTS", "27000"))
-free_ports = itertools.count(PORTS + 50)
 
 LEDGER = "0123456789abcdef"
 
@@ -54,7 +49,7 @@ class FakeNode(
         self.session: Callable[[Iterator[Any]], Iterator[Any]] = self.respond_to_all
         self.leader = ""
         self.ledgers: list[str] = []
-        self.port = next(free_ports)
+        self.port = free_port()
         self.endpoint = f"127.0.0.1:{self.port}"
         # Set on shutdown, to release handlers that block to simulate an unresponsive node.
         self.is_over = threading.Event()

@@ -6,7 +6,7 @@ import asyncio
 import contextlib
 import threading
 
-from fake_node import free_ports
+from ports import free_port
 
 
 class Proxy:
@@ -14,7 +14,7 @@ class Proxy:
 
     def __init__(self, target: str, setup: float = 0) -> None:
         self._target, self._setup = target.removeprefix("http://").split(":"), setup
-        self._port = next(free_ports)
+        self._port = free_port()
         self.endpoint = f"127.0.0.1:{self._port}"
         # While this is set, the proxy accepts connections, discards all data and closes nothing.
         self.is_hung = False

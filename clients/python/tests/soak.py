@@ -16,7 +16,8 @@ import time
 from collections import Counter
 from pathlib import Path
 
-from dev_cluster import DevCluster
+sys.path.append(str(Path(__file__).resolve().parents[3] / "tests/launcher"))
+from cluster import DevCluster
 
 from counterfoil import AsyncClient, Command
 from counterfoil.messages import CommandResult, NewOrder, OrderStatus, Side

@@ -8,7 +8,7 @@ from decimal import Decimal
 from typing import Any
 
 import pytest
-from dev_cluster import DevCluster
+from cluster import DevCluster
 
 from counterfoil import AsyncClient, Client, Command, CommandRejected, RequestRefused
 from counterfoil import messages as m

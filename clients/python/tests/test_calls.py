@@ -9,7 +9,8 @@ from typing import Any
 
 import grpc
 import pytest
-from fake_node import LEDGER, FakeNode, NodeError, accept, free_ports
+from fake_node import LEDGER, FakeNode, NodeError, accept
+from ports import free_port
 
 from counterfoil import Client, Command, CommandRejected, NoAnswer, Options, RequestRefused, ResultsUndecodable, Tls
 from counterfoil.messages import CancelOrder, OrderReference, Rejection, Transfer
@@ -128,7 +129,7 @@ def test_a_timeout_reports_the_last_error_and_the_commands(fake_node: Start) -> 
 
 def test_a_failed_lookup_before_sending_reports_the_commands() -> None:
     command = Command(TRANSFER)
-    with Client(f"127.0.0.1:{next(free_ports)}", options=Options(deadline=0.2)) as client:
+    with Client(f"127.0.0.1:{free_port()}", options=Options(deadline=0.2)) as client:
         with pytest.raises(NoAnswer) as missing:
             client.submit([command])
         assert list(missing.value.commands) == [command]

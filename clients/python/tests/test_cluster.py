@@ -8,7 +8,7 @@ from decimal import Decimal
 
 import grpc
 import pytest
-from dev_cluster import DevCluster
+from cluster import DevCluster
 
 from counterfoil import AsyncClient, Client, Command, CommandRejected, RequestRefused, chain, new_id
 from counterfoil.messages import (

@@ -7,8 +7,7 @@ from collections.abc import Iterator
 from datetime import datetime, timedelta, timezone
 
 import pytest
-from dev_cluster import DevCluster
-from fake_node import PORTS
+from cluster import DevCluster
 from proxy import Proxy
 
 from counterfoil import AsyncClient, Client, Options
@@ -22,7 +21,7 @@ NEVER = 600.0
 @pytest.fixture(scope="module")
 def cluster(binary: str, tmp_path_factory: pytest.TempPathFactory) -> Iterator[DevCluster]:
     """Starts a separate cluster, because these tests trade."""
-    with DevCluster(binary, tmp_path_factory.mktemp("connections") / "data", PORTS + 30) as cluster:
+    with DevCluster(binary, tmp_path_factory.mktemp("connections") / "data") as cluster:
         yield cluster
 
 

@@ -9,8 +9,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from dev_cluster import DevCluster
-from fake_node import PORTS
+from cluster import DevCluster
 
 import counterfoil
 from counterfoil import Client, messages
@@ -29,7 +28,7 @@ class BriefClient(Client):
 @pytest.fixture
 def cluster(binary: str, tmp_path: Path) -> Iterator[DevCluster]:
     """Starts a separate cluster, because the examples depend on the last price, which other tests change."""
-    with DevCluster(binary, tmp_path / "data", PORTS + 20) as cluster:
+    with DevCluster(binary, tmp_path / "data") as cluster:
         yield cluster
 
 

@@ -10,7 +10,7 @@ from pathlib import Path
 from types import SimpleNamespace
 
 import pytest
-from dev_cluster import DevCluster
+from cluster import DevCluster
 
 from counterfoil import Client, Command
 from counterfoil.messages import NewOrder, Side
@@ -64,7 +64,6 @@ def test_stock_clerk(cluster: DevCluster) -> None:
 
 
 def test_events_to_pandas(cluster: DevCluster) -> None:
-    pytest.importorskip("pandas")
     assert "'USD': Decimal('0.00')" in run("events_to_pandas.py", cluster.endpoints)
 
 

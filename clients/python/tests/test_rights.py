@@ -12,8 +12,7 @@ from pathlib import Path
 
 import grpc
 import pytest
-from dev_cluster import DevCluster
-from fake_node import PORTS
+from cluster import DevCluster
 
 from counterfoil import Client, Command, CommandRejected, RequestRefused, Tls
 from counterfoil.messages import (
@@ -104,7 +103,7 @@ class Secured:
 @pytest.fixture(scope="module")
 def secured(binary: str, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Secured]:
     directory = tmp_path_factory.mktemp("secured") / "data"
-    with DevCluster(binary, directory, PORTS + 10, secure=True) as cluster:
+    with DevCluster(binary, directory, secure=True) as cluster:
         secured = Secured(cluster, directory / "certificates")
         subprocess.run([binary, "certs", "--dir", secured.certificates, "client", "tom"], check=True, capture_output=True)
         with secured.client("admin", *NODES) as admin:

@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
-from fake_node import free_ports
+from cluster import Cluster
 
 from counterfoil import Client, NoAnswer, Options, Tls
 from counterfoil.messages import AssetKind, CreateAsset
@@ -35,28 +35,10 @@ def certificates(tmp_path: Path) -> Path:
 @pytest.fixture
 def endpoint(binary: str, certificates: Path) -> Iterator[str]:
     """Starts a single-node cluster and returns its client endpoint."""
-    clients, raft, metrics = (f"127.0.0.1:{next(free_ports)}" for _ in range(3))
-    config = certificates / "node.toml"
-    config.write_text(f"""
-        [node]
-        data_dir = "{certificates}/data"
-        client_listen = "{clients}"
-        raft_listen = "{raft}"
-        [cluster]
-        members = [{{ id = 1, client_endpoint = "{clients}", raft_endpoint = "{raft}" }}]
-        [telemetry]
-        metrics_listen = "{metrics}"
-        [tls]
-        certificate_file = "{certificates}/node.pem"
-        key_file = "{certificates}/node.key"
-        node_ca_file = "{certificates}/node-ca.pem"
-        client_ca_file = "{certificates}/client-ca.pem"
-    """)
-    with (certificates / "node.log").open("w") as log:
-        node = subprocess.Popen([binary, "serve", "--config", str(config)], stdout=log, stderr=subprocess.STDOUT)
-    yield clients
-    node.terminate()
-    node.wait(30)
+    files = {"certificate": "node.pem", "key": "node.key", "node_ca": "node-ca.pem", "client_ca": "client-ca.pem"}
+    settings = [f"tls.{key}_file={certificates / name}" for key, name in files.items()]
+    with Cluster(binary, certificates / "data", size=1, settings=settings) as cluster:
+        yield cluster.endpoints
 
 
 def test_only_a_client_with_a_certificate_can_connect(endpoint: str, certificates: Path) -> None:

@@ -11,7 +11,7 @@ from types import SimpleNamespace
 from typing import Any
 
 import pytest
-from dev_cluster import DevCluster
+from cluster import DevCluster
 
 from counterfoil import AsyncClient, Client, CommandRejected, RequestRefused, streams
 from counterfoil import messages as m

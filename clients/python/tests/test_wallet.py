@@ -14,8 +14,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from dev_cluster import DevCluster
-from fake_node import PORTS
+from cluster import DevCluster
 from test_examples import EXAMPLES, run
 
 from counterfoil import Client, Options
@@ -143,7 +142,7 @@ def assert_exact_books(ledger: Client, customers: list[int]) -> None:
 def test_the_books_stay_exact_while_leaders_are_killed(binary: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.syspath_prepend(str(EXAMPLES))
     with (
-        DevCluster(binary, tmp_path / "data", PORTS + 40) as cluster,
+        DevCluster(binary, tmp_path / "data") as cluster,
         Client(cluster.endpoints, options=Options(deadline=TIMEOUT)) as ledger,
     ):
         wallet = importlib.import_module("wallet").Wallet(ledger)

@@ -1,160 +1,34 @@
-"""A local three-node cluster with consoles, and sample data for every console page."""
+"""Sample data for every console page."""
 
 import base64
-import itertools
-import json
-import ssl
-import subprocess
 import time
-import urllib.error
-import urllib.request
 from collections.abc import Iterator
 from pathlib import Path
-from typing import Any, cast
 
-Json = dict[str, Any]
+from cluster import Cluster, Json
 
-NODES = 3
 DAY = 86_400
 # Strings that would execute if a page or an export failed to escape them.
 SCRIPT = "<script>x()</script>"
 FORMULA = '=HYPERLINK("//x";"<b>")'
-ADMINISTRATOR = "ada"
 
 USD, AAPL, EVIL, BOLT, WHEEL, FRAME, BIKE = range(1, 8)
 ISSUER, FEES, ANN, BOB, SUPPLIER, SHELF, YARD, CUSTOMER = 1, 2, 1001, 1002, 30, 20, 21, 40
 
 
-class Refused(Exception):
-    """A request failed or a command was rejected."""
+def backup_settings(directory: Path) -> list[str]:
+    """Returns the settings that `fill` requires, because it runs a backup."""
+    return [f"backup.target={directory}/backups"]
 
 
-def call(url: str, name: str, request: Json, tls: ssl.SSLContext | None) -> Json:
-    """Calls the HTTP API, retrying while the node is unreachable or has no leader."""
-    body = json.dumps(request).encode()
-    for attempt in itertools.count():
-        query = urllib.request.Request(f"{url}/v1/{name}", body, {"Content-Type": "application/json"})
-        try:
-            with urllib.request.urlopen(query, timeout=20, context=tls) as response:
-                return cast(Json, json.load(response))
-        except urllib.error.HTTPError as error:
-            if error.code < 429 or attempt > 50:
-                raise Refused(f"{name}: {error.read().decode()}") from error
-        except OSError:
-            if attempt > 50:
-                raise
-        time.sleep(0.2)
-    raise AssertionError("unreachable")
-
-
-class Cluster:
-    """The node processes. Each node has a client port, a Raft port and a console port."""
-
-    def __init__(self, binary: Path, directory: Path, port: int, is_secure: bool = False) -> None:
-        self.binary = binary
-        self.directory = directory
-        self.port = port
-        self.nodes: dict[int, subprocess.Popen[bytes]] = {}
-        self.ids = itertools.count(1)
-        self.certificates = directory / "certificates"
-        self.tls = self.certify() if is_secure else None
-
-    def certify(self) -> ssl.SSLContext:
-        """Issues the certificates and returns the administrator's TLS context."""
-        for words in (["node", "node", "--host", "127.0.0.1"], ["client", ADMINISTRATOR]):
-            subprocess.run([self.binary, "certs", *words, "--dir", self.certificates], check=True, capture_output=True)
-        tls = ssl.create_default_context(cafile=self.certificates / "node-ca.pem")
-        tls.verify_flags |= ssl.VERIFY_X509_STRICT  # The default since Python 3.13.
-        tls.load_cert_chain(*self.administrator())
-        return tls
-
-    def administrator(self) -> tuple[Path, Path]:
-        """Returns the paths of the administrator's certificate and key."""
-        return self.certificates / f"{ADMINISTRATOR}.pem", self.certificates / f"{ADMINISTRATOR}-key.pem"
-
-    def call(self, node: int, name: str, request: Json) -> Json:
-        return call(self.url(node), name, request, self.tls)
-
-    def ctl(self, *words: str) -> str:
-        """Runs `counterfoil ctl`, as the administrator if TLS is enabled, and returns its output."""
-        command: list[str | Path] = [self.binary, "ctl", "--endpoint", f"127.0.0.1:{self.port}"]
-        if self.tls:
-            certificate, key = self.administrator()
-            command += ["--ca-file", self.certificates / "node-ca.pem", "--certificate-file", certificate, "--key-file", key]
-        done = subprocess.run([*command, *words], capture_output=True, text=True, check=False)
-        if done.returncode != 0:
-            raise Refused(f"{words}: {done.stderr}")
-        return done.stdout
-
-    def __enter__(self) -> "Cluster":
-        for node in range(1, NODES + 1):
-            self.start(node)
-        return self
-
-    def __exit__(self, *_: object) -> None:
-        for process in self.nodes.values():
-            process.kill()
-            process.wait()
-
-    def url(self, node: int) -> str:
-        return f"{'https' if self.tls else 'http'}://127.0.0.1:{self.port + 2 * NODES + node - 1}"
-
-    def start(self, node: int) -> None:
-        client, raft = self.port, self.port + NODES
-        members = "".join(
-            f'[[cluster.members]]\nid = {member}\nclient_endpoint = "127.0.0.1:{client + member - 1}"\n'
-            f'raft_endpoint = "127.0.0.1:{raft + member - 1}"\n'
-            for member in range(1, NODES + 1)
-        )
-        rights = f'administrator = "{ADMINISTRATOR}"\n' if self.tls else ""
-        files = {"certificate": "node", "key": "node-key", "node_ca": "node-ca", "client_ca": "client-ca"}
-        tls = "".join(f'{key}_file = "{self.certificates}/{name}.pem"\n' for key, name in files.items())
-        config = self.directory / f"node-{node}.toml"
-        config.write_text(
-            f'[node]\nid = {node}\ndata_dir = "{self.directory}/node-{node}"\nclient_listen = "127.0.0.1:{client + node - 1}"\n'
-            f'raft_listen = "127.0.0.1:{raft + node - 1}"\n[cluster]\nname = "console"\n{rights}{members}'
-            f'[console]\nlisten = "{self.url(node).partition("://")[2]}"\n'
-            f'[backup]\ntarget = "{self.directory}/backups"\n[telemetry]\nmetrics_listen = ""\n'
-            + (f"[tls]\n{tls}admit_tokens = true\n" if self.tls else "")
-        )
-        with (self.directory / f"node-{node}.log").open("ab") as log:
-            command: list[str | Path] = [self.binary, "serve", "--config", config]
-            self.nodes[node] = subprocess.Popen(command, stdout=log, stderr=log)
-
-    def kill(self, node: int) -> None:
-        self.nodes[node].kill()
-        self.nodes[node].wait()
-
-    def leader(self, node: int = 1, excluded: int = 0) -> int:
-        """Waits until `node` reports a leader other than `excluded`, and returns the leader's id."""
-        deadline = time.monotonic() + 60
-        while time.monotonic() < deadline:
-            leader = int(self.call(node, "ClusterService/GetStatus", {}).get("leaderId", 0))
-            if leader not in (0, excluded):
-                return leader
-            time.sleep(0.1)
-        raise AssertionError("no leader was elected within 60 s")
-
-    def submit(self, node: int, *bodies: Json) -> list[Json]:
-        """Submits commands and returns their results. Raises `Refused` if any command is rejected."""
-        commands = [{"id": self.id(), **body} for body in bodies]
-        results: list[Json] = self.call(node, "CommandService/Submit", {"commands": commands})["results"]
-        for body, result in zip(bodies, results, strict=True):
-            if "rejection" in result:
-                raise Refused(f"{body}: {result['rejection']}")
-        return results
-
-    def id(self) -> str:
-        return base64.b64encode(next(self.ids).to_bytes(16, "big")).decode()
-
-    def trade(self, node: int, price: int, quantity: int = 3) -> None:
-        """Ann sells to Bob."""
-        order = {"marketId": 1, "quantity": quantity, "limitPrice": price}
-        self.submit(
-            node,
-            {"newOrder": order | {"accountId": ANN, "side": "SELL"}},
-            {"newOrder": order | {"accountId": BOB, "side": "BUY"}},
-        )
+def trade(cluster: Cluster, node: int, price: int, quantity: int = 3) -> None:
+    """Ann sells to Bob."""
+    order = {"marketId": 1, "quantity": quantity, "limitPrice": price}
+    cluster.submit(
+        node,
+        {"newOrder": order | {"accountId": ANN, "side": "SELL"}},
+        {"newOrder": order | {"accountId": BOB, "side": "BUY"}},
+    )
 
 
 def ledger() -> Iterator[Json]:
@@ -246,7 +120,7 @@ def fill(cluster: Cluster) -> Json:
     ]
     cluster.submit(1, *({"newOrder": each} for each in book))
     for price in (18_725, 18_722, 18_728):
-        cluster.trade(1, price)
+        trade(cluster, 1, price)
     cancelled = cluster.submit(1, {"newOrder": order | {"quantity": 7, "limitPrice": 20_000}})[0]["order"]["orderId"]
     cluster.submit(1, {"cancelOrder": {"accountId": ANN, "order": {"orderId": cancelled}}})
     pending = {"debitAccountId": BOB, "creditAccountId": ANN, "assetId": USD, "amount": 12_345, "pending": True}
