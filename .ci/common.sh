@@ -1,48 +1,60 @@
-# Shared by .ci/run and .ci/nightly. Source it from the root of the repository.
+# shellcheck shell=bash
+# Helpers for all shell checks.
 
-# With CI set, a test whose tool is missing fails instead of being skipped.
-export CI=true CARGO_TERM_COLOR=never CARGO_INCREMENTAL=0
-# Debug information slows compiling and linking. Without it, a panic still reports its file and line.
-export CARGO_PROFILE_DEV_DEBUG=false
-
-scratch=$(mktemp -d)
-trap 'rm -rf "$scratch"' EXIT
+root=$(realpath -- "$(dirname "${BASH_SOURCE[0]}")/..")
+target=$(realpath -m -- "${CARGO_TARGET_DIR:-$root/target}")
 
 step() { printf '\n== %s (%ss)\n' "$1" "$SECONDS"; }
+fail() { echo "FAILED: $*" >&2; exit 1; }
 
-as_root() { if [ "$(id -u)" = 0 ]; then "$@"; else sudo "$@"; fi; }
+# not_run REASON: ends a check that cannot run here. `cargo xtask` recognises the line and the exit status.
+not_run() { echo "NOT RUN: $*" >&2; exit 77; }
 
-update_package_lists() {
-  [ -e "$scratch/updated" ] || { as_root apt-get -qq update && touch "$scratch/updated"; }
+require() {
+  local tool
+  for tool; do command -v "$tool" >/dev/null || not_run "$tool is not installed"; done
 }
 
-# Installs the Debian packages that are missing. On other systems, install the equivalents by hand.
-install_packages() {
-  command -v apt-get >/dev/null || return 0
-  if dpkg -s "$@" >/dev/null 2>&1; then return 0; fi
-  update_package_lists
-  as_root apt-get -qq install -y --no-install-recommends "$@" >/dev/null
+require_docker() { docker info >/dev/null 2>&1 || not_run "the Docker engine is not reachable"; }
+
+# wait_for DESCRIPTION COMMAND…: retries the command for up to 90 s until it succeeds.
+wait_for() {
+  local deadline=$((SECONDS + 90)) what=$1 output
+  shift
+  until output=$("$@" 2>&1); do
+    [ "$SECONDS" -lt "$deadline" ] || fail "timed out waiting for $what: $output"
+    sleep 0.2
+  done
 }
 
-# Unpacks promtool without installing the package, which would start a Prometheus server.
-install_promtool() {
-  if command -v promtool >/dev/null || ! command -v apt-get >/dev/null; then return 0; fi
-  update_package_lists
-  local package=prometheus
-  if apt-cache show promtool 2>/dev/null | grep '^Package: promtool' >/dev/null; then package=promtool; fi
-  (cd "$scratch" && apt-get -qq download "$package" 2>/dev/null && dpkg -x "$package"_*.deb .)
-  PATH=$PATH:$scratch/usr/bin
+# expect PATTERN COMMAND…: checks that the command succeeds and that a line of its output matches the pattern.
+expect() {
+  local pattern=$1 output
+  shift
+  output=$("$@") || fail "$* exited with status $?: $output"
+  grep -E -m 1 -- "$pattern" <<<"$output" || fail "the output of $* does not match $pattern: $output"
 }
 
-# Installs PostgreSQL without the default cluster, which the package would create and start. Tests run their own server.
-install_postgresql() {
-  if compgen -G '/usr/lib/postgresql/*/bin/initdb' >/dev/null || ! command -v apt-get >/dev/null; then return 0; fi
-  local setting=/etc/postgresql-common/createcluster.d/counterfoil.conf
-  echo 'create_main_cluster = false' >"$scratch/createcluster.conf"
-  as_root install -D -m 644 "$scratch/createcluster.conf" "$setting"
-  install_packages postgresql
-  as_root rm "$setting"
+# cargo_test FILTER TARGET… -- [TEST_OPTION…]: runs the matching tests, and fails if there are none.
+# Select targets, not packages: `--package` resolves other features than `cargo test`, and recompiles dependencies.
+cargo_test() {
+  local filter=$1 tests
+  shift
+  tests=$(cargo test --locked --quiet "$@" "$filter" --list)
+  grep -q ': test$' <<<"$tests" || fail "no test matches: cargo test $* $filter"
+  cargo test --locked --no-fail-fast "$@" "$filter"
 }
 
-# Tests use strace to make a disk fail or stall, libfaketime to make a clock jump, and hledger to check reports.
-install_test_tools() { install_packages strace libfaketime hledger python3-venv curl; }
+# Sets `binary` to the debug binary, built with the tests' features so that nothing is compiled twice.
+build_debug() {
+  binary=$target/debug/counterfoil
+  # After the gate's build step, another call would only wait for Clippy to unlock the target directory.
+  [[ " ${XTASK_PASSED:-} " == *" build "* ]] || cargo test --locked --no-run --test system
+}
+
+# Sets `binary` to the release binary.
+build_release() {
+  binary=$target/release/counterfoil
+  require make
+  cargo ship
+}

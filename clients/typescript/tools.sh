@@ -1,17 +1,19 @@
 # Shared by `check` and `check-browser`. Source it from this directory.
+. ../../.ci/tools.sh
+require node npm
 
 # Uses tsc, esbuild and biome from the PATH, or else installs them: from conda-forge with micromamba, or from npm.
-tools=$(realpath -m ../../target/typescript-tools)
-PATH=$PATH:$tools/bin:$tools/node_modules/.bin
+typescript=$tools/typescript
+PATH=$PATH:$typescript/bin:$typescript/node_modules/.bin
 if ! type tsc esbuild biome >/dev/null 2>&1; then
   if command -v micromamba >/dev/null; then
-    micromamba create -y -q -p "$tools" -c conda-forge typescript=5.9.3 esbuild=0.28.0 biome=2.4.10
+    micromamba create -y -q -p "$typescript" -c conda-forge typescript=5.9.3 esbuild=0.28.0 biome=2.4.10
   else
-    npm install --silent --prefix "$tools" typescript@5.9.3 esbuild@0.28.0 @biomejs/biome@2.4.10
+    npm install --silent --prefix "$typescript" typescript@5.9.3 esbuild@0.28.0 @biomejs/biome@2.4.10
   fi
 fi
 # The tsc of conda-forge finds its files through this variable.
-[ "$(command -v tsc)" != "$tools/bin/tsc" ] || export CONDA_PREFIX=$tools
+[ "$(command -v tsc)" != "$typescript/bin/tsc" ] || export CONDA_PREFIX=$typescript
 
 # Packs the client, installs the tarball in a new project outside the checkout, and compiles the examples there.
 enter_project() {
