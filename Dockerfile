@@ -1,14 +1,22 @@
-# Builds a static binary with profile-guided optimisation (PGO) and puts it into an empty image.
-FROM rust:1.95-bookworm AS build
+# Builds a static release binary and puts it into an empty image. For profile-guided optimisation, use `packaging/build image`.
+ARG RUST_IMAGE=rust:1.95-bookworm
+
+FROM $RUST_IMAGE AS skeleton
 WORKDIR /source
-COPY rust-toolchain.toml .
-RUN rustup component add llvm-tools
+COPY . .
+RUN packaging/skeleton /skeleton
+
+FROM $RUST_IMAGE AS build
+WORKDIR /source
+# The skeleton has no source code, so a source change reuses the layer that compiles the dependencies.
+COPY --from=skeleton /skeleton .
+RUN packaging/compile --static --no-pgo
 COPY . .
 # The build context has no .git. Pass --build-arg COUNTERFOIL_COMMIT=$(git rev-parse HEAD) for `--version` to show the commit.
 ARG COUNTERFOIL_COMMIT
-# Pass --build-arg COMPILE_OPTIONS=--no-pgo to compile once instead of twice. Training uses the base image's Python.
-ARG COMPILE_OPTIONS
-RUN binary=$(packaging/compile --static $COMPILE_OPTIONS) \
+# Cargo compares modification times, and the sources can be older than the compiled skeleton.
+RUN find . -path ./target -prune -o -name '*.rs' -exec touch {} + \
+    && binary=$(packaging/compile --static --no-pgo) \
     && mkdir -p /image/data \
     && strip -o /image/counterfoil "$binary"
 
