@@ -7,9 +7,10 @@ import argparse
 import json
 import re
 import subprocess
-import tomllib
 from pathlib import Path
 from typing import Any
+
+import tomllib
 
 ROOT = Path(__file__).resolve().parents[1]
 # `cargo tree` respects the build's features, whereas Cargo.lock also lists dependencies of tests and other platforms.

@@ -32,4 +32,9 @@ jobs:
           # The upgrade tests build the released commits.
           fetch-depth: 0
       - run: sudo sysctl kernel.yama.ptrace_scope=0
-      - run: .ci/nightly
+      # Status 77 means that no part failed, but not all could run: the runner has no third-party data, for example.
+      - run: |
+          .ci/nightly || {
+            [ $? = 77 ] || exit 1
+            echo "::warning::Some nightly parts did not run; the table at the end of the log gives the reasons"
+          }

@@ -1,0 +1,106 @@
+# shellcheck shell=bash
+# The steps of the gate. They run concurrently, except as `after` orders them.
+# Downloads overlap the build. Cluster tests wait a lot, so Clippy and the simulation use the idle time at low priority.
+. .ci/tools.sh
+
+## Installs the Debian and Python packages of the other steps.
+task_tools() {
+  install_test_tools
+  install_packages g++ libquickfix-dev
+  install_postgresql
+  install_promtool
+  install_python -r tests/export/requirements.txt -r tests/fix/requirements.txt grpcio grpcio-tools
+}
+
+## Checks the formatting of the Rust code.
+task_format() { cargo fmt --all -- --check; }
+
+## Checks that the output of `cargo package` resolves.
+task_crates() { packaging/check-install packages; }
+
+## Tests this task runner.
+task_xtask() {
+  local output
+  # The tests run tasks that fail on purpose, whose output would be misleading in the gate's log.
+  output=$(cargo test --locked --package counterfoil-xtask) || fail "$output"
+}
+
+## Compiles the binary, the tests and the simulation.
+## after: xtask
+task_build() {
+  cargo test --locked --no-run --lib --test '*'
+  cargo test --locked --no-run
+}
+
+## Runs ruff on all Python code, and mypy on the scripts and the cluster launcher.
+## after: tools
+task_lint-python() { .ci/lint-python; }
+
+## Validates and tests the Prometheus alert rules.
+## after: tools
+task_alerts() {
+  install_promtool
+  config/prometheus/check
+}
+
+## Runs `cargo test`.
+## after: tools build
+task_tests() {
+  install_test_tools
+  cargo test --locked
+}
+
+## Runs QuickFIX's acceptance scripts against the FIX session layer.
+## after: build
+task_fix-acceptance() { tests/fix/acceptance; }
+
+# Clippy locks the target directory, so it starts once the steps above no longer need the lock.
+## Runs Clippy on every target.
+## after: fix-acceptance
+task_clippy() {
+  nice -n 19 cargo clippy --locked --workspace --all-targets -- -D warnings
+  # `--all-targets` omits a target with `test = false`, and overrides `--test`.
+  nice -n 19 cargo clippy --locked --workspace --test sim -- -D warnings
+}
+
+# A seed has a real-time limit, which it could exceed at low priority during `cargo test`.
+## Runs a short simulation.
+## after: tests
+task_sim() { nice cargo sim --seeds 4 --seconds 60; }
+
+## Checks the Python client, with the newest grpcio.
+## after: tests
+task_python-client() {
+  install_packages python3-venv
+  build_debug
+  clients/python/check --newest "$binary"
+}
+
+## Checks the TypeScript client in Node.js.
+## after: python-client
+task_typescript-client() {
+  build_debug
+  clients/typescript/check "$binary"
+}
+
+## Tests the exports to PostgreSQL, Parquet and webhooks.
+## after: tests
+task_export() {
+  build_debug
+  tests/export/check "$binary"
+}
+
+## Tests the FIX gateway with QuickFIX.
+## after: export
+task_fix-gateway() {
+  build_debug
+  tests/fix/check "$binary"
+}
+
+## Runs the README's tour and the HTTP guide.
+## after: tests
+task_guides() {
+  build_debug
+  .ci/tour "$binary"
+  packaging/check-install "$binary" curl
+}

@@ -1,0 +1,173 @@
+# shellcheck shell=bash
+# The nightly parts. They run one at a time, and a failed part does not stop the others.
+# Split a part that takes more than an hour on two cores. Check for tools before compiling.
+. .ci/tools.sh
+
+## Builds the Rust documentation without warnings.
+task_documentation() { RUSTDOCFLAGS="-D warnings" cargo doc --locked --workspace --no-deps; }
+
+install_cargo_deny() { command -v cargo-deny >/dev/null || install_from_conda cargo-deny cargo-deny || install_cargo_tool cargo-deny; }
+
+## Checks the licences, sources and version requirements of the dependencies.
+task_licences() {
+  install_cargo_deny
+  cargo deny check bans licenses sources
+}
+
+## Checks the dependencies for known vulnerabilities.
+task_advisories() {
+  install_cargo_deny
+  cargo deny fetch db || not_run "failed to fetch the RustSec advisory database"
+  cargo deny check advisories
+}
+
+## Runs the ledger's property tests with 10,000 cases.
+task_properties-ledger() { PROPTEST_CASES=10000 cargo_test '' --test ledger --; }
+
+## Runs the unit tests with more power cuts, corruptions and fuzzed inputs.
+task_properties-units() { PROPTEST_CASES=10000 COUNTERFOIL_FUZZ_CASES=20000 cargo_test '' --lib --; }
+
+## Compares matching with two independent order books.
+task_oracles() { cargo_test '' --package counterfoil-oracles --; }
+
+## Kills the store 300 times, and injects disk faults at 40 positions.
+task_storage() {
+  COUNTERFOIL_KILLS=300 cargo_test a_killed_process --tests --
+  COUNTERFOIL_FAULT_POSITIONS=40 cargo_test tests::faults --lib --
+}
+
+## Runs the #[ignore] tests that no other task runs.
+task_slow() {
+  install_test_tools
+  cargo_test '' --tests -- --ignored --skip seaweedfs --skip quickfix_acceptance_scripts --skip third_party
+}
+
+## Imports the third-party bills of materials in $COUNTERFOIL_BOM_DATA.
+task_third-party() {
+  [ -n "${COUNTERFOIL_BOM_DATA:-}" ] || not_run "COUNTERFOIL_BOM_DATA is not set"
+  cargo_test third_party --test system -- --ignored
+}
+
+## Checks that 100 simulation seeds replay exactly.
+task_simulation-replay() { cargo sim-optimised --twice --seeds 100 --seconds 30; }
+
+simulate_third() {
+  local seeds=$(((${SIM_SEEDS:-300} + 2) / 3))
+  cargo sim-optimised --first $((($1 - 1) * seeds + 1)) --seeds "$seeds" --seconds 120
+}
+
+## Simulates the first third of 300 seeds, or of $SIM_SEEDS.
+task_simulation-1() { simulate_third 1; }
+
+## Simulates the second third.
+task_simulation-2() { simulate_third 2; }
+
+## Simulates the last third.
+task_simulation-3() { simulate_third 3; }
+
+## Checks that the simulation detects every injected bug.
+task_injected-bugs() { cargo sim-optimised --inject all --seeds 60 --seconds 120; }
+
+## Runs a rolling upgrade under load from each release.
+task_upgrades() {
+  local data old
+  build_debug
+  for data in tests/released/*/data.zip; do
+    old=$(.ci/released-binary "$(basename "$(dirname "$data")")" debug)
+    "$binary" chaos --scenario upgrade --old-binary "$old"
+  done
+}
+
+## Checks the Python client, with the newest and the oldest grpcio.
+task_python() {
+  install_packages python3-venv
+  build_debug
+  clients/python/check "$binary"
+}
+
+## Archives to SeaweedFS: the program $COUNTERFOIL_WEED, or else conda-forge's.
+task_archive() {
+  install_packages curl
+  if [ -z "${COUNTERFOIL_WEED:-}" ]; then
+    command -v weed >/dev/null || install_from_conda seaweedfs weed || not_run "SeaweedFS is not installed; set COUNTERFOIL_WEED"
+    COUNTERFOIL_WEED=$(command -v weed)
+    export COUNTERFOIL_WEED
+  fi
+  cargo_test seaweedfs --test system -- --ignored
+}
+
+## Kills the exporters, their destinations and the leader 40 times.
+task_exports() {
+  local seed=${EXPORT_SEED:-$RANDOM}
+  echo "EXPORT_SEED=$seed"
+  build_debug
+  tests/export/check "$binary" --rounds 40 --seed "$seed" -k test_survives_crashes
+}
+
+## Kills FIX gateways and leaders for five minutes.
+task_fix() {
+  build_debug
+  tests/fix/check "$binary" -k crashes --seconds 300
+}
+
+## Tests the console and the TypeScript client in Chromium.
+task_browser() {
+  install_packages chromium
+  install_python playwright
+  build_debug
+  "$venv/bin/python" tests/console/browser.py --binary "$binary"
+  "$venv/bin/python" tests/console/cross_origin.py --binary "$binary"
+  "$venv/bin/python" tests/console/trading.py --binary "$binary"
+  clients/typescript/check-browser "$binary"
+}
+
+## Tests the Compose cluster and the Kubernetes node configuration in Docker.
+task_containers() {
+  require_docker
+  build_debug
+  .ci/compose-smoke "$binary"
+  packaging/check-pods "$binary"
+}
+
+## Checks that the stripped release binary is at most 50 MB.
+task_binary-size() {
+  local bytes_max=50000000 bytes
+  require strip
+  build_release
+  strip -o "$binary.stripped" "$binary"
+  bytes=$(stat --format %s "$binary.stripped")
+  echo "stripped binary size: $bytes bytes"
+  [ "$bytes" -le "$bytes_max" ] || fail "the limit is $bytes_max bytes"
+}
+
+## Compares the instructions and allocations per command with the last release's.
+task_request-cost() {
+  install_packages valgrind
+  build_release
+  benches/request-cost --binary "$binary"
+}
+
+## Installs the wheel, and a Debian package of the release binary.
+task_installs-packages() {
+  require_docker
+  install_packages python3-venv debootstrap
+  install_cargo_tool cargo-deb
+  build_release
+  as_root env "PATH=$PATH" "HOME=$HOME" packaging/check-install "$binary" wheel deb
+}
+
+## Installs from Git and from the packaged crates, and builds a Rust client program.
+task_installs-source() {
+  build_debug
+  packaging/check-install --profile "${INSTALL_PROFILE:-dev}" "$binary" git crate client
+}
+
+## Packages the static binary with profile-guided optimisation, and trades with it.
+task_installs-pgo() {
+  local binary
+  install_pgo_tools
+  install_packages curl
+  binary=$(packaging/compile --static)
+  packaging/build static --binary "$binary"
+  packaging/check-install "$binary" curl
+}
