@@ -49,7 +49,7 @@ fn pinned(file: &str, current: &Names) -> Vec<(String, Names)> {
         .filter_map(|directory| Some(directory.file_name()?.to_str()?.to_owned()))
         .map(|release| (release.clone(), read(&release, file).lines().map(str::to_owned).collect()))
         .collect();
-    assert!(!releases.is_empty(), "no release pins {file}");
+    assert!(releases.iter().any(|(release, _)| release == LEVEL_3), "the last release does not pin {file}");
     releases
 }
 

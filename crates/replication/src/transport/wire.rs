@@ -393,7 +393,8 @@ mod tests {
             }
             "Vote request" => {
                 let it: pb::VoteRequest = read(bytes);
-                let ballot = ballot(&parse_ballot(it.ballot, leader_vote(0)).unwrap());
+                let previous_leader = leader_vote(it.ballot.unwrap().vote.unwrap().term - 1);
+                let ballot = ballot(&parse_ballot(it.ballot, previous_leader).unwrap());
                 pb::VoteRequest { header: Some(route(&it.header).header()), ballot: Some(ballot) }.encode_to_vec()
             }
             "Vote answer" => {
