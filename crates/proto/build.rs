@@ -2,7 +2,6 @@
 
 use std::path::{Path, PathBuf};
 
-use heck::ToSnakeCase as _;
 use prost_build::{Method, Service, ServiceGenerator};
 use prost_types::field_descriptor_proto::{Label, Type};
 use prost_types::{DescriptorProto, FileDescriptorSet};
@@ -122,31 +121,42 @@ fn payload(message: &str, check: &str) -> String {
     )
 }
 
-/// Generates a function that lists the `rpc::Method`s of an implementation of the service.
+/// Generates a macro that lists the `rpc::Method`s of a value that has an async method for each of the service's RPCs.
+///
+/// The value does not implement tonic's trait for the service. The compiler cannot share its proofs of `Send` between
+/// the methods of an `async_trait`, and repeating them doubles the time to compile the server.
 fn methods(service: &Service) -> String {
     let mut rows = String::new();
     for method in &service.methods {
         assert!(!method.client_streaming, "{} streams its requests, which requires tonic's server", method.proto_name);
-        let kind = if method.server_streaming { "server_streaming" } else { "unary" };
+        let (kind, inferred) = if method.server_streaming { ("server_streaming", "_, _") } else { ("unary", "_") };
         let path = path(service, method);
-        let name = &method.name;
-        rows += &format!("crate::rpc::Method::{kind}({path:?}, &service, |service, request| service.{name}(request)),");
+        let Method { name, input_type, output_type, .. } = method;
+        rows += &format!(
+            "$crate::rpc::Method::{kind}::<$crate::v1::{input_type}, $crate::v1::{output_type}, {inferred}>(
+                {path:?}, &service, |service, request| Box::pin(service.{name}(request))
+            ),"
+        );
     }
     let name = &service.name;
-    let prefix = name.trim_end_matches("Service").to_snake_case();
+    let prefix = macro_prefix(service);
     format!(
-        "/// Lists the methods of {name}, for [`crate::rpc::add_routes`].
-        pub fn {prefix}_methods(service: impl {prefix}_service_server::{name}) -> Vec<crate::rpc::Method> {{
-            let service = std::sync::Arc::new(service);
-            vec![{rows}]
+        "/// Lists the methods of an implementation of {name}, for `rpc::add_routes`.
+        #[macro_export]
+        macro_rules! {prefix}_methods {{
+            ($service:expr) => {{{{ let service = std::sync::Arc::new($service); vec![{rows}] }}}};
         }}\n"
     )
+}
+
+fn macro_prefix(service: &Service) -> String {
+    service.proto_name.trim_end_matches("Service").to_lowercase()
 }
 
 /// Generates a macro that lists a service's calls, so that no other code has to repeat them. The macro invokes `$rows!`
 /// with its remaining arguments, followed by one row per unary call.
 fn calls(service: &Service) -> String {
-    let name = service.proto_name.strip_suffix("Service").unwrap_or(&service.proto_name).to_lowercase();
+    let name = macro_prefix(service);
     let mut rows = String::new();
     for method in service.methods.iter().filter(|method| is_unary(method)) {
         for line in &method.comments.leading {

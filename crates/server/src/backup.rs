@@ -116,9 +116,9 @@ fn elsewhere(failures: &[(NodeId, Failure)]) -> Option<String> {
     Some(format!("node {}, {}", newest.0, newest.1.text()))
 }
 
-#[tonic::async_trait]
-impl pb::backup_service_server::BackupService for Backups {
-    async fn run_backup(
+/// The RPCs of `BackupService`.
+impl Backups {
+    pub(crate) async fn run_backup(
         &self,
         request: Request<pb::RunBackupRequest>,
     ) -> Result<Response<pb::RunBackupResponse>, Status> {
@@ -128,7 +128,7 @@ impl pb::backup_service_server::BackupService for Backups {
         Ok(with_audit_subject(pb::RunBackupResponse { node_id, backup_id }, what))
     }
 
-    async fn list_backups(
+    pub(crate) async fn list_backups(
         &self,
         _request: Request<pb::ListBackupsRequest>,
     ) -> Result<Response<pb::ListBackupsResponse>, Status> {
@@ -137,7 +137,7 @@ impl pb::backup_service_server::BackupService for Backups {
         Ok(Response::new(pb::ListBackupsResponse { backups, problems }))
     }
 
-    async fn check_backup(
+    pub(crate) async fn check_backup(
         &self,
         request: Request<pb::CheckBackupRequest>,
     ) -> Result<Response<pb::CheckBackupResponse>, Status> {
@@ -152,7 +152,7 @@ impl pb::backup_service_server::BackupService for Backups {
         Ok(with_audit_subject(pb::CheckBackupResponse { node_id }, format!("{backup_id} on node {node_id}")))
     }
 
-    async fn get_backup_status(
+    pub(crate) async fn get_backup_status(
         &self,
         _request: Request<pb::GetBackupStatusRequest>,
     ) -> Result<Response<pb::GetBackupStatusResponse>, Status> {

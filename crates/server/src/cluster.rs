@@ -272,16 +272,16 @@ fn addresses(raft: String, client: String) -> Result<Node, ApiError> {
     Ok(Node::at(raft, client))
 }
 
-#[tonic::async_trait]
-impl pb::cluster_service_server::ClusterService for Cluster {
-    async fn get_status(
+/// The RPCs of `ClusterService`.
+impl Cluster {
+    pub(crate) async fn get_status(
         &self,
         _request: Request<pb::GetStatusRequest>,
     ) -> Result<Response<pb::GetStatusResponse>, Status> {
         Ok(Response::new(self.status().await?))
     }
 
-    async fn get_archive_status(
+    pub(crate) async fn get_archive_status(
         &self,
         _request: Request<pb::GetArchiveStatusRequest>,
     ) -> Result<Response<pb::GetArchiveStatusResponse>, Status> {
@@ -291,7 +291,7 @@ impl pb::cluster_service_server::ClusterService for Cluster {
         Ok(Response::new(crate::archive::response(self.replica.status().node, status, &self.load.cold_reads)))
     }
 
-    async fn transfer_leadership(
+    pub(crate) async fn transfer_leadership(
         &self,
         request: Request<pb::TransferLeadershipRequest>,
     ) -> Result<Response<pb::TransferLeadershipResponse>, Status> {
@@ -300,7 +300,7 @@ impl pb::cluster_service_server::ClusterService for Cluster {
         Ok(with_audit_subject(response, format!("to node {to}")))
     }
 
-    async fn add_member(
+    pub(crate) async fn add_member(
         &self,
         request: Request<pb::AddMemberRequest>,
     ) -> Result<Response<pb::AddMemberResponse>, Status> {
@@ -311,7 +311,7 @@ impl pb::cluster_service_server::ClusterService for Cluster {
         Ok(with_audit_subject(pb::AddMemberResponse { members: self.members() }, what))
     }
 
-    async fn promote_member(
+    pub(crate) async fn promote_member(
         &self,
         request: Request<pb::PromoteMemberRequest>,
     ) -> Result<Response<pb::PromoteMemberResponse>, Status> {
@@ -320,7 +320,7 @@ impl pb::cluster_service_server::ClusterService for Cluster {
         Ok(with_audit_subject(pb::PromoteMemberResponse { members: self.members() }, format!("node {id}")))
     }
 
-    async fn remove_member(
+    pub(crate) async fn remove_member(
         &self,
         request: Request<pb::RemoveMemberRequest>,
     ) -> Result<Response<pb::RemoveMemberResponse>, Status> {
@@ -329,7 +329,7 @@ impl pb::cluster_service_server::ClusterService for Cluster {
         Ok(with_audit_subject(pb::RemoveMemberResponse { members: self.members() }, format!("node {id}")))
     }
 
-    async fn replace_member(
+    pub(crate) async fn replace_member(
         &self,
         request: Request<pb::ReplaceMemberRequest>,
     ) -> Result<Response<pb::ReplaceMemberResponse>, Status> {
@@ -339,7 +339,7 @@ impl pb::cluster_service_server::ClusterService for Cluster {
         Ok(with_audit_subject(pb::ReplaceMemberResponse { members: self.members() }, what))
     }
 
-    async fn set_member_address(
+    pub(crate) async fn set_member_address(
         &self,
         request: Request<pb::SetMemberAddressRequest>,
     ) -> Result<Response<pb::SetMemberAddressResponse>, Status> {
@@ -350,7 +350,7 @@ impl pb::cluster_service_server::ClusterService for Cluster {
         Ok(with_audit_subject(pb::SetMemberAddressResponse { members: self.members() }, what))
     }
 
-    async fn upgrade_cluster(
+    pub(crate) async fn upgrade_cluster(
         &self,
         _request: Request<pb::UpgradeClusterRequest>,
     ) -> Result<Response<pb::UpgradeClusterResponse>, Status> {
@@ -359,7 +359,7 @@ impl pb::cluster_service_server::ClusterService for Cluster {
         Ok(with_audit_subject(response, format!("level {from} to {to}")))
     }
 
-    async fn set_log_filter(
+    pub(crate) async fn set_log_filter(
         &self,
         request: Request<pb::SetLogFilterRequest>,
     ) -> Result<Response<pb::SetLogFilterResponse>, Status> {

@@ -256,15 +256,15 @@ impl Service {
                 .max_encoding_message_size(limits.response_bytes_max),
         );
         for methods in [
-            pb::query_methods(queries.clone()),
-            pb::accounting_methods(queries.clone()),
-            pb::trading_methods(queries.clone()),
-            pb::production_methods(queries),
-            pb::market_data_methods(market),
-            pb::event_methods(events),
-            pb::cluster_methods(cluster_service.clone()),
-            pb::access_methods(access),
-            pb::backup_methods(Backups::new(backup_manager)),
+            counterfoil_proto::query_methods!(query::QueryRpcs(queries.clone())),
+            counterfoil_proto::accounting_methods!(query::QueryRpcs(queries.clone())),
+            counterfoil_proto::trading_methods!(query::QueryRpcs(queries.clone())),
+            counterfoil_proto::production_methods!(query::QueryRpcs(queries)),
+            counterfoil_proto::marketdata_methods!(market),
+            counterfoil_proto::event_methods!(events),
+            counterfoil_proto::cluster_methods!(cluster_service.clone()),
+            counterfoil_proto::access_methods!(access),
+            counterfoil_proto::backup_methods!(Backups::new(backup_manager)),
         ] {
             routes = add_routes(routes, methods, limits);
         }

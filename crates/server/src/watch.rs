@@ -36,7 +36,7 @@ impl Events {
         Self { reads, history, config }
     }
 
-    async fn watch(
+    async fn records(
         &self,
         mut call: Authorized<pb::WatchRequest>,
     ) -> Result<ResponseStream<pb::WatchResponse>, ApiError> {
@@ -52,12 +52,13 @@ impl Events {
     }
 }
 
-#[tonic::async_trait]
-impl pb::event_service_server::EventService for Events {
-    type WatchStream = ResponseStream<pb::WatchResponse>;
-
-    async fn watch(&self, request: Request<pb::WatchRequest>) -> Result<Response<Self::WatchStream>, Status> {
-        Ok(Events::watch(self, Authorized::of(request)?).await?.into_resumable_response())
+/// The RPCs of `EventService`.
+impl Events {
+    pub(crate) async fn watch(
+        &self,
+        request: Request<pb::WatchRequest>,
+    ) -> Result<Response<ResponseStream<pb::WatchResponse>>, Status> {
+        Ok(self.records(Authorized::of(request)?).await?.into_resumable_response())
     }
 }
 

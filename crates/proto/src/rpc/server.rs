@@ -30,15 +30,16 @@ enum Handler {
     ServerStreaming(HandlerFn<BoxStream<'static, Result<Bytes, Status>>>),
 }
 
-/// An RPC and its implementation. build.rs generates a function that lists them for each service, such as
-/// [`query_methods`](crate::v1::query_methods).
+/// An RPC and its implementation. build.rs generates a macro that lists them for each service, such as
+/// `query_methods!`.
 pub struct Method {
     path: &'static str,
     handler: Handler,
 }
 
 impl Method {
-    pub(crate) fn unary<S, Q, R>(path: &'static str, service: &Arc<S>, method: ServiceMethod<S, Q, R>) -> Self
+    /// Serves a unary RPC with a method of `service`.
+    pub fn unary<Q, R, S>(path: &'static str, service: &Arc<S>, method: ServiceMethod<S, Q, R>) -> Self
     where
         S: Send + Sync + 'static,
         Q: Payload,
@@ -47,11 +48,8 @@ impl Method {
         Self { path, handler: Handler::Unary(handler(service, method, |response| response.to_bytes())) }
     }
 
-    pub(crate) fn server_streaming<S, Q, R, M>(
-        path: &'static str,
-        service: &Arc<S>,
-        method: ServiceMethod<S, Q, R>,
-    ) -> Self
+    /// Serves a server-streaming RPC with a method of `service`.
+    pub fn server_streaming<Q, M, R, S>(path: &'static str, service: &Arc<S>, method: ServiceMethod<S, Q, R>) -> Self
     where
         S: Send + Sync + 'static,
         Q: Payload,

@@ -81,9 +81,9 @@ fn inherited_rights(entry: &PrincipalEntry, principals: &Principals) -> (Vec<pb:
     (inherited, prefixes.into_values().collect())
 }
 
-#[tonic::async_trait]
-impl pb::access_service_server::AccessService for Access {
-    async fn get_caller(
+/// The RPCs of `AccessService`.
+impl Access {
+    pub(crate) async fn get_caller(
         &self,
         request: Request<pb::GetCallerRequest>,
     ) -> Result<Response<pb::GetCallerResponse>, Status> {
@@ -106,14 +106,14 @@ impl pb::access_service_server::AccessService for Access {
         Ok(response)
     }
 
-    async fn list_principals(
+    pub(crate) async fn list_principals(
         &self,
         request: Request<pb::ListPrincipalsRequest>,
     ) -> Result<Response<pb::ListPrincipalsResponse>, Status> {
         authorized_read(&self.freshness, request, |req, _| self.list(req)).await
     }
 
-    async fn list_audit_trail(
+    pub(crate) async fn list_audit_trail(
         &self,
         request: Request<pb::ListAuditTrailRequest>,
     ) -> Result<Response<pb::ListAuditTrailResponse>, Status> {

@@ -112,20 +112,17 @@ fn no_market(id: MarketId) -> ApiError {
     ApiError::NotFound { what: "market", key: id.to_string() }
 }
 
-#[tonic::async_trait]
-impl pb::market_data_service_server::MarketDataService for MarketData {
-    type StreamBookStream = ResponseStream<pb::StreamBookResponse>;
-    type StreamOrderBookStream = ResponseStream<pb::StreamOrderBookResponse>;
-    type StreamTradesStream = ResponseStream<pb::StreamTradesResponse>;
-    type StreamStatisticsStream = ResponseStream<pb::StreamStatisticsResponse>;
-    type StreamCandlesStream = ResponseStream<pb::StreamCandlesResponse>;
-
-    async fn get_book(&self, request: Request<pb::GetBookRequest>) -> Result<Response<pb::GetBookResponse>, Status> {
+/// The RPCs of `MarketDataService`.
+impl MarketData {
+    pub(crate) async fn get_book(
+        &self,
+        request: Request<pb::GetBookRequest>,
+    ) -> Result<Response<pb::GetBookResponse>, Status> {
         let read = |req, caller: Caller| async move { redacted(self.book(req).await?, &caller) };
         authorized_read(&self.freshness, request, read).await
     }
 
-    async fn get_order_book(
+    pub(crate) async fn get_order_book(
         &self,
         request: Request<pb::GetOrderBookRequest>,
     ) -> Result<Response<pb::GetOrderBookResponse>, Status> {
@@ -133,28 +130,28 @@ impl pb::market_data_service_server::MarketDataService for MarketData {
         authorized_read(&self.freshness, request, read).await
     }
 
-    async fn stream_book(
+    pub(crate) async fn stream_book(
         &self,
         request: Request<pb::StreamBookRequest>,
-    ) -> Result<Response<Self::StreamBookStream>, Status> {
+    ) -> Result<Response<ResponseStream<pb::StreamBookResponse>>, Status> {
         Ok(Response::new(self.book_stream(Authorized::of(request)?).await?))
     }
 
-    async fn stream_order_book(
+    pub(crate) async fn stream_order_book(
         &self,
         request: Request<pb::StreamOrderBookRequest>,
-    ) -> Result<Response<Self::StreamOrderBookStream>, Status> {
+    ) -> Result<Response<ResponseStream<pb::StreamOrderBookResponse>>, Status> {
         Ok(Response::new(self.order_book_stream(Authorized::of(request)?).await?))
     }
 
-    async fn stream_trades(
+    pub(crate) async fn stream_trades(
         &self,
         request: Request<pb::StreamTradesRequest>,
-    ) -> Result<Response<Self::StreamTradesStream>, Status> {
+    ) -> Result<Response<ResponseStream<pb::StreamTradesResponse>>, Status> {
         Ok(self.trade_stream(Authorized::of(request)?).await?.into_resumable_response())
     }
 
-    async fn get_statistics(
+    pub(crate) async fn get_statistics(
         &self,
         request: Request<pb::GetStatisticsRequest>,
     ) -> Result<Response<pb::GetStatisticsResponse>, Status> {
@@ -162,14 +159,14 @@ impl pb::market_data_service_server::MarketDataService for MarketData {
         authorized_read(&self.freshness, request, read).await
     }
 
-    async fn stream_statistics(
+    pub(crate) async fn stream_statistics(
         &self,
         request: Request<pb::StreamStatisticsRequest>,
-    ) -> Result<Response<Self::StreamStatisticsStream>, Status> {
+    ) -> Result<Response<ResponseStream<pb::StreamStatisticsResponse>>, Status> {
         Ok(Response::new(self.statistics_stream(Authorized::of(request)?).await?))
     }
 
-    async fn list_tickers(
+    pub(crate) async fn list_tickers(
         &self,
         request: Request<pb::ListTickersRequest>,
     ) -> Result<Response<pb::ListTickersResponse>, Status> {
@@ -177,7 +174,7 @@ impl pb::market_data_service_server::MarketDataService for MarketData {
         authorized_read(&self.freshness, request, read).await
     }
 
-    async fn list_candles(
+    pub(crate) async fn list_candles(
         &self,
         request: Request<pb::ListCandlesRequest>,
     ) -> Result<Response<pb::ListCandlesResponse>, Status> {
@@ -185,10 +182,10 @@ impl pb::market_data_service_server::MarketDataService for MarketData {
         authorized_read(&self.freshness, request, read).await
     }
 
-    async fn stream_candles(
+    pub(crate) async fn stream_candles(
         &self,
         request: Request<pb::StreamCandlesRequest>,
-    ) -> Result<Response<Self::StreamCandlesStream>, Status> {
+    ) -> Result<Response<ResponseStream<pb::StreamCandlesResponse>>, Status> {
         Ok(Response::new(self.candle_stream(Authorized::of(request)?).await?))
     }
 }

@@ -121,23 +121,25 @@ macro_rules! run_query {
     ($rpc:ident, $queries:expr, $req:expr, $caller:expr) => { Queries::$rpc($queries, $req) };
 }
 
-/// Implements a service. Each RPC authorizes the request, calls the method of the same name and redacts the response.
+/// The RPCs of the query services. Each authorizes the request, calls the query of the same name and redacts the
+/// response.
+pub(crate) struct QueryRpcs(pub Queries);
+
 macro_rules! implement_service {
-    ($service:path; $($(#[$doc:meta])* $rpc:ident($request:ident) -> $response:ident;)*) => {
-        #[tonic::async_trait]
-        impl $service for Queries {$(
-            async fn $rpc(&self, request: Request<pb::$request>) -> Result<Response<pb::$response>, Status> {
+    (; $($(#[$doc:meta])* $rpc:ident($request:ident) -> $response:ident;)*) => {
+        impl QueryRpcs {$(
+            pub(crate) async fn $rpc(&self, request: Request<pb::$request>) -> Result<Response<pb::$response>, Status> {
                 let caller = Caller::of(&request)?;
                 let req = request.into_inner();
-                let permission = self.authorize(&req, &caller).await?;
-                let read = async { redacted(run_query!($rpc, self, req, caller.clone()).await?, &caller) };
-                Ok(Response::new(self.freshness.serve_read(&caller, permission, read).await?))
+                let permission = self.0.authorize(&req, &caller).await?;
+                let read = async { redacted(run_query!($rpc, &self.0, req, caller.clone()).await?, &caller) };
+                Ok(Response::new(self.0.freshness.serve_read(&caller, permission, read).await?))
             }
         )*}
     };
 }
 
-counterfoil_proto::query_calls!(implement_service pb::query_service_server::QueryService);
-counterfoil_proto::accounting_calls!(implement_service pb::accounting_service_server::AccountingService);
-counterfoil_proto::trading_calls!(implement_service pb::trading_service_server::TradingService);
-counterfoil_proto::production_calls!(implement_service pb::production_service_server::ProductionService);
+counterfoil_proto::query_calls!(implement_service);
+counterfoil_proto::accounting_calls!(implement_service);
+counterfoil_proto::trading_calls!(implement_service);
+counterfoil_proto::production_calls!(implement_service);
