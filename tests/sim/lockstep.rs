@@ -94,7 +94,10 @@ impl Baton {
     fn yield_to(&self, mut state: MutexGuard<'_, State>, to: Side) {
         let me = state.turn;
         state.turn = to;
+        // Unlock first. Otherwise the other side would wake only to block on the lock.
+        drop(state);
         self.changed.notify_all();
+        let mut state = lock(&self.state);
         while state.turn != me {
             state = self.changed.wait(state).unwrap_or_else(PoisonError::into_inner);
         }
