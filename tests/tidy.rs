@@ -57,7 +57,7 @@ impl Source {
     /// Whether the file is compiled into the product, unlike integration tests, benchmarks and their helpers.
     fn is_product(&self) -> bool {
         match self.path.split('/').collect::<Vec<_>>()[..] {
-            ["crates", name, directory, ..] => directory == "src" && name != "testkit",
+            ["crates", _, directory, ..] => directory == "src",
             _ => true,
         }
     }

@@ -345,7 +345,10 @@ pub fn read_into<T: Decode>(rows: &mut Vec<(Slot, T)>, key: RecordKey, bytes: &[
 
 /// Sorts the rows by slot, and fails if a slot appears twice.
 pub fn in_order<T>(table: Table, mut rows: Vec<(Slot, T)>) -> Result<Vec<(Slot, T)>, RestoreError> {
-    rows.sort_by_key(|(slot, _)| *slot);
+    // Sorting only the keys lets all tables share one compiled sort.
+    if !rows.is_sorted_by_key(|(slot, _)| *slot) {
+        rows.sort_by_cached_key(|(slot, _)| *slot);
+    }
     match rows.windows(2).find(|pair| pair[0].0 == pair[1].0) {
         Some(pair) => Err(restore_error(table, pair[0].0, "duplicate record")),
         None => Ok(rows),
