@@ -107,7 +107,15 @@ impl StoreBuilder<TypeConfig, LogStore, Gapless, StoreGuard> for Builder {
     }
 }
 
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn openrafts_suite_passes() {
+/// The suite is one future that holds all its cases, and does not fit on a test thread's stack.
+const STACK_BYTES: usize = 16 << 20;
+
+#[tokio::main(worker_threads = 2)]
+async fn run_suite() {
     Suite::test_all(Builder).await.unwrap();
+}
+
+#[test]
+fn openrafts_suite_passes() {
+    std::thread::Builder::new().stack_size(STACK_BYTES).spawn(run_suite).unwrap().join().unwrap();
 }
