@@ -64,9 +64,9 @@ task_clippy() {
 }
 
 # A seed has a real-time limit, which it could exceed at low priority during `cargo test`.
-## Runs a short simulation.
+## Runs a short simulation, which must apply every kind of command.
 ## after: tests
-task_sim() { nice cargo sim --seeds 4 --seconds 60; }
+task_sim() { nice cargo sim --seeds 6 --seconds 60 --cover commands; }
 
 ## Checks the Python client, with the newest grpcio.
 ## after: tests

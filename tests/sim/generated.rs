@@ -3,7 +3,7 @@
 //! The generator has its own accounts, assets and markets, whose ids are below 100. It learns the ids that the ledger
 //! assigns from a [`Mirror`], so it also cancels, replaces and posts what the other clients have entered.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
@@ -25,6 +25,8 @@ const STREAM: u64 = 0x6765_6e65_7261_7465;
 const PAUSE_MS_MAX: u64 = 600;
 /// The maximum number of commands and linked chains in a request.
 const BATCH_MAX: u64 = 24;
+/// The number of further commands that are drawn for each request, in search of kinds that were never applied.
+const UNCOVERED_DRAWS: u64 = 100;
 /// The probability, in percent, that a request starts a new command mix. Each mix omits many kinds.
 const NEW_MIX_PERCENT: u64 = 20;
 /// The probability, in percent, that accounting commands and text keys are added to a mix. The generator starts to
@@ -76,7 +78,8 @@ impl Workload<'_> {
             if self.random.chance(NEW_MIX_PERCENT) {
                 self.change_mix();
             }
-            let commands: Vec<_> = (0..self.random.between(1, BATCH_MAX)).flat_map(|_| self.generate()).collect();
+            let mut commands: Vec<_> = (0..self.random.between(1, BATCH_MAX)).flat_map(|_| self.generate()).collect();
+            commands.extend(self.generate_uncovered());
             if !commands.is_empty() {
                 self.submit(&commands).await?;
             }
@@ -105,6 +108,29 @@ impl Workload<'_> {
 
     /// Returns one command or one linked chain, or nothing if the cluster would refuse it.
     fn generate(&mut self) -> Vec<api::Command> {
+        let commands = self.draw();
+        commands.iter().map(|command| self.to_wire(command)).collect::<Option<_>>().unwrap_or_default()
+    }
+
+    /// Returns at most one command of each kind that has not been applied yet, so that a short run covers rare kinds.
+    fn generate_uncovered(&mut self) -> Vec<api::Command> {
+        let sent = self.generator.sent.len();
+        let mut by_kind = BTreeMap::new();
+        for _ in 0..UNCOVERED_DRAWS {
+            if let [command] = self.draw().as_slice()
+                && !command.linked
+                && !self.mirror.applied.contains_key(command.body.name())
+            {
+                by_kind.insert(command.body.name(), command.clone());
+            }
+            // Later commands must not repeat or refer to a draw that is discarded.
+            self.generator.sent.truncate(sent);
+        }
+        by_kind.values().filter_map(|command| self.to_wire(command)).collect()
+    }
+
+    /// Draws one command or one linked chain from the generator.
+    fn draw(&mut self) -> Vec<Command> {
         // The generator sets deadlines a few nanoseconds after its own clock's time, so that clock must be set in the
         // future.
         let now = lockstep::true_time() + Duration::from_millis(self.random.below(DEADLINE_MS_MAX));
@@ -113,7 +139,7 @@ impl Workload<'_> {
         // The generator may repeat a chain with its last link changed, which also gives an id two meanings.
         let mut ids = BTreeSet::new();
         commands.retain(|command| ids.insert(command.id));
-        commands.iter().map(|command| self.to_wire(command)).collect::<Option<_>>().unwrap_or_default()
+        commands
     }
 
     /// Converts a command, unless it is malformed, requires a higher feature level or has an id that may have expired.
