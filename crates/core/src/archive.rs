@@ -1,6 +1,8 @@
-//! The replicated record of archived history: the volumes in the object store, and how much history commands can see.
+//! The replicated record of the history: the volumes in the object store, how much of it commands can see, and where a
+//! restore or a recovery has forked it.
 
 use crate::codec::{record, tagged};
+pub use crate::ledger::stored_volumes::StoredVolumes;
 use crate::types::{Sequence, Timestamp};
 pub use crate::volume_summary::VolumeSummary;
 
@@ -49,14 +51,88 @@ record! {
     }
 }
 
+record! {
+    /// The events from `first` to `last`, both inclusive.
+    #[derive(Copy, Default)]
+    pub struct EventRange {
+        /// The first event.
+        pub first: Sequence,
+        /// The last event.
+        pub last: Sequence,
+    }
+}
+
+impl EventRange {
+    /// Returns whether every event of `other` is in this range.
+    #[must_use]
+    pub fn contains(&self, other: Self) -> bool {
+        self.first <= other.first && other.last <= self.last
+    }
+
+    /// Joins the adjacent ones of sorted, disjoint ranges.
+    pub fn coalesce(ranges: impl IntoIterator<Item = Self>) -> Vec<Self> {
+        let mut joined: Vec<Self> = Vec::new();
+        for range in ranges {
+            match joined.last_mut() {
+                Some(previous) if previous.last.plus(1) == range.first => previous.last = range.last,
+                _ => joined.push(range),
+            }
+        }
+        joined
+    }
+}
+
+impl std::fmt::Display for EventRange {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        write!(f, "events {} to {}", self.first, self.last)
+    }
+}
+
+impl Volume {
+    /// Returns the volume's events.
+    #[must_use]
+    pub const fn events(&self) -> EventRange {
+        EventRange { first: self.first, last: self.last }
+    }
+}
+
+record! {
+    /// A branch of the history that a restore or a recovery starts, like a timeline of PostgreSQL.
+    #[derive(Copy)]
+    pub struct Timeline {
+        /// A random id.
+        pub id: u128,
+        /// The id of the cluster that ran the previous timeline.
+        pub parent_cluster: u128,
+    }
+}
+
+record! {
+    /// The start of a timeline.
+    #[derive(Copy)]
+    pub struct Fork {
+        /// The new timeline.
+        pub timeline: Timeline,
+        /// The last event that it shares with the previous timeline.
+        pub sequence: Sequence,
+    }
+}
+
 tagged! {
-    /// A change to the archive's state that the leader's archiver proposes. The ledger ignores a step that is not valid
-    /// in the current state, such as a volume that does not directly follow the last volume. A repeated or late step
-    /// therefore has no effect.
+    /// A change to the record of the history. It emits no event. The ledger ignores a step that is not valid in the
+    /// current state, such as a volume that does not directly follow the last volume. A repeated or late step therefore
+    /// has no effect.
     pub enum ArchiveStep {
         /// Appends the volume that follows the last one.
         1 => AddVolume(Box<Volume>),
         /// Moves the horizons forward.
         2 => Advance(Horizons),
+        /// Records that an operator has accepted the loss of the volumes within a range.
+        3 => AcceptLoss(EventRange),
+        /// Records that the volumes within a range are intact again.
+        4 => ClearLoss(EventRange),
+        /// Starts a timeline after the last event. It applies at every feature level, because only the first node of a
+        /// new cluster writes it; see [`Ledger::format_level`](crate::Ledger::format_level).
+        5 => Fork(Timeline),
     }
 }

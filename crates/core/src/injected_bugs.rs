@@ -78,6 +78,18 @@ bugs! {
     CheckpointNotStored = "checkpoint-not-stored",
     /// A volume counts as archived, and is deleted from the nodes, without having been read back.
     ArchiveNotVerified = "archive-not-verified",
+    /// Retention trusts the stored check results, and does not read the backups that remain.
+    RetentionUnchecked = "retention-unchecked",
+    /// A node that receives a snapshot deletes its old journal without checking the archive.
+    OldJournalDropped = "old-journal-dropped",
+    /// Backups and command ids expire by cluster time alone.
+    ExpiryByClock = "expiry-by-clock",
+    /// The scrub checks that objects exist, but never reads them.
+    ScrubReadsNothing = "scrub-reads-nothing",
+    /// A test restore does not check the archive, unlike a real restore.
+    TestRestoreSkipsArchive = "test-restore-skips-archive",
+    /// A request for a backup returns the backup that is already being written.
+    RunningBackupReused = "running-backup-reused",
 }
 
 /// Returns the names of all bugs.

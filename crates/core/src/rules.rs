@@ -25,6 +25,12 @@ pub const CALLERS_SINCE: u32 = 2;
 /// The first level at which proposals may have an archive step or attached records.
 pub const ARCHIVE_SINCE: u32 = Rule::Archive.since();
 
+/// The first level at which the loss of archived history can be accepted.
+pub const ACCEPTED_LOSS_SINCE: u32 = Rule::AcceptedLoss.since();
+
+/// The first level whose programs can read timelines, and backups that have command ids.
+pub const TIMELINES_SINCE: u32 = 4;
+
 /// A rule that the first release did not have.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Rule {
@@ -82,6 +88,8 @@ pub(crate) enum Rule {
     IssueAfterCompletion,
     /// Proposals can add volumes to the archive and move the horizons.
     Archive,
+    /// Proposals can mark volumes as lost.
+    AcceptedLoss,
 }
 
 impl Rule {
@@ -111,6 +119,7 @@ impl Rule {
             | Self::TransfersFillOrders
             | Self::IssueAfterCompletion
             | Self::Archive => 3,
+            Self::AcceptedLoss => 4,
         }
     }
 }
@@ -254,6 +263,14 @@ impl Ledger {
                 self.begin_valuation(stamp, effects);
             }
         }
+    }
+
+    /// Returns the level that a program must support to read this state. It exceeds the feature level only after a
+    /// restore or a recovery of an older ledger, which records a timeline but changes no rule.
+    #[must_use]
+    pub fn format_level(&self) -> u32 {
+        let level = self.header.feature_level;
+        if self.forks().is_empty() { level } else { level.max(TIMELINES_SINCE) }
     }
 
     /// Returns whether a rule applies at the current feature level.

@@ -19,6 +19,7 @@ mod query;
 pub mod records;
 mod rewind;
 pub(crate) mod slots;
+pub(crate) mod stored_volumes;
 mod transfers;
 mod volumes;
 

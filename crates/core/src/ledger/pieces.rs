@@ -68,6 +68,10 @@ tagged! {
         13 => Volume(Sequence),
         /// The horizons and the key window.
         14 => Retention(RetentionKey),
+        /// The events of the lost volume that starts at this event.
+        15 => LostVolume(Sequence),
+        /// The [`Fork`](crate::archive::Fork) with this index.
+        16 => Fork(u32),
     }
 }
 
@@ -157,6 +161,8 @@ impl Ledger {
             // Values are restored in the order of their keys.
             PieceKey::Volume(_) => self.archive.volumes.push(read(bytes)?),
             PieceKey::Retention(_) => self.archive.retention = read(bytes)?,
+            PieceKey::LostVolume(_) => self.archive.lost.push(read(bytes)?),
+            PieceKey::Fork(_) => self.archive.forks.push(read(bytes)?),
         }
         Ok(())
     }

@@ -1,4 +1,4 @@
-//! The state of the archive: its volumes, the horizons and the key window.
+//! The state of the archive: its volumes, the horizons and the key window. Also the forks of the history.
 //!
 //! Each volume is stored under its own piece key (see `pieces.rs`), so adding a volume changes two state records,
 //! regardless of the number of volumes.
@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use super::pieces::PieceKey;
 use super::{BrokenInvariant, HEADER_SLOT, Ledger, ensure};
-use crate::archive::{ArchiveStep, Horizons, Volume};
+use crate::archive::{ArchiveStep, EventRange, Fork, Horizons, Timeline, Volume};
 use crate::codec::record;
 use crate::command::SetKeyWindow;
 use crate::event::{Effects, EventBody};
@@ -19,6 +19,8 @@ use crate::types::Sequence;
 pub struct ArchiveState {
     pub volumes: Vec<Volume>,
     pub retention: Retention,
+    pub lost: Vec<EventRange>,
+    pub forks: Vec<Fork>,
 }
 
 record! {
@@ -55,6 +57,18 @@ impl Ledger {
         &self.archive.volumes
     }
 
+    /// Returns the events of each volume whose loss an operator has accepted, oldest first.
+    #[must_use]
+    pub fn lost_volumes(&self) -> &[EventRange] {
+        &self.archive.lost
+    }
+
+    /// Returns the start of each timeline but the original one, oldest first.
+    #[must_use]
+    pub fn forks(&self) -> &[Fork] {
+        &self.archive.forks
+    }
+
     /// Returns the horizons: the sequences up to which history is hidden from commands.
     #[must_use]
     pub const fn horizons(&self) -> Horizons {
@@ -72,10 +86,11 @@ impl Ledger {
         self.emit(EventBody::KeyWindowSet(set), effects);
     }
 
-    /// Applies a step that the archiver proposed. Ignores the step if it is not valid in the current state.
+    /// Applies a step, or ignores it if it is not valid in the current state.
     #[cold]
     pub(super) fn apply_archive_step(&mut self, step: &ArchiveStep) {
         match step {
+            ArchiveStep::Fork(timeline) => self.fork(*timeline),
             _ if !self.has(Rule::Archive) => {}
             ArchiveStep::AddVolume(volume) => {
                 if volume.continues(self.volumes().last()) && volume.last <= self.sequence() {
@@ -88,6 +103,29 @@ impl Ledger {
                     self.set_retention(Retention { horizons: *horizons, ..self.archive.retention });
                 }
             }
+            _ if !self.has(Rule::AcceptedLoss) => {}
+            ArchiveStep::AcceptLoss(range) => self.set_lost(*range, true),
+            ArchiveStep::ClearLoss(range) => self.set_lost(*range, false),
+        }
+    }
+
+    fn fork(&mut self, timeline: Timeline) {
+        if self.forks().iter().all(|fork| fork.timeline.id != timeline.id) {
+            let fork = Fork { timeline, sequence: self.sequence() };
+            self.put_pieces(PieceKey::Fork(self.forks().len() as u32), Some(&fork));
+            self.archive.forks.push(fork);
+        }
+    }
+
+    fn set_lost(&mut self, range: EventRange, is_lost: bool) {
+        let volumes: Vec<_> = self.volumes().iter().map(Volume::events).filter(|it| range.contains(*it)).collect();
+        for events in &volumes {
+            self.put_pieces(PieceKey::LostVolume(events.first), is_lost.then_some(events));
+        }
+        self.archive.lost.retain(|events| !range.contains(*events));
+        if is_lost {
+            self.archive.lost.extend(volumes);
+            self.archive.lost.sort_by_key(|events| events.first);
         }
     }
 
@@ -133,6 +171,12 @@ impl Ledger {
             previous = Some(volume);
         }
         ensure!(self.are_valid(self.horizons()), Header, HEADER_SLOT, "a horizon is not the end of a volume");
+        for lost in self.lost_volumes() {
+            let is_volume = self.volume_ending_at(lost.last).is_some_and(|volume| volume.events() == *lost);
+            ensure!(is_volume, Header, HEADER_SLOT, "the lost {lost} are not a volume");
+        }
+        let fork_points = self.forks().iter().map(|fork| fork.sequence).chain([self.sequence()]);
+        ensure!(fork_points.is_sorted(), Header, HEADER_SLOT, "the timelines are out of order");
         Ok(())
     }
 }

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use counterfoil_core::archive::{ArchiveStep, Horizons, Volume};
+use counterfoil_core::archive::{ArchiveStep, EventRange, Horizons, Timeline, Volume};
 use counterfoil_core::command::{Body, Command, CommandKey, Proposal, SetKeyWindow};
 use counterfoil_core::event::{EventBody, Outcome, Record};
 use counterfoil_core::rules::{ARCHIVE_SINCE, LEVEL_NEWEST};
@@ -81,6 +81,14 @@ fn any_step(rng: &mut Rng, bench: &Bench) -> Option<ArchiveStep> {
             let records = rng.pick(&volumes[volumes.len().saturating_sub(2)..]).last;
             let keys = if rng.chance(50) { rng.pick(volumes).last } else { bench.ledger.horizons().keys };
             Some(ArchiveStep::Advance(Horizons { records, keys }))
+        }
+        2 if !volumes.is_empty() => {
+            let range = EventRange { first: rng.pick(volumes).first, last: rng.pick(volumes).last };
+            Some(match rng.below(3) {
+                0 => ArchiveStep::AcceptLoss(range),
+                1 => ArchiveStep::ClearLoss(range),
+                _ => ArchiveStep::Fork(Timeline { id: range.last.0.into(), parent_cluster: 1 }),
+            })
         }
         _ => None,
     }
@@ -250,4 +258,20 @@ fn adding_a_volume_changes_few_records_however_many_there_are() {
     let restored = Bench::restored_from(&bench).ledger;
     assert_eq!((restored.volumes().len() as u64, restored.horizons().keys), (count, Sequence(2)));
     assert_eq!((restored.volumes(), restored.key_window()), (bench.ledger.volumes(), bench.ledger.key_window()));
+}
+
+#[test]
+fn losses_require_their_level_and_timelines_only_a_newer_program() {
+    for level in [ARCHIVE_SINCE, LEVEL_NEWEST] {
+        let mut bench = with_events(level, 4);
+        assert_eq!(bench.ledger.format_level(), level);
+        let fork = ArchiveStep::Fork(Timeline { id: 7, parent_cluster: 1 });
+        for step in [add(volume(0)), ArchiveStep::AcceptLoss(volume(0).events()), fork.clone(), fork] {
+            bench.propose_step(step);
+        }
+        let restored = Bench::restored_from(&bench).ledger;
+        assert_eq!(restored.lost_volumes().len(), usize::from(level == LEVEL_NEWEST));
+        assert_eq!((restored.forks().len(), restored.forks()[0].sequence), (1, Sequence(4)));
+        assert_eq!((restored.feature_level(), restored.format_level()), (level, level.max(4)));
+    }
 }

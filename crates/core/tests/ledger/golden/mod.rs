@@ -19,11 +19,11 @@ mod venue;
 use std::fmt::Write;
 use std::path::PathBuf;
 
-use counterfoil_core::archive::{ArchiveStep, Horizons};
+use counterfoil_core::archive::{ArchiveStep, EventRange, Horizons, Timeline};
 use counterfoil_core::command::Command;
 use counterfoil_core::event::{EventBody, Outcome};
 use counterfoil_core::rules::LEVEL_NEWEST;
-use counterfoil_core::types::{PrincipalId, Timestamp, WorkOrderId};
+use counterfoil_core::types::{PrincipalId, Sequence, Timestamp, WorkOrderId};
 use counterfoil_core::{RecordKey, Table};
 
 use counterfoil_testkit::bench::Bench;
@@ -96,6 +96,13 @@ impl Transcript {
         let unattached = line.strip_prefix("unattached ");
         self.bench.omits_attachments = unattached.is_some();
         let line = unattached.unwrap_or(line);
+        if line == "restore" {
+            self.fork();
+            return Ok(());
+        }
+        if let Some((verb @ ("lost" | "found"), range)) = line.split_once(' ') {
+            return self.set_lost(range, verb == "lost");
+        }
         if matches!(line, "archive" | "forget") {
             self.move_horizon(line == "archive");
             return Ok(());
@@ -157,6 +164,24 @@ impl Transcript {
         self.bench.history.prune(horizons);
         self.fold.horizons = horizons;
         let _ = writeln!(self.out, "  archive horizon #{}, key horizon #{}", horizons.records, horizons.keys);
+    }
+
+    fn fork(&mut self) {
+        let id = self.bench.ledger.forks().len() as u128 + 1;
+        self.bench.propose_step(ArchiveStep::Fork(Timeline { id, parent_cluster: id }));
+        for fork in self.bench.ledger.forks() {
+            let _ = writeln!(self.out, "  timeline {} starts after #{}", fork.timeline.id, fork.sequence);
+        }
+    }
+
+    fn set_lost(&mut self, range: &str, is_lost: bool) -> Result<(), String> {
+        let (first, last) = range.split_once(' ').ok_or("expected two sequences")?;
+        let event = |text: &str| text.parse().map(Sequence).map_err(|_| format!("invalid sequence {text}"));
+        let range = EventRange { first: event(first)?, last: event(last)? };
+        self.bench.propose_step(if is_lost { ArchiveStep::AcceptLoss(range) } else { ArchiveStep::ClearLoss(range) });
+        let lost: Vec<String> = self.bench.ledger.lost_volumes().iter().map(ToString::to_string).collect();
+        let _ = writeln!(self.out, "  lost: {}", if lost.is_empty() { "nothing".to_owned() } else { lost.join(", ") });
+        Ok(())
     }
 
     fn show(&mut self, position: usize, command: Option<&Command>) {
