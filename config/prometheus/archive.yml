@@ -28,3 +28,19 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} cannot read archived history"
           description: "Run `counterfoil ctl archive status` against this node to see the cause."
+      - alert: ArchiveTargetUnhealthy
+        expr: counterfoil_archive_damaged_objects > 0 or counterfoil_archive_scrub_failing == 1
+        for: 30m
+        labels:
+          severity: ticket
+        annotations:
+          summary: "{{ $labels.instance }} finds a target of the archive damaged or unreachable"
+          description: "Run `counterfoil ctl archive status` against this node to see the cause."
+      - alert: ArchiveLosesEvents
+        expr: counterfoil_archive_damaged_events > 0
+        for: 15m
+        labels:
+          severity: page
+        annotations:
+          summary: "{{ $labels.instance }} finds archived history without an intact copy"
+          description: "Run `counterfoil ctl archive status` against this node to see the cause."

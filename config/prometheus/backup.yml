@@ -37,3 +37,11 @@ groups:
         annotations:
           summary: The last test restore did not recover every event
           description: "Run `counterfoil backup verify` to find the corrupt data and the newest restorable point."
+      - alert: BackupTargetUnhealthy
+        expr: counterfoil_backup_damaged_objects > 0 or counterfoil_backup_scrub_failing == 1
+        for: 30m
+        labels:
+          severity: ticket
+        annotations:
+          summary: "{{ $labels.instance }} finds a target of the backups damaged or unreachable"
+          description: "Run `counterfoil ctl backup status` against this node to see the cause."

@@ -10,15 +10,18 @@ use serde_json::json;
 use super::CliError;
 use super::args::Output;
 use super::table::{Column, table, time};
+use crate::client::api;
 use crate::machine;
 use crate::node::restore::catalogue_of;
+use crate::server::restorable_range;
 use crate::store::archive::Archive;
 use crate::store::backup::check::survey;
 use crate::store::backup::encryption::EncryptionKey;
+use crate::store::backup::mirror::Mirror;
 use crate::store::backup::objects::{Options, open_vault};
 use crate::store::backup::plan::Catalogue;
-use crate::store::backup::vault::Vault;
-use crate::store::backup::verify::{Verification, verify_backups};
+use crate::store::backup::vault::{MANIFESTS, Vault};
+use crate::store::backup::verify::{Verification, intact_backups, verify_backups};
 use crate::store::backup::{BackupError, Control, Manifest, mark_text};
 
 /// The cache size for reading the archive. No cache is needed, because a verification reads the archive only through
@@ -75,7 +78,7 @@ pub struct VerifyArgs {
 }
 
 /// The location of the backups.
-#[derive(Debug, Clone, clap::Args)]
+#[derive(Debug, Clone, Default, clap::Args)]
 pub struct Target {
     /// Directory of the backups, or a URL such as s3://bucket/prefix, as in the configuration key `backup.target`
     #[arg(long, value_name = "TARGET")]
@@ -83,7 +86,13 @@ pub struct Target {
     /// Object store setting, such as region=eu-central-1, as in `backup.options` (repeatable)
     #[arg(long = "option", value_name = "NAME=VALUE")]
     pub options: Vec<String>,
-    /// File with the key that the backups are encrypted with
+    /// A second copy of the backups, as in `backup.second_target`. Each object is read from a target that has it intact
+    #[arg(long, value_name = "TARGET")]
+    pub second_from: Option<String>,
+    /// Object store setting of the second target, as in `backup.second_options` (repeatable)
+    #[arg(long = "second-option", value_name = "NAME=VALUE", requires = "second_from")]
+    pub second_options: Vec<String>,
+    /// File with the keys that the backups are encrypted with, one per line
     #[arg(long, value_name = "FILE")]
     pub key_file: Option<PathBuf>,
     /// Name or id of the cluster that made the backups; required if several clusters share the target
@@ -99,11 +108,20 @@ fn failed(error: BackupError) -> CliError {
 impl Target {
     /// Returns the target for a local directory, without options or a key.
     pub(super) fn folder(path: &Path) -> Self {
-        Self { from: path.display().to_string(), options: Vec::new(), key_file: None, of_cluster: None }
+        Self { from: path.display().to_string(), ..Self::default() }
     }
 
     pub(super) fn open(&self) -> Result<Arc<dyn Vault>, CliError> {
-        self.open_with("--option")
+        let first = self.open_with("--option")?;
+        let Some(from) = self.second_from.clone() else { return Ok(first) };
+        let second =
+            Self { from, options: self.second_options.clone(), ..self.clone() }.open_with("--second-option")?;
+        // A target that is down may have the newest backup, so the user must decide to do without it.
+        for target in [&first, &second] {
+            let advice = "to use only the other target, pass it as --from and omit --second-from";
+            target.list(MANIFESTS).map_err(|error| CliError::Check(format!("{error}; {advice}")))?;
+        }
+        Ok(Mirror::of(first, Some(second)))
     }
 
     /// Opens the target. `flag` is the command-line option that supplied `self.options`.
@@ -146,12 +164,18 @@ pub fn run(args: Args) -> Result<(), CliError> {
 fn list(target: &Target, output: Output) -> Result<(), CliError> {
     let vault = target.open()?;
     let (catalogue, problems) = target.catalogue(vault.as_ref())?;
+    let intact = intact_backups(vault.as_ref(), &catalogue).map_err(failed)?;
+    let ranges: Vec<_> = intact.ranges().into_iter().map(restorable_range).collect();
     let mut out = std::io::stdout().lock();
     match output {
         Output::Json => {
             let problems: Vec<String> = problems.iter().map(ToString::to_string).collect();
-            let newest = catalogue.newest_restorable();
-            let all = json!({ "backups": catalogue.backups, "problems": problems, "newest_restorable": newest });
+            let all = json!({
+                "backups": catalogue.backups,
+                "problems": problems,
+                "newest_restorable": intact.newest_restorable(),
+                "restorable": ranges.iter().map(range_json).collect::<Vec<_>>(),
+            });
             writeln!(out, "{all:#}")?;
         }
         Output::Table => {
@@ -160,6 +184,9 @@ fn list(target: &Target, output: Output) -> Result<(), CliError> {
                 if let Some(base) = &manifest.base {
                     writeln!(out, "{}", archive_notice(&manifest.id, base.sequence))?;
                 }
+            }
+            for range in &ranges {
+                writeln!(out, "{}", range_notice(range))?;
             }
             for problem in &problems {
                 writeln!(out, "{problem}")?;
@@ -171,7 +198,23 @@ fn list(target: &Target, output: Output) -> Result<(), CliError> {
 
 /// Returns the notice, printed in a list of backups, that backup `id` requires the archive for the events up to `last`.
 pub(super) fn archive_notice(id: &str, last: u64) -> String {
-    format!("{id} and the backups that follow it cannot be restored without the archive, which has events 1 to {last}")
+    format!("{id} and the backups that follow it refer to the archive for events 1 to {last}")
+}
+
+/// Returns the line, printed in a list of backups, that describes restorable points.
+pub(super) fn range_notice(range: &api::RestorableRange) -> String {
+    let start = if range.first_time == 0 { "the start".to_owned() } else { time(range.first_time) };
+    let end = time(range.last_time);
+    format!("restorable: events {} to {}, from {start} to {end}", range.first_sequence, range.last_sequence)
+}
+
+fn range_json(range: &api::RestorableRange) -> serde_json::Value {
+    json!({
+        "first_sequence": range.first_sequence,
+        "first_time": range.first_time,
+        "last_sequence": range.last_sequence,
+        "last_time": range.last_time,
+    })
 }
 
 fn backups(backups: &[Manifest]) -> String {
@@ -205,7 +248,7 @@ pub(super) fn verify(args: &VerifyArgs) -> Result<(), CliError> {
     let (catalogue, problems) = args.target.catalogue(vault.as_ref())?;
     let archive = args.archive.clone().map(|from| {
         let (options, key_file) = (args.archive_options.clone(), args.archive_key_file.clone());
-        Target { from, options, key_file, of_cluster: None }.open_with("--archive-option")
+        Target { from, options, key_file, ..Target::default() }.open_with("--archive-option")
     });
     let archive = Archive::new(archive.transpose()?.unwrap_or_else(|| vault.clone()), ARCHIVE_CACHE_BYTES);
     let found =
@@ -259,8 +302,8 @@ fn report(
     let misses_archive = found.iter().any(|verified| matches!(verified.problem, Some(BackupError::Archive { .. })));
     match bad {
         count if misses_archive => Err(CliError::Check(format!(
-            "{target}: {count} backup(s) failed verification. At least one of them cannot be restored without the \
-             archive, which is missing or unreadable; specify its location with `backup verify --archive`"
+            "{target}: {count} backup(s) failed verification. At least one of them refers to events that the \
+             archive does not have; if the archive is elsewhere, specify its location with `backup verify --archive`"
         ))),
         0 if found.is_empty() => Err(CliError::Check(format!("{target}: no backups found"))),
         0 => Ok(()),
@@ -270,7 +313,7 @@ fn report(
 
 /// Returns whether a directory holds backups.
 pub(super) fn holds_backups(path: &Path) -> bool {
-    path.join(crate::store::backup::vault::MANIFESTS).is_dir()
+    path.join(MANIFESTS).is_dir()
 }
 
 /// Verifies all backups in a local directory.

@@ -6,17 +6,19 @@ use std::time::Duration;
 use indicatif::{ProgressBar, ProgressStyle};
 use serde_json::json;
 
-use super::CliError;
 use super::args::{ConfigSource, Output};
 use super::backup::Target;
 use super::certs::access_instructions;
 use super::table::{list, time};
+use super::{CliError, warn};
 use crate::client::dates;
 use crate::config::Config;
+use crate::core::archive::EventRange;
 use crate::core::types::{Sequence, Timestamp};
 use crate::node::cluster_id;
 use crate::node::restore::{Restore, RestoreError, RestoreReport};
 use crate::store::backup::plan::Goal;
+use crate::store::backup::restore::Tolerance;
 use crate::store::backup::{BackupError, Control, parse_time};
 
 /// Restore a backup as the first node of a new cluster, to the newest restorable point or an earlier one.
@@ -38,6 +40,14 @@ pub struct Args {
     /// is already archived
     #[arg(long)]
     rewind_time: bool,
+    /// Restore even if archived events are missing, or the archive is unavailable. The state is complete, and retries
+    /// are still recognised
+    #[arg(long)]
+    allow_missing_history: bool,
+    /// Like --allow-missing-history, for backups from below feature level 4, whose archived command ids are only in the
+    /// archive. A retry of a command whose id is missing is executed again
+    #[arg(long)]
+    allow_missing_ids: bool,
     /// Only print which backups would be read and which point would be reached
     #[arg(long)]
     dry_run: bool,
@@ -97,8 +107,19 @@ pub fn run(args: &Args) -> Result<(), CliError> {
         eprintln!("counterfoil: {problem}");
     }
     let restore = Restore::new(&config, vault.as_ref(), catalogue, &problems, args.point.goal()?)?;
-    let restore = restore.rewinding_time(args.rewind_time);
+    let tolerance = match (args.allow_missing_history, args.allow_missing_ids) {
+        (_, true) => Tolerance::MissingIds,
+        (true, false) => Tolerance::MissingEvents,
+        (false, false) => Tolerance::Nothing,
+    };
+    let restore = restore.rewinding_time(args.rewind_time).tolerating(tolerance);
     let report = if args.dry_run { restore.dry_run()? } else { restore_with_progress(&restore)? };
+    for events in &report.gaps.events {
+        warn(&format!("warning: the archive is missing history within {events}"));
+    }
+    for events in &report.gaps.ids {
+        warn(&format!("warning: the command ids of {events} are missing: a retry of such a command is executed again"));
+    }
     print(args.output, report, &config)
 }
 
@@ -128,8 +149,14 @@ fn restore_with_progress(restore: &Restore<'_>) -> Result<RestoreReport, Restore
     })
 }
 
+fn range_json(events: &EventRange) -> serde_json::Value {
+    json!({ "first_sequence": events.first.0, "last_sequence": events.last.0 })
+}
+
 fn print(output: Output, report: RestoreReport, config: &Config) -> Result<(), CliError> {
-    let RestoreReport { image, image_sequence, archived_sequence, journal, log, point: reached, restored } = report;
+    let RestoreReport { image, image_sequence, archived_sequence, journal, log, point: reached, restored, gaps } =
+        report;
+    let restored = restored.as_ref();
     let mut out = std::io::stdout().lock();
     if output == Output::Json {
         let restored = restored.map(|restored| {
@@ -153,6 +180,8 @@ fn print(output: Output, report: RestoreReport, config: &Config) -> Result<(), C
             "data_dir": config.node.data_dir,
             "point": { "sequence": reached.sequence.0, "time": reached.time.0 },
             "restored": restored,
+            "missing_events": gaps.events.iter().map(range_json).collect::<Vec<_>>(),
+            "missing_ids": gaps.ids.iter().map(range_json).collect::<Vec<_>>(),
         });
         writeln!(out, "{all:#}")?;
         return Ok(out.flush()?);

@@ -4,7 +4,9 @@
 mod accounting;
 mod archived_history;
 mod concurrent;
+mod damage;
 mod faults;
+mod timelines;
 
 use std::collections::BTreeMap;
 use std::path::Path;

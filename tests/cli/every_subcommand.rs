@@ -66,6 +66,8 @@ fn the_script_covers_every_subcommand() {
     missing.retain(|leaf| !["export postgres", "export webhook"].contains(&leaf.as_str()));
     // The gateway requires a FIX client, so tests/fix_gateway runs it.
     missing.retain(|leaf| leaf != "fix");
+    // This requires a damaged archive, so tests/backup/damage.rs runs it.
+    missing.retain(|leaf| leaf != "ctl archive accept-loss");
     assert!(missing.is_empty(), "add these subcommands to tests/cli/every_subcommand.txt: {missing:#?}");
 }
 

@@ -11,6 +11,7 @@ use std::sync::{Arc, Mutex};
 use std::time::SystemTime;
 
 use chrono::{DateTime, SecondsFormat, Utc};
+use counterfoil::store::backup::testing::Harm;
 use http_body_util::{BodyExt as _, Full};
 use hyper::body::{Bytes, Incoming};
 use hyper::service::service_fn;
@@ -27,6 +28,9 @@ const ACCESS_KEY: &str = "counterfoil";
 /// The number of objects per page of a listing.
 const PAGE: usize = 3;
 
+/// The write time of the objects that have aged into a cold storage class.
+const COLD: DateTime<Utc> = DateTime::UNIX_EPOCH;
+
 type Objects = Arc<Mutex<BTreeMap<String, (Bytes, DateTime<Utc>)>>>;
 
 /// The mock server, which runs until the test's runtime stops.
@@ -36,6 +40,7 @@ pub struct S3 {
     /// While this is set, requests with this method for the parts of full backups get no response.
     pub stall_full_backups: Arc<Mutex<Option<Method>>>,
     address: SocketAddr,
+    objects: Objects,
 }
 
 impl S3 {
@@ -43,7 +48,8 @@ impl S3 {
         let listener = TcpListener::bind(("127.0.0.1", 0)).await.expect("a port");
         let address = listener.local_addr().expect("an address");
         let fail_every = Arc::new(AtomicU64::new(0));
-        let shared = (Objects::default(), fail_every.clone(), Arc::new(AtomicU64::new(0)));
+        let objects = Objects::default();
+        let shared = (objects.clone(), fail_every.clone(), Arc::new(AtomicU64::new(0)));
         let stall_full_backups = Arc::<Mutex<Option<Method>>>::default();
         let stall = stall_full_backups.clone();
         tokio::spawn(async move {
@@ -68,7 +74,26 @@ impl S3 {
                 });
             }
         });
-        Self { fail_every, stall_full_backups, address }
+        Self { fail_every, stall_full_backups, address, objects }
+    }
+
+    /// Returns the key and the content of the first object whose key contains `pattern`.
+    pub fn find(&self, pattern: &str) -> (String, Bytes) {
+        let objects = self.objects.lock().expect("the lock is not poisoned");
+        let (key, (content, _)) = objects.iter().find(|(key, _)| key.contains(pattern)).expect(pattern);
+        (key.clone(), content.clone())
+    }
+
+    pub fn put(&self, key: &str, content: Bytes) {
+        let mut objects = self.objects.lock().expect("the lock is not poisoned");
+        objects.insert(key.to_owned(), (content, SystemTime::now().into()));
+    }
+
+    pub fn harm(&self, key: &str, harm: Harm) {
+        let mut objects = self.objects.lock().expect("the lock is not poisoned");
+        let (content, written) = objects.remove(key).expect(key);
+        let written = if harm == Harm::Deny { COLD } else { written };
+        objects.extend(harm.apply(&content).map(|content| (key.to_owned(), (content, written))));
     }
 
     /// Returns the options of a backup target on this server.
@@ -117,6 +142,9 @@ async fn handle_request(
         }
         Method::GET if key.is_empty() => list(&objects, &query),
         Method::GET => match objects.get(&key) {
+            Some((_, written)) if *written == COLD => {
+                plain(StatusCode::FORBIDDEN, "<Error><Code>InvalidObjectState</Code></Error>")
+            }
             Some((content, written)) => {
                 let mut response = with_tag(Response::new(Full::from(content.clone())), content);
                 let written = written.to_rfc2822().parse().expect("a valid header value");

@@ -45,3 +45,31 @@ tests:
             exp_annotations:
               summary: "node1:7600 cannot read archived history"
               description: "Run `counterfoil ctl archive status` against this node to see the cause."
+  - name: "One node finds a target of the archive damaged or unreachable, and another has repaired its damage."
+    interval: 1m
+    input_series:
+      - {series: 'counterfoil_archive_damaged_objects{job="counterfoil", instance="node1:7600"}', values: "3+0x40"}
+      - {series: 'counterfoil_archive_damaged_objects{job="counterfoil", instance="node2:7600"}', values: "3+0x5 0+0x34"}
+    alert_rule_test:
+      - {eval_time: 29m, alertname: ArchiveTargetUnhealthy, exp_alerts: []}
+      - eval_time: 31m
+        alertname: ArchiveTargetUnhealthy
+        exp_alerts:
+          - exp_labels: {job: "counterfoil", instance: "node1:7600", severity: "ticket"}
+            exp_annotations:
+              summary: "node1:7600 finds a target of the archive damaged or unreachable"
+              description: "Run `counterfoil ctl archive status` against this node to see the cause."
+  - name: "One node finds archived history without an intact copy, and another has repaired its damage."
+    interval: 1m
+    input_series:
+      - {series: 'counterfoil_archive_damaged_events{job="counterfoil", instance="node1:7600"}', values: "3+0x40"}
+      - {series: 'counterfoil_archive_damaged_events{job="counterfoil", instance="node2:7600"}', values: "3+0x5 0+0x34"}
+    alert_rule_test:
+      - {eval_time: 14m, alertname: ArchiveLosesEvents, exp_alerts: []}
+      - eval_time: 16m
+        alertname: ArchiveLosesEvents
+        exp_alerts:
+          - exp_labels: {job: "counterfoil", instance: "node1:7600", severity: "page"}
+            exp_annotations:
+              summary: "node1:7600 finds archived history without an intact copy"
+              description: "Run `counterfoil ctl archive status` against this node to see the cause."

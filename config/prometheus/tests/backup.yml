@@ -74,3 +74,17 @@ tests:
             exp_annotations:
               summary: "The last test restore did not recover every event"
               description: "Run `counterfoil backup verify` to find the corrupt data and the newest restorable point."
+  - name: "One node finds a target of the backups damaged or unreachable, and another has repaired its damage."
+    interval: 1m
+    input_series:
+      - {series: 'counterfoil_backup_damaged_objects{job="counterfoil", instance="node1:7600"}', values: "3+0x40"}
+      - {series: 'counterfoil_backup_damaged_objects{job="counterfoil", instance="node2:7600"}', values: "3+0x5 0+0x34"}
+    alert_rule_test:
+      - {eval_time: 29m, alertname: BackupTargetUnhealthy, exp_alerts: []}
+      - eval_time: 31m
+        alertname: BackupTargetUnhealthy
+        exp_alerts:
+          - exp_labels: {job: "counterfoil", instance: "node1:7600", severity: "ticket"}
+            exp_annotations:
+              summary: "node1:7600 finds a target of the backups damaged or unreachable"
+              description: "Run `counterfoil ctl backup status` against this node to see the cause."

@@ -1,4 +1,4 @@
-//! Waits for a running cluster to complete or verify a backup.
+//! Waits for a running cluster to complete or verify a backup, and describes its scrub.
 
 use std::time::Duration;
 
@@ -88,4 +88,13 @@ impl PendingVerification {
 async fn find(client: &Client, id: &str) -> Result<Option<api::Backup>, ClientError> {
     let backups = client.list_backups(api::ListBackupsRequest {}).await?.backups;
     Ok(backups.into_iter().find(|backup| backup.backup_id == id))
+}
+
+/// Describes the status of a scrub in one line.
+#[must_use]
+pub fn describe_scrub(scrub: &api::ScrubStatus) -> String {
+    let age = crate::format::duration(Duration::from_secs(scrub.pass_age_ms / 1_000));
+    let pass = if scrub.pass_count == 0 { "first pass in progress".to_owned() } else { format!("last pass {age} ago") };
+    let health = if scrub.problem.is_empty() { "no damage" } else { &scrub.problem };
+    format!("{pass}; {} object(s) repaired; {health}", scrub.repaired_objects)
 }

@@ -56,6 +56,7 @@ counterfoil_proto::accounting_calls!(calls);
 counterfoil_proto::production_calls!(calls);
 counterfoil_proto::marketdata_calls!(calls);
 counterfoil_proto::trading_calls!(calls);
+counterfoil_proto::event_calls!(calls);
 counterfoil_proto::cluster_calls!(calls);
 counterfoil_proto::backup_calls!(calls);
 counterfoil_proto::access_calls!(calls);

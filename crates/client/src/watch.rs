@@ -106,12 +106,19 @@ mod tests {
     fn a_split_record_is_delivered_once_and_complete() {
         let mut partial = None;
         let before = api::Record { position: Some(api::Position::default()), ..record(&[3], false) };
-        let first = api::WatchResponse { records: vec![before.clone(), record(&[4, 5], true)], through_sequence: 5 };
+        let first = api::WatchResponse {
+            records: vec![before.clone(), record(&[4, 5], true)],
+            through_sequence: 5,
+            ..Default::default()
+        };
         let delivered = reassemble(&mut partial, first);
         assert_eq!((delivered.records, delivered.through_sequence), (vec![before], 3));
-        let more = api::WatchResponse { records: vec![record(&[6], true)], through_sequence: 6 };
-        assert_eq!(reassemble(&mut partial, more), api::WatchResponse { records: Vec::new(), through_sequence: 3 });
-        let last = api::WatchResponse { records: vec![record(&[7], false)], through_sequence: 9 };
+        let more = api::WatchResponse { records: vec![record(&[6], true)], through_sequence: 6, ..Default::default() };
+        assert_eq!(
+            reassemble(&mut partial, more),
+            api::WatchResponse { records: Vec::new(), through_sequence: 3, ..Default::default() }
+        );
+        let last = api::WatchResponse { records: vec![record(&[7], false)], through_sequence: 9, ..Default::default() };
         let delivered = reassemble(&mut partial, last);
         assert_eq!((delivered.records, delivered.through_sequence), (vec![record(&[4, 5, 6, 7], false)], 9));
         assert_eq!(partial, None);

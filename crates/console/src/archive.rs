@@ -1,5 +1,6 @@
 //! The archive's section of the backups page.
 
+use counterfoil_client::backups::describe_scrub;
 use counterfoil_client::health::ARCHIVE_LAG_MAX;
 use counterfoil_proto::v1 as pb;
 use maud::{Markup, html};
@@ -10,6 +11,22 @@ use crate::format::{bytes, count, grouped, sentence, span, time};
 /// Renders the section. It is empty if the status is unavailable.
 pub async fn section(client: &ApiClient) -> Markup {
     client.call_cached(pb::GetArchiveStatusRequest {}).await.map(|status| render(&status)).unwrap_or_default()
+}
+
+/// Renders the rows that the statuses of the backups and of the archive have in common.
+pub fn scrub_rows(second_target: &str, scrub: Option<&pb::ScrubStatus>) -> Markup {
+    html! {
+        @if !second_target.is_empty() {
+            dt { "Second target" }
+            dd {
+                code { (second_target) }
+            }
+        }
+        @if let Some(scrub) = scrub {
+            dt { "Scrub" }
+            dd.bad[!scrub.problem.is_empty()] { (sentence(describe_scrub(scrub))) }
+        }
+    }
 }
 
 fn render(status: &pb::GetArchiveStatusResponse) -> Markup {
@@ -30,6 +47,13 @@ fn render(status: &pb::GetArchiveStatusResponse) -> Markup {
                 dt { "Target" }
                 dd {
                     code { (status.target) }
+                }
+                (scrub_rows(&status.second_target, status.scrub.as_ref()))
+                @for (label, ranges) in [("Damaged", &status.damaged), ("Accepted as lost", &status.lost)] {
+                    @for range in ranges {
+                        dt { (label) }
+                        dd.bad { "Events " (range.first_sequence) " to " (range.last_sequence) }
+                    }
                 }
                 dt { "Archived" }
                 dd {
@@ -63,6 +87,18 @@ fn render(status: &pb::GetArchiveStatusResponse) -> Markup {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn the_section_shows_damage() {
+        let status = pb::GetArchiveStatusResponse {
+            target: "s3://history".to_owned(),
+            scrub: Some(pb::ScrubStatus { problem: "x is missing".to_owned(), ..Default::default() }),
+            damaged: vec![pb::EventRange { first_sequence: 1, last_sequence: 9 }],
+            ..Default::default()
+        };
+        let page = render(&status).into_string();
+        assert!(page.contains("x is missing") && page.contains("Events 1 to 9"), "{page}");
+    }
 
     #[test]
     fn the_section_shows_the_setting_to_change_or_the_lag() {

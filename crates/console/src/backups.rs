@@ -22,9 +22,7 @@ const BACKUPS_SHOWN: usize = 100;
 /// A time range within which the ledger can be restored to any point.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 struct Range {
-    /// The range starts after this event; 0 is the start of the ledger.
-    after_sequence: u64,
-    through_sequence: u64,
+    starts_with_ledger: bool,
     /// The start and end of the range, in milliseconds since the Unix epoch.
     from_ms: u64,
     until_ms: u64,
@@ -70,9 +68,9 @@ async fn backup_parts(client: &ApiClient, query: &Query, now_ms: u64) -> Result<
             )
             .part("status", state(&status, &[])));
     };
-    let mut ranges = ranges(&list.backups);
-    for range in &mut ranges {
-        range.from_ms = start_time(client, range).await?;
+    let mut ranges: Vec<Range> = list.restorable.iter().map(Range::from).collect();
+    if let Some(first) = ranges.first_mut().filter(|range| range.starts_with_ledger) {
+        first.from_ms = start_time(client, first).await?;
     }
     Ok(page
         .part("restore", restore(&ranges, &list.backups, query.get("at"), now_ms))
@@ -80,37 +78,19 @@ async fn backup_parts(client: &ApiClient, query: &Query, now_ms: u64) -> Result<
         .part("backups", list_of(&list.backups)))
 }
 
-/// Merges the backups into contiguous ranges, oldest first. Skips backups that failed verification.
-fn ranges(backups: &[pb::Backup]) -> Vec<Range> {
-    let is_good = |backup: &&pb::Backup| backup.check.as_ref().is_none_or(|check| check.problem.is_empty());
-    let mut pieces: Vec<Range> = backups
-        .iter()
-        .filter(is_good)
-        .map(|backup| Range {
-            after_sequence: backup.first_sequence,
-            through_sequence: backup.last_sequence,
-            from_ms: 0,
-            until_ms: backup.last_time / NANOS_PER_MS,
-        })
-        .collect();
-    pieces.sort_by_key(|piece| (piece.after_sequence, piece.through_sequence));
-    let mut ranges: Vec<Range> = Vec::new();
-    for piece in pieces {
-        match ranges.last_mut() {
-            Some(last) if piece.after_sequence <= last.through_sequence => {
-                last.through_sequence = last.through_sequence.max(piece.through_sequence);
-                last.until_ms = last.until_ms.max(piece.until_ms);
-            }
-            _ => ranges.push(piece),
+impl From<&pb::RestorableRange> for Range {
+    fn from(range: &pb::RestorableRange) -> Self {
+        Self {
+            starts_with_ledger: range.first_time == 0,
+            from_ms: range.first_time.div_ceil(NANOS_PER_MS),
+            until_ms: range.last_time / NANOS_PER_MS,
         }
     }
-    ranges
 }
 
-/// Reads a range's start time from the journal. Returns the range's end time if the record cannot be read.
+/// Reads the time of the ledger's first event. Returns the range's end time if the record cannot be read.
 async fn start_time(client: &ApiClient, range: &Range) -> Result<u64, PageError> {
-    let from_sequence = range.after_sequence.max(1);
-    let mut records = client.watch(pb::WatchRequest { from_sequence, filter: None }).await?;
+    let mut records = client.watch(pb::WatchRequest { from_sequence: 1, filter: None }).await?;
     let first = async {
         loop {
             match records.message().await {
@@ -137,7 +117,7 @@ fn can_restore(ranges: &[Range], at: u64) -> String {
                 time_ms(newest.until_ms)
             )
         }
-        Some(first) if at < first.from_ms && first.after_sequence == 0 => {
+        Some(first) if at < first.from_ms && first.starts_with_ledger => {
             format!("Nothing to restore: the ledger's first event was at {} UTC.", time_ms(first.from_ms))
         }
         _ => "Not restorable: no remaining backup covers that time.".to_owned(),
@@ -147,7 +127,7 @@ fn can_restore(ranges: &[Range], at: u64) -> String {
 /// Returns a label that states how much of the day starting at `begin` is restorable.
 fn day(ranges: &[Range], begin: u64) -> &'static str {
     let end = begin + DAY_MS - 1;
-    let is_first = |range: &Range| range.after_sequence == 0;
+    let is_first = |range: &Range| range.starts_with_ledger;
     let covers = |range: &&Range| (range.from_ms <= begin || is_first(range)) && range.until_ms >= end;
     let touches = |range: &&Range| range.from_ms <= end && range.until_ms >= begin;
     match ranges.iter().find(covers) {
@@ -175,7 +155,7 @@ fn restore(ranges: &[Range], backups: &[pb::Backup], entered: &str, now: u64) ->
                 dd {
                     "From "
                     (time_ms(range.from_ms))
-                    @if range.after_sequence == 0 { " (start of the ledger)" }
+                    @if range.starts_with_ledger { " (start of the ledger)" }
                     " to "
                     strong { (time_ms(range.until_ms)) }
                     " UTC"
@@ -231,6 +211,7 @@ fn state(status: &pb::GetBackupStatusResponse, problems: &[String]) -> Markup {
             dd {
                 code { (status.target) }
             }
+            (crate::archive::scrub_rows(&status.second_target, status.scrub.as_ref()))
             dt { "Latest valid backup" }
             dd {
                 @if status.newest_good_id.is_empty() { "None" } @else {
@@ -311,28 +292,9 @@ fn checked(check: Option<&pb::BackupCheck>) -> Markup {
 mod tests {
     use super::*;
 
-    fn backup(first_sequence: u64, last_sequence: u64, last_ms: u64, problem: &str) -> pb::Backup {
-        let check = Some(pb::BackupCheck { problem: problem.to_owned(), ..pb::BackupCheck::default() });
-        pb::Backup { first_sequence, last_sequence, last_time: last_ms * NANOS_PER_MS, check, ..pb::Backup::default() }
-    }
-
-    #[test]
-    fn adjacent_backups_merge_into_one_range() {
-        let list =
-            [backup(0, 10, 100, ""), backup(10, 20, 200, ""), backup(20, 30, 300, "corrupt"), backup(30, 40, 400, "")];
-        let found: Vec<_> =
-            ranges(&list).iter().map(|it| (it.after_sequence, it.through_sequence, it.until_ms)).collect();
-        assert_eq!(found, [(0, 20, 200), (30, 40, 400)]);
-    }
-
     #[test]
     fn restorability_is_reported_for_times_and_days() {
-        let range = |after_sequence, from_ms, until_ms| Range {
-            after_sequence,
-            through_sequence: after_sequence + 9,
-            from_ms,
-            until_ms,
-        };
+        let range = |after: u64, from_ms, until_ms| Range { starts_with_ledger: after == 0, from_ms, until_ms };
         let ranges = [range(0, 1_000, 5_000), range(20, 7_000, 9_000)];
         for (at, describe) in [
             (500, "Nothing to restore"),

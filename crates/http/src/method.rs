@@ -93,6 +93,7 @@ mod tests {
             "ClusterService/SetMemberAddress",
             "ClusterService/UpgradeCluster",
             "ClusterService/SetLogFilter",
+            "ClusterService/AcceptArchiveLoss",
         ];
         assert_eq!(changes, expected, "a new read-only RPC needs a prefix in `READ_ONLY_PREFIXES` to accept GET");
         assert!(

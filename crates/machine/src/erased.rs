@@ -5,8 +5,8 @@ use std::any::Any;
 /// The result of a closure that runs on another thread.
 ///
 /// A function that is generic over such a closure is compiled again for every call site, with all the channels, tasks
-/// and timers that it uses. A thin generic wrapper can erase the result's type instead, call a function that is compiled
-/// once, and restore the type.
+/// and timers that it uses. A thin generic wrapper can erase the result's type instead, call a function that is
+/// compiled once, and restore the type.
 #[derive(Debug)]
 pub struct Erased(Box<dyn Any + Send>);
 

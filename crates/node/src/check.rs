@@ -3,10 +3,8 @@
 use crate::config::Config;
 use crate::error::NodeError;
 use crate::links::Links;
-use counterfoil_machine as machine;
 use counterfoil_net::tls::{Credentials, TlsError};
 use counterfoil_store::archive::describe;
-use counterfoil_store::backup::objects::check_target;
 
 /// Checks whether a new node could start with this configuration. Returns `Ok(Some(_))` if the node could start, but
 /// the other nodes would refuse its certificate.
@@ -16,14 +14,7 @@ use counterfoil_store::backup::objects::check_target;
 pub fn check(config: &Config) -> Result<Option<TlsError>, NodeError> {
     config.check_new()?;
     let links = Links::configured(config)?;
-    let backup = &config.backup;
-    if backup.is_on() {
-        check_target(&backup.target, &backup.options(), backup.key_file(), machine::environment())?;
-    }
-    let archive = &config.archive;
-    if archive.is_on() {
-        check_target(&archive.target, &archive.options(), archive.key_file(), machine::environment())
-            .map_err(describe)?;
-    }
+    config.backup.targets().probe()?;
+    config.archive.targets().probe().map_err(describe)?;
     Ok(links.nodes.as_ref().and_then(Credentials::fault))
 }

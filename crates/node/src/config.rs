@@ -10,6 +10,7 @@ mod backup;
 mod console;
 mod host;
 mod server;
+mod targets;
 mod telemetry;
 mod tls;
 
@@ -413,7 +414,7 @@ impl Config {
     /// # Errors
     /// Returns the first invalid value, with its key.
     pub fn check(&self) -> Result<(), ConfigError> {
-        for (key, value, range) in self.ranges().into_iter().chain(self.archive.ranges()) {
+        for (key, value, range) in self.ranges().into_iter().chain(self.backup.ranges()).chain(self.archive.ranges()) {
             require(range.contains(&value), key, || {
                 let (least, most) = (range.start(), range.end());
                 if value < *least {
@@ -475,8 +476,8 @@ impl Config {
 
     /// Returns every numeric key with its value and allowed range. The maximums are far above any useful value; they
     /// only keep a typo from causing an overflow.
-    fn ranges(&self) -> [(&'static str, u64, RangeInclusive<u64>); 36] {
-        let Self { node, raft, store, server, backup, telemetry, .. } = self;
+    fn ranges(&self) -> [(&'static str, u64, RangeInclusive<u64>); 30] {
+        let Self { node, raft, store, server, telemetry, .. } = self;
         [
             ("node.id", node.id, 1..=u64::MAX),
             ("node.runtime_threads", node.runtime_threads as u64, 1..=1_024),
@@ -507,12 +508,6 @@ impl Config {
             ("server.queued_commands", server.queued_commands as u64, 8_190..=100_000_000),
             ("server.proposals", server.proposals as u64, 1..=PROPOSALS_MAX as u64),
             ("console.websockets_max", self.console.websockets_max as u64, 0..=1_000_000),
-            ("backup.trial_state_mib", backup.trial_state_mib, 0..=1_000_000_000),
-            ("backup.alarm_minutes", backup.alarm_minutes, 1..=1_000_000),
-            ("backup.keep_full", backup.keep_full, 1..=1_000_000),
-            ("backup.keep_days", backup.keep_days, 0..=1_000_000),
-            ("backup.mib_per_second", backup.mib_per_second, 0..=1_000_000),
-            ("backup.log_mib", backup.log_mib, 64..=1_000_000_000),
             ("telemetry.traces_one_in", telemetry.traces_one_in, 1..=1_000_000_000),
         ]
     }

@@ -51,7 +51,7 @@ pub use self::error::NodeError;
 pub use self::links::Links;
 use self::opening::Store;
 pub use self::own_id::adopt_stored_id;
-use self::startup::archive::{open_archive, spawn_archiver};
+use self::startup::archive::{open_archive, spawn_age_tracker, spawn_archiver};
 use self::startup::backup::{open_backup_manager, spawn_backup_manager};
 use self::startup::replication::spawn_replication;
 use self::startup::server::{server_config, spawn_service};
@@ -194,7 +194,9 @@ impl Node {
             parts.task("node id monitor", own_id::watch(others, replica.clone(), own_id::others(&config)));
         }
         let backup_manager = open_backup_manager(&config, &links, cluster, &replica, &readers).await?;
-        let archiver = spawn_archiver(&parts, &config, (cluster, &disk), &replica, &readers, pruner);
+        let archiver =
+            spawn_archiver(&parts, &config, (cluster, &disk), &replica, &readers, pruner, backup_manager.clone());
+        spawn_age_tracker(&parts, &config, &disk, &replica);
         let tracer = match config.telemetry.collector() {
             Some(collector) => {
                 let (tracer, spans) = Tracer::new(config.telemetry.traces_one_in);

@@ -179,9 +179,10 @@ fn open_store(
         }
         rounds += 1;
         // Lost key runs (the index files with the ids of archived commands) are normally fetched from the archive. If
-        // the archive is only unavailable, startup fails and the directory is kept. If no archive is configured, only a
-        // repair from the peers can replace those files.
-        let needs_peers = matches!(broken.error, StoreError::Archive { .. }) && opening.archive.vault().is_none();
+        // the archive is only unavailable, startup fails and the directory is kept. If no archive is configured, or the
+        // volume is lost, only a repair from the peers can replace those files.
+        let needs_peers = matches!(broken.error, StoreError::HistoryLost { .. })
+            || broken.error.is_archive() && opening.archive.vault().is_none();
         if rounds > ROUNDS_MAX || directory.identity.is_none() || !(needs_peers || is_lost(&broken.error)) {
             return Err(broken.error.into());
         }

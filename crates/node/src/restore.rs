@@ -10,11 +10,12 @@ use counterfoil_replication::membership::recover::Survivor;
 use counterfoil_replication::{Fault, Node};
 use counterfoil_store::archive::Archive;
 use counterfoil_store::backup::check::survey;
-use counterfoil_store::backup::fallback::{restore_with_fallback, without_known_corrupt};
+use counterfoil_store::backup::fallback::{restore_with_fallback, with_fallback};
 use counterfoil_store::backup::manifest::Mark;
 use counterfoil_store::backup::plan::{Catalogue, Goal, Plan};
 use counterfoil_store::backup::point::{self, Point};
-use counterfoil_store::backup::restore::{RestoreOptions, Restored};
+use counterfoil_store::backup::preflight::preflight;
+use counterfoil_store::backup::restore::{Gaps, RestoreOptions, Restored, Tolerance};
 use counterfoil_store::backup::vault::Vault;
 use counterfoil_store::backup::{BackupError, Control, Manifest, mark_text, read_catalogue};
 use counterfoil_store::identity::{ClusterId, NodeId};
@@ -75,6 +76,7 @@ pub struct Restore<'a> {
     goal: Goal,
     node: Node,
     rewinds_time: bool,
+    tolerance: Tolerance,
 }
 
 /// The backups that a restore reads, and the point that it reaches.
@@ -94,10 +96,12 @@ pub struct RestoreReport {
     pub point: Point,
     /// The restored state; `None` after a dry run.
     pub restored: Option<Restored>,
+    /// What the ledger lacks. A dry run finds only missing events.
+    pub gaps: Gaps,
 }
 
 impl RestoreReport {
-    fn new(plan: &Plan<'_>, point: Point, restored: Option<Restored>) -> Self {
+    fn new(plan: &Plan<'_>, point: Point, gaps: Gaps, restored: Option<Restored>) -> Self {
         let ids =
             |manifests: &[&Manifest]| -> Vec<String> { manifests.iter().map(|manifest| manifest.id.clone()).collect() };
         Self {
@@ -108,6 +112,7 @@ impl RestoreReport {
             log: ids(&plan.log),
             point,
             restored,
+            gaps,
         }
     }
 }
@@ -157,8 +162,8 @@ impl<'a> Restore<'a> {
     ///
     /// # Errors
     /// Returns an error if the node is not in `cluster.members`, if the backups were made by several clusters or by a
-    /// cluster named `cluster.name`, if the goal is the newest point and a manifest is unreadable, or if the `[archive]`
-    /// section is invalid.
+    /// cluster named `cluster.name`, if the goal is the newest point and its manifest may be damaged, or if the
+    /// `[archive]` section is invalid.
     pub fn new(
         config: &'a Config,
         vault: &'a dyn Vault,
@@ -175,11 +180,26 @@ impl<'a> Restore<'a> {
             let reason = "the backup was made by a cluster with this name; the restored cluster needs a new one";
             return Err(RestoreError::Setting { key: "cluster.name", reason: reason.to_owned() });
         }
-        if let (Goal::Newest, Some(problem)) = (&goal, problems.first()) {
+        if let (Goal::Newest, Some(problem)) = (&goal, problems.iter().find(|it| catalogue.may_lack_newest(it))) {
             let newest = mark_text(catalogue.newest_restorable().as_ref());
             return Err(RestoreError::NewestUnknown { problem: problem.to_string(), newest });
         }
-        Ok(Self { config, vault, archive: config.archive.open()?, catalogue, goal, node, rewinds_time: false })
+        Ok(Self {
+            config,
+            vault,
+            archive: config.archive.open()?,
+            catalogue,
+            goal,
+            node,
+            rewinds_time: false,
+            tolerance: Tolerance::Nothing,
+        })
+    }
+
+    /// Sets what the restored ledger may lack.
+    #[must_use]
+    pub fn tolerating(self, tolerance: Tolerance) -> Self {
+        Self { tolerance, ..self }
     }
 
     /// Sets whether the restore moves the ledger's time back to this machine's time if the ledger's time is in the
@@ -195,10 +215,12 @@ impl<'a> Restore<'a> {
     /// Returns an error if the backups cannot be read or do not cover the goal, or if they refer to an archive that is
     /// unavailable.
     pub fn dry_run(&self) -> Result<RestoreReport, RestoreError> {
-        let usable = without_known_corrupt(self.vault, &self.catalogue, &self.goal)?;
-        let plan = usable.plan_among(&self.catalogue, &self.goal)?;
-        plan.base.map_or(Ok(()), |base| base.check(&self.archive))?;
-        Ok(RestoreReport::new(&plan, point::of_plan(self.vault, &plan)?, None))
+        let control = Control::default();
+        let attempt = |plan: &Plan<'_>| {
+            let events = preflight(self.vault, plan, &self.archive, self.tolerance, &control)?.missing;
+            Ok(RestoreReport::new(plan, point::of_plan(self.vault, plan)?, Gaps { events, ids: Vec::new() }, None))
+        };
+        Ok(with_fallback(self.vault, &self.catalogue, &self.goal, &control, &|_| {}, &attempt)?.1)
     }
 
     /// Restores into `node.data_dir` and makes the node the only voter of the new cluster. `control` counts the bytes
@@ -207,19 +229,36 @@ impl<'a> Restore<'a> {
     /// # Errors
     /// Returns an error if no intact backups cover the goal, if they refer to an archive that is unavailable, or if the
     /// data directory cannot be written.
+    ///
+    /// # Panics
+    /// Panics if the catalogue has a manifest that was not validated.
     pub fn run(&self, control: &Control, skipped: &dyn Fn(&BackupError)) -> Result<RestoreReport, RestoreError> {
         let (config, cluster) = (self.config, cluster_id(self.config));
         let rewind_to = self.rewinds_time.then(|| Timestamp(machine::unix_ns()));
         let (dir, options) = (
             config.node.data_dir.as_path(),
-            RestoreOptions { disk: Disk::real(), cluster, archive: self.archive.clone(), rewind_to },
+            RestoreOptions {
+                disk: Disk::real(),
+                cluster,
+                archive: self.archive.clone(),
+                rewind_to,
+                tolerance: self.tolerance,
+            },
         );
         let result = restore_with_fallback(self.vault, &self.catalogue, &self.goal, (dir, &options, control), skipped);
         let (used, restored) = result.map_err(|error| self.with_newest(error))?;
         let plan = used.plan_among(&self.catalogue, &self.goal)?;
         let node = (NodeId(config.node.id), self.node.clone());
-        create_cluster(dir, &restored, cluster, node, config.store.log_segment_mib << 20)?;
-        Ok(RestoreReport::new(&plan, Point { sequence: restored.sequence, time: restored.time }, Some(restored)))
+        // The point may be before a fork that the backups have, and then belongs to an earlier cluster.
+        let parent = used.newest().and_then(|manifest| manifest.cluster_after_forks(restored.forks));
+        let parent = parent.expect("a restore has a backup, whose cluster ids were validated");
+        create_cluster(dir, &restored, (cluster, parent), node, config.store.log_segment_mib << 20)?;
+        Ok(RestoreReport::new(
+            &plan,
+            Point { sequence: restored.sequence, time: restored.time },
+            restored.gaps.clone(),
+            Some(restored),
+        ))
     }
 
     /// Adds the newest restorable point to an error that reports corruption.

@@ -91,7 +91,7 @@ impl FaultCell {
     /// fault, and neither is a failure of the archive.
     pub fn report_read_error(&self, error: StoreError) {
         let is_tolerated = error.is_corruption() && self.tolerates_corruption.load(Ordering::Relaxed);
-        if !is_tolerated && !matches!(error, StoreError::Archive { .. }) {
+        if !is_tolerated && !error.is_archive() {
             self.report(Fault::Store(error));
         }
     }

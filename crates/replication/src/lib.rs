@@ -21,6 +21,7 @@
 //! Depends on the `core`, `machine`, `net`, `proto` and `store` crates. Its background loops are plain functions, which
 //! the `node` crate spawns and supervises.
 
+mod ages;
 mod apply;
 pub mod archive;
 pub mod backup;
@@ -38,6 +39,7 @@ mod principals;
 mod raft;
 pub mod repair;
 mod replica;
+mod scrub;
 mod snapshot;
 mod transport;
 mod types;
@@ -58,6 +60,7 @@ pub use principals::{AccessPolicy, Principals};
 pub use raft::log_store::LogStore;
 pub use raft::state_machine::{LocalSnapshot, Received, SnapshotBuilder, SnapshotData, StateMachine};
 pub use replica::{Pending, Replica, StateReader};
+pub use scrub::{ScrubOptions, ScrubStatus};
 pub use transport::peers::Peers;
 pub use transport::service::Service;
 pub use types::{Applied, AppliedPosition, Node, NodeId, ProposalBytes, Reply, TypeConfig};

@@ -17,6 +17,7 @@ use tokio::sync::{OwnedSemaphorePermit, Semaphore, oneshot, watch};
 use tokio::task::unconstrained;
 use tokio::time::{sleep, timeout, timeout_at};
 
+use crate::ages::EventAges;
 use crate::apply::ApplyHandle;
 use crate::backup::work::BackupJobs;
 use crate::clock::{Clock, ClockStatus};
@@ -115,6 +116,7 @@ pub(crate) struct ReplicaInner {
     pub log: Log,
     /// The queue of backup jobs.
     pub backup_jobs: Arc<BackupJobs>,
+    pub ages: Arc<EventAges>,
     /// This node's repair state.
     pub repair: Repair,
     pub presence: MissingNodes,
@@ -174,6 +176,7 @@ impl Replica {
             in_flight: Arc::new(Semaphore::new(UNITS_MAX as usize)),
             log,
             backup_jobs: Arc::default(),
+            ages: Arc::default(),
             repair,
             presence: MissingNodes::default(),
         };
@@ -209,6 +212,7 @@ impl Replica {
             read_index: self.shared.read_index.clone(),
             receiver: self.shared.receiver.clone(),
             backup_jobs: self.shared.backup_jobs.clone(),
+            ages: self.shared.ages.clone(),
             repair: self.shared.repair.clone(),
             serves_peers: self.shared.serves_peers.subscribe(),
         }

@@ -1,6 +1,11 @@
-//! The status of the archive, for `GetArchiveStatus` and the metrics.
+//! The status of the archive, for `GetArchiveStatus` and the metrics, and the acceptance of a loss.
 
+use crate::errors::ApiError;
 use crate::history::ColdPool;
+use counterfoil_core::Ledger;
+use counterfoil_core::archive::EventRange;
+use counterfoil_core::rules::ACCEPTED_LOSS_SINCE;
+use counterfoil_proto::convert::{Invalid, Reason};
 use counterfoil_proto::v1 as pb;
 use counterfoil_replication::NodeId;
 use counterfoil_replication::archive::{ArchiveStatus, Archiver};
@@ -45,6 +50,7 @@ impl ArchiveMonitor {
             archived_time: last.last_time,
             pruned: self.readers.journal.base().last,
             failure: (!volumes.is_empty()).then(|| NO_TARGET.to_owned()),
+            lost: self.readers.archive.lost().to_vec(),
             reads: self.readers.archive.counters(),
             ..ArchiveStatus::default()
         }
@@ -64,6 +70,11 @@ pub fn response(node_id: NodeId, status: ArchiveStatus, reads: &ColdPool) -> pb:
     let (last_read_error, error_age) = reads.last_failure().unwrap_or_default();
     pb::GetArchiveStatusResponse {
         node_id,
+        problem: status.problem().unwrap_or_default(),
+        scrub: status.scrub.as_ref().map(crate::backup::scrub_status),
+        damaged: ranges(&status.damaged),
+        lost: ranges(&status.lost),
+        second_target: status.second_target,
         target: status.target,
         volume_count: status.volumes,
         archived_bytes: status.archived_bytes,
@@ -77,10 +88,30 @@ pub fn response(node_id: NodeId, status: ArchiveStatus, reads: &ColdPool) -> pb:
         waiting_bytes: status.waiting_bytes,
         lag_ms: status.lag.as_millis() as u64,
         failure_count: status.failures,
-        problem: status.failure.unwrap_or_default(),
         read_count: reads.admitted(),
         last_read_error,
         last_read_error_age_ms: error_age.as_millis() as u64,
         cached_bytes: status.reads.cached_bytes,
     }
+}
+
+pub fn ranges(ranges: &[EventRange]) -> Vec<pb::EventRange> {
+    ranges.iter().map(|range| pb::EventRange { first_sequence: range.first.0, last_sequence: range.last.0 }).collect()
+}
+
+/// Checks that the ledger can accept the loss of exactly these events.
+pub fn check_loss(ledger: &Ledger, events: EventRange) -> Result<(), ApiError> {
+    let level = ledger.feature_level();
+    if level < ACCEPTED_LOSS_SINCE {
+        return Err(ApiError::LevelTooLow { needed: ACCEPTED_LOSS_SINCE, level });
+    }
+    let invalid = |field, end: &str| {
+        let reason = format!("is not the {end} of an archived volume; `ctl archive status` lists the damaged ranges");
+        Err(Invalid::new(field, Reason::Malformed, reason).into())
+    };
+    let mut volumes = ledger.volumes().iter().skip_while(|volume| volume.first != events.first).peekable();
+    if volumes.peek().is_none() {
+        return invalid("first_sequence", "first event");
+    }
+    if volumes.any(|volume| volume.last == events.last) { Ok(()) } else { invalid("last_sequence", "last event") }
 }

@@ -9,10 +9,11 @@ use crate::auth::audit::with_audit_subject;
 use crate::errors::ApiError;
 use counterfoil_proto::convert::{Invalid, Reason};
 use counterfoil_proto::v1 as pb;
-use counterfoil_replication::NodeId;
 use counterfoil_replication::backup::work::DeclineReason;
 use counterfoil_replication::backup::{BackupManager, Failure, RunError, Work};
+use counterfoil_replication::{NodeId, ScrubStatus};
 use counterfoil_store::backup::check::{Depth, Finding};
+use counterfoil_store::backup::ranges::RestorableRange;
 use counterfoil_store::backup::{BackupError, Kind, Manifest};
 
 /// The backup service of one node. Cheap to clone.
@@ -75,6 +76,28 @@ fn millis(duration: Duration) -> u64 {
     u64::try_from(duration.as_millis()).unwrap_or(u64::MAX)
 }
 
+pub(crate) fn scrub_status(status: &ScrubStatus) -> pb::ScrubStatus {
+    pb::ScrubStatus {
+        damaged_objects: status.damaged,
+        repaired_objects: status.repaired,
+        problem: status.problem().unwrap_or_default(),
+        pass_count: status.passes,
+        pass_age_ms: millis(status.pass_age),
+        transferred_bytes: status.bytes,
+    }
+}
+
+/// Converts a range. The point before the first event cannot be restored.
+#[must_use]
+pub fn restorable_range(RestorableRange { first, last }: RestorableRange) -> pb::RestorableRange {
+    pb::RestorableRange {
+        first_sequence: first.sequence.max(1),
+        first_time: first.time,
+        last_sequence: last.sequence,
+        last_time: last.time,
+    }
+}
+
 fn check(finding: &Finding) -> pb::BackupCheck {
     pb::BackupCheck {
         at_ms: finding.at_ms,
@@ -134,7 +157,8 @@ impl Backups {
     ) -> Result<Response<pb::ListBackupsResponse>, Status> {
         let (backups, problems) = self.backup_manager()?.list().await.map_err(ApiError::from)?;
         let backups = backups.iter().map(|(manifest, finding)| backup(manifest, finding.as_ref())).collect();
-        Ok(Response::new(pb::ListBackupsResponse { backups, problems }))
+        let restorable = self.backup_manager()?.restorable_ranges().into_iter().map(restorable_range).collect();
+        Ok(Response::new(pb::ListBackupsResponse { backups, problems, restorable }))
     }
 
     pub(crate) async fn check_backup(
@@ -164,6 +188,8 @@ impl Backups {
         let (work, work_bytes) = status.work.unwrap_or_default();
         Ok(Response::new(pb::GetBackupStatusResponse {
             target: status.target,
+            second_target: status.second_target,
+            scrub: Some(scrub_status(&status.scrub)),
             backups: status.backups as u64,
             newest_good_id,
             newest_good_age_ms: millis(age),

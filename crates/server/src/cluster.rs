@@ -16,8 +16,9 @@ use crate::load::Load;
 use crate::metrics::counters::{BOUNDS_US, CommandOutcome, SESSION};
 use crate::reads::Reads;
 use counterfoil_core::Ledger;
+use counterfoil_core::archive::{ArchiveStep, EventRange};
 use counterfoil_core::rules::LEVEL_NEWEST;
-use counterfoil_core::types::LogIndex;
+use counterfoil_core::types::{LogIndex, Sequence};
 use counterfoil_proto::convert::request::Consistency;
 use counterfoil_proto::convert::{Invalid, Reason};
 use counterfoil_proto::v1 as pb;
@@ -192,7 +193,7 @@ fn load(load: &Load, archive: &ArchiveStatus) -> pb::Load {
         queued_commands_max: load.commands.size() as u64,
         disk_free_bytes: load.disk.free(),
         archive_lag_ms: archive.lag.as_millis() as u64,
-        archive_failing: archive.failure.is_some(),
+        archive_failing: archive.problem().is_some(),
     }
 }
 
@@ -289,6 +290,20 @@ impl Cluster {
         let (horizons, key_window) = self.reads.inspect(Consistency::Stale, inspect).await?.value;
         let status = ArchiveStatus { horizons, key_window, ..self.archive.status() };
         Ok(Response::new(crate::archive::response(self.replica.status().node, status, &self.load.cold_reads)))
+    }
+
+    pub(crate) async fn accept_archive_loss(
+        &self,
+        request: Request<pb::AcceptArchiveLossRequest>,
+    ) -> Result<Response<pb::AcceptArchiveLossResponse>, Status> {
+        let request = request.into_inner();
+        let events = EventRange { first: Sequence(request.first_sequence), last: Sequence(request.last_sequence) };
+        let check = move |ledger: &Ledger| crate::archive::check_loss(ledger, events).map(|()| ledger.time());
+        let time = self.reads.inspect(Consistency::Linearizable, check).await?.value?;
+        self.replica.propose_archive_step(ArchiveStep::AcceptLoss(events), time).await.map_err(ApiError::from)?;
+        tracing::warn!(%events, "an operator has accepted the loss of archived history");
+        let lost = crate::archive::ranges(&self.archive.status().lost);
+        Ok(with_audit_subject(pb::AcceptArchiveLossResponse { lost }, events.to_string()))
     }
 
     pub(crate) async fn transfer_leadership(

@@ -158,6 +158,12 @@ pub enum ApiError {
          recent period. `ctl archive status` shows the cause"
     )]
     ArchiveUnavailable,
+    /// The request needs archived history whose loss an operator has accepted.
+    #[error(
+        "the request needs history that is lost, within {0}. If it retries a command from that range, the command was \
+         not executed again, but its result is unknown; retry the request's other commands separately"
+    )]
+    HistoryLost(counterfoil_core::archive::EventRange),
 }
 
 impl ApiError {
@@ -184,6 +190,7 @@ impl ApiError {
             | Self::NotInSync(_)
             | Self::BackupRefused(_)
             | Self::LevelTooLow { .. }
+            | Self::HistoryLost(_)
             | Self::Incalculable(_) => Code::FailedPrecondition,
             Self::Unauthenticated(_) => Code::Unauthenticated,
             Self::NotAllowed(_) | Self::RightMissing { .. } | Self::Suspended(_) => Code::PermissionDenied,
@@ -223,6 +230,7 @@ impl ApiError {
             Self::Incalculable(_) => "INCALCULABLE",
             Self::Faulty => "FAULTY",
             Self::ArchiveUnavailable => "ARCHIVE_UNAVAILABLE",
+            Self::HistoryLost(_) => "HISTORY_LOST",
         }
     }
 

@@ -6,10 +6,11 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
+use tokio::sync::watch;
 use tokio::time::sleep;
 use tonic::codegen::http::HeaderValue;
 
-use counterfoil_core::types::Sequence;
+use counterfoil_core::types::{Sequence, Timestamp};
 use counterfoil_machine as machine;
 use counterfoil_replication::Replica;
 use counterfoil_store::identity::ClusterId;
@@ -21,6 +22,11 @@ const DIGITS: usize = 32;
 /// The retry interval if the first record cannot be read.
 const RETRY_INTERVAL: Duration = Duration::from_secs(1);
 
+/// Returns the id of the ledger that this cluster runs, and whose first event has this time.
+pub fn derive(cluster: ClusterId, first_time: Timestamp) -> String {
+    blake3::hash(&[&cluster.0.to_be_bytes()[..], &first_time.0.to_be_bytes()].concat()).to_hex()[..DIGITS].to_owned()
+}
+
 /// The ledger id, which is unknown until the first event exists. Clones share the value.
 #[derive(Debug, Clone, Default)]
 pub struct LedgerId(Arc<LedgerIdState>);
@@ -30,6 +36,8 @@ struct LedgerIdState {
     /// The first event exists, whether or not it could be read.
     has_begun: AtomicBool,
     id: OnceLock<HeaderValue>,
+    /// The result of the last attempt to read the time of the first event.
+    first_time: watch::Sender<Option<Option<Timestamp>>>,
 }
 
 impl LedgerId {
@@ -52,6 +60,11 @@ impl LedgerId {
         self.0.id.get().map_or_else(|| !self.0.has_begun.load(Ordering::Relaxed), |ours| ours != theirs)
     }
 
+    /// Waits for the first event, and returns its time, or `None` if it is unreadable.
+    pub async fn first_time(&self) -> Option<Timestamp> {
+        self.0.first_time.subscribe().wait_for(Option::is_some).await.ok()?.flatten()
+    }
+
     /// Waits for the first event and derives the id. The id is the same on every node and across restarts.
     pub async fn learn(&self, cluster: ClusterId, replica: &Replica, journal: &JournalReader) {
         let mut published = replica.published();
@@ -64,12 +77,12 @@ impl LedgerId {
             let journal = journal.clone();
             // Read errors are ignored here. Corruption is reported by the readers that need the data.
             if let Ok(Ok(Some(time))) = machine::blocking(move || journal.first_time()).await {
-                let time = time.0.to_be_bytes();
-                let digest = blake3::hash(&[&cluster.0.to_be_bytes()[..], &time].concat()).to_hex();
                 // Cannot fail: hexadecimal digits are a valid header value, and the id is set only once.
-                let _ = HeaderValue::from_str(&digest[..DIGITS]).map(|id| self.0.id.set(id));
+                let _ = HeaderValue::from_str(&derive(cluster, time)).map(|id| self.0.id.set(id));
+                self.0.first_time.send_replace(Some(Some(time)));
                 return;
             }
+            self.0.first_time.send_replace(Some(None));
             sleep(RETRY_INTERVAL).await;
         }
     }

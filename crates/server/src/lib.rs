@@ -15,6 +15,7 @@
 //! [`Service`] hands the node the futures to run.
 
 pub mod admission;
+mod ancestry;
 mod archive;
 pub mod auth;
 mod backup;
@@ -68,10 +69,12 @@ use tonic_health::server::HealthReporter;
 use tower::Layer as _;
 
 use self::admission::AccessLayer;
+use self::ancestry::Ancestry;
 use self::auth::audit::{Audit, AuditTask};
 use self::auth::freshness::Freshness;
 use self::auth::service::Access;
 use self::backup::Backups;
+pub use self::backup::restorable_range;
 use self::cluster::Cluster;
 use self::commands::Commands;
 use self::forward::Forwarder;
@@ -201,6 +204,7 @@ impl Service {
         let load = Load::new(&config, disk);
         let config = Arc::new(config);
         let (ledger, journal) = (LedgerId::default(), readers.journal.clone());
+        let ancestry = Ancestry { cluster, ledger: ledger.clone(), timelines: readers.timelines.clone() };
         let history = History::new(readers, config.query_reads_max, faults)
             .with_cold_pool(load.cold_reads.clone())
             .following(replica.published());
@@ -242,7 +246,7 @@ impl Service {
         let queries = Queries::new(reads.clone(), history, freshness.clone());
         let carry_over = CarryOverTask::new(&replica, reads.clone(), queries.clone(), commands.clone());
         let market = MarketData::new(reads.clone(), streamed.clone(), freshness.clone(), config.clone());
-        let events = Events::new(reads.clone(), streamed, config.clone());
+        let events = Events::new(reads.clone(), streamed, ancestry, freshness.clone(), config.clone());
         let cluster_service = Cluster::new(
             (cluster, ledger.clone()),
             replica.clone(),

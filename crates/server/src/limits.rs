@@ -292,6 +292,9 @@ pub const CACHED_POSITIONS_MAX: usize = 200_000;
 pub const CONFLATION_INTERVAL: Duration = Duration::from_millis(250);
 /// The maximum length of a log filter, in bytes.
 pub const LOG_FILTER_BYTES_MAX: usize = 1_000;
+
+/// The maximum number of timelines in a request.
+pub const TIMELINES_MAX: usize = 1_000;
 /// How long the error for a principal that is over its quota is delayed, so that a client that retries immediately
 /// cannot overload the node. The delay costs the principal no throughput, because it can use up to one second of unused
 /// allowance as a burst.

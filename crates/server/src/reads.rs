@@ -98,7 +98,8 @@ impl Reads {
     ) -> BoxFuture<'_, Result<StateRead<Erased>, ApiError>> {
         Box::pin(async move {
             self.wait_for_consistency(consistency).await?;
-            // The sequence comes from the ledger. The log position is the last published one, at or before that sequence.
+            // The sequence comes from the ledger. The log position is the last published one, at or before that
+            // sequence.
             let before = *self.published.borrow();
             let (value, sequence) =
                 self.replica.state().read(move |ledger| (inspect(ledger), ledger.sequence())).await?;

@@ -1,24 +1,28 @@
-//! `EventService`: streams journal records from any sequence, on any node.
+//! `EventService`: streams journal records from any sequence, on any node, and reports the ledger's timelines.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
 
+use futures::TryStreamExt as _;
 use tonic::{Request, Response, Status};
 
+use crate::ancestry::{Ancestry, shared_sequence, timeline_of};
 use crate::auth::authenticate::{Caller, Permission};
-use crate::auth::authorized::Authorized;
-use crate::auth::redact::{RedactedRecord, Viewer};
+use crate::auth::authorized::{Authorized, authorized_read};
+use crate::auth::freshness::Freshness;
+use crate::auth::redact::{RedactedRecord, Viewer, redacted};
 use crate::errors::ApiError;
 use crate::feed::Feed;
 use crate::filter::{Filter, filter};
 use crate::history::History;
-use crate::limits::{STREAM_MESSAGE_BYTES_MAX, ServerConfig};
+use crate::limits::{STREAM_MESSAGE_BYTES_MAX, ServerConfig, TIMELINES_MAX};
 use crate::progress::{Item, Pick, Progress, first_event};
 use crate::reads::Reads;
 use crate::stream::ResponseStream;
 use counterfoil_core::Record;
 use counterfoil_core::types::{AccountId, Over, Sequence};
-use counterfoil_proto::convert::event;
+use counterfoil_proto::convert::request::Consistency;
+use counterfoil_proto::convert::{Invalid, Reason, event};
 use counterfoil_proto::v1 as pb;
 
 /// The event service of one node. Cheap to clone.
@@ -26,14 +30,36 @@ use counterfoil_proto::v1 as pb;
 pub struct Events {
     reads: Reads,
     history: History,
+    ancestry: Ancestry,
+    freshness: Freshness,
     config: Arc<ServerConfig>,
 }
 
 impl Events {
     /// Creates the service on top of this history.
     #[must_use]
-    pub fn new(reads: Reads, history: History, config: Arc<ServerConfig>) -> Self {
-        Self { reads, history, config }
+    pub fn new(
+        reads: Reads,
+        history: History,
+        ancestry: Ancestry,
+        freshness: Freshness,
+        config: Arc<ServerConfig>,
+    ) -> Self {
+        Self { reads, history, ancestry, freshness, config }
+    }
+
+    async fn compare_ancestry(&self, request: pb::GetAncestryRequest) -> Result<pb::GetAncestryResponse, ApiError> {
+        if request.known.len() > TIMELINES_MAX {
+            return Err(
+                Invalid::new("known", Reason::Malformed, format!("has more than {TIMELINES_MAX} entries")).into()
+            );
+        }
+        let end = self.reads.inspect(Consistency::Linearizable, |_| ()).await?.sequence;
+        if end == Sequence(0) {
+            return Ok(pb::GetAncestryResponse::default());
+        }
+        let timelines = self.ancestry.timelines().await.ok_or(ApiError::Faulty)?;
+        Ok(pb::GetAncestryResponse { shared_sequence: shared_sequence(&timelines, end, &request.known), timelines })
     }
 
     async fn records(
@@ -46,14 +72,37 @@ impl Events {
         let (reads, history, caller) = (self.reads.clone(), self.history.clone(), call.caller.clone());
         let pick = Selection { reads, history, caller, filter, from };
         pick.check_filter()?;
-        let (responses, resume) = Progress::new(feed, pick)
-            .responses(|records, through| pb::WatchResponse { records, through_sequence: through.0 });
+        let (responses, resume) = Progress::new(feed, pick).responses(|records, through| pb::WatchResponse {
+            records,
+            through_sequence: through.0,
+            timeline_id: String::new(),
+        });
+        let ancestry = self.ancestry.clone();
+        let responses = responses.and_then(move |response| with_timeline(ancestry.clone(), response));
         Ok(call.answer(responses).with_read_timeout(self.config.slow_reader_timeout, resume))
     }
 }
 
+async fn with_timeline(ancestry: Ancestry, mut response: pb::WatchResponse) -> Result<pb::WatchResponse, Status> {
+    let through = Sequence(response.through_sequence);
+    if through > Sequence(0)
+        && let Some(timelines) = ancestry.timelines().await
+    {
+        response.timeline_id.extend(timeline_of(&timelines, through));
+    }
+    Ok(response)
+}
+
 /// The RPCs of `EventService`.
 impl Events {
+    pub(crate) async fn get_ancestry(
+        &self,
+        request: Request<pb::GetAncestryRequest>,
+    ) -> Result<Response<pb::GetAncestryResponse>, Status> {
+        let read = |req, caller: Caller| async move { redacted(self.compare_ancestry(req).await?, &caller) };
+        authorized_read(&self.freshness, request, read).await
+    }
+
     pub(crate) async fn watch(
         &self,
         request: Request<pb::WatchRequest>,

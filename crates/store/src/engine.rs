@@ -30,6 +30,7 @@ pub use crate::pruner::{HistorySource, Pruner};
 use crate::recovery::{DataDirs, RecoveredStore, recover};
 use crate::snapshot::{SnapshotJob, SnapshotMeta, Snapshots, Unverified};
 use crate::state_writer::{self, LastWrite, State, StateWriter};
+use crate::timelines::Timelines;
 use crate::tracker::Tracker;
 use crate::worker_queue::WorkerQueue;
 use crate::{Position, StoreError};
@@ -74,6 +75,16 @@ pub struct Readers {
     pub index: IndexReader,
     /// The candles of recent trades.
     pub candles: RecentCandles,
+    /// The forks of the history.
+    pub timelines: Timelines,
+}
+
+impl Readers {
+    /// Publishes what an archive step can change.
+    fn follow(&self, ledger: &Ledger) {
+        self.archive.follow(ledger);
+        self.timelines.set(ledger.forks());
+    }
 }
 
 /// The number of returned `Effects` buffers retained for reuse.
@@ -172,8 +183,9 @@ impl Engine {
                 journal: journal.reader().with_archive(options.archive.clone(), options.journal_cache_bytes),
                 index: index.reader(),
                 candles: RecentCandles::new(ledger.sequence()),
+                timelines: Timelines::default(),
             },
-            pruner: Pruner::new(&options.disk, &journal, index.reader(), &snapshots, &persister.state.last),
+            pruner: Pruner::new(&journal, index.reader(), &snapshots, &persister.state.last),
             written_runs: Arc::downgrade(&index.runs()),
             ledger,
             tracker,
@@ -195,6 +207,7 @@ impl Engine {
             effects: VecDeque::with_capacity(EFFECTS_POOL_SIZE),
             failed: None,
         };
+        engine.readers.follow(&engine.ledger);
         if fresh {
             engine.begin_write(true);
         }
@@ -237,7 +250,6 @@ impl Engine {
             Payload::Commands(bytes) => {
                 let time = self.apply_proposal(position, bytes, target)?;
                 self.hash_changes(position.index, time);
-                self.publish_volumes();
             }
             Payload::Membership(bytes) => self.membership = Some((position, Bytes::copy_from_slice(bytes))),
         }
@@ -283,6 +295,7 @@ impl Engine {
         let stamp = Stamp { term: position.term, index: position.index, time };
         let Some(stamp) = self.ledger.begin(stamp, &proposal, effects) else { return Ok(proposal.time) };
         if proposal.archive.is_some() {
+            self.readers.follow(&self.ledger);
             let (archived, horizons) = (self.ledger.volumes().last().map_or(0, |it| it.last.0), self.ledger.horizons());
             let (index, records, keys) = (position.index.0, horizons.records.0, horizons.keys.0);
             tracing::debug!(index, archived, records, keys, "applied an archive step");
@@ -311,12 +324,6 @@ impl Engine {
         }
         self.readers.candles.note(effects);
         Ok(proposal.time)
-    }
-
-    fn publish_volumes(&self) {
-        if self.ledger.volumes().len() != self.readers.archive.volumes().len() {
-            self.readers.archive.set_volumes(self.ledger.volumes());
-        }
     }
 
     fn hash_changes(&mut self, index: LogIndex, time: Timestamp) {

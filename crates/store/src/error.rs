@@ -5,6 +5,7 @@ use std::io;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
+use counterfoil_core::archive::EventRange;
 use counterfoil_core::rules::LEVEL_NEWEST;
 use counterfoil_core::types::{LogIndex, Sequence};
 
@@ -204,6 +205,12 @@ pub enum StoreError {
         /// The cause.
         reason: String,
     },
+    /// An archived object is damaged, and an operator has accepted the loss of its volume.
+    #[error("archived history is lost within {events}")]
+    HistoryLost {
+        /// The adjacent lost volumes.
+        events: EventRange,
+    },
     /// The store has been closed.
     #[error("the store is closed")]
     Closed,
@@ -251,6 +258,12 @@ impl StoreError {
             Some(found) if found > LEVEL_NEWEST => Err(Self::NewerRules { found, known: LEVEL_NEWEST }),
             _ => Ok(()),
         }
+    }
+
+    /// Returns whether the error concerns the archive, and so is no fault of this node.
+    #[must_use]
+    pub const fn is_archive(&self) -> bool {
+        matches!(self, Self::Archive { .. } | Self::HistoryLost { .. })
     }
 
     /// Returns whether the error indicates corrupt or missing data, as opposed to a failure of the process or device.

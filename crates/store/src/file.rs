@@ -197,6 +197,11 @@ impl Disk {
         self.system.remove_dir_all(path).map_err(|error| StoreError::io("remove", path, error))
     }
 
+    /// Removes a directory and its contents, if it exists.
+    pub fn remove_dir_if_exists(&self, path: &Path) -> Result<(), StoreError> {
+        if self.exists(path)? { self.remove_dir_all(path) } else { Ok(()) }
+    }
+
     /// Fsyncs a directory, making its entries durable.
     pub fn sync_dir(&self, path: &Path) -> Result<(), StoreError> {
         self.system.sync_dir(path).map_err(|error| StoreError::io("sync", path, error))

@@ -155,7 +155,9 @@ impl ClusterId {
     }
 }
 
-pub(crate) fn random_u128() -> u128 {
+/// Returns a number from the system's entropy source.
+#[must_use]
+pub fn random_u128() -> u128 {
     u128::from(machine::random()) << 64 | u128::from(machine::random())
 }
 

@@ -46,6 +46,7 @@ mod state_writer;
 pub mod testing;
 #[cfg(test)]
 mod tests;
+pub mod timelines;
 mod tracker;
 mod unpack;
 pub mod verify;
@@ -72,10 +73,8 @@ pub fn remove_unfinished(disk: &Disk, dir: &Path) -> Result<(), StoreError> {
     let dirs = recovery::DataDirs::of(dir);
     snapshot::staging::settle(disk, &dirs)?;
     let recovery::DataDirs { state, snapshots, .. } = dirs;
-    for scratch in [TRIAL, archive::upload::SCRATCH, archive::upload::REPAIR_SCRATCH].map(|name| dir.join(name)) {
-        if disk.exists(&scratch)? {
-            disk.remove_dir_all(&scratch)?;
-        }
+    for scratch in [TRIAL, archive::upload::SCRATCH, archive::repair::SCRATCH].map(|name| dir.join(name)) {
+        disk.remove_dir_if_exists(&scratch)?;
     }
     snapshot::remove_unfinished(disk, &snapshots)?;
     state::remove_unfinished(disk, &state)

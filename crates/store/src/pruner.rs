@@ -7,15 +7,15 @@
 //! - The stored state lists index runs that cover it, so its command ids are never rebuilt from the journal.
 //! - No transfer to another node is in progress.
 
+use std::collections::BTreeSet;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard};
 
-use crate::file::Access;
-use crate::index::{IndexReader, Run, Runs};
+use crate::StoreError;
+use crate::index::{IndexReader, Runs};
 use crate::journal::{Journal, JournalBase, JournalFlusher, JournalReader};
 use crate::snapshot::{SnapshotMeta, Snapshots};
 use crate::state_writer::LastWrite;
-use crate::{Disk, StoreError};
 use counterfoil_core::archive::{Horizons, Volume};
 use counterfoil_core::types::Sequence;
 use counterfoil_machine as machine;
@@ -26,7 +26,6 @@ pub struct Pruner(Arc<PrunerInner>);
 
 #[derive(Debug)]
 struct PrunerInner {
-    disk: Disk,
     journal: JournalReader,
     flusher: JournalFlusher,
     index: IndexReader,
@@ -40,14 +39,12 @@ struct PrunerInner {
 
 impl Pruner {
     pub(crate) fn new(
-        disk: &Disk,
         journal: &Journal,
         index: IndexReader,
         snapshots: &Snapshots,
         last_write: &Arc<LastWrite>,
     ) -> Self {
         Self(Arc::new(PrunerInner {
-            disk: disk.clone(),
             journal: journal.reader(),
             flusher: journal.flusher(),
             index,
@@ -65,19 +62,12 @@ impl Pruner {
     /// Returns [`StoreError::Archive`], without removing anything, if the volume differs from the local journal. After
     /// any other error the node must stop.
     pub fn prune(&self, upto: &Volume, keys: Sequence) -> Result<bool, StoreError> {
-        let PrunerInner { journal, flusher, index, snapshots, last_write, wants_state_write, .. } = self.0.as_ref();
+        let PrunerInner { journal, flusher, index, .. } = self.0.as_ref();
         let transfers = self.exclude();
-        let (stored, indexed) = last_write.durable();
-        let snapshot = snapshots.latest().map(|meta| meta.checkpoint.horizons).unwrap_or_default();
-        let allows = |horizons: Horizons| upto.last <= horizons.records && keys <= horizons.keys;
-        if Arc::strong_count(&transfers) > 1 || !allows(stored) || !allows(snapshot) {
+        if !self.allows(&transfers, upto, keys) {
             return Ok(false);
         }
         if upto.last > journal.base().last {
-            if indexed < upto.last {
-                wants_state_write.store(true, Ordering::Relaxed);
-                return Ok(false);
-            }
             flusher.prune(upto.into())?;
             tracing::info!(event = %upto.last, segments = upto.end_segment, "pruned the archived part of the journal");
         }
@@ -85,6 +75,43 @@ impl Pruner {
         let records = journal.base().last;
         index.set_horizons(Horizons { records, keys: keys.min(records) });
         Ok(true)
+    }
+
+    /// Returns whether [`Self::prune`] would succeed now. Blocks.
+    #[must_use]
+    pub fn is_ready(&self, upto: &Volume, keys: Sequence) -> bool {
+        self.allows(&self.exclude(), upto, keys)
+    }
+
+    fn allows(&self, transfers: &Arc<()>, upto: &Volume, keys: Sequence) -> bool {
+        let PrunerInner { journal, snapshots, last_write, wants_state_write, .. } = self.0.as_ref();
+        let (stored, indexed) = last_write.durable();
+        let snapshot = snapshots.latest().map(|meta| meta.checkpoint.horizons).unwrap_or_default();
+        let allows = |horizons: Horizons| upto.last <= horizons.records && keys <= horizons.keys;
+        if Arc::strong_count(transfers) > 1 || !allows(stored) || !allows(snapshot) {
+            return false;
+        }
+        let is_indexed = upto.last <= journal.base().last.max(indexed);
+        wants_state_write.fetch_or(!is_indexed, Ordering::Relaxed);
+        is_indexed
+    }
+
+    /// Returns the numbers of the segments that remain of a journal that a received snapshot has replaced. Blocks.
+    ///
+    /// # Errors
+    /// Returns an I/O error.
+    pub fn retired_segments(&self) -> Result<BTreeSet<u64>, StoreError> {
+        let _no_installation = self.exclude();
+        self.0.flusher.retired_segments()
+    }
+
+    /// Removes the retired segments of a volume. Blocks.
+    ///
+    /// # Errors
+    /// Returns an I/O error.
+    pub fn remove_retired(&self, volume: &Volume) -> Result<(), StoreError> {
+        let _no_installation = self.exclude();
+        self.0.flusher.remove_retired(&(volume.first_segment..volume.end_segment))
     }
 
     /// Selects the history to send with `snapshot` to a node whose journal ends at `journal_end`, and suspends pruning
@@ -98,7 +125,6 @@ impl Pruner {
             base: None,
             runs: Runs::default(),
             first: journal_end.max(base.last).plus(1),
-            disk: self.0.disk.clone(),
             _transfer: Arc::clone(&transfers),
         };
         if journal_end >= base.last {
@@ -135,18 +161,5 @@ pub struct HistorySource {
     pub runs: Runs,
     /// The first journal event to send.
     pub first: Sequence,
-    disk: Disk,
     _transfer: Arc<()>,
-}
-
-impl HistorySource {
-    /// Reads up to `len_max` bytes of a run's file from `offset`.
-    ///
-    /// # Errors
-    /// Returns an error if the file cannot be read, or ends before the run does.
-    pub fn read_run(&self, run: &Run, offset: u64, len_max: usize) -> Result<Vec<u8>, StoreError> {
-        let mut bytes = vec![0; run.bytes().saturating_sub(offset).min(len_max as u64) as usize];
-        self.disk.open(run.path(), Access::Read)?.read_exact_at(&mut bytes, offset)?;
-        Ok(bytes)
-    }
 }

@@ -120,7 +120,7 @@ pub(crate) fn recover(dirs: &DataDirs, options: &EngineOptions) -> Result<Recove
                 "the ledger and its checkpoint disagree on which events are archived or which command ids have expired",
             ));
         }
-        options.archive.set_volumes(ledger.volumes());
+        options.archive.follow(&ledger);
         let pruned = journal.reader().base().last;
         let (store, names) = stored.map_or((None, None), |(store, names)| (Some(store), Some(names)));
         // Free the pages before rebuilding the index, which can be slow and needs memory too.

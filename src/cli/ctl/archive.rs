@@ -3,9 +3,10 @@
 use std::time::Duration;
 
 use super::accounting::seconds;
+use super::backup::scrub_facts;
 use super::{Context, Key, print};
-use crate::cli::CliError;
 use crate::cli::table::{list, time};
+use crate::cli::{CliError, warn};
 use crate::client::api;
 use crate::client::format::{bytes, duration};
 
@@ -18,21 +19,49 @@ pub enum Verb {
     KeyWindow {
         /// Minimum time to remember an id, such as 30d or 12h (at least 10s), or "unlimited", the initial setting
         #[arg(value_parser = key_window)]
-        window: u32,
+        window: KeyWindow,
         #[command(flatten)]
         key: Key,
     },
+    /// Accept that damaged volumes cannot be repaired. They then no longer raise an alarm, or block restores and
+    /// retention, and queries report their missing events as lost
+    AcceptLoss {
+        /// First event of the damaged range, as shown by `ctl archive status`
+        first: u64,
+        /// Last event of that range
+        last: u64,
+    },
 }
 
-/// Parses a key window into seconds, of which zero means unlimited.
-fn key_window(text: &str) -> Result<u32, String> {
-    if text == "unlimited" { Ok(0) } else { seconds(text).map_err(|expected| format!("{expected}, or unlimited")) }
+/// A key window, as the user typed it.
+#[derive(Debug, Clone, Copy)]
+pub struct KeyWindow {
+    /// Zero means unlimited.
+    seconds: u32,
+    has_unit: bool,
+}
+
+fn key_window(text: &str) -> Result<KeyWindow, String> {
+    let seconds = if text == "unlimited" { 0 } else { seconds(text).map_err(|it| format!("{it}, or unlimited"))? };
+    Ok(KeyWindow { seconds, has_unit: text.trim().parse::<u32>().is_err() })
 }
 
 pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
     match verb {
-        Verb::KeyWindow { window, key } => {
-            context.execute(key, api::command::Body::SetKeyWindow(api::SetKeyWindow { seconds: window })).await
+        Verb::AcceptLoss { first, last } => {
+            context.require_non_spreadsheet()?;
+            let request = api::AcceptArchiveLossRequest { first_sequence: first, last_sequence: last };
+            let response = context.client.accept_archive_loss(request).await?;
+            if context.printed_json(&response)? { Ok(()) } else { print(&list(ranges("lost", &response.lost))) }
+        }
+        Verb::KeyWindow { window: KeyWindow { seconds, has_unit }, key } => {
+            if !has_unit {
+                warn(&format!(
+                    "warning: a window without a unit means {seconds} seconds, after which a retry may be executed \
+                     again; for days, run this again with {seconds}d"
+                ));
+            }
+            context.execute(key, api::command::Body::SetKeyWindow(api::SetKeyWindow { seconds })).await
         }
         Verb::Status => {
             context.require_non_spreadsheet()?;
@@ -40,6 +69,10 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
             if context.printed_json(&status)? { Ok(()) } else { print(&describe(status)) }
         }
     }
+}
+
+fn ranges(label: &'static str, ranges: &[api::EventRange]) -> Vec<(&'static str, String)> {
+    ranges.iter().map(|range| (label, format!("events {} to {}", range.first_sequence, range.last_sequence))).collect()
 }
 
 fn describe(status: api::GetArchiveStatusResponse) -> String {
@@ -70,6 +103,9 @@ fn describe(status: api::GetArchiveStatusResponse) -> String {
             ("cache", bytes(status.cached_bytes)),
         ]);
     }
+    facts.extend(scrub_facts(&status.second_target, status.scrub.as_ref()));
+    facts.extend(ranges("damaged", &status.damaged));
+    facts.extend(ranges("lost", &status.lost));
     facts.push(("problem", or_none(status.problem)));
     if !status.last_read_error.is_empty() {
         facts.push((

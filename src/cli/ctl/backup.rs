@@ -6,7 +6,7 @@ use super::{Context, print};
 use crate::cli::table::{Column, list, time};
 use crate::cli::{CliError, warn};
 use crate::client::api;
-use crate::client::backups::{PendingVerification, WaitError};
+use crate::client::backups::{PendingVerification, WaitError, describe_scrub};
 
 const NANOS_PER_MS: u64 = 1_000_000;
 
@@ -126,7 +126,8 @@ fn print_list(context: &mut Context, response: &api::ListBackupsResponse) -> Res
     let referring = response.backups.iter().filter(|backup| backup.archived_sequence > 0);
     let notices =
         referring.map(|backup| crate::cli::backup::archive_notice(&backup.backup_id, backup.archived_sequence));
-    for line in notices.chain(response.problems.iter().cloned()) {
+    let ranges = response.restorable.iter().filter(|_| !context.is_for_spreadsheet());
+    for line in notices.chain(ranges.map(crate::cli::backup::range_notice)).chain(response.problems.iter().cloned()) {
         if context.is_for_spreadsheet() {
             warn(&line);
         } else {
@@ -184,6 +185,7 @@ fn print_status(response: &api::GetBackupStatusResponse) -> Result<(), CliError>
     if !response.newest_good_id.is_empty() {
         facts.push(("started", format!("{:?} ago", Duration::from_millis(response.newest_good_age_ms))));
     }
+    facts.extend(scrub_facts(&response.second_target, response.scrub.as_ref()));
     facts.push(("alarm", none(&response.alarm)));
     facts.push((
         "in progress",
@@ -195,4 +197,10 @@ fn print_status(response: &api::GetBackupStatusResponse) -> Result<(), CliError>
     ));
     facts.push(("last problem", none(&response.last_problem)));
     print(&list(facts))
+}
+
+/// Returns the rows that the statuses of the backups and of the archive have in common.
+pub(super) fn scrub_facts(second_target: &str, scrub: Option<&api::ScrubStatus>) -> Vec<(&'static str, String)> {
+    let second = (!second_target.is_empty()).then(|| ("second target", second_target.to_owned()));
+    second.into_iter().chain(scrub.map(|scrub| ("scrub", describe_scrub(scrub)))).collect()
 }

@@ -116,6 +116,8 @@ requests! {
     |_it| UpgradeClusterRequest {}
     |_it| SetLogFilterRequest {}
     |_it| GetArchiveStatusRequest {}
+    |_it| AcceptArchiveLossRequest {}
+    |_it| GetAncestryRequest {}
     |_it| GetBackupStatusRequest {}
     |_it| ListBackupsRequest {}
     |_it| RunBackupRequest {}

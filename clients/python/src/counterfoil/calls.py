@@ -29,6 +29,13 @@ class AsyncCalls:
     def _list(self, _method: Any, _part: str, _page_size: int, _descending: bool, **request: object) -> AsyncIterator[Any]:
         raise NotImplementedError
 
+    async def get_ancestry(self, *, known: Sequence[m.Timeline] = ()) -> m.GetAncestryResponse:
+        """Returns the ledger's timelines, and how much of a reader's history is part of it.
+
+        Call it before resuming from a stored position. The read is linearizable.
+        """
+        return await self._ask(self.stubs.event.GetAncestry, "", known=known)
+
     async def get_asset(
         self,
         *,
@@ -555,7 +562,10 @@ class AsyncCalls:
         )
 
     async def run_backup(self, *, kind: m.BackupKind = m.BackupKind.UNSPECIFIED) -> m.RunBackupResponse:
-        """Starts a backup, on a follower if possible, and returns without waiting for it to finish."""
+        """Starts a backup, on a follower if possible, and returns without waiting for it to finish.
+
+        The backup has every command that was acknowledged before the call.
+        """
         return await self._ask(self.stubs.backup.RunBackup, "", kind=kind)
 
     async def list_backups(self) -> m.ListBackupsResponse:
@@ -644,6 +654,20 @@ class AsyncCalls:
     async def get_archive_status(self) -> m.GetArchiveStatusResponse:
         """Returns the status of the archive, as seen by the responding node."""
         return await self._ask(self.stubs.cluster.GetArchiveStatus, "")
+
+    async def accept_archive_loss(self, *, first_sequence: int = 0, last_sequence: int = 0) -> Sequence[m.EventRange]:
+        """Accepts that damaged volumes of the archive are lost.
+
+        They then no longer raise an alarm, or block restores and retention. Reading a missing event fails with
+        HISTORY_LOST. Nothing is deleted from the archive, and the acceptance ends if a volume becomes intact again.
+        Requires feature level 4.
+        """
+        return await self._ask(
+            self.stubs.cluster.AcceptArchiveLoss,
+            "lost",
+            first_sequence=first_sequence,
+            last_sequence=last_sequence,
+        )
 
     async def get_book(
         self,
@@ -1325,6 +1349,13 @@ class Calls:
     def _list(self, _method: Any, _part: str, _page_size: int, _descending: bool, **request: object) -> Iterator[Any]:
         raise NotImplementedError
 
+    def get_ancestry(self, *, known: Sequence[m.Timeline] = ()) -> m.GetAncestryResponse:
+        """Returns the ledger's timelines, and how much of a reader's history is part of it.
+
+        Call it before resuming from a stored position. The read is linearizable.
+        """
+        return self._ask(self.stubs.event.GetAncestry, "", known=known)
+
     def get_asset(
         self,
         *,
@@ -1839,7 +1870,10 @@ class Calls:
         )
 
     def run_backup(self, *, kind: m.BackupKind = m.BackupKind.UNSPECIFIED) -> m.RunBackupResponse:
-        """Starts a backup, on a follower if possible, and returns without waiting for it to finish."""
+        """Starts a backup, on a follower if possible, and returns without waiting for it to finish.
+
+        The backup has every command that was acknowledged before the call.
+        """
         return self._ask(self.stubs.backup.RunBackup, "", kind=kind)
 
     def list_backups(self) -> m.ListBackupsResponse:
@@ -1917,6 +1951,20 @@ class Calls:
     def get_archive_status(self) -> m.GetArchiveStatusResponse:
         """Returns the status of the archive, as seen by the responding node."""
         return self._ask(self.stubs.cluster.GetArchiveStatus, "")
+
+    def accept_archive_loss(self, *, first_sequence: int = 0, last_sequence: int = 0) -> Sequence[m.EventRange]:
+        """Accepts that damaged volumes of the archive are lost.
+
+        They then no longer raise an alarm, or block restores and retention. Reading a missing event fails with
+        HISTORY_LOST. Nothing is deleted from the archive, and the acceptance ends if a volume becomes intact again.
+        Requires feature level 4.
+        """
+        return self._ask(
+            self.stubs.cluster.AcceptArchiveLoss,
+            "lost",
+            first_sequence=first_sequence,
+            last_sequence=last_sequence,
+        )
 
     def get_book(
         self,

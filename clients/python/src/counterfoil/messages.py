@@ -3687,6 +3687,29 @@ class EventFilter:
 
 
 @dataclass(frozen=True, kw_only=True)
+class Timeline:
+    """A branch of the ledger's history. Each restore and each recovery starts a new one."""
+
+    # The id, in hexadecimal. The original timeline has its ledger's id.
+    timeline_id: str = ""
+    # The last event that this timeline shares with the previous one; 0 for the original timeline.
+    fork_sequence: int = 0
+    # The ledger id of the cluster that runs or ran this timeline.
+    ledger_id: str = ""
+
+
+@dataclass(frozen=True, kw_only=True)
+class GetAncestryResponse:
+    """Get ancestry response."""
+
+    # The ledger's timelines, from the original to the current one. Empty before the first event.
+    timelines: Sequence[Timeline] = ()
+    # The last event that the ledger shares with `known`. Any later event that the reader has is not in this ledger.
+    # Unset if the two have no timeline in common.
+    shared_sequence: int | None = None
+
+
+@dataclass(frozen=True, kw_only=True)
 class Record:
     """All events caused by one command, or by a timer such as an expiry."""
 
@@ -4517,6 +4540,20 @@ class ListBackupsResponse:
     backups: Sequence[Backup] = ()
     # Error messages for manifests that could not be read.
     problems: Sequence[str] = ()
+    # The points to which the intact backups can restore the ledger, oldest first.
+    restorable: Sequence[RestorableRange] = ()
+
+
+@dataclass(frozen=True, kw_only=True)
+class RestorableRange:
+    """Consecutive events, to each of which the ledger can be restored."""
+
+    first_sequence: int = 0
+    # The time of the first event, in nanoseconds since the Unix epoch; 0 if the range starts with the ledger.
+    first_time: Timestamp = Timestamp()
+    last_sequence: int = 0
+    # The time of the last event, in nanoseconds since the Unix epoch.
+    last_time: Timestamp = Timestamp()
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -4547,8 +4584,8 @@ class Backup:
     state_digest: str = ""
     # The result of the latest verification; unset if the backup has not been verified yet.
     check: BackupCheck | None = None
-    # If not 0, this backup omits the events up to this sequence, which are in the archive. Restoring this backup, or
-    # any backup that is based on it, then requires the archive.
+    # If not 0, this backup omits the events up to this sequence, which are in the archive. Without the archive, a
+    # restore gives the whole state, but not those events.
     archived_sequence: int = 0
 
 
@@ -4597,6 +4634,28 @@ class GetBackupStatusResponse:
     held_from_index: int = 0
     # The most recent failed tasks, from all reachable nodes.
     failures: Sequence[BackupFailure] = ()
+    # The node's `backup.second_target`; empty if it has none.
+    second_target: str = ""
+    # This node's scrub of the backups; unset if it has no target.
+    scrub: ScrubStatus | None = None
+
+
+@dataclass(frozen=True, kw_only=True)
+class ScrubStatus:
+    """The results of one node's continuous check of the backups or the archive. The counts start with the node."""
+
+    # The number of objects that are missing, corrupt or unreadable, and not repaired. An object counts once per target.
+    damaged_objects: int = 0
+    # The number of objects that this node has repaired.
+    repaired_objects: int = 0
+    # The first damaged object, or why a target cannot be checked; empty if all is well.
+    problem: str = ""
+    # The number of completed passes, each of which has read every object.
+    pass_count: int = 0
+    # The time since the last pass ended, or else since the node started, in milliseconds.
+    pass_age_ms: int = 0
+    # The number of bytes that the scrub has transferred.
+    transferred_bytes: int = 0
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -4895,7 +4954,7 @@ class GetArchiveStatusResponse:
     lag_ms: int = 0
     # The number of failed attempts to upload or to prune since this node started.
     failure_count: int = 0
-    # Why this node cannot upload or prune at the moment; empty if it can.
+    # Why this node cannot upload or prune at the moment, or else the scrub's problem; empty if there is none.
     problem: str = ""
     # The number of reads by queries, streams and commands that have used the object store since this node started.
     read_count: int = 0
@@ -4905,6 +4964,22 @@ class GetArchiveStatusResponse:
     last_read_error_age_ms: int = 0
     # The current size of this node's cache of archived data.
     cached_bytes: int = 0
+    # The node's `archive.second_target`; empty if it has none.
+    second_target: str = ""
+    # This node's scrub of the archive; unset if it has no target.
+    scrub: ScrubStatus | None = None
+    # The volumes that have an object without an intact copy in any target, except those in `lost`.
+    damaged: Sequence[EventRange] = ()
+    # The volumes whose loss an operator has accepted.
+    lost: Sequence[EventRange] = ()
+
+
+@dataclass(frozen=True, kw_only=True)
+class EventRange:
+    """The events between two sequences, both inclusive."""
+
+    first_sequence: int = 0
+    last_sequence: int = 0
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -17,6 +17,7 @@ from .v1 import accounting_queries_pb2_grpc as accounting
 from .v1 import backup_pb2_grpc as backup
 from .v1 import cluster_pb2_grpc as cluster
 from .v1 import commands_pb2_grpc as commands
+from .v1 import events_pb2_grpc as events
 from .v1 import market_data_pb2_grpc as market_data
 from .v1 import production_queries_pb2_grpc as production
 from .v1 import queries_pb2_grpc as queries
@@ -72,6 +73,7 @@ class Stubs:
         self.market_data: Any = market_data.MarketDataServiceStub(channel)
         self.trading: Any = trading.TradingServiceStub(channel)
         self.production: Any = production.ProductionServiceStub(channel)
+        self.event: Any = events.EventServiceStub(channel)
         self.cluster: Any = cluster.ClusterServiceStub(channel)
         self.backup: Any = backup.BackupServiceStub(channel)
         self.access: Any = access.AccessServiceStub(channel)

@@ -4351,6 +4351,42 @@ export interface WatchResponse {
   /** The last sequence that the server has scanned. Resume from the next sequence, even if it is in the middle of a
    * record. */
   throughSequence: bigint;
+  /** The timeline of the event at `through_sequence`. Store both: after a restore, a sequence alone can mean two events. */
+  timelineId: string;
+}
+
+/** A branch of the ledger's history. Each restore and each recovery starts a new one. */
+export interface Timeline {
+  /** The id, in hexadecimal. The original timeline has its ledger's id. */
+  timelineId: string;
+  /** The last event that this timeline shares with the previous one; 0 for the original timeline. */
+  forkSequence: bigint;
+  /** The ledger id of the cluster that runs or ran this timeline. */
+  ledgerId: string;
+}
+
+/** A branch of the ledger's history. Each restore and each recovery starts a new one. */
+export interface TimelineInput {
+  /** The id, in hexadecimal. The original timeline has its ledger's id. */
+  timelineId?: string;
+  /** The last event that this timeline shares with the previous one; 0 for the original timeline. */
+  forkSequence?: bigint;
+  /** The ledger id of the cluster that runs or ran this timeline. */
+  ledgerId?: string;
+}
+
+export interface GetAncestryRequestInput {
+  /** The reader's history, at most 1,000 timelines: the `timelines` of an earlier response, or one entry with only the
+   * `timeline_id` or the `ledger_id` of a stored position. May be empty. */
+  known?: ReadonlyArray<TimelineInput>;
+}
+
+export interface GetAncestryResponse {
+  /** The ledger's timelines, from the original to the current one. Empty before the first event. */
+  timelines: Timeline[];
+  /** The last event that the ledger shares with `known`. Any later event that the reader has is not in this ledger.
+   * Unset if the two have no timeline in common. */
+  sharedSequence?: bigint;
 }
 
 /** All events caused by one command, or by a timer such as an expiry. */
@@ -5523,6 +5559,18 @@ export interface ListBackupsResponse {
   backups: Backup[];
   /** Error messages for manifests that could not be read. */
   problems: string[];
+  /** The points to which the intact backups can restore the ledger, oldest first. */
+  restorable: RestorableRange[];
+}
+
+/** Consecutive events, to each of which the ledger can be restored. */
+export interface RestorableRange {
+  firstSequence: bigint;
+  /** The time of the first event, in nanoseconds since the Unix epoch; 0 if the range starts with the ledger. */
+  firstTime: bigint;
+  lastSequence: bigint;
+  /** The time of the last event, in nanoseconds since the Unix epoch. */
+  lastTime: bigint;
 }
 
 export interface Backup {
@@ -5550,8 +5598,8 @@ export interface Backup {
   stateDigest: string;
   /** The result of the latest verification; unset if the backup has not been verified yet. */
   check?: BackupCheck;
-  /** If not 0, this backup omits the events up to this sequence, which are in the archive. Restoring this backup, or any
-   * backup that is based on it, then requires the archive. */
+  /** If not 0, this backup omits the events up to this sequence, which are in the archive. Without the archive, a
+   * restore gives the whole state, but not those events. */
   archivedSequence: bigint;
 }
 
@@ -5608,6 +5656,26 @@ export interface GetBackupStatusResponse {
   heldFromIndex: bigint;
   /** The most recent failed tasks, from all reachable nodes. */
   failures: BackupFailure[];
+  /** The node's `backup.second_target`; empty if it has none. */
+  secondTarget: string;
+  /** This node's scrub of the backups; unset if it has no target. */
+  scrub?: ScrubStatus;
+}
+
+/** The results of one node's continuous check of the backups or the archive. The counts start with the node. */
+export interface ScrubStatus {
+  /** The number of objects that are missing, corrupt or unreadable, and not repaired. An object counts once per target. */
+  damagedObjects: bigint;
+  /** The number of objects that this node has repaired. */
+  repairedObjects: bigint;
+  /** The first damaged object, or why a target cannot be checked; empty if all is well. */
+  problem: string;
+  /** The number of completed passes, each of which has read every object. */
+  passCount: bigint;
+  /** The time since the last pass ended, or else since the node started, in milliseconds. */
+  passAgeMs: bigint;
+  /** The number of bytes that the scrub has transferred. */
+  transferredBytes: bigint;
 }
 
 export interface BackupFailure {
@@ -5952,7 +6020,7 @@ export interface GetArchiveStatusResponse {
   lagMs: bigint;
   /** The number of failed attempts to upload or to prune since this node started. */
   failureCount: bigint;
-  /** Why this node cannot upload or prune at the moment; empty if it can. */
+  /** Why this node cannot upload or prune at the moment, or else the scrub's problem; empty if there is none. */
   problem: string;
   /** The number of reads by queries, streams and commands that have used the object store since this node started. */
   readCount: bigint;
@@ -5962,6 +6030,32 @@ export interface GetArchiveStatusResponse {
   lastReadErrorAgeMs: bigint;
   /** The current size of this node's cache of archived data. */
   cachedBytes: bigint;
+  /** The node's `archive.second_target`; empty if it has none. */
+  secondTarget: string;
+  /** This node's scrub of the archive; unset if it has no target. */
+  scrub?: ScrubStatus;
+  /** The volumes that have an object without an intact copy in any target, except those in `lost`. */
+  damaged: EventRange[];
+  /** The volumes whose loss an operator has accepted. */
+  lost: EventRange[];
+}
+
+/** The events between two sequences, both inclusive. */
+export interface EventRange {
+  firstSequence: bigint;
+  lastSequence: bigint;
+}
+
+export interface AcceptArchiveLossRequestInput {
+  /** The first event of the first lost volume, as in GetArchiveStatusResponse's `damaged`. */
+  firstSequence?: bigint;
+  /** The last event of the last lost volume. */
+  lastSequence?: bigint;
+}
+
+export interface AcceptArchiveLossResponse {
+  /** All volumes whose loss has been accepted. */
+  lost: EventRange[];
 }
 
 export interface ListExpiringLotsRequestInput {
@@ -7423,6 +7517,9 @@ export interface Calls {
   Execute: { request: ExecuteRequestInput; response: ExecuteResponse };
   /** Executes up to 8,190 commands in order and returns one result for each. */
   Submit: { request: SubmitRequestInput; response: SubmitResponse };
+  /** Returns the ledger's timelines, and how much of a reader's history is part of it. Call it before resuming from a
+   * stored position. The read is linearizable. */
+  GetAncestry: { request: GetAncestryRequestInput; response: GetAncestryResponse };
   /** Returns an asset by id or code. */
   GetAsset: { request: GetAssetRequestInput; response: GetAssetResponse };
   /** Lists the assets. */
@@ -7475,7 +7572,8 @@ export interface Calls {
   GetStatement: { request: GetStatementRequestInput; response: GetStatementResponse };
   /** Returns a trial balance, by account, name prefix or account type. All pages reflect the same sequence. */
   GetTrialBalance: { request: GetTrialBalanceRequestInput; response: GetTrialBalanceResponse };
-  /** Starts a backup, on a follower if possible, and returns without waiting for it to finish. */
+  /** Starts a backup, on a follower if possible, and returns without waiting for it to finish. The backup has every
+   * command that was acknowledged before the call. */
   RunBackup: { request: RunBackupRequestInput; response: RunBackupResponse };
   /** Lists the completed backups in the target, oldest first. */
   ListBackups: { request: ListBackupsRequestInput; response: ListBackupsResponse };
@@ -7505,6 +7603,10 @@ export interface Calls {
   SetLogFilter: { request: SetLogFilterRequestInput; response: SetLogFilterResponse };
   /** Returns the status of the archive, as seen by the responding node. */
   GetArchiveStatus: { request: GetArchiveStatusRequestInput; response: GetArchiveStatusResponse };
+  /** Accepts that damaged volumes of the archive are lost. They then no longer raise an alarm, or block restores and
+   * retention. Reading a missing event fails with HISTORY_LOST. Nothing is deleted from the archive, and the acceptance
+   * ends if a volume becomes intact again. Requires feature level 4. */
+  AcceptArchiveLoss: { request: AcceptArchiveLossRequestInput; response: AcceptArchiveLossResponse };
   /** Returns the order book aggregated by price: the best `depth` levels of each side. */
   GetBook: { request: GetBookRequestInput; response: GetBookResponse };
   /** Returns the individual orders in the book, in priority order. */

@@ -119,6 +119,7 @@ fn operation(what: &str) -> String {
         "ReplaceMember" => "replaced",
         "SetMemberAddress" => "changed the address of",
         "UpgradeCluster" => "upgraded the cluster from",
+        "AcceptArchiveLoss" => "accepted the loss of the archived",
         "RunBackup" => "started backup",
         "CheckBackup" => "started a verification of backup",
         _ => "",

@@ -6,12 +6,13 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
-use super::backup::{BackupConfig, check_options, parse_options};
+use super::backup::BackupConfig;
+use super::targets::{SCRUB_MIB_PER_SECOND, SCRUB_SECONDS, Targets, parse_options, scrub_options};
 use super::{ConfigError, require};
-use counterfoil_machine as machine;
+use counterfoil_replication::ScrubOptions;
 use counterfoil_store::StoreError;
 use counterfoil_store::archive::{Archive, describe};
-use counterfoil_store::backup::objects::{Options, Timeouts, open_vault_with};
+use counterfoil_store::backup::objects::{Options, Timeouts};
 use counterfoil_store::backup::vault::Vault;
 
 /// Archive settings.
@@ -22,6 +23,14 @@ pub struct ArchiveConfig {
     pub target: String,
     /// Options for the target as `NAME=VALUE`. The names are those of the `object_store` crate.
     pub options: Vec<String>,
+    /// A target for a second copy of every object. Empty disables it.
+    pub second_target: String,
+    /// Options for the second target.
+    pub second_options: Vec<String>,
+    /// The minimum interval between the starts of two passes of the scrub, in seconds.
+    pub scrub_seconds: u64,
+    /// The rate limit of those passes, in MiB per second; 0 means unlimited.
+    pub scrub_mib_per_second: u64,
     /// The file with the encryption key. Empty disables encryption.
     pub key_file: PathBuf,
     /// The minimum size of the journal that stays on the node, in MiB.
@@ -41,6 +50,10 @@ impl Default for ArchiveConfig {
         Self {
             target: String::new(),
             options: Vec::new(),
+            second_target: String::new(),
+            second_options: Vec::new(),
+            scrub_seconds: SCRUB_SECONDS,
+            scrub_mib_per_second: SCRUB_MIB_PER_SECOND,
             key_file: PathBuf::new(),
             keep_mib: 4_096,
             keep_hours: 0,
@@ -70,6 +83,15 @@ impl ArchiveConfig {
         parse_options(&self.options)
     }
 
+    pub(crate) fn targets(&self) -> Targets<'_> {
+        let second = (self.second_target.as_str(), self.second_options.as_slice());
+        Targets { first: (&self.target, &self.options), second, key_file: self.key_file() }
+    }
+
+    pub(crate) fn scrub(&self) -> ScrubOptions {
+        scrub_options(self.scrub_seconds, self.scrub_mib_per_second)
+    }
+
     /// Opens the archive without sending a request. If archiving is disabled, the result has no target.
     ///
     /// # Errors
@@ -78,8 +100,7 @@ impl ArchiveConfig {
         if !self.is_on() {
             return Ok(Archive::default());
         }
-        let (options, environment) = (self.options(), machine::environment());
-        let vault = open_vault_with(&self.target, &options, self.key_file(), environment, Timeouts::INTERACTIVE);
+        let vault = self.targets().open(Timeouts::INTERACTIVE);
         Ok(self.open_in(vault.map_err(describe)?))
     }
 
@@ -89,8 +110,10 @@ impl ArchiveConfig {
     }
 
     /// Returns the numeric keys with their values and valid ranges.
-    pub(super) fn ranges(&self) -> [(&'static str, u64, RangeInclusive<u64>); 5] {
+    pub(super) fn ranges(&self) -> [(&'static str, u64, RangeInclusive<u64>); 7] {
         [
+            ("archive.scrub_seconds", self.scrub_seconds, 1..=1_000_000_000),
+            ("archive.scrub_mib_per_second", self.scrub_mib_per_second, 0..=1_000_000),
             ("archive.keep_mib", self.keep_mib, 0..=1_000_000_000),
             ("archive.keep_hours", self.keep_hours, 0..=1_000_000),
             ("archive.volume_mib", self.volume_mib, 0..=16_384),
@@ -103,12 +126,12 @@ impl ArchiveConfig {
     pub(super) fn check(&self, backup: &BackupConfig) -> Result<(), ConfigError> {
         // Encryption cannot be enabled after the first volume is uploaded, so report a missing `archive.key_file`
         // before the node starts.
-        let is_shared = self.is_on() && self.target.trim_end_matches('/') == backup.target.trim_end_matches('/');
+        let is_shared = self.targets().overlap(&backup.targets());
         let needs_key = is_shared && backup.key_file().is_some();
         require(!needs_key || self.key_file().is_some(), "archive.key_file", || {
             "must be set, because the backups in the same target are encrypted".to_owned()
         })?;
-        check_options("archive.options", &self.options)
+        self.targets().check(["archive.options", "archive.second_target", "archive.second_options"])
     }
 }
 

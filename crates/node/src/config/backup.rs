@@ -1,11 +1,14 @@
 //! The `[backup]` section: the target, schedule and retention of backups.
 
+use std::ops::RangeInclusive;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
 
-use super::{ConfigError, require};
+use super::ConfigError;
+use super::targets::{SCRUB_MIB_PER_SECOND, SCRUB_SECONDS, Targets, parse_options, scrub_options};
+use counterfoil_replication::ScrubOptions;
 use counterfoil_replication::backup::{CronExpr, Schedule};
 use counterfoil_store::backup::objects::Options;
 
@@ -17,6 +20,14 @@ pub struct BackupConfig {
     pub target: String,
     /// Options for the target as `NAME=VALUE`. The names are those of the `object_store` crate.
     pub options: Vec<String>,
+    /// A target for a second copy of every object. Empty disables it.
+    pub second_target: String,
+    /// Options for the second target.
+    pub second_options: Vec<String>,
+    /// The minimum interval between the starts of two passes of the scrub, in seconds.
+    pub scrub_seconds: u64,
+    /// The rate limit of those passes, in MiB per second; 0 means unlimited.
+    pub scrub_mib_per_second: u64,
     /// The file with the encryption key. Empty disables encryption.
     pub key_file: PathBuf,
     /// The schedule of full backups, as a cron expression in UTC. Empty disables them.
@@ -48,6 +59,10 @@ impl Default for BackupConfig {
         Self {
             target: String::new(),
             options: Vec::new(),
+            second_target: String::new(),
+            second_options: Vec::new(),
+            scrub_seconds: SCRUB_SECONDS,
+            scrub_mib_per_second: SCRUB_MIB_PER_SECOND,
             key_file: PathBuf::new(),
             full: "0 3 * * sun".to_owned(),
             differential: "0 3 * * mon-sat".to_owned(),
@@ -82,6 +97,15 @@ impl BackupConfig {
         parse_options(&self.options)
     }
 
+    pub(crate) fn targets(&self) -> Targets<'_> {
+        let second = (self.second_target.as_str(), self.second_options.as_slice());
+        Targets { first: (&self.target, &self.options), second, key_file: self.key_file() }
+    }
+
+    pub(crate) fn scrub(&self) -> ScrubOptions {
+        scrub_options(self.scrub_seconds, self.scrub_mib_per_second)
+    }
+
     /// Parses the backup schedule.
     ///
     /// # Errors
@@ -102,21 +126,23 @@ impl BackupConfig {
         })
     }
 
+    /// Returns the numeric keys with their values and valid ranges.
+    pub(super) fn ranges(&self) -> [(&'static str, u64, RangeInclusive<u64>); 8] {
+        [
+            ("backup.trial_state_mib", self.trial_state_mib, 0..=1_000_000_000),
+            ("backup.alarm_minutes", self.alarm_minutes, 1..=1_000_000),
+            ("backup.keep_full", self.keep_full, 1..=1_000_000),
+            ("backup.keep_days", self.keep_days, 0..=1_000_000),
+            ("backup.mib_per_second", self.mib_per_second, 0..=1_000_000),
+            ("backup.log_mib", self.log_mib, 64..=1_000_000_000),
+            ("backup.scrub_seconds", self.scrub_seconds, 1..=1_000_000_000),
+            ("backup.scrub_mib_per_second", self.scrub_mib_per_second, 0..=1_000_000),
+        ]
+    }
+
     /// Validates the non-numeric values.
     pub(super) fn check(&self) -> Result<(), ConfigError> {
         self.schedule()?;
-        check_options("backup.options", &self.options)
+        self.targets().check(["backup.options", "backup.second_target", "backup.second_options"])
     }
-}
-
-/// Parses a target's `NAME=VALUE` options.
-pub(super) fn parse_options(options: &[String]) -> Options {
-    let pairs = options.iter().filter_map(|option| option.split_once('='));
-    pairs.map(|(name, value)| (name.trim().to_ascii_lowercase(), value.trim().to_owned())).collect()
-}
-
-/// Checks that each of a target's options has the form `NAME=VALUE`.
-pub(super) fn check_options(key: &'static str, options: &[String]) -> Result<(), ConfigError> {
-    let bad = options.iter().find(|option| !option.contains('='));
-    require(bad.is_none(), key, || format!("{:?} is not of the form NAME=VALUE", bad.unwrap_or(&String::new())))
 }

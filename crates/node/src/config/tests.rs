@@ -130,7 +130,8 @@ fn every_numeric_key_has_a_maximum() {
             }
         }
     }
-    let ranges = Config::default().ranges().len() + ArchiveConfig::default().ranges().len();
+    let config = Config::default();
+    let ranges = config.ranges().len() + config.backup.ranges().len() + config.archive.ranges().len();
     assert_eq!(numbers + 1, ranges, "every numeric key must have a range");
 }
 

@@ -6,7 +6,7 @@ use crate::{Links, NodeError};
 use counterfoil_machine as machine;
 use counterfoil_replication::Replica;
 use counterfoil_replication::backup::{BackupManager, BackupManagerOptions};
-use counterfoil_store::backup::objects::open_vault;
+use counterfoil_store::backup::objects::Timeouts;
 use counterfoil_store::backup::retention::RetentionPolicy;
 use counterfoil_store::engine::Readers;
 use counterfoil_store::identity::ClusterId;
@@ -30,12 +30,14 @@ pub async fn open_backup_manager(
     let (opening, supplied) = (backup.clone(), links.backup_vault.clone());
     let opened = machine::blocking(move || match supplied {
         Some(vault) => Ok(vault),
-        None => open_vault(&opening.target, &opening.options(), opening.key_file(), machine::environment()),
+        None => opening.targets().open(Timeouts::BULK),
     });
     let vault = opened.await.map_err(|_| NodeError::Ended("task that opens the backup target"))??;
     let options = BackupManagerOptions {
         vault,
         target: backup.target.clone(),
+        second_target: backup.second_target.clone(),
+        scrub: backup.scrub(),
         schedule: backup.schedule()?,
         keep: RetentionPolicy { full: backup.keep_full as usize, ms: backup.keep_days * DAY_MS },
         bytes_per_second_max: backup.mib_per_second << 20,

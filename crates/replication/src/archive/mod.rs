@@ -3,12 +3,13 @@
 //! It has two loops, so that a slow target never delays pruning. In `uploading`, the leader uploads each volume that is
 //! ready and proposes to add it to the ledger's list. In `pruning`, the leader proposes to move the horizons past the
 //! volumes that have left the recent part, and every node deletes its copy of them. `segments` tracks the sizes that
-//! both decisions depend on.
+//! both decisions depend on. `scrub` keeps checking and repairing the volumes afterwards.
 //!
 //! A failure of the target is logged, counted and retried. It never stops the node. Corruption in the node's own journal
 //! is handled as for any other read.
 
 mod pruning;
+mod scrub;
 mod segments;
 mod status;
 mod uploading;
@@ -21,8 +22,11 @@ use tokio::time::Instant;
 
 use self::segments::Segments;
 pub use self::status::ArchiveStatus;
+use crate::backup::BackupManager;
+use crate::errors::ProposeError;
 use crate::replica::Replica;
-use counterfoil_core::archive::{ArchiveStep, Horizons};
+use crate::scrub::{Scrub, ScrubOptions};
+use counterfoil_core::archive::{ArchiveStep, EventRange, Horizons};
 use counterfoil_core::codec::Encode as _;
 use counterfoil_core::command::Proposal;
 use counterfoil_core::types::Timestamp;
@@ -44,6 +48,12 @@ const BACKOFF_MAX: Duration = Duration::from_secs(30);
 pub struct ArchiverOptions {
     /// The target, for the status.
     pub target: String,
+    /// The second target, or an empty string.
+    pub second_target: String,
+    /// The settings of the scrub.
+    pub scrub: ScrubOptions,
+    /// The backups, from which volumes can be repaired.
+    pub backups: Option<BackupManager>,
     /// The size at which full segments form a volume.
     pub volume_bytes: u64,
     /// The minimum size of the full segments that stay on this node.
@@ -68,8 +78,9 @@ struct ArchiverInner {
     replica: Replica,
     readers: Readers,
     pruner: Pruner,
-    /// Cancels the repair of a volume when the node stops.
-    repair: Arc<Control>,
+    scrub: Arc<Scrub>,
+    /// Cancels the check that precedes pruning when the node stops.
+    pruning: Control,
     state: Mutex<ArchiverState>,
 }
 
@@ -86,6 +97,8 @@ struct ArchiverState {
     ledger: LedgerStatus,
     /// Cancels the upload in progress.
     upload: Arc<Control>,
+    /// The volumes that count as lost, but that the scrub has found intact.
+    recovered: Vec<EventRange>,
     failures: u64,
     /// The last failure of each [`Task`], until that task succeeds.
     failure: [Option<String>; 2],
@@ -107,18 +120,31 @@ enum Task {
     Prune,
 }
 
+impl Replica {
+    /// Proposes a step, and waits for it to be applied or ignored.
+    ///
+    /// # Errors
+    /// Returns an error if this node is not the leader, or the proposal is not committed.
+    pub async fn propose_archive_step(&self, step: ArchiveStep, time: Timestamp) -> Result<(), ProposeError> {
+        let proposal = Proposal { archive: Some(step), ..Proposal::new(time, Vec::new()) };
+        self.propose(proposal.to_bytes().into())?.await.map(drop)
+    }
+}
+
 impl Archiver {
-    /// Creates an archiver. It does nothing until [`Self::upload_loop`] and [`Self::prune_loop`] run.
+    /// Creates an archiver, or returns `None` if the node has no archive target. It does nothing until
+    /// [`Self::upload_loop`], [`Self::prune_loop`] and [`Self::scrub_loop`] run.
     #[must_use]
-    pub fn new(options: ArchiverOptions, replica: Replica, readers: Readers, pruner: Pruner) -> Self {
-        Self(Arc::new(ArchiverInner {
+    pub fn new(options: ArchiverOptions, replica: Replica, readers: Readers, pruner: Pruner) -> Option<Self> {
+        Some(Self(Arc::new(ArchiverInner {
+            scrub: Scrub::new(options.scrub, readers.archive.vault()?, readers.archive.suspects().clone()),
             options,
             replica,
             readers,
             pruner,
-            repair: Arc::default(),
+            pruning: Control::default(),
             state: Mutex::default(),
-        }))
+        })))
     }
 
     /// Returns the status.
@@ -127,10 +153,17 @@ impl Archiver {
         let ArchiverInner { options, readers, .. } = self.0.as_ref();
         let (volumes, pruned) = (readers.archive.volumes(), readers.journal.base().last);
         let last = volumes.last().copied().unwrap_or_default();
+        let is_lost = |unit: &str| readers.archive.is_lost(&self.volume_named(unit).0);
+        let scrub = self.0.scrub.status(&is_lost);
+        let damaged = self.0.scrub.incomplete_units().into_iter().filter(|unit| !is_lost(unit));
         let state = self.state();
         let ready = state.segments.next_volume(last.end_segment, options.volume_bytes);
         ArchiveStatus {
             target: options.target.clone(),
+            second_target: options.second_target.clone(),
+            scrub: Some(scrub),
+            damaged: EventRange::coalesce(damaged.map(|unit| self.volume_named(&unit).0.events())),
+            lost: readers.archive.lost().to_vec(),
             volumes: volumes.len() as u64,
             archived_bytes: volumes.iter().map(|volume| volume.bytes).sum(),
             archived: last.last,
@@ -147,9 +180,10 @@ impl Archiver {
         }
     }
 
-    /// Cancels the upload and the repair in progress.
+    /// Cancels the transfers in progress.
     pub fn stop(&self) {
-        self.0.repair.stop();
+        self.0.scrub.stop();
+        self.0.pruning.stop();
         self.state().upload.stop();
     }
 
@@ -169,12 +203,7 @@ impl Archiver {
     /// Proposes a step and waits for it to be applied. The ledger ignores a step that no longer fits, and a step that
     /// fails is proposed again if it is still due, so the outcome is read from the ledger instead of being returned.
     async fn propose(&self, step: ArchiveStep) {
-        let proposal = Proposal { archive: Some(step), ..Proposal::new(self.now(), Vec::new()) };
-        let proposed = match self.0.replica.propose(proposal.to_bytes().into()) {
-            Ok(pending) => pending.await.map(drop),
-            Err(error) => Err(error),
-        };
-        if let Err(error) = proposed {
+        if let Err(error) = self.0.replica.propose_archive_step(step, self.now()).await {
             tracing::debug!(%error, "failed to propose a change of the archive");
         }
     }

@@ -1,19 +1,23 @@
 //! Moves the horizons, and deletes this node's copy of the history before them.
 //!
 //! A node deletes only what lies before the horizons of its newest snapshot. Replaying the log from that snapshot, here
-//! or on a node that receives it, therefore never needs a deleted record or key.
+//! or on a node that receives it, therefore never needs a deleted record or key. Immediately before it deletes a
+//! volume's files, the node reads that volume from each of its targets.
 
-use std::sync::Arc;
+use std::collections::BTreeSet;
 use std::time::Duration;
 
 use tokio::time::{Instant, sleep};
 
+use super::scrub::unit_name;
 use super::{Archiver, ArchiverInner, INTERVAL, LedgerStatus, Task};
 use counterfoil_core::archive::{ArchiveStep, Horizons, Volume};
+use counterfoil_core::injected_bugs::{self, Bug};
 use counterfoil_core::types::{Sequence, Timestamp};
 use counterfoil_store::StoreError;
-use counterfoil_store::archive::upload::repair;
-use counterfoil_store::archive::verify::ChunkGroup;
+use counterfoil_store::archive::describe;
+use counterfoil_store::archive::verify::inspect_volume;
+use counterfoil_store::backup::inspect::Extent;
 
 /// Sets how long pruning waits for a regular snapshot before it requests an extra one: the newest snapshot's size
 /// divided by this rate. The wait keeps archiving from causing frequent snapshots of a large state.
@@ -22,19 +26,12 @@ const SNAPSHOT_BYTES_PER_SECOND: u64 = 1 << 20;
 /// The longest wait for an ordinary snapshot.
 const SNAPSHOT_WAIT_MAX: Duration = Duration::from_secs(30 * 60);
 
-/// The minimum interval between attempts to repair a volume, each of which reads the whole volume.
-const REPAIR_INTERVAL: Duration = Duration::from_secs(10 * 60);
-
 /// How far this node has pruned since it started.
 #[derive(Debug, Default)]
 struct Progress {
-    /// The last event of the volumes that were found intact in this node's target.
-    checked: Sequence,
-    /// The index of the chunk group at which the last check stopped. The next check starts there, so that retries for one
-    /// bad chunk do not download the rest of its volume.
-    first_group: usize,
-    /// The end of the last attempt to repair the volume after `checked`.
-    repaired_at: Option<Instant>,
+    /// The journal's base when the retired segments were last listed. Only a change of the base adds any.
+    listed_at: Sequence,
+    retired: BTreeSet<u64>,
     pruned: Horizons,
 }
 
@@ -47,6 +44,10 @@ impl Archiver {
                     tracing::debug!(%error, "failed to get the sizes of the journal's segments");
                 }
                 self.advance_horizons().await;
+                let recovered = std::mem::take(&mut self.state().recovered);
+                for events in recovered {
+                    self.propose(ArchiveStep::ClearLoss(events)).await;
+                }
                 sleep(INTERVAL).await;
             }
         };
@@ -55,7 +56,8 @@ impl Archiver {
             loop {
                 sleep(pause).await;
                 let snapshot = self.snapshot_horizons(&mut ahead_since).await;
-                let result = self.prune(snapshot, &mut progress).await;
+                let pruned = self.prune(snapshot, &mut progress).await;
+                let result = pruned.and(self.remove_retired(&mut progress).await);
                 pause = self.finish_round(Task::Prune, result, pause);
             }
         };
@@ -101,7 +103,9 @@ impl Archiver {
         let LedgerStatus { horizons, key_window, .. } = self.state().ledger;
         let (volumes, now) = (self.0.readers.archive.volumes(), self.now());
         let records = self.end_of_old_volumes(&volumes, now).max(horizons.records);
-        let expired = key_window.map(|window| last_event(&volumes, |volume| is_older(volume, window, now)));
+        let ages = &self.0.replica.shared.ages;
+        let is_outside = |volume: &Volume, window| is_older(volume, window, now) && ages.has_age(volume.last, window);
+        let expired = key_window.map(|window| last_event(&volumes, |volume| is_outside(volume, window)));
         let due = Horizons { records, keys: expired.unwrap_or_default().min(records).max(horizons.keys) };
         if due != horizons {
             self.propose(ArchiveStep::Advance(due)).await;
@@ -130,70 +134,77 @@ impl Archiver {
     async fn prune(&self, snapshot: Horizons, progress: &mut Progress) -> Result<(), StoreError> {
         let (volumes, base) = (self.0.readers.archive.volumes(), self.0.readers.journal.base().last);
         let records = self.end_of_old_volumes(&volumes, self.now()).min(snapshot.records).max(base);
-        let due = Horizons { records, keys: snapshot.keys.min(records) };
-        let count_until = |event| volumes.partition_point(|volume| volume.last <= event);
-        let volumes = &volumes[..count_until(records)];
-        let Some(&last) = volumes.last().filter(|_| due != progress.pruned) else { return Ok(()) };
-        for index in count_until(base.max(progress.checked))..volumes.len() {
-            self.check_volume(volumes[..index].last().copied(), volumes[index], progress).await?;
-        }
-        match self.blocking(move |inner| inner.pruner.prune(&last, due.keys)).await {
-            Ok(true) => progress.pruned = due,
-            Ok(false) | Err(StoreError::Closed) => {}
-            Err(error) => {
-                self.0.replica.shared.apply.faults().report_read_error(error.clone());
-                return Err(error);
+        // The volume at the base is pruned already, but more of the command ids may have expired.
+        for &volume in volumes.iter().filter(|volume| (base..=records).contains(&volume.last)) {
+            let due = Horizons { records: volume.last, keys: snapshot.keys.min(volume.last) };
+            if due == progress.pruned {
+                continue;
             }
-        }
-        Ok(())
-    }
-
-    /// Reads a volume from this node's target and checks its digests. The leader verified the volume when it uploaded it,
-    /// but that may have been long ago, or in another target. If the check fails, repairs the volume and checks again.
-    async fn check_volume(
-        &self,
-        previous: Option<Volume>,
-        volume: Volume,
-        progress: &mut Progress,
-    ) -> Result<(), StoreError> {
-        let archive = self.0.readers.archive.for_bulk_transfer(&Arc::default());
-        let source = archive.clone();
-        let groups = self.blocking(move |_| ChunkGroup::all(&source, &volume)).await?;
-        // Each group has its own blocking call, so that a node that stops does not wait for the whole volume.
-        for index in (0..groups.len()).cycle().skip(progress.first_group).take(groups.len()) {
-            progress.first_group = index;
-            let check = || {
-                let (group, source) = (groups[index].clone(), archive.clone());
-                self.blocking(move |_| group.check(&source))
-            };
-            while let Err(error) = check().await {
-                let was_repaired = progress.repaired_at.is_some_and(|at| at.elapsed() < REPAIR_INTERVAL);
-                if was_repaired || !self.repair(previous, volume).await {
+            match self.blocking(move |inner| inner.prune_volume(&volume, due.keys)).await {
+                Ok(true) => progress.pruned = due,
+                Ok(false) | Err(StoreError::Closed) => break,
+                Err(error) => {
+                    self.0.replica.shared.apply.faults().report_read_error(error.clone());
                     return Err(error);
                 }
-                progress.repaired_at = Some(Instant::now());
             }
         }
-        (progress.checked, progress.first_group, progress.repaired_at) = (volume.last, 0, None);
         Ok(())
     }
 
-    /// Replaces a volume's bad objects from the local journal. Returns `false` if the target could not be reached.
-    async fn repair(&self, previous: Option<Volume>, volume: Volume) -> bool {
-        let archive = self.0.readers.archive.for_bulk_transfer(&self.0.repair);
-        let repaired = self.blocking(move |inner| {
-            let is_reachable = archive.check_manifest(&volume).is_ok();
-            is_reachable.then(|| repair(&archive, inner.source(), previous.as_ref(), &volume)).transpose()
-        });
-        match repaired.await {
-            Ok(None) => return false,
-            Ok(Some(0)) => {}
-            Ok(Some(objects)) => {
-                tracing::warn!(objects, first = %volume.first, "replaced missing or corrupt objects in the archive")
+    /// Deletes what remains of a journal that a snapshot has replaced. The remains of a lost volume stay.
+    async fn remove_retired(&self, progress: &mut Progress) -> Result<(), StoreError> {
+        let base = self.0.readers.journal.base().last;
+        if base != progress.listed_at {
+            let retired = self.blocking(|inner| inner.pruner.retired_segments()).await?;
+            if !retired.is_subset(&progress.retired) {
+                self.0.scrub.retry_repairs();
             }
-            Err(error) => tracing::warn!(%error, first = %volume.first, "failed to repair an archived volume"),
+            progress.retired = retired;
+            progress.listed_at = base;
         }
-        true
+        let archive = &self.0.readers.archive;
+        for &volume in archive.volumes().iter() {
+            let segments = volume.first_segment..volume.end_segment;
+            if progress.retired.range(segments.clone()).next().is_none() || archive.is_lost(&volume) {
+                continue;
+            }
+            self.blocking(move |inner| inner.check_volume(&volume).and_then(|()| inner.pruner.remove_retired(&volume)))
+                .await?;
+            progress.retired.retain(|segment| !segments.contains(segment));
+        }
+        Ok(())
+    }
+}
+
+impl ArchiverInner {
+    /// Returns `false` if the volume cannot be pruned yet.
+    fn prune_volume(&self, volume: &Volume, keys: Sequence) -> Result<bool, StoreError> {
+        if !self.pruner.is_ready(volume, keys) {
+            return Ok(false);
+        }
+        if volume.last > self.readers.journal.base().last {
+            self.check_volume(volume)?;
+        }
+        self.pruner.prune(volume, keys)
+    }
+
+    /// Checks that every target has the volume intact. The scrub repairs any damage, from this node's copy if need be.
+    fn check_volume(&self, volume: &Volume) -> Result<(), StoreError> {
+        if injected_bugs::is_active(Bug::ArchiveNotVerified) {
+            return Ok(());
+        }
+        let mut inspector = self.readers.archive.inspector(&self.pruning)?;
+        // The listing finds known damage, so that retries do not download the volume again.
+        for extent in [Extent::Listing, Extent::Contents] {
+            let damage = inspect_volume(&mut inspector, volume, extent).map_err(describe)?;
+            inspector.all_responded().map_err(describe)?;
+            if let Some(damage) = damage.first() {
+                self.scrub.report_damage(&unit_name(volume));
+                return Err(describe(damage.error().clone()));
+            }
+        }
+        Ok(())
     }
 }
 

@@ -2,7 +2,8 @@
 
 use std::time::Duration;
 
-use counterfoil_core::archive::Horizons;
+use crate::scrub::ScrubStatus;
+use counterfoil_core::archive::{EventRange, Horizons};
 use counterfoil_core::types::{Sequence, Timestamp};
 use counterfoil_store::archive::ReadCounters;
 
@@ -11,6 +12,14 @@ use counterfoil_store::archive::ReadCounters;
 pub struct ArchiveStatus {
     /// The configured target.
     pub target: String,
+    /// The second target, or an empty string.
+    pub second_target: String,
+    /// This node's scrub, if it has a target. It omits the volumes in `lost`.
+    pub scrub: Option<ScrubStatus>,
+    /// The volumes that have an object without an intact copy, except those in `lost`.
+    pub damaged: Vec<EventRange>,
+    /// The volumes whose loss has been accepted.
+    pub lost: Vec<EventRange>,
     /// The number of volumes.
     pub volumes: u64,
     /// The size of all volumes in bytes.
@@ -38,4 +47,12 @@ pub struct ArchiveStatus {
     pub failure: Option<String>,
     /// The counters of this node's reads from the archive.
     pub reads: ReadCounters,
+}
+
+impl ArchiveStatus {
+    /// Returns what requires an operator's attention.
+    #[must_use]
+    pub fn problem(&self) -> Option<String> {
+        self.failure.clone().or_else(|| self.scrub.as_ref()?.problem())
+    }
 }

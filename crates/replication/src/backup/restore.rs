@@ -13,22 +13,25 @@ use openraft::vote::RaftLeaderId;
 
 use crate::fault::Fault;
 use crate::raft::codec;
-use crate::types::{Membership, Node, Vote};
-use counterfoil_core::types::{LogIndex, Term};
+use crate::types::{Membership, Node, ProposalBytes, Vote};
+use counterfoil_core::archive::{ArchiveStep, Timeline};
+use counterfoil_core::codec::Encode as _;
+use counterfoil_core::command::Proposal;
+use counterfoil_core::types::{LogIndex, Term, Timestamp};
 use counterfoil_store::backup::restore::{Restored, finish};
-use counterfoil_store::identity::{ClusterId, DataDir, DiskId, NodeId};
+use counterfoil_store::identity::{ClusterId, DataDir, DiskId, NodeId, random_u128};
 use counterfoil_store::log::{Done, Log, LogEntry, LogOptions, LogWriter};
 use counterfoil_store::{Disk, Position, StoreError};
 
-/// Makes the restored directory the data directory of `node`, the only voter of a new cluster. Safe to repeat after an
-/// interruption.
+/// Makes the restored directory the data directory of `node`, the only voter of a new cluster whose history forks from
+/// that of the cluster `parent`. Safe to repeat after an interruption.
 ///
 /// # Errors
 /// Returns a fault if the disk fails or the directory belongs to another node.
 pub fn create_cluster(
     dir: &Path,
     restored: &Restored,
-    cluster: ClusterId,
+    (cluster, parent): (ClusterId, ClusterId),
     node: (NodeId, Node),
     segment_bytes: u64,
 ) -> Result<(), Fault> {
@@ -47,33 +50,46 @@ pub fn create_cluster(
         let options = LogOptions { segment_bytes, disk: disk.clone(), ..LogOptions::default() };
         let (log, writer) = Log::open(&log_dir, options)?;
         let me = (id.0, Node { disk: Some(disk_id), ..node });
-        begin_log(&log, writer, restored.position, me)?;
+        begin_log(&log, writer, restored.position, me, parent)?;
         locked_dir.claim(cluster, id, disk_id)?;
     }
     Ok(finish(&disk, dir)?)
 }
 
-/// Writes the log of a cluster that starts after `position`: a vote, and the membership as the only entry.
-fn begin_log(log: &Log, writer: LogWriter, position: Option<Position>, me: (u64, Node)) -> Result<(), Fault> {
-    let (id, node) = me;
-    let nodes = BTreeMap::from([(id, node)]);
-    let membership =
-        Membership::new(vec![BTreeSet::from([id])], nodes).map_err(|error| Fault::Raft(error.to_string()))?;
+/// Writes the log of a cluster that starts after `position`: a vote and its first entries.
+fn begin_log(
+    log: &Log,
+    writer: LogWriter,
+    position: Option<Position>,
+    me: (u64, Node),
+    parent: ClusterId,
+) -> Result<(), Fault> {
     let term = position.map_or(0, |position| position.term.0) + 1;
     let next = LogIndex(position.map_or(0, |position| position.index.0 + 1));
-    let entry = LogEntry {
-        position: Position { term: Term(term), index: next },
-        bytes: codec::encode_payload(&EntryPayload::Membership(membership)),
-    };
-    let vote = codec::encode_vote(&Vote { leader_id: RaftLeaderId::new(term, id), committed: true });
+    let vote = codec::encode_vote(&Vote { leader_id: RaftLeaderId::new(term, me.0), committed: true });
+    let entries = founding_entries(Position { term: Term(term), index: next }, me, parent)?;
     write_log(log, writer, |log| {
         if let Some(position) = position {
             wait(|done| log.purge_to(position, done))?;
         }
         wait(|done| log.save_vote(vote, done))?;
-        wait(|done| log.append(vec![entry], done))
+        wait(|done| log.append(entries, done))
     })?;
     Ok(())
+}
+
+/// Returns the first entries of a cluster that continues the history of the cluster `parent`: its membership, and the
+/// start of its timeline.
+pub(crate) fn founding_entries(first: Position, me: (u64, Node), parent: ClusterId) -> Result<Vec<LogEntry>, Fault> {
+    let membership = Membership::new(vec![BTreeSet::from([me.0])], BTreeMap::from([me]));
+    let membership = membership.map_err(|error| Fault::Raft(error.to_string()))?;
+    let timeline = Timeline { id: random_u128(), parent_cluster: parent.0 };
+    // The ledger's time never decreases, so this proposal leaves it unchanged.
+    let fork = Proposal { archive: Some(ArchiveStep::Fork(timeline)), ..Proposal::new(Timestamp(0), Vec::new()) };
+    let payloads = [EntryPayload::Membership(membership), EntryPayload::Normal(ProposalBytes::new(&fork.to_bytes()))];
+    let positions = (first.index.0..).map(|index| Position { index: LogIndex(index), ..first });
+    let entry = |(position, payload)| LogEntry { position, bytes: codec::encode_payload(payload) };
+    Ok(positions.zip(&payloads).map(entry).collect())
 }
 
 /// Runs the log writer thread while `write` submits operations to it, then stops the thread.

@@ -4,6 +4,7 @@
 //! backup of the same or a more complete kind. If one or more scheduled runs were missed, a single backup is therefore
 //! made to catch up. Each lane is scheduled separately, so incremental backups stay due while a full one is in progress.
 
+use std::collections::{BTreeMap, BTreeSet};
 use std::str::FromStr as _;
 use std::time::Duration;
 
@@ -87,8 +88,13 @@ pub struct ScheduleInput<'a> {
 }
 
 impl ScheduleInput<'_> {
-    fn finding(&self, id: &str) -> Option<&Finding> {
-        self.findings.iter().find(|finding| finding.backup == id)
+    /// Returns the ids of the backups that passed their last check.
+    pub(super) fn verified(&self) -> BTreeSet<&str> {
+        self.findings.iter().filter(|it| it.problem.is_none()).map(|it| it.backup.as_str()).collect()
+    }
+
+    fn problems(&self) -> BTreeMap<&str, &str> {
+        self.findings.iter().filter_map(|it| Some((it.backup.as_str(), it.problem.as_deref()?))).collect()
     }
 
     /// Returns whether the time of a backup or check is plausible. A time in the future must be ignored, because
@@ -99,7 +105,8 @@ impl ScheduleInput<'_> {
 
     /// Returns the backups that can be restored, according to the check results.
     pub fn restorable(&self) -> Catalogue {
-        self.catalogue.restorable(|id| self.finding(id).is_some_and(|finding| finding.problem.is_some()))
+        let problems = self.problems();
+        self.catalogue.restorable(|manifest| problems.contains_key(manifest.id.as_str()))
     }
 
     /// Returns the start time of the newest backup in `restorable` that is at least as complete as `kind`. If `good` is
@@ -107,8 +114,11 @@ impl ScheduleInput<'_> {
     fn newest_ms(&self, restorable: &Catalogue, kind: Kind, good: bool) -> Option<u64> {
         let backups =
             restorable.backups.iter().filter(|manifest| manifest.kind <= kind && self.is_past(manifest.begun_ms));
-        let found_good = |id: &str| self.finding(id).is_some_and(|finding| finding.problem.is_none());
-        backups.filter(|manifest| !good || found_good(&manifest.id)).map(|manifest| manifest.begun_ms).max()
+        let verified = self.verified();
+        backups
+            .filter(|manifest| !good || verified.contains(manifest.id.as_str()))
+            .map(|manifest| manifest.begun_ms)
+            .max()
     }
 }
 
@@ -184,8 +194,9 @@ impl Schedule {
         let restorable = input.restorable();
         // A newer backup that does not depend on the corrupt ones clears the alarm.
         let is_sound = restorable.newest() == input.catalogue.newest();
+        let problems = input.problems();
         let bad = input.catalogue.backups.iter().rev().filter(|_| !is_sound).find_map(|manifest| {
-            let problem = input.finding(&manifest.id)?.problem.as_ref()?;
+            let problem = problems.get(manifest.id.as_str())?;
             Some(format!("backup {} failed verification: {problem}", manifest.id))
         });
         let late = |lane| {

@@ -6,6 +6,7 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 use tokio::sync::Notify;
 
 use super::failures::Failures;
+use counterfoil_core::injected_bugs::{self, Bug};
 use counterfoil_store::backup::check::Depth;
 use counterfoil_store::backup::{Kind, new_id};
 use counterfoil_store::identity::NodeId;
@@ -17,6 +18,15 @@ pub enum Work {
     BackUp(Kind),
     /// Checks a backup.
     Check(String, Depth),
+}
+
+/// The reason for a job.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Trigger {
+    /// The schedule, which an equal job in progress satisfies.
+    Schedule,
+    /// A client, who requires a job that starts after the request.
+    Request,
 }
 
 /// A sequence of jobs that a node runs one at a time. The two lanes run concurrently, so that an incremental backup
@@ -128,11 +138,13 @@ impl BackupJobs {
     ///
     /// # Errors
     /// Returns [`DeclineReason`] if the job cannot be queued.
-    pub fn put(&self, work: Work, now_ms: Option<u64>) -> Result<String, DeclineReason> {
+    pub fn put(&self, work: Work, trigger: Trigger, now_ms: Option<u64>) -> Result<String, DeclineReason> {
         let (mut state, lane) = (self.lock(), work.lane());
         let node = state.node_id.ok_or(DeclineReason::NoTarget)?;
         let waiting = &mut state.lanes[lane as usize];
-        if let Some(same) = waiting.running.iter().chain(&waiting.queue).find(|job| job.work == work) {
+        let may_have_started = trigger == Trigger::Schedule || injected_bugs::is_active(Bug::RunningBackupReused);
+        let running = waiting.running.iter().filter(|_| may_have_started);
+        if let Some(same) = running.chain(&waiting.queue).find(|job| job.work == work) {
             return Err(DeclineReason::Duplicate { backup: same.backup.clone() });
         }
         if waiting.queue.len() >= QUEUED_MAX {
@@ -175,24 +187,36 @@ mod tests {
     use super::*;
 
     #[tokio::test]
+    async fn a_request_shares_a_queued_job_but_not_a_running_one() {
+        let jobs = BackupJobs::default();
+        jobs.open(NodeId(3));
+        let request = |now_ms| jobs.put(Work::BackUp(Kind::Full), Trigger::Request, Some(now_ms));
+        let first = request(1).expect("accepted");
+        assert_eq!(request(2), Err(DeclineReason::Duplicate { backup: first.clone() }));
+        jobs.next(Lane::Long).await;
+        assert_ne!(request(3).expect("accepted"), first);
+    }
+
+    #[tokio::test]
     async fn job_queue_is_deduplicated_ordered_and_bounded() {
         let jobs = BackupJobs::default();
         let full = Work::BackUp(Kind::Full);
-        assert_eq!(jobs.put(full.clone(), Some(1)), Err(DeclineReason::NoTarget));
+        assert_eq!(jobs.put(full.clone(), Trigger::Schedule, Some(1)), Err(DeclineReason::NoTarget));
         jobs.open(NodeId(3));
-        assert_eq!(jobs.put(full.clone(), None), Err(DeclineReason::TimeUnknown));
-        let backup = jobs.put(full.clone(), Some(1)).expect("accepted");
+        assert_eq!(jobs.put(full.clone(), Trigger::Schedule, None), Err(DeclineReason::TimeUnknown));
+        let backup = jobs.put(full.clone(), Trigger::Schedule, Some(1)).expect("accepted");
         let duplicate = Err(DeclineReason::Duplicate { backup: backup.clone() });
-        assert_eq!(jobs.put(full.clone(), Some(2)), duplicate, "already queued");
+        assert_eq!(jobs.put(full.clone(), Trigger::Schedule, Some(2)), duplicate, "already queued");
         assert_eq!(jobs.next(Lane::Long).await, Job { work: full.clone(), backup: backup.clone() });
-        assert_eq!(jobs.put(full, Some(3)), duplicate, "already running");
+        assert_eq!(jobs.put(full, Trigger::Schedule, Some(3)), duplicate, "already running");
         let check = |number: usize| Work::Check(number.to_string(), Depth::Parts);
         for number in 0..QUEUED_MAX {
-            assert_eq!(jobs.put(check(number), None), Ok(number.to_string()));
+            assert_eq!(jobs.put(check(number), Trigger::Schedule, None), Ok(number.to_string()));
         }
-        assert_eq!(jobs.put(check(QUEUED_MAX), None), Err(DeclineReason::Busy));
+        assert_eq!(jobs.put(check(QUEUED_MAX), Trigger::Schedule, None), Err(DeclineReason::Busy));
         assert_eq!(jobs.current(Lane::Incremental), None);
-        let backup = jobs.put(Work::BackUp(Kind::Incremental), Some(4)).expect("the other lane has room");
+        let backup =
+            jobs.put(Work::BackUp(Kind::Incremental), Trigger::Schedule, Some(4)).expect("the other lane has room");
         assert_eq!(jobs.next(Lane::Incremental).await.backup, backup, "it starts while the full backup runs");
         for number in 0..QUEUED_MAX {
             assert_eq!(jobs.next(Lane::Long).await.work, check(number));

@@ -43,12 +43,12 @@ impl Replica {
     /// Transfers leadership to the voter `to`, or else to the voter with the most complete log, and waits until it has
     /// taken over. Returns the new leader, which may differ from `to`.
     ///
-    /// A leader that has started a transfer accepts no more proposals in its term, so the transfer continues even if the
-    /// caller stops waiting. If the target does not take over, the transfer is retried with the reachable voter that has
-    /// the most complete log. An attempt can fail in two ways:
+    /// A leader that has started a transfer accepts no more proposals in its term, so the transfer continues even if
+    /// the caller stops waiting. If the target does not take over, the transfer is retried with the reachable voter
+    /// that has the most complete log. An attempt can fail in two ways:
     ///
-    /// - It is aborted: after an election timeout, openraft campaigns and this node wins a new term. After three aborted
-    ///   attempts, this node remains the leader.
+    /// - It is aborted: after an election timeout, openraft campaigns and this node wins a new term. After three
+    ///   aborted attempts, this node remains the leader.
     /// - It stalls: voters that missed the transfer request keep their lease and deny that campaign. After three
     ///   attempts that stalled while this leader had a quorum, this node stops and the others elect a leader.
     ///

@@ -141,7 +141,7 @@ impl Replica {
                 "node {id} already belongs to a cluster; a new node must start with an empty data directory"
             ));
         }
-        let level = self.state().read(Ledger::feature_level).await.map_err(|_| MembershipError::Unavailable)?;
+        let level = self.state().read(Ledger::format_level).await.map_err(|_| MembershipError::Unavailable)?;
         if contact.level < level {
             return refused(format!(
                 "node {id} supports feature levels up to {}, but the cluster is at {level}: upgrade that node",

@@ -4,22 +4,22 @@
 //! The new cluster has its own id, so an old node that reappears is refused and stops (see `fencing`). Acknowledged
 //! entries that never reached this directory are lost. Only the operator can decide that this loss is acceptable.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
 use openraft::EntryPayload;
 use openraft::vote::RaftLeaderId;
 
-use crate::backup::restore::{wait, write_log};
+use crate::backup::restore::{founding_entries, wait, write_log};
 use crate::fault::Fault;
 use crate::raft::codec;
 use crate::types::{Membership, Node, NodeId, Vote};
 use counterfoil_core::types::{LogIndex, Term};
 use counterfoil_store::identity::{ClusterId, DataDir, Identity};
-use counterfoil_store::log::{Log, LogEntry, LogOptions};
+use counterfoil_store::log::{Log, LogOptions};
 use counterfoil_store::{Disk, Position, StoreError, fencing, repair, snapshot, vote};
 
-/// A marker file that holds the new cluster's id until recovery completes.
+/// A marker file that holds the ids of the new and the old cluster until recovery completes.
 const FOUNDING: &str = "FOUNDING";
 
 /// Bytes of log entries read at a time.
@@ -40,6 +40,8 @@ pub struct Survivor {
     pub under_repair: Option<String>,
     /// The id of the new cluster, if an earlier recovery was interrupted.
     pub interrupted_cluster: Option<ClusterId>,
+    /// The old cluster, which an interrupted recovery may have removed from the identity.
+    parent: ClusterId,
     dir: PathBuf,
     locked_dir: DataDir,
     snapshots: PathBuf,
@@ -63,12 +65,10 @@ impl Survivor {
             );
         }
         let locked_dir = DataDir::open(&disk, dir)?;
-        let interrupted_cluster = match disk.read_file(&founding)? {
-            None => None,
-            Some(bytes) => {
-                Some(cluster_named(&bytes).ok_or_else(|| StoreError::corrupt(&founding, 0, "invalid cluster id"))?)
-            }
-        };
+        let marker = disk.read_file(&founding)?;
+        let fields = marker.iter().flat_map(|bytes| bytes.split(|byte| *byte == b' '));
+        let clusters: Option<Vec<ClusterId>> = fields.map(cluster_named).collect();
+        let clusters = clusters.ok_or_else(|| StoreError::corrupt(&founding, 0, "invalid cluster id"))?;
         let identity = locked_dir
             .identity
             .ok_or(StoreError::Missing { path: dir.join("IDENTITY"), reason: "this is not a node's data directory" })?;
@@ -93,7 +93,8 @@ impl Survivor {
             last,
             committed,
             under_repair,
-            interrupted_cluster,
+            interrupted_cluster: clusters.first().copied(),
+            parent: clusters.get(1).copied().unwrap_or(identity.cluster),
             dir,
             locked_dir,
             snapshots,
@@ -109,9 +110,9 @@ impl Survivor {
     /// # Errors
     /// Returns a fault if the disk fails or a snapshot is corrupt.
     pub fn create_cluster(self, cluster: ClusterId, node: Node, fences: bool) -> Result<(), Fault> {
-        let Self { identity, last, dir, mut locked_dir, snapshots, log, writer, disk, .. } = self;
+        let Self { identity, last, parent, dir, mut locked_dir, snapshots, log, writer, disk, .. } = self;
         let founding = dir.join(FOUNDING);
-        disk.replace_file(&founding, format!("{:032x}", cluster.0).as_bytes())?;
+        disk.replace_file(&founding, format!("{:032x} {:032x}", cluster.0, parent.0).as_bytes())?;
         fencing::record_recovery(&disk, &dir, (fences && identity.cluster != cluster).then_some(identity.cluster))?;
         // Change the cluster id first, so that this node and the old nodes refuse each other and this node cannot
         // become their leader. Only then is it safe to make this node the only voter.
@@ -121,15 +122,12 @@ impl Survivor {
         let voted = [log.vote(), vote::read(&disk, &dir.join(vote::FILE_NAME))?];
         let voted = voted.into_iter().flatten().filter_map(|bytes| codec::decode_vote(&bytes).ok());
         let term = voted.map(|vote| vote.leader_id.term).max().unwrap_or(0).max(last.term.0) + 1;
-        let nodes = BTreeMap::from([(me, Node { disk: Some(identity.disk), ..node })]);
-        let membership =
-            Membership::new(vec![BTreeSet::from([me])], nodes).map_err(|error| Fault::Raft(error.to_string()))?;
         let position = Position { term: Term(term), index: LogIndex(last.index.0 + 1) };
-        let entry = LogEntry { position, bytes: codec::encode_payload(&EntryPayload::Membership(membership)) };
+        let entries = founding_entries(position, (me, Node { disk: Some(identity.disk), ..node }), parent)?;
         let vote = codec::encode_vote(&Vote { leader_id: RaftLeaderId::new(term, me), committed: true });
         write_log(&log, writer, |log| {
             wait(|done| log.save_vote(vote, done))?;
-            wait(|done| log.append(vec![entry], done))
+            wait(|done| log.append(entries, done))
         })?;
         // Abandon any repair in progress. A repair needs another node as leader, and this node, now the only voter,
         // must be able to vote.

@@ -253,8 +253,7 @@ async fn next_part(
         }
         Stage::Run(nth, offset) => {
             let (name, bytes) = (history.runs[nth].name(), history.runs[nth].bytes());
-            let data =
-                off_runtime(move || history.read_run(&history.runs[nth], offset, SNAPSHOT_PART_BYTES_MAX)).await?;
+            let data = off_runtime(move || history.runs[nth].read_raw(offset, SNAPSHOT_PART_BYTES_MAX)).await?;
             let next = offset + data.len() as u64;
             let stage = if next >= bytes { Stage::Run(nth + 1, 0) } else { Stage::Run(nth, next) };
             let (first, last, level) = (name.first.0, name.last.0, name.level.into());

@@ -17,7 +17,8 @@ use tonic::transport::Server;
 use tonic::transport::server::Router;
 use tonic::{Request, Response, Status, Streaming};
 
-use crate::backup::work::{BackupJobs, DeclineReason};
+use crate::ages::EventAges;
+use crate::backup::work::{BackupJobs, DeclineReason, Trigger};
 use crate::config::{
     CONNECTION_WINDOW_BYTES, MESSAGE_BYTES_MAX, ReplicationConfig, STREAM_WINDOW_BYTES, STREAMS_PER_CONNECTION_MAX,
 };
@@ -52,6 +53,7 @@ pub struct Service {
     pub(crate) read_index: ReadIndex,
     pub(crate) receiver: Receiver,
     pub(crate) backup_jobs: Arc<BackupJobs>,
+    pub(crate) ages: Arc<EventAges>,
     pub(crate) repair: Repair,
     pub(crate) serves_peers: watch::Receiver<bool>,
 }
@@ -422,6 +424,14 @@ impl RaftService for Service {
         Ok(Response::new(pb::GetClockResponse { clock_ns: machine::unix_ns() }))
     }
 
+    async fn get_event_ages(
+        &self,
+        request: Request<pb::GetEventAgesRequest>,
+    ) -> Result<Response<pb::GetEventAgesResponse>, Status> {
+        self.check(request.into_inner().header.as_ref())?;
+        Ok(Response::new(pb::GetEventAgesResponse { ages: self.ages.to_wire() }))
+    }
+
     async fn discover(&self, request: Request<pb::DiscoverRequest>) -> Result<Response<pb::DiscoverResponse>, Status> {
         let header = request.into_inner().header.map(|header| pb::Header { target: self.peers.me(), ..header });
         check_header(header.as_ref(), self.peers.cluster(), self.peers.me())?;
@@ -461,7 +471,8 @@ impl RaftService for Service {
         // Wait at most half the call timeout for cluster time, so that the response arrives before the leader's call
         // times out.
         let now_ms = self.peers.clock().wait_ms(self.config.call_timeout / 2).await;
-        let answer = match self.backup_jobs.put(work, now_ms) {
+        let trigger = if request.requested { Trigger::Request } else { Trigger::Schedule };
+        let answer = match self.backup_jobs.put(work, trigger, now_ms) {
             // If the same job is already running or queued, the request counts as accepted.
             Ok(backup_id) | Err(DeclineReason::Duplicate { backup: backup_id }) => {
                 pb::AssignBackupWorkResponse { accepted: true, backup_id, ..Default::default() }

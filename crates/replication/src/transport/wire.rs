@@ -194,9 +194,9 @@ pub(crate) fn ballot(request: &VoteRequest<TypeConfig>) -> pb::Ballot {
 
 /// Parses a vote request for a voter whose current vote is `own_vote`.
 ///
-/// A leadership transfer overrides only the lease of the leader that requested it, so openraft needs that leader's vote.
-/// The message does not name the leader, but its term identifies it: the target of a transfer campaigns in the term
-/// directly after the leader's, and a term has at most one leader.
+/// A leadership transfer overrides only the lease of the leader that requested it, so openraft needs that leader's
+/// vote. The message does not name the leader, but its term identifies it: the target of a transfer campaigns in the
+/// term directly after the leader's, and a term has at most one leader.
 pub(crate) fn parse_ballot(ballot: Option<pb::Ballot>, own_vote: Vote) -> Result<VoteRequest<TypeConfig>, WireError> {
     let ballot = ballot.ok_or(WireError("missing ballot"))?;
     let mut request = VoteRequest::<TypeConfig>::new(parse_vote(ballot.vote)?, ballot.last.map(parse_log_id));

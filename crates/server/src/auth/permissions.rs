@@ -132,6 +132,7 @@ required_permission! {
     ListCandlesRequest { |it| market(it.market_id) }
     StreamCandlesRequest { |it| market(it.market_id) }
     WatchRequest { |_| Permission::AnyRole }
+    GetAncestryRequest { |_| Permission::AnyRole }
 
     GetCallerRequest { |_| Permission::Nothing }
     ListPrincipalsRequest { |_| Permission::TO_ADMINISTER }

@@ -123,9 +123,10 @@ impl History {
             }
             Box::pin(tokio::time::sleep(timeout)).await;
         };
+        let access = ColdAccess { calculation: None, started: Some(started) };
         tokio::select! {
             biased;
-            outcome = self.run(Some(ColdAccess { calculation: None, started: Some(started) }), erase(inspect)) => outcome.map(Erased::restore),
+            outcome = self.run(Some(access), erase(inspect)) => outcome.map(Erased::restore),
             () = expired => Err(ApiError::ArchiveUnavailable),
         }
     }
@@ -184,7 +185,9 @@ impl History {
             partial = partial => Ok(partial),
         };
         match outcome {
-            Err(error @ (ApiError::ArchiveUnavailable | ApiError::Overloaded(_))) => run(None).await.or(Err(error)),
+            Err(error @ (ApiError::ArchiveUnavailable | ApiError::HistoryLost(_) | ApiError::Overloaded(_))) => {
+                run(None).await.or(Err(error))
+            }
             outcome => outcome,
         }
     }
@@ -210,6 +213,7 @@ impl History {
                     self.cold.note_failure(reason);
                     return Err(ApiError::ArchiveUnavailable);
                 }
+                Err(ReadFault::Store(StoreError::HistoryLost { events })) => return Err(ApiError::HistoryLost(events)),
                 Err(ReadFault::Store(fault)) => {
                     self.faults.report_read_error(fault);
                     return Err(ApiError::Faulty);

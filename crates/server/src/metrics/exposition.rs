@@ -13,6 +13,7 @@ use crate::build_info;
 use crate::history::ColdPool;
 use crate::load::Load;
 use crate::metrics::counters::CommandOutcome;
+use counterfoil_core::archive::EventRange;
 use counterfoil_core::rules::LEVEL_NEWEST;
 use counterfoil_core::types::{self, Timestamp};
 use counterfoil_machine as machine;
@@ -20,7 +21,7 @@ use counterfoil_proto::gateway::WebSocketCounters;
 use counterfoil_proto::v1 as pb;
 use counterfoil_replication::archive::ArchiveStatus;
 use counterfoil_replication::backup::BackupStatus;
-use counterfoil_replication::{ClockState, Principals, Role, Status};
+use counterfoil_replication::{ClockState, Principals, Role, ScrubStatus, Status};
 
 /// The inputs for one scrape.
 #[derive(Debug)]
@@ -266,6 +267,16 @@ fn backups(page: &mut Page, status: &BackupStatus) {
     page.gauge("backup_working", "1 if this node is running a backup job", u64::from(status.work.is_some()));
     let failed = u64::from(status.last_problem.is_some());
     page.gauge("backup_failed", "1 if this node's last backup job failed", failed);
+    scrub(page, "backup", &status.scrub);
+}
+
+fn scrub(page: &mut Page, subject: &str, status: &ScrubStatus) {
+    let name = |suffix: &str| format!("{subject}_{suffix}");
+    page.gauge(&name("damaged_objects"), "Objects that are missing, corrupt or unreadable in a target", status.damaged);
+    page.count(&name("repaired_objects"), "Damaged objects that this node has repaired", status.repaired);
+    page.gauge(&name("scrub_failing"), "1 if the scrub cannot check a target", u64::from(status.failure.is_some()));
+    page.seconds(&name("scrub_age"), "Time since the scrub last read everything, or the node started", status.pass_age);
+    page.count(&name("scrub_bytes"), "Bytes that the scrub has transferred", status.bytes);
 }
 
 fn archive(page: &mut Page, status: &ArchiveStatus) {
@@ -278,6 +289,13 @@ fn archive(page: &mut Page, status: &ArchiveStatus) {
         page.bytes("archive_waiting", "Size of the full segments that are not archived yet", status.waiting_bytes);
         page.seconds("archive_lag", "How long the oldest volume that is ready has waited for its upload", status.lag);
     }
+    if let Some(status) = &status.scrub {
+        scrub(page, "archive", status);
+    }
+    let events = |ranges: &[EventRange]| ranges.iter().map(|range| range.last.0 - range.first.0 + 1).sum::<u64>();
+    let help = "Events in volumes that have an object without an intact copy";
+    page.gauge("archive_damaged_events", help, events(&status.damaged));
+    page.gauge("archive_lost_events", "Events in volumes whose loss an operator has accepted", events(&status.lost));
     page.count("archive_failures", "Failed attempts to upload or to prune", status.failures);
     let help = "1 if this node's last attempt to upload or to prune failed, or it has no target";
     page.gauge("archive_failing", help, u64::from(status.failure.is_some()));

@@ -78,6 +78,7 @@ fn page() -> String {
         backups: Some(&backups),
         archive: &ArchiveStatus {
             target: "/archive".to_owned(),
+            scrub: Some(counterfoil_replication::ScrubStatus { damaged: 2, ..Default::default() }),
             archived: Sequence(60),
             lag: Duration::from_secs(30),
             failure: Some("unreachable".to_owned()),
@@ -124,6 +125,7 @@ fn every_metric_is_exported() {
         "counterfoil_archive_sequence 60",
         "counterfoil_archive_lag_seconds 30.0",
         "counterfoil_archive_failing 1",
+        "counterfoil_archive_damaged_objects 2",
         "counterfoil_archive_read_bytes_total 0",
         "counterfoil_index_filter_cache_bytes 4096",
         "counterfoil_certificate_expiry_timestamp_seconds{file=\"/etc/node.pem\"} 1800000000",

@@ -137,18 +137,18 @@ impl OpenFile {
         }
         let count = if self.next_chunk.load(Ordering::Relaxed) == number { CONCURRENT_CHUNKS } else { 1 };
         let numbers = number..file.chunks.len().min(number + count);
-        let objects: Vec<_> = numbers.map(|number| (file.object(&self.volume, number), file.chunks[number])).collect();
+        let objects: Vec<_> = numbers.map(|number| file.spec(&self.volume, number)).collect();
         // A retry after a failure does not read ahead.
         self.next_chunk.store(usize::MAX, Ordering::Relaxed);
-        let chunks = match self.archive.fetch(&objects) {
+        let chunks = match self.archive.fetch(&self.volume, &objects) {
             // The failure may concern only a later chunk, which the caller might never read.
-            Err(_) if objects.len() > 1 => self.archive.fetch(&objects[..1])?,
+            Err(_) if objects.len() > 1 => self.archive.fetch(&self.volume, &objects[..1])?,
             fetched => fetched?,
         };
         self.next_chunk.store(number + chunks.len(), Ordering::Relaxed);
         let mut cache = lock(&self.archive.0.cache);
         // Add the requested chunk last, so that a small cache keeps it.
-        for ((_, digest), bytes) in objects.iter().zip(&chunks).rev() {
+        for (digest, bytes) in file.chunks[number..].iter().zip(&chunks).rev() {
             cache.put(*digest, Cached::Chunk(bytes.clone()), bytes.len());
         }
         Ok(chunks[0].clone())

@@ -10,12 +10,14 @@
 //! therefore authenticated by the state, and the archive needs no catalogue of its own. Each upload has a new
 //! directory, so an object is overwritten only to repair it.
 //!
-//! [`upload`](mod@upload) writes a volume and [`verify`] checks one. `files` presents the volumes as a read-only file
-//! system, which the readers of the journal and the index use like a local disk. `cache` holds recently read objects.
+//! [`upload`](mod@upload) writes a volume, [`verify`] checks one, and [`repair`](mod@repair) repairs one. `files`
+//! presents the volumes as a read-only file system, which the readers of the journal and the index use like a local
+//! disk. `cache` holds recently read objects.
 
 mod cache;
 mod files;
 mod manifest;
+pub mod repair;
 #[cfg(any(test, feature = "testing"))]
 pub mod testing;
 #[cfg(test)]
@@ -33,12 +35,13 @@ use bytes::Bytes;
 
 use self::cache::{Cache, Cached};
 use self::manifest::{Digest, Manifest};
-use crate::backup::encryption::is_encrypted;
+use crate::backup::inspect::{Inspector, ObjectSpec, Suspects};
 use crate::backup::vault::Vault;
 use crate::backup::{BackupError, Control};
 use crate::index::{Run, RunName};
 use crate::{Disk, StoreError};
-use counterfoil_core::archive::Volume;
+use counterfoil_core::Ledger;
+use counterfoil_core::archive::{EventRange, Volume};
 use counterfoil_core::types::{Sequence, Timestamp};
 use counterfoil_machine as machine;
 
@@ -95,6 +98,9 @@ pub struct Archive(Arc<ArchiveInner>);
 struct ArchiveInner {
     vault: Option<Arc<dyn Vault>>,
     volumes: Mutex<Arc<[Volume]>>,
+    /// The ranges whose loss has been accepted.
+    lost: Mutex<Arc<[EventRange]>>,
+    suspects: Suspects,
     cache: Mutex<Cache>,
     /// Set for a bulk transfer, which retries its requests and can be cancelled.
     bulk: Option<Arc<Control>>,
@@ -118,6 +124,8 @@ impl Archive {
         Self(Arc::new(ArchiveInner {
             vault: self.0.vault.clone(),
             volumes: Mutex::new(self.volumes()),
+            lost: Mutex::new(self.lost()),
+            suspects: self.0.suspects.clone(),
             cache: Mutex::new(Cache::new(BULK_CACHE_BYTES)),
             bulk: Some(Arc::clone(control)),
             ..ArchiveInner::default()
@@ -142,6 +150,46 @@ impl Archive {
         Arc::clone(&lock(&self.0.volumes))
     }
 
+    /// Replaces the volumes and the accepted losses with those of the ledger.
+    pub(crate) fn follow(&self, ledger: &Ledger) {
+        self.set_volumes(ledger.volumes());
+        *lock(&self.0.lost) = EventRange::coalesce(ledger.lost_volumes().iter().copied()).into();
+    }
+
+    /// Returns the ranges whose loss has been accepted, oldest first.
+    #[must_use]
+    pub fn lost(&self) -> Arc<[EventRange]> {
+        Arc::clone(&lock(&self.0.lost))
+    }
+
+    /// Returns whether the loss of a volume has been accepted.
+    #[must_use]
+    pub fn is_lost(&self, volume: &Volume) -> bool {
+        self.lost_range_of(volume).is_some()
+    }
+
+    fn lost_range_of(&self, volume: &Volume) -> Option<EventRange> {
+        self.lost().iter().copied().find(|lost| (lost.first..=lost.last).contains(&volume.first))
+    }
+
+    /// Returns the objects that have failed a read on this node.
+    #[must_use]
+    pub fn suspects(&self) -> &Suspects {
+        &self.0.suspects
+    }
+
+    /// Returns an inspector of the targets.
+    ///
+    /// # Errors
+    /// Returns [`StoreError::Archive`] if there is no target.
+    pub fn inspector<'a>(&'a self, control: &'a Control) -> Result<Inspector<'a>, StoreError> {
+        Ok(Inspector::new(self.target()?, &self.0.suspects, control))
+    }
+
+    fn target(&self) -> Result<&dyn Vault, StoreError> {
+        self.0.vault.as_deref().ok_or_else(|| failure("archive.target is not set on this node"))
+    }
+
     /// Returns the counters of this handle and its clones.
     #[must_use]
     pub fn counters(&self) -> ReadCounters {
@@ -154,7 +202,7 @@ impl Archive {
     }
 
     /// Returns a read-only disk whose directory [`DIRECTORY`] has the segments, block indexes and index runs of all
-    /// volumes, under their usual names. Its only error is [`StoreError::Archive`].
+    /// volumes, under their usual names. All of its errors satisfy [`StoreError::is_archive`].
     #[must_use]
     pub fn disk(&self) -> Disk {
         files::disk(self, None)
@@ -192,7 +240,7 @@ impl Archive {
     /// # Errors
     /// Returns [`StoreError::Archive`] if the manifest is missing, corrupt or unreadable.
     pub fn check_manifest(&self, volume: &Volume) -> Result<(), StoreError> {
-        self.fetch(&[(manifest::object(volume), volume.manifest)]).map(drop)
+        self.fetch(volume, &[manifest::spec(volume)]).map(drop)
     }
 
     fn manifest(&self, volume: &Volume) -> Result<Arc<Manifest>, StoreError> {
@@ -200,7 +248,7 @@ impl Archive {
             return Ok(manifest);
         }
         let name = manifest::object(volume);
-        let bytes = self.fetch(&[(name.clone(), volume.manifest)])?.concat();
+        let bytes = self.fetch(volume, &[manifest::spec(volume)])?.concat();
         let manifest = Arc::new(Manifest::decode(&name, &bytes)?);
         lock(&self.0.cache).put(volume.manifest, Cached::Manifest(Arc::clone(&manifest)), bytes.len());
         Ok(manifest)
@@ -211,7 +259,7 @@ impl Archive {
     }
 
     /// Reads objects from the target, concurrently, and checks each against its digest.
-    fn fetch(&self, objects: &[(String, Digest)]) -> Result<Vec<Bytes>, StoreError> {
+    fn fetch(&self, volume: &Volume, objects: &[ObjectSpec]) -> Result<Vec<Bytes>, StoreError> {
         // Take the gate out of its cell while it runs, because it may block.
         if let Some(mut gate) = GATE.take() {
             let passed = gate();
@@ -219,31 +267,50 @@ impl Archive {
             passed?;
         }
         self.0.requests.fetch_add(objects.len() as u64, Ordering::Relaxed);
-        let names: Vec<String> = objects.iter().map(|(name, _)| name.clone()).collect();
-        let check = |((name, digest), bytes): (&(String, Digest), Option<Bytes>)| {
-            let bytes = bytes.ok_or_else(|| missing(name))?;
-            self.0.bytes.fetch_add(bytes.len() as u64, Ordering::Relaxed);
-            if blake3::hash(&bytes) == *digest {
-                return Ok(bytes);
-            }
-            let problem = if is_encrypted(&bytes) { "encrypted: set archive.key_file" } else { "corrupt" };
-            Err(failure(format!("{name} is {problem}")))
-        };
-        let found = self.request(|vault| vault.get_many(&names));
-        found.and_then(|found| objects.iter().zip(found).map(check).collect()).inspect_err(|_| {
+        let vault = self.target()?;
+        let found = self.with_retries(|| self.read_intact(vault, objects)).map_err(|error| {
             self.0.failures.fetch_add(1, Ordering::Relaxed);
-        })
+            match self.lost_range_of(volume) {
+                Some(events) if !matches!(error, BackupError::Target { .. } | BackupError::Stopped) => {
+                    StoreError::HistoryLost { events }
+                }
+                _ => describe(error),
+            }
+        })?;
+        self.0.bytes.fetch_add(found.iter().map(|bytes| bytes.len() as u64).sum(), Ordering::Relaxed);
+        Ok(found)
+    }
+
+    /// Reads objects. A damaged one is reported to the scrub, and read from the other target.
+    fn read_intact(&self, vault: &dyn Vault, objects: &[ObjectSpec]) -> Result<Vec<Bytes>, BackupError> {
+        let names: Vec<String> = objects.iter().map(|object| object.name.clone()).collect();
+        let found = vault.get_many(&names).inspect_err(|error| {
+            if let BackupError::Corrupt { part, .. } | BackupError::Unreadable { part, .. } = error {
+                self.0.suspects.add(part);
+            }
+        })?;
+        let accept = |(object, bytes): (&ObjectSpec, Option<Bytes>)| {
+            object.accept(bytes).or_else(|error| {
+                self.0.suspects.add(&object.name);
+                if vault.copies().is_empty() { Err(error) } else { object.read(vault) }
+            })
+        };
+        objects.iter().zip(found).map(accept).collect()
     }
 
     /// Sends a request to the target.
     fn request<T>(&self, send: impl Fn(&dyn Vault) -> Result<T, BackupError>) -> Result<T, StoreError> {
-        let vault = self.0.vault.as_deref().ok_or_else(|| failure("archive.target is not set on this node"))?;
-        let Some(control) = &self.0.bulk else { return send(vault).map_err(describe) };
+        let vault = self.target()?;
+        self.with_retries(|| send(vault)).map_err(describe)
+    }
+
+    fn with_retries<T>(&self, send: impl Fn() -> Result<T, BackupError>) -> Result<T, BackupError> {
+        let Some(control) = &self.0.bulk else { return send() };
         let mut attempt = 1;
         loop {
-            match control.check().and_then(|()| send(vault)) {
+            match control.check().and_then(|()| send()) {
                 Err(BackupError::Target { .. }) if attempt < BULK_ATTEMPTS => machine::sleep(RETRY_PAUSE),
-                result => return result.map_err(describe),
+                result => return result,
             }
             attempt += 1;
         }
@@ -254,17 +321,12 @@ impl Archive {
 pub fn describe(error: BackupError) -> StoreError {
     match error {
         BackupError::Target { what, name, reason } => failure(format!("cannot {what} {name}: {reason}")),
-        BackupError::Key { reason } => {
-            // Drop the advice for backups. An archive's key cannot be changed.
-            let cause = reason.split(';').next().unwrap_or_default();
-            failure(format!("{cause}; check archive.key_file"))
+        BackupError::Key { reason } => failure(format!("{reason}; check archive.key_file")),
+        BackupError::Missing { part } => {
+            failure(format!("{part} is missing: check that archive.target is the same on every node"))
         }
         error => failure(error.to_string()),
     }
-}
-
-fn missing(object: &str) -> StoreError {
-    failure(format!("{object} is missing: check that archive.target is the same on every node"))
 }
 
 fn failure(reason: impl Into<String>) -> StoreError {

@@ -3,11 +3,14 @@
 use std::cell::Cell;
 use std::rc::Rc;
 
-use super::upload::{Source, discard, repair, upload};
-use super::verify::{ChunkGroup, verify_volume};
+use super::repair::{RepairSources, repair};
+use super::upload::{Source, discard, upload};
+use super::verify::{inspect_volume, verify_volume};
 use super::*;
 use crate::backup::encryption::{EncryptedVault, EncryptionKey};
-use crate::backup::testing::MemoryVault;
+use crate::backup::inspect::Extent;
+use crate::backup::mirror::Mirror;
+use crate::backup::testing::{Harm, MemoryVault};
 use crate::backup::vault::Listed;
 use crate::file::Access;
 use crate::identity::ClusterId;
@@ -84,8 +87,11 @@ fn archived_segments_are_found_and_equal_the_local_files() {
 fn verification_names_every_corrupt_or_missing_object() {
     let vault = Arc::new(MemoryVault::default());
     let archive = Node::new().archive(vault.clone());
-    let check_volume =
-        |volume: &Volume| ChunkGroup::all(&archive, volume)?.iter().try_for_each(|it| it.check(&archive));
+    let control = Control::default();
+    let check_volume = |volume: &Volume| {
+        let damage = inspect_volume(&mut archive.inspector(&control).expect("a target"), volume, Extent::Listing);
+        damage.expect("the target works").pop().map_or(Ok(()), Err)
+    };
     let check_chunks = || archive.volumes().iter().try_for_each(check_volume);
     for name in vault.names() {
         let intact = vault.get(&name).expect("readable").expect("present");
@@ -119,24 +125,69 @@ fn a_corrupt_chunk_does_not_fail_a_sequential_read_of_earlier_chunks() {
     assert!(file.read_all().expect_err("corrupt").to_string().contains("file.000004 is corrupt"));
 }
 
+/// Reads and repairs both volumes, with the files in `data_dir`. Returns the numbers of repaired and damaged objects.
+fn scrub(archive: &Archive, data_dir: &Path) -> (u64, usize) {
+    let (control, volumes) = (Control::default(), archive.volumes());
+    let sources = RepairSources { disk: &Disk::real().with_segment_blocks(2), data_dir, backups: None };
+    let mut inspector = archive.inspector(&control).expect("a target");
+    let mut damaged = 0;
+    for (previous, volume) in [(None, &volumes[0]), (Some(&volumes[0]), &volumes[1])] {
+        inspect_volume(&mut inspector, volume, Extent::Contents).expect("the target works");
+        damaged += repair(&mut inspector, sources, previous, volume).expect("the target works").len();
+    }
+    (inspector.repaired(), damaged)
+}
+
 #[test]
-fn every_chunk_is_repaired_from_the_journal_of_another_node() {
+fn every_object_is_repaired_from_another_node_and_all_but_the_events_from_the_volume_itself() {
     let vault = Arc::new(MemoryVault::default());
     let archive = Node::new().archive(vault.clone());
-    let (other, volumes) = (Node::new(), archive.volumes());
-    let journal = other.journal.reader();
-    let source = Source { cluster: ClusterId(1), journal: &journal, disk: &other.disk, data_dir: other.dir.path() };
-    let repair_all = || {
-        let first = repair(&archive, source, None, &volumes[0]).expect("the target works");
-        first + repair(&archive, source, Some(&volumes[0]), &volumes[1]).expect("the target works")
-    };
-    assert_eq!(repair_all(), 0);
-    for name in vault.names().into_iter().filter(|name| !name.ends_with("manifest")) {
+    let (other, pruned) = (Node::new(), tempfile::tempdir().expect("temp dir"));
+    assert_eq!(scrub(&archive, other.dir.path()), (0, 0));
+    for (name, harm) in vault.names().into_iter().zip(Harm::ALL.into_iter().cycle()) {
         vault.put(&name, Bytes::from_static(b"rot")).expect("written");
-        assert_eq!(repair_all(), 1, "{name}");
-        vault.remove(&name).expect("removed");
-        assert_eq!(repair_all(), 1, "{name}");
+        assert_eq!(scrub(&archive, other.dir.path()), (1, 0), "{name}");
+        vault.harm(&name, harm);
+        if name.contains(".journal.") {
+            assert_eq!(scrub(&archive, pruned.path()), (0, 1), "{name} {harm:?}");
+            assert_eq!(scrub(&archive, other.dir.path()), (1, 0), "{name} {harm:?}");
+        } else {
+            assert_eq!(scrub(&archive, pruned.path()), (1, 0), "{name} {harm:?}");
+        }
         verify(&archive).expect("intact");
+    }
+    let count = vault.names().len() as u64;
+    vault.discard(DIRECTORY).expect("removed");
+    assert_eq!(scrub(&archive, other.dir.path()), (count, 0));
+}
+
+#[test]
+fn two_targets_are_read_and_repaired_as_one() {
+    let targets = [Arc::new(MemoryVault::default()), Arc::new(MemoryVault::default())];
+    let archive = Node::new().archive(Mirror::of(targets[0].clone(), Some(targets[1].clone())));
+    let (names, pruned) = (targets[0].names(), tempfile::tempdir().expect("temp dir"));
+    for harm in Harm::ALL {
+        for first in 0..2 {
+            names.iter().zip(first..).for_each(|(name, turn)| targets[turn % 2].harm(name, harm));
+            verify(&archive).expect("each object has an intact copy");
+            assert_eq!(scrub(&archive, pruned.path()), (names.len() as u64, 0), "{harm:?}");
+        }
+    }
+    assert_eq!(scrub(&archive, pruned.path()), (0, 0));
+}
+
+#[test]
+fn a_node_with_the_wrong_encryption_setting_overwrites_nothing() {
+    let node = Node::new();
+    for (writer_has_key, reader_has_key) in [(true, true), (true, false), (false, true)] {
+        let raw = Arc::new(MemoryVault::default());
+        let open = |has_key: bool| -> Arc<dyn Vault> {
+            if has_key { Arc::new(EncryptedVault::new(raw.clone(), EncryptionKey::generate())) } else { raw.clone() }
+        };
+        let (right, wrong) = (node.archive(open(writer_has_key)), Archive::new(open(reader_has_key), 0));
+        wrong.set_volumes(&right.volumes());
+        assert_eq!(scrub(&wrong, node.dir.path()), (0, 2));
+        verify(&right).expect("intact");
     }
 }
 
@@ -189,7 +240,7 @@ fn an_upload_requires_the_target_and_key_of_the_previous_volume() {
     let first = node.upload(&encrypted(), None, 1).expect("uploaded");
     let names = vault.names();
     for (archive, advice) in [
-        (Archive::new(vault.clone(), 1 << 20), "set archive.key_file"),
+        (Archive::new(vault.clone(), 1 << 20), "no key was given; check archive.key_file"),
         (encrypted(), "check archive.key_file"),
         (Archive::new(Arc::new(MemoryVault::default()), 1 << 20), "check that archive.target"),
     ] {

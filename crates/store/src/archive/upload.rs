@@ -25,15 +25,6 @@ use counterfoil_machine as machine;
 /// The subdirectory of the data directory in which a volume's index is built.
 pub const SCRATCH: &str = "archiving";
 
-/// The scratch directory of [`repair`]. It is separate because a repair can run during an upload.
-pub const REPAIR_SCRATCH: &str = "archive-repair";
-
-/// The chunk size of journal segments, which are often read sequentially.
-const JOURNAL_CHUNK_BYTES: u64 = 1 << 20;
-
-/// The chunk size of index runs, of which a query needs only a few blocks.
-const INDEX_CHUNK_BYTES: u64 = 256 << 10;
-
 /// The node that uploads a volume.
 #[derive(Debug, Clone, Copy)]
 pub struct Source<'a> {
@@ -60,9 +51,10 @@ pub fn upload(
     end_segment: u64,
     control: &Arc<Control>,
 ) -> Result<Volume, StoreError> {
-    // Check that the previous volume is readable with the current target and encryption key. All volumes must share
-    // both, because a node can be configured with only one of each.
-    previous.map_or(Ok(()), |volume| archive.check_manifest(volume))?;
+    // A node with the wrong target or key must not put a volume where the other nodes cannot read it.
+    if let Some(volume) = previous.filter(|volume| !archive.is_lost(volume)) {
+        archive.check_manifest(volume)?;
+    }
     let before = previous.map(JournalBase::from).unwrap_or_default();
     let volume = Volume {
         cluster: source.cluster.0,
@@ -74,88 +66,19 @@ pub fn upload(
     };
     let mut upload = Upload { archive: archive.for_bulk_transfer(control), volume, manifest: Manifest::default() };
     let scratch = source.data_dir.join(SCRATCH);
-    remove_scratch(source.disk, &scratch)?;
+    source.disk.remove_dir_if_exists(&scratch)?;
     source.disk.create_dir(&scratch)?;
     let uploaded = upload.run(source, before, &scratch);
     if uploaded.is_err() {
         // If this fails too, the objects only take up space.
         let _ = discard(archive, &volume);
     }
-    let removed = remove_scratch(source.disk, &scratch);
+    let removed = source.disk.remove_dir_if_exists(&scratch);
     uploaded.and(removed).map(|()| upload.volume)
 }
 
-/// Uploads the missing or corrupt objects of a volume again, from this node's journal, and returns their number.
-///
-/// Only bytes that match the digest in the volume's manifest are written, so a repair cannot make a volume worse.
-///
-/// # Errors
-/// Returns [`StoreError::Archive`] if the target fails or the manifest itself is bad. Other errors concern the node's
-/// own disk.
-pub fn repair(
-    archive: &Archive,
-    source: Source<'_>,
-    previous: Option<&Volume>,
-    volume: &Volume,
-) -> Result<usize, StoreError> {
-    let scratch = source.data_dir.join(REPAIR_SCRATCH);
-    remove_scratch(source.disk, &scratch)?;
-    source.disk.create_dir(&scratch)?;
-    let repaired = repair_files(archive, source, previous, volume, &scratch);
-    let removed = remove_scratch(source.disk, &scratch);
-    repaired.and_then(|objects| removed.map(|()| objects))
-}
-
-fn repair_files(
-    archive: &Archive,
-    source: Source<'_>,
-    previous: Option<&Volume>,
-    volume: &Volume,
-    scratch: &Path,
-) -> Result<usize, StoreError> {
-    let manifest = archive.manifest(volume)?;
-    let mut repaired = 0;
-    let mut repair_file = |path: &Path, read: &dyn Fn(Range<u64>) -> Result<Vec<u8>, StoreError>| {
-        let name = path.file_name().unwrap_or_default().as_encoded_bytes();
-        let Some(file) = manifest.files.iter().find(|file| file.name == name) else { return Ok(()) };
-        for (chunk, offset) in (0..file.bytes).step_by(file.chunk_bytes as usize).enumerate() {
-            let (object, digest) = (file.object(volume, chunk), file.chunks[chunk]);
-            if archive.fetch(&[(object.clone(), digest)]).is_ok() {
-                continue;
-            }
-            let bytes = Bytes::from(read(offset..file.bytes.min(offset + file.chunk_bytes))?);
-            if blake3::hash(&bytes) == digest {
-                archive.request(|vault| vault.put(&object, bytes.clone()))?;
-                repaired += 1;
-            } else {
-                tracing::warn!(
-                    object,
-                    "cannot repair an archived object, because this node's copy differs from the original"
-                );
-            }
-        }
-        Ok::<_, StoreError>(())
-    };
-    let mut end = previous.map(JournalBase::from).unwrap_or_default();
-    let mut index = RunBuilder::new(source.disk, scratch, end.last);
-    while end.segments < volume.end_segment {
-        let (segment, contents) = source.journal.segment_files(end.segments)?;
-        repair_file(segment.path(), &|range| read_range(&segment, range))?;
-        let read =
-            |range: Range<u64>| Ok(contents.get(range.start as usize..range.end as usize).unwrap_or_default().to_vec());
-        repair_file(&segment.path().with_extension("contents"), &read)?;
-        end = read_segment(source.disk, segment.path().parent().unwrap_or(source.data_dir), end, |record| {
-            index.add(record)
-        })?;
-    }
-    let (run, _) = index.finish()?;
-    let file = source.disk.open(run.path(), crate::file::Access::Read)?;
-    repair_file(file.path(), &|range| read_range(&file, range))?;
-    Ok(repaired)
-}
-
 /// Reads a range of a file. Bytes past the end of the file are zero.
-fn read_range(file: &File, range: Range<u64>) -> Result<Vec<u8>, StoreError> {
+pub(super) fn read_range(file: &File, range: Range<u64>) -> Result<Vec<u8>, StoreError> {
     let mut chunk = vec![0; (range.end - range.start) as usize];
     let present = file.len()?.min(range.end).saturating_sub(range.start) as usize;
     file.read_exact_at(&mut chunk[..present], range.start).map(|()| chunk)
@@ -172,10 +95,6 @@ pub fn discard(archive: &Archive, upload: &Volume) -> Result<(), StoreError> {
     archive.request(|vault| vault.discard(&manifest::directory(upload)))
 }
 
-fn remove_scratch(disk: &Disk, scratch: &Path) -> Result<(), StoreError> {
-    if disk.exists(scratch)? { disk.remove_dir_all(scratch) } else { Ok(()) }
-}
-
 /// An upload in progress.
 struct Upload {
     archive: Archive,
@@ -190,9 +109,9 @@ impl Upload {
         let mut end = before;
         while end.segments < self.volume.end_segment {
             let (segment, contents) = source.journal.segment_files(end.segments)?;
-            self.put_file(&segment, JOURNAL_CHUNK_BYTES)?;
+            self.put_file(&segment)?;
             let read = |range: Range<u64>| Ok(contents[range.start as usize..range.end as usize].to_vec());
-            self.put(&segment.path().with_extension("contents"), contents.len() as u64, JOURNAL_CHUNK_BYTES, read)?;
+            self.put(&segment.path().with_extension("contents"), contents.len() as u64, read)?;
             let (disk, dir) = match segment.path().parent().filter(|_| skips_verification) {
                 Some(local) => (source.disk.clone(), local),
                 None => (self.uploaded(), Path::new(DIRECTORY)),
@@ -223,7 +142,7 @@ impl Upload {
             return Err(failure(format!("the uploaded hash chain differs from the journal's at event {}", end.last)));
         }
         let (run, history_kinds) = index.finish()?;
-        self.put_file(&source.disk.open(run.path(), crate::file::Access::Read)?, INDEX_CHUNK_BYTES)?;
+        self.put_file(&source.disk.open(run.path(), crate::file::Access::Read)?)?;
         let manifest = Bytes::from(self.manifest.encode());
         self.volume = Volume {
             last: end.last,
@@ -245,8 +164,8 @@ impl Upload {
         files::disk(&self.archive, Some((self.volume, Arc::new(self.manifest.clone()))))
     }
 
-    fn put_file(&mut self, file: &File, chunk_bytes: u64) -> Result<(), StoreError> {
-        self.put(file.path(), file.len()?, chunk_bytes, |range| read_range(file, range))
+    fn put_file(&mut self, file: &File) -> Result<(), StoreError> {
+        self.put(file.path(), file.len()?, |range| read_range(file, range))
     }
 
     /// Uploads a file of `bytes` bytes in chunks, and adds it to the manifest.
@@ -254,17 +173,15 @@ impl Upload {
         &mut self,
         path: &Path,
         bytes: u64,
-        chunk_bytes: u64,
         read: impl Fn(Range<u64>) -> Result<Vec<u8>, StoreError>,
     ) -> Result<(), StoreError> {
-        let name = path.file_name().unwrap_or_default().as_encoded_bytes().to_vec();
-        let mut file = ArchivedFile { name, bytes, chunk_bytes, chunks: Vec::new() };
-        let offsets: Vec<u64> = (0..bytes).step_by(chunk_bytes as usize).collect();
-        for offsets in offsets.chunks(CONCURRENT_CHUNKS) {
+        let mut file = ArchivedFile::new(path, bytes);
+        let numbers: Vec<usize> = (0..file.chunk_count()).collect();
+        for numbers in numbers.chunks(CONCURRENT_CHUNKS) {
             let mut objects = Vec::new();
-            for &offset in offsets {
-                let chunk = read(offset..bytes.min(offset + chunk_bytes))?;
-                let name = file.object(&self.volume, file.chunks.len());
+            for &number in numbers {
+                let chunk = read(file.range(number))?;
+                let name = file.object(&self.volume, number);
                 file.chunks.push(blake3::hash(&chunk).into());
                 objects.push((name, Bytes::from(chunk)));
             }

@@ -2,14 +2,16 @@
 
 use std::path::Path;
 
-use super::manifest::{self, Digest};
+use super::manifest::{self, Manifest};
 use super::{Archive, DIRECTORY, failure, files};
+use crate::backup::BackupError;
+use crate::backup::inspect::{Damage, Extent, Inspector};
+use crate::backup::vault::Vault;
 use crate::file::Access;
 use crate::index::RunName;
 use crate::journal::{JournalBase, read_segment};
 use crate::{Disk, StoreError};
 use counterfoil_core::archive::Volume;
-use counterfoil_core::injected_bugs::{self, Bug};
 
 /// The size of one read of an index run.
 const READ_BYTES: usize = 1 << 20;
@@ -31,34 +33,38 @@ pub fn verify_volume(archive: &Archive, previous: Option<&Volume>, volume: &Volu
     read_index(&disk, volume)
 }
 
-/// Some chunks of a volume, few enough to be read concurrently.
-#[derive(Debug, Clone)]
-pub struct ChunkGroup(Vec<(String, Digest)>);
-
-impl ChunkGroup {
-    /// Checks a volume's manifest in the target, and returns all of the volume's chunks.
-    ///
-    /// # Errors
-    /// Returns [`StoreError::Archive`] if the manifest is missing, corrupt or unreadable.
-    pub fn all(archive: &Archive, volume: &Volume) -> Result<Vec<Self>, StoreError> {
-        archive.check_manifest(volume)?;
-        let mut chunks = Vec::new();
-        for file in &archive.manifest(volume)?.files {
-            chunks.extend(file.chunks.iter().enumerate().map(|(chunk, digest)| (file.object(volume, chunk), *digest)));
-        }
-        Ok(chunks.chunks(files::CONCURRENT_CHUNKS).map(|group| Self(group.to_vec())).collect())
+/// Returns the damaged objects of a volume. Without an intact manifest, the other objects cannot be checked.
+///
+/// # Errors
+/// Same as [`Inspector::check`].
+pub fn inspect_volume(
+    inspector: &mut Inspector<'_>,
+    volume: &Volume,
+    extent: Extent,
+) -> Result<Vec<Damage>, BackupError> {
+    inspector.list(&[&manifest::directory(volume)])?;
+    let mut damage = inspector.check(&[manifest::spec(volume)], Extent::Contents)?;
+    if damage.iter().all(|damage| !damage.is_total() && inspector.all_responded().is_ok()) {
+        let chunks = read_manifest(inspector.vault(), volume)?.chunks(volume);
+        // The manifest comes last, so that a repair writes it last, as an upload does.
+        damage.splice(..0, inspector.check(&chunks, extent)?);
     }
+    Ok(damage)
+}
 
-    /// Reads the chunks from the target, never from the cache, and checks their digests.
-    ///
-    /// # Errors
-    /// Returns [`StoreError::Archive`] if a chunk is missing, corrupt or unreadable.
-    pub fn check(&self, archive: &Archive) -> Result<(), StoreError> {
-        if injected_bugs::is_active(Bug::ArchiveNotVerified) {
-            return Ok(());
-        }
-        archive.fetch(&self.0).map(drop)
-    }
+pub(super) fn read_manifest(vault: &dyn Vault, volume: &Volume) -> Result<Manifest, BackupError> {
+    let spec = manifest::spec(volume);
+    Ok(Manifest::decode(&spec.name, &spec.read(vault)?)?)
+}
+
+/// Returns whether the damage may cost events. Indexes do not, because they are rebuilt from the events.
+#[must_use]
+pub fn hides_events(damage: &Damage) -> bool {
+    holds_events(damage) || damage.object.name.ends_with("/manifest")
+}
+
+pub(super) fn holds_events(damage: &Damage) -> bool {
+    damage.object.name.contains(".journal.")
 }
 
 /// Reads every chunk of a volume's index run.

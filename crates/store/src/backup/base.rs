@@ -2,10 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::BackupError;
 use super::manifest::{hex128, hex256, parse_hex128, parse_hex256};
-use crate::StoreError;
-use crate::archive::Archive;
 use crate::journal::JournalBase;
 use counterfoil_core::archive::Volume;
 use counterfoil_core::types::Sequence;
@@ -30,8 +27,8 @@ pub struct Base {
     pub upload: String,
     /// The digest of the volume's manifest, in hexadecimal.
     pub manifest: String,
-    /// The image's key horizon: the last event whose command id has expired. A restore fetches the command ids of the
-    /// later events, up to `sequence`, from the archive.
+    /// The image's key horizon: the last event whose command id has expired. A restore requires the command ids of the
+    /// later events.
     pub key_horizon: u64,
 }
 
@@ -69,27 +66,4 @@ impl Base {
     pub(super) fn journal_base(&self) -> JournalBase {
         self.volume().as_ref().map(JournalBase::from).unwrap_or_default()
     }
-
-    /// Checks that the archive has the manifest of this volume.
-    ///
-    /// # Errors
-    /// Returns [`BackupError::Archive`] if the manifest is missing, the archive cannot be read, or no archive is
-    /// configured.
-    pub fn check(&self, archive: &Archive) -> Result<(), BackupError> {
-        check_volume(archive, &self.volume().unwrap_or_default())
-    }
-}
-
-/// Like [`Base::check`], for any volume.
-pub(super) fn check_volume(archive: &Archive, volume: &Volume) -> Result<(), BackupError> {
-    let failure = |reason: String| BackupError::Archive { last: volume.last, reason };
-    if archive.vault().is_none() {
-        let advice = "no archive is configured; copy the [archive] section (target, options and key_file) from the \
-                      configuration of the cluster that made the backup";
-        return Err(failure(advice.to_owned()));
-    }
-    archive.check_manifest(volume).map_err(|error| match error {
-        StoreError::Archive { reason } => failure(reason),
-        error => error.into(),
-    })
 }

@@ -74,8 +74,20 @@ impl Control {
     }
 
     /// Records transferred bytes and sleeps as the rate limit requires.
-    pub(super) fn record_transfer(&self, bytes: u64) {
-        let mut left = self.charge(bytes);
+    pub(crate) fn record_transfer(&self, bytes: u64) {
+        self.sleep(self.charge(bytes));
+    }
+
+    /// Waits before a retry.
+    ///
+    /// # Errors
+    /// Returns [`BackupError::Stopped`] as soon as the operation is cancelled.
+    pub fn pause(&self, time: Duration) -> Result<(), BackupError> {
+        self.sleep(time);
+        self.check()
+    }
+
+    fn sleep(&self, mut left: Duration) {
         // Sleep in short steps, to react to `stop` and `unthrottled`.
         let interrupted = || self.stop.load(Ordering::Relaxed) || self.unthrottled.load(Ordering::Relaxed);
         while !left.is_zero() && !interrupted() {

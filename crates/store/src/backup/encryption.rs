@@ -6,6 +6,8 @@
 //!
 //! The magic number, the key id and the object name are authenticated as associated data, so one object cannot be
 //! substituted for another. Names, sizes and times are not hidden.
+//!
+//! A key file has one key per line. The first encrypts new objects, and each decrypts the objects that have its id.
 
 use std::path::Path;
 use std::sync::Arc;
@@ -22,6 +24,7 @@ const MAGIC: &[u8; 8] = b"CFSEAL01";
 const KEY_BYTES: usize = 32;
 const KEY_ID_BYTES: usize = 8;
 const NONCE_BYTES: usize = 24;
+const TAG_BYTES: usize = 16;
 const HEAD_BYTES: usize = MAGIC.len() + KEY_ID_BYTES + NONCE_BYTES;
 
 /// The key derivation context for key ids.
@@ -53,13 +56,13 @@ impl EncryptionKey {
         Self::new(Key::generate().into())
     }
 
-    /// Returns the content of a key file: 64 hexadecimal digits.
+    /// Returns a line of a key file: 64 hexadecimal digits.
     #[must_use]
     pub fn to_text(&self) -> String {
         hex(&self.key) + "\n"
     }
 
-    /// Parses the content of a key file.
+    /// Parses a line of a key file.
     ///
     /// # Errors
     /// Returns [`BackupError::Key`] if the text is not a valid key.
@@ -76,14 +79,17 @@ impl EncryptionKey {
         Ok(Self::new(bytes))
     }
 
-    /// Reads a key file.
+    /// Reads a key file. Returns the current key and the other keys.
     ///
     /// # Errors
     /// Returns [`BackupError::Key`] if the file is missing or invalid, or an I/O error.
-    pub fn read(disk: &Disk, path: &Path) -> Result<Self, BackupError> {
+    pub fn read(disk: &Disk, path: &Path) -> Result<(Self, Vec<Self>), BackupError> {
         let missing = || BackupError::Key { reason: format!("there is no key file {}", path.display()) };
         let bytes = disk.read_file(path)?.ok_or_else(missing)?;
-        Self::from_text(&String::from_utf8_lossy(&bytes))
+        let text = String::from_utf8_lossy(&bytes);
+        let mut lines = text.trim_start_matches('\u{feff}').split_whitespace();
+        let current = Self::from_text(lines.next().unwrap_or_default())?;
+        Ok((current, lines.map(Self::from_text).collect::<Result<_, _>>()?))
     }
 
     /// Returns an id that identifies the key without revealing it.
@@ -94,6 +100,10 @@ impl EncryptionKey {
 
     fn cipher(&self) -> XChaCha20Poly1305 {
         XChaCha20Poly1305::new(&self.key)
+    }
+
+    fn associated_data(&self, name: &str) -> Vec<u8> {
+        [&MAGIC[..], &self.id, name.as_bytes()].concat()
     }
 }
 
@@ -106,18 +116,24 @@ fn hex(bytes: &[u8]) -> String {
 pub struct EncryptedVault {
     below: Arc<dyn Vault>,
     key: EncryptionKey,
+    other_keys: Vec<EncryptionKey>,
 }
 
 impl EncryptedVault {
     /// Wraps `below`, encrypting everything written to it.
     #[must_use]
     pub fn new(below: Arc<dyn Vault>, key: EncryptionKey) -> Self {
-        Self { below, key }
+        Self { below, key, other_keys: Vec::new() }
     }
 
-    /// Returns the associated data for an object.
-    fn associated_data(&self, name: &str) -> Vec<u8> {
-        [&MAGIC[..], &self.key.id, name.as_bytes()].concat()
+    /// Also decrypts the objects that were encrypted with these keys.
+    #[must_use]
+    pub fn also_reading(self, other_keys: Vec<EncryptionKey>) -> Self {
+        Self { other_keys, ..self }
+    }
+
+    fn keys(&self) -> impl Iterator<Item = &EncryptionKey> {
+        std::iter::once(&self.key).chain(&self.other_keys)
     }
 
     fn open(&self, name: &str, bytes: &[u8]) -> Result<Bytes, BackupError> {
@@ -129,24 +145,29 @@ impl EncryptedVault {
         if magic != MAGIC {
             return Err(corruption_error("the object is not encrypted, but a key was given"));
         }
-        if id != self.key.id {
-            let (old, new) = (hex(id), self.key.id());
-            let reason = format!(
-                "{name} is encrypted with key {old}, but the given key is {new}; a new key requires a new, empty target"
-            );
-            return Err(BackupError::Key { reason });
-        }
         let nonce = XNonce::try_from(nonce).map_err(|_| corruption_error("the object is truncated"))?;
-        let payload = Payload { msg: content, aad: &self.associated_data(name) };
-        let opened = self.key.cipher().decrypt(&nonce, payload);
-        opened.map(Bytes::from).map_err(|_| corruption_error("decryption failed: authentication tag mismatch"))
+        let decrypt = |key: &EncryptionKey| {
+            key.cipher().decrypt(&nonce, Payload { msg: content, aad: &key.associated_data(name) })
+        };
+        match self.keys().find(|key| key.id == id).map(decrypt) {
+            Some(Ok(opened)) => Ok(opened.into()),
+            Some(Err(_)) => Err(corruption_error("decryption failed: authentication tag mismatch")),
+            None if self.keys().any(|key| decrypt(key).is_ok()) => Err(corruption_error("invalid key id")),
+            None => {
+                let given = self.keys().map(EncryptionKey::id).collect::<Vec<_>>().join(", ");
+                let reason = format!(
+                    "{name} is encrypted with key {}, but the key file has only {given}: add the missing key on a new \
+                     line",
+                    hex(id)
+                );
+                Err(BackupError::Key { reason })
+            }
+        }
     }
-}
 
-impl EncryptedVault {
     fn encrypt(&self, name: &str, bytes: &[u8]) -> Result<Bytes, BackupError> {
         let nonce = XNonce::generate();
-        let payload = Payload { msg: bytes, aad: &self.associated_data(name) };
+        let payload = Payload { msg: bytes, aad: &self.key.associated_data(name) };
         let content = self.key.cipher().encrypt(&nonce, payload).map_err(|_| BackupError::Target {
             what: "encrypt",
             name: name.to_owned(),
@@ -176,7 +197,11 @@ impl Vault for EncryptedVault {
     }
 
     fn list(&self, directory: &str) -> Result<Vec<Listed>, BackupError> {
-        self.below.list(directory)
+        let mut listed = self.below.list(directory)?;
+        for object in &mut listed {
+            object.bytes = object.bytes.saturating_sub((HEAD_BYTES + TAG_BYTES) as u64);
+        }
+        Ok(listed)
     }
 
     fn remove(&self, name: &str) -> Result<(), BackupError> {
@@ -185,10 +210,6 @@ impl Vault for EncryptedVault {
 
     fn discard(&self, directory: &str) -> Result<(), BackupError> {
         self.below.discard(directory)
-    }
-
-    fn sweep(&self, is_old: &dyn Fn(&str) -> bool) -> Result<usize, BackupError> {
-        self.below.sweep(is_old)
     }
 }
 

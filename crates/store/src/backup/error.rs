@@ -2,6 +2,7 @@
 //! the node then stops, and repairs those files from its peers after a restart.
 
 use crate::StoreError;
+use counterfoil_core::archive::EventRange;
 use counterfoil_core::types::{LogIndex, Sequence};
 
 /// An error from writing, checking or restoring a backup.
@@ -30,6 +31,15 @@ pub enum BackupError {
     Missing {
         /// The object.
         part: String,
+    },
+    /// The target responds, but does not return this object: access is denied, the object is in a cold storage class,
+    /// or the medium has failed.
+    #[error("{part} is unreadable: {reason}")]
+    Unreadable {
+        /// The object.
+        part: String,
+        /// The target's error message.
+        reason: String,
     },
     /// The object was written by another version of the program.
     #[error("{part} has format {found}, but this version requires format {known}")]
@@ -91,12 +101,38 @@ pub enum BackupError {
         /// A description of the newest restorable point.
         newest: String,
     },
-    /// The archive that a backup refers to is not configured, is unreadable, or does not have the volume.
-    #[error("the backup refers to the archive for events 1 to {last}: {reason}")]
+    /// The archive that a backup refers to is not configured, is unreadable, or does not have some events.
+    #[error(
+        "the backup refers to the archive for {events}: {reason}; to restore the state without these events, use \
+         `restore --allow-missing-history`"
+    )]
     Archive {
-        /// The last event of the volume.
-        last: Sequence,
+        /// The first range that is affected.
+        events: EventRange,
         /// The cause.
+        reason: String,
+    },
+    /// Neither the backups nor the archive have some command ids.
+    #[error(
+        "the backup refers to the archive for the command ids of {events}: {reason}; to restore the state without \
+         them, so that a retry of such a command is executed again, use `restore --allow-missing-ids`"
+    )]
+    MissingIds {
+        /// The first range that is affected.
+        events: EventRange,
+        /// The cause.
+        reason: String,
+    },
+    /// The restored ledger would be empty.
+    #[error("{requested} is before the ledger's first event, so there is nothing to restore")]
+    BeforeFirstEvent {
+        /// A description of the requested point.
+        requested: String,
+    },
+    /// Retention has kept expired backups, because they may be needed.
+    #[error("expired backups are kept until this is resolved: {reason}")]
+    RetentionBlocked {
+        /// The damage that was found.
         reason: String,
     },
     /// Setting the ledger's time back would change archived records.
@@ -140,6 +176,13 @@ impl BackupError {
     /// this machine.
     #[must_use]
     pub fn is_corruption(&self) -> bool {
-        matches!(self, Self::Corrupt { .. } | Self::Missing { .. } | Self::OtherRecord { .. } | Self::OtherState { .. })
+        matches!(
+            self,
+            Self::Corrupt { .. }
+                | Self::Missing { .. }
+                | Self::Unreadable { .. }
+                | Self::OtherRecord { .. }
+                | Self::OtherState { .. }
+        )
     }
 }

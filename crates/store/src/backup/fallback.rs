@@ -1,18 +1,18 @@
 //! Restore with fallback around corrupt backups.
 //!
 //! Backups overlap, so another backup may hold the same data as a corrupt one. Backups that failed a check are avoided
-//! from the start. If the restore itself finds corruption, it starts again with a different chain of backups. The
-//! restore point never changes. If no chain reaches it, the restore fails with the corruption error.
+//! from the start. If the restore itself finds corruption, it starts again with a different chain of backups. If
+//! the archive has lost events, it takes them from older backups. The restore point never changes. If no chain
+//! reaches it, the restore fails with the original error.
 
 use std::path::Path;
 
 use super::check::{Finding, check_parts};
 use super::control::Control;
 use super::plan::{Catalogue, Goal, Plan};
-use super::restore::{RestoreOptions, Restored, clear, restore};
+use super::restore::{RestoreOptions, Restored, restore};
 use super::vault::Vault;
 use super::{BackupError, Manifest};
-use crate::StoreError;
 
 /// Returns the backups to use for a restore to `goal`: all except those that failed a check, provided that the rest
 /// still reach the goal.
@@ -48,27 +48,44 @@ pub fn restore_with_fallback(
     (dir, options, control): (&Path, &RestoreOptions, &Control),
     on_corrupt: &dyn Fn(&BackupError),
 ) -> Result<(Catalogue, Restored), BackupError> {
+    let attempt = |plan: &Plan<'_>| restore(vault, plan, dir, options, control);
+    with_fallback(vault, all, goal, control, on_corrupt, &attempt)
+}
+
+/// Calls `attempt` with plans for `goal` until one succeeds. See [`restore_with_fallback`].
+///
+/// # Errors
+/// Returns the error of the last attempt.
+pub fn with_fallback<T>(
+    vault: &dyn Vault,
+    all: &Catalogue,
+    goal: &Goal,
+    control: &Control,
+    on_corrupt: &dyn Fn(&BackupError),
+    attempt: &dyn Fn(&Plan<'_>) -> Result<T, BackupError>,
+) -> Result<(Catalogue, T), BackupError> {
     let mut rest = without_known_corrupt(vault, all, goal)?;
     loop {
         let plan = rest.plan_among(all, goal)?;
-        let error = match restore(vault, &plan, dir, options, control) {
-            Ok(restored) => return Ok((rest, restored)),
+        let error = match attempt(&plan) {
+            Ok(result) => return Ok((rest, result)),
             Err(error) => error,
         };
-        // The directory may hold an interrupted restore that had already fallen back to a different chain of backups.
-        let is_begun = matches!(error, BackupError::Store(StoreError::Unfinished { .. }));
-        if !error.is_corruption() && !is_begun {
+        let mut corrupt = Vec::new();
+        let others = match &error {
+            BackupError::Archive { events, .. } | BackupError::MissingIds { events, .. } => {
+                rest.without_archive_from(events.first)
+            }
+            error if error.is_corruption() => {
+                corrupt = corrupt_backups(vault, &plan, control)?;
+                corrupt.iter().fold(rest.clone(), |rest, (manifest, _)| rest.without(&manifest.id))
+            }
+            _ => return Err(error),
+        };
+        if others.backups == rest.backups || others.plan_among(all, goal).is_err() {
             return Err(error);
         }
-        let corrupt_backups = corrupt_backups(vault, &plan, control)?;
-        let others = corrupt_backups.iter().fold(rest.clone(), |rest, (manifest, _)| rest.without(&manifest.id));
-        if corrupt_backups.is_empty() || others.plan_among(all, goal).is_err() {
-            return Err(error);
-        }
-        corrupt_backups.iter().for_each(|(_, problem)| on_corrupt(problem));
-        if !is_begun {
-            clear(&options.disk, dir)?;
-        }
+        corrupt.iter().for_each(|(_, problem)| on_corrupt(problem));
         rest = others;
     }
 }

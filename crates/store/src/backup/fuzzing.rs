@@ -45,7 +45,15 @@ pub fn manifests() -> Vec<Vec<u8>> {
 pub fn part(bytes: &[u8]) {
     for holds in [PartKind::Journal, PartKind::Log] {
         let digest = blake3::hash(bytes).to_hex().to_string();
-        let part = Part { name: "p".to_owned(), holds, first: 1, last: u64::MAX, bytes: bytes.len() as u64, digest };
+        let part = Part {
+            name: "p".to_owned(),
+            holds,
+            run: None,
+            first: 1,
+            last: u64::MAX,
+            bytes: bytes.len() as u64,
+            digest,
+        };
         let manifest = Manifest { parts: vec![part], ..sample(ID) };
         let vault = MemoryVault::default();
         if vault.put(&manifest.part_object(&manifest.parts[0]), Bytes::copy_from_slice(bytes)).is_err() {

@@ -10,11 +10,14 @@ use serde::{Deserialize, Serialize};
 use super::BackupError;
 use super::base::Base;
 use super::encryption::is_encrypted;
+use super::inspect::{Content, ObjectSpec};
 use super::vault::{MANIFESTS, PARTS};
 use crate::Position;
 use crate::identity::ClusterId;
+use crate::index::RunName;
 use crate::journal::BlockDigest;
 use counterfoil_core::StateDigest;
+use counterfoil_core::archive::Fork;
 use counterfoil_core::types::{LogIndex, Sequence, Term, Timestamp};
 
 /// The format version of a manifest without a [`Base`].
@@ -22,6 +25,9 @@ pub const FORMAT: u32 = 1;
 
 /// The format version of a manifest with a [`Base`]. Programs that cannot read the archive refuse it by this number.
 pub const FORMAT_WITH_BASE: u32 = 2;
+
+/// The format version of a manifest with command ids, timelines or lost events, which feature level 4 introduced.
+pub const FORMAT_LEVEL_4: u32 = 3;
 
 const MARK: &str = "counterfoil backup manifest";
 
@@ -66,6 +72,8 @@ pub enum PartKind {
     Journal,
     /// Log entries. The part's range is in log indexes.
     Log,
+    /// A byte range of an index run that has the command ids of archived events.
+    Keys,
 }
 
 impl PartKind {
@@ -76,6 +84,7 @@ impl PartKind {
             Self::Image => "image",
             Self::Journal => "journal",
             Self::Log => "log",
+            Self::Keys => "keys",
         }
     }
 }
@@ -88,6 +97,9 @@ pub struct Part {
     pub name: String,
     /// The type of data.
     pub holds: PartKind,
+    /// The file name of the index run, in a part with command ids.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub run: Option<String>,
     /// The first byte offset, event or entry in the part.
     pub first: u64,
     /// The last byte offset, event or entry in the part.
@@ -96,6 +108,32 @@ pub struct Part {
     pub bytes: u64,
     /// The BLAKE3 digest of the unencrypted bytes, in hexadecimal.
     pub digest: String,
+}
+
+impl Part {
+    /// Parses the name of the index run.
+    #[must_use]
+    pub fn run(&self) -> Option<RunName> {
+        RunName::from_file_name(self.run.as_deref()?)
+    }
+}
+
+/// The start of a timeline, as stored in a manifest.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct TimelineFacts {
+    /// The timeline's id, in hexadecimal.
+    pub id: String,
+    /// The id of the cluster that ran the previous timeline, in hexadecimal.
+    pub parent_cluster: String,
+    /// The last event that both timelines have.
+    pub fork_sequence: u64,
+}
+
+impl From<&Fork> for TimelineFacts {
+    fn from(Fork { timeline, sequence }: &Fork) -> Self {
+        Self { id: hex128(timeline.id), parent_cluster: hex128(timeline.parent_cluster), fork_sequence: sequence.0 }
+    }
 }
 
 /// A log position, as stored in a manifest.
@@ -213,6 +251,16 @@ pub struct Manifest {
     /// its journal; the records up to this point are in the archive.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub base: Option<Base>,
+    /// The backup has the command ids after this event and up to its base. Its parent has any earlier ones that have
+    /// not expired. Unset below feature level 4, where a restore fetches the ids from the archive.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub keys_after: Option<u64>,
+    /// The timelines that restores and recoveries have started, oldest first.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub timelines: Vec<TimelineFacts>,
+    /// The first and last event of each archived range whose loss an operator has accepted.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub lost: Vec<(u64, u64)>,
     /// The backup's journal starts after this event.
     pub journal_after: u64,
     /// The backup's log starts after this point.
@@ -268,6 +316,37 @@ impl Manifest {
     #[must_use]
     pub fn cluster(&self) -> Option<ClusterId> {
         parse_hex128(&self.cluster).map(ClusterId)
+    }
+
+    /// Returns the cluster that ran the history after this many forks.
+    #[must_use]
+    pub fn cluster_after_forks(&self, forks: usize) -> Option<ClusterId> {
+        parse_hex128(self.timelines.get(forks).map_or(&self.cluster, |next| &next.parent_cluster)).map(ClusterId)
+    }
+
+    /// Returns the oldest format that can hold this manifest.
+    #[must_use]
+    pub fn required_format(&self) -> u32 {
+        if self.keys_after.is_some() || !self.timelines.is_empty() || !self.lost.is_empty() {
+            FORMAT_LEVEL_4
+        } else if self.base.is_some() {
+            FORMAT_WITH_BASE
+        } else {
+            FORMAT
+        }
+    }
+
+    /// Returns what a target must have for this backup: the parts, and then the manifest.
+    #[must_use]
+    pub fn objects(&self) -> Vec<ObjectSpec> {
+        let content = Content::Decodes(|name, bytes| Self::decode(name, bytes).is_ok());
+        let manifest = ObjectSpec { name: Self::object(&self.id), bytes: None, content };
+        self.parts.iter().map(|part| self.part_spec(part)).chain([manifest]).collect()
+    }
+
+    pub(super) fn part_spec(&self, part: &Part) -> ObjectSpec {
+        let content = parse_hex256(&part.digest).map_or(Content::Decodes(|_, _| false), Content::Digest);
+        ObjectSpec { name: self.part_object(part), bytes: Some(part.bytes), content }
     }
 
     /// Parses the state digest at the end of the backup.
@@ -330,8 +409,8 @@ impl Manifest {
         let (mark, rest) = text.split_once('\n').ok_or_else(|| corruption_error("the manifest is truncated"))?;
         let format = mark.strip_prefix(MARK).and_then(|rest| rest.strip_prefix(' ')).and_then(|rest| rest.parse().ok());
         let found: u32 = format.ok_or_else(|| corruption_error("not a manifest"))?;
-        if found != FORMAT && found != FORMAT_WITH_BASE {
-            return Err(BackupError::OtherFormat { part: object.to_owned(), found, known: FORMAT_WITH_BASE });
+        if !(FORMAT..=FORMAT_LEVEL_4).contains(&found) {
+            return Err(BackupError::OtherFormat { part: object.to_owned(), found, known: FORMAT_LEVEL_4 });
         }
         let (digest, rest) = rest.split_once('\n').ok_or_else(|| corruption_error("the manifest is truncated"))?;
         let json = rest.strip_suffix('\n').ok_or_else(|| corruption_error("the manifest is truncated"))?;
@@ -349,7 +428,7 @@ impl Manifest {
             let fine = |byte: u8| byte.is_ascii_alphanumeric() || byte == b'-';
             (1..=NAME_BYTES_MAX).contains(&name.len()) && name.bytes().all(fine)
         };
-        if self.format != format || self.base.is_some() != (format == FORMAT_WITH_BASE) {
+        if self.format != format || self.required_format() != format {
             return Err(format!("unexpected format {} in the JSON body", self.format));
         }
         if !named(&self.id) || object != Self::object(&self.id) {
@@ -358,7 +437,12 @@ impl Manifest {
         if !self.parts.iter().all(|part| named(&part.name) && part.first <= part.last) {
             return Err("a part has an invalid name or range".to_owned());
         }
-        if self.cluster().is_none() || self.end_digest().is_none() {
+        if self.parts_of(PartKind::Keys).any(|part| part.run().is_none()) {
+            return Err("a part with command ids has an invalid file name".to_owned());
+        }
+        if (0..=self.timelines.len()).any(|forks| self.cluster_after_forks(forks).is_none())
+            || self.end_digest().is_none()
+        {
             return Err("invalid cluster id or state digest".to_owned());
         }
         if self.image.as_ref().is_some_and(|image| image.digest().is_none() || image.at.entry.is_none()) {
@@ -402,6 +486,9 @@ pub fn sample(id: &str) -> Manifest {
         ended_ms: 9,
         image: None,
         base: None,
+        keys_after: None,
+        timelines: Vec::new(),
+        lost: Vec::new(),
         journal_after: 0,
         log_after: Mark::default(),
         end: Mark { entry: Some(LogPosition { term: 1, index: 9 }), sequence: 20, time: 30 },
@@ -410,6 +497,7 @@ pub fn sample(id: &str) -> Manifest {
         parts: vec![Part {
             name: "log-000001".to_owned(),
             holds: PartKind::Log,
+            run: None,
             first: 0,
             last: 9,
             bytes: 100,
@@ -485,8 +573,8 @@ mod tests {
             let decoded = Manifest::decode(&object, &bad.encode());
             assert!(matches!(decoded, Err(BackupError::Corrupt { .. })), "{number}");
         }
-        let newer = String::from_utf8(good.encode()).expect("text").replacen("manifest 1", "manifest 3", 1);
+        let newer = String::from_utf8(good.encode()).expect("text").replacen("manifest 1", "manifest 4", 1);
         let decoded = Manifest::decode(&object, newer.as_bytes());
-        assert!(matches!(decoded, Err(BackupError::OtherFormat { found: 3, .. })));
+        assert!(matches!(decoded, Err(BackupError::OtherFormat { found: 4, .. })));
     }
 }

@@ -6,14 +6,18 @@
 //! digests in the manifests. This allows point-in-time recovery to any event between two backups, and any mismatch
 //! fails the restore.
 //!
-//! If the node has pruned its journal, the backup's journal starts after a [`base`], and a restore needs the
-//! [archive](crate::archive) too.
+//! If the node has pruned its journal, the backup's journal starts after a [`base`], and the earlier events are
+//! only in the [archive](crate::archive). The state and the command ids are always in the backups.
 //!
-//! [`write`](mod@write) creates a backup, [`plan`] selects the backups for a restore, [`point`] computes where the
-//! restore ends, and [`mod@restore`] builds the directory. [`fallback`] works around corrupt backups, [`check`]
-//! verifies backups, and [`retention`] removes old ones. [`vault`] is the storage interface, [`encryption`] adds
-//! encryption, and [`objects`] implements it for a directory or an object store. All calls block, and a failed backup
-//! does not by itself stop the node.
+//! | Job | Modules |
+//! | --- | --- |
+//! | Storage, shared with the archive | [`vault`], [`objects`], [`encryption`], [`mirror`], [`inspect`] |
+//! | Writing and removing | [`write`](mod@write), [`pending`], [`retention`] |
+//! | Choosing backups | [`plan`], [`ranges`], [`point`], [`fallback`] |
+//! | Restoring | [`preflight`](mod@preflight), [`mod@restore`] |
+//! | Checking | [`check`], [`trial`](mod@trial), [`verify`] |
+//!
+//! All calls block, and a failed backup does not by itself stop the node.
 
 pub mod base;
 mod catalogue;
@@ -24,11 +28,19 @@ mod error;
 pub mod fallback;
 #[cfg(any(test, feature = "testing"))]
 pub mod fuzzing;
+mod image;
+pub mod inspect;
+mod keys;
 pub mod manifest;
+pub mod mirror;
 pub mod objects;
+mod ownership;
 mod part;
+pub mod pending;
 pub mod plan;
 pub mod point;
+pub mod preflight;
+pub mod ranges;
 mod replay;
 pub mod restore;
 pub mod retention;
@@ -36,9 +48,12 @@ mod rewind;
 mod s3;
 #[cfg(any(test, feature = "testing"))]
 pub mod testing;
+pub mod trial;
 pub mod vault;
 pub mod verify;
 pub mod write;
+
+use std::collections::BTreeSet;
 
 use chrono::{DateTime, NaiveDateTime, SecondsFormat, Utc};
 
@@ -64,6 +79,20 @@ const READ_BYTES: usize = 4 << 20;
 pub fn new_id(kind: Kind, node: NodeId, now_ms: u64) -> String {
     let time = date(now_ms).format("%Y%m%dT%H%M%S%3fZ");
     format!("{time}-{kind}-n{node}-{:08x}", machine::random() as u32)
+}
+
+/// Returns whether a name has the form that [`new_id`] gives it.
+fn is_id(name: &str) -> bool {
+    let [_, kind, node, random] = name.split('-').collect::<Vec<_>>()[..] else { return false };
+    begun_ms(name).is_some()
+        && [kind, node, random].iter().all(|field| field.bytes().all(|byte| byte.is_ascii_alphanumeric()))
+}
+
+/// Returns the backup ids in a directory. Other files, such as a file manager's, are ignored.
+fn ids_in(vault: &dyn vault::Vault, directory: &str) -> Result<BTreeSet<String>, BackupError> {
+    let listed = vault.list(directory)?;
+    let names = listed.iter().filter_map(|object| object.name.strip_prefix(directory)?.strip_prefix('/'));
+    Ok(names.filter(|name| is_id(name)).map(ToOwned::to_owned).collect())
 }
 
 /// Parses the start time from a backup id, in milliseconds since the Unix epoch.

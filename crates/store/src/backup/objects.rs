@@ -18,7 +18,7 @@ use object_store::{Error, ObjectStore, ObjectStoreExt as _};
 use tokio::runtime::{Builder, Runtime};
 use url::Url;
 
-use super::vault::{CHECKS, Listed, MANIFESTS, PARTS, Vault};
+use super::vault::{Listed, Vault};
 use super::{BackupError, s3};
 use crate::Disk;
 use crate::file::Access;
@@ -206,11 +206,8 @@ pub fn check_target(
     key_file.map_or(Ok(()), |path| super::encryption::EncryptionKey::read(&Disk::real(), path).map(drop))
 }
 
-/// If `name` is the temporary file of an interrupted write, returns the name of the intended object. Such files are
-/// named `NAME#1`, `NAME#2` and so on, and do not appear in listings.
-fn interrupted_write_target(name: &str) -> Option<&str> {
-    let (object, number) = name.rsplit_once('#')?;
-    (!number.is_empty() && number.bytes().all(|byte| byte.is_ascii_digit())).then_some(object)
+fn unreadable(name: &str, error: &Error) -> BackupError {
+    BackupError::Unreadable { part: name.to_owned(), reason: s3::describe_error(error) }
 }
 
 fn failed(what: &'static str, name: &str, error: &dyn std::fmt::Display) -> BackupError {
@@ -240,7 +237,12 @@ impl Vault for Objects {
     fn get_many(&self, names: &[String]) -> Result<Vec<Option<Bytes>>, BackupError> {
         let get = async |name: &String| {
             let read = async { self.store.get(&self.path(name)).await?.bytes().await };
-            self.convert("read", name, read.await)
+            match read.await {
+                // A directory that has failed as a whole cannot be listed either, which every check does first.
+                Err(error @ Error::Generic { .. }) if self.directory.is_some() => Err(unreadable(name, &error)),
+                Err(error) if s3::concerns_object(&error) => Err(unreadable(name, &error)),
+                response => self.convert("read", name, response),
+            }
         };
         self.runtime("read", &self.url)?.block_on(try_join_all(names.iter().map(get)))
     }
@@ -266,6 +268,12 @@ impl Vault for Objects {
 
     fn remove(&self, name: &str) -> Result<(), BackupError> {
         let path = self.path(name);
+        // An interrupted write to a directory leaves a temporary file, which no listing shows.
+        if let Some(temporary) = self.directory.as_ref().map(|root| root.join(format!("{name}#1")))
+            && Disk::real().exists(&temporary)?
+        {
+            Disk::real().remove_file(&temporary)?;
+        }
         self.wait("remove", name, self.store.delete(&path)).map(drop)
     }
 
@@ -278,32 +286,6 @@ impl Vault for Objects {
             Some(path) if Disk::real().exists(&path)? => Ok(Disk::real().remove_dir_all(&path)?),
             _ => Ok(()),
         }
-    }
-
-    fn sweep(&self, is_old: &dyn Fn(&str) -> bool) -> Result<usize, BackupError> {
-        let Some(root) = &self.directory else { return Ok(0) };
-        let disk = Disk::real();
-        let list = |name: &str| {
-            let path = root.join(name);
-            if disk.exists(&path)? { disk.list(&path) } else { Ok(Vec::new()) }
-        };
-        let backups = list(PARTS)?.into_iter().map(|id| format!("{PARTS}/{id}"));
-        let mut removed = 0;
-        for directory in backups.chain([MANIFESTS.to_owned(), CHECKS.to_owned()]) {
-            let files = list(&directory)?;
-            let is_swept = |file: &&String| {
-                interrupted_write_target(file).is_some_and(|object| is_old(&format!("{directory}/{object}")))
-            };
-            let swept: Vec<_> = files.iter().filter(is_swept).collect();
-            for file in &swept {
-                disk.remove_file(&root.join(&directory).join(file))?;
-            }
-            if !swept.is_empty() && swept.len() == files.len() && directory.starts_with(PARTS) {
-                disk.remove_dir_all(&root.join(&directory))?;
-            }
-            removed += swept.len();
-        }
-        Ok(removed)
     }
 }
 
@@ -335,8 +317,8 @@ pub fn open_vault_with(
     match key_file {
         None => Ok(objects),
         Some(path) => {
-            let key = super::encryption::EncryptionKey::read(&Disk::real(), path)?;
-            Ok(Arc::new(super::encryption::EncryptedVault::new(objects, key)))
+            let (key, other_keys) = super::encryption::EncryptionKey::read(&Disk::real(), path)?;
+            Ok(Arc::new(super::encryption::EncryptedVault::new(objects, key).also_reading(other_keys)))
         }
     }
 }
@@ -395,22 +377,37 @@ mod tests {
     }
 
     #[test]
-    fn old_temporary_files_are_swept() {
+    fn the_temporary_files_of_an_abandoned_backup_are_removed() {
         let dir = tempfile::tempdir().expect("temp dir");
         let vault = Objects::open(&dir.path().display().to_string(), &Options::new(), []).expect("opens");
-        assert_eq!(vault.sweep(&|_| true).expect("swept"), 0, "the vault is empty");
         vault.put("parts/old/log-000001", "x".into()).expect("written");
-        let left = ["parts/old/log-000002#1", "parts/older/log-000001#1", "parts/new/log-000001#2", "manifests/old#11"];
+        let left = ["parts/old/log-000002#1", "parts/new/log-000001#2", "manifests/old#1"];
         for name in left {
             std::fs::create_dir_all(dir.path().join(name).parent().expect("temp dir")).expect("created");
             std::fs::write(dir.path().join(name), "half").expect("written");
         }
         assert_eq!(vault.list("parts").expect("listed").len(), 1, "temporary files must not be listed");
-        assert_eq!(vault.sweep(&|name| name.split('/').nth(1) != Some("new")).expect("swept"), 3);
-        let there = left.map(|name| dir.path().join(name).exists());
-        assert_eq!(there, [false, false, true, false]);
-        assert!(!dir.path().join("parts/older").exists() && dir.path().join("parts/new").exists());
-        assert_eq!(vault.get("parts/old/log-000001").expect("read"), Some("x".into()));
+        super::super::pending::abandon(&vault, "old").expect("removed");
+        assert_eq!(left.map(|name| dir.path().join(name).exists()), [false, true, false]);
+        assert!(!dir.path().join("parts/old").exists());
+    }
+
+    #[test]
+    fn a_key_file_with_several_keys_reads_with_all_and_writes_with_the_first() {
+        let dir = tempfile::tempdir().expect("temp dir");
+        let [old, new] = [(); 2].map(|()| super::super::encryption::EncryptionKey::generate().to_text());
+        let open = |keys: &str| {
+            let file = dir.path().join("keys");
+            std::fs::write(&file, keys).expect("written");
+            open_vault(&dir.path().display().to_string(), &Options::new(), Some(&file), []).expect("opens")
+        };
+        open(&old).put("a/old", "1".into()).expect("written");
+        let rotated = open(&format!("\u{feff}{new}\r\n{old}"));
+        rotated.put("a/new", "2".into()).expect("written");
+        assert_eq!(rotated.get("a/old").expect("read"), Some("1".into()));
+        assert_eq!(open(&new).get("a/new").expect("read"), Some("2".into()));
+        assert!(matches!(open(&new).get("a/old"), Err(BackupError::Key { .. })));
+        assert!(rotated.list("a").expect("listed").iter().all(|object| object.bytes == 1));
     }
 
     #[tokio::test]

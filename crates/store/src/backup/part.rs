@@ -1,10 +1,10 @@
 //! Backup parts: splits journal records and log entries into objects of bounded size, and reads them back one by one.
 //!
 //! A journal or log part is a [chunked](crate::chunked) file whose chunks contain length-prefixed items: records in a
-//! journal part, and entries (`term u64, index u64, tag u8, proposal`) in a log part. An image part is an unmodified
-//! byte range of a snapshot file.
+//! journal part, and entries (`term u64, index u64, tag u8, proposal`) in a log part. Other parts are unmodified
+//! byte ranges of a snapshot file or an index run.
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use bytes::Bytes;
 
@@ -12,9 +12,9 @@ use super::control::Control;
 use super::manifest::{Manifest, Part, PartKind};
 use super::vault::Vault;
 use super::{BackupError, PART_BYTES};
-use crate::Position;
-use crate::StoreError;
 use crate::chunked::{Buffer, CHUNK_BYTES, Chunks, InMemory, Magic, Writer};
+use crate::file::Access;
+use crate::{Disk, Position, StoreError};
 use counterfoil_core::codec::{Decode, DecodeError, Encode, Output, Reader, record};
 use counterfoil_core::event::Record;
 use counterfoil_core::types::{LogIndex, Sequence, Term};
@@ -82,6 +82,7 @@ impl Header {
             PartKind::Image => 1,
             PartKind::Journal => 2,
             PartKind::Log => 3,
+            PartKind::Keys => 4,
         };
         Self { format: FORMAT, holds, first }
     }
@@ -97,12 +98,33 @@ pub(super) struct PartUploader<'a> {
 }
 
 impl PartUploader<'_> {
+    /// Writes a file, which `read` returns in pieces from an offset, and which is empty at its end.
+    pub fn ship_file(
+        &mut self,
+        holds: PartKind,
+        run: Option<&str>,
+        read: &dyn Fn(u64) -> Result<Bytes, StoreError>,
+    ) -> Result<(), BackupError> {
+        let mut offset = 0;
+        loop {
+            let bytes = read(offset)?;
+            if bytes.is_empty() {
+                return Ok(());
+            }
+            let next = offset + bytes.len() as u64;
+            self.ship(holds, run, (offset, next - 1), bytes)?;
+            offset = next;
+        }
+    }
+
     /// Writes one part.
-    pub fn ship(&mut self, holds: PartKind, first: u64, last: u64, bytes: Bytes) -> Result<(), BackupError> {
+    fn ship(&mut self, holds: PartKind, run: Option<&str>, range: (u64, u64), bytes: Bytes) -> Result<(), BackupError> {
+        let (first, last) = range;
         let number = self.manifest.parts_of(holds).count() + 1;
         let part = Part {
             name: format!("{}-{number:06}", holds.name_prefix()),
             holds,
+            run: run.map(ToOwned::to_owned),
             first,
             last,
             bytes: bytes.len() as u64,
@@ -165,7 +187,7 @@ impl<'a, 'b> PartBuilder<'a, 'b> {
         self.close_chunk()?;
         let Some(writer) = self.open.take() else { return Ok(()) };
         let (buffer, _) = writer.finish()?;
-        self.shipper.ship(self.holds, self.first, self.last, buffer.bytes.into())
+        self.shipper.ship(self.holds, None, (self.first, self.last), buffer.bytes.into())
     }
 
     /// Uploads the remaining items.
@@ -174,32 +196,38 @@ impl<'a, 'b> PartBuilder<'a, 'b> {
     }
 }
 
-/// Returns whether `bytes` match the part's length and digest.
-pub(super) fn is_part(bytes: &[u8], part: &Part) -> bool {
-    bytes.len() as u64 == part.bytes && blake3::hash(bytes).to_hex().as_str() == part.digest
-}
-
 /// Downloads a part and verifies it against the manifest.
 pub(super) fn fetch(vault: &dyn Vault, manifest: &Manifest, part: &Part) -> Result<Bytes, BackupError> {
-    let object = manifest.part_object(part);
-    let bytes = match vault.get(&object) {
-        // The same key decrypted the manifest, so the key is right and the part is corrupt.
-        Err(BackupError::Key { reason }) => return Err(BackupError::Corrupt { part: object, reason }),
-        found => found?,
-    };
-    let Some(bytes) = bytes else { return Err(BackupError::Missing { part: object }) };
-    let corruption_error = |reason: String| Err(BackupError::Corrupt { part: object.clone(), reason });
-    if bytes.len() as u64 != part.bytes {
-        return corruption_error(format!(
-            "the part has {} bytes, but the manifest specifies {}",
-            bytes.len(),
-            part.bytes
-        ));
+    match manifest.part_spec(part).read(vault) {
+        // The given keys decrypted the manifest, so they are right, and the fault is with this part.
+        Err(BackupError::Key { reason }) => Err(BackupError::Corrupt { part: manifest.part_object(part), reason }),
+        found => found,
     }
-    if blake3::hash(&bytes).to_hex().as_str() != part.digest {
-        return corruption_error("the digest does not match the manifest".to_owned());
+}
+
+/// Downloads the parts of one file, skipping those that an interrupted restore already wrote intact.
+pub(super) fn fetch_file(
+    vault: &dyn Vault,
+    (manifest, parts): (&Manifest, &[&Part]),
+    disk: &Disk,
+    to: &Path,
+    control: &Control,
+) -> Result<(), BackupError> {
+    let file = disk.open(to, if disk.exists(to)? { Access::Write } else { Access::Create })?;
+    for part in parts {
+        control.check()?;
+        if part.first.saturating_add(part.bytes) <= file.len()? {
+            let mut there = vec![0; part.bytes as usize];
+            file.read_exact_at(&mut there, part.first)?;
+            if manifest.part_spec(part).accept(Some(there.into())).is_ok() {
+                continue;
+            }
+        }
+        let bytes = fetch(vault, manifest, part)?;
+        file.write_at(&bytes, part.first)?;
+        control.record_transfer(bytes.len() as u64);
     }
-    Ok(bytes)
+    Ok(file.set_len(parts.iter().map(|part| part.bytes).sum())?)
 }
 
 /// Converts a corruption or format error in a part's bytes into the backup error for that part.
@@ -431,7 +459,7 @@ mod tests {
         let (buffer, _) = writer.finish().expect("finished");
         let digest = blake3::hash(&buffer.bytes).to_hex().to_string();
         let bytes = buffer.bytes.len() as u64;
-        let part = Part { name: "p".to_owned(), holds: PartKind::Journal, first: 1, last: 1, bytes, digest };
+        let part = Part { name: "p".to_owned(), holds: PartKind::Journal, run: None, first: 1, last: 1, bytes, digest };
         let manifest = Manifest { parts: vec![part], ..sample("a") };
         vault.put(&manifest.part_object(&manifest.parts[0]), buffer.bytes.into()).expect("put");
         let read = Records::new(&vault, &[&manifest], Sequence(1)).next();

@@ -5,11 +5,11 @@
 //! therefore not found by following parent links. It is built greedily: each step takes the available range that
 //! reaches furthest. If a backup is lost, overlapping backups can then replace it.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use super::BackupError;
 use super::base::Base;
-use super::manifest::{Kind, Manifest, Mark};
+use super::manifest::{ImageFacts, Kind, Manifest, Mark};
 use counterfoil_core::types::{LogIndex, Sequence, Timestamp};
 
 /// The requested restore point.
@@ -44,6 +44,10 @@ pub struct Plan<'a> {
     pub image: Option<&'a Manifest>,
     /// The point after which the restored journal starts, or `None` if the restore needs no archive.
     pub base: Option<&'a Base>,
+    /// The backups that provide the command ids up to the base, or `None` if only the archive has them.
+    pub keys: Option<Vec<&'a Manifest>>,
+    /// The first and last event of each archived range whose loss had been accepted by the newest backup.
+    pub lost: &'a [(u64, u64)],
     /// The backups that provide the journal from the base up to the image.
     pub journal: Vec<&'a Manifest>,
     /// The backups that provide the log after the image.
@@ -71,7 +75,13 @@ impl<'a> Plan<'a> {
     /// Returns the distinct backups that the plan reads.
     #[must_use]
     pub fn backups(&self) -> Vec<&'a Manifest> {
-        let all = self.image.iter().chain(&self.journal).chain(&self.log).chain(&self.records);
+        let all = self
+            .image
+            .iter()
+            .chain(self.keys.iter().flatten())
+            .chain(&self.journal)
+            .chain(&self.log)
+            .chain(&self.records);
         let by_id: BTreeMap<&str, &'a Manifest> = all.map(|manifest| (manifest.id.as_str(), *manifest)).collect();
         by_id.into_values().collect()
     }
@@ -145,20 +155,14 @@ impl Catalogue {
         Self { backups: self.backups.iter().filter(|manifest| manifest.id != id).cloned().collect() }
     }
 
-    /// Returns a copy without the backups that satisfy `is_corrupt`, and without the backups that can be restored only
-    /// with their help. A backup that was already not restorable is kept.
+    /// Returns a copy whose plans do not rely on the archive for this event or later ones.
     #[must_use]
-    pub fn restorable(&self, is_corrupt: impl Fn(&str) -> bool) -> Self {
-        let whole = |manifest: &&Manifest| !is_corrupt(&manifest.id);
-        let rest = Self { backups: self.backups.iter().filter(whole).cloned().collect() };
-        if rest.backups.len() == self.backups.len() {
-            return rest;
+    pub fn without_archive_from(&self, event: Sequence) -> Self {
+        let mut copy = self.clone();
+        for manifest in &mut copy.backups {
+            manifest.base.take_if(|base| base.sequence >= event.0);
         }
-        let leads = |manifest: &&Manifest| {
-            let goal = Goal::Backup(manifest.id.clone());
-            rest.try_plan(&rest, &goal).is_ok() || self.try_plan(self, &goal).is_err()
-        };
-        Self { backups: rest.backups.iter().filter(leads).cloned().collect() }
+        copy
     }
 
     /// Returns the full and differential backups that can replace the parent of an incremental backup, newest first.
@@ -183,29 +187,50 @@ impl Catalogue {
     /// Returns the id of each missing parent backup, with the backup that depends on it. A missing parent was lost,
     /// because retention removes a parent before its child only if the parent has a substitute.
     pub fn missing(&self) -> impl Iterator<Item = (&str, &Manifest)> {
-        self.backups.iter().filter_map(|manifest| {
+        let ids: BTreeSet<&str> = self.backups.iter().map(|manifest| manifest.id.as_str()).collect();
+        self.backups.iter().filter_map(move |manifest| {
             let parent = manifest.parent.as_deref()?;
-            let is_missing = self.find(parent).is_none() && self.parent_substitutes(manifest).next().is_none();
+            let is_missing = !ids.contains(parent) && self.parent_substitutes(manifest).next().is_none();
             is_missing.then_some((parent, manifest))
         })
     }
 
-    fn log_pieces(&self) -> Vec<(u64, u64, &Manifest)> {
+    pub(super) fn log_pieces(&self) -> Vec<(u64, u64, &Manifest)> {
         let piece = |manifest: &'_ Manifest| (manifest.log_after.next_index().0, manifest.end.next_index().0);
         self.backups.iter().map(|manifest| (piece(manifest).0, piece(manifest).1, manifest)).collect()
     }
 
-    fn journal_pieces(&self) -> Vec<(u64, u64, &Manifest)> {
+    pub(super) fn journal_pieces(&self) -> Vec<(u64, u64, &Manifest)> {
         self.backups.iter().map(|manifest| (manifest.journal_after, manifest.end.sequence, manifest)).collect()
     }
 
-    /// Returns the newest point that an unbroken chain of backups can restore.
-    #[must_use]
-    pub fn newest_restorable(&self) -> Option<Mark> {
-        let ends = self.backups.iter().rev();
-        ends.map(|manifest| (manifest, Until::Entry(LogIndex(manifest.end.next_index().0 - 1))))
-            .find(|(manifest, until)| self.build_chain(manifest.end, *until).is_ok())
-            .map(|(manifest, _)| manifest.end)
+    /// Returns the backups that have the events after `after`, up to `last` or to the first gap.
+    pub(super) fn journal_between(&self, after: u64, last: u64) -> Vec<&Manifest> {
+        let pieces = self.journal_pieces();
+        cover(&pieces, after, last).or_else(|gap| cover(&pieces, after, gap)).unwrap_or_default()
+    }
+
+    /// Returns the bases that a restore from the image at `start` can use, the better one first.
+    ///
+    /// A differential backup may come from a node that has pruned less than the node that made its parent. No backup
+    /// may then hold the journal right after the image's own base. The latest base of an older image is valid too,
+    /// because the archive horizon never moves back.
+    pub(super) fn bases<'a>(&'a self, image: Option<&'a Manifest>, start: Mark) -> [Option<&'a Base>; 2] {
+        let inherited = self.images_up_to(start).filter_map(|other| other.base.as_ref());
+        [image.and_then(|manifest| manifest.base.as_ref()), inherited.max_by_key(|base| base.sequence)]
+    }
+
+    fn images_up_to(&self, point: Mark) -> impl Iterator<Item = &Manifest> {
+        let is_earlier = move |image: &ImageFacts| image.at.next_index() <= point.next_index();
+        self.backups.iter().filter(move |manifest| manifest.image.as_ref().is_some_and(is_earlier))
+    }
+
+    /// Returns the backups that have the command ids up to `base`: the one with the image, or earlier ones.
+    fn keys_for(&self, base: Option<&Base>, image: Option<&Manifest>) -> Option<Vec<&Manifest>> {
+        let Some((base, image)) = base.zip(image) else { return Some(Vec::new()) };
+        let earlier = self.backups.iter().filter(|other| other.end.next_index() <= image.end.next_index());
+        let pieces = earlier.filter_map(|it| Some((it.keys_after?, it.base.as_ref()?.sequence, it)));
+        cover(&pieces.collect::<Vec<_>>(), base.key_horizon, base.sequence).ok()
     }
 
     /// Builds a plan that reaches the goal.
@@ -310,20 +335,14 @@ impl Catalogue {
         let after = |base: Option<&'a Base>| {
             cover(&journal, base.map_or(0, |base| base.sequence), start.sequence).map(|chosen| (base, chosen))
         };
-        // A differential backup may come from a node that has pruned less than the node that made its parent. No backup
-        // may then hold the journal right after this image's base, so fall back to the latest base of an older image.
-        // That base is valid for this image too, because the archive horizon never moves back.
-        let inherited = |_| {
-            let is_older =
-                |other: &&Manifest| other.image.as_ref().is_some_and(|it| it.at.next_index() <= start.next_index());
-            let bases = self.backups.iter().filter(is_older).filter_map(|other| other.base.as_ref());
-            after(bases.max_by_key(|base| base.sequence))
-        };
-        let covered = after(image.and_then(|manifest| manifest.base.as_ref())).or_else(inherited);
+        let [own, inherited] = self.bases(image, start);
+        let covered = after(own).or_else(|_| after(inherited));
         let (base, before_image) = covered.map_err(|at| gap("event")(at + 1))?;
         Ok(Plan {
             image,
             base,
+            keys: self.keys_for(base, image),
+            lost: self.newest().map_or(&[], |newest| &newest.lost),
             journal: before_image,
             log: cover(&log, start.next_index().0, end.next_index().0).map_err(gap("log entry"))?,
             records: cover(&journal, start.sequence, end.sequence).map_err(|at| gap("event")(at + 1))?,
@@ -368,6 +387,20 @@ mod tests {
 
     fn ids(manifests: &[&Manifest]) -> Vec<String> {
         manifests.iter().map(|manifest| manifest.id.clone()).collect()
+    }
+
+    #[test]
+    fn the_ranges_are_exactly_the_points_that_have_a_plan() {
+        let all = catalogue().backups;
+        for subset in 0..1 << all.len() {
+            let chosen = all.iter().enumerate().filter(|(bit, _)| subset >> bit & 1 == 1);
+            let catalogue = Catalogue::new(chosen.map(|(_, manifest)| manifest.clone()).collect());
+            let ranges = catalogue.ranges();
+            for event in (5..=505).step_by(5) {
+                let is_listed = ranges.iter().any(|it| (it.first.sequence..=it.last.sequence).contains(&event));
+                assert_eq!(is_listed, catalogue.plan(&Goal::Sequence(Sequence(event))).is_ok(), "{subset:b} {event}");
+            }
+        }
     }
 
     #[test]

@@ -1,10 +1,9 @@
 //! Replays the log of a chain of backups, and compares the results with their journal records and state digests.
 
-use super::base::check_volume;
 use super::control::Control;
 use super::part::{BackupRecord, Entries, Entry, Records};
 use super::plan::{Plan, Until};
-use super::restore::{RestoreOptions, Restored};
+use super::restore::{Gaps, RestoreOptions, Restored};
 use super::vault::Vault;
 use super::{BackupError, READ_BYTES, rewind};
 use crate::engine::{Engine, Payload};
@@ -31,13 +30,8 @@ pub(super) struct Replay<'a> {
 
 impl Replay<'_> {
     /// Replays the log up to the restore point, writes a snapshot and closes the engine.
-    pub fn finish(mut self, options: &RestoreOptions) -> Result<Restored, BackupError> {
+    pub fn finish(mut self, options: &RestoreOptions, gaps: Gaps) -> Result<Restored, BackupError> {
         self.apply_entries()?;
-        // Check that the archive has the ledger's newest volume. The new cluster will assume that all of the ledger's
-        // volumes are in its archive, both when it prunes its journal and when it reads old history.
-        if let Some(newest) = self.engine.ledger().volumes().last().filter(|_| options.archive.vault().is_some()) {
-            check_volume(&options.archive, newest)?;
-        }
         if let Some(time) = options.rewind_to.filter(|time| *time < self.engine.ledger().time()) {
             rewind::check_volumes(self.engine.ledger().volumes(), time)?;
             self.engine.rewind_time(time)?;
@@ -51,6 +45,8 @@ impl Replay<'_> {
             digest,
             records,
             administrator: administrator(self.engine.ledger()),
+            forks: self.engine.ledger().forks().len(),
+            gaps,
         };
         if applied.position.is_some() && self.engine.snapshots().latest().map(|meta| meta.position) != applied.position
         {

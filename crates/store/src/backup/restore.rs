@@ -5,8 +5,8 @@
 //! byte for byte, and at the end of each backup the state digest must match that backup's manifest. Any mismatch fails
 //! the restore.
 //!
-//! If the plan has a [`Base`], the journal starts there, as on a node that has pruned its journal. The index then has no
-//! command ids up to the base, so opening the engine fetches those after the key horizon from the archive.
+//! If the plan has a [`Base`], the journal starts there, as on a node that has pruned its journal. The command ids up
+//! to the base come from the backups or, if those are older than feature level 4, from the archive.
 //!
 //! An interrupted restore can be resumed: each step detects and keeps the work already completed. Until the restore
 //! finishes, a marker file prevents a node from starting on the directory. A restore that sets the ledger's time back
@@ -16,31 +16,36 @@
 use std::path::Path;
 use std::sync::Arc;
 
-use super::BackupError;
 use super::base::Base;
 use super::control::Control;
 use super::manifest::{Manifest, PartKind};
-use super::part::{Entries, Records, blame, fetch, is_part};
-use super::plan::Plan;
+use super::part::{Entries, Records, blame, fetch_file};
+use super::plan::{Catalogue, Plan};
+use super::preflight::preflight;
 use super::replay::Replay;
 use super::rewind::cap_timestamps;
 use super::vault::Vault;
+use super::{BackupError, keys};
 use crate::archive::Archive;
 use crate::checkpoint::Checkpoint;
 use crate::engine::{Engine, EngineOptions};
-use crate::file::{Access, DirLock, LOCK_FILE, UNFINISHED_SUFFIX};
+use crate::file::{DirLock, LOCK_FILE, UNFINISHED_SUFFIX};
 use crate::identity::ClusterId;
-use crate::journal::{Journal, JournalOptions};
+use crate::journal::{Journal, JournalBase, JournalOptions};
 use crate::recovery::DataDirs;
 use crate::snapshot::{self, file as snapshot_file};
 use crate::{Disk, Position, StoreError};
 use counterfoil_core::StateDigest;
+use counterfoil_core::archive::EventRange;
 use counterfoil_core::codec::Decode as _;
 use counterfoil_core::command::Proposal;
 use counterfoil_core::types::{LogIndex, PrincipalName, Sequence, Timestamp};
 
 /// The marker file that identifies the restore in progress in a directory.
 const RESTORING: &str = "RESTORING";
+
+/// The directory that a new ext4 file system has in its root.
+const LOST_AND_FOUND: &str = "lost+found";
 
 /// The temporary file for the image while it is downloaded.
 const FETCHED: &str = "image.fetched";
@@ -60,10 +65,33 @@ pub struct RestoreOptions {
     /// The latest allowed time. If the restored ledger's time is later, the restore sets it back to this time, and
     /// replaces every later timestamp in the journal with this time.
     pub rewind_to: Option<Timestamp>,
+    /// What the restored ledger may lack.
+    pub tolerance: Tolerance,
+}
+
+/// What an operator allows a restored ledger to lack. Its state is always complete.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub enum Tolerance {
+    /// Only the events whose loss was accepted before the newest backup.
+    #[default]
+    Nothing,
+    /// Any archived events.
+    MissingEvents,
+    /// Any archived events, and their command ids.
+    MissingIds,
+}
+
+/// What a restored ledger lacks.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct Gaps {
+    /// The volumes in which events cannot be read.
+    pub events: Vec<EventRange>,
+    /// The events whose commands would be executed again if they were retried.
+    pub ids: Vec<EventRange>,
 }
 
 /// The result of a restore.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Restored {
     /// The last entry that was applied; `None` before the first.
     pub position: Option<Position>,
@@ -77,6 +105,10 @@ pub struct Restored {
     pub records: u64,
     /// The first administrator, if access control is enabled. A ledger with access control always has an administrator.
     pub administrator: Option<PrincipalName>,
+    /// The number of forks in the restored history.
+    pub forks: usize,
+    /// What the ledger lacks.
+    pub gaps: Gaps,
 }
 
 /// Checks that the directory has no unfinished restore.
@@ -110,13 +142,8 @@ pub fn restore(
     control: &Control,
 ) -> Result<Restored, BackupError> {
     let disk = &options.disk;
-    let _lock = begin(dir, plan, options)?;
-    let dirs = DataDirs::of(dir);
+    let (_lock, gaps) = write_files(vault, plan, dir, options, control)?;
     let start = plan.start();
-    if !disk.exists(&dirs.state)? {
-        install_image(vault, plan, &dirs, options, control)?;
-        write_journal(vault, plan, &dirs, disk, control)?;
-    }
     let engine_options = EngineOptions {
         disk: disk.clone(),
         cluster: options.cluster,
@@ -127,7 +154,7 @@ pub fn restore(
     let (engine, persister) = Engine::open(dir, engine_options)?;
     let restored = std::thread::scope(|threads| {
         let writing = threads.spawn(|| persister.run());
-        let restored = Replay { vault, plan, control, engine }.finish(options);
+        let restored = Replay { vault, plan, control, engine }.finish(options, gaps);
         let written = writing.join().unwrap_or(Err(StoreError::Closed));
         restored.and_then(|restored| Ok(written.map(|()| restored)?))
     });
@@ -138,7 +165,7 @@ pub fn restore(
     }
     let restored = restored?;
     if options.rewind_to == Some(restored.time) {
-        cap_timestamps(disk, &dirs.journal, restored.sequence, restored.time, control)?;
+        cap_timestamps(disk, &DataDirs::of(dir).journal, restored.sequence, restored.time, control)?;
     }
     Ok(restored)
 }
@@ -155,11 +182,7 @@ pub(super) fn restore_without_state(
     options: &RestoreOptions,
     control: &Control,
 ) -> Result<(), BackupError> {
-    let disk = &options.disk;
-    let _lock = begin(dir, plan, options)?;
-    let dirs = DataDirs::of(dir);
-    install_image(vault, plan, &dirs, options, control)?;
-    write_journal(vault, plan, &dirs, disk, control)?;
+    let _lock = write_files(vault, plan, dir, options, control)?;
     let start = plan.start();
     let mut entries = Entries::new(vault, &plan.log, start.next_index());
     let mut records = Records::new(vault, &plan.records, start.sequence().plus(1));
@@ -191,29 +214,39 @@ pub(super) fn restore_without_state(
     Ok(())
 }
 
-/// Removes the output of a failed restore, so that the restore can be retried to the same point with a different chain
-/// of backups.
-pub(super) fn clear(disk: &Disk, dir: &Path) -> Result<(), StoreError> {
-    let _lock = disk.lock_dir(dir)?;
-    remove_output(disk, dir)?;
-    // Remove the marker last. Without it, any remaining files would be mistaken for a node's data.
-    finish(disk, dir)
+/// Writes the image, the command ids and the journal up to the image, unless an interrupted restore already has.
+fn write_files(
+    vault: &dyn Vault,
+    plan: &Plan<'_>,
+    dir: &Path,
+    options: &RestoreOptions,
+    control: &Control,
+) -> Result<(DirLock, Gaps), BackupError> {
+    let archived = preflight(vault, plan, &options.archive, options.tolerance, control)?;
+    let lock = begin(dir, plan, options)?;
+    let dirs = DataDirs::of(dir);
+    let mut gaps = Gaps { events: archived.missing, ids: Vec::new() };
+    if !options.disk.exists(&dirs.state)? {
+        install_image(vault, plan, &dirs, options, control)?;
+        gaps.ids = keys::install(vault, (plan, &archived.volumes), &dirs.index, options, control)?;
+        write_journal(vault, plan, &dirs, &options.disk, control)?;
+    }
+    Ok((lock, gaps))
 }
 
-/// Removes everything except the lock file and the marker.
+/// Removes everything that the restore has written, except the lock file and the marker.
 fn remove_output(disk: &Disk, dir: &Path) -> Result<(), StoreError> {
-    for name in disk.list(dir)?.iter().filter(|name| !matches!(name.as_str(), LOCK_FILE | RESTORING)) {
+    for name in disk.list(dir)?.iter().filter(|name| !matches!(name.as_str(), LOCK_FILE | RESTORING | LOST_AND_FOUND)) {
         let path = dir.join(name);
         disk.remove_dir_all(&path).or_else(|_| disk.remove_file(&path))?;
     }
     disk.sync_dir(dir)
 }
 
-/// Checks the archive, locks the directory and writes the marker. If a marker exists, checks that it describes the same
-/// restore.
+/// Locks the directory and writes the marker. If a marker exists, it must describe a restore to the same point. That
+/// restore is resumed if it used the same backups and left nothing out, and starts again otherwise.
 fn begin(dir: &Path, plan: &Plan<'_>, options: &RestoreOptions) -> Result<DirLock, BackupError> {
-    let RestoreOptions { disk, cluster, archive, rewind_to } = options;
-    plan.base.map_or(Ok(()), |base| base.check(archive))?;
+    let RestoreOptions { disk, cluster, rewind_to, tolerance, .. } = options;
     let journal: Vec<&str> = plan.journal.iter().map(|manifest| manifest.id.as_str()).collect();
     let image = plan.image.map_or("none", |manifest| manifest.id.as_str());
     // The marker does not list the backups that supply the log, because the restored directory is the same whichever
@@ -226,12 +259,19 @@ fn begin(dir: &Path, plan: &Plan<'_>, options: &RestoreOptions) -> Result<DirLoc
     if rewind_to.is_some() {
         mark += "rewind\n";
     }
+    if *tolerance == Tolerance::MissingIds {
+        mark += "missing ids\n";
+    }
+    let can_resume = rewind_to.is_none() && *tolerance != Tolerance::MissingIds;
     disk.create_dir(dir)?;
     let lock = disk.lock_dir(dir)?;
     let path = dir.join(RESTORING);
     match disk.read_file(&path)? {
-        Some(found) if found == mark.as_bytes() && rewind_to.is_some() => remove_output(disk, dir)?,
-        Some(found) if found == mark.as_bytes() => {}
+        Some(found) if found == mark.as_bytes() && can_resume => {}
+        Some(found) if goal_of(&String::from_utf8_lossy(&found)).eq(goal_of(&mark)) => {
+            remove_output(disk, dir)?;
+            disk.replace_file(&path, mark.as_bytes())?;
+        }
         Some(_) => return Err(StoreError::Unfinished { path }.into()),
         None if is_unused(disk, dir)? => disk.replace_file(&path, mark.as_bytes())?,
         None => return Err(StoreError::NotEmpty { path: dir.to_owned() }.into()),
@@ -239,10 +279,15 @@ fn begin(dir: &Path, plan: &Plan<'_>, options: &RestoreOptions) -> Result<DirLoc
     Ok(lock)
 }
 
+/// Returns the lines of a marker that identify the new cluster and the restore point.
+fn goal_of(marker: &str) -> impl Iterator<Item = &str> {
+    marker.lines().filter(|line| line.starts_with("cluster ") || line.starts_with("until "))
+}
+
 /// Returns whether the directory is empty, apart from files left by a restore interrupted before it wrote its marker.
 fn is_unused(disk: &Disk, dir: &Path) -> Result<bool, StoreError> {
     let unfinished = format!("{RESTORING}.{UNFINISHED_SUFFIX}");
-    Ok(disk.list(dir)?.iter().all(|name| *name == LOCK_FILE || *name == unfinished))
+    Ok(disk.list(dir)?.iter().all(|name| [LOCK_FILE, LOST_AND_FOUND, &unfinished].contains(&name.as_str())))
 }
 
 /// Downloads and verifies the image, and installs it as a snapshot of the new cluster.
@@ -264,7 +309,8 @@ fn install_image(
         return Ok(());
     }
     let fetched = dirs.snapshots.join(FETCHED);
-    fetch_image(vault, manifest, disk, &fetched, control)?;
+    let parts: Vec<_> = manifest.parts_of(PartKind::Image).collect();
+    fetch_file(vault, (manifest, &parts), disk, &fetched, control)?;
     let image = format!("the image of backup {}", manifest.id);
     let corruption_error = |reason: &str| BackupError::Corrupt { part: image.clone(), reason: reason.to_owned() };
     // The copy drops the old cluster's membership, which does not apply to the new cluster.
@@ -282,30 +328,40 @@ fn install_image(
     Ok(disk.remove_file(&fetched)?)
 }
 
-/// Downloads the parts of the image, skipping those that an interrupted restore already wrote intact.
-fn fetch_image(
-    vault: &dyn Vault,
-    manifest: &Manifest,
+/// Writes the journal segments after `base` into `dir`, up to the event `last` or as far as the backups have them.
+pub(crate) fn rebuild_segments(
+    (vault, catalogue): (&dyn Vault, &Catalogue),
+    (base, last): (JournalBase, Sequence),
     disk: &Disk,
-    to: &Path,
+    dir: &Path,
     control: &Control,
 ) -> Result<(), BackupError> {
-    let before = disk.exists(to)?;
-    let file = disk.open(to, if before { Access::Write } else { Access::Create })?;
-    for part in manifest.parts_of(PartKind::Image) {
-        control.check()?;
-        if part.first.saturating_add(part.bytes) <= file.len()? {
-            let mut there = vec![0; part.bytes as usize];
-            file.read_exact_at(&mut there, part.first)?;
-            if is_part(&there, part) {
-                continue;
-            }
+    let mut journal = Journal::create_at(dir, JournalOptions { disk: disk.clone(), cache_bytes: 0 }, base)?;
+    // The record after a block's last one may be what closes the block.
+    let need = last.plus(1);
+    let mut records = Records::new(vault, &catalogue.journal_between(base.last.0, need.0), base.last.plus(1));
+    let appended = append_records(&mut journal, &mut records, need, control);
+    journal.flusher().sync(journal.last_sequence())?;
+    appended
+}
+
+/// Appends records until the journal has the event `need`, or the records end.
+fn append_records(
+    journal: &mut Journal,
+    records: &mut Records<'_>,
+    need: Sequence,
+    control: &Control,
+) -> Result<(), BackupError> {
+    while journal.last_sequence() < need {
+        let Some(stored) = records.next()? else { break };
+        journal.append(stored.record.view());
+        if journal.backlog_bytes() >= BATCH_BYTES {
+            control.check()?;
+            journal.flusher().write_out()?;
+            control.record_transfer(BATCH_BYTES as u64);
         }
-        let bytes = fetch(vault, manifest, part)?;
-        file.write_at(&bytes, part.first)?;
-        control.record_transfer(bytes.len() as u64);
     }
-    Ok(file.set_len(manifest.parts_of(PartKind::Image).map(|part| part.bytes).sum())?)
+    Ok(())
 }
 
 /// Writes the journal from the base up to the image, resuming where an interrupted restore stopped.
@@ -322,15 +378,7 @@ fn write_journal(
     let flusher = journal.flusher();
     let need = plan.start().sequence();
     let mut records = Records::new(vault, &plan.journal, journal.last_sequence().plus(1));
-    while journal.last_sequence() < need {
-        let Some(stored) = records.next()? else { break };
-        journal.append(stored.record.view());
-        if journal.backlog_bytes() >= BATCH_BYTES {
-            control.check()?;
-            flusher.write_out()?;
-            control.record_transfer(BATCH_BYTES as u64);
-        }
-    }
+    append_records(&mut journal, &mut records, need, control)?;
     let have = journal.last_sequence();
     if have != need {
         let reason = format!("the journal has a record that ends at event {have}, but the image is at event {need}");

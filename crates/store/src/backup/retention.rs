@@ -2,21 +2,26 @@
 //!
 //! Retention keeps the configured number of the newest verified full backups, and the backups that depend on them. It
 //! also keeps every backup that ends after the newest verified full backup, every backup younger than the minimum age,
-//! and every backup that a kept backup depends on. A backup is removed after its dependents, and its manifest before
-//! its parts, so that an interrupted removal leaves no listed backup without its parent or its parts.
+//! and every backup that a kept backup depends on. A backup is removed after its dependents.
 //!
-//! Retention touches only manifests, parts and check results. The archive may therefore share the target.
+//! Stored check results only select the candidates. Before it removes any, retention reads the backups that restore the
+//! newest point, and the archived volumes that will become the only copy of the candidates' events.
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::BackupError;
-use super::check::Finding;
+use super::inspect::{Extent, Inspector, Suspects};
 use super::manifest::{Kind, Manifest};
-use super::plan::Catalogue;
-use super::vault::{PARTS, Vault};
+use super::ownership::{Owner, owner};
+use super::plan::{Catalogue, Goal};
+use super::vault::{MANIFESTS, PARTS, Vault};
+use super::{BackupError, Control, pending};
+use crate::Readers;
+use crate::archive::verify::inspect_volume;
+use crate::identity::ClusterId;
+use counterfoil_core::injected_bugs::{self, Bug};
 
 /// The time after its last upload for which a backup without a manifest is assumed to be in progress.
-pub const UNFINISHED_MS: u64 = 24 * 3_600_000;
+const UNFINISHED_MS: u64 = 24 * 3_600_000;
 
 /// The retention policy.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -27,23 +32,143 @@ pub struct RetentionPolicy {
     pub ms: u64,
 }
 
+/// One run of retention on a node.
+pub struct Retention<'a> {
+    /// The backups' target.
+    pub vault: &'a dyn Vault,
+    /// The target's objects that have failed a read.
+    pub suspects: &'a Suspects,
+    /// The node's cluster.
+    pub cluster: ClusterId,
+    /// The node's history.
+    pub readers: &'a Readers,
+    /// The policy.
+    pub policy: RetentionPolicy,
+    /// Returns whether a backup passed its last check.
+    pub is_verified: &'a dyn Fn(&Manifest) -> bool,
+    /// Returns whether a backup is at least this many milliseconds old.
+    pub has_age: &'a dyn Fn(&Manifest, u64) -> bool,
+    /// Limits the rate of the checks.
+    pub control: &'a Control,
+}
+
+impl std::fmt::Debug for Retention<'_> {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.debug_struct("Retention").field("policy", &self.policy).finish_non_exhaustive()
+    }
+}
+
+impl Retention<'_> {
+    /// Removes this ledger's expired backups and abandoned uploads.
+    ///
+    /// # Errors
+    /// Returns [`BackupError::RetentionBlocked`] if it has kept an expired backup because of damage, and another error
+    /// if a target fails.
+    pub fn run(&self, catalogue: &Catalogue) -> Result<(), BackupError> {
+        pending::remove_abandoned(self.vault, &|it| Ok((self.has_age)(it, UNFINISHED_MS) && self.is_own(it)?))?;
+        // Decide the ages once, so that no backup becomes a candidate after the checks.
+        let young = catalogue.backups.iter().filter(|manifest| !(self.has_age)(manifest, self.policy.ms));
+        let mut pinned: BTreeSet<&str> = young.map(|manifest| manifest.id.as_str()).collect();
+        let mut blocked = Ok(());
+        // The first listing avoids reading in vain. The second covers what was deleted during the reading.
+        for extent in [Extent::Listing, Extent::Contents, Extent::Listing] {
+            let candidates = self.candidates(catalogue, &pinned);
+            if candidates.is_empty() || injected_bugs::is_active(Bug::RetentionUnchecked) {
+                break;
+            }
+            let archived = self.check_remaining(catalogue, &candidates, extent)?;
+            let damage = self.last_damaged_volume(&candidates, archived, extent)?;
+            for manifest in candidates {
+                if damage.as_ref().is_some_and(|(last, _)| manifest.journal_after < *last) || !self.is_own(manifest)? {
+                    pinned.insert(manifest.id.as_str());
+                }
+            }
+            if let Some((_, reason)) = damage {
+                blocked = Err(BackupError::RetentionBlocked { reason });
+            }
+        }
+        for manifest in self.candidates(catalogue, &pinned) {
+            self.control.check()?;
+            tracing::info!(backup = manifest.id, "removing expired backup");
+            pending::remove(self.vault, manifest)?;
+        }
+        blocked
+    }
+
+    fn is_own(&self, manifest: &Manifest) -> Result<bool, BackupError> {
+        let Readers { journal, timelines, .. } = self.readers;
+        Ok(owner(manifest, self.cluster, &timelines.forks(), journal)? == Owner::ThisLedger)
+    }
+
+    fn candidates<'a>(&self, catalogue: &'a Catalogue, pinned: &BTreeSet<&str>) -> Vec<&'a Manifest> {
+        expired(catalogue, self.is_verified, self.policy.full, |manifest| pinned.contains(manifest.id.as_str()))
+    }
+
+    /// Checks that the other backups restore the newest point. Returns the last event for which they rely on the
+    /// archive.
+    fn check_remaining(&self, all: &Catalogue, candidates: &[&Manifest], extent: Extent) -> Result<u64, BackupError> {
+        let removed: BTreeSet<&str> = candidates.iter().map(|manifest| manifest.id.as_str()).collect();
+        let remaining = all.restorable(|it| removed.contains(it.id.as_str()) || !(self.is_verified)(it));
+        let plan = remaining.plan(&Goal::Newest)?;
+        let backups = if extent == Extent::Listing { remaining.backups.iter().collect() } else { plan.backups() };
+        let mut inspector = Inspector::new(self.vault, self.suspects, self.control);
+        inspector.list(&[MANIFESTS, PARTS])?;
+        for manifest in backups {
+            if let Some(damage) = inspector.check(&manifest.objects(), extent)?.first() {
+                return Err(BackupError::RetentionBlocked { reason: damage.to_string() });
+            }
+        }
+        inspector.all_responded()?;
+        Ok(plan.base.map_or(0, |base| base.sequence))
+    }
+
+    /// Checks the volumes up to the event `archived` that a restore from one of the candidates would not require.
+    /// Returns the last event of the last damaged one, and the damage.
+    fn last_damaged_volume(
+        &self,
+        candidates: &[&Manifest],
+        archived: u64,
+        extent: Extent,
+    ) -> Result<Option<(u64, String)>, BackupError> {
+        let archive = &self.readers.archive;
+        let after = candidates.iter().map(|manifest| manifest.journal_after).fold(u64::MAX, u64::min);
+        if archived <= after {
+            return Ok(None);
+        }
+        let volumes = archive.volumes();
+        if volumes.last().is_none_or(|volume| volume.last.0 < archived) {
+            return Err(BackupError::NotCaughtUp { reason: format!("event {archived} is not archived on this node") });
+        }
+        let mut inspector = archive.inspector(self.control)?;
+        for volume in volumes.iter().rev().filter(|it| (after + 1..=archived).contains(&it.last.0)) {
+            let has_events = |it: &&Manifest| it.journal_after < volume.last.0 && volume.first.0 <= it.end.sequence;
+            if archive.is_lost(volume) || extent == Extent::Contents && !candidates.iter().any(has_events) {
+                continue;
+            }
+            let damage = inspect_volume(&mut inspector, volume, extent)?;
+            inspector.all_responded()?;
+            if let Some(damage) = damage.first() {
+                return Ok(Some((volume.last.0, damage.to_string())));
+            }
+        }
+        Ok(None)
+    }
+}
+
 /// Returns the expired backups in removal order: dependents before the backups that they depend on. `good` returns
 /// whether a backup is verified. Nothing expires if there is no verified full backup.
-#[must_use]
-pub fn expired(
+fn expired(
     catalogue: &Catalogue,
     good: impl Fn(&Manifest) -> bool,
-    keep: RetentionPolicy,
-    now_ms: u64,
+    keep_full: usize,
+    is_kept: impl Fn(&Manifest) -> bool,
 ) -> Vec<&Manifest> {
     let fulls = catalogue.backups.iter().rev().filter(|manifest| manifest.kind == Kind::Full && good(manifest));
-    let fulls: Vec<&Manifest> = fulls.take(keep.full.max(1)).collect();
+    let fulls: Vec<&Manifest> = fulls.take(keep_full.max(1)).collect();
     let Some(newest) = fulls.first() else { return Vec::new() };
     let roots: BTreeSet<&str> = fulls.iter().map(|manifest| manifest.id.as_str()).collect();
     // Also keep the backups that end after the newest verified full backup, because they may still pass verification.
-    let young = |manifest: &Manifest| {
-        manifest.ended_ms.saturating_add(keep.ms) > now_ms || manifest.end.next_index() > newest.end.next_index()
-    };
+    let young = |manifest: &Manifest| is_kept(manifest) || manifest.end.next_index() > newest.end.next_index();
     let dependencies: BTreeMap<&str, &str> = catalogue
         .backups
         .iter()
@@ -73,52 +198,9 @@ fn ancestry<'a>(dependencies: &BTreeMap<&'a str, &'a str>, mut id: &'a str) -> B
     ancestry
 }
 
-/// Removes a backup.
-///
-/// # Errors
-/// Returns [`BackupError::Target`]. Parts left without a manifest are later removed by [`remove_unfinished`].
-pub fn remove(vault: &dyn Vault, manifest: &Manifest) -> Result<(), BackupError> {
-    vault.remove(&Manifest::object(&manifest.id))?;
-    for part in &manifest.parts {
-        vault.remove(&manifest.part_object(part))?;
-    }
-    Finding::remove(vault, &manifest.id)
-}
-
-/// Removes old temporary files, and old parts without a manifest, which are left by a backup that was never finished or
-/// was only partly removed. Returns the number removed. `listed` returns whether a manifest with the given id exists,
-/// for any cluster.
-///
-/// # Errors
-/// Returns [`BackupError::Target`] if an operation on the target fails.
-pub fn remove_unfinished(vault: &dyn Vault, listed: impl Fn(&str) -> bool, now_ms: u64) -> Result<usize, BackupError> {
-    fn backup_id(name: &str) -> &str {
-        name.split('/').nth(1).unwrap_or_default()
-    }
-    let is_old = |time_ms: u64| time_ms.saturating_add(UNFINISHED_MS) < now_ms;
-    let parts = vault.list(PARTS)?;
-    // A backup may take longer than a day, so keep its parts as long as any of them was uploaded recently. Also keep
-    // them if the start time in the backup's id is recent: that is cluster time, whereas the upload times come from the
-    // target's clock, which may be behind.
-    let recent = parts.iter().filter(|part| !is_old(part.written_ms));
-    let active: BTreeSet<&str> = recent.map(|part| backup_id(&part.name)).collect();
-    let mut removed = 0;
-    for part in &parts {
-        let id = backup_id(&part.name);
-        if !listed(id) && !active.contains(id) && super::begun_ms(id).is_none_or(is_old) {
-            vault.remove(&part.name)?;
-            removed += 1;
-        }
-    }
-    let is_abandoned =
-        |name: &str| !active.contains(backup_id(name)) && super::begun_ms(backup_id(name)).is_some_and(is_old);
-    Ok(removed + vault.sweep(&is_abandoned)?)
-}
-
 #[cfg(test)]
 mod tests {
     use super::super::manifest::{LogPosition, Mark, sample};
-    use super::super::testing::MemoryVault;
     use super::*;
 
     fn backup(id: &str, kind: Kind, parent: Option<&str>, day: u64) -> Manifest {
@@ -143,8 +225,8 @@ mod tests {
 
     fn expired_ids(good: impl Fn(&Manifest) -> bool, full: usize, days: u64, today: u64) -> Vec<String> {
         let day = 24 * 3_600_000;
-        let keep = RetentionPolicy { full, ms: days * day };
-        expired(&catalogue(), good, keep, today * day).iter().map(|manifest| manifest.id.clone()).collect()
+        let is_young = |manifest: &Manifest| manifest.ended_ms + days * day > today * day;
+        expired(&catalogue(), good, full, is_young).iter().map(|manifest| manifest.id.clone()).collect()
     }
 
     #[test]
@@ -171,7 +253,7 @@ mod tests {
             backup("i3", Kind::Incremental, Some("i2"), 5),
         ]);
         let expired_ids = |good: &dyn Fn(&Manifest) -> bool| -> Vec<&str> {
-            let expired = expired(&catalogue, good, RetentionPolicy { full: 1, ms: 0 }, u64::MAX);
+            let expired = expired(&catalogue, good, 1, |_| false);
             expired.iter().map(|manifest| manifest.id.as_str()).collect()
         };
         assert_eq!(expired_ids(&|manifest| manifest.id != "f2"), [""; 0], "the full backup is not verified yet");
@@ -179,48 +261,5 @@ mod tests {
         let rest = catalogue.without("i1").without("f1");
         assert_eq!(rest.missing().count(), 0);
         assert_eq!(rest.without("f2").missing().count(), 1);
-    }
-
-    #[test]
-    fn a_backup_that_takes_longer_than_a_day_keeps_its_parts() {
-        let vault = MemoryVault::default();
-        let id = super::super::new_id(Kind::Full, crate::identity::NodeId(1), 0);
-        // The target dates these parts at 1, 2 and 3 ms.
-        for number in 1..=3 {
-            vault.put(&format!("{PARTS}/{id}/journal-{number}"), "x".into()).expect("written");
-        }
-        assert_eq!(remove_unfinished(&vault, |_| false, UNFINISHED_MS + 3).expect("scan"), 0);
-        assert_eq!(remove_unfinished(&vault, |_| false, UNFINISHED_MS + 4).expect("scan"), 3);
-    }
-
-    #[test]
-    fn a_backup_in_progress_survives_a_target_whose_clock_is_behind() {
-        let (vault, now_ms) = (MemoryVault::default(), 1_767_225_600_000);
-        let id = super::super::new_id(Kind::Full, crate::identity::NodeId(1), now_ms);
-        // This target dates its objects in 1970.
-        vault.put(&format!("{PARTS}/{id}/log-000001"), "x".into()).expect("written");
-        assert_eq!(remove_unfinished(&vault, |_| false, now_ms).expect("scan"), 0);
-        assert_eq!(remove_unfinished(&vault, |_| false, now_ms + UNFINISHED_MS + 1).expect("scan"), 1);
-    }
-
-    #[test]
-    fn an_interrupted_removal_is_finished_later() {
-        for changes in 0..3 {
-            let vault = MemoryVault::default();
-            let manifest = sample("old");
-            vault.put(&Manifest::object("old"), manifest.encode().into()).expect("written");
-            vault.put(&manifest.part_object(&manifest.parts[0]), "x".into()).expect("written");
-            vault.fail_after(Some(changes));
-            assert!(remove(&vault, &manifest).is_err());
-            vault.fail_after(None);
-            let listed = vault.get(&Manifest::object("old")).expect("read").is_some();
-            assert_eq!(listed, changes == 0);
-            assert_eq!(vault.names().iter().any(|name| name.starts_with(PARTS)), changes < 2);
-            let removed = remove_unfinished(&vault, |_| listed, 3 + UNFINISHED_MS).expect("removed");
-            assert_eq!(removed, usize::from(changes == 1));
-        }
-        let vault = MemoryVault::default();
-        vault.put("parts/new/log-000001", "x".into()).expect("written");
-        assert_eq!(remove_unfinished(&vault, |_| false, UNFINISHED_MS).expect("scan"), 0, "it may be in progress");
     }
 }

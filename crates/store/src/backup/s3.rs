@@ -130,9 +130,19 @@ fn built_in_cas() -> object_store::Result<ClientOptions> {
     roots.try_fold(none, |options, root| Ok(options.with_root_certificate(Certificate::from_der(root)?)))
 }
 
+/// Returns whether the store has responded to a read, but cannot return that object. S3 responds with 403 to a denied
+/// read and to an object in a cold storage class. Other stores respond with 500, on every retry, to a checksum error.
+pub(super) fn concerns_object(error: &object_store::Error) -> bool {
+    // The library does not expose the status of other errors.
+    matches!(error, object_store::Error::PermissionDenied { .. }) || error.to_string().contains("status code: 500")
+}
+
 /// Formats an error with its root cause, because the error for a failed client build does not include the cause.
 pub(super) fn describe_error(error: &(dyn Error + 'static)) -> String {
     let text = error.to_string();
+    if text.contains("InvalidObjectState") {
+        return "it is in a cold storage class (InvalidObjectState): restore it in the object store first".to_owned();
+    }
     let mut cause = error.source();
     while let Some(deeper) = cause.and_then(|error| error.source()) {
         cause = Some(deeper);

@@ -1,6 +1,6 @@
 //! An in-memory vault for tests.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use bytes::Bytes;
@@ -12,6 +12,39 @@ use super::vault::{Listed, Vault};
 struct Objects {
     writes: u64,
     by_name: BTreeMap<String, (u64, Bytes)>,
+    denied: BTreeSet<String>,
+}
+
+/// A way to damage an object.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Harm {
+    /// Deletes it.
+    Delete,
+    /// Flips a bit.
+    Corrupt,
+    /// Cuts it in half.
+    Truncate,
+    /// Fails its reads until it is written again, like a cold storage class.
+    Deny,
+}
+
+impl Harm {
+    /// All ways.
+    pub const ALL: [Self; 4] = [Self::Delete, Self::Corrupt, Self::Truncate, Self::Deny];
+
+    /// Returns what a store lists of an object after this harm.
+    #[must_use]
+    pub fn apply(self, bytes: &[u8]) -> Option<Bytes> {
+        let mut bytes = bytes.to_vec();
+        let middle = bytes.len() / 2;
+        match self {
+            Self::Delete => return None,
+            Self::Corrupt => bytes[middle] ^= 0x80,
+            Self::Truncate => bytes.truncate(middle),
+            Self::Deny => {}
+        }
+        Some(bytes.into())
+    }
 }
 
 /// An in-memory vault. Its clock advances by one with every write.
@@ -45,6 +78,17 @@ impl MemoryVault {
         *self.changes_left.lock().unwrap_or_else(PoisonError::into_inner) = changes;
     }
 
+    /// Damages an object.
+    ///
+    /// # Panics
+    /// Panics if the object does not exist.
+    pub fn harm(&self, name: &str, harm: Harm) {
+        let mut objects = self.lock();
+        let (written, bytes) = objects.by_name.remove(name).expect("the object exists");
+        objects.by_name.extend(harm.apply(&bytes).map(|bytes| (name.to_owned(), (written, bytes))));
+        objects.denied.extend((harm == Harm::Deny).then(|| name.to_owned()));
+    }
+
     /// Returns the names of all objects.
     pub fn names(&self) -> Vec<String> {
         self.lock().by_name.keys().cloned().collect()
@@ -55,6 +99,7 @@ impl Vault for MemoryVault {
     fn put(&self, name: &str, bytes: Bytes) -> Result<(), BackupError> {
         self.change("write", name)?;
         let mut objects = self.lock();
+        objects.denied.remove(name);
         objects.writes += 1;
         let now = objects.writes;
         objects.by_name.insert(name.to_owned(), (now, bytes));
@@ -62,6 +107,9 @@ impl Vault for MemoryVault {
     }
 
     fn get(&self, name: &str) -> Result<Option<Bytes>, BackupError> {
+        if self.lock().denied.contains(name) {
+            return Err(BackupError::Unreadable { part: name.to_owned(), reason: "access denied".to_owned() });
+        }
         Ok(self.lock().by_name.get(name).map(|(_, bytes)| bytes.clone()))
     }
 

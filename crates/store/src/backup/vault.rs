@@ -16,12 +16,15 @@ pub const PARTS: &str = "parts";
 /// The directory of the check results.
 pub const CHECKS: &str = "checks";
 
+/// The directory of the markers of backups that are being written or removed.
+pub const PENDING: &str = "pending";
+
 /// An object in a listing.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Listed {
     /// The full object name.
     pub name: String,
-    /// The length in bytes.
+    /// The length in bytes, without encryption.
     pub bytes: u64,
     /// The write time, in milliseconds since the Unix epoch by the target's clock.
     pub written_ms: u64,
@@ -38,8 +41,8 @@ pub trait Vault: Send + Sync + std::fmt::Debug {
     /// Reads an object. Returns `None` if it does not exist.
     ///
     /// # Errors
-    /// Returns [`BackupError::Target`] if the read fails, and [`BackupError::Corrupt`] or [`BackupError::Key`] if it
-    /// cannot be decrypted.
+    /// Returns [`BackupError::Target`] if the target fails, [`BackupError::Unreadable`] if it refuses this object, and
+    /// [`BackupError::Corrupt`] or [`BackupError::Key`] if the object cannot be decrypted.
     fn get(&self, name: &str) -> Result<Option<Bytes>, BackupError>;
 
     /// Writes several objects like [`Self::put`], concurrently if the vault can. After an error, any of them may exist.
@@ -70,7 +73,7 @@ pub trait Vault: Send + Sync + std::fmt::Debug {
     /// Returns [`BackupError::Target`] if the removal fails.
     fn remove(&self, name: &str) -> Result<(), BackupError>;
 
-    /// Removes all objects under a directory, including their temporary files.
+    /// Removes all objects under a directory, including the temporary files of interrupted writes.
     ///
     /// # Errors
     /// Returns [`BackupError::Target`] or an I/O error.
@@ -78,13 +81,33 @@ pub trait Vault: Send + Sync + std::fmt::Debug {
         self.list(directory)?.iter().try_for_each(|listed| self.remove(&listed.name))
     }
 
-    /// Removes the temporary files of interrupted writes to objects whose names satisfy `is_old`. Returns the number
-    /// removed. Most vaults have no such files.
-    ///
-    /// # Errors
-    /// Returns [`BackupError::Target`] or an I/O error.
-    fn sweep(&self, is_old: &dyn Fn(&str) -> bool) -> Result<usize, BackupError> {
-        let _ = is_old;
-        Ok(0)
+    /// Returns the targets of a [mirror](super::mirror). A single target has none.
+    fn copies(&self) -> Vec<&dyn Vault> {
+        Vec::new()
     }
+}
+
+/// Reads an object that should exist, and returns the first copy that `decode` accepts.
+///
+/// # Errors
+/// Returns the first copy's error, unless a target that may have an intact copy cannot be reached.
+pub fn read_intact<T>(
+    vault: &dyn Vault,
+    name: &str,
+    decode: impl Fn(Bytes) -> Result<T, BackupError>,
+) -> Result<T, BackupError> {
+    let missing = || BackupError::Missing { part: name.to_owned() };
+    let read = |vault: &dyn Vault| decode(vault.get(name)?.ok_or_else(missing)?);
+    let mut error = match read(vault) {
+        Err(error) if !matches!(error, BackupError::Target { .. }) => error,
+        result => return result,
+    };
+    for copy in vault.copies() {
+        match read(copy) {
+            Ok(value) => return Ok(value),
+            Err(outage @ BackupError::Target { .. }) => error = outage,
+            Err(_) => {}
+        }
+    }
+    Err(error)
 }

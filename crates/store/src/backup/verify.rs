@@ -2,9 +2,14 @@
 
 use counterfoil_machine::Instant;
 
-use super::check::{Scratch, check_parts, trial};
-use super::plan::Catalogue;
-use super::vault::Vault;
+use super::check::{Finding, check_parts};
+use super::fallback::with_fallback;
+use super::inspect::{Damage, Extent, Inspector, Suspects};
+use super::plan::{Catalogue, Goal, Plan};
+use super::preflight::preflight;
+use super::restore::Tolerance;
+use super::trial::{Scratch, trial};
+use super::vault::{MANIFESTS, PARTS, Vault};
 use super::{BackupError, Control, Manifest};
 use crate::archive::Archive;
 use crate::{Disk, StoreError};
@@ -22,7 +27,25 @@ pub struct Verification<'a> {
     pub seconds: f64,
 }
 
-/// Checks every part of the backup `id`, or of all backups if `id` is `None`, and that the archive has the volume that
+/// Returns the backups that have all their objects and have not failed a check. Reads no intact parts.
+///
+/// # Errors
+/// Returns [`BackupError::Target`].
+pub fn intact_backups(vault: &dyn Vault, catalogue: &Catalogue) -> Result<Catalogue, BackupError> {
+    let control = Control::default();
+    let mut inspector = Inspector::new(vault, &Suspects::default(), &control);
+    inspector.list(&[MANIFESTS, PARTS])?;
+    let mut backups = Vec::new();
+    for manifest in &catalogue.backups {
+        let has_failed = Finding::load(vault, &manifest.id)?.is_some_and(|finding| finding.problem.is_some());
+        if !has_failed && !inspector.check(&manifest.objects(), Extent::Listing)?.iter().any(Damage::is_total) {
+            backups.push(manifest.clone());
+        }
+    }
+    Ok(Catalogue { backups })
+}
+
+/// Checks every part of the backup `id`, or of all backups if `id` is `None`, and that the archive has the volumes that
 /// each refers to. With `test_restore`, also restores each backup into a temporary directory.
 ///
 /// # Errors
@@ -38,15 +61,18 @@ pub fn verify_backups<'a>(
     let mut results = Vec::new();
     for manifest in catalogue.backups.iter().filter(|manifest| id.is_none_or(|id| id == manifest.id)) {
         let started = Instant::now();
-        let checked = check_parts(vault, manifest, &control)
-            .and_then(|()| manifest.base.as_ref().map_or(Ok(()), |base| base.check(archive)))
-            .and_then(
-                |()| if test_restore { restore_to_temp_dir(vault, archive, catalogue, manifest) } else { Ok(false) },
-            );
+        let checked = check_parts(vault, manifest, &control).and_then(|()| match test_restore {
+            true => restore_to_temp_dir(vault, archive, catalogue, manifest),
+            false => check_archive(vault, archive, catalogue, manifest).map(|()| false),
+        });
         let log_applied = matches!(checked, Ok(true));
         let problem = match checked {
             Ok(_) => None,
-            Err(error @ (BackupError::NotRestorable { .. } | BackupError::Archive { .. })) => Some(error),
+            Err(
+                error @ (BackupError::NotRestorable { .. }
+                | BackupError::Archive { .. }
+                | BackupError::MissingIds { .. }),
+            ) => Some(error),
             Err(error) if error.is_corruption() => Some(error),
             Err(error) => return Err(error),
         };
@@ -56,6 +82,20 @@ pub fn verify_backups<'a>(
         Some(id) if results.is_empty() => Err(BackupError::Unknown { id: id.to_owned() }),
         _ => Ok(results),
     }
+}
+
+fn check_archive(
+    vault: &dyn Vault,
+    archive: &Archive,
+    all: &Catalogue,
+    manifest: &Manifest,
+) -> Result<(), BackupError> {
+    if manifest.base.is_none() {
+        return Ok(());
+    }
+    let control = Control::default();
+    let attempt = |plan: &Plan<'_>| preflight(vault, plan, archive, Tolerance::Nothing, &control);
+    with_fallback(vault, all, &Goal::Backup(manifest.id.clone()), &control, &|_| {}, &attempt).map(drop)
 }
 
 fn restore_to_temp_dir(

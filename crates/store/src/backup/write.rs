@@ -5,26 +5,26 @@
 //! this order, the end is never before the image, even if the node takes another snapshot in between. The history up to
 //! an applied position never changes. The backup stores the range between the image and the end as log entries.
 //!
-//! A backup with an image omits the part of the journal that the node has pruned, and records a [`Base`] instead. The
-//! backup reads the archive in only two cases: one of its log entries produced records that the node has already
-//! pruned, or the node prunes records while the backup runs.
+//! A backup with an image omits the part of the journal that the node has pruned, and has a [`Base`] and that part's
+//! command ids instead. It copies archived records only if its log entries produced them, or if the node prunes them
+//! while the backup runs. If that fails, the backup starts again from its image, which requires no archive.
 
 use super::base::Base;
 use super::control::Control;
-use super::manifest::{
-    ChainFacts, FORMAT, FORMAT_WITH_BASE, ImageFacts, Kind, Manifest, Mark, PartKind, hex128, hex256,
-};
+use super::manifest::{ChainFacts, FORMAT, ImageFacts, Kind, Manifest, Mark, PartKind, hex128, hex256};
+use super::ownership::{Owner, owner, time_of};
 use super::part::{Entry, PartBuilder, PartUploader};
-use super::vault::{PARTS, Vault};
-use super::{BackupError, PART_BYTES, READ_BYTES};
+use super::vault::Vault;
+use super::{BackupError, PART_BYTES, READ_BYTES, keys, pending};
 use crate::identity::{ClusterId, NodeId};
 use crate::journal::JournalReader;
 use crate::snapshot::{Outbox, SnapshotMeta};
-use crate::{Position, StoreError};
+use crate::{Position, Readers, StoreError};
 use counterfoil_core::StateDigest;
 use counterfoil_core::codec::{Decode as _, Encode as _, Reader};
 use counterfoil_core::event::Record;
-use counterfoil_core::types::{LogIndex, Sequence, Timestamp};
+use counterfoil_core::rules::TIMELINES_SINCE;
+use counterfoil_core::types::{LogIndex, Sequence};
 
 /// The interface through which a backup reads the log.
 pub trait LogSource: Send + Sync {
@@ -52,6 +52,8 @@ pub struct Point {
     pub digest: StateDigest,
     /// The ledger's feature level.
     pub feature_level: u32,
+    /// The level that every member supports, which determines the backup's format.
+    pub format_level: u32,
 }
 
 /// The data sources of a backup.
@@ -62,8 +64,8 @@ pub struct Origin<'a> {
     pub node: NodeId,
     /// The newest snapshot that existed before the backup's end position was chosen.
     pub image: Option<&'a (SnapshotMeta, Outbox)>,
-    /// The journal.
-    pub journal: &'a JournalReader,
+    /// The history.
+    pub readers: &'a Readers,
     /// The log.
     pub log: &'a dyn LogSource,
 }
@@ -97,11 +99,12 @@ impl std::fmt::Debug for BackupSpec<'_> {
     }
 }
 
-/// Writes a backup, with the manifest last. The backup is complete on return.
+/// Writes a backup, with the manifest last. The backup is complete on return. An incremental backup becomes a
+/// differential one if the node no longer has the log or the records since its parent.
 ///
 /// # Errors
 /// Returns a [`BackupError`] after removing the objects written so far. If that cleanup also fails, the leftovers must
-/// be removed later with [`abandon`].
+/// be removed later with [`pending::abandon`].
 pub fn write(
     vault: &dyn Vault,
     origin: &Origin<'_>,
@@ -115,29 +118,54 @@ pub fn write(
     // read the archive. Its history was already checked when the backups after it were made.
     let full = order
         .full
-        .filter(|full| full.chain.as_ref().is_none_or(|chain| chain.sequence >= origin.journal.base().last.0));
+        .filter(|full| full.chain.as_ref().is_none_or(|chain| chain.sequence >= origin.readers.journal.base().last.0));
     for before in [order.newest, full].into_iter().flatten() {
         check_history(origin, before, order.end)?;
     }
-    let image = image(origin, order)?;
-    let (manifest, image) = scope(origin, order, image)?;
-    ship(vault, origin, order, control, (manifest, image)).inspect_err(|_| {
+    match attempt(vault, origin, order, Start::PreviousBackup, control) {
+        Err(error) if is_gap(&error) => {
+            tracing::warn!(
+                %error,
+                "failed to continue from the previous backup; this one starts from a snapshot, and the points in \
+                 between cannot be restored"
+            );
+            let order = BackupSpec { kind: order.kind.min(Kind::Differential), ..order.clone() };
+            attempt(vault, origin, &order, Start::Image, control)
+        }
+        written => written,
+    }
+}
+
+/// Where the log of a backup starts.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum Start {
+    /// At the end of the previous backup, so that every point in between can be restored.
+    PreviousBackup,
+    Image,
+}
+
+/// Returns whether an error concerns only history before the image.
+fn is_gap(error: &BackupError) -> bool {
+    match error {
+        BackupError::Store(error) => error.is_archive(),
+        error => matches!(error, BackupError::LogPurged { .. }),
+    }
+}
+
+fn attempt(
+    vault: &dyn Vault,
+    origin: &Origin<'_>,
+    order: &BackupSpec<'_>,
+    start: Start,
+    control: &Control,
+) -> Result<Manifest, BackupError> {
+    let contents = scope(origin, order, start, image(origin, order)?)?;
+    ship(vault, origin, order, control, contents).inspect_err(|_| {
         // If the target ran out of space, the leftover parts would prevent even a smaller backup from fitting.
-        if let Err(error) = abandon(vault, &order.id) {
+        if let Err(error) = pending::abandon(vault, &order.id) {
             tracing::warn!(%error, backup = order.id, "failed to remove the objects of a failed backup");
         }
     })
-}
-
-/// Removes all objects of an unfinished backup.
-///
-/// # Errors
-/// Returns [`BackupError::Target`] or an I/O error.
-pub fn abandon(vault: &dyn Vault, id: &str) -> Result<(), BackupError> {
-    // Remove the manifest first. It may exist although its write reported an error, because the response can be lost. A
-    // manifest without its parts would describe a corrupt backup.
-    vault.remove(&Manifest::object(id))?;
-    vault.discard(&format!("{PARTS}/{id}"))
 }
 
 fn ship(
@@ -147,44 +175,45 @@ fn ship(
     control: &Control,
     (mut manifest, image): (Manifest, Option<&Outbox>),
 ) -> Result<Manifest, BackupError> {
+    let key_runs = keys::sources(&origin.readers.index, &manifest)?;
+    let reads_archive = manifest.journal_after < origin.readers.journal.base().last.0;
+    pending::mark(vault, &manifest)?;
     let mut shipper = PartUploader { vault, control, manifest: &mut manifest };
-    // Upload the log first, so that the log can be purged while a long journal is uploaded.
+    // Upload the log first, so that it can be purged while a long journal is uploaded. If the archive may fail, a
+    // second attempt requires the log again.
     ship_log(&mut shipper, origin)?;
-    origin.log.release();
+    if !reads_archive {
+        origin.log.release();
+    }
     if let Some(image) = image {
-        ship_image(&mut shipper, image)?;
+        shipper.ship_file(PartKind::Image, None, &|offset| image.read_chunk(offset, PART_BYTES))?;
     }
     ship_journal(&mut shipper, origin)?;
+    origin.log.release();
+    keys::ship(&mut shipper, &key_runs)?;
     manifest.ended_ms = (order.now_ms)();
     control.check()?;
     vault.put(&Manifest::object(&manifest.id), manifest.encode().into())?;
+    pending::unmark(vault, &manifest.id);
     Ok(manifest)
 }
 
-/// Checks that an earlier backup belongs to this node's history. Compares the cluster id, the last log index, the time
-/// of the last event, and the hash chain. A small backup has no hash chain, because the chain covers only full blocks.
-/// Unreadable archived records are skipped.
+/// Checks that an earlier backup belongs to this node's history: its owner, its last log index and its hash chain. A
+/// small backup has no hash chain, because the chain covers only full blocks. Unreadable archived records are skipped.
 fn check_history(origin: &Origin<'_>, before: &Manifest, end: Point) -> Result<(), BackupError> {
     let other = || BackupError::OtherHistory { id: before.id.clone() };
-    if before.cluster() != Some(origin.cluster) || before.end.next_index().0 > end.position.index.0 + 1 {
+    let owner = owner(before, origin.cluster, &origin.readers.timelines.forks(), &origin.readers.journal)?;
+    if owner == Owner::Other || before.end.next_index().0 > end.position.index.0 + 1 {
         return Err(other());
-    }
-    let last = before.end.sequence();
-    if last > origin.journal.base().last {
-        match time_of(origin.journal, last) {
-            Ok(time) if time != before.end.time() => return Err(other()),
-            Ok(_) | Err(BackupError::Store(StoreError::Archive { .. })) => {}
-            Err(error) => return Err(error),
-        }
     }
     let Some(chain) = &before.chain else { return Ok(()) };
     let sequence = Sequence(chain.sequence);
-    let found = match origin.journal.digest_at(sequence) {
-        Err(StoreError::Archive { .. }) => return Ok(()),
+    let found = match origin.readers.journal.digest_at(sequence) {
+        Err(error) if error.is_archive() => return Ok(()),
         found => found?,
     };
-    let written = origin.journal.chain_before(Sequence(u64::MAX))?.map_or(Sequence(0), |(written, _)| written);
-    if found.is_none() && written < sequence && Some(sequence) <= origin.journal.last() {
+    let written = origin.readers.journal.chain_before(Sequence(u64::MAX))?.map_or(Sequence(0), |(written, _)| written);
+    if found.is_none() && written < sequence && Some(sequence) <= origin.readers.journal.last() {
         // This node has the journal block at which the earlier backup's hash chain ends, but has not written the block
         // to disk yet, so the digests cannot be compared.
         return Err(BackupError::NotCaughtUp {
@@ -192,14 +221,6 @@ fn check_history(origin: &Origin<'_>, before: &Manifest, end: Point) -> Result<(
         });
     }
     if found.is_none() || found != chain.digest() { Err(other()) } else { Ok(()) }
-}
-
-/// Returns the time of an event, or zero if there is no such event.
-fn time_of(journal: &JournalReader, sequence: Sequence) -> Result<Timestamp, BackupError> {
-    if let Some(volume) = journal.volumes().iter().rfind(|volume| volume.last == sequence) {
-        return Ok(volume.last_time);
-    }
-    Ok(journal.record_at(sequence)?.map_or(Timestamp(0), |record| record.stamp.time))
 }
 
 fn mark(journal: &JournalReader, position: Option<Position>, sequence: Sequence) -> Result<Mark, BackupError> {
@@ -215,7 +236,7 @@ fn image<'a>(origin: &Origin<'a>, order: &BackupSpec<'_>) -> Result<Option<(Imag
     }
     let checkpoint = &meta.checkpoint;
     let facts = ImageFacts {
-        at: mark(origin.journal, checkpoint.position, checkpoint.sequence)?,
+        at: mark(&origin.readers.journal, checkpoint.position, checkpoint.sequence)?,
         digest: hex128(checkpoint.digest.to_u128()),
         records: checkpoint.records,
         bytes: meta.bytes,
@@ -227,32 +248,28 @@ fn image<'a>(origin: &Origin<'a>, order: &BackupSpec<'_>) -> Result<Option<(Imag
 /// has meanwhile taken another snapshot and pruned past the image's archive horizon, the base is that horizon.
 fn base(origin: &Origin<'_>) -> Option<Base> {
     let horizons = origin.image?.0.checkpoint.horizons;
-    let last = origin.journal.base().last.min(horizons.records);
-    origin.journal.volumes().iter().rfind(|volume| volume.last == last).map(|volume| Base::new(volume, horizons.keys))
+    let last = origin.readers.journal.base().last.min(horizons.records);
+    origin
+        .readers
+        .journal
+        .volumes()
+        .iter()
+        .rfind(|volume| volume.last == last)
+        .map(|volume| Base::new(volume, horizons.keys))
 }
 
-/// Returns whether the records after the previous backup are readable. They are unreadable if they have been pruned and
-/// the archive is unavailable. The new backup then omits the restore points between the previous backup and its own
-/// image, which is better than making no backup.
-fn has_records_after(journal: &JournalReader, previous: &Mark) -> Result<bool, BackupError> {
-    match journal.record_at(previous.sequence().plus(1)) {
-        Err(error @ StoreError::Archive { .. }) => {
-            tracing::warn!(
-                %error,
-                after = previous.sequence,
-                "failed to read the archive; this backup cannot restore points in time between the previous backup \
-                 and its own snapshot"
-            );
-            Ok(false)
-        }
-        found => Ok(found.map(|_| true)?),
-    }
+/// Returns the event after which a backup with this base has the command ids.
+fn keys_after(base: &Base, parent: Option<&Manifest>) -> u64 {
+    let parent = parent.filter(|parent| parent.keys_after.is_some_and(|after| after <= base.key_horizon));
+    let inherited = parent.and_then(|parent| parent.base.as_ref()).map_or(0, |base| base.sequence);
+    base.key_horizon.max(inherited).min(base.sequence)
 }
 
 /// Determines the backup's contents from its kind and from the entries still in the log.
 fn scope<'a>(
     origin: &Origin<'_>,
     order: &BackupSpec<'_>,
+    start: Start,
     image: Option<(ImageFacts, &'a Outbox)>,
 ) -> Result<(Manifest, Option<&'a Outbox>), BackupError> {
     let first_kept = origin.log.purged().map_or(LogIndex(0), |purged| LogIndex(purged.index.0 + 1));
@@ -265,7 +282,10 @@ fn scope<'a>(
     };
     let needs_image = match (order.kind, parent) {
         (Kind::Full, _) | (_, None) => true,
-        (Kind::Differential, Some(full)) => !reached(&full.end) || full.end.sequence() < origin.journal.base().last,
+        _ if start == Start::Image => true,
+        (Kind::Differential, Some(full)) => {
+            !reached(&full.end) || full.end.sequence() < origin.readers.journal.base().last
+        }
         (Kind::Incremental, Some(newest)) if reached(&newest.end) => false,
         (Kind::Incremental, Some(newest)) => return Err(log_purged(&newest.end)),
     };
@@ -279,7 +299,7 @@ fn scope<'a>(
     // Start at the end of the newest backup if the log still has the entries from there on, so that every point between
     // the two backups stays restorable.
     let log_after = match order.newest.map(|newest| newest.end).filter(reached) {
-        Some(end) if end.next_index() < needed.next_index() && has_records_after(origin.journal, &end)? => end,
+        Some(end) if end.next_index() < needed.next_index() && start == Start::PreviousBackup => end,
         _ => needed,
     };
     if !reached(&log_after) {
@@ -291,8 +311,9 @@ fn scope<'a>(
     // even if those records are before the base.
     let archived = base.as_ref().map_or(0, |base| base.sequence.min(log_after.sequence));
     let end = order.end;
+    let has_keys = end.format_level >= TIMELINES_SINCE;
     let manifest = Manifest {
-        format: if base.is_some() { FORMAT_WITH_BASE } else { FORMAT },
+        format: FORMAT,
         id: order.id.clone(),
         // Without a parent, the backup is full regardless of the requested kind.
         kind: if parent.is_none() { Kind::Full } else { order.kind },
@@ -304,28 +325,18 @@ fn scope<'a>(
         begun_ms: (order.now_ms)(),
         ended_ms: 0,
         image,
+        keys_after: base.as_ref().filter(|_| has_keys).map(|base| keys_after(base, parent)),
         base,
+        timelines: origin.readers.timelines.forks().iter().map(Into::into).collect(),
+        lost: origin.readers.archive.lost().iter().map(|events| (events.first.0, events.last.0)).collect(),
         journal_after: parent.map_or(0, |parent| parent.end.sequence).max(archived),
         log_after,
-        end: mark(origin.journal, Some(end.position), end.sequence)?,
+        end: mark(&origin.readers.journal, Some(end.position), end.sequence)?,
         end_digest: hex128(end.digest.to_u128()),
         chain: None,
         parts: Vec::new(),
     };
-    Ok((manifest, outbox))
-}
-
-fn ship_image(shipper: &mut PartUploader<'_>, outbox: &Outbox) -> Result<(), BackupError> {
-    let mut offset = 0;
-    loop {
-        let bytes = outbox.read_chunk(offset, PART_BYTES)?;
-        if bytes.is_empty() {
-            return Ok(());
-        }
-        let next = offset + bytes.len() as u64;
-        shipper.ship(PartKind::Image, offset, next - 1, bytes)?;
-        offset = next;
-    }
+    Ok((Manifest { format: manifest.required_format(), ..manifest }, outbox))
 }
 
 fn ship_journal(shipper: &mut PartUploader<'_>, origin: &Origin<'_>) -> Result<(), BackupError> {
@@ -333,7 +344,7 @@ fn ship_journal(shipper: &mut PartUploader<'_>, origin: &Origin<'_>) -> Result<(
     let mut next = after.plus(1);
     let mut cutter = PartBuilder::new(shipper, PartKind::Journal);
     while next <= end {
-        let shipped = origin.journal.read_encoded(next, end, READ_BYTES)?;
+        let shipped = origin.readers.journal.read_encoded(next, end, READ_BYTES)?;
         let mut input = Reader::new(&shipped);
         let batch_start = next;
         while !input.remaining().is_empty() {
@@ -350,7 +361,7 @@ fn ship_journal(shipper: &mut PartUploader<'_>, origin: &Origin<'_>) -> Result<(
         }
     }
     cutter.finish()?;
-    shipper.manifest.chain = chain(origin.journal, end)?;
+    shipper.manifest.chain = chain(&origin.readers.journal, end)?;
     Ok(())
 }
 

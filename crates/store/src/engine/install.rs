@@ -2,7 +2,8 @@
 //!
 //! Usually the node appends the received records to its journal. That is impossible if the node's journal ends before
 //! the sender's base (the point up to which the sender has pruned). The node then replaces its journal and its index
-//! with the ones that were built in the [`staging`] directory.
+//! with the ones that were built in the [`staging`] directory, and keeps the old journal until it has checked the
+//! archive.
 
 use super::Engine;
 use crate::StoreError;
@@ -34,7 +35,7 @@ impl Engine {
         self.finish_write()?;
         // The new volume list only adds volumes to the end of the old list, so readers of the old state are not
         // affected.
-        self.readers.archive.set_volumes(received.ledger().volumes());
+        self.readers.follow(received.ledger());
         let staged = received.take_staged();
         let was_staged = staged.is_some();
         // The node keeps applying its own log during the transfer, so its journal may have reached the sender's base
@@ -80,6 +81,7 @@ impl Engine {
     ) -> Result<(), StoreError> {
         let (disk, pruner) = (self.options.disk.clone(), self.pruner.clone());
         let no_pruning = pruner.exclude();
+        self.journal.retire_tail()?;
         received.commit_staged()?;
         // Switch the journal first, so that a reader that finds a command in the index can also read its record.
         self.journal.replace(received.checkpoint().sequence, || staging::move_journal(&disk, &self.dirs))?;

@@ -10,9 +10,11 @@ use super::merge::Merge;
 use super::open::{list_runs, push_run};
 use super::reader::{archive_error, volumes_between};
 use super::run_writer::RunWriter;
-use super::{Run, RunName};
-use crate::archive::Archive;
+use super::{Run, RunBuilder, RunName};
+use crate::archive::{Archive, DIRECTORY};
+use crate::journal::{JournalBase, read_segment};
 use crate::{Disk, StoreError};
+use counterfoil_core::archive::{EventRange, Volume};
 use counterfoil_core::types::Sequence;
 
 /// Writes the key run for the events from `first` to `last` inclusive, from runs of any kind.
@@ -34,6 +36,14 @@ pub fn write_key_run(
     }
     let writer = RunWriter::create(disk, directory, RunName::key_run(first, last))?;
     Ok(Merge::begin(writer, sources)?.finish()?.0)
+}
+
+/// Writes a key run without entries, for events whose command ids are lost.
+///
+/// # Errors
+/// Returns an I/O error.
+pub fn write_empty_key_run(disk: &Disk, directory: &Path, events: EventRange) -> Result<Run, StoreError> {
+    RunWriter::create(disk, directory, RunName::key_run(events.first, events.last))?.finish()
 }
 
 /// Returns contiguous key runs in `directory` for the events after `after` and up to `upto`. Reuses the key runs that
@@ -61,12 +71,34 @@ pub fn fetch_key_runs(
                 let volume = &volumes_between(&volumes, first, first)?[0];
                 let ends_of_gaps = present.iter().filter(|name| name.first > first).map(|name| name.first.0 - 1);
                 let last = ends_of_gaps.map(Sequence).fold(volume.last.min(upto), Sequence::min);
-                let source = archive.index(volume).map(Arc::new);
-                source.and_then(|run| write_key_run(disk, directory, &[run], first, last)).map_err(archive_error)?
+                let write = |source: Run| write_key_run(disk, directory, &[Arc::new(source)], first, last);
+                match archive.index(volume).and_then(write).map_err(archive_error) {
+                    Err(error) if error.is_archive() => {
+                        tracing::warn!(%error, "failed to read the index of a volume; rebuilding it from its events");
+                        let source = rebuild_index(disk, directory, archive, volume).map_err(archive_error)?;
+                        let path = source.path().to_owned();
+                        let run = write(source)?;
+                        disk.remove_file(&path)?;
+                        run
+                    }
+                    run => run?,
+                }
             }
         };
         first = run.name().last.plus(1);
         push_run(&mut runs, run);
     }
     Ok(runs)
+}
+
+/// Builds a volume's run in `directory` from its archived segments.
+fn rebuild_index(disk: &Disk, directory: &Path, archive: &Archive, volume: &Volume) -> Result<Run, StoreError> {
+    let volumes = archive.volumes();
+    let previous = volumes.iter().rfind(|previous| previous.last < volume.first);
+    let mut end = previous.map(JournalBase::from).unwrap_or_default();
+    let mut builder = RunBuilder::new(disk, directory, end.last);
+    while end.segments < volume.end_segment {
+        end = read_segment(&archive.disk(), Path::new(DIRECTORY), end, |record| builder.add(record))?;
+    }
+    Ok(builder.finish()?.0)
 }

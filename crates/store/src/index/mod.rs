@@ -54,7 +54,7 @@ pub(crate) use footer::Footer;
 #[cfg(test)]
 pub(crate) use histories::for_each_history;
 pub use key::{HistoryKey, POSTINGS_APART, TextDigest};
-pub use key_runs::{fetch_key_runs, write_key_run};
+pub use key_runs::{fetch_key_runs, write_empty_key_run, write_key_run};
 pub use memtable::Memtable;
 pub use name::RunName;
 pub use open::{keep_pruned_keys, open_runs, salvage};

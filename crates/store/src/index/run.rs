@@ -117,6 +117,15 @@ impl Run {
         self.name
     }
 
+    /// Reads up to `len_max` bytes of the file from `offset`, without verifying them.
+    ///
+    /// # Errors
+    /// Returns an error if the file cannot be read, or ends before the run does.
+    pub fn read_raw(&self, offset: u64, len_max: usize) -> Result<Vec<u8>, StoreError> {
+        let mut bytes = vec![0; self.bytes.saturating_sub(offset).min(len_max as u64) as usize];
+        self.file.read_exact_at(&mut bytes, offset).map(|()| bytes)
+    }
+
     /// Returns the file's path.
     #[must_use]
     pub fn path(&self) -> &Path {

@@ -68,8 +68,5 @@ impl ArchivedJournal {
 
 /// Converts any failure of a read from the archive into [`StoreError::Archive`], which does not stop the node.
 pub(super) fn archive_error(error: StoreError) -> StoreError {
-    match error {
-        StoreError::Archive { .. } => error,
-        error => StoreError::Archive { reason: error.to_string() },
-    }
+    if error.is_archive() { error } else { StoreError::Archive { reason: error.to_string() } }
 }

@@ -185,6 +185,12 @@ pub(super) fn read(disk: &Disk, segment: &File, number: u64) -> Result<Vec<Block
     Ok(blocks)
 }
 
+/// Writes the block index of the full segment `number` in `dir`.
+pub(crate) fn index_segment(disk: &Disk, dir: &Path, number: u64) -> Result<(), StoreError> {
+    let segment = disk.open(&files::segment_path(dir, number), Access::Read)?;
+    write(disk, &segment, number, read_headers(disk, &segment, number)?)
+}
+
 /// Returns whether the blocks are contiguous and exactly fill the segment. A valid checksum does not prove that.
 fn fill(blocks: &[BlockLocation], summary: &Summary) -> bool {
     let follows = |pair: &[BlockLocation]| {

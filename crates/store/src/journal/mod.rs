@@ -36,6 +36,7 @@ mod packed;
 mod reader;
 mod recovery;
 mod repair;
+pub(crate) mod retired;
 mod scan;
 mod shared;
 #[cfg(test)]
@@ -46,9 +47,10 @@ mod written;
 #[cfg(any(test, feature = "testing"))]
 pub(crate) use base::BASE_FILE;
 pub use base::JournalBase;
-pub(crate) use files::BLOCKS_PER_SEGMENT;
+pub(crate) use contents::index_segment;
 #[cfg(any(test, feature = "testing"))]
-pub(crate) use files::{segment_path, tail_path};
+pub(crate) use files::tail_path;
+pub(crate) use files::{BLOCKS_PER_SEGMENT, segment_path};
 pub use reader::JournalReader;
 pub use repair::{CorruptBlock, corrupt_blocks, recheck_suspected_corruption, rewrite_block};
 use shared::JournalInner;
@@ -164,6 +166,7 @@ impl Journal {
             *self.shared.lock() = recovered.inner;
             Ok(())
         })?;
+        retired::retire_segments(disk, dir)?;
         self.shared.release_pruned()
     }
 

@@ -93,7 +93,7 @@ pub fn read(disk: &Disk, path: &Path) -> Result<Contents, StoreError> {
 /// # Errors
 /// Same as [`read`].
 pub fn check(disk: &Disk, path: &Path) -> Result<(Header, u64), StoreError> {
-    check_source(&OnDisk::new(disk.open(path, Access::Read)?)?)
+    scan(&OnDisk::new(disk.open(path, Access::Read)?)?, |_| {})
 }
 
 /// Verifies only the chunk checksums and the file digest, not the pages. Checking the pages takes many times longer,
@@ -109,14 +109,14 @@ pub fn check_bytes(disk: &Disk, path: &Path) -> Result<(Header, u64), StoreError
     Ok((pages.header, pages.chunks.len()))
 }
 
-/// Like [`check`], but reads from any source.
+/// Like [`check`], but reads from any source, and passes each page to `visit`.
 ///
 /// # Errors
 /// Same as [`read`].
-pub fn check_source(source: &impl Source) -> Result<(Header, u64), StoreError> {
+pub fn scan(source: &impl Source, mut visit: impl FnMut(&Page)) -> Result<(Header, u64), StoreError> {
     let mut pages = Pages::open(source)?;
     let mut read = PageSums::default();
-    while pages.next(|page| read.add(&page))?.is_some() {}
+    while pages.next(|page| read.add(&page).map(|()| visit(&page)))?.is_some() {}
     pages.check(read.page_count(), read.sums())?;
     Ok((pages.header, pages.chunks.len()))
 }

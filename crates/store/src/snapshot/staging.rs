@@ -8,13 +8,14 @@
 //! 3. *Roll forward*: the journal files and the runs move to their directories. The snapshot moves last.
 //!
 //! At startup, the staging directory is rolled forward if it contains a snapshot, and is emptied otherwise. Rolling
-//! forward only renames files, so it can be repeated. Recovery then removes the old journal segments, which are all
-//! before the new base, and the old index runs.
+//! forward only renames files, so it can be repeated. The old journal segments, which are all before the new base,
+//! move to `retired/`. Recovery then removes the old index runs.
 
 use std::path::{Path, PathBuf};
 
 use crate::file::LOCK_FILE;
 use crate::index::RunName;
+use crate::journal::retired::retire_segments;
 use crate::recovery::DataDirs;
 use crate::{Disk, StoreError};
 
@@ -40,6 +41,7 @@ pub(crate) fn settle(disk: &Disk, dirs: &DataDirs) -> Result<(), StoreError> {
     if is_committed(disk, &staging)? {
         tracing::info!("completing the interrupted installation of a snapshot");
         move_journal(disk, dirs)?;
+        retire_segments(disk, &dirs.journal)?;
         move_files(disk, &staging, &dirs.index, is_run)?;
         move_files(disk, &staging, &dirs.snapshots, is_snapshot)?;
     }

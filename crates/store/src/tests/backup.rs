@@ -14,11 +14,12 @@ use bytes::Bytes;
 
 use super::*;
 use crate::archive::Archive;
-use crate::backup::check::{Scratch, check_parts, trial};
+use crate::backup::check::check_parts;
 use crate::backup::manifest::{Kind, Manifest, PartKind};
 use crate::backup::plan::{Catalogue, Goal};
-use crate::backup::restore::{self, RestoreOptions, Restored, restore};
+use crate::backup::restore::{self, RestoreOptions, Restored, Tolerance, restore};
 use crate::backup::testing::MemoryVault;
+use crate::backup::trial::{Scratch, trial};
 use crate::backup::vault::{Listed, Vault};
 use crate::backup::write::{BackupSpec, LogSource, Origin, Point, write};
 use crate::backup::{BackupError, Control, Entry, read_catalogue};
@@ -59,6 +60,10 @@ fn archived(index: u64) -> Entry {
         Payload::Blank | Payload::Membership(_) => None,
     };
     Entry { position: entry.position, proposal }
+}
+
+fn id_of(number: u64, kind: Kind) -> String {
+    format!("19700101T000000{number:03}Z-{kind}-n2-00000000")
 }
 
 /// A node that takes backups.
@@ -103,6 +108,7 @@ impl Node {
             sequence: applied.sequence,
             digest: engine.digest(),
             feature_level: engine.ledger().feature_level(),
+            format_level: engine.ledger().format_level(),
         };
         Ok(StartedBackup { image, end })
     }
@@ -118,9 +124,9 @@ impl Node {
         assert!(problems.is_empty(), "{problems:?}");
         let readers = self.running.engine.readers();
         let image = begun.image.as_ref();
-        let origin = Origin { cluster: options().cluster, node: NodeId(2), image, journal: &readers.journal, log };
+        let origin = Origin { cluster: options().cluster, node: NodeId(2), image, readers: &readers, log };
         self.made += 1;
-        let id = format!("{:03}-{kind}", self.made);
+        let id = id_of(self.made, kind);
         let (newest, full) = (catalogue.newest(), catalogue.newest_full());
         let order = BackupSpec { id, kind, newest, full, end: begun.end, now_ms: &|| 1 };
         write(vault, &origin, &order, &Control::default())
@@ -213,7 +219,13 @@ fn catalogue(vault: &dyn Vault) -> Catalogue {
 }
 
 fn restore_options() -> RestoreOptions {
-    RestoreOptions { disk: Disk::real(), cluster: NEW_CLUSTER, archive: Archive::default(), rewind_to: None }
+    RestoreOptions {
+        disk: Disk::real(),
+        cluster: NEW_CLUSTER,
+        archive: Archive::default(),
+        rewind_to: None,
+        tolerance: Tolerance::Nothing,
+    }
 }
 
 fn restore_to(vault: &dyn Vault, goal: &Goal, dir: &Path) -> Result<Restored, BackupError> {
@@ -256,7 +268,7 @@ fn a_restored_directory_continues_like_the_original() {
     let (mut node, last) = backed_up(&vault);
     let expected = node.running.facts();
     let dir = tempfile::tempdir().expect("temp dir");
-    let goal = Goal::Backup("004-incremental".to_owned());
+    let goal = Goal::Backup(id_of(4, Kind::Incremental));
     let restored = restore_to(&vault, &goal, dir.path()).expect("restored");
     assert_eq!(restored.position.map(|position| position.index.0), Some(650));
     assert!(matches!(
@@ -286,6 +298,11 @@ fn a_restore_from_the_beginning_needs_no_image() {
     let restored = restore_to(&vault, &Goal::Newest, dir.path()).expect("restored");
     assert_eq!(restored.digest, node.running.engine.digest());
     let early = tempfile::tempdir().expect("temp dir");
+    for goal in [Goal::Sequence(Sequence(0)), Goal::Time(Timestamp(0))] {
+        let refused = restore_to(&vault, &goal, early.path());
+        assert!(matches!(refused, Err(BackupError::BeforeFirstEvent { .. })), "{refused:?}");
+    }
+    std::fs::create_dir(early.path().join("lost+found")).expect("created");
     let reference = reference(80);
     let restored = restore_to(&vault, &Goal::Sequence(Sequence(30)), early.path()).expect("restored");
     assert_eq!(Some(&restored.digest), reference.digests.get(&restored.sequence));
@@ -376,8 +393,8 @@ fn a_purged_log_requires_an_image() {
     node.apply_to(300);
     node.snapshot();
     node.purged = Some(200);
-    let refused = node.back_up(&vault, Kind::Incremental);
-    assert!(matches!(refused, Err(BackupError::LogPurged { .. })), "{refused:?}");
+    let made = node.back_up(&vault, Kind::Incremental).expect("written");
+    assert!(made.kind == Kind::Differential && made.image.is_some(), "{made:?}");
     node.back_up(&vault, Kind::Full).expect("written");
     let catalogue = catalogue(&vault);
     let lost = catalogue.plan(&Goal::Sequence(Sequence(catalogue.backups[0].end.sequence + 50)));
@@ -394,7 +411,7 @@ fn a_diverged_history_is_rejected() {
     let made = node.back_up(&vault, Kind::Full).expect("written");
     assert!(made.chain.is_some(), "long enough for a full block");
     let mut bad = made.clone();
-    bad.id = "another".to_owned();
+    bad.id = id_of(9, Kind::Full);
     bad.chain.as_mut().expect("exists").digest = "0".repeat(64);
     vault.put(&Manifest::object(&bad.id), bad.encode().into()).expect("written");
     let refused = node.back_up(&vault, Kind::Incremental);

@@ -14,7 +14,7 @@ _sym_db = _symbol_database.Default()
 
 
 
-DESCRIPTOR = _descriptor_pool.Default().AddSerializedFile(b'\n\x1b\x63ounterfoil/v1/backup.proto\x12\x0e\x63ounterfoil.v1\"<\n\x10RunBackupRequest\x12(\n\x04kind\x18\x01 \x01(\x0e\x32\x1a.counterfoil.v1.BackupKind\"7\n\x11RunBackupResponse\x12\x0f\n\x07node_id\x18\x01 \x01(\x04\x12\x11\n\tbackup_id\x18\x02 \x01(\t\"\x14\n\x12ListBackupsRequest\"P\n\x13ListBackupsResponse\x12\'\n\x07\x62\x61\x63kups\x18\x01 \x03(\x0b\x32\x16.counterfoil.v1.Backup\x12\x10\n\x08problems\x18\x02 \x03(\t\"\xcf\x02\n\x06\x42\x61\x63kup\x12\x11\n\tbackup_id\x18\x01 \x01(\t\x12(\n\x04kind\x18\x02 \x01(\x0e\x32\x1a.counterfoil.v1.BackupKind\x12\x11\n\tparent_id\x18\x03 \x01(\t\x12\x0f\n\x07node_id\x18\x04 \x01(\x04\x12\x10\n\x08\x62\x65gun_ms\x18\x05 \x01(\x04\x12\x10\n\x08\x65nded_ms\x18\x06 \x01(\x04\x12\r\n\x05\x62ytes\x18\x07 \x01(\x04\x12\x16\n\x0e\x66irst_sequence\x18\x08 \x01(\x04\x12\x15\n\rlast_sequence\x18\t \x01(\x04\x12\x11\n\tlast_time\x18\n \x01(\x04\x12\x12\n\nlast_index\x18\x0b \x01(\x04\x12\x14\n\x0cstate_digest\x18\x0c \x01(\t\x12*\n\x05\x63heck\x18\r \x01(\x0b\x32\x1b.counterfoil.v1.BackupCheck\x12\x19\n\x11\x61rchived_sequence\x18\x0e \x01(\x04\"y\n\x0b\x42\x61\x63kupCheck\x12\r\n\x05\x61t_ms\x18\x01 \x01(\x04\x12\x0f\n\x07took_ms\x18\x02 \x01(\x04\x12\r\n\x05trial\x18\x03 \x01(\x08\x12\x0f\n\x07problem\x18\x04 \x01(\t\x12\x15\n\rrecovery_rate\x18\x05 \x01(\x01\x12\x13\n\x0blog_applied\x18\x06 \x01(\x08\"6\n\x12\x43heckBackupRequest\x12\x11\n\tbackup_id\x18\x01 \x01(\t\x12\r\n\x05trial\x18\x02 \x01(\x08\"&\n\x13\x43heckBackupResponse\x12\x0f\n\x07node_id\x18\x01 \x01(\x04\"\x18\n\x16GetBackupStatusRequest\"\xff\x01\n\x17GetBackupStatusResponse\x12\x0e\n\x06target\x18\x01 \x01(\t\x12\x0f\n\x07\x62\x61\x63kups\x18\x02 \x01(\x04\x12\x16\n\x0enewest_good_id\x18\x03 \x01(\t\x12\x1a\n\x12newest_good_age_ms\x18\x04 \x01(\x04\x12\r\n\x05\x61larm\x18\x05 \x01(\t\x12\x0c\n\x04work\x18\x06 \x01(\t\x12\x12\n\nwork_bytes\x18\x07 \x01(\x04\x12\x14\n\x0clast_problem\x18\x08 \x01(\t\x12\x17\n\x0fheld_from_index\x18\t \x01(\x04\x12/\n\x08\x66\x61ilures\x18\n \x03(\x0b\x32\x1d.counterfoil.v1.BackupFailure\"`\n\rBackupFailure\x12\x0f\n\x07node_id\x18\x01 \x01(\x04\x12\x11\n\tbackup_id\x18\x02 \x01(\t\x12\x0c\n\x04work\x18\x03 \x01(\t\x12\x0e\n\x06reason\x18\x04 \x01(\t\x12\r\n\x05\x61t_ms\x18\x05 \x01(\x04*z\n\nBackupKind\x12\x1b\n\x17\x42\x41\x43KUP_KIND_UNSPECIFIED\x10\x00\x12\x14\n\x10\x42\x41\x43KUP_KIND_FULL\x10\x01\x12\x1c\n\x18\x42\x41\x43KUP_KIND_DIFFERENTIAL\x10\x02\x12\x1b\n\x17\x42\x41\x43KUP_KIND_INCREMENTAL\x10\x03\x32\xf5\x02\n\rBackupService\x12P\n\tRunBackup\x12 .counterfoil.v1.RunBackupRequest\x1a!.counterfoil.v1.RunBackupResponse\x12V\n\x0bListBackups\x12\".counterfoil.v1.ListBackupsRequest\x1a#.counterfoil.v1.ListBackupsResponse\x12V\n\x0b\x43heckBackup\x12\".counterfoil.v1.CheckBackupRequest\x1a#.counterfoil.v1.CheckBackupResponse\x12\x62\n\x0fGetBackupStatus\x12&.counterfoil.v1.GetBackupStatusRequest\x1a\'.counterfoil.v1.GetBackupStatusResponseB \n\x0e\x63ounterfoil.v1Z\x0e\x63ounterfoil/v1b\x06proto3')
+DESCRIPTOR = _descriptor_pool.Default().AddSerializedFile(b'\n\x1b\x63ounterfoil/v1/backup.proto\x12\x0e\x63ounterfoil.v1\"<\n\x10RunBackupRequest\x12(\n\x04kind\x18\x01 \x01(\x0e\x32\x1a.counterfoil.v1.BackupKind\"7\n\x11RunBackupResponse\x12\x0f\n\x07node_id\x18\x01 \x01(\x04\x12\x11\n\tbackup_id\x18\x02 \x01(\t\"\x14\n\x12ListBackupsRequest\"\x85\x01\n\x13ListBackupsResponse\x12\'\n\x07\x62\x61\x63kups\x18\x01 \x03(\x0b\x32\x16.counterfoil.v1.Backup\x12\x10\n\x08problems\x18\x02 \x03(\t\x12\x33\n\nrestorable\x18\x03 \x03(\x0b\x32\x1f.counterfoil.v1.RestorableRange\"g\n\x0fRestorableRange\x12\x16\n\x0e\x66irst_sequence\x18\x01 \x01(\x04\x12\x12\n\nfirst_time\x18\x02 \x01(\x04\x12\x15\n\rlast_sequence\x18\x03 \x01(\x04\x12\x11\n\tlast_time\x18\x04 \x01(\x04\"\xcf\x02\n\x06\x42\x61\x63kup\x12\x11\n\tbackup_id\x18\x01 \x01(\t\x12(\n\x04kind\x18\x02 \x01(\x0e\x32\x1a.counterfoil.v1.BackupKind\x12\x11\n\tparent_id\x18\x03 \x01(\t\x12\x0f\n\x07node_id\x18\x04 \x01(\x04\x12\x10\n\x08\x62\x65gun_ms\x18\x05 \x01(\x04\x12\x10\n\x08\x65nded_ms\x18\x06 \x01(\x04\x12\r\n\x05\x62ytes\x18\x07 \x01(\x04\x12\x16\n\x0e\x66irst_sequence\x18\x08 \x01(\x04\x12\x15\n\rlast_sequence\x18\t \x01(\x04\x12\x11\n\tlast_time\x18\n \x01(\x04\x12\x12\n\nlast_index\x18\x0b \x01(\x04\x12\x14\n\x0cstate_digest\x18\x0c \x01(\t\x12*\n\x05\x63heck\x18\r \x01(\x0b\x32\x1b.counterfoil.v1.BackupCheck\x12\x19\n\x11\x61rchived_sequence\x18\x0e \x01(\x04\"y\n\x0b\x42\x61\x63kupCheck\x12\r\n\x05\x61t_ms\x18\x01 \x01(\x04\x12\x0f\n\x07took_ms\x18\x02 \x01(\x04\x12\r\n\x05trial\x18\x03 \x01(\x08\x12\x0f\n\x07problem\x18\x04 \x01(\t\x12\x15\n\rrecovery_rate\x18\x05 \x01(\x01\x12\x13\n\x0blog_applied\x18\x06 \x01(\x08\"6\n\x12\x43heckBackupRequest\x12\x11\n\tbackup_id\x18\x01 \x01(\t\x12\r\n\x05trial\x18\x02 \x01(\x08\"&\n\x13\x43heckBackupResponse\x12\x0f\n\x07node_id\x18\x01 \x01(\x04\"\x18\n\x16GetBackupStatusRequest\"\xc2\x02\n\x17GetBackupStatusResponse\x12\x0e\n\x06target\x18\x01 \x01(\t\x12\x0f\n\x07\x62\x61\x63kups\x18\x02 \x01(\x04\x12\x16\n\x0enewest_good_id\x18\x03 \x01(\t\x12\x1a\n\x12newest_good_age_ms\x18\x04 \x01(\x04\x12\r\n\x05\x61larm\x18\x05 \x01(\t\x12\x0c\n\x04work\x18\x06 \x01(\t\x12\x12\n\nwork_bytes\x18\x07 \x01(\x04\x12\x14\n\x0clast_problem\x18\x08 \x01(\t\x12\x17\n\x0fheld_from_index\x18\t \x01(\x04\x12/\n\x08\x66\x61ilures\x18\n \x03(\x0b\x32\x1d.counterfoil.v1.BackupFailure\x12\x15\n\rsecond_target\x18\x0b \x01(\t\x12*\n\x05scrub\x18\x0c \x01(\x0b\x32\x1b.counterfoil.v1.ScrubStatus\"\x95\x01\n\x0bScrubStatus\x12\x17\n\x0f\x64\x61maged_objects\x18\x01 \x01(\x04\x12\x18\n\x10repaired_objects\x18\x02 \x01(\x04\x12\x0f\n\x07problem\x18\x03 \x01(\t\x12\x12\n\npass_count\x18\x04 \x01(\x04\x12\x13\n\x0bpass_age_ms\x18\x05 \x01(\x04\x12\x19\n\x11transferred_bytes\x18\x06 \x01(\x04\"`\n\rBackupFailure\x12\x0f\n\x07node_id\x18\x01 \x01(\x04\x12\x11\n\tbackup_id\x18\x02 \x01(\t\x12\x0c\n\x04work\x18\x03 \x01(\t\x12\x0e\n\x06reason\x18\x04 \x01(\t\x12\r\n\x05\x61t_ms\x18\x05 \x01(\x04*z\n\nBackupKind\x12\x1b\n\x17\x42\x41\x43KUP_KIND_UNSPECIFIED\x10\x00\x12\x14\n\x10\x42\x41\x43KUP_KIND_FULL\x10\x01\x12\x1c\n\x18\x42\x41\x43KUP_KIND_DIFFERENTIAL\x10\x02\x12\x1b\n\x17\x42\x41\x43KUP_KIND_INCREMENTAL\x10\x03\x32\xf5\x02\n\rBackupService\x12P\n\tRunBackup\x12 .counterfoil.v1.RunBackupRequest\x1a!.counterfoil.v1.RunBackupResponse\x12V\n\x0bListBackups\x12\".counterfoil.v1.ListBackupsRequest\x1a#.counterfoil.v1.ListBackupsResponse\x12V\n\x0b\x43heckBackup\x12\".counterfoil.v1.CheckBackupRequest\x1a#.counterfoil.v1.CheckBackupResponse\x12\x62\n\x0fGetBackupStatus\x12&.counterfoil.v1.GetBackupStatusRequest\x1a\'.counterfoil.v1.GetBackupStatusResponseB \n\x0e\x63ounterfoil.v1Z\x0e\x63ounterfoil/v1b\x06proto3')
 
 _globals = globals()
 _builder.BuildMessageAndEnumDescriptors(DESCRIPTOR, _globals)
@@ -22,30 +22,34 @@ _builder.BuildTopDescriptorsAndMessages(DESCRIPTOR, 'counterfoil.v1.backup_pb2',
 if _descriptor._USE_C_DESCRIPTORS == False:
   _globals['DESCRIPTOR']._options = None
   _globals['DESCRIPTOR']._serialized_options = b'\n\016counterfoil.v1Z\016counterfoil/v1'
-  _globals['_BACKUPKIND']._serialized_start=1209
-  _globals['_BACKUPKIND']._serialized_end=1331
+  _globals['_BACKUPKIND']._serialized_start=1587
+  _globals['_BACKUPKIND']._serialized_end=1709
   _globals['_RUNBACKUPREQUEST']._serialized_start=47
   _globals['_RUNBACKUPREQUEST']._serialized_end=107
   _globals['_RUNBACKUPRESPONSE']._serialized_start=109
   _globals['_RUNBACKUPRESPONSE']._serialized_end=164
   _globals['_LISTBACKUPSREQUEST']._serialized_start=166
   _globals['_LISTBACKUPSREQUEST']._serialized_end=186
-  _globals['_LISTBACKUPSRESPONSE']._serialized_start=188
-  _globals['_LISTBACKUPSRESPONSE']._serialized_end=268
-  _globals['_BACKUP']._serialized_start=271
-  _globals['_BACKUP']._serialized_end=606
-  _globals['_BACKUPCHECK']._serialized_start=608
-  _globals['_BACKUPCHECK']._serialized_end=729
-  _globals['_CHECKBACKUPREQUEST']._serialized_start=731
-  _globals['_CHECKBACKUPREQUEST']._serialized_end=785
-  _globals['_CHECKBACKUPRESPONSE']._serialized_start=787
-  _globals['_CHECKBACKUPRESPONSE']._serialized_end=825
-  _globals['_GETBACKUPSTATUSREQUEST']._serialized_start=827
-  _globals['_GETBACKUPSTATUSREQUEST']._serialized_end=851
-  _globals['_GETBACKUPSTATUSRESPONSE']._serialized_start=854
-  _globals['_GETBACKUPSTATUSRESPONSE']._serialized_end=1109
-  _globals['_BACKUPFAILURE']._serialized_start=1111
-  _globals['_BACKUPFAILURE']._serialized_end=1207
-  _globals['_BACKUPSERVICE']._serialized_start=1334
-  _globals['_BACKUPSERVICE']._serialized_end=1707
+  _globals['_LISTBACKUPSRESPONSE']._serialized_start=189
+  _globals['_LISTBACKUPSRESPONSE']._serialized_end=322
+  _globals['_RESTORABLERANGE']._serialized_start=324
+  _globals['_RESTORABLERANGE']._serialized_end=427
+  _globals['_BACKUP']._serialized_start=430
+  _globals['_BACKUP']._serialized_end=765
+  _globals['_BACKUPCHECK']._serialized_start=767
+  _globals['_BACKUPCHECK']._serialized_end=888
+  _globals['_CHECKBACKUPREQUEST']._serialized_start=890
+  _globals['_CHECKBACKUPREQUEST']._serialized_end=944
+  _globals['_CHECKBACKUPRESPONSE']._serialized_start=946
+  _globals['_CHECKBACKUPRESPONSE']._serialized_end=984
+  _globals['_GETBACKUPSTATUSREQUEST']._serialized_start=986
+  _globals['_GETBACKUPSTATUSREQUEST']._serialized_end=1010
+  _globals['_GETBACKUPSTATUSRESPONSE']._serialized_start=1013
+  _globals['_GETBACKUPSTATUSRESPONSE']._serialized_end=1335
+  _globals['_SCRUBSTATUS']._serialized_start=1338
+  _globals['_SCRUBSTATUS']._serialized_end=1487
+  _globals['_BACKUPFAILURE']._serialized_start=1489
+  _globals['_BACKUPFAILURE']._serialized_end=1585
+  _globals['_BACKUPSERVICE']._serialized_start=1712
+  _globals['_BACKUPSERVICE']._serialized_end=2085
 # @@protoc_insertion_point(module_scope)

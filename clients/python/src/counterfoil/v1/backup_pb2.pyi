@@ -36,12 +36,26 @@ class ListBackupsRequest(_message.Message):
     def __init__(self) -> None: ...
 
 class ListBackupsResponse(_message.Message):
-    __slots__ = ("backups", "problems")
+    __slots__ = ("backups", "problems", "restorable")
     BACKUPS_FIELD_NUMBER: _ClassVar[int]
     PROBLEMS_FIELD_NUMBER: _ClassVar[int]
+    RESTORABLE_FIELD_NUMBER: _ClassVar[int]
     backups: _containers.RepeatedCompositeFieldContainer[Backup]
     problems: _containers.RepeatedScalarFieldContainer[str]
-    def __init__(self, backups: _Optional[_Iterable[_Union[Backup, _Mapping]]] = ..., problems: _Optional[_Iterable[str]] = ...) -> None: ...
+    restorable: _containers.RepeatedCompositeFieldContainer[RestorableRange]
+    def __init__(self, backups: _Optional[_Iterable[_Union[Backup, _Mapping]]] = ..., problems: _Optional[_Iterable[str]] = ..., restorable: _Optional[_Iterable[_Union[RestorableRange, _Mapping]]] = ...) -> None: ...
+
+class RestorableRange(_message.Message):
+    __slots__ = ("first_sequence", "first_time", "last_sequence", "last_time")
+    FIRST_SEQUENCE_FIELD_NUMBER: _ClassVar[int]
+    FIRST_TIME_FIELD_NUMBER: _ClassVar[int]
+    LAST_SEQUENCE_FIELD_NUMBER: _ClassVar[int]
+    LAST_TIME_FIELD_NUMBER: _ClassVar[int]
+    first_sequence: int
+    first_time: int
+    last_sequence: int
+    last_time: int
+    def __init__(self, first_sequence: _Optional[int] = ..., first_time: _Optional[int] = ..., last_sequence: _Optional[int] = ..., last_time: _Optional[int] = ...) -> None: ...
 
 class Backup(_message.Message):
     __slots__ = ("backup_id", "kind", "parent_id", "node_id", "begun_ms", "ended_ms", "bytes", "first_sequence", "last_sequence", "last_time", "last_index", "state_digest", "check", "archived_sequence")
@@ -110,7 +124,7 @@ class GetBackupStatusRequest(_message.Message):
     def __init__(self) -> None: ...
 
 class GetBackupStatusResponse(_message.Message):
-    __slots__ = ("target", "backups", "newest_good_id", "newest_good_age_ms", "alarm", "work", "work_bytes", "last_problem", "held_from_index", "failures")
+    __slots__ = ("target", "backups", "newest_good_id", "newest_good_age_ms", "alarm", "work", "work_bytes", "last_problem", "held_from_index", "failures", "second_target", "scrub")
     TARGET_FIELD_NUMBER: _ClassVar[int]
     BACKUPS_FIELD_NUMBER: _ClassVar[int]
     NEWEST_GOOD_ID_FIELD_NUMBER: _ClassVar[int]
@@ -121,6 +135,8 @@ class GetBackupStatusResponse(_message.Message):
     LAST_PROBLEM_FIELD_NUMBER: _ClassVar[int]
     HELD_FROM_INDEX_FIELD_NUMBER: _ClassVar[int]
     FAILURES_FIELD_NUMBER: _ClassVar[int]
+    SECOND_TARGET_FIELD_NUMBER: _ClassVar[int]
+    SCRUB_FIELD_NUMBER: _ClassVar[int]
     target: str
     backups: int
     newest_good_id: str
@@ -131,7 +147,25 @@ class GetBackupStatusResponse(_message.Message):
     last_problem: str
     held_from_index: int
     failures: _containers.RepeatedCompositeFieldContainer[BackupFailure]
-    def __init__(self, target: _Optional[str] = ..., backups: _Optional[int] = ..., newest_good_id: _Optional[str] = ..., newest_good_age_ms: _Optional[int] = ..., alarm: _Optional[str] = ..., work: _Optional[str] = ..., work_bytes: _Optional[int] = ..., last_problem: _Optional[str] = ..., held_from_index: _Optional[int] = ..., failures: _Optional[_Iterable[_Union[BackupFailure, _Mapping]]] = ...) -> None: ...
+    second_target: str
+    scrub: ScrubStatus
+    def __init__(self, target: _Optional[str] = ..., backups: _Optional[int] = ..., newest_good_id: _Optional[str] = ..., newest_good_age_ms: _Optional[int] = ..., alarm: _Optional[str] = ..., work: _Optional[str] = ..., work_bytes: _Optional[int] = ..., last_problem: _Optional[str] = ..., held_from_index: _Optional[int] = ..., failures: _Optional[_Iterable[_Union[BackupFailure, _Mapping]]] = ..., second_target: _Optional[str] = ..., scrub: _Optional[_Union[ScrubStatus, _Mapping]] = ...) -> None: ...
+
+class ScrubStatus(_message.Message):
+    __slots__ = ("damaged_objects", "repaired_objects", "problem", "pass_count", "pass_age_ms", "transferred_bytes")
+    DAMAGED_OBJECTS_FIELD_NUMBER: _ClassVar[int]
+    REPAIRED_OBJECTS_FIELD_NUMBER: _ClassVar[int]
+    PROBLEM_FIELD_NUMBER: _ClassVar[int]
+    PASS_COUNT_FIELD_NUMBER: _ClassVar[int]
+    PASS_AGE_MS_FIELD_NUMBER: _ClassVar[int]
+    TRANSFERRED_BYTES_FIELD_NUMBER: _ClassVar[int]
+    damaged_objects: int
+    repaired_objects: int
+    problem: str
+    pass_count: int
+    pass_age_ms: int
+    transferred_bytes: int
+    def __init__(self, damaged_objects: _Optional[int] = ..., repaired_objects: _Optional[int] = ..., problem: _Optional[str] = ..., pass_count: _Optional[int] = ..., pass_age_ms: _Optional[int] = ..., transferred_bytes: _Optional[int] = ...) -> None: ...
 
 class BackupFailure(_message.Message):
     __slots__ = ("node_id", "backup_id", "work", "reason", "at_ms")

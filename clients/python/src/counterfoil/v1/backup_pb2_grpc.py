@@ -42,7 +42,8 @@ class BackupServiceServicer(object):
     """
 
     def RunBackup(self, request, context):
-        """Starts a backup, on a follower if possible, and returns without waiting for it to finish.
+        """Starts a backup, on a follower if possible, and returns without waiting for it to finish. The backup has every
+        command that was acknowledged before the call.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')

@@ -1,3 +1,4 @@
+from counterfoil.v1 import backup_pb2 as _backup_pb2
 from google.protobuf.internal import containers as _containers
 from google.protobuf.internal import enum_type_wrapper as _enum_type_wrapper
 from google.protobuf import descriptor as _descriptor
@@ -359,7 +360,7 @@ class GetArchiveStatusRequest(_message.Message):
     def __init__(self) -> None: ...
 
 class GetArchiveStatusResponse(_message.Message):
-    __slots__ = ("node_id", "target", "volume_count", "archived_bytes", "archived_sequence", "archived_time", "horizon_sequence", "key_horizon_sequence", "key_window_seconds", "pruned_sequence", "local_bytes", "waiting_bytes", "lag_ms", "failure_count", "problem", "read_count", "last_read_error", "last_read_error_age_ms", "cached_bytes")
+    __slots__ = ("node_id", "target", "volume_count", "archived_bytes", "archived_sequence", "archived_time", "horizon_sequence", "key_horizon_sequence", "key_window_seconds", "pruned_sequence", "local_bytes", "waiting_bytes", "lag_ms", "failure_count", "problem", "read_count", "last_read_error", "last_read_error_age_ms", "cached_bytes", "second_target", "scrub", "damaged", "lost")
     NODE_ID_FIELD_NUMBER: _ClassVar[int]
     TARGET_FIELD_NUMBER: _ClassVar[int]
     VOLUME_COUNT_FIELD_NUMBER: _ClassVar[int]
@@ -379,6 +380,10 @@ class GetArchiveStatusResponse(_message.Message):
     LAST_READ_ERROR_FIELD_NUMBER: _ClassVar[int]
     LAST_READ_ERROR_AGE_MS_FIELD_NUMBER: _ClassVar[int]
     CACHED_BYTES_FIELD_NUMBER: _ClassVar[int]
+    SECOND_TARGET_FIELD_NUMBER: _ClassVar[int]
+    SCRUB_FIELD_NUMBER: _ClassVar[int]
+    DAMAGED_FIELD_NUMBER: _ClassVar[int]
+    LOST_FIELD_NUMBER: _ClassVar[int]
     node_id: int
     target: str
     volume_count: int
@@ -398,4 +403,30 @@ class GetArchiveStatusResponse(_message.Message):
     last_read_error: str
     last_read_error_age_ms: int
     cached_bytes: int
-    def __init__(self, node_id: _Optional[int] = ..., target: _Optional[str] = ..., volume_count: _Optional[int] = ..., archived_bytes: _Optional[int] = ..., archived_sequence: _Optional[int] = ..., archived_time: _Optional[int] = ..., horizon_sequence: _Optional[int] = ..., key_horizon_sequence: _Optional[int] = ..., key_window_seconds: _Optional[int] = ..., pruned_sequence: _Optional[int] = ..., local_bytes: _Optional[int] = ..., waiting_bytes: _Optional[int] = ..., lag_ms: _Optional[int] = ..., failure_count: _Optional[int] = ..., problem: _Optional[str] = ..., read_count: _Optional[int] = ..., last_read_error: _Optional[str] = ..., last_read_error_age_ms: _Optional[int] = ..., cached_bytes: _Optional[int] = ...) -> None: ...
+    second_target: str
+    scrub: _backup_pb2.ScrubStatus
+    damaged: _containers.RepeatedCompositeFieldContainer[EventRange]
+    lost: _containers.RepeatedCompositeFieldContainer[EventRange]
+    def __init__(self, node_id: _Optional[int] = ..., target: _Optional[str] = ..., volume_count: _Optional[int] = ..., archived_bytes: _Optional[int] = ..., archived_sequence: _Optional[int] = ..., archived_time: _Optional[int] = ..., horizon_sequence: _Optional[int] = ..., key_horizon_sequence: _Optional[int] = ..., key_window_seconds: _Optional[int] = ..., pruned_sequence: _Optional[int] = ..., local_bytes: _Optional[int] = ..., waiting_bytes: _Optional[int] = ..., lag_ms: _Optional[int] = ..., failure_count: _Optional[int] = ..., problem: _Optional[str] = ..., read_count: _Optional[int] = ..., last_read_error: _Optional[str] = ..., last_read_error_age_ms: _Optional[int] = ..., cached_bytes: _Optional[int] = ..., second_target: _Optional[str] = ..., scrub: _Optional[_Union[_backup_pb2.ScrubStatus, _Mapping]] = ..., damaged: _Optional[_Iterable[_Union[EventRange, _Mapping]]] = ..., lost: _Optional[_Iterable[_Union[EventRange, _Mapping]]] = ...) -> None: ...
+
+class EventRange(_message.Message):
+    __slots__ = ("first_sequence", "last_sequence")
+    FIRST_SEQUENCE_FIELD_NUMBER: _ClassVar[int]
+    LAST_SEQUENCE_FIELD_NUMBER: _ClassVar[int]
+    first_sequence: int
+    last_sequence: int
+    def __init__(self, first_sequence: _Optional[int] = ..., last_sequence: _Optional[int] = ...) -> None: ...
+
+class AcceptArchiveLossRequest(_message.Message):
+    __slots__ = ("first_sequence", "last_sequence")
+    FIRST_SEQUENCE_FIELD_NUMBER: _ClassVar[int]
+    LAST_SEQUENCE_FIELD_NUMBER: _ClassVar[int]
+    first_sequence: int
+    last_sequence: int
+    def __init__(self, first_sequence: _Optional[int] = ..., last_sequence: _Optional[int] = ...) -> None: ...
+
+class AcceptArchiveLossResponse(_message.Message):
+    __slots__ = ("lost",)
+    LOST_FIELD_NUMBER: _ClassVar[int]
+    lost: _containers.RepeatedCompositeFieldContainer[EventRange]
+    def __init__(self, lost: _Optional[_Iterable[_Union[EventRange, _Mapping]]] = ...) -> None: ...

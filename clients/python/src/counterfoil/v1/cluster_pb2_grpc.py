@@ -65,6 +65,11 @@ class ClusterServiceStub(object):
                 request_serializer=counterfoil_dot_v1_dot_cluster__pb2.GetArchiveStatusRequest.SerializeToString,
                 response_deserializer=counterfoil_dot_v1_dot_cluster__pb2.GetArchiveStatusResponse.FromString,
                 )
+        self.AcceptArchiveLoss = channel.unary_unary(
+                '/counterfoil.v1.ClusterService/AcceptArchiveLoss',
+                request_serializer=counterfoil_dot_v1_dot_cluster__pb2.AcceptArchiveLossRequest.SerializeToString,
+                response_deserializer=counterfoil_dot_v1_dot_cluster__pb2.AcceptArchiveLossResponse.FromString,
+                )
 
 
 class ClusterServiceServicer(object):
@@ -143,6 +148,15 @@ class ClusterServiceServicer(object):
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
+    def AcceptArchiveLoss(self, request, context):
+        """Accepts that damaged volumes of the archive are lost. They then no longer raise an alarm, or block restores and
+        retention. Reading a missing event fails with HISTORY_LOST. Nothing is deleted from the archive, and the acceptance
+        ends if a volume becomes intact again. Requires feature level 4.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
 
 def add_ClusterServiceServicer_to_server(servicer, server):
     rpc_method_handlers = {
@@ -195,6 +209,11 @@ def add_ClusterServiceServicer_to_server(servicer, server):
                     servicer.GetArchiveStatus,
                     request_deserializer=counterfoil_dot_v1_dot_cluster__pb2.GetArchiveStatusRequest.FromString,
                     response_serializer=counterfoil_dot_v1_dot_cluster__pb2.GetArchiveStatusResponse.SerializeToString,
+            ),
+            'AcceptArchiveLoss': grpc.unary_unary_rpc_method_handler(
+                    servicer.AcceptArchiveLoss,
+                    request_deserializer=counterfoil_dot_v1_dot_cluster__pb2.AcceptArchiveLossRequest.FromString,
+                    response_serializer=counterfoil_dot_v1_dot_cluster__pb2.AcceptArchiveLossResponse.SerializeToString,
             ),
     }
     generic_handler = grpc.method_handlers_generic_handler(
@@ -374,5 +393,22 @@ class ClusterService(object):
         return grpc.experimental.unary_unary(request, target, '/counterfoil.v1.ClusterService/GetArchiveStatus',
             counterfoil_dot_v1_dot_cluster__pb2.GetArchiveStatusRequest.SerializeToString,
             counterfoil_dot_v1_dot_cluster__pb2.GetArchiveStatusResponse.FromString,
+            options, channel_credentials,
+            insecure, call_credentials, compression, wait_for_ready, timeout, metadata)
+
+    @staticmethod
+    def AcceptArchiveLoss(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(request, target, '/counterfoil.v1.ClusterService/AcceptArchiveLoss',
+            counterfoil_dot_v1_dot_cluster__pb2.AcceptArchiveLossRequest.SerializeToString,
+            counterfoil_dot_v1_dot_cluster__pb2.AcceptArchiveLossResponse.FromString,
             options, channel_credentials,
             insecure, call_credentials, compression, wait_for_ready, timeout, metadata)

@@ -35,12 +35,38 @@ class EventFilter(_message.Message):
     def __init__(self, account_ids: _Optional[_Iterable[int]] = ..., market_ids: _Optional[_Iterable[int]] = ..., asset_ids: _Optional[_Iterable[int]] = ...) -> None: ...
 
 class WatchResponse(_message.Message):
-    __slots__ = ("records", "through_sequence")
+    __slots__ = ("records", "through_sequence", "timeline_id")
     RECORDS_FIELD_NUMBER: _ClassVar[int]
     THROUGH_SEQUENCE_FIELD_NUMBER: _ClassVar[int]
+    TIMELINE_ID_FIELD_NUMBER: _ClassVar[int]
     records: _containers.RepeatedCompositeFieldContainer[Record]
     through_sequence: int
-    def __init__(self, records: _Optional[_Iterable[_Union[Record, _Mapping]]] = ..., through_sequence: _Optional[int] = ...) -> None: ...
+    timeline_id: str
+    def __init__(self, records: _Optional[_Iterable[_Union[Record, _Mapping]]] = ..., through_sequence: _Optional[int] = ..., timeline_id: _Optional[str] = ...) -> None: ...
+
+class Timeline(_message.Message):
+    __slots__ = ("timeline_id", "fork_sequence", "ledger_id")
+    TIMELINE_ID_FIELD_NUMBER: _ClassVar[int]
+    FORK_SEQUENCE_FIELD_NUMBER: _ClassVar[int]
+    LEDGER_ID_FIELD_NUMBER: _ClassVar[int]
+    timeline_id: str
+    fork_sequence: int
+    ledger_id: str
+    def __init__(self, timeline_id: _Optional[str] = ..., fork_sequence: _Optional[int] = ..., ledger_id: _Optional[str] = ...) -> None: ...
+
+class GetAncestryRequest(_message.Message):
+    __slots__ = ("known",)
+    KNOWN_FIELD_NUMBER: _ClassVar[int]
+    known: _containers.RepeatedCompositeFieldContainer[Timeline]
+    def __init__(self, known: _Optional[_Iterable[_Union[Timeline, _Mapping]]] = ...) -> None: ...
+
+class GetAncestryResponse(_message.Message):
+    __slots__ = ("timelines", "shared_sequence")
+    TIMELINES_FIELD_NUMBER: _ClassVar[int]
+    SHARED_SEQUENCE_FIELD_NUMBER: _ClassVar[int]
+    timelines: _containers.RepeatedCompositeFieldContainer[Timeline]
+    shared_sequence: int
+    def __init__(self, timelines: _Optional[_Iterable[_Union[Timeline, _Mapping]]] = ..., shared_sequence: _Optional[int] = ...) -> None: ...
 
 class Record(_message.Message):
     __slots__ = ("position", "time", "command_id", "events", "continues", "principal_id", "command_id_hidden", "principal_hidden")

@@ -20,6 +20,11 @@ class EventServiceStub(object):
                 request_serializer=counterfoil_dot_v1_dot_events__pb2.WatchRequest.SerializeToString,
                 response_deserializer=counterfoil_dot_v1_dot_events__pb2.WatchResponse.FromString,
                 )
+        self.GetAncestry = channel.unary_unary(
+                '/counterfoil.v1.EventService/GetAncestry',
+                request_serializer=counterfoil_dot_v1_dot_events__pb2.GetAncestryRequest.SerializeToString,
+                response_deserializer=counterfoil_dot_v1_dot_events__pb2.GetAncestryResponse.FromString,
+                )
 
 
 class EventServiceServicer(object):
@@ -35,6 +40,14 @@ class EventServiceServicer(object):
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
+    def GetAncestry(self, request, context):
+        """Returns the ledger's timelines, and how much of a reader's history is part of it. Call it before resuming from a
+        stored position. The read is linearizable.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
 
 def add_EventServiceServicer_to_server(servicer, server):
     rpc_method_handlers = {
@@ -42,6 +55,11 @@ def add_EventServiceServicer_to_server(servicer, server):
                     servicer.Watch,
                     request_deserializer=counterfoil_dot_v1_dot_events__pb2.WatchRequest.FromString,
                     response_serializer=counterfoil_dot_v1_dot_events__pb2.WatchResponse.SerializeToString,
+            ),
+            'GetAncestry': grpc.unary_unary_rpc_method_handler(
+                    servicer.GetAncestry,
+                    request_deserializer=counterfoil_dot_v1_dot_events__pb2.GetAncestryRequest.FromString,
+                    response_serializer=counterfoil_dot_v1_dot_events__pb2.GetAncestryResponse.SerializeToString,
             ),
     }
     generic_handler = grpc.method_handlers_generic_handler(
@@ -68,5 +86,22 @@ class EventService(object):
         return grpc.experimental.unary_stream(request, target, '/counterfoil.v1.EventService/Watch',
             counterfoil_dot_v1_dot_events__pb2.WatchRequest.SerializeToString,
             counterfoil_dot_v1_dot_events__pb2.WatchResponse.FromString,
+            options, channel_credentials,
+            insecure, call_credentials, compression, wait_for_ready, timeout, metadata)
+
+    @staticmethod
+    def GetAncestry(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(request, target, '/counterfoil.v1.EventService/GetAncestry',
+            counterfoil_dot_v1_dot_events__pb2.GetAncestryRequest.SerializeToString,
+            counterfoil_dot_v1_dot_events__pb2.GetAncestryResponse.FromString,
             options, channel_credentials,
             insecure, call_credentials, compression, wait_for_ready, timeout, metadata)

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use super::BackupManager;
 use crate::backup::schedule::ScheduleInput;
-use crate::backup::work::{DeclineReason, Lane, Work};
+use crate::backup::work::{DeclineReason, Lane, Trigger, Work};
 use crate::health::status::Role;
 use crate::transport::wire;
 use crate::types::{Node, NodeId};
@@ -17,6 +17,9 @@ const REASSIGN_AFTER: Duration = Duration::from_secs(60);
 
 /// A follower that lags by more entries than this is assigned no jobs.
 const LAG_MAX: u64 = 10_000;
+
+/// The first feature level whose programs know [`Trigger::Request`].
+const REQUESTED_JOBS_SINCE: u32 = 4;
 
 /// The reason a job was not started.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -48,7 +51,7 @@ impl BackupManager {
             due
         };
         for work in due {
-            match self.run(work.clone()).await {
+            match self.start(work.clone(), Trigger::Schedule).await {
                 Ok((node, backup)) => {
                     tracing::info!(%work, node, backup, "assigned backup job");
                     self.manager_state().assigned.insert(work.lane(), (work, node, Instant::now()));
@@ -58,12 +61,16 @@ impl BackupManager {
         }
     }
 
-    /// Starts a job: on a follower if this node is the leader and a follower accepts it, otherwise on this node.
+    /// Starts a client's job: on a follower if this node is the leader and a follower accepts it, or else on this node.
     /// Returns the node that runs the job and the id of the backup being created or checked.
     ///
     /// # Errors
     /// Returns [`RunError`] if no node accepts the job.
     pub async fn run(&self, work: Work) -> Result<(NodeId, String), RunError> {
+        self.start(work, Trigger::Request).await
+    }
+
+    async fn start(&self, work: Work, trigger: Trigger) -> Result<(NodeId, String), RunError> {
         let status = self.shared.replica.status();
         if status.role == Role::Leader {
             let last = status.last.map_or(0, |last| last.0);
@@ -79,24 +86,34 @@ impl BackupManager {
             let before = previous(work.lane()).or_else(|| previous(work.lane().other()));
             eligible.sort_by_key(|(id, _)| (Some(*id) != before, *id));
             for (id, node) in eligible {
-                match self.assign(id, &node, &work).await {
+                match self.assign(id, &node, &work, trigger).await {
                     Ok(backup) => return Ok((id, backup)),
                     Err(reason) => tracing::info!(node = id, %work, reason, "follower did not accept the backup job"),
                 }
             }
         }
         let now_ms = self.clock().wait_ms(self.shared.replica.shared.peers.config().call_timeout).await;
-        match self.shared.replica.backup_jobs().put(work, now_ms) {
+        match self.shared.replica.backup_jobs().put(work, trigger, now_ms) {
             Ok(backup) | Err(DeclineReason::Duplicate { backup }) => Ok((status.node, backup)),
             Err(declined) => Err(declined.into()),
         }
     }
 
     /// Assigns a job to another node. Returns the id of the backup being created or checked.
-    async fn assign(&self, id: NodeId, node: &Node, work: &Work) -> Result<String, String> {
+    async fn assign(&self, id: NodeId, node: &Node, work: &Work, trigger: Trigger) -> Result<String, String> {
+        let requested = trigger == Trigger::Request;
+        if requested {
+            let contact = self.shared.replica.contact(id, node).await.map_err(|error| error.to_string())?;
+            if contact.level < REQUESTED_JOBS_SINCE {
+                return Err("its version may return a job that started before the request".to_owned());
+            }
+        }
         let peers = &self.shared.replica.shared.peers;
-        let request =
-            pb::AssignBackupWorkRequest { header: Some(peers.route(id).header()), work: Some(wire::backup_work(work)) };
+        let request = pb::AssignBackupWorkRequest {
+            header: Some(peers.route(id).header()),
+            work: Some(wire::backup_work(work)),
+            requested,
+        };
         let reply =
             peers.call(id, node, peers.config().call_timeout, &request).await.map_err(|error| error.to_string())?;
         if reply.accepted { Ok(reply.backup_id) } else { Err(reply.reason) }

@@ -1,6 +1,5 @@
-//! The job that creates a backup: it selects the parent, writes and checks the backup, and removes expired backups.
+//! The job that creates a backup: it selects the parent, and writes and checks the backup.
 
-use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use tokio::time::sleep;
@@ -12,16 +11,14 @@ use crate::backup::work::{Lane, Work};
 use crate::errors::ReadError;
 use counterfoil_core::types::LogIndex;
 use counterfoil_store::StoreError;
-use counterfoil_store::backup::check::{Depth, Finding};
+use counterfoil_store::backup::check::Depth;
 use counterfoil_store::backup::plan::Catalogue;
-use counterfoil_store::backup::retention;
-use counterfoil_store::backup::vault::MANIFESTS;
 use counterfoil_store::backup::write::{BackupSpec, Origin, Point, write};
 use counterfoil_store::backup::{BackupError, Control, Kind, Manifest};
 use counterfoil_store::identity::NodeId;
 
 impl BackupManager {
-    /// Creates a backup, checks it, and removes expired backups.
+    /// Creates a backup, checks it, and triggers retention.
     pub(super) async fn back_up(&self, kind: Kind, id: String, control: &Arc<Control>) -> Result<(), BackupError> {
         let lane = Work::BackUp(kind).lane();
         // The order matters: select the parent, retain the log, open the snapshot, then choose the end point. This
@@ -39,13 +36,14 @@ impl BackupManager {
         let job = move |manager: &Self, control: &Control| {
             let ManagerInner { replica, readers, cluster, .. } = manager.shared.as_ref();
             let (cluster, node) = (*cluster, NodeId(replica.status().node));
-            let origin = Origin { cluster, node, image: image.as_ref(), journal: &readers.journal, log: &log };
+            let origin = Origin { cluster, node, image: image.as_ref(), readers, log: &log };
             let now_ms = || manager.clock().best_effort_ms();
             let (newest, full) = (parents.newest(), parents.newest_full());
-            let made = manager.write(&origin, BackupSpec { id, kind, newest, full, end, now_ms: &now_ms }, control)?;
+            let made = manager.write(&origin, &BackupSpec { id, kind, newest, full, end, now_ms: &now_ms }, control)?;
             let catalogue = manager.read_catalogue()?;
             manager.check(&catalogue, &made.id, Depth::Parts, control)?;
-            manager.remove_expired(lane)
+            manager.shared.backed_up.notify_one();
+            Ok(())
         };
         self.blocking(control, job).await
     }
@@ -69,28 +67,18 @@ impl BackupManager {
     /// Returns the applied position, which includes everything committed before this call.
     async fn point(&self) -> Result<Point, ReadError> {
         self.shared.replica.barrier().await?;
-        let feature_level = self.shared.replica.state().read(counterfoil_core::Ledger::feature_level).await?;
+        let levels = |ledger: &counterfoil_core::Ledger| (ledger.feature_level(), ledger.format_level());
+        let (feature_level, format_level) = self.shared.replica.state().read(levels).await?;
         let (applied, digest) = self.shared.replica.digest().await?;
         let position = applied.position.unwrap_or_default();
-        Ok(Point { position, sequence: applied.sequence, digest, feature_level })
+        Ok(Point { position, sequence: applied.sequence, digest, feature_level, format_level })
     }
 
-    /// Writes a backup. If an incremental backup needs log entries that were purged, or records from an archive that is
-    /// unavailable, writes a differential backup instead.
-    fn write(&self, origin: &Origin<'_>, spec: BackupSpec<'_>, control: &Control) -> Result<Manifest, BackupError> {
+    fn write(&self, origin: &Origin<'_>, spec: &BackupSpec<'_>, control: &Control) -> Result<Manifest, BackupError> {
         let ManagerInner { options, replica, .. } = self.shared.as_ref();
-        let id = spec.id.clone();
-        let made = match write(options.vault.as_ref(), origin, &spec, control) {
-            Err(error @ (BackupError::LogPurged { .. } | BackupError::Store(StoreError::Archive { .. })))
-                if spec.kind == Kind::Incremental =>
-            {
-                tracing::warn!(%error, "cannot create an incremental backup; creating a differential backup instead");
-                write(options.vault.as_ref(), origin, &BackupSpec { kind: Kind::Differential, ..spec }, control)
-            }
-            made => made,
-        };
+        let made = write(options.vault.as_ref(), origin, spec, control);
         if made.is_err() {
-            self.manager_state().abandoned.insert(id);
+            self.manager_state().abandoned.insert(spec.id.clone());
         }
         // If the node's own files are corrupt, it cannot create backups until a restart has repaired the files from
         // other nodes. So stop the node, unless it is the only member.
@@ -100,29 +88,5 @@ impl BackupManager {
             replica.shared.apply.faults().report_read_error(error.clone());
         }
         made
-    }
-
-    /// Removes expired backups. The removal is left to the next backup job while cluster time is unknown, and while the
-    /// other lane runs a job, which may read those backups or build on them.
-    fn remove_expired(&self, lane: Lane) -> Result<(), BackupError> {
-        let Some(now_ms) = self.clock().now_ms() else { return Ok(()) };
-        let (vault, catalogue) = (self.shared.options.vault.as_ref(), self.read_catalogue()?);
-        if self.manager_state().work.contains_key(&lane.other()) {
-            return Ok(());
-        }
-        let mut good = BTreeSet::new();
-        for manifest in &catalogue.backups {
-            if Finding::load(vault, &manifest.id)?.is_some_and(|finding| finding.problem.is_none()) {
-                good.insert(&manifest.id);
-            }
-        }
-        let found_good = |manifest: &Manifest| good.contains(&manifest.id);
-        for manifest in retention::expired(&catalogue, found_good, self.shared.options.keep, now_ms) {
-            tracing::info!(backup = manifest.id, "removing expired backup");
-            retention::remove(vault, manifest)?;
-        }
-        let listed: BTreeSet<String> = vault.list(MANIFESTS)?.into_iter().map(|listed| listed.name).collect();
-        let is_listed = |id: &str| listed.contains(&Manifest::object(id));
-        retention::remove_unfinished(vault, is_listed, now_ms).map(drop)
     }
 }

@@ -1,13 +1,16 @@
 //! The backup manager of one node. This file polls the backup target. `assign` assigns jobs to nodes, `worker` runs
-//! them, `create` and `verify` implement them, and `status` reports on them.
+//! them, `create` and `verify` implement them, and `status` reports on them. `expire` and `scrub` run concurrently.
 
 mod assign;
 mod create;
+mod expire;
+mod scrub;
 mod state;
 mod status;
 mod verify;
 mod worker;
 
+use std::collections::BTreeSet;
 use std::path::PathBuf;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
@@ -24,15 +27,18 @@ use super::schedule::Schedule;
 use super::work::Lane;
 use crate::clock::Clock;
 use crate::replica::Replica;
+use crate::scrub::{Scrub, ScrubOptions};
 use crate::types::NodeId;
 use counterfoil_machine::{self as machine, Instant};
 use counterfoil_store::Disk;
 use counterfoil_store::backup::check::Finding;
+use counterfoil_store::backup::inspect::Suspects;
+use counterfoil_store::backup::pending::abandon;
 use counterfoil_store::backup::plan::Catalogue;
+use counterfoil_store::backup::ranges::RestorableRange;
 use counterfoil_store::backup::retention::RetentionPolicy;
 use counterfoil_store::backup::vault::{CHECKS, Vault};
-use counterfoil_store::backup::write::abandon;
-use counterfoil_store::backup::{BackupError, Manifest, read_catalogue};
+use counterfoil_store::backup::{BackupError, Manifest, RateLimit, read_catalogue};
 use counterfoil_store::engine::Readers;
 use counterfoil_store::identity::{self, ClusterId};
 use state::ManagerState;
@@ -47,6 +53,10 @@ pub struct BackupManagerOptions {
     pub vault: Arc<dyn Vault>,
     /// The target's name, for display.
     pub target: String,
+    /// The second target's name, or an empty string.
+    pub second_target: String,
+    /// The settings of the scrub.
+    pub scrub: ScrubOptions,
     /// The backup schedule.
     pub schedule: Schedule,
     /// The retention policy.
@@ -73,6 +83,13 @@ struct ManagerInner {
     hold: Hold,
     manager_state: Mutex<ManagerState>,
     changed: Notify,
+    /// Notified when a backup has been verified.
+    backed_up: Notify,
+    limit: RateLimit,
+    suspects: Suspects,
+    scrub: Arc<Scrub>,
+    /// Held while the cache is refreshed, so that an older view cannot replace a newer one.
+    refreshing: Mutex<()>,
     /// Held while the target is read for a client's request.
     listing: Arc<tokio::sync::Mutex<()>>,
 }
@@ -88,9 +105,22 @@ impl BackupManager {
     #[must_use]
     pub fn new(options: BackupManagerOptions, cluster: ClusterId, replica: Replica, readers: Readers) -> Self {
         replica.backup_jobs().open(identity::NodeId(replica.status().node));
-        let hold = Hold::new(options.log_bytes_max);
-        let (manager_state, changed, listing) = (Mutex::default(), Notify::new(), Arc::default());
-        let inner = ManagerInner { options, replica, readers, cluster, hold, manager_state, changed, listing };
+        let suspects = Suspects::default();
+        let inner = ManagerInner {
+            hold: Hold::new(options.log_bytes_max),
+            manager_state: Mutex::default(),
+            changed: Notify::new(),
+            backed_up: Notify::new(),
+            limit: RateLimit::new(options.bytes_per_second_max),
+            scrub: Scrub::new(options.scrub, Arc::clone(&options.vault), suspects.clone()),
+            suspects,
+            refreshing: Mutex::default(),
+            listing: Arc::default(),
+            options,
+            replica,
+            readers,
+            cluster,
+        };
         Self { shared: Arc::new(inner) }
     }
 
@@ -165,14 +195,16 @@ impl BackupManager {
     /// Refreshes the cached contents of the target. Blocks.
     fn refresh(&self) -> Result<(), BackupError> {
         let vault = self.shared.options.vault.as_ref();
+        let _refreshing = machine::lock(&self.shared.refreshing);
         let old = self.manager_state().catalogue.clone();
         let (catalogue, problems) = read_catalogue(vault, Some(self.shared.cluster), &old)?;
         let mut findings = self.manager_state().findings.clone();
-        findings.retain(|id, _| catalogue.find(id).is_some());
+        let ids: BTreeSet<&str> = catalogue.backups.iter().map(|manifest| manifest.id.as_str()).collect();
+        findings.retain(|id, _| ids.contains(id.as_str()));
         for listed in vault.list(CHECKS)? {
             let Some(id) = listed.name.strip_prefix(CHECKS).and_then(|rest| rest.strip_prefix('/')) else { continue };
             let old = findings.get(id).is_some_and(|(written, _)| *written == listed.written_ms);
-            if catalogue.find(id).is_some()
+            if ids.contains(id)
                 && !old
                 && let Some(finding) = Finding::load(vault, id)?
             {
@@ -218,6 +250,20 @@ impl BackupManager {
             read_catalogue(self.shared.options.vault.as_ref(), Some(self.shared.cluster), &manager_state)?;
         self.manager_state().compare(&catalogue);
         Ok(catalogue)
+    }
+
+    /// Returns the points that can be restored, as of the last read of the target.
+    #[must_use]
+    pub fn restorable_ranges(&self) -> Vec<RestorableRange> {
+        self.manager_state().intact().ranges()
+    }
+
+    /// Returns the target and its intact backups, from which the archive can be repaired. Blocks.
+    pub(crate) fn repair_source(&self) -> Result<(&dyn Vault, Catalogue), BackupError> {
+        if !self.manager_state().seen {
+            self.refresh()?;
+        }
+        Ok((self.shared.options.vault.as_ref(), self.manager_state().intact()))
     }
 
     /// Reads the target. Returns the complete backups with their check results, and errors from reading manifests.

@@ -32,11 +32,25 @@ pub struct ManagerState {
     pub unreadable: Option<(Instant, String)>,
     /// The backups that the target held before it was found empty. Cleared if any of them reappears.
     pub vanished: Vec<String>,
+    /// Cancels the current run of retention.
+    pub retention: Arc<Control>,
+    /// Why the last run of retention kept expired backups.
+    pub retention_problem: Option<String>,
 }
 
 impl ManagerState {
     pub fn findings(&self) -> Vec<Finding> {
         self.findings.values().map(|(_, finding)| finding.clone()).collect()
+    }
+
+    pub fn finding(&self, id: &str) -> Option<&Finding> {
+        self.findings.get(id).map(|(_, finding)| finding)
+    }
+
+    /// Returns the backups that have not failed a check.
+    pub fn intact(&self) -> Catalogue {
+        let is_intact = |id: &str| self.finding(id).is_none_or(|finding| finding.problem.is_none());
+        Catalogue { backups: self.catalogue.backups.iter().filter(|it| is_intact(&it.id)).cloned().collect() }
     }
 
     /// Returns the first log entry that the next backup needs: the entry after the newest verified backup or, if none

@@ -5,6 +5,7 @@ use std::time::Duration;
 use super::BackupManager;
 use super::state::ManagerState;
 use crate::backup::schedule::ScheduleInput;
+use crate::scrub::ScrubStatus;
 use counterfoil_core::types::Sequence;
 use counterfoil_store::backup::check::{Depth, Finding};
 
@@ -13,6 +14,10 @@ use counterfoil_store::backup::check::{Depth, Finding};
 pub struct BackupStatus {
     /// The backup target.
     pub target: String,
+    /// The second target, or an empty string.
+    pub second_target: String,
+    /// This node's scrub.
+    pub scrub: ScrubStatus,
     /// Number of complete backups in the target.
     pub backups: usize,
     /// The id of the newest verified backup, and the time since it started.
@@ -37,10 +42,10 @@ impl BackupManager {
         let ManagerState { catalogue, work, problems, .. } = &*manager_state;
         let (findings, now_ms) = (manager_state.findings(), self.clock().best_effort_ms());
         let seen = ScheduleInput { catalogue, findings: &findings, log_near_limit: false, now_ms };
-        let found_good = |id: &str| findings.iter().any(|finding| finding.backup == id && finding.problem.is_none());
+        let verified = seen.verified();
         let restorable = seen.restorable();
         let mut past = restorable.backups.iter().filter(|manifest| seen.is_past(manifest.begun_ms));
-        let newest_good = past.rfind(|manifest| found_good(&manifest.id));
+        let newest_good = past.rfind(|manifest| verified.contains(manifest.id.as_str()));
         let age = |begun_ms: u64| Duration::from_millis(now_ms.saturating_sub(begun_ms));
         let trials = findings.iter().filter(|finding| finding.depth == Depth::Trial && seen.is_past(finding.at_ms));
         // No backup can be overdue before the first event.
@@ -49,13 +54,16 @@ impl BackupManager {
         let jobs = work.values().map(|(work, control)| (work.to_string(), control.bytes()));
         BackupStatus {
             target: self.shared.options.target.clone(),
+            second_target: self.shared.options.second_target.clone(),
+            scrub: self.shared.scrub.status(&|_| false),
             backups: catalogue.backups.len(),
             newest_good: newest_good.map(|manifest| (manifest.id.clone(), age(manifest.begun_ms))),
             recovery_rate: trials.max_by_key(|finding| finding.at_ms).map(Finding::recovery_rate),
             alarm: manager_state
                 .target_alarm(self.shared.options.schedule.grace)
                 .or(problems.first().cloned())
-                .or(alarm),
+                .or(alarm)
+                .or_else(|| manager_state.retention_problem.clone()),
             work: jobs.reduce(|(one, bytes), (other, more)| (format!("{one} and {other}"), bytes + more)),
             last_problem: self.shared.replica.backup_jobs().failures.unresolved().map(|failure| failure.text()),
             held_from: self.shared.hold.from().map(|from| from.0),

@@ -1,13 +1,17 @@
 //! Checks backups, and stores the results in the target.
 
+use std::collections::BTreeSet;
+
 use super::{BackupManager, BackupManagerOptions};
-use crate::backup::work::{Lane, Work};
+use crate::backup::work::{Lane, Trigger, Work};
 use counterfoil_core::injected_bugs::{self, Bug};
 use counterfoil_machine::Instant;
-use counterfoil_store::backup::check::{self, Depth, Finding, Scratch, check_parts};
-use counterfoil_store::backup::fallback::without_known_corrupt;
-use counterfoil_store::backup::plan::{Catalogue, Goal};
-use counterfoil_store::backup::{BackupError, Control, Kind, Manifest};
+use counterfoil_store::backup::check::{self, Depth, Finding, check_parts};
+use counterfoil_store::backup::inspect::{Extent, Inspector};
+use counterfoil_store::backup::plan::Catalogue;
+use counterfoil_store::backup::trial::{Scratch, trial};
+use counterfoil_store::backup::vault::{MANIFESTS, PARTS};
+use counterfoil_store::backup::{BackupError, Control, Kind, Manifest, read_catalogue};
 
 impl BackupManager {
     /// Returns the backups that a new backup may build on. First checks each backup that has no check result, because
@@ -18,26 +22,39 @@ impl BackupManager {
     /// left out of the result, and the long lane checks it.
     pub(super) fn verified_backups(&self, lane: Lane, control: &Control) -> Result<Catalogue, BackupError> {
         let catalogue = self.read_catalogue()?;
-        let (mut checked, mut corrupt) = (catalogue.clone(), Vec::new());
+        let mut excluded = self.incomplete_backups(&catalogue, control)?;
         for Manifest { id, kind, .. } in &catalogue.backups {
-            let cached = self.manager_state().findings.get(id).map(|(_, finding)| finding.clone());
+            let cached = self.manager_state().finding(id).cloned();
             let load = || Finding::load(self.shared.options.vault.as_ref(), id);
             let is_intact = match cached.map_or_else(load, |finding| Ok(Some(finding)))? {
                 Some(finding) => finding.problem.is_none(),
                 None if injected_bugs::is_active(Bug::BackupParentUnverified) => true,
                 None if lane == Lane::Incremental && *kind != Kind::Incremental => {
                     self.check_later(id);
-                    checked = checked.without(id);
-                    continue;
+                    false
                 }
                 None => match self.check(&catalogue, id, Depth::Parts, control) {
                     Err(error @ (BackupError::Target { .. } | BackupError::Stopped)) => return Err(error),
                     result => result.is_ok(),
                 },
             };
-            corrupt.extend((!is_intact).then_some(id.as_str()));
+            excluded.extend((!is_intact).then_some(id.as_str()));
         }
-        Ok(checked.restorable(|id| corrupt.contains(&id)))
+        Ok(catalogue.restorable(|manifest| excluded.contains(manifest.id.as_str())))
+    }
+
+    /// Returns the backups that lack an object now, whatever their check results say.
+    fn incomplete_backups<'a>(&self, all: &'a Catalogue, control: &Control) -> Result<BTreeSet<&'a str>, BackupError> {
+        let mut inspector = Inspector::combined(self.shared.options.vault.as_ref(), control);
+        inspector.list(&[MANIFESTS, PARTS])?;
+        let mut incomplete = BTreeSet::new();
+        for manifest in &all.backups {
+            if !inspector.check(&manifest.objects(), Extent::Listing)?.is_empty() {
+                self.shared.scrub.report_damage(&manifest.id);
+                incomplete.insert(manifest.id.as_str());
+            }
+        }
+        Ok(incomplete)
     }
 
     /// Queues a check of the backup `id` if the long lane is idle. If that lane is busy, it is usually checking this
@@ -45,7 +62,7 @@ impl BackupManager {
     fn check_later(&self, id: &str) {
         let jobs = self.shared.replica.backup_jobs();
         if jobs.current(Lane::Long).is_none() {
-            let _ = jobs.put(Work::Check(id.to_owned(), Depth::Parts), None);
+            let _ = jobs.put(Work::Check(id.to_owned(), Depth::Parts), Trigger::Schedule, None);
         }
     }
 
@@ -61,10 +78,11 @@ impl BackupManager {
         let unknown = || BackupError::Unknown { id: id.to_owned() };
         let manifest = catalogue.find(id).ok_or_else(unknown)?;
         let begun = Instant::now();
-        let checked = match depth {
-            Depth::Parts => check_parts(vault, manifest, control).map(|()| false),
-            Depth::Trial => self.test_restore(catalogue, id, control),
-        };
+        // A restore avoids a corrupt backup if it can, so a test restore alone would not show that this one is intact.
+        let checked = check_parts(vault, manifest, control).and_then(|()| match depth {
+            Depth::Parts => Ok(false),
+            Depth::Trial => self.test_restore(id, control),
+        });
         let log_applied = matches!(checked, Ok(true));
         let (problem, kept) = match checked {
             Ok(_) => (None, manifest.end.sequence),
@@ -72,6 +90,7 @@ impl BackupManager {
                 // Retention may have removed the backup during the check.
                 let catalogue = self.read_catalogue()?;
                 catalogue.find(id).ok_or_else(unknown)?;
+                self.shared.scrub.report_damage(id);
                 let kept = match (depth, manifest.kind) {
                     // Skip `survey` here: it reads all backups, which would delay the next incremental backup.
                     (Depth::Parts, Kind::Incremental) => self.last_restorable_without(&catalogue, id),
@@ -83,25 +102,43 @@ impl BackupManager {
         };
         let took_ms = u64::try_from(begun.elapsed().as_millis()).unwrap_or(u64::MAX);
         let finding = Finding { took_ms, log_applied, ..self.finding(manifest, depth, problem.as_ref(), kept) };
-        finding.store(vault)?;
+        self.store(finding)?;
         problem.map_or(Ok(()), Err)
     }
 
-    /// Test-restores a backup. Like a real restore, it avoids other backups that are known to be corrupt.
-    fn test_restore(&self, catalogue: &Catalogue, id: &str, control: &Control) -> Result<bool, BackupError> {
+    /// Stores a change that the scrub has found in a backup.
+    pub(super) fn record_scrub_result(
+        &self,
+        manifest: &Manifest,
+        problem: Option<&BackupError>,
+    ) -> Result<(), BackupError> {
+        let catalogue = self.manager_state().catalogue.clone();
+        let kept = problem.map_or(manifest.end.sequence, |_| self.last_restorable_without(&catalogue, &manifest.id));
+        self.store(self.finding(manifest, Depth::Parts, problem, kept))?;
+        self.shared.changed.notify_one();
+        Ok(())
+    }
+
+    fn store(&self, finding: Finding) -> Result<(), BackupError> {
+        finding.store(self.shared.options.vault.as_ref())?;
+        self.manager_state().findings.insert(finding.backup.clone(), (0, finding));
+        Ok(())
+    }
+
+    /// Test-restores a backup. Like a real restore, it uses nothing that this node has cached.
+    fn test_restore(&self, id: &str, control: &Control) -> Result<bool, BackupError> {
         let BackupManagerOptions { vault, scratch, disk, trial_state_bytes_max, .. } = &self.shared.options;
-        let intact = without_known_corrupt(vault.as_ref(), catalogue, &Goal::Backup(id.to_owned()))?;
-        let catalogue = if intact.find(id).is_some() { &intact } else { catalogue };
+        let (catalogue, _) = read_catalogue(vault.as_ref(), Some(self.shared.cluster), &Catalogue::default())?;
         let archive = &self.shared.readers.archive;
         let scratch = Scratch { scratch_dir: scratch, disk, archive, state_bytes_max: *trial_state_bytes_max };
-        check::trial(vault.as_ref(), catalogue, id, scratch, control)
+        trial(vault.as_ref(), &catalogue, id, scratch, control)
     }
 
     /// Returns the last event that can be restored without this backup and those that are known to be corrupt.
     fn last_restorable_without(&self, catalogue: &Catalogue, id: &str) -> u64 {
-        let findings = self.manager_state().findings();
-        let corrupt = findings.iter().filter(|finding| finding.problem.is_some());
-        let intact = corrupt.fold(catalogue.without(id), |rest, finding| rest.without(&finding.backup));
+        let state = self.manager_state();
+        let has_failed = |id: &str| state.finding(id).is_some_and(|finding| finding.problem.is_some());
+        let intact = catalogue.restorable(|manifest| manifest.id == id || has_failed(&manifest.id));
         intact.newest_restorable().map_or(0, |mark| mark.sequence)
     }
 
@@ -113,7 +150,7 @@ impl BackupManager {
         let (kept, remaining) = (survey.newest.map_or(0, |mark| mark.sequence), self.read_catalogue()?);
         for (id, problem) in &survey.corrupt_backups {
             if let Some(manifest) = remaining.find(id) {
-                self.finding(manifest, Depth::Parts, Some(problem), kept).store(vault)?;
+                self.store(self.finding(manifest, Depth::Parts, Some(problem), kept))?;
             }
         }
         Ok(kept)

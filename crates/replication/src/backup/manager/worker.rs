@@ -8,26 +8,33 @@ use tokio::time::sleep;
 use super::BackupManager;
 use crate::backup::work::{Job, Lane, Work};
 use counterfoil_machine::{self as machine, Instant};
-use counterfoil_store::backup::{BackupError, Control, RateLimit};
+use counterfoil_store::backup::{BackupError, Control};
 
 /// The pause after each job, which avoids a busy loop when jobs fail immediately.
 pub(super) const JOB_PAUSE: Duration = Duration::from_millis(100);
 
 impl BackupManager {
-    /// Runs the jobs queued on this node, until the node stops.
+    /// Runs the jobs queued on this node, retention and the scrub, until the node stops.
     pub async fn work(&self) {
-        let limit = RateLimit::new(self.shared.options.bytes_per_second_max);
-        tokio::join!(self.work_in(Lane::Long, &limit), self.work_in(Lane::Incremental, &limit));
+        tokio::join!(
+            self.work_in(Lane::Long),
+            self.work_in(Lane::Incremental),
+            self.retention_loop(),
+            self.scrub_loop()
+        );
     }
 
     /// Cancels the running jobs. Called when the node shuts down.
     pub fn stop(&self) {
+        self.shared.scrub.stop();
+        self.manager_state().retention.stop();
         for (_, control) in self.manager_state().work.values() {
             control.stop();
         }
     }
 
-    async fn work_in(&self, lane: Lane, limit: &RateLimit) {
+    async fn work_in(&self, lane: Lane) {
+        let limit = &self.shared.limit;
         let jobs = self.shared.replica.backup_jobs();
         loop {
             let Job { work, backup } = jobs.next(lane).await;

@@ -63,7 +63,7 @@ no_redaction! {
     ListWorkOrdersResponse TraceLotResponse GetPromiseResponse GetRecallResponse ListExpiringLotsResponse ListStockValueResponse
     FindItemsResponse GetCompositionResponse GetProductionStateResponse ListPurchasesResponse GetBookResponse
     StreamBookResponse GetStatisticsResponse StreamStatisticsResponse ListCandlesResponse StreamCandlesResponse
-    GetCallerResponse ListPrincipalsResponse ListTransfersResponse ListHoldsResponse
+    GetCallerResponse ListPrincipalsResponse ListTransfersResponse ListHoldsResponse GetAncestryResponse
     ListFillsResponse ListPositionsResponse ListFeeTiersResponse GetFeeRatesResponse GetCancelTimersResponse
 }
 

@@ -1,13 +1,18 @@
 //! Backups and restores of a node that archives and prunes its journal.
 
+mod loss;
+
 use std::sync::Arc;
 
 use super::*;
 use crate::archive::testing::{step_payload, upload_full_segments};
 use crate::backup::check::survey;
 use crate::backup::fallback::restore_with_fallback;
+use crate::backup::inspect::Suspects;
 use crate::backup::objects::{Objects, Options};
-use crate::backup::retention::{self, RetentionPolicy};
+use crate::backup::pending;
+use crate::backup::retention::{Retention, RetentionPolicy};
+use crate::backup::testing::Harm;
 use crate::backup::verify::verify_backups;
 use crate::journal::JournalBase;
 use counterfoil_core::archive::{ArchiveStep, Horizons, Volume};
@@ -145,6 +150,28 @@ impl Archiving {
         self.node.back_up_from(&self.log, vault, kind).expect("written")
     }
 
+    /// Makes a full backup as a cluster at feature level 3 does, without the archived command ids.
+    fn back_up_without_ids(&mut self, vault: &dyn Vault) -> Manifest {
+        let mut begun = self.node.begin().expect("started");
+        begun.end.format_level = 3;
+        self.node.finish_backup(&begun, &self.log, vault, Kind::Full).expect("written")
+    }
+
+    /// Runs retention with a policy that keeps only the newest full backup.
+    fn expire(&mut self, vault: &dyn Vault) -> Result<(), BackupError> {
+        let retention = Retention {
+            vault,
+            suspects: &Suspects::default(),
+            cluster: options().cluster,
+            readers: &self.engine().readers(),
+            policy: RetentionPolicy { full: 1, ms: 0 },
+            is_verified: &|_| true,
+            has_age: &|_, _| true,
+            control: &Control::default(),
+        };
+        retention.run(&catalogue(vault))
+    }
+
     fn restore_options(&self) -> RestoreOptions {
         RestoreOptions { disk: disk(), archive: Archive::new(self.store.clone(), 0), ..restore_options() }
     }
@@ -190,7 +217,7 @@ fn a_chain_that_began_before_archiving_restores_points_before_and_after_each_hor
     let after_first = node.work();
     assert_eq!(node.back_up(&vault, Kind::Incremental).format, 1);
     let full = node.back_up(&vault, Kind::Full);
-    assert_eq!((full.format, base_of(&full), full.journal_after), (2, Some(first.last), first.last.0));
+    assert_eq!((full.format, base_of(&full), full.journal_after), (3, Some(first.last), first.last.0));
     let before_second = node.work();
     node.back_up(&vault, Kind::Incremental);
     let second = node.archive();
@@ -234,15 +261,14 @@ fn backups_read_the_archive_only_for_records_that_they_copy() {
     let volume = node.archive();
     let end = node.work();
     store.is_down.store(true, Ordering::Relaxed);
-    let failed = node.node.back_up_from(&node.log, &vault, Kind::Incremental);
-    assert!(matches!(failed, Err(BackupError::Store(StoreError::Archive { .. }))), "{failed:?}");
-    for kind in [Kind::Differential, Kind::Full] {
+    for kind in [Kind::Incremental, Kind::Differential, Kind::Full] {
         let made = node.back_up(&vault, kind);
+        assert_eq!(made.kind, kind.min(Kind::Differential));
         assert_eq!(made.journal_after, volume.last.0);
         store.is_down.store(false, Ordering::Relaxed);
         assert_eq!(node.check_restore(&vault, &Goal::Newest, end), volume.last);
         store.is_down.store(true, Ordering::Relaxed);
-        retention::remove(&vault, &made).expect("removed");
+        pending::remove(&vault, &made).expect("removed");
     }
     store.is_down.store(false, Ordering::Relaxed);
     assert!(node.back_up(&vault, Kind::Full).journal_after < between.0.0, "the points in between stay restorable");
@@ -301,20 +327,17 @@ fn an_interrupted_restore_resumes_and_the_new_cluster_continues_the_archive() {
     node.work();
     let first = node.archive();
     let end = node.work();
-    node.back_up(&vault, Kind::Full);
+    assert_eq!(node.back_up_without_ids(&vault).format, 2);
     let (catalogue, dir) = (catalogue(&vault), tempfile::tempdir().expect("temp dir"));
     let plan = catalogue.plan(&Goal::Newest).expect("a plan");
     let attempt = || restore(&vault, &plan, dir.path(), &node.restore_options(), &Control::default());
-    let chunk = store
-        .objects
-        .names()
-        .into_iter()
-        .find(|name| !["manifest", "journal", "contents"].iter().any(|it| name.contains(it)));
-    let chunk = chunk.expect("a chunk of the index");
-    let bytes = store.get(&chunk).expect("readable").expect("present");
-    store.remove(&chunk).expect("removed");
-    assert!(attempt().expect_err("the ids are unavailable").to_string().contains(&chunk));
-    store.put(&chunk, bytes).expect("written");
+    // The ids are in the volume's index, which can be rebuilt from its events.
+    let [index, events] = [".run.", ".journal."].map(|kind| loss::object_of(&store.objects, kind));
+    let bytes = store.get(&events).expect("readable").expect("present");
+    store.remove(&index).expect("removed");
+    store.objects.harm(&events, Harm::Corrupt);
+    assert!(attempt().expect_err("the ids are unavailable").to_string().contains(&events));
+    store.put(&events, bytes).expect("written");
     let restored = attempt().expect("resumed");
     assert_eq!((restored.sequence, restored.digest), end);
 
@@ -339,9 +362,9 @@ fn a_restore_fetches_no_ids_when_the_key_horizon_has_caught_up() {
     node.apply(Proposal::new(Timestamp(later), Vec::new()).to_bytes());
     node.archive_with(|volume| volume.last);
     assert!(!node.retry_first_commands(), "the ids are forgotten");
-    let made = node.back_up(&vault, Kind::Full);
+    let made = node.back_up_without_ids(&vault);
     for name in store.objects.names().iter().filter(|name| !name.ends_with("manifest")) {
-        store.remove(name).expect("removed");
+        store.objects.harm(name, Harm::Deny);
     }
     let (catalogue, new) = (catalogue(&vault), dir.join("restored"));
     let plan = catalogue.plan(&Goal::Newest).expect("a plan");
@@ -404,12 +427,9 @@ fn retention_in_a_shared_target_keeps_the_archive_and_every_needed_backup() {
     vault.put(&hidden, incremental.encode().into()).expect("written");
     assert_eq!(incremental.parent, Some(parent.id));
 
-    let (before, archived) = (catalogue(vault), vault.list("archive").expect("listed"));
-    for manifest in retention::expired(&before, |_| true, RetentionPolicy { full: 1, ms: 0 }, u64::MAX) {
-        retention::remove(vault, manifest).expect("removed");
-    }
+    let archived = vault.list("archive").expect("listed");
+    node.expire(vault).expect("removed");
     let after = catalogue(vault);
-    retention::remove_unfinished(vault, |id| after.find(id).is_some(), u64::MAX).expect("scanned");
     assert_eq!(after.backups, [full, incremental]);
     assert!(!archived.is_empty() && vault.list("archive").expect("listed") == archived);
     assert!(survey(vault, &after, &Control::default()).expect("read").corrupt_backups.is_empty());

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use super::*;
-use crate::backup::check::{Scratch, survey, trial};
+use crate::backup::check::survey;
 use crate::backup::encryption::{EncryptedVault, EncryptionKey};
 
 /// A way to corrupt an object.
@@ -89,7 +89,7 @@ fn expect_corruption_is_reported(raw: &MemoryVault, vault: &dyn Vault) {
             let trace = !matches!(corruption, Corruption::Missing) || manifest.kind == Kind::Full;
             let named = problems.iter().any(|problem| problem.to_string().contains(&object));
             assert_eq!(named, trace, "{object} {corruption:?}: {problems:?}");
-            let plan = found.without("003-full").plan(&Goal::Backup("002-incremental".to_owned())).map(drop);
+            let plan = found.without(&id_of(3, Kind::Full)).plan(&Goal::Backup(id_of(2, Kind::Incremental))).map(drop);
             let error = plan.expect_err(&object).to_string();
             assert!(error.contains(&manifest.id), "{object} {corruption:?}: {error}");
             raw.put(&object, good.clone()).expect("written");
@@ -113,7 +113,7 @@ fn any_corrupt_encrypted_part_is_reported_and_never_restored() {
 /// Checks that a restore that needs the corrupt part reports it, and leaves no directory that a node could start on.
 fn expect_restore_fails(vault: &dyn Vault, manifest: &Manifest, name: &str, what: &str) {
     let dir = tempfile::tempdir().expect("temp dir");
-    let catalogue = catalogue(vault).without("003-full");
+    let catalogue = catalogue(vault).without(&id_of(3, Kind::Full));
     let plan = catalogue.plan(&Goal::Backup(manifest.id.clone())).expect("exists");
     let error = restore(vault, &plan, dir.path(), &restore_options(), &Control::default()).expect_err(what);
     assert!(error.is_corruption() && error.to_string().contains(name), "{name} {what}: {error}");
@@ -123,7 +123,7 @@ fn expect_restore_fails(vault: &dyn Vault, manifest: &Manifest, name: &str, what
 /// Checks that a test restore also reports the part, and that a survey reports what is still restorable.
 fn expect_test_restore_fails(vault: &dyn Vault, manifest: &Manifest, name: &str) {
     let dir = tempfile::tempdir().expect("temp dir");
-    let catalogue = catalogue(vault).without("003-full");
+    let catalogue = catalogue(vault).without(&id_of(3, Kind::Full));
     let scratch_dir = dir.path().join("scratch");
     // Test with and without building the state in memory.
     for state_bytes_max in [u64::MAX, 0] {
@@ -140,4 +140,24 @@ fn expect_test_restore_fails(vault: &dyn Vault, manifest: &Manifest, name: &str)
         "{name}: {:?}",
         found.corrupt_backups
     );
+}
+
+#[test]
+fn a_damaged_manifest_hides_the_newest_point_only_if_it_may_be_the_newest() {
+    let vault = MemoryVault::default();
+    let whole = short_chain(&vault);
+    for stray in ["manifests/.DS_Store", "manifests/README", &format!("manifests/{} (1)", whole.backups[0].id)] {
+        vault.put(stray, "x".into()).expect("written");
+    }
+    assert_eq!(catalogue(&vault).backups, whole.backups);
+    for manifest in &whole.backups {
+        vault.put(&format!("checks/{}", manifest.id), "{}".into()).expect("written");
+        for harm in crate::backup::testing::Harm::ALL {
+            vault.harm(&Manifest::object(&manifest.id), harm);
+            let (rest, problems) = read_catalogue(&vault, None, &Catalogue::default()).expect("listed");
+            assert_eq!((rest.backups.len(), problems.len()), (2, 1), "{harm:?}");
+            assert_eq!(rest.may_lack_newest(&problems[0]), Some(manifest) == whole.newest());
+            vault.put(&Manifest::object(&manifest.id), manifest.encode().into()).expect("written");
+        }
+    }
 }

@@ -3,8 +3,8 @@
 use super::*;
 use crate::backup::check::{Depth, Finding};
 use crate::backup::fallback::{restore_with_fallback, without_known_corrupt};
+use crate::backup::pending::abandon;
 use crate::backup::point;
-use crate::backup::write::abandon;
 
 fn any_way(vault: &dyn Vault, goal: &Goal, dir: &Path) -> Result<(Vec<String>, Restored), BackupError> {
     let all = catalogue(vault);
@@ -136,7 +136,7 @@ fn a_backup_that_fails_leaves_nothing() {
     node.back_up(&vault, Kind::Full).expect("written");
     node.apply_to(200);
     let before = vault.names();
-    for writes in 0..3 {
+    for writes in 0..4 {
         node.back_up(&Full(&vault, AtomicU64::new(writes)), Kind::Incremental).expect_err("the target is full");
         assert_eq!(vault.names(), before, "after {writes} writes");
     }

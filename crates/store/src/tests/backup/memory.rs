@@ -2,7 +2,6 @@
 //! `cargo test --lib ten_million -- --ignored --nocapture`.
 
 use super::*;
-use crate::backup::check::{Scratch, check_parts, trial};
 use crate::backup::encryption::{EncryptedVault, EncryptionKey};
 use crate::backup::objects::{Objects, Options};
 use crate::checkpoint::Checkpoint;
@@ -34,7 +33,7 @@ fn a_backup_of_ten_million_records_uses_little_memory() {
     node.apply_to(200);
     node.snapshot();
     node.apply_to(300);
-    let (journal, log) = (node.running.engine.readers().journal, PurgedLog(Some(150)));
+    let (readers, log) = (node.running.engine.readers(), PurgedLog(Some(150)));
     let snapshots = node.running.engine.snapshots();
     let meta = snapshots.latest().expect("written");
     let checkpoint = Checkpoint { membership: None, ..meta.checkpoint };
@@ -46,15 +45,16 @@ fn a_backup_of_ten_million_records_uses_little_memory() {
     let vault = EncryptedVault::new(std::sync::Arc::new(objects), EncryptionKey::generate());
     let image = snapshots.send_latest().expect("opened");
     let origin =
-        Origin { cluster: options().cluster, node: NodeId(2), image: image.as_ref(), journal: &journal, log: &log };
+        Origin { cluster: options().cluster, node: NodeId(2), image: image.as_ref(), readers: &readers, log: &log };
     let applied = node.running.engine.applied();
     let end = Point {
         position: applied.position.unwrap_or_default(),
         sequence: applied.sequence,
         digest: node.running.engine.digest(),
         feature_level: node.running.engine.ledger().feature_level(),
+        format_level: node.running.engine.ledger().format_level(),
     };
-    let order = BackupSpec { id: "big".to_owned(), kind: Kind::Full, newest: None, full: None, end, now_ms: &|| 1 };
+    let order = BackupSpec { id: id_of(1, Kind::Full), kind: Kind::Full, newest: None, full: None, end, now_ms: &|| 1 };
     let control = Control::default();
     let (made, writing) = peak_of(|| write(&vault, &origin, &order, &control).expect("written"));
     assert_eq!(made.image.as_ref().map(|image| image.records), Some(RECORDS));
@@ -67,7 +67,7 @@ fn a_backup_of_ten_million_records_uses_little_memory() {
         state_bytes_max: 128 << 20,
     };
     let catalogue = catalogue(&vault);
-    let (applied, trying) = peak_of(|| trial(&vault, &catalogue, "big", scratch, &control).expect("valid"));
+    let (applied, trying) = peak_of(|| trial(&vault, &catalogue, &made.id, scratch, &control).expect("valid"));
     assert!(!applied, "a state this large must not be built in memory");
     for (what, bytes) in [("writing", writing), ("checking", checking), ("test restore", trying)] {
         println!("{what}: {} MiB of memory", bytes >> 20);

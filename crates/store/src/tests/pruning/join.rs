@@ -20,7 +20,7 @@ fn send_with(from: &Engine, to: &Engine, tamper: Tamper) -> Result<Inbox, StoreE
     inbox.write_chunk(0, &outbox.read_chunk(0, meta.bytes as usize)?)?;
     history.base.into_iter().for_each(|base| inbox.set_base(base));
     for run in history.runs.iter() {
-        let mut bytes = history.read_run(run, 0, usize::MAX)?;
+        let mut bytes = run.read_raw(0, usize::MAX)?;
         if tamper(run.name(), &mut bytes) {
             inbox.write_run(run.name(), 0, &bytes[..100])?;
             inbox.write_run(run.name(), 100, &bytes[100..])?;

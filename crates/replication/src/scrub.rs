@@ -1,0 +1,308 @@
+//! The scrub, which finds and repairs damage in the backups or the archive before a restore or a query meets it.
+//!
+//! Every node scrubs for itself, because each has its own view of the targets and its own copies to repair from. A
+//! *unit* is a backup or a volume. Two loops run concurrently:
+//!
+//! - A *pass* reads every object at a limited rate, and reports those that fail as [`Suspects`].
+//! - A *survey* lists all objects, reads the suspects, publishes the damage and repairs it. It runs at the start,
+//!   periodically, and when any read has found a new suspect.
+
+use std::collections::BTreeMap;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::time::Duration;
+
+use tokio::time::sleep;
+
+use counterfoil_core::injected_bugs::{self, Bug};
+use counterfoil_machine::{self as machine, Instant};
+use counterfoil_store::backup::inspect::{Damage, Extent, Inspector, Suspects};
+use counterfoil_store::backup::vault::Vault;
+use counterfoil_store::backup::{BackupError, Control, RateLimit};
+
+/// The interval at which the survey checks whether it is due.
+const TICK: Duration = Duration::from_secs(1);
+
+/// The shortest interval between routine surveys.
+const SURVEY_INTERVAL: Duration = Duration::from_secs(60);
+
+/// A survey of many objects is followed by a pause of this many times its duration, which limits its request rate.
+const SURVEY_PAUSE_FACTOR: u32 = 50;
+
+/// The pause after a failure of a target.
+const FAILURE_PAUSE: Duration = Duration::from_secs(5);
+
+/// The interval between attempts to repair the same damage, each of which may rebuild a whole volume.
+const REPAIR_INTERVAL: Duration = Duration::from_secs(10 * 60);
+
+/// The settings of a scrub.
+#[derive(Debug, Clone, Copy)]
+pub struct ScrubOptions {
+    /// The minimum interval between the starts of two passes. Surveys and repairs run at least this often.
+    pub interval: Duration,
+    /// The rate limit of a pass; zero means unlimited.
+    pub bytes_per_second_max: u64,
+}
+
+/// The results of a scrub since the node started.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct ScrubStatus {
+    /// The number of damaged copies of objects.
+    pub damaged: u64,
+    /// The number of repaired copies.
+    pub repaired: u64,
+    /// The first damaged object.
+    pub first_damage: Option<String>,
+    /// Why the last survey could not check a target.
+    pub failure: Option<String>,
+    /// The number of completed passes.
+    pub passes: u64,
+    /// The time since the last pass ended, or else since the node started.
+    pub pass_age: Duration,
+    /// The bytes read and written.
+    pub bytes: u64,
+}
+
+impl ScrubStatus {
+    /// Returns what requires an operator's attention.
+    #[must_use]
+    pub fn problem(&self) -> Option<String> {
+        let damage = self.first_damage.as_ref().map(|first| format!("{} damaged object(s): {first}", self.damaged));
+        damage.or_else(|| self.failure.clone())
+    }
+}
+
+/// What is scrubbed. All methods may block.
+pub(crate) trait Subject: Send + Sync + 'static {
+    /// Returns the names of the units, and lists their objects unless [`Self::inspect`] does.
+    fn units(&self, inspector: &mut Inspector<'_>) -> Result<Vec<String>, BackupError>;
+
+    /// Returns the damaged objects of a unit. A unit that no longer exists has none.
+    fn inspect(&self, inspector: &mut Inspector<'_>, unit: &str, extent: Extent) -> Result<Vec<Damage>, BackupError>;
+
+    /// Repairs a unit from any copy that exists, and returns the damage that remains.
+    fn repair(&self, inspector: &mut Inspector<'_>, unit: &str) -> Result<Vec<Damage>, BackupError>;
+
+    /// Formats an error for the status.
+    fn describe(&self, error: BackupError) -> String {
+        error.to_string()
+    }
+}
+
+/// A unit with damaged objects.
+#[derive(Debug)]
+struct DamagedUnit {
+    copies: u64,
+    first: String,
+    /// Whether an object has no intact copy.
+    is_total: bool,
+    /// When a repair last failed to remove this damage.
+    repair_failed_at: Option<Instant>,
+}
+
+#[derive(Debug, Default)]
+struct ScrubState {
+    damaged: BTreeMap<String, DamagedUnit>,
+    repaired: u64,
+    failure: Option<String>,
+    passes: u64,
+    pass_ended_at: Option<Instant>,
+    is_survey_requested: bool,
+}
+
+/// The scrub of one pair of targets.
+#[derive(Debug)]
+pub(crate) struct Scrub {
+    vault: Arc<dyn Vault>,
+    suspects: Suspects,
+    interval: Duration,
+    started_at: Instant,
+    pass: Control,
+    survey: Control,
+    state: Mutex<ScrubState>,
+}
+
+impl Scrub {
+    pub fn new(options: ScrubOptions, vault: Arc<dyn Vault>, suspects: Suspects) -> Arc<Self> {
+        Arc::new(Self {
+            vault,
+            suspects,
+            interval: options.interval,
+            started_at: Instant::now(),
+            pass: RateLimit::new(options.bytes_per_second_max).background_job(),
+            survey: Control::default(),
+            state: Mutex::default(),
+        })
+    }
+
+    fn state(&self) -> MutexGuard<'_, ScrubState> {
+        self.state.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// Returns the status, without the damage of the units that satisfy `is_accepted`.
+    pub fn status(&self, is_accepted: &dyn Fn(&str) -> bool) -> ScrubStatus {
+        let state = self.state();
+        let mut damaged = state.damaged.iter().filter(|(name, _)| !is_accepted(name)).map(|(_, unit)| unit);
+        ScrubStatus {
+            damaged: damaged.clone().map(|unit| unit.copies).sum(),
+            repaired: state.repaired,
+            first_damage: damaged.next().map(|unit| unit.first.clone()),
+            failure: state.failure.clone(),
+            passes: state.passes,
+            pass_age: state.pass_ended_at.unwrap_or(self.started_at).elapsed(),
+            bytes: self.pass.bytes() + self.survey.bytes(),
+        }
+    }
+
+    /// Returns the units that have an object without an intact copy.
+    pub fn incomplete_units(&self) -> Vec<String> {
+        self.state().damaged.iter().filter(|(_, unit)| unit.is_total).map(|(name, _)| name.clone()).collect()
+    }
+
+    /// Reports that another check has found damage in a unit.
+    pub fn report_damage(&self, unit: &str) {
+        let mut state = self.state();
+        state.is_survey_requested |= !state.damaged.contains_key(unit);
+    }
+
+    /// Reports that there is a new copy to repair from.
+    pub fn retry_repairs(&self) {
+        let mut state = self.state();
+        state.damaged.values_mut().for_each(|unit| unit.repair_failed_at = None);
+        state.is_survey_requested = true;
+    }
+
+    pub fn stop(&self) {
+        self.pass.stop();
+        self.survey.stop();
+    }
+
+    /// Scrubs until the node stops.
+    pub async fn run(self: &Arc<Self>, subject: Arc<dyn Subject>) {
+        tokio::join!(self.survey_loop(&subject), self.pass_loop(&subject));
+    }
+
+    async fn blocking<T: Send + 'static>(
+        self: &Arc<Self>,
+        subject: &Arc<dyn Subject>,
+        work: fn(&Self, &dyn Subject) -> Result<T, BackupError>,
+    ) -> Result<T, BackupError> {
+        let scrub = Arc::clone(self);
+        let subject = Arc::clone(subject);
+        machine::blocking(move || work(&scrub, subject.as_ref())).await.unwrap_or(Err(BackupError::Stopped))
+    }
+
+    async fn survey_loop(self: &Arc<Self>, subject: &Arc<dyn Subject>) {
+        let mut due = Instant::now();
+        loop {
+            sleep(TICK).await;
+            let is_requested = std::mem::take(&mut self.state().is_survey_requested);
+            if !self.suspects.take_growth() && !is_requested && Instant::now() < due {
+                continue;
+            }
+            let (pause, failure) = match self.blocking(subject, Self::survey).await {
+                Ok(pause) => (pause, None),
+                Err(BackupError::Stopped) => continue,
+                Err(error) => (FAILURE_PAUSE, Some(subject.describe(error))),
+            };
+            let previous = std::mem::replace(&mut self.state().failure, failure.clone());
+            if let (None, Some(error)) = (previous, failure) {
+                tracing::warn!(error, "the scrub failed to check a target");
+            }
+            due = Instant::now() + pause.min(self.interval);
+        }
+    }
+
+    /// Finds, publishes and repairs damage. Returns the pause before the next survey.
+    fn survey(&self, subject: &dyn Subject) -> Result<Duration, BackupError> {
+        let started = Instant::now();
+        let mut inspector = Inspector::new(self.vault.as_ref(), &self.suspects, &self.survey);
+        let units = subject.units(&mut inspector)?;
+        for unit in &units {
+            let damage = subject.inspect(&mut inspector, unit, Extent::Listing)?;
+            self.publish(unit, &damage);
+        }
+        let pause = SURVEY_INTERVAL.max(started.elapsed() * SURVEY_PAUSE_FACTOR);
+        self.state().damaged.retain(|name, _| units.contains(name));
+        let repairs_started = Instant::now();
+        // The newest data matters most.
+        for unit in units.iter().rev().filter(|unit| self.is_repair_due(unit)) {
+            // Filling a new second target can take days, during which surveys must continue.
+            if repairs_started.elapsed() > pause {
+                return inspector.all_responded().map(|()| Duration::ZERO);
+            }
+            self.repair(subject, &mut inspector, unit)?;
+        }
+        inspector.all_responded().map(|()| pause)
+    }
+
+    fn publish(&self, unit: &str, damage: &[Damage]) {
+        let mut state = self.state();
+        let previous = state.damaged.remove(unit);
+        let Some(worst) = damage.iter().find(|damage| damage.is_total()).or(damage.first()) else { return };
+        if previous.is_none() {
+            tracing::warn!(objects = damage.len(), first = %worst, "the scrub found damaged objects");
+        }
+        let copies = damage.iter().map(|damage| damage.copies() as u64).sum();
+        let repair_failed_at = previous.filter(|it| it.copies == copies).and_then(|it| it.repair_failed_at);
+        let damaged = DamagedUnit { copies, first: worst.to_string(), is_total: worst.is_total(), repair_failed_at };
+        state.damaged.insert(unit.to_owned(), damaged);
+    }
+
+    fn is_repair_due(&self, unit: &str) -> bool {
+        let has_waited = |at: Instant| at.elapsed() >= REPAIR_INTERVAL.min(self.interval);
+        self.state().damaged.get(unit).is_some_and(|unit| unit.repair_failed_at.is_none_or(has_waited))
+    }
+
+    fn repair(&self, subject: &dyn Subject, inspector: &mut Inspector<'_>, unit: &str) -> Result<(), BackupError> {
+        let before = inspector.repaired();
+        let result = subject.repair(inspector, unit);
+        let objects = inspector.repaired() - before;
+        if objects > 0 {
+            tracing::warn!(objects, "replaced missing or corrupt objects");
+            self.state().repaired += objects;
+        }
+        match result {
+            Ok(rest) => self.publish(unit, &rest),
+            Err(BackupError::Stopped) => return Err(BackupError::Stopped),
+            Err(error) => tracing::warn!(error = subject.describe(error), "failed to repair damaged objects"),
+        }
+        if let Some(unit) = self.state().damaged.get_mut(unit) {
+            unit.repair_failed_at = Some(Instant::now());
+        }
+        Ok(())
+    }
+
+    async fn pass_loop(self: &Arc<Self>, subject: &Arc<dyn Subject>) {
+        sleep(2 * TICK).await;
+        loop {
+            let started = Instant::now();
+            if self.blocking(subject, Self::pass).await.is_ok() {
+                let mut state = self.state();
+                state.passes += 1;
+                state.pass_ended_at = Some(Instant::now());
+            }
+            sleep(self.interval.saturating_sub(started.elapsed()).max(TICK)).await;
+        }
+    }
+
+    /// Reads every object. Starts at a random unit, so that restarts starve none, and the nodes read different ones.
+    fn pass(&self, subject: &dyn Subject) -> Result<(), BackupError> {
+        let mut units = self.until_done(&|inspector| subject.units(inspector))?;
+        let first = (machine::random() as usize).checked_rem(units.len()).unwrap_or(0);
+        units.rotate_left(first);
+        for unit in units.iter().filter(|_| !injected_bugs::is_active(Bug::ScrubReadsNothing)) {
+            self.until_done(&|inspector| subject.inspect(inspector, unit, Extent::Contents))?;
+        }
+        Ok(())
+    }
+
+    /// Repeats a step of a pass while no target responds, which the survey reports.
+    fn until_done<T>(&self, step: &dyn Fn(&mut Inspector<'_>) -> Result<T, BackupError>) -> Result<T, BackupError> {
+        loop {
+            match step(&mut Inspector::new(self.vault.as_ref(), &self.suspects, &self.pass)) {
+                Err(BackupError::Target { .. }) => self.pass.pause(FAILURE_PAUSE)?,
+                result => return result,
+            }
+        }
+    }
+}

@@ -1,0 +1,227 @@
+//! Repairs a volume from any copy of its events: the other target, this node's disk, the volume itself, or the backups.
+//!
+//! Journal segments are identical wherever they are written, and everything else in a volume is derived from them. So a
+//! repair rebuilds files, and uploads the chunks that match the digests in the ledger's state.
+
+use std::collections::BTreeMap;
+use std::path::{Path, PathBuf};
+
+use super::manifest::{ArchivedFile, Manifest, SegmentStart};
+use super::upload::read_range;
+use super::verify::{holds_events, inspect_volume, read_manifest};
+use crate::backup::BackupError;
+use crate::backup::inspect::{Damage, Extent, Inspector};
+use crate::backup::plan::Catalogue;
+use crate::backup::restore::rebuild_segments;
+use crate::backup::vault::Vault;
+use crate::file::Access;
+use crate::index::RunBuilder;
+use crate::journal::{JournalBase, index_segment, read_segment, retired, segment_path};
+use crate::recovery::DataDirs;
+use crate::{Disk, StoreError};
+use counterfoil_core::archive::Volume;
+
+/// The subdirectory of the data directory in which files are rebuilt.
+pub const SCRATCH: &str = "archive-repair";
+
+/// The free space that rebuilding requires, as a multiple of the volume's size.
+const SCRATCH_FACTOR: u64 = 3;
+
+/// The copies that a repair can use, besides the archive's own targets.
+#[derive(Debug, Clone, Copy)]
+pub struct RepairSources<'a> {
+    /// The node's disk.
+    pub disk: &'a Disk,
+    /// The node's data directory.
+    pub data_dir: &'a Path,
+    /// The backups and their target.
+    pub backups: Option<(&'a dyn Vault, &'a Catalogue)>,
+}
+
+/// Repairs a volume, which follows the volume `previous`. Returns the damage that remains.
+///
+/// # Errors
+/// Returns an error if the targets or the node's disk fail.
+pub fn repair(
+    inspector: &mut Inspector<'_>,
+    sources: RepairSources<'_>,
+    previous: Option<&Volume>,
+    volume: &Volume,
+) -> Result<Vec<Damage>, BackupError> {
+    let damage = inspect_volume(inspector, volume, Extent::Listing)?;
+    let damage = inspector.repair_from_copies(damage)?;
+    if damage.iter().all(Damage::lacks_key) {
+        return Ok(damage);
+    }
+    let scratch = sources.data_dir.join(SCRATCH);
+    let journal = DataDirs::of(sources.data_dir).journal;
+    sources.disk.remove_dir_if_exists(&scratch)?;
+    sources.disk.create_dir(&scratch)?;
+    let mut repair = Repair {
+        manifest: read_manifest(inspector.vault(), volume).ok(),
+        inspector,
+        disk: sources.disk,
+        volume,
+        start: previous.map(JournalBase::from).unwrap_or_default(),
+        directories: vec![retired::directory(&journal), journal],
+        scratch: &scratch,
+        damage,
+    };
+    let result = repair.run(sources.backups);
+    sources.disk.remove_dir_all(&scratch)?;
+    result.map(|()| repair.damage)
+}
+
+struct Repair<'a, 'b> {
+    inspector: &'a mut Inspector<'b>,
+    disk: &'a Disk,
+    volume: &'a Volume,
+    start: JournalBase,
+    /// `None` while the manifest is lost.
+    manifest: Option<Manifest>,
+    /// The directories that may have some of the volume's files, whole or in part.
+    directories: Vec<PathBuf>,
+    scratch: &'a Path,
+    damage: Vec<Damage>,
+}
+
+impl Repair<'_, '_> {
+    fn run(&mut self, backups: Option<(&dyn Vault, &Catalogue)>) -> Result<(), BackupError> {
+        self.use_directories()?;
+        let lacks_events = self.manifest.is_none() || self.damage.iter().any(holds_events);
+        let Some(backups) = backups.filter(|_| lacks_events) else { return Ok(()) };
+        self.check_room()?;
+        let directory = self.scratch.join("backups");
+        let range = (self.start, self.volume.last);
+        // The segments before a failure are still of use.
+        let rebuilt = rebuild_segments(backups, range, self.disk, &directory, self.inspector.control());
+        self.directories.push(directory);
+        self.use_directories()?;
+        if self.damage.is_empty() { Ok(()) } else { rebuilt }
+    }
+
+    fn check_room(&self) -> Result<(), StoreError> {
+        if self.disk.free_bytes(self.scratch)? < self.volume.bytes.saturating_mul(SCRATCH_FACTOR) {
+            return Err(StoreError::Full { what: "rebuild a volume in", path: self.scratch.to_owned(), at: None });
+        }
+        Ok(())
+    }
+
+    fn use_directories(&mut self) -> Result<(), BackupError> {
+        self.upload_chunks()?;
+        if self.damage.is_empty() || self.damage.iter().any(holds_events) {
+            return Ok(());
+        }
+        self.check_room()?;
+        let Some(rebuilt) = self.rebuild()? else { return Ok(()) };
+        if self.manifest.is_none() {
+            self.adopt(rebuilt)?;
+        }
+        self.upload_chunks()
+    }
+
+    /// Uses a rebuilt manifest in the place of a lost one, and checks the chunks against it.
+    fn adopt(&mut self, manifest: Manifest) -> Result<(), BackupError> {
+        if blake3::hash(&manifest.encode()) != self.volume.manifest {
+            tracing::warn!(first = %self.volume.first, "a rebuilt volume differs from the original, and is not used");
+            return Ok(());
+        }
+        let chunks = manifest.chunks(self.volume);
+        let damage = self.inspector.check(&chunks, Extent::Contents)?;
+        // If every object exists and none is intact, the likely cause is this node's encryption setting. Overwriting
+        // them would make them unreadable for the other nodes.
+        let is_garbled = |it: &&Damage| it.is_total() && !matches!(it.error(), BackupError::Missing { .. });
+        if damage.iter().filter(is_garbled).count() < chunks.len() {
+            self.damage.splice(..0, damage);
+            self.manifest = Some(manifest);
+        }
+        Ok(())
+    }
+
+    /// Replaces the damaged objects that a local file has intact.
+    fn upload_chunks(&mut self) -> Result<(), BackupError> {
+        let Some(manifest) = &self.manifest else { return Ok(()) };
+        let mut chunks = BTreeMap::new();
+        for file in &manifest.files {
+            chunks.extend((0..file.chunks.len()).map(|chunk| (file.object(self.volume, chunk), (file, chunk))));
+        }
+        let source = |damage: &Damage| {
+            let Some((file, chunk)) = chunks.get(&damage.object.name) else { return Some(manifest.encode().into()) };
+            self.directories.iter().map(PathBuf::as_path).chain([self.scratch]).find_map(|directory| {
+                let local = self.disk.open(&directory.join(&*String::from_utf8_lossy(&file.name)), Access::Read);
+                let bytes = read_range(&local.ok()?, file.range(*chunk)).ok()?;
+                damage.object.accept(Some(bytes.into())).ok()
+            })
+        };
+        self.damage = self.inspector.repair_from(self.damage.clone(), &source)?;
+        Ok(())
+    }
+
+    /// Writes all of the volume's files into the scratch directory, and returns their manifest. Returns `None` if a
+    /// segment has no intact copy.
+    fn rebuild(&self) -> Result<Option<Manifest>, BackupError> {
+        let mut manifest = Manifest::default();
+        let mut end = self.start;
+        let mut index = RunBuilder::new(self.disk, self.scratch, end.last);
+        while end.segments < self.volume.end_segment {
+            if !self.gather_segment(end)? {
+                return Ok(None);
+            }
+            let path = segment_path(self.scratch, end.segments);
+            let first = end.last.plus(1);
+            end = read_segment(self.disk, self.scratch, end, |record| {
+                if record.sequence == first {
+                    manifest.segments.push(SegmentStart { first: first.0, time: record.stamp.time.0 });
+                }
+                index.add(record)
+            })?;
+            manifest.files.extend([self.describe(&path)?, self.describe(&path.with_extension("contents"))?]);
+        }
+        manifest.files.push(self.describe(index.finish()?.0.path())?);
+        Ok(Some(manifest))
+    }
+
+    /// Copies an intact copy of the segment that follows `before` into the scratch directory, if there is one.
+    fn gather_segment(&self, before: JournalBase) -> Result<bool, BackupError> {
+        self.inspector.control().check()?;
+        for directory in &self.directories {
+            // The node may prune the file at any time.
+            if let Ok(Some(bytes)) = self.disk.read_file(&segment_path(directory, before.segments))
+                && self.store_segment(before, &bytes)?
+            {
+                return Ok(true);
+            }
+        }
+        let file = ArchivedFile::new(&segment_path(self.scratch, before.segments), 0);
+        let mut bytes = Vec::new();
+        for chunk in 0.. {
+            let found = match self.inspector.vault().get(&file.object(self.volume, chunk)) {
+                Ok(Some(found)) => found,
+                Err(outage @ BackupError::Target { .. }) => return Err(outage),
+                Ok(None) | Err(_) => break,
+            };
+            bytes.extend_from_slice(&found);
+        }
+        Ok(!bytes.is_empty() && self.store_segment(before, &bytes)?)
+    }
+
+    /// Stores a segment with its block index, and returns whether it is intact.
+    fn store_segment(&self, before: JournalBase, bytes: &[u8]) -> Result<bool, StoreError> {
+        self.disk.replace_file(&segment_path(self.scratch, before.segments), bytes)?;
+        let verified = index_segment(self.disk, self.scratch, before.segments)
+            .and_then(|()| read_segment(self.disk, self.scratch, before, |_| Ok(())));
+        match verified {
+            Err(error) if error.is_corruption() => Ok(false),
+            verified => verified.map(|_| true),
+        }
+    }
+
+    fn describe(&self, path: &Path) -> Result<ArchivedFile, StoreError> {
+        let local = self.disk.open(path, Access::Read)?;
+        let mut file = ArchivedFile::new(path, local.len()?);
+        for chunk in 0..file.chunk_count() {
+            file.chunks.push(blake3::hash(&read_range(&local, file.range(chunk))?).into());
+        }
+        Ok(file)
+    }
+}

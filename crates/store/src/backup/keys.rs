@@ -1,0 +1,115 @@
+//! The command ids of archived events, which a restored ledger requires to recognise retries. A backup with a base
+//! copies the node's index runs that have them, so that they do not depend on the archive.
+
+use std::path::Path;
+use std::sync::Arc;
+
+use super::manifest::{Manifest, Part, PartKind};
+use super::part::{PartUploader, blame, fetch_file};
+use super::plan::Plan;
+use super::restore::{RestoreOptions, Tolerance};
+use super::vault::Vault;
+use super::{BackupError, Control, PART_BYTES};
+use crate::index::{IndexReader, Run, RunName, Runs, fetch_key_runs, write_empty_key_run, write_key_run};
+use crate::{Disk, StoreError};
+use counterfoil_core::archive::{EventRange, Volume};
+use counterfoil_core::types::Sequence;
+
+/// The directory, next to the index, for a run while it is downloaded.
+const FETCHED: &str = "keys.fetched";
+
+/// Returns the runs that have the command ids of a new backup. Their files stay on the disk while the result exists.
+pub(super) fn sources(index: &IndexReader, manifest: &Manifest) -> Result<Runs, BackupError> {
+    let range = manifest.keys_after.zip(manifest.base.as_ref().map(|base| base.sequence));
+    let Some((after, last)) = range.filter(|(after, last)| after < last) else { return Ok(Runs::default()) };
+    let runs = index.key_sources(Sequence(after), Sequence(last));
+    let ends = runs.first().zip(runs.last());
+    if ends.is_some_and(|(oldest, newest)| oldest.name().first.0 <= after + 1 && newest.name().last.0 >= last) {
+        return Ok(runs);
+    }
+    Err(BackupError::NotCaughtUp { reason: "command ids of the snapshot expired while the backup started".to_owned() })
+}
+
+pub(super) fn ship(shipper: &mut PartUploader<'_>, runs: &Runs) -> Result<(), BackupError> {
+    for run in runs.iter() {
+        // The parts are checked only against their digests, so a corrupt run must not get into them.
+        run.verify()?;
+        let read = |offset| run.read_raw(offset, PART_BYTES).map(Into::into);
+        shipper.ship_file(PartKind::Keys, Some(&run.name().file_name()), &read)?;
+    }
+    Ok(())
+}
+
+/// Writes the key runs of a restore into the directory `index`. Returns the events whose command ids are missing.
+pub(super) fn install(
+    vault: &dyn Vault,
+    (plan, volumes): (&Plan<'_>, &[Volume]),
+    index: &Path,
+    options: &RestoreOptions,
+    control: &Control,
+) -> Result<Vec<EventRange>, BackupError> {
+    let Some(base) = plan.base else { return Ok(Vec::new()) };
+    let mut rest = EventRange { first: Sequence(base.key_horizon.saturating_add(1)), last: Sequence(base.sequence) };
+    options.disk.create_dir(index)?;
+    let Some(backups) = &plan.keys else { return install_from_archive(volumes, rest, index, options, control) };
+    for manifest in backups {
+        install_from_backup(vault, manifest, &mut rest, (&options.disk, index), control)?;
+    }
+    if rest.first <= rest.last {
+        let part = "the index of the backup".to_owned();
+        return Err(BackupError::Corrupt { part, reason: format!("it has no command ids of {rest}") });
+    }
+    Ok(Vec::new())
+}
+
+/// Writes the key runs for as much of the start of `rest` as a backup has, and shortens `rest`.
+fn install_from_backup(
+    vault: &dyn Vault,
+    manifest: &Manifest,
+    rest: &mut EventRange,
+    (disk, index): (&Disk, &Path),
+    control: &Control,
+) -> Result<(), BackupError> {
+    let fetched = index.with_file_name(FETCHED);
+    disk.create_dir(&fetched)?;
+    let parts: Vec<&Part> = manifest.parts_of(PartKind::Keys).collect();
+    for parts in parts.chunk_by(|one, next| one.run == next.run) {
+        let is_needed = |name: &RunName| (name.first..=name.last.min(rest.last)).contains(&rest.first);
+        let Some(name) = parts[0].run().filter(is_needed) else { continue };
+        let path = fetched.join(name.file_name());
+        let last = name.last.min(rest.last);
+        fetch_file(vault, (manifest, parts), disk, &path, control)?;
+        Run::open(disk, &fetched, name)
+            .and_then(|run| write_key_run(disk, index, &[Arc::new(run)], rest.first, last))
+            .map_err(|error| blame(&manifest.part_object(parts[0]), error))?;
+        disk.remove_file(&path)?;
+        rest.first = last.plus(1);
+    }
+    Ok(disk.remove_dir_all(&fetched)?)
+}
+
+fn install_from_archive(
+    volumes: &[Volume],
+    needed: EventRange,
+    index: &Path,
+    options: &RestoreOptions,
+    control: &Control,
+) -> Result<Vec<EventRange>, BackupError> {
+    let archive = options.archive.for_bulk_transfer(&Arc::default());
+    archive.set_volumes(volumes);
+    let mut missing = Vec::new();
+    for events in volumes.iter().map(Volume::events).filter(|events| needed.contains(*events)) {
+        control.check()?;
+        match fetch_key_runs(&options.disk, index, &archive, Sequence(events.first.0 - 1), events.last) {
+            Ok(runs) => control.record_transfer(runs.iter().map(Run::bytes).sum()),
+            Err(error) if !error.is_archive() => return Err(error.into()),
+            Err(_) if options.tolerance == Tolerance::MissingIds => {
+                write_empty_key_run(&options.disk, index, events)?;
+                missing.push(events);
+            }
+            Err(StoreError::Archive { reason }) => return Err(BackupError::MissingIds { events, reason }),
+            Err(lost) => return Err(BackupError::MissingIds { events, reason: lost.to_string() }),
+        }
+    }
+    Ok(EventRange::coalesce(missing))
+}

@@ -1,0 +1,154 @@
+//! Markers for the backups that are being written or removed.
+//!
+//! Parts without a manifest may be in progress, abandoned, someone else's, or all that remains of a good backup. The
+//! marker `pending/ID` is a manifest without parts. It shows that they are not a backup, and which ledger wrote them.
+//! Nothing without a manifest or a marker is ever deleted.
+
+use super::manifest::Manifest;
+use super::vault::{CHECKS, MANIFESTS, PARTS, PENDING, Vault};
+use super::{BackupError, ids_in};
+
+fn marker(id: &str) -> String {
+    format!("{PENDING}/{id}")
+}
+
+pub(super) fn mark(vault: &dyn Vault, manifest: &Manifest) -> Result<(), BackupError> {
+    let outline = Manifest { parts: Vec::new(), ..manifest.clone() };
+    vault.put(&marker(&manifest.id), outline.encode().into())
+}
+
+/// Removes the marker of a complete backup. After a failure, [`remove_abandoned`] removes it.
+pub(super) fn unmark(vault: &dyn Vault, id: &str) {
+    if let Err(error) = vault.remove(&marker(id)) {
+        tracing::debug!(%error, "failed to remove the marker of a complete backup");
+    }
+}
+
+/// Removes a complete backup.
+///
+/// # Errors
+/// Returns [`BackupError::Target`]. [`remove_abandoned`] completes an interrupted removal.
+pub fn remove(vault: &dyn Vault, manifest: &Manifest) -> Result<(), BackupError> {
+    mark(vault, manifest)?;
+    abandon(vault, &manifest.id)
+}
+
+/// Removes all objects of a marked backup.
+///
+/// # Errors
+/// Returns [`BackupError::Target`] or an I/O error.
+pub fn abandon(vault: &dyn Vault, id: &str) -> Result<(), BackupError> {
+    // Remove the manifest first. It may exist although its write reported an error, because the response can be lost. A
+    // manifest without its parts would describe a corrupt backup.
+    vault.remove(&Manifest::object(id))?;
+    vault.discard(&format!("{PARTS}/{id}"))?;
+    vault.remove(&format!("{CHECKS}/{id}"))?;
+    vault.remove(&marker(id))
+}
+
+/// Returns whether the missing objects of a backup are missing on purpose, because it is being removed or has been.
+///
+/// # Errors
+/// Returns [`BackupError::Target`].
+pub fn is_withdrawn(vault: &dyn Vault, id: &str) -> Result<bool, BackupError> {
+    let exists = |name: &str| match vault.get(name) {
+        Err(outage @ BackupError::Target { .. }) => Err(outage),
+        found => Ok(!matches!(found, Ok(None))),
+    };
+    if exists(&marker(id))? {
+        return Ok(true);
+    }
+    if exists(&Manifest::object(id))? {
+        return Ok(false);
+    }
+    Ok(!exists(&format!("{CHECKS}/{id}"))? || vault.list(&format!("{PARTS}/{id}"))?.is_empty())
+}
+
+/// Removes the marked backups that have no manifest and satisfy `is_abandoned`, and returns their number. The outline
+/// that `is_abandoned` receives ends at the time of the backup's last upload.
+///
+/// # Errors
+/// Returns [`BackupError::Target`], or the error of `is_abandoned`.
+pub fn remove_abandoned(
+    vault: &dyn Vault,
+    is_abandoned: &dyn Fn(&Manifest) -> Result<bool, BackupError>,
+) -> Result<usize, BackupError> {
+    let marked = ids_in(vault, PENDING)?;
+    if marked.is_empty() {
+        return Ok(0);
+    }
+    // A target that is down may have the manifest.
+    vault.copies().iter().try_for_each(|copy| copy.list(PENDING).map(drop))?;
+    let complete = ids_in(vault, MANIFESTS)?;
+    let mut removed = 0;
+    for id in &marked {
+        if complete.contains(id) {
+            unmark(vault, id);
+            continue;
+        }
+        let Ok(Some(bytes)) = vault.get(&marker(id)) else { continue };
+        let Ok(mut outline) = Manifest::decode(&Manifest::object(id), &bytes) else { continue };
+        // The target's clock may be behind, so the start counts too.
+        let uploads = vault.list(&format!("{PARTS}/{id}"))?;
+        outline.ended_ms = uploads.iter().map(|part| part.written_ms).fold(outline.begun_ms, u64::max);
+        if is_abandoned(&outline)? {
+            abandon(vault, id)?;
+            removed += 1;
+        }
+    }
+    Ok(removed)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::super::manifest::sample;
+    use super::super::testing::MemoryVault;
+    use super::super::{Kind, new_id};
+    use super::*;
+    use crate::identity::NodeId;
+
+    fn stored(vault: &MemoryVault, begun_ms: u64) -> Manifest {
+        let manifest = Manifest { begun_ms, ..sample(&new_id(Kind::Full, NodeId(1), begun_ms)) };
+        vault.put(&manifest.part_object(&manifest.parts[0]), "x".into()).expect("written");
+        manifest
+    }
+
+    #[test]
+    fn a_backup_in_progress_is_as_young_as_its_start_or_its_last_upload() {
+        // The target dates the part at 1 ms.
+        for (begun_ms, active_ms) in [(0, 1), (500, 500)] {
+            let vault = MemoryVault::default();
+            mark(&vault, &stored(&vault, begun_ms)).expect("marked");
+            assert_eq!(remove_abandoned(&vault, &|it| Ok(it.ended_ms < active_ms)).expect("scanned"), 0);
+            assert_eq!(remove_abandoned(&vault, &|it| Ok(it.ended_ms == active_ms)).expect("scanned"), 1);
+            assert_eq!(vault.names(), [""; 0]);
+        }
+    }
+
+    #[test]
+    fn files_without_a_marker_are_never_removed() {
+        let vault = MemoryVault::default();
+        stored(&vault, 0);
+        for name in ["parts/price-list.csv", "parts/drawings/bolt.pdf", "pending/drawings"] {
+            vault.put(name, "x".into()).expect("written");
+        }
+        assert_eq!(remove_abandoned(&vault, &|_| Ok(true)).expect("scanned"), 0);
+        assert_eq!(vault.names().len(), 4);
+    }
+
+    #[test]
+    fn an_interrupted_removal_is_finished_later_or_leaves_the_backup_whole() {
+        for changes in 0..5 {
+            let vault = MemoryVault::default();
+            let manifest = stored(&vault, 0);
+            vault.put(&Manifest::object(&manifest.id), manifest.encode().into()).expect("written");
+            let whole = vault.names();
+            vault.fail_after(Some(changes));
+            assert!(remove(&vault, &manifest).is_err());
+            vault.fail_after(None);
+            assert_eq!(is_withdrawn(&vault, &manifest.id).expect("read"), changes > 0);
+            remove_abandoned(&vault, &|_| Ok(true)).expect("scanned");
+            assert_eq!(vault.names(), if changes < 2 { whole } else { Vec::new() });
+        }
+    }
+}

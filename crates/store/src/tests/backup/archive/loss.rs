@@ -1,0 +1,123 @@
+//! What survives the loss of archived history, and what retention keeps because of it.
+
+use super::*;
+use crate::archive::repair::{RepairSources, repair};
+use crate::backup::restore::Gaps;
+
+/// Returns the first object whose name contains `kind`.
+pub fn object_of(vault: &MemoryVault, kind: &str) -> String {
+    vault.names().into_iter().find(|name| name.contains(kind)).unwrap_or_else(|| panic!("no object has {kind}"))
+}
+
+/// Returns a node that has done some work, its archive's store, and a target for backups.
+fn started() -> (Archiving, Arc<MemoryVault>, MemoryVault) {
+    let store = Arc::new(MemoryVault::default());
+    let mut node = Archiving::new(store.clone());
+    node.work();
+    (node, store, MemoryVault::default())
+}
+
+impl Archiving {
+    /// Replaces the node with a restore of the newest point.
+    fn replace(&mut self, vault: &dyn Vault, tolerance: Tolerance) -> Result<Gaps, BackupError> {
+        let (dir, all) = (tempfile::tempdir().expect("temp dir"), catalogue(vault));
+        let target = (dir.path(), &RestoreOptions { tolerance, ..self.restore_options() }, &Control::default());
+        let (_, restored) = restore_with_fallback(vault, &all, &Goal::Newest, target, &|_| {})?;
+        assert_eq!(restored.digest, self.engine().digest());
+        let running = self.open_restored(dir.path(), &restored);
+        std::mem::replace(&mut self.node.running, running).close();
+        self.node.dir = dir;
+        Ok(restored.gaps)
+    }
+}
+
+#[test]
+fn backups_alone_restore_the_state_and_recognise_retries() {
+    let (mut node, store, vault) = started();
+    let first = node.archive();
+    node.back_up(&vault, Kind::Full);
+    node.work();
+    let second = node.archive();
+    store.discard("archive").expect("removed");
+    node.work();
+    assert_eq!(node.back_up(&vault, Kind::Differential).keys_after, Some(first.last.0), "the parent has the rest");
+    assert!(matches!(node.replace(&vault, Tolerance::Nothing), Err(BackupError::Archive { .. })));
+    let gaps = node.replace(&vault, Tolerance::MissingEvents).expect("restored");
+    assert_eq!((gaps.events[0].first, gaps.events[0].last, gaps.ids), (first.first, second.last, Vec::new()));
+    assert!(node.retry_first_commands());
+}
+
+#[test]
+fn a_backup_without_command_ids_loses_them_only_with_consent() {
+    let (mut node, store, vault) = started();
+    let volume = node.archive();
+    node.back_up_without_ids(&vault);
+    store.discard("archive").expect("removed");
+    assert!(matches!(node.replace(&vault, Tolerance::MissingEvents), Err(BackupError::MissingIds { .. })));
+    assert_eq!(node.replace(&vault, Tolerance::MissingIds).expect("restored").ids, [volume.events()]);
+    assert!(!node.retry_first_commands());
+}
+
+#[test]
+fn an_accepted_loss_is_reported_by_reads_and_blocks_nothing() {
+    let (mut node, store, vault) = started();
+    let volume = node.archive();
+    store.discard("archive").expect("removed");
+    let journal = node.engine().readers().journal;
+    assert!(matches!(journal.record_at(Sequence(1)), Err(StoreError::Archive { .. })));
+    node.step(ArchiveStep::AcceptLoss(volume.events()));
+    assert!(matches!(journal.record_at(Sequence(1)), Err(StoreError::HistoryLost { .. })));
+    node.work();
+    node.archive();
+    node.back_up(&vault, Kind::Full);
+    assert_eq!(node.replace(&vault, Tolerance::Nothing).expect("restored").events, [volume.events()]);
+}
+
+#[test]
+fn old_backups_stay_while_they_have_events_that_the_archive_lacks_and_repair_it() {
+    for harm in Harm::ALL {
+        let (mut node, store, vault) = started();
+        node.back_up(&vault, Kind::Full);
+        let volume = node.archive();
+        let end = node.work();
+        let newest = node.back_up(&vault, Kind::Full);
+        store.harm(&object_of(&store, ".journal."), harm);
+        assert!(matches!(node.expire(&vault), Err(BackupError::RetentionBlocked { .. })), "{harm:?}");
+        if harm == Harm::Delete {
+            assert_eq!(node.check_restore(&vault, &Goal::Newest, end), Sequence(0), "the restore uses the old backup");
+        }
+
+        let (archive, control) = (node.engine().readers().archive, Control::default());
+        let all = catalogue(&vault);
+        let backups = Some((&vault as &dyn Vault, &all));
+        let sources = RepairSources { disk: &disk(), data_dir: node.node.dir.path(), backups };
+        let rest = repair(&mut archive.inspector(&control).expect("a target"), sources, None, &volume);
+        assert!(rest.expect("the target works").is_empty(), "{harm:?}");
+        node.expire(&vault).expect("removed");
+        assert_eq!(catalogue(&vault).backups, [newest]);
+    }
+}
+
+#[test]
+fn retention_reads_the_backup_that_remains_and_spares_another_ledgers() {
+    let (mut node, _store, vault) = started();
+    let mut foreign = node.back_up(&vault, Kind::Full);
+    node.work();
+    node.back_up(&vault, Kind::Full);
+    node.archive();
+    node.work();
+    let newest = node.back_up(&vault, Kind::Full);
+    foreign.end.time += 1;
+    vault.put(&Manifest::object(&foreign.id), foreign.encode().into()).expect("written");
+    for name in newest.parts.iter().map(|part| newest.part_object(part)) {
+        let intact = vault.get(&name).expect("readable").expect("present");
+        for harm in Harm::ALL {
+            vault.harm(&name, harm);
+            assert!(node.expire(&vault).expect_err(&name).to_string().contains(&name));
+            assert_eq!(catalogue(&vault).backups.len(), 3, "{name} {harm:?}");
+            vault.put(&name, intact.clone()).expect("written");
+        }
+    }
+    node.expire(&vault).expect("removed");
+    assert_eq!(catalogue(&vault).backups, [foreign, newest]);
+}

@@ -1,0 +1,62 @@
+//! The timelines that restores and recoveries start.
+
+use counterfoil::client::{Client, ClientOptions};
+use counterfoil::proto::v1::{GetAncestryRequest, GetAncestryResponse, Timeline};
+
+use super::*;
+
+fn client(cluster: &Cluster) -> Client {
+    Client::new(&cluster.endpoints(), ClientOptions::default()).unwrap()
+}
+
+async fn ancestry(cluster: &Cluster, known: &[Timeline]) -> GetAncestryResponse {
+    client(cluster).get_ancestry(GetAncestryRequest { known: known.to_vec() }).await.unwrap()
+}
+
+/// Makes a payment, and returns its sequence.
+async fn pay(cluster: &Cluster, id: u128) -> u64 {
+    execute(&[cluster.channel(0)], transfer(id)).await.position.unwrap().sequence
+}
+
+/// Starts a cluster from the backups of the cluster `parent`, at the event `point`.
+async fn restored(target: &Path, name: &str, parent: &str, point: u64) -> Cluster {
+    let mut cluster = Cluster::prepare(name, 1, &settings(target));
+    restore(target, &cluster, &["--of-cluster", parent, "--to-sequence", &point.to_string()]);
+    cluster.start_node(0);
+    cluster.leader().await;
+    cluster
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn each_restore_and_recovery_records_where_it_forks() {
+    let dir = tempfile::tempdir().unwrap();
+    let (first, _) = cluster_of(1, &settings(dir.path())).await;
+    let fork = pay(&first, 100).await;
+    pay(&first, 101).await;
+    first.back_up("full");
+    let original = ancestry(&first, &[]).await.timelines;
+
+    let second = restored(dir.path(), "second", &first.status(0).await.unwrap().cluster_id, fork).await;
+    let later = pay(&second, 102).await;
+    second.back_up("full");
+    let GetAncestryResponse { timelines, shared_sequence } = ancestry(&second, &original).await;
+    assert_eq!((&timelines[..1], timelines[1].fork_sequence, shared_sequence), (&original[..], fork, Some(fork)));
+    assert_eq!(timelines[1].ledger_id, second.status(0).await.unwrap().ledger_id);
+    assert_eq!(client(&second).watch(later, None).next().await.unwrap().timeline_id, timelines[1].timeline_id);
+
+    // The second cluster's backups also have a point from before its own timeline.
+    let mut third = restored(dir.path(), "third", "second", fork).await;
+    let end = pay(&third, 103).await;
+    let before = ancestry(&third, &timelines).await;
+    assert_eq!((&before.timelines[..1], before.shared_sequence), (&original[..], Some(fork)));
+
+    third.kill(&[0]);
+    let config = third.config(0);
+    third.name = "fourth".to_owned();
+    std::fs::write(&config, std::fs::read_to_string(&config).unwrap().replace("\"third\"", "\"fourth\"")).unwrap();
+    assert!(run(&["recover", "--config", config.to_str().unwrap(), "--i-accept-data-loss"]).0);
+    third.start_node(0);
+    pay(&third, 104).await;
+    let after = ancestry(&third, &before.timelines).await;
+    assert_eq!((after.timelines.split_last().unwrap().1, after.shared_sequence), (&before.timelines[..], Some(end)));
+}
