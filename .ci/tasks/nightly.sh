@@ -85,7 +85,7 @@ task_python() {
   clients/python/check "$binary"
 }
 
-## Archives to SeaweedFS: the program $COUNTERFOIL_WEED, or else conda-forge's.
+## Archives, restores and exports with SeaweedFS: $COUNTERFOIL_WEED, or else conda-forge's.
 task_archive() {
   install_packages curl
   if [ -z "${COUNTERFOIL_WEED:-}" ]; then
@@ -94,6 +94,8 @@ task_archive() {
     export COUNTERFOIL_WEED
   fi
   cargo_test seaweedfs --test system -- --ignored
+  build_debug
+  tests/export/check "$binary" --weed="$(realpath "$(command -v "$COUNTERFOIL_WEED")")" test_seaweedfs.py
 }
 
 ## Kills the exporters, their destinations and the leader 40 times.

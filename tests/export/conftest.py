@@ -19,6 +19,11 @@ def pytest_addoption(parser: pytest.Parser) -> None:
     parser.addoption("--binary", type=Path, required=True, help="the counterfoil executable")
     parser.addoption("--rounds", type=int, default=3, help="how often the crash test kills each process")
     parser.addoption("--seed", type=int, default=1, help="the seed of the crash test's load and order of kills")
+    parser.addoption("--weed", type=Path, help="SeaweedFS's executable, which enables the slow test_seaweedfs.py")
+
+
+def pytest_ignore_collect(collection_path: Path, config: pytest.Config) -> bool | None:
+    return True if collection_path.name == "test_seaweedfs.py" and not config.getoption("weed") else None
 
 
 @pytest.fixture(scope="session")

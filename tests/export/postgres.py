@@ -83,6 +83,10 @@ class Postgres:
     def url(self, query: str = "", port: int = 0, host: str = "127.0.0.1") -> str:
         return f"postgresql://exporter@{host}:{port or self.port}/ledger?{query}"
 
+    def cursor(self, schema: str) -> int:
+        """Returns the sequence of an export's cursor, or 0 if it cannot be read."""
+        return int(self.psql(f"SELECT sequence FROM {schema}.export_cursor", "ledger").stdout or 0)
+
     def psql(self, sql: str, database: str) -> subprocess.CompletedProcess[str]:
         server = [f"--host={self.directory}", f"--port={self.port}", "--username=postgres", f"--dbname={database}"]
         command = [self.programs / "psql", "-XAtq", *server, "--command", sql]
@@ -108,6 +112,7 @@ class Proxy:
     | `lose-request` | The connection closes before the server receives the commit |
     | `lose-response` | The server commits, and the connection closes before the client receives the response |
     | `hang` | The commit is discarded, and the connection stays open in both directions |
+    | `read-only` | Instead, sessions are read-only from the start, as on a standby |
     """
 
     def __init__(self, server_port: int, fault: str) -> None:
@@ -136,6 +141,9 @@ class Proxy:
     def forward_requests(self, client: socket.socket, server: socket.socket, committing: threading.Event) -> None:
         has_copied = False
         with contextlib.suppress(OSError):
+            if self.fault == "read-only":
+                startup = client.recv(1 << 16)[4:-1] + b"default_transaction_read_only\0on\0\0"
+                server.sendall((len(startup) + 4).to_bytes(4, "big") + startup)
             while data := client.recv(1 << 16):
                 has_copied |= b"COPY " in data
                 if has_copied and b"COMMIT\0" in data and not self.injected.is_set():

@@ -24,7 +24,7 @@ HANG, ENDLESS_BODY = -1, -2
 @dataclass
 class Request:
     path: str
-    id: int
+    id: str
     timestamp: int
     payload: dict[str, Any]
     status: int
@@ -65,12 +65,13 @@ class Receiver:
         self.connections.clear()
 
     def events(self) -> list[dict[str, Any]]:
-        """Returns the accepted payloads without duplicates, and checks that they arrived in order."""
+        """Returns the accepted payloads of the original timeline without duplicates, and checks that they arrived in order."""
         payloads: dict[int, dict[str, Any]] = {}
         for request in self.requests:
             if request.status in (204, ENDLESS_BODY):
-                assert request.id == request.payload["data"]["sequence"]
-                assert payloads.setdefault(request.id, request.payload) == request.payload
+                sequence = request.payload["data"]["sequence"]
+                assert request.id == str(sequence)
+                assert payloads.setdefault(sequence, request.payload) == request.payload
         assert list(payloads) == sorted(payloads)
         return list(payloads.values())
 
@@ -109,8 +110,8 @@ class Handler(BaseHTTPRequestHandler):
             self.send_error(410)
             return
         status, headers = receiver.responses.pop(0) if receiver.responses else (204, {})
-        numbers = (int(self.headers[name]) for name in ("webhook-id", "webhook-timestamp"))
-        receiver.requests.append(Request(self.path, *numbers, payload, status))
+        timestamp = int(self.headers["webhook-timestamp"])
+        receiver.requests.append(Request(self.path, self.headers["webhook-id"], timestamp, payload, status))
         if status == HANG:
             self.rfile.read()
             return

@@ -1,6 +1,7 @@
 """Helpers for all export tests: waiting, and exporter processes."""
 
 import contextlib
+import re
 import socket
 import subprocess
 import time
@@ -56,6 +57,12 @@ class Exporter:
         self.start("--until-end", *options)
         assert self.wait() == exit_code, self.log()
         return self.log()
+
+    def offered_rewind(self) -> str:
+        """Returns the option that the exporter's last error offers."""
+        offer = re.search(r"--rewind-to (\S+)", self.log().splitlines()[-1])
+        assert offer, self.log()
+        return f"--rewind-to={offer[1]}"
 
     def log(self) -> str:
         return self.log_file.read_text()

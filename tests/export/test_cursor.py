@@ -6,6 +6,7 @@ from decimal import Decimal
 from pathlib import Path
 
 from cluster import ADMINISTRATOR, Cluster
+from ledger import open_accounts, pay
 from oracle import assert_balances, parquet_table, query_duckdb
 from ports import free_port
 from support import Exporter
@@ -14,16 +15,6 @@ from support import Exporter
 def exporter_of(cluster: Cluster, directory: Path, *options: str | Path) -> Exporter:
     command = [cluster.binary, "export", "parquet", "--to", directory, "--endpoint", cluster.endpoints, *options]
     return Exporter(command, directory.with_suffix(".log"), {})
-
-
-def open_accounts(cluster: Cluster) -> None:
-    cluster.ctl("asset", "create", "--asset-id", "1", "--code", "GOLD", "--scale", "3", "--kind", "material")
-    for name, kind in (("bank", "asset"), ("ann", "liability"), ("bob", "liability")):
-        cluster.ctl("account", "open", name, "--type", kind)
-
-
-def pay(cluster: Cluster, payee: str, amount: str) -> None:
-    cluster.ctl("transaction", "create", "--leg", "bank", payee, amount, "GOLD")
 
 
 def postings(directory: Path) -> list[tuple[str, str, Decimal]]:

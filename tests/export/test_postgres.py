@@ -1,12 +1,15 @@
-"""The PostgreSQL sink: values, lost commits, concurrent exporters, TLS and errors."""
+"""The PostgreSQL sink: values, lost commits, failovers, concurrent exporters, TLS and errors."""
 
 import random
+import socket
 from contextlib import closing
 from urllib.parse import quote
 
 import pytest
 
+from ledger import last_sequence
 from oracle import assert_balances
+from ports import free_port
 from postgres import PASSWORD, Proxy
 from support import wait_until
 from workload import KEY, MEMO, submit_round
@@ -27,6 +30,34 @@ def test_an_interrupted_commit_is_applied_once(cluster, postgres, schema, export
         log = export("postgres", "--to", postgres.url("sslmode=disable", proxy.port), "--schema", schema, *timeout).run()
     assert proxy.injected.is_set()
     assert ("timed out" if timeout else "failed to write") in log
+    assert_balances(cluster, postgres.rows, f"{schema}.postings")
+
+
+def test_hung_read_only_and_stopped_hosts_are_skipped(cluster, postgres, schema, export):
+    with socket.create_server(("127.0.0.1", 0)) as hung, closing(Proxy(postgres.port, "read-only")) as standby:
+        ports = (hung.getsockname()[1], standby.port, free_port(), postgres.port)
+        hosts = ",".join(f"127.0.0.1:{port}" for port in ports)
+        url = f"postgresql://exporter@{hosts}/ledger?sslmode=disable&connect_timeout=2"
+        export("postgres", "--to", url, "--schema", schema).run()
+    assert_balances(cluster, postgres.rows, f"{schema}.postings")
+
+
+def test_a_stopped_host_does_not_hide_a_wrong_password(postgres, export):
+    url = f"postgresql://exporter@127.0.0.1:{postgres.port},127.0.0.1:{free_port()}/ledger"
+    assert "password authentication failed" in export("postgres", "--to", url, password="wrong").run(exit_code=1)
+
+
+def test_an_idle_export_rewrites_the_rows_that_a_failover_lost(cluster, postgres, schema, export):
+    exporter = export("postgres", "--to", postgres.url(f"application_name={schema}"), "--schema", schema)
+    exporter.start()
+    end = last_sequence(cluster)
+    exporter.wait_until(lambda: postgres.cursor(schema) >= end, "the export")
+    # The advisory lock makes the next session wait until the rows are lost.
+    postgres.execute(
+        f"DROP SCHEMA {schema} CASCADE; SELECT pg_advisory_xact_lock({int.from_bytes(b'counterf', 'big')}); "
+        f"SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE application_name = '{schema}'"
+    )
+    exporter.wait_until(lambda: postgres.cursor(schema) >= end, "the lost rows")
     assert_balances(cluster, postgres.rows, f"{schema}.postings")
 
 

@@ -22,8 +22,7 @@ def test_every_sink_matches_the_ledger(pytestconfig, cluster, postgres, schema, 
 
     def progress():
         """Returns a number for each exporter that grows when the exporter commits."""
-        cursor = postgres.psql(f"SELECT sequence FROM {schema}.export_cursor", "ledger").stdout
-        return int(cursor or 0), len(list(files.glob("postings/*/*.parquet"))), receiver.cursor()
+        return postgres.cursor(schema), len(list(files.glob("postings/*/*.parquet"))), receiver.cursor()
 
     def kill_exporter(exporter):
         assert exporter.is_running(), exporter.log()

@@ -36,7 +36,7 @@ def test_a_failed_delivery_is_retried_before_the_next(receiver, export):
     receiver.responses = [(204, {}), (500, {}), (307, {"Location": "/moved"}), (429, {"Retry-After": "2"}), (HANG, {})]
     log = export(*receiver.options(), *ASSETS, "--receiver-timeout", "2").run()
     first, *attempts = receiver.requests[:6]
-    assert {request.id for request in attempts} == {first.id + 1}
+    assert {request.id for request in attempts} == {str(int(first.id) + 1)}
     assert all(request.path.startswith("/hook") for request in receiver.requests)
     assert attempts[3].timestamp >= attempts[2].timestamp + 2
     assert all(text in log for text in ("HTTP 500", "redirects are not followed", "timed out"))

@@ -4,6 +4,7 @@ use counterfoil_client::ClientError;
 
 use crate::schema::SCHEMA_VERSION;
 use crate::sink::SinkError;
+use crate::timeline::ForkPoint;
 
 /// The reason why an export stopped.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -33,6 +34,18 @@ pub enum ExportError {
          have been restored from a backup; export to a new destination"
     )]
     Diverged(u64),
+    #[error(
+        "a restore or recovery forked the ledger after sequence {}, so this cluster does not have the exported events \
+         {} to {exported}: pass --rewind-to {fork} to discard them and continue, or export to a new destination",
+        fork.sequence,
+        fork.sequence + 1
+    )]
+    Forked { fork: ForkPoint, exported: u64 },
+    #[error(
+        "a node sent event {sequence} of the unexpected timeline {timeline_id}: list only the nodes of one cluster in \
+         --endpoint, and restart the exporter"
+    )]
+    OtherTimeline { sequence: u64, timeline_id: String },
     #[error(
         "the principal can read only part of the ledger, so the export would be partial: grant it the reader role \
          on everything, or pass --allow-restricted"

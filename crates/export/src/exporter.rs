@@ -9,8 +9,9 @@ use tokio_util::sync::CancellationToken;
 use crate::error::ExportError;
 use crate::metrics::Metrics;
 use crate::schema::Table;
-use crate::sink::{Sink, SinkError};
+use crate::sink::{Cursor, Rewind, Sink, SinkError};
 use crate::source::Source;
+use crate::timeline::{ForkPoint, Timeline};
 
 /// The first pause after a failure of the sink. It doubles with each failure until the sink commits again, and is
 /// shortened at random by up to half.
@@ -20,11 +21,11 @@ const BACKOFF_MAX: Duration = Duration::from_secs(30);
 /// How long the sink may take to commit after a request to stop.
 const STOP_TIMEOUT: Duration = Duration::from_secs(10);
 
-/// The interval at which the ledger's end is polled, and at which an idle sink is called.
+/// The interval at which the ledger's end and timeline are polled, and at which an idle sink is called.
 const TICK: Duration = Duration::from_secs(1);
 
 /// The options that all sinks share.
-#[derive(Debug, Clone, Copy, Default)]
+#[derive(Debug, Clone, Default)]
 pub struct Options {
     /// Stops once the events that existed at the start are committed.
     pub until_end: bool,
@@ -32,38 +33,37 @@ pub struct Options {
     pub allow_restricted: bool,
     /// Continues with a warning when the principal's read permissions change.
     pub allow_permission_change: bool,
+    /// Allows the removal of exported events, if the ledger has forked from the export at exactly this point.
+    pub rewind_to: Option<ForkPoint>,
 }
 
 /// Exports the ledger until `stop` completes or, with [`Options::until_end`], until the sink has caught up.
+///
+/// A client is bound to the first ledger id that it sees, so `new_client` creates another to find a restored cluster.
 ///
 /// # Errors
 /// Returns an error if the cluster does not respond at the start, or if the export cannot continue without an operator.
 /// Other failures are logged and retried. With [`Options::until_end`], stopping before the end is also an error.
 pub async fn export(
     client: Client,
+    new_client: &dyn Fn() -> Option<Client>,
     sink: impl Sink,
     options: Options,
     metrics: Metrics,
     stop: impl Future<Output = ()>,
 ) -> Result<(), ExportError> {
-    let (source, stopping) = (Source { client, options, metrics }, CancellationToken::new());
+    let until_end = options.until_end;
+    let source = Source { client, options, metrics };
+    let stopping = CancellationToken::new();
     let stop_timeout = async {
         stop.await;
         stopping.cancel();
         sleep(STOP_TIMEOUT).await;
     };
-    let poll_end = async {
-        loop {
-            sleep(TICK).await;
-            // The source reports its own failures to reach the cluster.
-            let _ = source.end().await;
-        }
-    };
-    let mut exporter = Exporter { source: &source, sink, stopping: &stopping, has_reached_end: false };
+    let mut exporter = Exporter { source, sink, stopping: &stopping, has_reached_end: false };
     let has_finished = tokio::select! {
-        result = exporter.run() => result.map(|()| true)?,
+        result = exporter.follow(new_client) => result.map(|()| true)?,
         () = stop_timeout => false,
-        () = poll_end => false,
     };
     if !has_finished {
         tracing::warn!("the sink did not finish within {STOP_TIMEOUT:?}; the next start exports its uncommitted rows");
@@ -71,11 +71,37 @@ pub async fn export(
         let _ = timeout(TICK, exporter.sink.close()).await;
         exporter.report_committed();
     }
-    if options.until_end && !exporter.has_reached_end { Err(ExportError::Interrupted) } else { Ok(()) }
+    if until_end && !exporter.has_reached_end { Err(ExportError::Interrupted) } else { Ok(()) }
+}
+
+/// Polls the ledger's end for the metrics, until the endpoints serve another timeline. Returns a client for it.
+async fn poll_ledger(
+    source: Source,
+    timeline: Option<&Timeline>,
+    new_client: &dyn Fn() -> Option<Client>,
+) -> (Client, Timeline) {
+    loop {
+        sleep(TICK).await;
+        let mut probe = source.clone();
+        // The source reports its own failures to reach the cluster.
+        if source.end().await.is_err()
+            && let Some(client) = new_client()
+        {
+            probe.client = client;
+        }
+        if let Some(other) = other_timeline(&probe, timeline).await {
+            return (probe.client, other);
+        }
+    }
+}
+
+/// Returns the ledger's current timeline, if the cluster responds and is no longer on `timeline`.
+async fn other_timeline(source: &Source, timeline: Option<&Timeline>) -> Option<Timeline> {
+    source.timeline().await.ok()?.filter(|current| Some(current) != timeline)
 }
 
 struct Exporter<'a, S> {
-    source: &'a Source,
+    source: Source,
     sink: S,
     stopping: &'a CancellationToken,
     /// Whether the events that [`Options::until_end`] requires are committed.
@@ -83,6 +109,28 @@ struct Exporter<'a, S> {
 }
 
 impl<S: Sink> Exporter<'_, S> {
+    /// Runs the export, and restarts it from the sink's cursor whenever the ledger's timeline changes.
+    async fn follow(&mut self, new_client: &dyn Fn() -> Option<Client>) -> Result<(), ExportError> {
+        let Some(timeline) = self.stopping.run_until_cancelled(self.source.timeline()).await else { return Ok(()) };
+        let mut timeline = timeline?;
+        loop {
+            let poll = poll_ledger(self.source.clone(), timeline.as_ref(), new_client);
+            let next = tokio::select! {
+                result = self.run() => match result {
+                    Ok(()) | Err(ExportError::Sink(_)) => return result,
+                    // A read may have reached the restored cluster before the poll did.
+                    Err(error) => other_timeline(&self.source, timeline.as_ref()).await.ok_or(error)?,
+                },
+                (client, next) = poll => {
+                    self.source.client = client;
+                    next
+                }
+            };
+            timeline = Some(next);
+        }
+    }
+
+    /// Exports, and retries after failures of the sink.
     async fn run(&mut self) -> Result<(), ExportError> {
         let Some(end) = self.stopping.run_until_cancelled(self.source.end()).await.transpose()? else { return Ok(()) };
         let last = if self.source.options.until_end { end } else { u64::MAX };
@@ -104,15 +152,29 @@ impl<S: Sink> Exporter<'_, S> {
         }
     }
 
+    /// Opens the sink, rewinds it if needed, and returns the cursor to start from.
+    async fn resume(&mut self, last: u64) -> Result<Option<Cursor>, ExportError> {
+        let stored = self.sink.open().await?;
+        // An empty ledger has nothing to export, and no id for a cursor yet.
+        if stored.is_none() && last == 0 {
+            return Ok(None);
+        }
+        let exported = stored.as_ref().map_or(0, |cursor| cursor.sequence);
+        let cursor = self.source.resume(stored).await?;
+        if cursor.sequence < exported {
+            let names = self.sink.names_after(cursor.sequence).await?;
+            let unnamed_accounts = self.source.unnamed_accounts(names).await?;
+            self.sink.rewind(&Rewind { cursor: cursor.clone(), unnamed_accounts }).await?;
+            tracing::warn!("rewound the export from sequence {exported} to {}", cursor.sequence);
+        }
+        Ok(Some(cursor))
+    }
+
     /// Exports from the sink's cursor through at least the sequence `last`, or until the exporter stops.
     async fn attempt(&mut self, last: u64) -> Result<(), ExportError> {
-        let (source, stopping) = (self.source, self.stopping);
-        let resume = async {
-            let stored = self.sink.open().await?;
-            // An empty ledger has nothing to export, and no id for a cursor yet.
-            if stored.is_none() && last == 0 { Ok(None) } else { source.resume(stored).await.map(Some) }
-        };
-        let Some(cursor) = stopping.run_until_cancelled(resume).await.transpose()? else { return Ok(()) };
+        let source = self.source.clone();
+        let stopping = self.stopping;
+        let Some(cursor) = stopping.run_until_cancelled(self.resume(last)).await.transpose()? else { return Ok(()) };
         let Some(mut cursor) = cursor else {
             self.has_reached_end = true;
             return Ok(());

@@ -17,6 +17,7 @@ mod rows;
 pub mod schema;
 mod sink;
 mod source;
+mod timeline;
 mod tls;
 pub mod webhook;
 
@@ -24,4 +25,5 @@ pub use error::ExportError;
 pub use exporter::{Options, export};
 pub use metrics::Metrics;
 pub use rows::{Rows, Value};
-pub use sink::{Batch, Cursor, RecordMark, Sink, SinkError};
+pub use sink::{Batch, Cursor, RecordMark, Rewind, Sink, SinkError};
+pub use timeline::{ForkPoint, Timeline};

@@ -1,15 +1,19 @@
 //! The interface between the exporter and a destination.
 
+use std::collections::{BTreeMap, BTreeSet};
+
 use serde::{Deserialize, Serialize};
 
 use crate::rows::Rows;
 use crate::schema::Table;
+use crate::timeline::Timeline;
 
 /// A destination for rows, which also stores the cursor.
 ///
 /// The exporter calls [`open`](Self::open), and then [`write`](Self::write) with consecutive batches that start after the
 /// cursor. After a [retryable](SinkError::Retryable) error it backs off, calls `open` again and continues from the cursor
-/// that `open` returns, so a sink needs no retry logic. Any call may be cancelled when the exporter stops.
+/// that `open` returns, so a sink needs no retry logic. Any call may be cancelled when the exporter stops
+/// or the ledger is restored.
 pub trait Sink: Send {
     /// Discards uncommitted rows, excludes other exporters from the destination, and returns the stored cursor, or
     /// `None` if the destination is new.
@@ -17,6 +21,15 @@ pub trait Sink: Send {
 
     /// Accepts the next batch, which may have no rows. The sink may commit it now or later.
     fn write(&mut self, batch: Batch) -> impl Future<Output = Result<(), SinkError>> + Send;
+
+    /// Returns the stored names of the accounts that existed at `sequence` and were described after it.
+    fn names_after(&mut self, _sequence: u64) -> impl Future<Output = Result<BTreeMap<u64, String>, SinkError>> + Send {
+        async { Ok(BTreeMap::new()) }
+    }
+
+    /// Moves the cursor back and removes the rows after it. The exporter calls it before any `write`. After a crash,
+    /// `open` must find the rewind either not started or complete.
+    fn rewind(&mut self, rewind: &Rewind) -> impl Future<Output = Result<(), SinkError>> + Send;
 
     /// Returns the sequence through which the destination's cursor is durable.
     fn committed(&self) -> u64;
@@ -26,7 +39,8 @@ pub trait Sink: Send {
         1
     }
 
-    /// Commits the rows that have waited long enough. The exporter calls it about once a second while the ledger is idle.
+    /// Commits the rows that have waited long enough, or checks the connection. The exporter calls it about once a
+    /// second while the ledger is idle.
     fn tick(&mut self) -> impl Future<Output = Result<(), SinkError>> + Send {
         async { Ok(()) }
     }
@@ -71,6 +85,15 @@ impl Batch {
     }
 }
 
+/// The removal of the events that a restore has discarded.
+#[derive(Debug, Clone)]
+pub struct Rewind {
+    /// The new cursor, at the fork point.
+    pub cursor: Cursor,
+    /// The accounts that a discarded event named. Earlier rows can have those names too, which must become null.
+    pub unnamed_accounts: BTreeSet<u64>,
+}
+
 /// The position of an export, and what is needed to check that it may continue. Sinks store it as JSON.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Cursor {
@@ -86,6 +109,34 @@ pub struct Cursor {
     pub record: Option<RecordMark>,
     /// What the exporter's principal may read, in a canonical form; empty if it may read everything.
     pub scope: String,
+    /// The ledger's timelines, oldest first. Empty if the exporter or the cluster was older than version 0.3.0.
+    #[serde(default)]
+    pub timelines: Vec<Timeline>,
+}
+
+impl Cursor {
+    /// Returns the timeline of an event, or `None` for the original timeline.
+    pub(crate) fn fork_of(&self, sequence: u64) -> Option<&Timeline> {
+        self.timelines.iter().skip(1).rfind(|timeline| timeline.fork_sequence < sequence)
+    }
+
+    /// Returns the id of an event's timeline.
+    pub(crate) fn timeline_id_of(&self, sequence: u64) -> &str {
+        self.fork_of(sequence).or(self.timelines.first()).map_or(&self.ledger_id, |timeline| &timeline.timeline_id)
+    }
+
+    /// Returns the ledger id of the cluster that created an event.
+    pub(crate) fn ledger_id_of(&self, sequence: u64) -> &str {
+        self.fork_of(sequence).or(self.timelines.first()).map_or(&self.ledger_id, |timeline| &timeline.ledger_id)
+    }
+
+    /// Returns the export's history, as `GetAncestry` expects it.
+    pub(crate) fn history(&self) -> Vec<Timeline> {
+        if self.timelines.is_empty() {
+            return vec![Timeline { ledger_id: self.ledger_id.clone(), ..Timeline::default() }];
+        }
+        self.timelines.clone()
+    }
 }
 
 /// Identifies a record. If a ledger's history diverges, for example after a restore, the new records never have both

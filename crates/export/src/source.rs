@@ -3,7 +3,7 @@
 //! One task receives and decodes records, a second converts them, and the sink writes concurrently with both. The queues
 //! between them are bounded, so a slow sink slows the stream.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use counterfoil_client::api::right::Over;
@@ -12,13 +12,14 @@ use tokio::sync::mpsc;
 use tokio::time::sleep;
 use tokio_util::task::AbortOnDropHandle;
 
-use crate::catalog::Catalog;
+use crate::catalog::{Catalog, MissingIds};
 use crate::convert::convert;
 use crate::error::ExportError;
 use crate::exporter::Options;
 use crate::metrics::Metrics;
 use crate::schema::SCHEMA_VERSION;
 use crate::sink::{Batch, Cursor, RecordMark};
+use crate::timeline::{Ancestry, ForkPoint, Timeline};
 
 /// The number of `Watch` messages that may wait for conversion.
 const MESSAGES_QUEUED_MAX: usize = 8;
@@ -76,7 +77,8 @@ impl Source {
         Ok(end)
     }
 
-    /// Checks that the export may continue from the stored cursor, and returns the cursor to start from.
+    /// Checks that the export may continue from the stored cursor, and returns the cursor to start from. That
+    /// cursor is earlier than the stored one if the sink must be rewound.
     pub async fn resume(&self, stored: Option<Cursor>) -> Result<Cursor, ExportError> {
         let (end, ledger_id) = loop {
             let end = retry!(self, self.end().await)?;
@@ -88,17 +90,33 @@ impl Source {
             sleep(RETRY_PAUSE).await;
         };
         let scope = self.scope().await?;
+        let known = stored.as_ref().map(Cursor::history).unwrap_or_default();
+        let ancestry = retry!(self, Ancestry::query(&self.client, &known).await)?;
         let Some(mut cursor) = stored else {
-            return Ok(Cursor { schema_version: SCHEMA_VERSION, ledger_id, sequence: 0, record: None, scope });
+            let timelines = ancestry.timelines;
+            return Ok(Cursor { schema_version: SCHEMA_VERSION, ledger_id, scope, timelines, ..Cursor::default() });
         };
+        follow_ancestry(&mut cursor, ancestry, self.options.rewind_to.as_ref())?;
         check_cursor(&cursor, &ledger_id, end)?;
         if cursor.scope != scope {
             self.change_scope(&mut cursor, scope)?;
         }
-        if let Some(mark) = cursor.record {
-            self.check_record(mark).await?;
-        }
+        self.check_record(&cursor).await?;
         Ok(cursor)
+    }
+
+    /// Returns the ledger's current timeline, if the cluster reports one.
+    pub async fn timeline(&self) -> Result<Option<Timeline>, ClientError> {
+        Ok(Ancestry::query(&self.client, &[]).await?.timelines.pop())
+    }
+
+    /// Returns the accounts that do not have these names in the ledger.
+    pub async fn unnamed_accounts(&self, mut names: BTreeMap<u64, String>) -> Result<BTreeSet<u64>, ExportError> {
+        let mut catalog = Catalog::default();
+        let missing = MissingIds { accounts: names.keys().copied().collect(), ..MissingIds::default() };
+        retry!(self, catalog.fetch(&self.client, &missing).await)?;
+        names.retain(|id, name| catalog.accounts.get(id).map(AsRef::as_ref) != Some(name.as_str()));
+        Ok(names.into_keys().collect())
     }
 
     /// Starts to read the events after the cursor.
@@ -135,9 +153,17 @@ impl Source {
         Ok(())
     }
 
-    /// Checks that the ledger still has a record that was read earlier.
-    async fn check_record(&self, mark: RecordMark) -> Result<(), ExportError> {
-        let response = retry!(self, self.client.watch(mark.sequence, None).next().await)?;
+    /// Checks that the ledger still has the last record that was read. Timelines do not show every divergence: a
+    /// cluster can also be started from old copies of its data directories.
+    async fn check_record(&self, cursor: &Cursor) -> Result<(), ExportError> {
+        let Some(mark) = cursor.record else { return Ok(()) };
+        let response = match retry!(self, self.client.watch(mark.sequence, None).next().await) {
+            // The record can never be compared again, and the ancestry has shown that it belongs to this ledger.
+            Err(ClientError::Refused(error)) if error.reason == "HISTORY_LOST" && !cursor.timelines.is_empty() => {
+                return Ok(());
+            }
+            response => response?,
+        };
         let is_same = response.records.first().and_then(mark_of) == Some(mark);
         if is_same { Ok(()) } else { Err(ExportError::Diverged(mark.sequence)) }
     }
@@ -161,11 +187,13 @@ impl Source {
         while let Ok(permit) = batches.reserve().await {
             let Some(first) = messages.recv().await else { break };
             let mut message = first?;
+            check_timeline(&cursor, &message)?;
             let mut events = event_count(&message.records);
             while events < BATCH_EVENTS
                 && let Ok(next) = messages.try_recv()
             {
                 let mut next = next?;
+                check_timeline(&cursor, &next)?;
                 events += event_count(&next.records);
                 message.records.append(&mut next.records);
                 message.through_sequence = next.through_sequence;
@@ -182,8 +210,8 @@ impl Source {
                 // When the term changes, check that the ledger has not diverged. A restore starts a new term, and
                 // `Watch` may have reconnected to the restored cluster.
                 let previous = std::mem::replace(&mut term, record.position.map(|position| position.term));
-                if let Some(mark) = cursor.record.filter(|_| previous != term) {
-                    self.check_record(mark).await?;
+                if previous != term {
+                    self.check_record(&cursor).await?;
                 }
                 cursor.record = mark_of(record);
             }
@@ -207,6 +235,39 @@ fn event_count(records: &[api::Record]) -> usize {
 
 fn mark_of(record: &api::Record) -> Option<RecordMark> {
     Some(RecordMark { sequence: record.events.last()?.sequence, time: record.time })
+}
+
+/// Moves a stored cursor to the ledger's timeline, and back to the fork point if that is needed and is `rewind_to`.
+fn follow_ancestry(cursor: &mut Cursor, ancestry: Ancestry, rewind_to: Option<&ForkPoint>) -> Result<(), ExportError> {
+    let Some(current) = ancestry.timelines.last() else { return Ok(()) };
+    let Some(shared) = ancestry.shared_sequence else {
+        return Err(ExportError::OtherLedger { stored: cursor.ledger_id.clone(), found: current.ledger_id.clone() });
+    };
+    // On the same timeline, missing events have no fork point. `check_cursor` reports them.
+    if cursor.timeline_id_of(u64::MAX) != current.timeline_id {
+        let fork = ForkPoint { sequence: shared, timeline_id: current.timeline_id.clone() };
+        if cursor.sequence > shared && rewind_to != Some(&fork) {
+            return Err(ExportError::Forked { fork, exported: cursor.sequence });
+        }
+        tracing::info!(timeline_id = current.timeline_id, shared_sequence = shared, "following a restore or recovery");
+        cursor.sequence = cursor.sequence.min(shared);
+        cursor.record = cursor.record.filter(|mark| mark.sequence <= shared);
+    }
+    cursor.ledger_id.clone_from(&current.ledger_id);
+    cursor.timelines = ancestry.timelines;
+    Ok(())
+}
+
+/// Checks that a message belongs to the cursor's history. `Watch` reconnects to any cluster with the same ledger id,
+/// which two restores under one name have.
+fn check_timeline(cursor: &Cursor, message: &api::WatchResponse) -> Result<(), ExportError> {
+    let sequence = message.through_sequence;
+    // While the client holds back part of a record, the id can be that of the next event.
+    let expected = [sequence, sequence.saturating_add(1)].map(|sequence| cursor.timeline_id_of(sequence));
+    if message.timeline_id.is_empty() || expected.contains(&message.timeline_id.as_str()) {
+        return Ok(());
+    }
+    Err(ExportError::OtherTimeline { sequence, timeline_id: message.timeline_id.clone() })
 }
 
 /// Checks a stored cursor against the ledger's id and last sequence.
@@ -250,12 +311,41 @@ mod tests {
     fn a_cursor_of_another_version_or_ledger_or_past_the_end_is_refused() {
         let record = Some(RecordMark { sequence: 9, time: 1 });
         let cursor =
-            Cursor { schema_version: SCHEMA_VERSION, ledger_id: "a".into(), sequence: 7, record, scope: "".into() };
+            Cursor { schema_version: SCHEMA_VERSION, ledger_id: "a".into(), sequence: 7, record, ..Cursor::default() };
         assert_eq!(check_cursor(&cursor, "a", 9), Ok(()));
         assert_eq!(check_cursor(&cursor, "a", 8), Err(ExportError::LedgerBehind { exported: 9, end: 8 }));
         assert_eq!(check_cursor(&cursor, "", 0), Err(ExportError::LedgerBehind { exported: 9, end: 0 }));
         assert!(matches!(check_cursor(&cursor, "b", 9), Err(ExportError::OtherLedger { .. })));
         assert_eq!(check_cursor(&Cursor { schema_version: 99, ..cursor }, "a", 9), Err(ExportError::SchemaVersion(99)));
+    }
+
+    fn timelines(forks: &[(&str, u64)]) -> Vec<Timeline> {
+        let timeline = |&(id, fork_sequence): &(&str, u64)| Timeline {
+            timeline_id: id.into(),
+            fork_sequence,
+            ledger_id: id.into(),
+        };
+        forks.iter().map(timeline).collect()
+    }
+
+    #[test]
+    fn discarded_events_that_were_read_but_not_delivered_need_no_rewind() {
+        let record = Some(RecordMark { sequence: 9, time: 1 });
+        let mut cursor = Cursor { ledger_id: "a".into(), sequence: 7, record, ..Cursor::default() };
+        let ancestry = Ancestry { timelines: timelines(&[("a", 0), ("b", 8)]), shared_sequence: Some(8) };
+        assert_eq!(follow_ancestry(&mut cursor, ancestry, None), Ok(()));
+        assert_eq!((cursor.sequence, cursor.record, cursor.ledger_id.as_str()), (7, None, "b"));
+    }
+
+    #[test]
+    fn a_message_of_another_timeline_is_refused() {
+        let cursor = Cursor { timelines: timelines(&[("a", 0), ("b", 8), ("c", 8)]), ..Cursor::default() };
+        for (through_sequence, id, is_accepted) in
+            [(8, "a", true), (8, "c", true), (9, "c", true), (9, "", true), (9, "a", false), (9, "b", false)]
+        {
+            let message = api::WatchResponse { records: Vec::new(), through_sequence, timeline_id: id.into() };
+            assert_eq!(check_timeline(&cursor, &message).is_ok(), is_accepted, "{message:?}");
+        }
     }
 
     #[test]

@@ -8,7 +8,7 @@ use std::net::SocketAddr;
 use std::time::Duration;
 
 use clap::Subcommand;
-use counterfoil_export::{Metrics, Options, Sink, export};
+use counterfoil_export::{ForkPoint, Metrics, Options, Sink, export};
 use indicatif::{ProgressBar, ProgressFinish, ProgressStyle};
 
 use super::CliError;
@@ -38,6 +38,10 @@ pub struct Args {
     /// Continue instead of failing when your read permissions change; earlier events are not exported again
     #[arg(long, global = true, help_heading = EXPORT)]
     allow_permission_change: bool,
+    /// Remove the exported events that a restore or recovery discarded, and continue. The exporter prints the value
+    /// when it stops; that value has no effect on any later restore
+    #[arg(long, global = true, help_heading = EXPORT, value_name = "SEQUENCE@TIMELINE")]
+    rewind_to: Option<ForkPoint>,
     #[command(flatten)]
     connection: Connection,
     #[command(subcommand)]
@@ -76,9 +80,12 @@ async fn run_with(args: &Args, sink: impl Sink) -> Result<(), CliError> {
         until_end: args.until_end,
         allow_restricted: args.allow_restricted,
         allow_permission_change: args.allow_permission_change,
+        rewind_to: args.rewind_to.clone(),
     };
+    let new_client =
+        || args.connection.client().inspect_err(|error| tracing::warn!("failed to reconnect: {error}")).ok();
     let result = tokio::select! {
-        result = export(client, sink, options, metrics.clone(), shutdown.recv()) => result,
+        result = export(client, &new_client, sink, options, metrics.clone(), shutdown.recv()) => result,
         never = show_progress(&metrics) => match never {},
     };
     result.map_err(|error| CliError::Failed(error.into()))?;

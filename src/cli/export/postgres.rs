@@ -22,7 +22,7 @@ pub struct Options {
     /// Schema for the tables; it is created if it does not exist
     #[arg(long, value_name = "NAME", default_value = "counterfoil")]
     schema: String,
-    /// Timeout for connecting to PostgreSQL, and for each transaction, in seconds
+    /// Timeout for connecting to each PostgreSQL host, and for each transaction, in seconds
     #[arg(long, value_name = "SECONDS", default_value_t = 60, value_parser = clap::value_parser!(u64).range(1..=3_600))]
     database_timeout: u64,
 }

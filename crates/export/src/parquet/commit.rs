@@ -3,13 +3,16 @@
 //!
 //! 1. The files are written to `_staging/`, where readers do not look.
 //! 2. `_commits/NUMBER.json` is created, unless it exists. It has the cursor and lists the files. This is the commit point.
-//! 3. The files are renamed to their tables.
+//! 3. The files are renamed to their tables or, in an object store, copied.
 //! 4. The commit is rewritten without its list of files, because users may delete the files from now on.
-//! 5. Older commits and abandoned staged files are deleted.
+//! 5. Older commits and remaining staged files are deleted.
 //!
 //! A restart repeats steps 3 to 5 for the newest commit. A file in a table therefore always belongs to a commit, and is
-//! never replaced or deleted. If two exporters run, only one can create the next commit, and the other stops.
+//! replaced or deleted only by a rewind, which is a commit whose step 3 removes the rows after its cursor. If two
+//! exporters run, only one can create the next commit, and the other stops.
 
+use std::collections::BTreeSet;
+use std::path::PathBuf;
 use std::sync::Arc;
 
 use counterfoil_client::random_id;
@@ -21,13 +24,16 @@ use serde::{Deserialize, Serialize};
 
 use super::encode::File;
 use crate::schema::Table;
-use crate::sink::{Cursor, SinkError};
+use crate::sink::{Cursor, Rewind, SinkError};
 
 const COMMITS: &str = "_commits";
 pub const STAGING: &str = "_staging";
 
 /// The number of files that are uploaded or renamed concurrently.
 const FILES_IN_FLIGHT: usize = 8;
+
+/// The errors of S3's GetObject and CopyObject for an object in a cold storage class.
+const COLD_OBJECT_CODES: [&str; 2] = ["InvalidObjectState", "ObjectNotInActiveTierError"];
 
 #[derive(Debug, Serialize, Deserialize)]
 struct Commit {
@@ -36,21 +42,26 @@ struct Commit {
     cursor: Cursor,
     /// The staged name and the final name of each file. It is empty once all files are published.
     files: Vec<(String, String)>,
+    /// [`Rewind::unnamed_accounts`], while this commit is an incomplete rewind.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    rewind: Option<BTreeSet<u64>>,
 }
 
 /// One exporter's access to a destination.
 #[derive(Debug, Clone)]
 pub struct Destination {
-    store: Arc<dyn ObjectStore>,
+    pub store: Arc<dyn ObjectStore>,
     root: Path,
+    /// The location of the store, if it is a directory.
+    pub directory: Option<PathBuf>,
     /// The destination as the user named it.
-    name: String,
+    pub name: String,
     exporter: String,
 }
 
 impl Destination {
     pub fn new(store: Arc<dyn ObjectStore>, root: Path, name: String) -> Self {
-        Self { store, root, name, exporter: format!("{:032x}", random_id().0) }
+        Self { store, root, directory: None, name, exporter: format!("{:032x}", random_id().0) }
     }
 
     /// Completes the newest commit, and returns its number and cursor. The number is 0 in a new destination. `previous`
@@ -80,7 +91,7 @@ impl Destination {
         let attempt = random_id().0;
         let staged = |index: usize| format!("{STAGING}/{number:020}.{attempt:032x}.{index}");
         let names = files.iter().enumerate().map(|(index, file)| (staged(index), file.name.clone())).collect();
-        let mut commit = Commit { exporter: self.exporter.clone(), cursor, files: names };
+        let commit = Commit { exporter: self.exporter.clone(), cursor, files: names, rewind: None };
         for (files, names) in files.chunks(FILES_IN_FLIGHT).zip(commit.files.chunks(FILES_IN_FLIGHT)) {
             let uploads = files
                 .iter()
@@ -88,25 +99,52 @@ impl Destination {
                 .map(|(file, (staged, _))| self.put(staged, file.contents.clone().into(), PutMode::Overwrite));
             try_join_all(uploads).await?;
         }
+        self.create(number, commit).await
+    }
 
+    /// Commits a rewind. `number` is one more than that of the newest commit.
+    pub async fn rewind(&self, number: u64, rewind: &Rewind) -> Result<(), SinkError> {
+        // Fail before the commit point if a file cannot be rewound.
+        for table in Table::ALL {
+            self.files_after(table, rewind.cursor.sequence).await?;
+        }
+        let commit = Commit {
+            exporter: self.exporter.clone(),
+            cursor: rewind.cursor.clone(),
+            files: Vec::new(),
+            rewind: Some(rewind.unnamed_accounts.clone()),
+        };
+        self.create(number, commit).await
+    }
+
+    /// Performs steps 2 to 5.
+    async fn create(&self, number: u64, mut commit: Commit) -> Result<(), SinkError> {
         self.put_commit(number, &commit, PutMode::Create).await?;
         // Creating the file does not prove that this commit is the newest. Another exporter may have used the same
         // number, committed again, and deleted its older commit file.
+        self.check_newest(number).await?;
+        self.publish(number, &mut commit).await
+    }
+
+    pub async fn check_newest(&self, number: u64) -> Result<(), SinkError> {
         if self.list(COMMITS).await?.last().map(|(newest, _)| *newest) != Some(number) {
             return Err(SinkError::Retryable(format!("failed to commit to {}: it has a newer commit", self.name)));
         }
-        self.publish(number, &mut commit).await
+        Ok(())
     }
 
     /// Performs steps 3 to 5, which may be repeated.
     async fn publish(&self, number: u64, commit: &mut Commit) -> Result<(), SinkError> {
         for files in commit.files.chunks(FILES_IN_FLIGHT) {
-            let published = try_join_all(files.iter().map(|(staged, name)| self.rename(staged, name))).await?;
+            let published = try_join_all(files.iter().map(|(staged, name)| self.publish_file(staged, name))).await?;
             if let Some(lost) = published.iter().position(|is_published| !is_published) {
                 return Err(self.lost(&files[lost].1, number, commit));
             }
         }
-        if !commit.files.is_empty() {
+        if let Some(unnamed_accounts) = &commit.rewind {
+            self.truncate(number, commit.cursor.sequence, unnamed_accounts).await?;
+        }
+        if commit.rewind.take().is_some() || !commit.files.is_empty() {
             commit.files.clear();
             self.put_commit(number, commit, PutMode::Overwrite).await?;
         }
@@ -132,10 +170,10 @@ impl Destination {
         written.map(drop).map_err(|error| self.failed(&format!("write {name}"), &error))
     }
 
-    /// Moves a staged file to its table. Returns `false` if the file exists under neither name.
-    async fn rename(&self, staged: &str, name: &str) -> Result<bool, SinkError> {
+    /// Adds a staged file to its table. Returns `false` if the file exists under neither name.
+    async fn publish_file(&self, staged: &str, name: &str) -> Result<bool, SinkError> {
         let (staged, published) = (self.path(staged), self.path(name));
-        let Err(error) = self.store.rename(&staged, &published).await else { return Ok(true) };
+        let Err(error) = self.transfer(&staged, &published).await else { return Ok(true) };
         // An earlier attempt may have renamed the file. Stores differ in their error for that: SeaweedFS returns 400.
         if !matches!(self.store.head(&staged).await, Err(Error::NotFound { .. })) {
             return Err(self.failed(&format!("publish {name}"), &error));
@@ -145,6 +183,15 @@ impl Destination {
             Err(Error::NotFound { .. }) => Ok(false),
             Err(error) => Err(self.failed(&format!("publish {name}"), &error)),
         }
+    }
+
+    async fn transfer(&self, staged: &Path, published: &Path) -> Result<(), Error> {
+        if self.directory.is_some() {
+            return self.store.rename(staged, published).await;
+        }
+        // S3's CopyObject can fail with status 200 and an error in the body, which the library may report as success.
+        self.store.copy(staged, published).await?;
+        self.store.head(published).await.map(drop)
     }
 
     /// Returns the error for a file that was lost before step 4. Step 5 has not deleted the previous commit, so the
@@ -185,12 +232,18 @@ impl Destination {
         Ok(files)
     }
 
-    fn path(&self, name: &str) -> Path {
+    pub fn path(&self, name: &str) -> Path {
         name.split('/').fold(self.root.clone(), |path, part| path.join(part))
     }
 
-    fn failed(&self, what: &str, error: &Error) -> SinkError {
+    pub fn failed(&self, what: &str, error: &Error) -> SinkError {
         let text = format!("failed to {what} in {}: {error}", self.name);
+        if COLD_OBJECT_CODES.iter().any(|code| text.contains(code)) {
+            return SinkError::Fatal(format!(
+                "{text}; the object is in a cold storage class: restore it in the object store, and exclude {COMMITS}/ \
+                 and {STAGING}/ from lifecycle rules"
+            ));
+        }
         match error {
             Error::PermissionDenied { .. }
             | Error::Unauthenticated { .. }

@@ -15,6 +15,9 @@ use parquet::schema::types::Type as Field;
 use crate::rows::{Rows, Value};
 use crate::schema::{ACCOUNT_ID_PRECISION, Column, DECIMAL_PRECISION, DECIMAL_SCALE, SCHEMA_VERSION, Table, Type};
 
+/// The key of the schema version in a file's metadata.
+pub const VERSION_KEY: &str = "counterfoil.schema_version";
+
 const MICROSECONDS_PER_DAY: i64 = 86_400_000_000;
 
 /// The sizes in bytes of a decimal and of an account id. Each is the smallest size that holds the type's precision,
@@ -113,7 +116,7 @@ impl TableEncoder {
 fn open_file(table: Table, day: i64, first_sequence: i64) -> Result<OpenFile> {
     let fields = table.columns().iter().map(|column| field(column).map(Arc::new)).collect::<Result<_>>()?;
     let schema = Field::group_type_builder(table.name()).with_fields(fields).build()?;
-    let version = KeyValue::new("counterfoil.schema_version".to_owned(), SCHEMA_VERSION.to_string());
+    let version = KeyValue::new(VERSION_KEY.to_owned(), SCHEMA_VERSION.to_string());
     let mut properties = WriterProperties::builder()
         .set_compression(Compression::ZSTD(ZstdLevel::default()))
         .set_statistics_enabled(EnabledStatistics::Chunk)

@@ -4,10 +4,13 @@
 //! previous files (`commit`).
 
 mod commit;
+mod decode;
 mod encode;
+mod rewind;
 #[cfg(test)]
 mod tests;
 
+use std::collections::BTreeMap;
 use std::fs::TryLockError;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -25,7 +28,7 @@ use self::commit::{Destination, STAGING};
 use self::encode::{File, TableEncoder};
 use crate::rows::Rows;
 use crate::schema::Table;
-use crate::sink::{Batch, Cursor, Sink, SinkError};
+use crate::sink::{Batch, Cursor, Rewind, Sink, SinkError};
 
 /// The amount of memory, in bytes, at which buffered rows are encoded. They become one row group in each table.
 const ROW_GROUP_BYTES: usize = 64 << 20;
@@ -93,6 +96,7 @@ impl ParquetSink {
         let store = LocalFileSystem::new_with_prefix(directory).map_err(|error| failed(&error))?.with_fsync(true);
         let mut sink = Self::in_store(Arc::new(store), Path::default(), name, limits);
         sink.lock = Some(lock);
+        sink.destination.directory = Some(directory.to_owned());
         Ok(sink)
     }
 }
@@ -130,6 +134,16 @@ impl Sink for ParquetSink {
         }
         self.close().await?;
         Err(SinkError::Fatal("failed to write rows: the Parquet sink is not open".to_owned()))
+    }
+
+    async fn names_after(&mut self, sequence: u64) -> Result<BTreeMap<u64, String>, SinkError> {
+        self.destination.names_after(sequence).await
+    }
+
+    async fn rewind(&mut self, rewind: &Rewind) -> Result<(), SinkError> {
+        let closed = || SinkError::Fatal("failed to rewind: the Parquet sink is not open".to_owned());
+        self.destination.rewind(self.opened_at.ok_or_else(closed)? + 1, rewind).await?;
+        self.open().await.map(drop)
     }
 
     fn committed(&self) -> u64 {

@@ -18,7 +18,7 @@ use parquet::record::{Row, RowAccessor as _};
 use super::{FileLimits, ParquetSink};
 use crate::rows::Value::{AccountId, Date, Decimal, Integer, Null, Text, Timestamp};
 use crate::schema::Table;
-use crate::sink::{Batch, Cursor, Sink, SinkError};
+use crate::sink::{Batch, Cursor, Rewind, Sink, SinkError};
 
 const LAST: u64 = 6;
 
@@ -206,6 +206,36 @@ async fn a_lost_staged_file_stops_the_export_until_its_commit_is_deleted() {
         assert_complete(&*inner).await;
     }
     assert!(losses >= 3, "each commit can lose a file, but only {losses} did");
+}
+
+#[tokio::test]
+async fn a_rewind_that_fails_at_any_write_is_completed_or_not_started() {
+    let rewind = Rewind { cursor: Cursor { sequence: 2, ..Cursor::default() }, unnamed_accounts: [u64::MAX].into() };
+    for takes_effect in [false, true] {
+        for failing_write in 0_usize.. {
+            let inner = Arc::new(InMemory::new());
+            run(&mut sink(inner.clone(), SMALL), 3).await.unwrap();
+            let fails_at = Arc::new(failing_write.into());
+            let faulty = Faulty { inner: Arc::clone(&inner), writes: Arc::default(), fails_at, takes_effect };
+            let mut first = sink(Arc::new(faulty), SMALL);
+            first.open().await.unwrap();
+            let result = first.rewind(&rewind).await;
+
+            let mut second = sink(inner.clone(), SMALL);
+            let cursor = second.open().await.unwrap().unwrap().sequence;
+            assert_eq!(cursor, if failing_write == 0 && !takes_effect { LAST } else { 2 });
+            for table in ["assets", "postings"] {
+                assert_eq!(sequences(&*inner, table).await, Vec::from_iter(1..=cursor.cast_signed()));
+            }
+            assert_eq!(rows(&*inner, "postings").await[1].get_string(5).is_ok(), cursor == LAST, "the name");
+            run(&mut second, 2).await.unwrap();
+            assert_complete(&*inner).await;
+            if result.is_ok() {
+                assert!(failing_write > 6, "the rewind needs more than {failing_write} writes");
+                break;
+            }
+        }
+    }
 }
 
 #[tokio::test]

@@ -1,6 +1,6 @@
 //! The PostgreSQL sink.
 //!
-//! Each batch is one transaction, which first advances the cursor if it still has the expected sequence, and then copies
+//! Each batch is one transaction, which first advances the cursor if it still has the expected value, and then copies
 //! the rows. Delivery is therefore exactly once:
 //!
 //! - If the response to a commit is lost, `open` locks the cursor's row. It thereby waits until that transaction has
@@ -8,20 +8,23 @@
 //! - If two exporters start from the same cursor, only one of them can advance it. The other stops.
 
 mod copy;
+mod hosts;
+mod rewind;
 mod server;
 
+use std::collections::BTreeMap;
 use std::error::Error as _;
 use std::pin::pin;
 use std::time::Duration;
 
 use bytes::Bytes;
-use futures::SinkExt as _;
+use futures::{SinkExt as _, TryFutureExt as _};
 use tokio_postgres::{Client, IsolationLevel, Transaction};
 
 use self::server::Connection;
 pub use self::server::Server;
 use crate::schema::{SCHEMA_VERSION, Table};
-use crate::{Batch, Cursor, Rows, Sink, SinkError};
+use crate::{Batch, Cursor, Rewind, Rows, Sink, SinkError};
 
 /// The table whose only row holds the cursor.
 const CURSOR_TABLE: &str = "export_cursor";
@@ -47,7 +50,8 @@ pub struct PostgresSink {
     timeout: Duration,
     /// `None` after a failed or cancelled call, which may have left a transaction open.
     connection: Option<Connection>,
-    committed: u64,
+    /// The stored cursor.
+    cursor: Option<Cursor>,
 }
 
 /// The cause of a failed operation.
@@ -64,7 +68,7 @@ impl From<tokio_postgres::Error> for Failure {
 }
 
 impl PostgresSink {
-    /// Creates a sink without connecting. `timeout` limits connecting, and each transaction.
+    /// Creates a sink without connecting. `timeout` limits connecting to each host, and each transaction.
     ///
     /// # Errors
     ///
@@ -73,7 +77,7 @@ impl PostgresSink {
         if !(1..=IDENTIFIER_BYTES_MAX).contains(&schema.len()) || schema.contains(char::is_control) {
             return Err(format!("the name must have 1 to {IDENTIFIER_BYTES_MAX} bytes and no control characters"));
         }
-        Ok(Self { server, schema: quote(schema), timeout, connection: None, committed: 0 })
+        Ok(Self { server, schema: quote(schema), timeout, connection: None, cursor: None })
     }
 
     /// Runs an operation with the timeout, and classifies its failure.
@@ -94,8 +98,12 @@ impl PostgresSink {
         })
     }
 
-    async fn connect(&self) -> Result<(Connection, Option<Cursor>), Failure> {
-        let mut connection = self.server.connect().await?;
+    fn take_connection(&mut self) -> Result<Connection, SinkError> {
+        self.connection.take().ok_or_else(|| SinkError::Retryable("the connection to PostgreSQL is closed".to_owned()))
+    }
+
+    /// Prepares a new session and the tables, and returns the cursor.
+    async fn prepare(&self, connection: &mut Connection) -> Result<Option<Cursor>, Failure> {
         // Make the server abort the transaction if this exporter becomes unreachable, because the transaction holds the
         // lock on the cursor.
         let (milliseconds, seconds) = (self.timeout.as_millis(), self.timeout.as_secs().div_ceil(4));
@@ -108,7 +116,7 @@ impl PostgresSink {
         self.create_tables(&transaction).await?;
         let cursor = self.read_cursor(&transaction).await?;
         transaction.commit().await?;
-        Ok((connection, cursor))
+        Ok(cursor)
     }
 
     /// Creates the schema and the tables, unless the cursor's table exists.
@@ -165,16 +173,29 @@ impl PostgresSink {
         }
     }
 
-    async fn commit(&self, client: &mut Client, batch: &Batch) -> Result<(), Failure> {
+    /// Starts a transaction that replaces the cursor, unless another exporter has changed it.
+    async fn move_cursor<'a>(&self, client: &'a mut Client, cursor: &Cursor) -> Result<Transaction<'a>, Failure> {
         let transaction = begin(client).await?;
-        let update = format!("UPDATE {}.{CURSOR_TABLE} SET sequence = $1, state = $2 WHERE sequence = $3", self.schema);
-        let state = serde_json::json!(batch.cursor).to_string();
-        let (old, new) = (self.committed.cast_signed(), batch.cursor.sequence.cast_signed());
-        if transaction.execute(&update, &[&new, &state, &old]).await? != 1 {
+        // The sequence alone is not enough: after a rewind, it can have the same value on another timeline.
+        let update = format!(
+            "UPDATE {}.{CURSOR_TABLE} SET sequence = $1, state = $2 \
+             WHERE sequence = $3 AND coalesce(state::jsonb -> 'timelines', '[]') = $4::text::jsonb",
+            self.schema
+        );
+        let new = cursor.sequence.cast_signed();
+        let state = serde_json::json!(cursor).to_string();
+        let old = self.committed().cast_signed();
+        let timelines = serde_json::json!(self.cursor.as_ref().map_or(&[][..], |it| &it.timelines)).to_string();
+        if transaction.execute(&update, &[&new, &state, &old, &timelines]).await? != 1 {
             return Err(Failure::Conflict(
                 "another exporter has moved the cursor; run one exporter per schema".to_owned(),
             ));
         }
+        Ok(transaction)
+    }
+
+    async fn commit(&self, client: &mut Client, batch: &Batch) -> Result<(), Failure> {
+        let transaction = self.move_cursor(client, &batch.cursor).await?;
         for rows in batch.tables.iter().filter(|rows| !rows.is_empty()) {
             self.copy(&transaction, rows).await?;
         }
@@ -204,23 +225,47 @@ impl PostgresSink {
 impl Sink for PostgresSink {
     async fn open(&mut self) -> Result<Option<Cursor>, SinkError> {
         self.connection = None;
-        let (connection, cursor) = self.attempt("open", self.connect()).await?;
+        let mut connection = self.server.connect(self.timeout).await?;
+        self.cursor = self.attempt("open", self.prepare(&mut connection)).await?;
         self.connection = Some(connection);
-        self.committed = cursor.as_ref().map_or(0, |cursor| cursor.sequence);
-        Ok(cursor)
+        Ok(self.cursor.clone())
     }
 
     async fn write(&mut self, batch: Batch) -> Result<(), SinkError> {
-        let closed = || SinkError::Retryable("the connection to PostgreSQL is closed".to_owned());
-        let mut connection = self.connection.take().ok_or_else(closed)?;
+        let mut connection = self.take_connection()?;
         self.attempt("write to", self.commit(&mut connection.client, &batch)).await?;
         self.connection = Some(connection);
-        self.committed = batch.cursor.sequence;
+        self.cursor = Some(batch.cursor);
+        Ok(())
+    }
+
+    async fn names_after(&mut self, sequence: u64) -> Result<BTreeMap<u64, String>, SinkError> {
+        let connection = self.take_connection()?;
+        let names = self.attempt("read", self.query_names(&connection.client, sequence)).await?;
+        self.connection = Some(connection);
+        Ok(names)
+    }
+
+    async fn rewind(&mut self, rewind: &Rewind) -> Result<(), SinkError> {
+        let mut connection = self.take_connection()?;
+        self.commit_rewind(&mut connection.client, rewind).await?;
+        self.connection = Some(connection);
+        self.cursor = Some(rewind.cursor.clone());
         Ok(())
     }
 
     fn committed(&self) -> u64 {
-        self.committed
+        self.cursor.as_ref().map_or(0, |cursor| cursor.sequence)
+    }
+
+    /// Detects a failover while there is nothing to write, because the new primary may be missing the last rows.
+    async fn tick(&mut self) -> Result<(), SinkError> {
+        let connection = self.take_connection()?;
+        // The statement changes nothing, but fails on a server that has become read-only.
+        let probe = format!("UPDATE {}.{CURSOR_TABLE} SET sequence = sequence WHERE false", self.schema);
+        self.attempt("check", connection.client.batch_execute(&probe).err_into()).await?;
+        self.connection = Some(connection);
+        Ok(())
     }
 }
 

@@ -3,21 +3,25 @@
 
 use std::fmt;
 use std::path::PathBuf;
+use std::time::Duration;
 
+use counterfoil_client::random_id;
 use percent_encoding::percent_decode_str;
-use tokio_postgres::config::{Host, SslMode};
+use tokio::time::timeout;
+use tokio_postgres::config::{LoadBalanceHosts, SslMode};
 use tokio_postgres::{Client, Config};
 use tokio_postgres_rustls::MakeRustlsConnect;
 use tokio_util::task::AbortOnDropHandle;
 
-use super::describe;
+use super::hosts::Candidate;
+use super::{describe, is_retryable};
+use crate::SinkError;
 use crate::tls::{self, Verification};
-
-const DEFAULT_PORT: u16 = 5432;
 
 /// A database and the credentials for it. It is displayed without the credentials.
 pub struct Server {
     config: Config,
+    hosts: Vec<Candidate>,
     tls: MakeRustlsConnect,
 }
 
@@ -45,14 +49,19 @@ impl Server {
         }
         let (address, query) = url.split_once('?').unwrap_or((url, ""));
         let mut tls = TlsParameters::default();
-        let others: Vec<_> = query.split('&').filter(|pair| !pair.is_empty() && !tls.accept(pair)).collect();
+        let mut others = Vec::new();
+        for pair in query.split('&').filter(|pair| !pair.is_empty() && !tls.accept(pair)) {
+            match pair.strip_prefix("target_session_attrs=") {
+                Some("any" | "read-write" | "primary") => {}
+                Some(_) => return Err("target_session_attrs must be any, read-write or primary".to_owned()),
+                None => others.push(pair),
+            }
+        }
         let mut config: Config = format!("{address}?{}", others.join("&")).parse().map_err(|error| {
             // The cause may quote a parameter's name, which could be the end of a password with an unencoded `&`.
             if query.contains("password=") { "invalid URL".to_owned() } else { describe(&error) }
         })?;
-        if config.get_hosts().is_empty() {
-            return Err("the URL has no host; for a Unix socket, add ?host=DIRECTORY".to_owned());
-        }
+        let hosts = Candidate::list(&config)?;
         if let (None, Some(password)) = (config.get_password(), password) {
             config.password(password);
         }
@@ -61,11 +70,45 @@ impl Server {
         }
         let (mode, tls) = tls.resolve()?;
         config.ssl_mode(mode);
-        Ok(Self { config, tls })
+        Ok(Self { config, hosts, tls })
     }
 
-    pub(super) async fn connect(&self) -> Result<Connection, tokio_postgres::Error> {
-        let (client, connection) = self.config.connect(self.tls.clone()).await?;
+    /// Connects to the first address that accepts writes. Each address gets `connect_timeout`, or else `limit`.
+    pub(super) async fn connect(&self, limit: Duration) -> Result<Connection, SinkError> {
+        let limit = self.config.get_connect_timeout().copied().unwrap_or(limit);
+        let mut causes = Vec::new();
+        let mut is_fatal = false;
+        for host in self.in_order(self.hosts.iter().collect()) {
+            let resolved = timeout(limit, host.resolve(&self.config)).await.unwrap_or_else(|late| Err(late.into()));
+            let addresses = resolved.unwrap_or_else(|error| {
+                causes.push(format!("{host}: failed to resolve the name: {error}"));
+                Vec::new()
+            });
+            for config in self.in_order(addresses) {
+                match timeout(limit, self.connect_to(&config)).await {
+                    Ok(Ok(connection)) => return Ok(connection),
+                    Ok(Err(error)) => {
+                        is_fatal |= !is_retryable(&error);
+                        causes.push(format!("{host}: {}", describe(&error)));
+                    }
+                    Err(_) => causes.push(format!("{host}: timed out after {limit:?}")),
+                }
+            }
+        }
+        let message = format!("failed to connect to PostgreSQL at {}", causes.join("; "));
+        Err(if is_fatal { SinkError::Fatal(message) } else { SinkError::Retryable(message) })
+    }
+
+    /// Applies `load_balance_hosts` to a list of hosts or addresses.
+    fn in_order<T>(&self, mut list: Vec<T>) -> Vec<T> {
+        if self.config.get_load_balance_hosts() == LoadBalanceHosts::Random {
+            list.sort_by_cached_key(|_| random_id().0);
+        }
+        list
+    }
+
+    async fn connect_to(&self, config: &Config) -> Result<Connection, tokio_postgres::Error> {
+        let (client, connection) = config.connect(self.tls.clone()).await?;
         let task = tokio::spawn(async {
             // The client only learns that the connection is closed, so the cause is logged here.
             if let Err(error) = connection.await {
@@ -78,15 +121,7 @@ impl Server {
 
 impl fmt::Display for Server {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let ports = self.config.get_ports();
-        for (index, host) in self.config.get_hosts().iter().enumerate() {
-            let separator = if index == 0 { "" } else { "," };
-            let port = ports.get(index).or(ports.first()).unwrap_or(&DEFAULT_PORT);
-            match host {
-                Host::Tcp(name) => write!(f, "{separator}{name}:{port}")?,
-                Host::Unix(directory) => write!(f, "{separator}{}:{port}", directory.display())?,
-            }
-        }
+        f.write_str(&self.hosts.iter().map(ToString::to_string).collect::<Vec<_>>().join(","))?;
         self.config.get_dbname().map_or(Ok(()), |database| write!(f, "/{database}"))
     }
 }
@@ -152,6 +187,7 @@ mod tests {
         for (url, text, password) in [
             ("postgresql://ann:s%40cret@db/books?sslmode=require&connect_timeout=5", "db:5432/books", "s@cret"),
             ("postgres://a:1,b:2/books?password=secret", "a:1,b:2/books", "secret"),
+            ("postgres:///books?host=a,b&port=1&target_session_attrs=primary", "a:1,b:1/books", "fallback"),
             ("postgresql:///books?host=/run/postgresql", "/run/postgresql:5432/books", "fallback"),
         ] {
             let server = Server::new(url, Some("fallback")).unwrap();
@@ -169,6 +205,9 @@ mod tests {
             ("postgresql://db/books?password=very&secret=", "invalid URL"),
             ("postgresql://ann:secret/books", "invalid value for option `port`"),
             ("postgresql://ann:secret@/books", "no host"),
+            ("postgresql://ann:secret@/books?host=a&port=1,2", "one port"),
+            ("postgresql://ann:secret@a,b?hostaddr=127.0.0.1", "one address for each host"),
+            ("postgresql://ann:secret@db?target_session_attrs=standby", "must be any"),
             ("postgresql://ann:secret@db?colour=red", "unknown option `colour`"),
             ("postgresql://ann:secret@db?sslmode=verify", "sslmode must be"),
             ("postgresql://ann:secret@db?sslmode=verify-ca", "requires sslrootcert"),

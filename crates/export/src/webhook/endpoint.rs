@@ -62,19 +62,18 @@ impl Endpoint {
     }
 
     /// Makes one attempt to deliver an event.
-    pub(super) async fn deliver(&mut self, sequence: u64, payload: String) -> Result<(), SinkError> {
+    pub(super) async fn deliver(&mut self, id: &str, payload: String) -> Result<(), SinkError> {
         // The rest of the URL may contain credentials.
         let origin = self.url.origin();
-        let message =
-            |cause| format!("failed to deliver event {sequence} to {}: {cause}", origin.ascii_serialization());
+        let message = |cause| format!("failed to deliver event {id} to {}: {cause}", origin.ascii_serialization());
         let timestamp = unix_seconds();
         let request = self
             .client
             .post(self.url.clone())
             .header(CONTENT_TYPE, "application/json")
-            .header("webhook-id", sequence)
+            .header("webhook-id", id)
             .header("webhook-timestamp", timestamp)
-            .header("webhook-signature", self.secrets.sign(sequence, timestamp, &payload))
+            .header("webhook-signature", self.secrets.sign(id, timestamp, &payload))
             .body(payload);
         let mut response =
             request.send().await.map_err(|error| SinkError::Retryable(message(root_cause(&error.without_url()))))?;

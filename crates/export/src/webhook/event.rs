@@ -79,8 +79,12 @@ impl Event<'_> {
     /// Returns the body of the request.
     pub(super) fn payload(&self) -> String {
         let cursor = &self.batch.cursor;
-        let mut data =
-            json!({"schema_version": cursor.schema_version, "ledger_id": cursor.ledger_id, "sequence": self.sequence});
+        let mut data = json!({
+            "schema_version": cursor.schema_version,
+            "ledger_id": cursor.ledger_id_of(self.sequence),
+            "timeline_id": cursor.timeline_id_of(self.sequence),
+            "sequence": self.sequence,
+        });
         for (rows, range) in self.batch.tables.iter().zip(&self.ranges).filter(|(_, range)| !range.is_empty()) {
             let columns = rows.table().columns();
             let object = |row| -> Map<_, _> {

@@ -15,7 +15,7 @@ use self::cursor_file::CursorFile;
 pub use self::endpoint::Endpoint;
 pub use self::event::Filter;
 pub use self::signature::Secrets;
-use crate::{Batch, Cursor, Sink, SinkError};
+use crate::{Batch, Cursor, Rewind, Sink, SinkError};
 
 /// The minimum time between two saves of the cursor. A crash repeats the deliveries since the last save.
 const SAVE_INTERVAL: Duration = Duration::from_secs(1);
@@ -71,7 +71,8 @@ impl Sink for WebhookSink {
             if !self.filter.matches(&event) {
                 continue;
             }
-            if let Err(error) = self.endpoint.deliver(event.sequence, event.payload()).await {
+            let id = webhook_id(&batch.cursor, event.sequence);
+            if let Err(error) = self.endpoint.deliver(&id, event.payload()).await {
                 // Save the cursor now, because after this error the exporter may exit, or back off for a long time.
                 self.save()?;
                 return Err(error);
@@ -81,6 +82,24 @@ impl Sink for WebhookSink {
         }
         self.delivered = Some(batch.cursor);
         self.save_if_due()
+    }
+
+    async fn rewind(&mut self, rewind: &Rewind) -> Result<(), SinkError> {
+        let first = rewind.cursor.sequence + 1;
+        if self.filter.from_sequence > first {
+            return Err(SinkError::Fatal(format!(
+                "failed to rewind: --from-sequence would skip new events of the restored ledger; lower it to {first}"
+            )));
+        }
+        // Log before saving, so that a crash cannot lose the notice.
+        if let Some(old) = self.delivered.replace(rewind.cursor.clone()) {
+            tracing::warn!(
+                "the ledger has discarded the events with webhook-id {} to {}: undo those that the receiver processed",
+                webhook_id(&old, first),
+                webhook_id(&old, old.sequence)
+            );
+        }
+        self.save()
     }
 
     fn committed(&self) -> u64 {
@@ -97,5 +116,13 @@ impl Sink for WebhookSink {
 
     async fn close(&mut self) -> Result<(), SinkError> {
         self.save()
+    }
+}
+
+/// Returns an event's id. It names the timeline that created the event, so later restores do not change it.
+fn webhook_id(cursor: &Cursor, sequence: u64) -> String {
+    match cursor.fork_of(sequence) {
+        Some(timeline) => format!("{sequence}-{}", timeline.timeline_id),
+        None => sequence.to_string(),
     }
 }

@@ -43,7 +43,7 @@ impl Secrets {
     }
 
     /// Returns the value of the `webhook-signature` header.
-    pub(super) fn sign(&self, id: u64, timestamp: u64, body: &str) -> String {
+    pub(super) fn sign(&self, id: &str, timestamp: u64, body: &str) -> String {
         let content = format!("{id}.{timestamp}.{body}");
         let signature = |key| format!("v1,{}", BASE64_STANDARD.encode(hmac::sign(key, content.as_bytes())));
         self.0.iter().map(signature).collect::<Vec<_>>().join(" ")

@@ -1,0 +1,83 @@
+//! The ledger's timelines. Each restore and each recovery starts one.
+
+use std::fmt;
+use std::str::FromStr;
+
+use counterfoil_client::{Client, ClientError, api};
+use serde::{Deserialize, Serialize};
+use tonic::Code;
+
+/// A branch of the ledger's history: the stored form of [`api::Timeline`].
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Timeline {
+    /// The id, in hexadecimal.
+    pub timeline_id: String,
+    /// The last event that this timeline shares with the previous one.
+    pub fork_sequence: u64,
+    /// The ledger id of the cluster that runs or ran this timeline.
+    pub ledger_id: String,
+}
+
+impl From<api::Timeline> for Timeline {
+    fn from(it: api::Timeline) -> Self {
+        Self { timeline_id: it.timeline_id, fork_sequence: it.fork_sequence, ledger_id: it.ledger_id }
+    }
+}
+
+impl From<Timeline> for api::Timeline {
+    fn from(it: Timeline) -> Self {
+        Self { timeline_id: it.timeline_id, fork_sequence: it.fork_sequence, ledger_id: it.ledger_id }
+    }
+}
+
+/// The cluster's timelines, and how they relate to an export.
+#[derive(Debug, Default)]
+pub struct Ancestry {
+    /// Oldest first. Empty if the ledger has no events, or the node is older than version 0.3.0.
+    pub timelines: Vec<Timeline>,
+    /// The last event that the ledger shares with the export's timelines, or `None` if they are unrelated.
+    pub shared_sequence: Option<u64>,
+}
+
+impl Ancestry {
+    pub async fn query(client: &Client, known: &[Timeline]) -> Result<Self, ClientError> {
+        let known = known.iter().cloned().map(Into::into).collect();
+        match client.get_ancestry(api::GetAncestryRequest { known }).await {
+            Ok(response) => Ok(Self {
+                timelines: response.timelines.into_iter().map(Into::into).collect(),
+                shared_sequence: response.shared_sequence,
+            }),
+            Err(ClientError::Refused(refusal)) if refusal.code == Code::Unimplemented => Ok(Self::default()),
+            Err(error) => Err(error),
+        }
+    }
+}
+
+/// Where a restored ledger leaves an export's history, written as `SEQUENCE@TIMELINE`. The timeline limits an
+/// operator's consent to one restore: a second restore of the same backup has the same sequence.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct ForkPoint {
+    /// The last event that the export and the ledger share.
+    pub sequence: u64,
+    /// The ledger's current timeline.
+    pub timeline_id: String,
+}
+
+impl fmt::Display for ForkPoint {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}@{}", self.sequence, self.timeline_id)
+    }
+}
+
+impl FromStr for ForkPoint {
+    type Err = &'static str;
+
+    fn from_str(text: &str) -> Result<Self, Self::Err> {
+        const EXPECTED: &str = "expected SEQUENCE@TIMELINE; run the exporter without this option to see the value";
+        let (sequence, timeline_id) = text.split_once('@').ok_or(EXPECTED)?;
+        if timeline_id.is_empty() || !timeline_id.bytes().all(|digit| digit.is_ascii_hexdigit()) {
+            return Err(EXPECTED);
+        }
+        Ok(Self { sequence: sequence.parse().map_err(|_| EXPECTED)?, timeline_id: timeline_id.to_ascii_lowercase() })
+    }
+}
