@@ -11,19 +11,20 @@ use counterfoil_core::archive::{Horizons, Volume};
 use counterfoil_core::types::{LogIndex, Sequence};
 use counterfoil_node::config::Config;
 use counterfoil_rng::Rng;
-use counterfoil_store::archive::Archive;
 use counterfoil_store::archive::verify::verify_volume;
+use counterfoil_store::archive::{Archive, DIRECTORY};
 use counterfoil_store::backup::BackupError;
 use counterfoil_store::backup::vault::{Listed, Vault};
 
+use crate::damage::DamageSettings;
 use crate::host::Host;
 use crate::lockstep;
-use crate::object_store::ObjectStore;
+use crate::object_store::{ObjectStore, Route};
 use crate::workload::SharedState;
 
 /// Derives a separate random stream for archiving.
 const STREAM: u64 = 0x6172_6368_6976_6500;
-/// The probability, in percent, that an upload is lost or truncated although the target acknowledges it.
+/// The probability, in percent, that an upload is lost or corrupted although the target acknowledges it.
 const CORRUPTION_PERCENT: u64 = 5;
 /// The probability, in percent, that a request starts an outage.
 const OUTAGE_PERCENT: u64 = 1;
@@ -38,14 +39,18 @@ const CRITICAL_THREADS: [&str; 5] = ["apply", "log", "persister", "state", "simu
 /// The time allowed for reading a node's list of volumes.
 const READ_TIMEOUT: Duration = Duration::from_millis(200);
 /// The cache size of the checks' own handle to the archive.
-const CACHE_BYTES: usize = 16 << 20;
+pub const CACHE_BYTES: usize = 16 << 20;
 
 /// The log lines that count towards the coverage, with the names of their counters.
-const COUNTED_LINES: [(&str, &str); 2] =
-    [("pruned the archived part of the journal", "prunes"), ("started a new journal at a base", "joins_from_base")];
+const COUNTED_LINES: [(&str, &str); 4] = [
+    ("pruned the archived part of the journal", "prunes"),
+    ("started a new journal at a base", "joins_from_base"),
+    ("the scrub found damaged objects", "scrub_reports"),
+    ("replaced missing or corrupt objects", "scrub_repairs"),
+];
 
-/// All coverage counters. A short suite requires only the first two.
-pub const COUNTERS: [&str; 8] = [
+/// All coverage counters.
+pub const COUNTERS: [&str; 15] = [
     "volumes",
     "prunes",
     "joins_from_base",
@@ -54,6 +59,13 @@ pub const COUNTERS: [&str; 8] = [
     "archived_retries",
     "key_expiries",
     "restores_from_base",
+    "damaged_objects",
+    "jumps_of_all_clocks",
+    "returns_after_pruning",
+    "backup_removals",
+    "scrub_repairs",
+    "scrub_reports",
+    "failed_restores",
 ];
 
 /// The archive of the run, for [`observe`].
@@ -99,23 +111,29 @@ impl std::fmt::Debug for Archiving {
 }
 
 impl Archiving {
-    /// Creates the archive of a seed, if the seed has one. Half of the seeds do, with and without backups.
+    /// Creates the archive of a seed, if the seed has one. Most seeds do, with and without backups.
     pub fn for_seed(seed: u64, has_access_control: bool, notes: &Arc<SharedState>) -> Option<Arc<Self>> {
-        if !matches!(seed % 4, 1 | 2) {
+        let damage = DamageSettings::for_seed(seed);
+        if !matches!(seed % 4, 1 | 2) && damage.is_none() {
             return None;
         }
         let mut random = Rng::new(seed ^ STREAM);
-        let settings = ArchiveSettings {
+        let mut settings = ArchiveSettings {
             segment_blocks: if random.chance(25) { 2 } else { 1 },
             is_enabled_late: random.chance(30),
             keeping_node: random.chance(30).then(|| random.between(1, 3)),
             // With access control, only the administrator could set the window.
             has_key_window: matches!(seed % 8, 1 | 6) && !has_access_control,
         };
+        if damage.is_some() {
+            // Prune as early as possible.
+            settings =
+                ArchiveSettings { segment_blocks: 1, is_enabled_late: false, keeping_node: None, has_key_window: true };
+        }
         if settings.has_key_window {
             notes.first_sent.get_or_init(Mutex::default);
         }
-        let store = ObjectStore::new(random.next(), CORRUPTION_PERCENT);
+        let store = ObjectStore::new(random.next(), CORRUPTION_PERCENT, damage.map(|it| it.archive_targets));
         let archiving = Self { settings, store, notes: Arc::clone(notes), observations: Mutex::default() };
         Some(Arc::clone(ARCHIVING.get_or_init(|| Arc::new(archiving))))
     }
@@ -126,6 +144,11 @@ impl Archiving {
         config.archive.volume_mib = 0;
         config.archive.keep_mib = u64::from(self.settings.keeping_node == Some(config.node.id));
         (config.store.filter_cache_mib, config.store.index_run_mib) = (1, 1);
+    }
+
+    /// Returns a node's vault.
+    pub fn vault(self: &Arc<Self>, node: u64) -> Arc<dyn Vault> {
+        self.store.vault(node, |route| ArchiveConnection { archiving: Arc::clone(self), route })
     }
 
     fn observations(&self) -> MutexGuard<'_, Observations> {
@@ -152,9 +175,38 @@ impl Archiving {
         self.observations().records.extend(records);
     }
 
-    /// Returns a handle to the known volumes that has no faults and an empty cache.
+    /// Returns the known volumes. Only these are ever damaged.
+    pub fn volumes(&self) -> Vec<Volume> {
+        self.observations().volumes.clone()
+    }
+
+    /// Returns the names of a volume's objects. The manifest is the last.
+    pub fn objects(&self, volume: &Volume) -> Vec<String> {
+        let Volume { cluster, first_segment, upload, .. } = volume;
+        let mut names =
+            self.store.buckets().names(&format!("{DIRECTORY}/{cluster:032x}/{first_segment:010}/{upload:016x}/"));
+        assert!(!names.is_empty(), "the naming of a volume's objects has changed");
+        names.sort_by_key(|name| name.ends_with("/manifest"));
+        names
+    }
+
+    /// Returns the names of the objects that have a segment's events, if it is in a known volume.
+    pub fn segment_objects(&self, segment: u64) -> Vec<String> {
+        let Some(volume) = self.volumes().into_iter().find(|it| segment < it.end_segment) else { return Vec::new() };
+        let mut names = self.objects(&volume);
+        names.retain(|name| name.contains(&format!("/{segment:08}.journal.")));
+        assert!(!names.is_empty(), "the naming of a segment's objects has changed");
+        names
+    }
+
+    /// Returns whether a node may rely on the archive's copy of a segment.
+    pub fn is_reliable(&self, node: u64, segment: u64) -> bool {
+        self.segment_objects(segment).iter().all(|name| self.store.buckets().is_reliable(node, name))
+    }
+
+    /// Returns a handle to the known volumes that has no faults, no damage and an empty cache.
     pub fn open(&self) -> Archive {
-        let archive = Archive::new(self.store.objects.clone(), CACHE_BYTES);
+        let archive = Archive::new(self.store.buckets().undamaged_snapshot(), CACHE_BYTES);
         archive.set_volumes(&self.observations().volumes);
         archive
     }
@@ -176,7 +228,9 @@ impl Archiving {
                 self.observations().volumes.push(*volume);
                 self.count("volumes");
             }
-            self.verify_from(known.len())?;
+            if volumes.len() > known.len() {
+                self.verify_from(known.len())?;
+            }
         }
         Ok(())
     }
@@ -207,15 +261,15 @@ impl Archiving {
     }
 
     /// Runs before each request of a node, and returns the store that serves it.
-    fn admit_request(&self, name: &str) -> &ObjectStore {
+    fn admit_request(&self, route: Route, name: &str) -> &ObjectStore {
         if let Some(thread) = std::thread::current().name().filter(|name| CRITICAL_THREADS.contains(name)) {
             self.notes.report(format!("the {thread} thread sent a request for {name} to the archive's target"));
         }
-        if self.store.is_faulty(OUTAGE_PERCENT) {
-            let for_ms = self.store.begin_outage(OUTAGE_MS_MAX);
+        if self.store.is_request_faulty(OUTAGE_PERCENT) {
+            let for_ms = self.store.begin_outage(route.bucket, OUTAGE_MS_MAX);
             tracing::info!(for_ms, "archive target outage");
         }
-        if self.store.is_faulty(SLOW_PERCENT) {
+        if self.store.is_request_faulty(SLOW_PERCENT) {
             lockstep::sleep(Duration::from_millis(self.store.below(SLOW_MS_MAX)));
         }
         &self.store
@@ -249,20 +303,36 @@ pub fn observe(line: &str) {
     }
 }
 
-impl Vault for Archiving {
+/// One node's connection to one bucket.
+#[derive(Debug)]
+struct ArchiveConnection {
+    archiving: Arc<Archiving>,
+    route: Route,
+}
+
+impl Vault for ArchiveConnection {
     fn put(&self, name: &str, bytes: Bytes) -> Result<(), BackupError> {
-        self.admit_request(name).put(name, bytes)
+        let store = self.archiving.admit_request(self.route, name);
+        if store.has_damage && store.buckets().names("").is_empty() {
+            // Random corruption almost never affects both targets.
+            store.corrupt_upload(name, 0);
+        }
+        store.receive(self.route, name, bytes)?;
+        store.transmit(self.route, "write", name)
     }
 
     fn get(&self, name: &str) -> Result<Option<Bytes>, BackupError> {
-        self.admit_request(name).get(name)
+        self.archiving.admit_request(self.route, name).get(self.route, name)
     }
 
     fn list(&self, directory: &str) -> Result<Vec<Listed>, BackupError> {
-        self.admit_request(directory).list(directory)
+        self.archiving.admit_request(self.route, directory).list(self.route, directory)
     }
 
     fn remove(&self, name: &str) -> Result<(), BackupError> {
-        self.admit_request(name).remove(name)
+        let store = self.archiving.admit_request(self.route, name);
+        store.transmit(self.route, "remove", name)?;
+        store.buckets().remove(self.route.bucket, name);
+        store.transmit(self.route, "remove", name)
     }
 }

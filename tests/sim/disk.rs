@@ -3,6 +3,7 @@
 //! sled opens real files, so its directory is a real one on `/dev/shm`. It never holds the only copy of any data, so a
 //! power cut may change it arbitrarily: see [`HostDisk::power_cut`].
 
+use std::collections::BTreeSet;
 use std::io;
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
@@ -11,6 +12,7 @@ use std::time::Duration;
 
 use counterfoil_rng::Rng;
 use counterfoil_store::file::{Access, FileSystem, RawFile};
+use counterfoil_store::journal::JournalBase;
 use counterfoil_store::testing::{SimDisk, Split};
 use counterfoil_store::{Disk, StoreError, snapshot};
 
@@ -91,12 +93,23 @@ impl HostDisk {
         Disk::new(Arc::new(DiskHandle { disk: self.clone(), alive }))
     }
 
-    /// Lists a subdirectory of the data directory, for logging.
+    /// Lists a subdirectory of the data directory.
     pub fn names(&self, dir: &str) -> Vec<String> {
         let data = self.split.state.parent().unwrap_or(Path::new("/"));
         let mut names = self.split.list(&data.join(dir)).unwrap_or_default();
         names.sort_unstable();
         names
+    }
+
+    /// Returns the numbers of the journal segments in a subdirectory of the data directory.
+    pub fn segments(&self, dir: &str) -> BTreeSet<u64> {
+        self.names(dir).iter().filter_map(|name| name.strip_suffix(".journal")?.parse().ok()).collect()
+    }
+
+    /// Returns the number of the first segment that the node has not pruned.
+    pub fn first_segment(&self) -> u64 {
+        let journal = self.split.state.with_file_name("journal");
+        JournalBase::read(&self.split.simulated, &journal).expect("the journal's base is replaced atomically").segments
     }
 
     /// Sets the mean fsync latency. An fsync takes up to twice this long.

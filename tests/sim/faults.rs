@@ -113,13 +113,14 @@ pub struct ScheduledFault {
 const PAUSE_MS_MIN: u64 = 300;
 
 /// Returns the faults from `from_ms` to `to_ms` in chronological order, and the kinds enabled for this seed.
-pub fn plan(random: &mut Rng, from_ms: u64, to_ms: u64) -> (Vec<ScheduledFault>, Vec<Kind>) {
+/// `is_sparse` selects the lowest frequency.
+pub fn plan(random: &mut Rng, from_ms: u64, to_ms: u64, is_sparse: bool) -> (Vec<ScheduledFault>, Vec<Kind>) {
     let mut mix = Kind::ALL.to_vec();
     mix.retain(|_| random.below(100) < 55);
     if mix.is_empty() {
         mix.push((Kind::Kill, 1));
     }
-    let busy_ms = [1_000, 3_000, 8_000][random.below(3) as usize];
+    let busy_ms = if is_sparse { 8_000 } else { *random.pick(&[1_000, 3_000, 8_000]) };
     let mut planned = Vec::new();
     let mut at_ms = from_ms;
     // Schedule each enabled kind once, so that no run is void because a kind is missing. Then choose by weight.

@@ -1,4 +1,4 @@
-//! The generated workload: commands of every kind except access control, from the generator of the core's property tests.
+//! The generated workload: commands of every kind except access control, from the property tests' generator.
 //!
 //! The generator has its own accounts, assets and markets, whose ids are below 100. It learns the ids that the ledger
 //! assigns from a [`Mirror`], so it also cancels, replaces and posts what the other clients have entered.

@@ -8,15 +8,19 @@ use counterfoil_core::rules::LEVEL_NEWEST;
 use counterfoil_node::config::{Config, MemberConfig};
 use counterfoil_node::{Links, Node, NodeError};
 use counterfoil_replication::Replica;
+use counterfoil_rng::Rng;
 use tokio::sync::Notify;
 
 use crate::administrator::ADMINISTRATOR;
 use crate::archiving::Archiving;
 use crate::backup_target::BackupTarget;
+use crate::damage::{self, DamageSettings};
 use crate::disk::HostDisk;
 use crate::integrity::IntegrityMonitor;
 use crate::lockstep::Lockstep;
 use crate::network::{SimListener, dial};
+use crate::workload::SharedState;
+use crate::world::ACCESS_CONTROL_EVERY;
 
 /// The port on which a node serves clients.
 pub const CLIENT_PORT: u16 = 7400;
@@ -38,6 +42,27 @@ pub struct Tuning {
     pub backup_target: Option<Arc<BackupTarget>>,
     /// The archive, if archiving is enabled.
     pub archiving: Option<Arc<Archiving>>,
+    /// Whether stored objects are damaged.
+    pub has_damage: bool,
+}
+
+impl Tuning {
+    /// Chooses the settings of a seed.
+    pub fn new(seed: u64, random: &mut Rng, notes: &Arc<SharedState>) -> Self {
+        let access_control = seed.is_multiple_of(ACCESS_CONTROL_EVERY);
+        let archiving = Archiving::for_seed(seed, access_control, notes);
+        let has_damage = DamageSettings::for_seed(seed).is_some();
+        Self {
+            snapshot_entries: *random.pick(&[100, 400, 3_000]),
+            // In a run with damage, a returning node should require a snapshot.
+            kept_entries: if has_damage { 10 } else { *random.pick(&[10, 100, 1_000]) },
+            state_sync_ms: if has_damage { 500 } else { *random.pick(&[20, 100, 500]) },
+            access_control,
+            backup_target: BackupTarget::for_seed(seed, archiving.as_ref(), notes),
+            archiving,
+            has_damage,
+        }
+    }
 }
 
 /// The current incarnation of a node, from one start to the next crash or stop.
@@ -115,9 +140,13 @@ impl Host {
         if tuning.backup_target.is_some() {
             config.backup.target = "simulated".to_owned();
             config.backup.incremental = "* * * * *".to_owned();
-            // A test restore uses real threads.
+            // A test restore that builds the state uses a real thread.
+            config.backup.trial_state_mib = 0;
             config.backup.trial = String::new();
             (config.backup.keep_full, config.backup.keep_days) = (2, 0);
+        }
+        if tuning.has_damage {
+            damage::configure(&mut config);
         }
         Ok(Self {
             id,
@@ -152,7 +181,7 @@ impl Host {
         let (log, snapshots) = (self.disk.names("log"), self.disk.names("snapshots"));
         tracing::debug!(node = self.id, ?log, ?snapshots, "starting");
         let mut links = match self.backup_target.clone() {
-            Some(target) => Links::open(dial()).with_backup_vault(target),
+            Some(target) => Links::open(dial()).with_backup_vault(target.vault(self.id)),
             None => Links::open(dial()),
         };
         if let Some(archiving) = self.archiving.clone() {
@@ -160,7 +189,7 @@ impl Host {
                 archiving.configure(&mut config);
             }
             disk = disk.with_segment_blocks(archiving.settings.segment_blocks);
-            links = links.with_archive_vault(archiving);
+            links = links.with_archive_vault(archiving.vault(self.id));
         }
         self.integrity.note_starting(Arc::clone(&alive));
         let failed = |error: NodeError| {
@@ -245,6 +274,11 @@ impl Host {
     /// Returns the node's replica while the node is running.
     pub fn replica(&self) -> Option<Replica> {
         self.incarnation().replica.clone()
+    }
+
+    /// Moves the wall clock.
+    pub fn shift_clock(&self, by_ms: i64) {
+        self.clock_off_ms.fetch_add(by_ms, Ordering::Relaxed);
     }
 
     /// Sets the offset of the wall clock.

@@ -56,6 +56,9 @@ impl MonitorState {
             reverted
         } else if line.contains("failed to write the journal segment's block index") {
             is_injected_error(line)
+        } else if line.contains("failed to read the index of a volume") {
+            // The archive's target has faults in every run. The volumes are verified separately.
+            line.contains("the archive is unavailable")
         } else {
             // This line does not indicate corruption. If a node stops at any time after it received a snapshot, its
             // state database can be older than that snapshot.

@@ -13,6 +13,7 @@ use serde_json::{Value, json};
 
 use crate::Arguments;
 use crate::coverage::Coverage;
+use crate::damage::DamageSettings;
 use crate::world::{ACCESS_CONTROL_EVERY, Outcome, describe};
 
 /// The duration of the runs of the determinism check, in simulated seconds.
@@ -89,7 +90,7 @@ impl SeedResult {
         self.verdict() == "ok"
     }
 
-    /// Returns whether a check or an assertion failed. A process that could not start, was killed or hung found nothing.
+    /// Returns whether a check or an assertion failed. A failed start, a kill and a hang do not count.
     fn found_fault(&self) -> bool {
         self.verdict() == "failed" || (self.line.is_null() && self.failure.contains(PANICKED))
     }
@@ -204,9 +205,10 @@ pub fn run(arguments: &Arguments) -> ExitCode {
             ExitCode::FAILURE
         };
     }
-    // Only some seeds enable access control, so always include one of them in the determinism check.
-    let with_access_control = (arguments.first + 2).next_multiple_of(ACCESS_CONTROL_EVERY);
-    if !is_deterministic(arguments, &[arguments.first, arguments.first + 1, with_access_control], DETERMINISM_SECONDS) {
+    // Only some seeds have access control or damage, so always include one of each in the determinism check.
+    let with_access_control = (arguments.first + 1).next_multiple_of(ACCESS_CONTROL_EVERY);
+    let with_damage = DamageSettings::seed_after(arguments.first);
+    if !is_deterministic(arguments, &[arguments.first, with_damage, with_access_control], DETERMINISM_SECONDS) {
         return ExitCode::FAILURE;
     }
     match arguments.inject.as_deref() {

@@ -57,6 +57,8 @@ pub struct SharedState {
     pub lull: Lull,
     /// The number of clients that have finished.
     ended: AtomicU64,
+    /// The highest sequence in any result that a client has received.
+    pub acknowledged: AtomicU64,
     problems: Mutex<Vec<String>>,
     /// The command ids of each session, in the order sent.
     sessions: Mutex<Vec<Vec<Vec<u8>>>>,
@@ -143,8 +145,13 @@ impl SharedState {
         let results = client.submit(api::SubmitRequest { commands }).await?.results;
         assert_eq!(results.len(), operations.len(), "each command must have one result");
         let answered = self.now();
-        operations.iter().zip(&results).for_each(|(sent, result)| self.history().answered(*sent, result, answered));
+        operations.iter().zip(&results).for_each(|(sent, result)| self.note_result(*sent, result, answered));
         Ok(results)
+    }
+
+    fn note_result(&self, operation: OperationId, result: &api::CommandResult, at: Moment) {
+        self.acknowledged.fetch_max(result.position.unwrap_or_default().sequence, Ordering::Relaxed);
+        self.history().answered(operation, result, at);
     }
 
     /// Checks that each session's commands were applied in order and without gaps. Returns the violations.
@@ -448,7 +455,7 @@ impl Trader {
         match response {
             Ok(result) => {
                 log_result(&result);
-                self.notes.history().answered(operation, &result, at);
+                self.notes.note_result(operation, &result, at);
                 Ok(true)
             }
             // A suspended client cannot learn the outcome of an earlier attempt, so the outcome stays unknown.
@@ -533,7 +540,7 @@ async fn receive_all(
             }
             last = here;
             log_result(&result);
-            notes.history().answered(operation, &result, at);
+            notes.note_result(operation, &result, at);
         }
     }
     Ok(())

@@ -18,6 +18,7 @@ use crate::audit::{Audit, audit};
 use crate::backup_target::BackupTarget;
 use crate::backups::{check_backups, request_backups};
 use crate::clocks::Clocks;
+use crate::damage::DamageInjector;
 use crate::disk::SYNC_US;
 use crate::faults::{self, Kind, ScheduledFault};
 use crate::generated::run_generated;
@@ -146,6 +147,7 @@ pub struct World<'a> {
     pub notes: Arc<SharedState>,
     backup_target: Option<Arc<BackupTarget>>,
     archiving: Option<Arc<Archiving>>,
+    damage: Option<DamageInjector>,
     /// The number of nodes that initially form the cluster.
     founders: u64,
     clients: u64,
@@ -176,18 +178,11 @@ pub struct World<'a> {
 pub fn run(options: Options, lockstep: &Arc<Lockstep>, dir: &Path) -> Outcome {
     let mut random = Rng::new(options.seed);
     let nodes = if random.below(4) == 0 { 5 } else { 3 };
-    let (notes, access_control) = (Arc::new(SharedState::default()), options.seed.is_multiple_of(ACCESS_CONTROL_EVERY));
-    let tuning = Tuning {
-        snapshot_entries: [100, 400, 3_000][random.below(3) as usize],
-        kept_entries: [10, 100, 1_000][random.below(3) as usize],
-        state_sync_ms: [20, 100, 500][random.below(3) as usize],
-        access_control,
-        archiving: Archiving::for_seed(options.seed, access_control, &notes),
-        // Only odd seeds take backups, because a log that is retained for them makes snapshot transfers rarer.
-        backup_target: (options.seed % 2 == 1).then(|| Arc::new(BackupTarget::new(options.seed))),
-    };
+    let notes = Arc::new(SharedState::default());
+    let tuning = Tuning::new(options.seed, &mut random, &notes);
+    let Tuning { access_control, has_damage, .. } = tuning;
     let workload_mix = WorkloadMix {
-        pause_ms: [20, 60, 120][random.below(3) as usize],
+        pause_ms: if has_damage { 200 } else { *random.pick(&[20, 60, 120]) },
         reads: [20, 40, 60][random.below(3) as usize],
         trades: [10, 50, 80][random.below(3) as usize],
         // The retry of an archived command by a suspended client is denied by design, which the checker cannot model.
@@ -196,11 +191,11 @@ pub fn run(options: Options, lockstep: &Arc<Lockstep>, dir: &Path) -> Outcome {
         session_pause_ms: [10, 40, 250][random.below(3) as usize],
         expiries: [0, 5, 30][random.below(3) as usize],
     };
-    let clients = 2 + random.below(3);
-    let tick_ms = 1 + random.below(2);
+    let clients = if has_damage { 2 } else { 2 + random.below(3) };
+    let tick_ms = if has_damage { 2 } else { 1 + random.below(2) };
     tracing::info!(nodes, clients, tick_ms, ?tuning, ?workload_mix, "run");
     let end_ms = options.seconds * 1_000;
-    let (planned, mix) = faults::plan(&mut random, FAULTS_FROM_MS, end_ms);
+    let (planned, mix) = faults::plan(&mut random, FAULTS_FROM_MS, end_ms, has_damage);
     let mut builder = Builder::new();
     builder
         .rng_seed(options.seed)
@@ -242,8 +237,8 @@ pub fn run(options: Options, lockstep: &Arc<Lockstep>, dir: &Path) -> Outcome {
         names.push("operator".to_owned());
     }
     let mut upgrades = Rng::new(options.seed ^ UPGRADES);
-    // The first release does not support access control.
-    let raised = (upgrades.below(2) == 0 && !tuning.access_control).then(Arc::<AtomicBool>::default);
+    // The first release does not support access control, and a run with damage requires an archive at once.
+    let raised = (upgrades.below(2) == 0 && !access_control && !has_damage).then(Arc::<AtomicBool>::default);
     let level = if raised.is_some() {
         upgrades.between(LEVEL_FIRST.into(), (LEVEL_NEWEST - 1).into()) as u32
     } else {
@@ -274,6 +269,7 @@ pub fn run(options: Options, lockstep: &Arc<Lockstep>, dir: &Path) -> Outcome {
     for id in nodes + 1..=all {
         sim.crash(name(id));
     }
+    let stores = tuning.backup_target.clone().zip(tuning.archiving.clone()).filter(|_| has_damage);
     let world = World {
         sim,
         states: (1..=all).map(state).collect(),
@@ -282,6 +278,7 @@ pub fn run(options: Options, lockstep: &Arc<Lockstep>, dir: &Path) -> Outcome {
         notes: Arc::clone(&notes),
         backup_target: tuning.backup_target,
         archiving: tuning.archiving,
+        damage: stores.map(|(backups, archiving)| DamageInjector::new(options.seed, backups, archiving)),
         founders: nodes,
         clients: clients + 3 + u64::from(tuning.access_control),
         links: Links::new(names),
@@ -439,6 +436,13 @@ impl World<'_> {
     fn poll_hosts(&mut self) {
         lockstep::set_elapsed(self.sim.elapsed());
         self.clocks.poll(&self.hosts);
+        self.problems.extend(self.notes.take_problems());
+        let key_horizon = self.archiving.as_ref().map(|archiving| archiving.horizons().keys.0);
+        self.problems.extend(key_horizon.and_then(|horizon| self.clocks.check_key_horizon(horizon)));
+        if let Some(mut damage) = self.damage.take() {
+            damage.poll(self);
+            self.damage = Some(damage);
+        }
         for at in 0..self.hosts.len() {
             for report in self.hosts[at].integrity.take_unexplained() {
                 self.problems.push(format!("no fault explains a report of node {}: {report}", self.hosts[at].id));
