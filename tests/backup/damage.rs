@@ -116,8 +116,10 @@ impl Scenario {
             false => status["scrub"]["problem"].as_str().unwrap().contains(&key["ledger/".len()..]),
         };
         self.wait_for(subject, is_reported).await;
+        // The command also fails for a damaged part that the restore could replace, so read the restore's own result.
         let (has_passed, _, error) = self.ctl(&["backup", "verify", id, "--trial", "--wait", "60"]);
-        assert_eq!(has_passed, self.restore(&["--backup", id]).is_ok(), "{error}");
+        let check = &self.cluster.ctl_json(&["backup", "list"])["backups"][0]["check"];
+        assert_eq!(check["log_applied"] == true, self.restore(&["--backup", id]).is_ok(), "{error}");
         assert!(has_passed || !is_repairable, "{error}");
 
         self.pay_and_back_up("incremental").await;

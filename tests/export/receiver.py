@@ -7,6 +7,7 @@ import os
 import socket
 import ssl
 import threading
+from collections.abc import Callable
 from dataclasses import dataclass
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
@@ -41,6 +42,7 @@ class Receiver:
         self.tls: ssl.SSLContext | None = None
         self.responses: list[tuple[int, dict[str, str]]] = []
         self.requests: list[Request] = []
+        self.on_request: Callable[[], object] = lambda: None
         self.failures: list[Exception] = []
         self.connections: list[socket.socket] = []
 
@@ -111,6 +113,7 @@ class Handler(BaseHTTPRequestHandler):
             return
         status, headers = receiver.responses.pop(0) if receiver.responses else (204, {})
         timestamp = int(self.headers["webhook-timestamp"])
+        receiver.on_request()
         receiver.requests.append(Request(self.path, self.headers["webhook-id"], timestamp, payload, status))
         if status == HANG:
             self.rfile.read()

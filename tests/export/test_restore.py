@@ -112,15 +112,19 @@ def test_a_webhook_id_names_one_event_on_every_timeline(cluster, receiver, expor
     fork = pay(cluster, "ann", "100")
     end = pay(cluster, "ann", "900")
     back_up(cluster)
+    # The cursor that a crash during a delivery would leave.
+    crashed = []
+    receiver.on_request = lambda: crashed.append(receiver.cursor_file.read_text())
     kept, discarded = deliveries()
     # Version 0.2.0 wrote no timelines.
     cursor = json.loads(receiver.cursor_file.read_text())
     cursor.pop("timelines", None)
-    receiver.cursor_file.write_text(json.dumps(cursor))
 
     restore_to(cluster, fork)
     pay(cluster, "ann", "7")
-    exporter.run(exit_code=1)
+    for text in (crashed[-1], json.dumps(cursor)):
+        receiver.cursor_file.write_text(text)
+        exporter.run(exit_code=1)
     rewind = exporter.offered_rewind()
     assert "would skip new events" in exporter.run(rewind, f"--from-sequence={end + 1}", exit_code=1)
     [restored] = deliveries(rewind)

@@ -159,13 +159,13 @@ impl<S: Sink> Exporter<'_, S> {
         if stored.is_none() && last == 0 {
             return Ok(None);
         }
-        let exported = stored.as_ref().map_or(0, |cursor| cursor.sequence);
+        let exported = stored.as_ref().map_or(0, Cursor::last_sent);
         let cursor = self.source.resume(stored).await?;
-        if cursor.sequence < exported {
+        if cursor.last_sent() < exported {
             let names = self.sink.names_after(cursor.sequence).await?;
             let unnamed_accounts = self.source.unnamed_accounts(names).await?;
             self.sink.rewind(&Rewind { cursor: cursor.clone(), unnamed_accounts }).await?;
-            tracing::warn!("rewound the export from sequence {exported} to {}", cursor.sequence);
+            tracing::warn!("rewound the export from sequence {exported} to {}", cursor.last_sent());
         }
         Ok(Some(cursor))
     }

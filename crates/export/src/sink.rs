@@ -112,9 +112,18 @@ pub struct Cursor {
     /// The ledger's timelines, oldest first. Empty if the exporter or the cluster was older than version 0.3.0.
     #[serde(default)]
     pub timelines: Vec<Timeline>,
+    /// The last event that a sink without transactions may have sent, although `sequence` does not count it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub attempted: Option<u64>,
 }
 
 impl Cursor {
+    /// Returns the last event that the destination may have.
+    #[must_use]
+    pub fn last_sent(&self) -> u64 {
+        self.sequence.max(self.attempted.unwrap_or(0))
+    }
+
     /// Returns the timeline of an event, or `None` for the original timeline.
     pub(crate) fn fork_of(&self, sequence: u64) -> Option<&Timeline> {
         self.timelines.iter().skip(1).rfind(|timeline| timeline.fork_sequence < sequence)

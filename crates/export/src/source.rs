@@ -246,11 +246,12 @@ fn follow_ancestry(cursor: &mut Cursor, ancestry: Ancestry, rewind_to: Option<&F
     // On the same timeline, missing events have no fork point. `check_cursor` reports them.
     if cursor.timeline_id_of(u64::MAX) != current.timeline_id {
         let fork = ForkPoint { sequence: shared, timeline_id: current.timeline_id.clone() };
-        if cursor.sequence > shared && rewind_to != Some(&fork) {
-            return Err(ExportError::Forked { fork, exported: cursor.sequence });
+        if cursor.last_sent() > shared && rewind_to != Some(&fork) {
+            return Err(ExportError::Forked { fork, exported: cursor.last_sent() });
         }
         tracing::info!(timeline_id = current.timeline_id, shared_sequence = shared, "following a restore or recovery");
         cursor.sequence = cursor.sequence.min(shared);
+        cursor.attempted = cursor.attempted.min(Some(shared));
         cursor.record = cursor.record.filter(|mark| mark.sequence <= shared);
     }
     cursor.ledger_id.clone_from(&current.ledger_id);

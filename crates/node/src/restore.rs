@@ -180,7 +180,12 @@ impl<'a> Restore<'a> {
             let reason = "the backup was made by a cluster with this name; the restored cluster needs a new one";
             return Err(RestoreError::Setting { key: "cluster.name", reason: reason.to_owned() });
         }
-        if let (Goal::Newest, Some(problem)) = (&goal, problems.iter().find(|it| catalogue.may_lack_newest(it))) {
+        if config.backup.is_on() && read_catalogue(vault, Some(cluster), &catalogue)?.0.newest().is_some() {
+            let reason = "the target has backups of an earlier cluster with this name, which would block new ones";
+            return Err(RestoreError::Setting { key: "cluster.name", reason: reason.to_owned() });
+        }
+        if let (Goal::Newest, Some(problem)) = (&goal, problems.iter().find(|it| catalogue.may_lack_newest(vault, it)))
+        {
             let newest = mark_text(catalogue.newest_restorable().as_ref());
             return Err(RestoreError::NewestUnknown { problem: problem.to_string(), newest });
         }

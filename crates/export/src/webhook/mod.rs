@@ -1,5 +1,6 @@
 //! The webhook sink. It sends one request per event, and the next only after a successful response, so events arrive in
-//! order. The cursor is saved after delivery, so a crash repeats events but never skips one.
+//! order. The cursor is saved after delivery, so a crash repeats events but never skips one. Before delivery, it
+//! records how far the requests may go, so that a restore that discards any of them is noticed after a crash too.
 
 mod cursor_file;
 mod endpoint;
@@ -67,25 +68,34 @@ impl Sink for WebhookSink {
     }
 
     async fn write(&mut self, batch: Batch) -> Result<(), SinkError> {
-        for event in event::events(&batch) {
-            if !self.filter.matches(&event) {
-                continue;
-            }
+        let events: Vec<_> = event::events(&batch).filter(|event| self.filter.matches(event)).collect();
+        let earlier = self.delivered.as_ref().and_then(|cursor| cursor.attempted);
+        let at =
+            |sequence, attempted| Some(Cursor { sequence, attempted: earlier.max(attempted), ..batch.cursor.clone() });
+        let planned = events.last().map(|event| event.sequence);
+        let mut done = self.delivered.as_ref().map_or(0, |cursor| cursor.sequence);
+        if planned.is_some() {
+            self.delivered = at(done, planned);
+            self.save()?;
+        }
+        for event in events {
             let id = webhook_id(&batch.cursor, event.sequence);
             if let Err(error) = self.endpoint.deliver(&id, event.payload()).await {
                 // Save the cursor now, because after this error the exporter may exit, or back off for a long time.
+                self.delivered = at(done, Some(event.sequence));
                 self.save()?;
                 return Err(error);
             }
-            self.delivered = Some(Cursor { sequence: event.sequence, ..batch.cursor.clone() });
+            done = event.sequence;
+            self.delivered = at(done, planned);
             self.save_if_due()?;
         }
-        self.delivered = Some(batch.cursor);
+        self.delivered = at(batch.cursor.sequence, None);
         self.save_if_due()
     }
 
     async fn rewind(&mut self, rewind: &Rewind) -> Result<(), SinkError> {
-        let first = rewind.cursor.sequence + 1;
+        let first = rewind.cursor.last_sent() + 1;
         if self.filter.from_sequence > first {
             return Err(SinkError::Fatal(format!(
                 "failed to rewind: --from-sequence would skip new events of the restored ledger; lower it to {first}"
@@ -96,7 +106,7 @@ impl Sink for WebhookSink {
             tracing::warn!(
                 "the ledger has discarded the events with webhook-id {} to {}: undo those that the receiver processed",
                 webhook_id(&old, first),
-                webhook_id(&old, old.sequence)
+                webhook_id(&old, old.last_sent())
             );
         }
         self.save()

@@ -8,7 +8,7 @@ use super::{ConfigError, require};
 use counterfoil_machine as machine;
 use counterfoil_replication::ScrubOptions;
 use counterfoil_store::backup::BackupError;
-use counterfoil_store::backup::mirror::Mirror;
+use counterfoil_store::backup::mirror::{Mirror, Opener};
 use counterfoil_store::backup::objects::{Options, Timeouts, check_target, open_vault_with};
 use counterfoil_store::backup::vault::Vault;
 
@@ -33,10 +33,17 @@ impl<'a> Targets<'a> {
 
     /// Opens the targets without sending a request.
     pub fn open(&self, timeouts: Timeouts) -> Result<Arc<dyn Vault>, BackupError> {
-        let open = |(target, options): Target<'_>| {
-            open_vault_with(target, &parse_options(options), self.key_file, machine::environment(), timeouts)
+        let opener = |(target, options): Target<'_>| -> Opener {
+            let target = target.to_owned();
+            let options = parse_options(options);
+            let key_file = self.key_file.map(Path::to_owned);
+            Box::new(move || open_vault_with(&target, &options, key_file.as_deref(), machine::environment(), timeouts))
         };
-        Ok(Mirror::of(open(self.first)?, self.configured().nth(1).map(open).transpose()?))
+        if self.second.0.is_empty() {
+            opener(self.first)()
+        } else {
+            Mirror::open([self.first, self.second].map(opener))
+        }
     }
 
     /// Checks that the targets could be opened, without changing anything.

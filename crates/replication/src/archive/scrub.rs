@@ -53,7 +53,7 @@ impl Subject for Archiver {
         let (volume, previous) = self.volume_named(unit);
         let options = &self.0.options;
         // The backup manager reports the failures of its own target.
-        let backups = options.backups.as_ref().and_then(|manager| manager.repair_source().ok());
+        let backups = options.backups.as_ref().and_then(|manager| manager.repair_source(volume.last).ok());
         let backups = backups.as_ref().map(|(vault, catalogue)| (*vault, catalogue));
         let sources = RepairSources { disk: &options.disk, data_dir: &options.data_dir, backups };
         repair(inspector, sources, previous.as_ref(), &volume)

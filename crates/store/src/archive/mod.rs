@@ -39,9 +39,11 @@ use crate::backup::inspect::{Inspector, ObjectSpec, Suspects};
 use crate::backup::vault::Vault;
 use crate::backup::{BackupError, Control};
 use crate::index::{Run, RunName};
+use crate::journal::{JournalBase, read_segment};
 use crate::{Disk, StoreError};
 use counterfoil_core::Ledger;
 use counterfoil_core::archive::{EventRange, Volume};
+use counterfoil_core::event::RecordView;
 use counterfoil_core::types::{Sequence, Timestamp};
 use counterfoil_machine as machine;
 
@@ -223,6 +225,21 @@ impl Archive {
         let starts = &self.manifest(volume)?.segments;
         let count = starts.partition_point(|start| is_at_or_before(Sequence(start.first), Timestamp(start.time)));
         Ok((volume.first_segment + count as u64).checked_sub(1))
+    }
+
+    /// Verifies the segments of one of the volumes, and passes their records to `each`.
+    pub(crate) fn for_each_record(
+        &self,
+        volume: &Volume,
+        mut each: impl FnMut(RecordView<'_>) -> Result<(), StoreError>,
+    ) -> Result<(), StoreError> {
+        let volumes = self.volumes();
+        let previous = volumes.iter().rfind(|previous| previous.last < volume.first);
+        let mut end = previous.map(JournalBase::from).unwrap_or_default();
+        while end.segments < volume.end_segment {
+            end = read_segment(&self.disk(), Path::new(DIRECTORY), end, &mut each)?;
+        }
+        Ok(())
     }
 
     /// Opens a volume's index run.

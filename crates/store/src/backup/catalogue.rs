@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use super::check::Finding;
 use super::manifest::Manifest;
 use super::plan::Catalogue;
 use super::vault::{CHECKS, MANIFESTS, Vault, read_intact};
@@ -23,19 +24,22 @@ pub fn read_catalogue(
     let ids = backup_ids(vault)?;
     let mut backups = Vec::new();
     let mut problems = Vec::new();
+    let mut key_error = None;
     for id in &ids {
         match cached.get(id.as_str()).map_or_else(|| read_manifest(vault, id), |manifest| Ok((*manifest).clone())) {
             Ok(manifest) => backups.push(manifest),
             Err(error @ BackupError::Target { .. }) => return Err(error),
             Err(BackupError::Missing { .. }) if pending::is_withdrawn(vault, id)? => {}
+            Err(BackupError::Key { reason }) => {
+                problems.push(BackupError::Unreadable { part: Manifest::object(id), reason: reason.clone() });
+                key_error.get_or_insert(BackupError::Key { reason });
+            }
             Err(error) => problems.push(error),
         }
     }
     // If another manifest could be decrypted, the key is right for those backups, and they stay usable.
-    if let Some(wrong) = problems.iter().find(|problem| matches!(problem, BackupError::Key { .. }))
-        && backups.is_empty()
-    {
-        return Err(wrong.clone());
+    if let Some(error) = key_error.filter(|_| backups.is_empty()) {
+        return Err(error);
     }
     backups.retain(|manifest| cluster.is_none_or(|cluster| manifest.cluster() == Some(cluster)));
     let catalogue = Catalogue::new(backups);
@@ -63,19 +67,16 @@ pub(super) fn read_manifest(vault: &dyn Vault, id: &str) -> Result<Manifest, Bac
 }
 
 impl Catalogue {
-    /// Returns whether the manifest that [`read_catalogue`] failed to read may belong to the newest backup. It does not
-    /// if the newest readable backup was requested later, and so has all that the other one promised.
+    /// Returns whether the manifest that [`read_catalogue`] failed to read may belong to the newest backup.
     #[must_use]
-    pub fn may_lack_newest(&self, problem: &BackupError) -> bool {
-        let (BackupError::Corrupt { part, .. }
-        | BackupError::Missing { part }
-        | BackupError::Unreadable { part, .. }
-        | BackupError::OtherFormat { part, .. }) = problem
-        else {
-            return true;
-        };
-        let requested = part.rsplit('/').next().and_then(begun_ms);
-        let newest = self.newest().and_then(|manifest| begun_ms(&manifest.id));
-        requested.zip(newest).is_none_or(|(requested, newest)| requested >= newest)
+    pub fn may_lack_newest(&self, vault: &dyn Vault, problem: &BackupError) -> bool {
+        let id = problem.object().and_then(|object| object.rsplit('/').next());
+        let Some((id, newest)) = id.zip(self.newest()) else { return true };
+        if let Ok(Some(finding)) = Finding::load(vault, id) {
+            return finding.events > newest.end.sequence;
+        }
+        // A backup that was requested later has all that the other one promised, unless its clock was ahead.
+        let newest_ms = begun_ms(&newest.id).filter(|requested| *requested <= counterfoil_machine::unix_ms());
+        begun_ms(id).zip(newest_ms).is_none_or(|(requested, newest)| requested >= newest)
     }
 }

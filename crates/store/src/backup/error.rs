@@ -172,6 +172,18 @@ pub enum BackupError {
 }
 
 impl BackupError {
+    /// Returns the object that cannot be used, if the error concerns one.
+    #[must_use]
+    pub fn object(&self) -> Option<&str> {
+        match self {
+            Self::Corrupt { part, .. }
+            | Self::Missing { part }
+            | Self::Unreadable { part, .. }
+            | Self::OtherFormat { part, .. } => Some(part),
+            _ => None,
+        }
+    }
+
     /// Returns whether the error indicates a corrupt or incomplete backup, as opposed to a failure of the target or of
     /// this machine.
     #[must_use]

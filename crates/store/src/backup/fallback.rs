@@ -1,18 +1,18 @@
 //! Restore with fallback around corrupt backups.
 //!
 //! Backups overlap, so another backup may hold the same data as a corrupt one. Backups that failed a check are avoided
-//! from the start. If the restore itself finds corruption, it starts again with a different chain of backups. If
+//! from the start. If the restore itself finds corruption, it starts again without that part of the backup. If
 //! the archive has lost events, it takes them from older backups. The restore point never changes. If no chain
 //! reaches it, the restore fails with the original error.
 
 use std::path::Path;
 
+use super::BackupError;
 use super::check::{Finding, check_parts};
 use super::control::Control;
 use super::plan::{Catalogue, Goal, Plan};
 use super::restore::{RestoreOptions, Restored, restore};
 use super::vault::Vault;
-use super::{BackupError, Manifest};
 
 /// Returns the backups to use for a restore to `goal`: all except those that failed a check, provided that the rest
 /// still reach the goal.
@@ -71,38 +71,39 @@ pub fn with_fallback<T>(
             Ok(result) => return Ok((rest, result)),
             Err(error) => error,
         };
-        let mut corrupt = Vec::new();
         let others = match &error {
             BackupError::Archive { events, .. } | BackupError::MissingIds { events, .. } => {
                 rest.without_archive_from(events.first)
             }
-            error if error.is_corruption() => {
-                corrupt = corrupt_backups(vault, &plan, control)?;
-                corrupt.iter().fold(rest.clone(), |rest, (manifest, _)| rest.without(&manifest.id))
-            }
+            error if error.is_corruption() => match error.object().and_then(|object| rest.without_part(object)) {
+                Some(others) => others,
+                None => without_corrupt(vault, &rest, &plan, control)?,
+            },
             _ => return Err(error),
         };
         if others.backups == rest.backups || others.plan_among(all, goal).is_err() {
             return Err(error);
         }
-        corrupt.iter().for_each(|(_, problem)| on_corrupt(problem));
+        if error.is_corruption() {
+            on_corrupt(&error);
+        }
         rest = others;
     }
 }
 
-/// Returns the corrupt backups of a plan, each with its error.
-fn corrupt_backups<'a>(
+/// Reads the backups of a plan, and returns the catalogue without the corrupt ones.
+fn without_corrupt(
     vault: &dyn Vault,
-    plan: &Plan<'a>,
+    all: &Catalogue,
+    plan: &Plan<'_>,
     control: &Control,
-) -> Result<Vec<(&'a Manifest, BackupError)>, BackupError> {
-    let mut corrupt_backups = Vec::new();
+) -> Result<Catalogue, BackupError> {
+    let mut rest = all.clone();
     for manifest in plan.backups() {
         match check_parts(vault, manifest, control) {
-            Ok(()) => {}
-            Err(error) if error.is_corruption() => corrupt_backups.push((manifest, error)),
-            Err(error) => return Err(error),
+            Err(error) if error.is_corruption() => rest = rest.without(&manifest.id),
+            result => result?,
         }
     }
-    Ok(corrupt_backups)
+    Ok(rest)
 }

@@ -53,7 +53,16 @@ pub(super) fn install(
     options.disk.create_dir(index)?;
     let Some(backups) = &plan.keys else { return install_from_archive(volumes, rest, index, options, control) };
     for manifest in backups {
-        install_from_backup(vault, manifest, &mut rest, (&options.disk, index), control)?;
+        let result = install_from_backup(vault, manifest, &mut rest, (&options.disk, index), control);
+        options.disk.remove_dir_if_exists(&index.with_file_name(FETCHED))?;
+        match result {
+            Err(damage) if damage.is_corruption() => {
+                tracing::warn!(%damage, "taking the command ids of a damaged part from the archive");
+                // Reporting the part lets the restore try other backups.
+                return install_from_archive(volumes, rest, index, options, control).or(Err(damage));
+            }
+            result => result?,
+        }
     }
     if rest.first <= rest.last {
         let part = "the index of the backup".to_owned();
@@ -85,7 +94,7 @@ fn install_from_backup(
         disk.remove_file(&path)?;
         rest.first = last.plus(1);
     }
-    Ok(disk.remove_dir_all(&fetched)?)
+    Ok(())
 }
 
 fn install_from_archive(
@@ -98,7 +107,8 @@ fn install_from_archive(
     let archive = options.archive.for_bulk_transfer(&Arc::default());
     archive.set_volumes(volumes);
     let mut missing = Vec::new();
-    for events in volumes.iter().map(Volume::events).filter(|events| needed.contains(*events)) {
+    for volume in volumes.iter().filter(|volume| volume.last >= needed.first) {
+        let events = EventRange { first: volume.first.max(needed.first), last: volume.last };
         control.check()?;
         match fetch_key_runs(&options.disk, index, &archive, Sequence(events.first.0 - 1), events.last) {
             Ok(runs) => control.record_transfer(runs.iter().map(Run::bytes).sum()),

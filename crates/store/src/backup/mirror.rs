@@ -5,8 +5,8 @@
 //! the object would otherwise reappear.
 
 use std::collections::BTreeMap;
-use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Arc, OnceLock};
 
 use bytes::Bytes;
 
@@ -17,11 +17,20 @@ use super::vault::{Listed, Vault};
 #[derive(Debug)]
 pub struct Mirror([Side; 2]);
 
+/// A function that opens a target.
+pub type Opener = Box<dyn Fn() -> Result<Arc<dyn Vault>, BackupError> + Send + Sync>;
+
 /// A target, and whether its last call failed.
-#[derive(Debug)]
 struct Side {
-    vault: Arc<dyn Vault>,
+    open: Opener,
+    vault: OnceLock<Arc<dyn Vault>>,
     is_down: AtomicBool,
+}
+
+impl std::fmt::Debug for Side {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        self.vault.fmt(f)
+    }
 }
 
 impl Mirror {
@@ -29,7 +38,22 @@ impl Mirror {
     #[must_use]
     pub fn of(first: Arc<dyn Vault>, second: Option<Arc<dyn Vault>>) -> Arc<dyn Vault> {
         let Some(second) = second else { return first };
-        Arc::new(Self([first, second].map(|vault| Side { vault, is_down: AtomicBool::new(false) })))
+        Arc::new(Self([first, second].map(|vault| Side::new(Box::new(move || Ok(Arc::clone(&vault)))))))
+    }
+
+    /// Opens two targets. A directory that is unavailable counts as down, and is opened when it returns.
+    ///
+    /// # Errors
+    /// Returns an error if the settings of a target are invalid.
+    pub fn open(targets: [Opener; 2]) -> Result<Arc<dyn Vault>, BackupError> {
+        let sides = targets.map(Side::new);
+        for side in &sides {
+            match side.vault() {
+                Ok(_) | Err(BackupError::Store(_)) => {}
+                Err(error) => return Err(error),
+            }
+        }
+        Ok(Arc::new(Self(sides)))
     }
 
     /// Returns both targets, with one that is up first.
@@ -106,11 +130,29 @@ impl Vault for Mirror {
 }
 
 impl Side {
+    fn new(open: Opener) -> Self {
+        Self { open, vault: OnceLock::new(), is_down: AtomicBool::new(false) }
+    }
+
+    fn vault(&self) -> Result<&dyn Vault, BackupError> {
+        if let Some(vault) = self.vault.get() {
+            return Ok(vault.as_ref());
+        }
+        let opened = (self.open)()?;
+        Ok(self.vault.get_or_init(|| opened).as_ref())
+    }
+
     fn is_down(&self) -> bool {
         self.is_down.load(Ordering::Relaxed)
     }
 
-    fn track<T>(&self, result: Result<T, BackupError>) -> Result<T, BackupError> {
+    fn track<T>(&self, call: impl FnOnce(&dyn Vault) -> Result<T, BackupError>) -> Result<T, BackupError> {
+        let result = self.vault().and_then(call).map_err(|error| match error {
+            BackupError::Store(cause) => {
+                BackupError::Target { what: "use", name: "its directory".to_owned(), reason: cause.to_string() }
+            }
+            error => error,
+        });
         let outage = result.as_ref().err().filter(|error| matches!(error, BackupError::Target { .. }));
         let was_down = self.is_down.swap(outage.is_some(), Ordering::Relaxed);
         if let Some(error) = outage.filter(|_| !was_down) {
@@ -122,31 +164,31 @@ impl Side {
 
 impl Vault for Side {
     fn put(&self, name: &str, bytes: Bytes) -> Result<(), BackupError> {
-        self.track(self.vault.put(name, bytes))
+        self.track(|vault| vault.put(name, bytes))
     }
 
     fn put_many(&self, objects: Vec<(String, Bytes)>) -> Result<(), BackupError> {
-        self.track(self.vault.put_many(objects))
+        self.track(|vault| vault.put_many(objects))
     }
 
     fn get(&self, name: &str) -> Result<Option<Bytes>, BackupError> {
-        self.track(self.vault.get(name))
+        self.track(|vault| vault.get(name))
     }
 
     fn get_many(&self, names: &[String]) -> Result<Vec<Option<Bytes>>, BackupError> {
-        self.track(self.vault.get_many(names))
+        self.track(|vault| vault.get_many(names))
     }
 
     fn list(&self, directory: &str) -> Result<Vec<Listed>, BackupError> {
-        self.track(self.vault.list(directory))
+        self.track(|vault| vault.list(directory))
     }
 
     fn remove(&self, name: &str) -> Result<(), BackupError> {
-        self.track(self.vault.remove(name))
+        self.track(|vault| vault.remove(name))
     }
 
     fn discard(&self, directory: &str) -> Result<(), BackupError> {
-        self.track(self.vault.discard(directory))
+        self.track(|vault| vault.discard(directory))
     }
 }
 
@@ -154,6 +196,21 @@ impl Vault for Side {
 mod tests {
     use super::super::testing::MemoryVault;
     use super::*;
+
+    #[test]
+    fn a_directory_that_is_unavailable_at_the_start_is_used_when_it_returns() {
+        let dir = tempfile::tempdir().expect("temp dir");
+        let opener = |name: &str| -> Opener {
+            let target = dir.path().join(name).display().to_string();
+            Box::new(move || super::super::objects::open_vault(&target, &BTreeMap::new(), None, []))
+        };
+        std::fs::write(dir.path().join("share"), "").expect("written");
+        let mirror = Mirror::open([opener("first"), opener("share/second")]).expect("opens");
+        mirror.put("a/b", "1".into()).expect("written");
+        assert!(matches!(mirror.copies()[1].list("a"), Err(BackupError::Target { .. })));
+        std::fs::remove_file(dir.path().join("share")).expect("removed");
+        assert_eq!(mirror.copies()[1].list("a").expect("listed"), []);
+    }
 
     #[test]
     fn writes_require_one_target_and_removals_both() {

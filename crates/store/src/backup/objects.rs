@@ -117,6 +117,23 @@ impl Objects {
         }
     }
 
+    fn list_bucket(&self, directory: &str) -> Result<Vec<Listed>, BackupError> {
+        let path = self.path(directory);
+        let found = self.wait("list", directory, self.store.list(Some(&path)).try_collect::<Vec<_>>())?;
+        let name = |location: &Path| {
+            let parts = location.prefix_match(&self.root)?;
+            Some(parts.map(|part| part.as_ref().to_owned()).collect::<Vec<_>>().join("/"))
+        };
+        let listed = found.unwrap_or_default().into_iter().filter_map(|object| {
+            Some(Listed {
+                name: name(&object.location)?,
+                bytes: object.size,
+                written_ms: u64::try_from(object.last_modified.timestamp_millis()).unwrap_or(0),
+            })
+        });
+        Ok(listed.collect())
+    }
+
     fn path(&self, name: &str) -> Path {
         name.split('/').fold(self.root.clone(), |path, part| path.join(part))
     }
@@ -248,20 +265,12 @@ impl Vault for Objects {
     }
 
     fn list(&self, directory: &str) -> Result<Vec<Listed>, BackupError> {
-        let path = self.path(directory);
-        let found = self.wait("list", directory, self.store.list(Some(&path)).try_collect::<Vec<_>>())?;
-        let name = |location: &Path| {
-            let parts = location.prefix_match(&self.root)?;
-            Some(parts.map(|part| part.as_ref().to_owned()).collect::<Vec<_>>().join("/"))
-        };
-        let listed = found.unwrap_or_default().into_iter().filter_map(|object| {
-            Some(Listed {
-                name: name(&object.location)?,
-                bytes: object.size,
-                written_ms: u64::try_from(object.last_modified.timestamp_millis()).unwrap_or(0),
-            })
-        });
-        let mut listed: Vec<Listed> = listed.collect();
+        let mut listed = Vec::new();
+        match &self.directory {
+            Some(root) => super::directory::list(root, directory, &mut listed)
+                .map_err(|error| failed("list", &format!("{directory} in {}", self.url), &error))?,
+            None => listed = self.list_bucket(directory)?,
+        }
         listed.sort_by(|one, other| one.name.cmp(&other.name));
         Ok(listed)
     }
@@ -386,7 +395,8 @@ mod tests {
             std::fs::create_dir_all(dir.path().join(name).parent().expect("temp dir")).expect("created");
             std::fs::write(dir.path().join(name), "half").expect("written");
         }
-        assert_eq!(vault.list("parts").expect("listed").len(), 1, "temporary files must not be listed");
+        std::fs::write(dir.path().join("parts/Icon\r"), "").expect("written");
+        assert_eq!(vault.list("parts").expect("listed").len(), 1, "temporary and stray files must not be listed");
         super::super::pending::abandon(&vault, "old").expect("removed");
         assert_eq!(left.map(|name| dir.path().join(name).exists()), [false, true, false]);
         assert!(!dir.path().join("parts/old").exists());

@@ -1,7 +1,7 @@
 //! Decides whether this ledger wrote a backup. The cluster id does not prove it, because two ledgers can have one name.
 
 use super::BackupError;
-use super::manifest::{Manifest, TimelineFacts};
+use super::manifest::Manifest;
 use crate::StoreError;
 use crate::identity::ClusterId;
 use crate::journal::JournalReader;
@@ -24,13 +24,12 @@ pub(super) fn owner(
     forks: &[Fork],
     journal: &JournalReader,
 ) -> Result<Owner, BackupError> {
-    let timelines: Vec<TimelineFacts> = forks.iter().map(Into::into).collect();
     let last = manifest.end.sequence();
     let time = manifest.end.time();
     let volumes = journal.volumes();
     let volume = volumes.get(volumes.partition_point(|volume| volume.last < last));
     let fits_volume = volume.is_none_or(|volume| (volume.first_time..=volume.last_time).contains(&time));
-    if manifest.cluster() != Some(cluster) || manifest.timelines != timelines || !fits_volume {
+    if manifest.cluster() != Some(cluster) || !manifest.has_forks(forks) || !fits_volume {
         return Ok(Owner::Other);
     }
     match time_of(journal, last) {

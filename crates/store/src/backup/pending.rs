@@ -1,25 +1,21 @@
 //! Markers for the backups that are being written or removed.
 //!
 //! Parts without a manifest may be in progress, abandoned, someone else's, or all that remains of a good backup. The
-//! marker `pending/ID` is a manifest without parts. It shows that they are not a backup, and which ledger wrote them.
-//! Nothing without a manifest or a marker is ever deleted.
+//! markers `pending/ID` and `expired/ID` are manifests without parts. They show that the parts are not a backup yet, or
+//! not any more, and which ledger wrote them. Nothing without a manifest or a marker is ever deleted.
 
 use super::manifest::Manifest;
-use super::vault::{CHECKS, MANIFESTS, PARTS, PENDING, Vault};
+use super::vault::{CHECKS, EXPIRED, MANIFESTS, PARTS, PENDING, Vault};
 use super::{BackupError, ids_in};
 
-fn marker(id: &str) -> String {
-    format!("{PENDING}/{id}")
-}
-
-pub(super) fn mark(vault: &dyn Vault, manifest: &Manifest) -> Result<(), BackupError> {
+pub(super) fn mark(vault: &dyn Vault, directory: &str, manifest: &Manifest) -> Result<(), BackupError> {
     let outline = Manifest { parts: Vec::new(), ..manifest.clone() };
-    vault.put(&marker(&manifest.id), outline.encode().into())
+    vault.put(&format!("{directory}/{}", manifest.id), outline.encode().into())
 }
 
-/// Removes the marker of a complete backup. After a failure, [`remove_abandoned`] removes it.
-pub(super) fn unmark(vault: &dyn Vault, id: &str) {
-    if let Err(error) = vault.remove(&marker(id)) {
+/// Removes a marker of a complete backup. After a failure, [`remove_abandoned`] removes it.
+pub(super) fn unmark(vault: &dyn Vault, directory: &str, id: &str) {
+    if let Err(error) = vault.remove(&format!("{directory}/{id}")) {
         tracing::debug!(%error, "failed to remove the marker of a complete backup");
     }
 }
@@ -29,21 +25,25 @@ pub(super) fn unmark(vault: &dyn Vault, id: &str) {
 /// # Errors
 /// Returns [`BackupError::Target`]. [`remove_abandoned`] completes an interrupted removal.
 pub fn remove(vault: &dyn Vault, manifest: &Manifest) -> Result<(), BackupError> {
-    mark(vault, manifest)?;
-    abandon(vault, &manifest.id)
+    mark(vault, EXPIRED, manifest)?;
+    remove_marked(vault, EXPIRED, &manifest.id)
 }
 
-/// Removes all objects of a marked backup.
+/// Removes all objects of a backup that has failed.
 ///
 /// # Errors
 /// Returns [`BackupError::Target`] or an I/O error.
 pub fn abandon(vault: &dyn Vault, id: &str) -> Result<(), BackupError> {
+    remove_marked(vault, PENDING, id)
+}
+
+fn remove_marked(vault: &dyn Vault, directory: &str, id: &str) -> Result<(), BackupError> {
     // Remove the manifest first. It may exist although its write reported an error, because the response can be lost. A
     // manifest without its parts would describe a corrupt backup.
     vault.remove(&Manifest::object(id))?;
     vault.discard(&format!("{PARTS}/{id}"))?;
     vault.remove(&format!("{CHECKS}/{id}"))?;
-    vault.remove(&marker(id))
+    vault.remove(&format!("{directory}/{id}"))
 }
 
 /// Returns whether the missing objects of a backup are missing on purpose, because it is being removed or has been.
@@ -51,20 +51,14 @@ pub fn abandon(vault: &dyn Vault, id: &str) -> Result<(), BackupError> {
 /// # Errors
 /// Returns [`BackupError::Target`].
 pub fn is_withdrawn(vault: &dyn Vault, id: &str) -> Result<bool, BackupError> {
-    let exists = |name: &str| match vault.get(name) {
+    let exists = |directory: &str| match vault.get(&format!("{directory}/{id}")) {
         Err(outage @ BackupError::Target { .. }) => Err(outage),
         found => Ok(!matches!(found, Ok(None))),
     };
-    if exists(&marker(id))? {
-        return Ok(true);
-    }
-    if exists(&Manifest::object(id))? {
-        return Ok(false);
-    }
-    Ok(!exists(&format!("{CHECKS}/{id}"))? || vault.list(&format!("{PARTS}/{id}"))?.is_empty())
+    Ok(exists(EXPIRED)? || !exists(MANIFESTS)? && !exists(CHECKS)?)
 }
 
-/// Removes the marked backups that have no manifest and satisfy `is_abandoned`, and returns their number. The outline
+/// Removes the marked backups that are incomplete and satisfy `is_abandoned`, and returns their number. The outline
 /// that `is_abandoned` receives ends at the time of the backup's last upload.
 ///
 /// # Errors
@@ -73,30 +67,35 @@ pub fn remove_abandoned(
     vault: &dyn Vault,
     is_abandoned: &dyn Fn(&Manifest) -> Result<bool, BackupError>,
 ) -> Result<usize, BackupError> {
-    let marked = ids_in(vault, PENDING)?;
-    if marked.is_empty() {
-        return Ok(0);
-    }
-    // A target that is down may have the manifest.
-    vault.copies().iter().try_for_each(|copy| copy.list(PENDING).map(drop))?;
-    let complete = ids_in(vault, MANIFESTS)?;
     let mut removed = 0;
-    for id in &marked {
-        if complete.contains(id) {
-            unmark(vault, id);
+    // A backup that was verified, and has not expired, is complete even if it has lost its manifest.
+    for (directory, proofs) in [(PENDING, &[MANIFESTS, CHECKS][..]), (EXPIRED, &[MANIFESTS])] {
+        let marked = ids_in(vault, directory)?;
+        if marked.is_empty() {
             continue;
         }
-        let Ok(Some(bytes)) = vault.get(&marker(id)) else { continue };
-        let Ok(mut outline) = Manifest::decode(&Manifest::object(id), &bytes) else { continue };
-        // The target's clock may be behind, so the start counts too.
-        let uploads = vault.list(&format!("{PARTS}/{id}"))?;
-        outline.ended_ms = uploads.iter().map(|part| part.written_ms).fold(outline.begun_ms, u64::max);
-        if is_abandoned(&outline)? {
-            abandon(vault, id)?;
-            removed += 1;
+        // A target that is down may have the manifest.
+        vault.copies().iter().try_for_each(|copy| copy.list(directory).map(drop))?;
+        let complete = proofs.iter().map(|proof| ids_in(vault, proof)).collect::<Result<Vec<_>, _>>()?;
+        for id in &marked {
+            if complete.iter().any(|ids| ids.contains(id)) {
+                unmark(vault, directory, id);
+            } else if read_outline(vault, directory, id)?.as_ref().map_or(Ok(false), is_abandoned)? {
+                remove_marked(vault, directory, id)?;
+                removed += 1;
+            }
         }
     }
     Ok(removed)
+}
+
+fn read_outline(vault: &dyn Vault, directory: &str, id: &str) -> Result<Option<Manifest>, BackupError> {
+    let Ok(Some(bytes)) = vault.get(&format!("{directory}/{id}")) else { return Ok(None) };
+    let Ok(outline) = Manifest::decode(&Manifest::object(id), &bytes) else { return Ok(None) };
+    // The target's clock may be behind, so the start counts too.
+    let uploads = vault.list(&format!("{PARTS}/{id}"))?;
+    let ended_ms = uploads.iter().map(|part| part.written_ms).fold(outline.begun_ms, u64::max);
+    Ok(Some(Manifest { ended_ms, ..outline }))
 }
 
 #[cfg(test)]
@@ -118,11 +117,23 @@ mod tests {
         // The target dates the part at 1 ms.
         for (begun_ms, active_ms) in [(0, 1), (500, 500)] {
             let vault = MemoryVault::default();
-            mark(&vault, &stored(&vault, begun_ms)).expect("marked");
+            mark(&vault, PENDING, &stored(&vault, begun_ms)).expect("marked");
             assert_eq!(remove_abandoned(&vault, &|it| Ok(it.ended_ms < active_ms)).expect("scanned"), 0);
             assert_eq!(remove_abandoned(&vault, &|it| Ok(it.ended_ms == active_ms)).expect("scanned"), 1);
             assert_eq!(vault.names(), [""; 0]);
         }
+    }
+
+    #[test]
+    fn a_leftover_marker_neither_hides_the_damage_of_a_verified_backup_nor_removes_it() {
+        let vault = MemoryVault::default();
+        let manifest = stored(&vault, 0);
+        vault.put(&format!("{CHECKS}/{}", manifest.id), "{}".into()).expect("written");
+        mark(&vault, PENDING, &manifest).expect("marked");
+        assert!(!is_withdrawn(&vault, &manifest.id).expect("read"));
+        assert_eq!(remove_abandoned(&vault, &|_| Ok(true)).expect("scanned"), 0);
+        vault.discard(PARTS).expect("removed");
+        assert!(!is_withdrawn(&vault, &manifest.id).expect("read"), "the check result shows that it was lost");
     }
 
     #[test]

@@ -9,7 +9,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::BackupError;
 use super::base::Base;
-use super::manifest::{ImageFacts, Kind, Manifest, Mark};
+use super::manifest::{ImageFacts, Kind, LogPosition, Manifest, Mark, Part, PartKind};
 use counterfoil_core::types::{LogIndex, Sequence, Timestamp};
 
 /// The requested restore point.
@@ -52,7 +52,8 @@ pub struct Plan<'a> {
     pub journal: Vec<&'a Manifest>,
     /// The backups that provide the log after the image.
     pub log: Vec<&'a Manifest>,
-    /// The backups that provide the journal after the image.
+    /// The backups that provide the journal after the image. The log reproduces it, so a restore to the end of a backup
+    /// can do without, and then compares only the state's digest.
     pub records: Vec<&'a Manifest>,
     /// The point at which the restore stops.
     pub until: Until,
@@ -153,6 +154,25 @@ impl Catalogue {
     #[must_use]
     pub fn without(&self, id: &str) -> Self {
         Self { backups: self.backups.iter().filter(|manifest| manifest.id != id).cloned().collect() }
+    }
+
+    /// Returns a copy that lacks the part with this object name, and the earlier parts of its type in its backup.
+    /// Returns `None` if there is no such part.
+    #[must_use]
+    pub fn without_part(&self, object: &str) -> Option<Self> {
+        let mut copy = self.clone();
+        let manifest = copy.backups.iter_mut().find(|it| object.split('/').nth(1) == Some(it.id.as_str()))?;
+        let Part { holds, last, .. } = *manifest.parts.iter().find(|part| manifest.part_object(part) == object)?;
+        match holds {
+            PartKind::Image | PartKind::Keys => {
+                manifest.image = None;
+                manifest.keys_after = None;
+            }
+            PartKind::Journal => manifest.journal_after = last,
+            PartKind::Log => manifest.log_after.entry = Some(LogPosition { term: 0, index: last }),
+        }
+        manifest.parts.retain(|part| part.holds != holds || part.first > last);
+        Some(copy)
     }
 
     /// Returns a copy whose plans do not rely on the archive for this event or later ones.
@@ -277,7 +297,10 @@ impl Catalogue {
                     all.backups.iter().partition(|manifest| manifest.end.time() >= *time);
                 // A backup with an event at or after `time` covers `time`. A backup whose last event is earlier also
                 // covers `time` if the backup was requested late enough, because the ledger was then idle in between.
-                let quiet = earlier.into_iter().filter(|manifest| manifest.complete_until() >= *time);
+                // Another backup with more events disproves that, whatever a wrong clock has recorded.
+                let last = earlier.last().map(|manifest| manifest.end.sequence);
+                let quiet =
+                    earlier.into_iter().filter(|it| Some(it.end.sequence) == last && it.complete_until() >= *time);
                 self.build_first_chain(later.into_iter().chain(quiet), Until::Time(*time))
             }
         }
@@ -345,7 +368,10 @@ impl Catalogue {
             lost: self.newest().map_or(&[], |newest| &newest.lost),
             journal: before_image,
             log: cover(&log, start.next_index().0, end.next_index().0).map_err(gap("log entry"))?,
-            records: cover(&journal, start.sequence, end.sequence).map_err(|at| gap("event")(at + 1))?,
+            records: match (cover(&journal, start.sequence, end.sequence), until) {
+                (Err(_), Until::Entry(_)) => Vec::new(),
+                (records, _) => records.map_err(|at| gap("event")(at + 1))?,
+            },
             until,
             end,
         })
@@ -354,7 +380,7 @@ impl Catalogue {
 
 #[cfg(test)]
 mod tests {
-    use super::super::manifest::{ImageFacts, LogPosition, sample};
+    use super::super::manifest::sample;
     use super::*;
 
     fn mark(index: u64) -> Mark {
@@ -401,6 +427,14 @@ mod tests {
                 assert_eq!(is_listed, catalogue.plan(&Goal::Sequence(Sequence(event))).is_ok(), "{subset:b} {event}");
             }
         }
+    }
+
+    #[test]
+    fn a_backup_that_is_dated_in_the_future_does_not_hide_later_events() {
+        let future = backup("21000101T000000000Z-full-n1-0", None, None, 0, 10);
+        let correct = backup("20260101T000000000Z-incremental-n1-0", None, Some(10), 100, 20);
+        let catalogue = Catalogue::new(vec![future, correct]);
+        assert_eq!(catalogue.plan(&Goal::Time(Timestamp(9_000))).expect("exists").end, mark(20));
     }
 
     #[test]

@@ -17,7 +17,7 @@ const NO_ARCHIVE: &str = "no archive is configured; copy the [archive] section (
 /// The history that a restore leaves in the archive.
 #[derive(Debug, Default)]
 pub struct ArchivedHistory {
-    /// The volumes up to the plan's base.
+    /// The volumes up to the plan's base, which is the end of the last one.
     pub volumes: Vec<Volume>,
     /// The volumes in which events are missing, and whose loss is accepted or tolerated.
     pub missing: Vec<EventRange>,

@@ -120,6 +120,9 @@ impl Replay<'_> {
         let bytes = cut.as_deref().or(entry.proposal.as_deref());
         let payload = bytes.map_or(Payload::Blank, Payload::Commands);
         let effects = self.engine.apply(entry.position, payload)?;
+        if self.plan.records.is_empty() {
+            return Ok(());
+        }
         // When many items expire at once, the effects hold only the last batch of the entry's records. Read the earlier
         // records from the journal.
         let (in_journal, in_effects) = wanted.split_at(wanted.len().saturating_sub(effects.record_count()));

@@ -5,8 +5,8 @@
 //! byte for byte, and at the end of each backup the state digest must match that backup's manifest. Any mismatch fails
 //! the restore.
 //!
-//! If the plan has a [`Base`], the journal starts there, as on a node that has pruned its journal. The command ids up
-//! to the base come from the backups or, if those are older than feature level 4, from the archive.
+//! If the plan has a [`Base`](super::base::Base), the journal starts there, as on a node that has pruned its journal.
+//! The command ids up to the base come from the backups or, if those are older than feature level 4, from the archive.
 //!
 //! An interrupted restore can be resumed: each step detects and keeps the work already completed. Until the restore
 //! finishes, a marker file prevents a node from starting on the directory. A restore that sets the ledger's time back
@@ -16,11 +16,11 @@
 use std::path::Path;
 use std::sync::Arc;
 
-use super::base::Base;
 use super::control::Control;
-use super::manifest::{Manifest, PartKind};
+use super::journal::write_journal;
+use super::manifest::PartKind;
 use super::part::{Entries, Records, blame, fetch_file};
-use super::plan::{Catalogue, Plan};
+use super::plan::Plan;
 use super::preflight::preflight;
 use super::replay::Replay;
 use super::rewind::cap_timestamps;
@@ -31,7 +31,6 @@ use crate::checkpoint::Checkpoint;
 use crate::engine::{Engine, EngineOptions};
 use crate::file::{DirLock, LOCK_FILE, UNFINISHED_SUFFIX};
 use crate::identity::ClusterId;
-use crate::journal::{Journal, JournalBase, JournalOptions};
 use crate::recovery::DataDirs;
 use crate::snapshot::{self, file as snapshot_file};
 use crate::{Disk, Position, StoreError};
@@ -49,9 +48,6 @@ const LOST_AND_FOUND: &str = "lost+found";
 
 /// The temporary file for the image while it is downloaded.
 const FETCHED: &str = "image.fetched";
-
-/// The size of the unwritten journal blocks, in bytes, at which the restore writes them and checks for cancellation.
-const BATCH_BYTES: usize = 4 << 20;
 
 /// Restore configuration.
 #[derive(Debug)]
@@ -208,7 +204,7 @@ pub(super) fn restore_without_state(
         control.check()?;
         next = LogIndex(entry.position.index.0 + 1);
     }
-    if sequence != last.sequence() {
+    if sequence != last.sequence() && !plan.records.is_empty() {
         return Err(BackupError::OtherRecord { sequence: sequence.plus(1) });
     }
     Ok(())
@@ -229,7 +225,7 @@ fn write_files(
     if !options.disk.exists(&dirs.state)? {
         install_image(vault, plan, &dirs, options, control)?;
         gaps.ids = keys::install(vault, (plan, &archived.volumes), &dirs.index, options, control)?;
-        write_journal(vault, plan, &dirs, &options.disk, control)?;
+        write_journal(vault, plan, &dirs, options, control)?;
     }
     Ok((lock, gaps))
 }
@@ -326,74 +322,4 @@ fn install_image(
     }
     disk.rename(&unfinished, &path)?;
     Ok(disk.remove_file(&fetched)?)
-}
-
-/// Writes the journal segments after `base` into `dir`, up to the event `last` or as far as the backups have them.
-pub(crate) fn rebuild_segments(
-    (vault, catalogue): (&dyn Vault, &Catalogue),
-    (base, last): (JournalBase, Sequence),
-    disk: &Disk,
-    dir: &Path,
-    control: &Control,
-) -> Result<(), BackupError> {
-    let mut journal = Journal::create_at(dir, JournalOptions { disk: disk.clone(), cache_bytes: 0 }, base)?;
-    // The record after a block's last one may be what closes the block.
-    let need = last.plus(1);
-    let mut records = Records::new(vault, &catalogue.journal_between(base.last.0, need.0), base.last.plus(1));
-    let appended = append_records(&mut journal, &mut records, need, control);
-    journal.flusher().sync(journal.last_sequence())?;
-    appended
-}
-
-/// Appends records until the journal has the event `need`, or the records end.
-fn append_records(
-    journal: &mut Journal,
-    records: &mut Records<'_>,
-    need: Sequence,
-    control: &Control,
-) -> Result<(), BackupError> {
-    while journal.last_sequence() < need {
-        let Some(stored) = records.next()? else { break };
-        journal.append(stored.record.view());
-        if journal.backlog_bytes() >= BATCH_BYTES {
-            control.check()?;
-            journal.flusher().write_out()?;
-            control.record_transfer(BATCH_BYTES as u64);
-        }
-    }
-    Ok(())
-}
-
-/// Writes the journal from the base up to the image, resuming where an interrupted restore stopped.
-fn write_journal(
-    vault: &dyn Vault,
-    plan: &Plan<'_>,
-    dirs: &DataDirs,
-    disk: &Disk,
-    control: &Control,
-) -> Result<(), BackupError> {
-    let options = JournalOptions { disk: disk.clone(), ..JournalOptions::default() };
-    let base = plan.base.map(Base::journal_base).unwrap_or_default();
-    let mut journal = Journal::create_at(&dirs.journal, options, base)?;
-    let flusher = journal.flusher();
-    let need = plan.start().sequence();
-    let mut records = Records::new(vault, &plan.journal, journal.last_sequence().plus(1));
-    append_records(&mut journal, &mut records, need, control)?;
-    let have = journal.last_sequence();
-    if have != need {
-        let reason = format!("the journal has a record that ends at event {have}, but the image is at event {need}");
-        return Err(BackupError::Corrupt { part: records.object().to_owned(), reason });
-    }
-    flusher.sync(need)?;
-    for manifest in &plan.journal {
-        let Some(chain) = manifest.chain.as_ref().filter(|chain| (base.last.0..=need.0).contains(&chain.sequence))
-        else {
-            continue;
-        };
-        if journal.reader().digest_at(Sequence(chain.sequence))? != chain.digest() {
-            let reason = format!("the journal's hash chain at event {} does not match the manifest", chain.sequence);
-            return Err(BackupError::Corrupt { part: Manifest::object(&manifest.id), reason });
-        }
-    }
-    Ok(())
 }

@@ -110,7 +110,13 @@ impl Retention<'_> {
         let removed: BTreeSet<&str> = candidates.iter().map(|manifest| manifest.id.as_str()).collect();
         let remaining = all.restorable(|it| removed.contains(it.id.as_str()) || !(self.is_verified)(it));
         let plan = remaining.plan(&Goal::Newest)?;
-        let backups = if extent == Extent::Listing { remaining.backups.iter().collect() } else { plan.backups() };
+        let mut backups = if extent == Extent::Listing { remaining.backups.iter().collect() } else { plan.backups() };
+        // A full backup expires only because the newer ones count as intact.
+        if candidates.iter().any(|manifest| manifest.kind == Kind::Full) {
+            backups.extend(remaining.backups.iter().rev().filter(|it| it.kind == Kind::Full).take(self.policy.full));
+            backups.sort_by_key(|manifest| &manifest.id);
+            backups.dedup();
+        }
         let mut inspector = Inspector::new(self.vault, self.suspects, self.control);
         inspector.list(&[MANIFESTS, PARTS])?;
         for manifest in backups {

@@ -16,8 +16,11 @@ pub const PARTS: &str = "parts";
 /// The directory of the check results.
 pub const CHECKS: &str = "checks";
 
-/// The directory of the markers of backups that are being written or removed.
+/// The directory of the markers of backups that are being written.
 pub const PENDING: &str = "pending";
+
+/// The directory of the markers of backups that are being removed.
+pub const EXPIRED: &str = "expired";
 
 /// An object in a listing.
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -10,11 +10,12 @@
 //! while the backup runs. If that fails, the backup starts again from its image, which requires no archive.
 
 use super::base::Base;
+use super::catalogue::read_manifest;
 use super::control::Control;
 use super::manifest::{ChainFacts, FORMAT, ImageFacts, Kind, Manifest, Mark, PartKind, hex128, hex256};
 use super::ownership::{Owner, owner, time_of};
 use super::part::{Entry, PartBuilder, PartUploader};
-use super::vault::Vault;
+use super::vault::{PENDING, Vault};
 use super::{BackupError, PART_BYTES, READ_BYTES, keys, pending};
 use crate::identity::{ClusterId, NodeId};
 use crate::journal::JournalReader;
@@ -177,7 +178,7 @@ fn ship(
 ) -> Result<Manifest, BackupError> {
     let key_runs = keys::sources(&origin.readers.index, &manifest)?;
     let reads_archive = manifest.journal_after < origin.readers.journal.base().last.0;
-    pending::mark(vault, &manifest)?;
+    pending::mark(vault, PENDING, &manifest)?;
     let mut shipper = PartUploader { vault, control, manifest: &mut manifest };
     // Upload the log first, so that it can be purged while a long journal is uploaded. If the archive may fail, a
     // second attempt requires the log again.
@@ -194,7 +195,10 @@ fn ship(
     manifest.ended_ms = (order.now_ms)();
     control.check()?;
     vault.put(&Manifest::object(&manifest.id), manifest.encode().into())?;
-    pending::unmark(vault, &manifest.id);
+    // If the target has lost the manifest, only the marker lets retention remove the parts.
+    if read_manifest(vault, &manifest.id).is_ok() {
+        pending::unmark(vault, PENDING, &manifest.id);
+    }
     Ok(manifest)
 }
 

@@ -11,8 +11,7 @@ use super::open::{list_runs, push_run};
 use super::reader::{archive_error, volumes_between};
 use super::run_writer::RunWriter;
 use super::{Run, RunBuilder, RunName};
-use crate::archive::{Archive, DIRECTORY};
-use crate::journal::{JournalBase, read_segment};
+use crate::archive::Archive;
 use crate::{Disk, StoreError};
 use counterfoil_core::archive::{EventRange, Volume};
 use counterfoil_core::types::Sequence;
@@ -93,12 +92,7 @@ pub fn fetch_key_runs(
 
 /// Builds a volume's run in `directory` from its archived segments.
 fn rebuild_index(disk: &Disk, directory: &Path, archive: &Archive, volume: &Volume) -> Result<Run, StoreError> {
-    let volumes = archive.volumes();
-    let previous = volumes.iter().rfind(|previous| previous.last < volume.first);
-    let mut end = previous.map(JournalBase::from).unwrap_or_default();
-    let mut builder = RunBuilder::new(disk, directory, end.last);
-    while end.segments < volume.end_segment {
-        end = read_segment(&archive.disk(), Path::new(DIRECTORY), end, |record| builder.add(record))?;
-    }
+    let mut builder = RunBuilder::new(disk, directory, Sequence(volume.first.0 - 1));
+    archive.for_each_record(volume, |record| builder.add(record))?;
     Ok(builder.finish()?.0)
 }

@@ -9,6 +9,7 @@ use tokio::time::{sleep, timeout};
 use super::worker::JOB_PAUSE;
 use super::{BackupManager, ManagerInner};
 use crate::backup::work::Lane;
+use counterfoil_machine::Instant;
 use counterfoil_store::backup::retention::Retention;
 use counterfoil_store::backup::{BackupError, Control, Manifest};
 
@@ -17,8 +18,8 @@ const RETRY_INTERVAL: Duration = Duration::from_secs(10 * 60);
 
 impl BackupManager {
     pub(super) async fn retention_loop(&self) {
-        let mut has_failed = false;
         loop {
+            let has_failed = self.manager_state().retention_failure.is_some();
             let retry_after = RETRY_INTERVAL.min(self.shared.options.scrub.interval);
             if timeout(retry_after, self.shared.backed_up.notified()).await.is_err() && !has_failed {
                 continue;
@@ -27,15 +28,11 @@ impl BackupManager {
             let control = Arc::new(self.shared.limit.background_job());
             self.manager_state().retention = Arc::clone(&control);
             let error = self.blocking(&control, Self::remove_expired).await.err();
-            has_failed = error.is_some();
             if let Some(error) = error.as_ref().filter(|error| !matches!(error, BackupError::Stopped)) {
                 tracing::warn!(%error, "failed to remove expired backups");
             }
-            // An outage has its own alarm, after a grace period.
-            let is_transient = |error: &BackupError| {
-                matches!(error, BackupError::Target { .. } | BackupError::NotCaughtUp { .. } | BackupError::Stopped)
-            };
-            self.manager_state().retention_problem = error.filter(|it| !is_transient(it)).map(|it| it.to_string());
+            let since = self.manager_state().retention_failure.as_ref().map_or_else(Instant::now, |(since, _)| *since);
+            self.manager_state().retention_failure = error.map(|error| (since, error));
             self.shared.changed.notify_one();
         }
     }

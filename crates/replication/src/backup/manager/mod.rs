@@ -29,6 +29,7 @@ use crate::clock::Clock;
 use crate::replica::Replica;
 use crate::scrub::{Scrub, ScrubOptions};
 use crate::types::NodeId;
+use counterfoil_core::types::Sequence;
 use counterfoil_machine::{self as machine, Instant};
 use counterfoil_store::Disk;
 use counterfoil_store::backup::check::Finding;
@@ -216,6 +217,10 @@ impl BackupManager {
         manager_state.compare(&catalogue);
         manager_state.unreadable = None;
         manager_state.problems = problems.iter().map(ToString::to_string).collect();
+        let verified =
+            catalogue.backups.iter().rfind(|it| findings.get(&it.id).is_some_and(|it| it.1.problem.is_none()));
+        let seen = verified.map(|manifest| (manifest.id.clone(), manifest.end.sequence));
+        manager_state.furthest = manager_state.furthest.take().into_iter().chain(seen).max_by_key(|(_, last)| *last);
         manager_state.catalogue = catalogue;
         manager_state.findings = findings;
         manager_state.seen = true;
@@ -258,12 +263,22 @@ impl BackupManager {
         self.manager_state().intact().ranges()
     }
 
-    /// Returns the target and its intact backups, from which the archive can be repaired. Blocks.
-    pub(crate) fn repair_source(&self) -> Result<(&dyn Vault, Catalogue), BackupError> {
+    /// Returns the target and its backups from which the archive can be repaired up to the event `last`. They include
+    /// those of the clusters from which this one forked after that event. Blocks.
+    pub(crate) fn repair_source(&self, last: Sequence) -> Result<(&dyn Vault, Catalogue), BackupError> {
         if !self.manager_state().seen {
             self.refresh()?;
         }
-        Ok((self.shared.options.vault.as_ref(), self.manager_state().intact()))
+        let vault = self.shared.options.vault.as_ref();
+        let mut backups = self.manager_state().intact().backups;
+        for fork in self.shared.readers.timelines.forks().iter().filter(|fork| fork.sequence >= last) {
+            let cached = self.manager_state().all_clusters.clone();
+            let (all, _) = read_catalogue(vault, None, &cached)?;
+            let parent = Some(ClusterId(fork.timeline.parent_cluster));
+            backups.extend(all.backups.iter().filter(|manifest| manifest.cluster() == parent).cloned());
+            self.manager_state().all_clusters = all;
+        }
+        Ok((vault, Catalogue::new(backups)))
     }
 
     /// Reads the target. Returns the complete backups with their check results, and errors from reading manifests.

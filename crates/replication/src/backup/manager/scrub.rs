@@ -30,6 +30,15 @@ impl Backups {
         Some((state.catalogue.find(id)?.clone(), state.finding(id).cloned()))
     }
 
+    /// Returns whether a failed check may pass now. Reading cannot refute a test restore, unless that named a damaged
+    /// object: this backup's, or that of a backup that has been repaired since.
+    fn may_be_outdated(&self, finding: &Finding) -> bool {
+        let Some(problem) = &finding.problem else { return false };
+        let is_repaired = |id: &str| self.manager.manager_state().finding(id).is_some_and(|it| it.problem.is_none());
+        let culprit = problem.split(['/', ' ']).nth(1);
+        finding.depth == Depth::Parts || culprit.is_some_and(|id| id == finding.backup || is_repaired(id))
+    }
+
     /// Reads a backup that has failed a check, but shows no damage to this node. Withdraws the failure if the backup
     /// has been repaired.
     fn recheck(
@@ -67,7 +76,7 @@ impl Subject for Backups {
         let Some((manifest, finding)) = self.find(id) else { return Ok(Vec::new()) };
         let mut damage = inspector.check(&manifest.objects(), extent)?;
         if let Some(finding) = finding {
-            if damage.is_empty() && finding.problem.is_some() && finding.depth == Depth::Parts {
+            if damage.is_empty() && self.may_be_outdated(&finding) {
                 damage = self.recheck(inspector, &manifest, finding.at_ms)?;
             }
             // The result may be newer than the listing.

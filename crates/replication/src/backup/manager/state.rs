@@ -8,9 +8,9 @@ use crate::backup::work::{Lane, Work};
 use crate::types::NodeId;
 use counterfoil_core::types::LogIndex;
 use counterfoil_machine::Instant;
-use counterfoil_store::backup::Control;
 use counterfoil_store::backup::check::Finding;
 use counterfoil_store::backup::plan::Catalogue;
+use counterfoil_store::backup::{BackupError, Control};
 
 /// The cached contents of the target, and the jobs in progress.
 #[derive(Debug, Default)]
@@ -34,8 +34,12 @@ pub struct ManagerState {
     pub vanished: Vec<String>,
     /// Cancels the current run of retention.
     pub retention: Arc<Control>,
-    /// Why the last run of retention kept expired backups.
-    pub retention_problem: Option<String>,
+    /// Since when retention has failed, and its last error.
+    pub retention_failure: Option<(Instant, BackupError)>,
+    /// The id and the last event of the furthest backup that was ever seen verified.
+    pub furthest: Option<(String, u64)>,
+    /// The backups of all clusters in the target, as of the last repair that needed an ancestor's.
+    pub all_clusters: Catalogue,
 }
 
 impl ManagerState {
@@ -73,6 +77,12 @@ impl ManagerState {
         }
     }
 
+    /// Returns why retention keeps expired backups. A failure of the target counts only after `grace`.
+    pub fn retention_alarm(&self, grace: Duration) -> Option<String> {
+        let (since, error) = self.retention_failure.as_ref()?;
+        (matches!(error, BackupError::RetentionBlocked { .. }) || since.elapsed() > grace).then(|| error.to_string())
+    }
+
     /// Returns a problem with the target itself that needs an operator's attention.
     pub fn target_alarm(&self, grace: Duration) -> Option<String> {
         if let Some(newest) = self.vanished.last() {
@@ -81,6 +91,12 @@ impl ManagerState {
                 "{count} backup(s), up to {newest}, have disappeared from the target: check whether it was \
                  replaced"
             ));
+        }
+        // Retention never removes the newest backup.
+        if let Some((id, last)) = &self.furthest
+            && self.catalogue.newest().is_none_or(|newest| newest.end.sequence < *last)
+        {
+            return Some(format!("the newest backup, {id}, has disappeared from the target"));
         }
         let (since, reason) = self.unreadable.as_ref()?;
         (since.elapsed() > grace).then(|| format!("the target cannot be read: {reason}"))

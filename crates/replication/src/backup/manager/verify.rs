@@ -79,11 +79,11 @@ impl BackupManager {
         let manifest = catalogue.find(id).ok_or_else(unknown)?;
         let begun = Instant::now();
         // A restore avoids a corrupt backup if it can, so a test restore alone would not show that this one is intact.
-        let checked = check_parts(vault, manifest, control).and_then(|()| match depth {
-            Depth::Parts => Ok(false),
-            Depth::Trial => self.test_restore(id, control),
-        });
-        let log_applied = matches!(checked, Ok(true));
+        let parts = check_parts(vault, manifest, control);
+        let restored = (depth == Depth::Trial).then(|| self.test_restore(id, control)).transpose();
+        let log_applied = matches!(restored, Ok(Some(true)));
+        let is_restored = matches!(restored, Ok(Some(_)));
+        let checked = parts.and(restored);
         let (problem, kept) = match checked {
             Ok(_) => (None, manifest.end.sequence),
             Err(error) if error.is_corruption() || matches!(error, BackupError::NotRestorable { .. }) => {
@@ -92,6 +92,7 @@ impl BackupManager {
                 catalogue.find(id).ok_or_else(unknown)?;
                 self.shared.scrub.report_damage(id);
                 let kept = match (depth, manifest.kind) {
+                    _ if is_restored => manifest.end.sequence,
                     // Skip `survey` here: it reads all backups, which would delay the next incremental backup.
                     (Depth::Parts, Kind::Incremental) => self.last_restorable_without(&catalogue, id),
                     _ => self.survey(&catalogue, control)?,

@@ -120,7 +120,8 @@ fn expect_restore_fails(vault: &dyn Vault, manifest: &Manifest, name: &str, what
     assert!(restore::ensure_no_unfinished_restore(&Disk::real(), dir.path()).is_err(), "{name} {what}");
 }
 
-/// Checks that a test restore also reports the part, and that a survey reports what is still restorable.
+/// Checks that a test restore also reports the part, unless the log replaces it, and that a survey reports what is
+/// still restorable.
 fn expect_test_restore_fails(vault: &dyn Vault, manifest: &Manifest, name: &str) {
     let dir = tempfile::tempdir().expect("temp dir");
     let catalogue = catalogue(vault).without(&id_of(3, Kind::Full));
@@ -130,6 +131,10 @@ fn expect_test_restore_fails(vault: &dyn Vault, manifest: &Manifest, name: &str)
         let scratch =
             Scratch { scratch_dir: &scratch_dir, disk: &Disk::real(), archive: &Archive::default(), state_bytes_max };
         let tried = trial(vault, &catalogue, &manifest.id, scratch, &Control::default());
+        if name.contains("-incremental-") && name.contains("/journal-") {
+            tried.expect("the log reproduces the records");
+            continue;
+        }
         let error = tried.expect_err(name).to_string();
         assert!(error.contains(name) && !scratch_dir.exists(), "{name}: {error}");
     }
@@ -156,7 +161,7 @@ fn a_damaged_manifest_hides_the_newest_point_only_if_it_may_be_the_newest() {
             vault.harm(&Manifest::object(&manifest.id), harm);
             let (rest, problems) = read_catalogue(&vault, None, &Catalogue::default()).expect("listed");
             assert_eq!((rest.backups.len(), problems.len()), (2, 1), "{harm:?}");
-            assert_eq!(rest.may_lack_newest(&problems[0]), Some(manifest) == whole.newest());
+            assert_eq!(rest.may_lack_newest(&vault, &problems[0]), Some(manifest) == whole.newest());
             vault.put(&Manifest::object(&manifest.id), manifest.encode().into()).expect("written");
         }
     }

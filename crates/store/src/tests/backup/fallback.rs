@@ -70,8 +70,14 @@ fn without_a_fallback_the_restore_reports_the_corruption() {
     let (_node, _) = backed_up(&vault);
     let all = catalogue(&vault);
     let newest = all.newest().expect("not empty");
-    let journal = newest.parts_of(PartKind::Journal).next().expect("a journal part");
-    let name = newest.part_object(journal);
+    // Older backups have the history before this one, and its log reproduces the rest.
+    for kind in [PartKind::Journal, PartKind::Image] {
+        spoil(&vault, &newest.part_object(newest.parts_of(kind).next().expect("a part")));
+        let (_, restored) =
+            any_way(&vault, &Goal::Newest, tempfile::tempdir().expect("temp dir").path()).expect("restored");
+        assert_eq!(Some(restored.digest), newest.end_digest());
+    }
+    let name = newest.part_object(newest.parts_of(PartKind::Log).next().expect("a log part"));
     spoil(&vault, &name);
     let dir = tempfile::tempdir().expect("temp dir");
     let refused = any_way(&vault, &Goal::Newest, dir.path()).expect_err("no fallback to an older point").to_string();

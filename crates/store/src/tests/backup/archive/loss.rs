@@ -121,3 +121,29 @@ fn retention_reads_the_backup_that_remains_and_spares_another_ledgers() {
     node.expire(&vault).expect("removed");
     assert_eq!(catalogue(&vault).backups, [foreign, newest]);
 }
+
+#[test]
+fn the_archive_replaces_the_damaged_command_ids_of_a_backup() {
+    let (mut node, _store, vault) = started();
+    node.archive();
+    node.back_up(&vault, Kind::Full);
+    vault.harm(&object_of(&vault, "/keys-"), Harm::Corrupt);
+    assert_eq!(node.replace(&vault, Tolerance::Nothing).expect("restored"), Gaps::default());
+    assert!(node.retry_first_commands());
+}
+
+#[test]
+fn the_archive_replaces_the_damaged_events_of_a_backup() {
+    let (mut node, _store, vault) = started();
+    let dir = node.node.dir.path().to_owned();
+    let volume = upload_full_segments(node.engine(), &disk(), &dir).expect("uploaded").expect("a full segment");
+    node.step(ArchiveStep::AddVolume(Box::new(volume)));
+    node.node.snapshot();
+    let end = node.work();
+    let mut made = node.back_up(&vault, Kind::Full);
+    // A real backup has several journal parts only above 32 MiB, so add one that is missing.
+    let whole = made.parts_of(PartKind::Journal).next().expect("a part").clone();
+    made.parts.insert(0, crate::backup::manifest::Part { name: "lost".to_owned(), last: 9, ..whole });
+    vault.put(&Manifest::object(&made.id), made.encode().into()).expect("written");
+    node.check_restore(&vault, &Goal::Newest, end);
+}
