@@ -95,7 +95,7 @@ pub struct Target {
     /// File with the keys that the backups are encrypted with, one per line
     #[arg(long, value_name = "FILE")]
     pub key_file: Option<PathBuf>,
-    /// Name or id of the cluster that made the backups; required if several clusters share the target
+    /// Name, id or timeline of the cluster that made the backups; required if several clusters share the target
     #[arg(long, value_name = "NAME")]
     pub of_cluster: Option<String>,
 }

@@ -100,6 +100,7 @@ async fn every_rpc(channel: &Channel, objects: &Objects) -> BTreeMap<String, boo
     found.insert("ListLots by lot number".to_owned(), allowed(production.list_lots(asked).await));
     let mut events = pb::event_service_client::EventServiceClient::new(of());
     found.insert("Watch".to_owned(), allowed(events.watch(pb::WatchRequest { from_sequence: 1, filter: None }).await));
+    found.insert("GetAncestry".to_owned(), allowed(events.get_ancestry(pb::GetAncestryRequest::sample(objects)).await));
     found
 }
 

@@ -6,6 +6,7 @@ mod archived_history;
 mod concurrent;
 mod damage;
 mod faults;
+mod targets;
 mod timelines;
 
 use std::collections::BTreeMap;

@@ -13,7 +13,7 @@ use counterfoil_rng::Rng;
 use counterfoil_store::Disk;
 use counterfoil_store::backup::check::survey;
 use counterfoil_store::backup::fallback::restore_with_fallback;
-use counterfoil_store::backup::plan::{Catalogue, Goal};
+use counterfoil_store::backup::plan::Goal;
 use counterfoil_store::backup::restore::{RestoreOptions, Tolerance};
 use counterfoil_store::backup::vault::Vault;
 use counterfoil_store::backup::{Control, read_catalogue};
@@ -206,7 +206,7 @@ fn restore(
     records: &[api::Record],
     dir: &Path,
 ) -> Result<(), Box<dyn Error>> {
-    let (catalogue, _) = read_catalogue(vault, None, &Catalogue::default())?;
+    let (catalogue, _) = read_catalogue(vault)?;
     let manifest = catalogue.find(id).ok_or("its manifest is corrupt")?;
     let archive = archiving.map(Archiving::open).unwrap_or_default();
     let disk = archiving.map_or_else(Disk::real, |it| Disk::real().with_segment_blocks(it.settings.segment_blocks));
@@ -245,7 +245,7 @@ fn restore(
 /// Checks that every verified backup that the target lists can still be restored to its last event, using only backups
 /// that are not corrupt. The `hidden` backups are exempt.
 fn check_retention(vault: &dyn Vault, hidden: &BTreeSet<String>) -> Result<(), Box<dyn Error>> {
-    let (catalogue, _) = read_catalogue(vault, None, &Catalogue::default())?;
+    let (catalogue, _) = read_catalogue(vault)?;
     let corrupt = survey(vault, &catalogue, &Control::default())?.corrupt_backups;
     let intact = corrupt.iter().fold(catalogue.clone(), |rest, (id, _)| rest.without(id));
     for manifest in catalogue.backups.iter().filter(|it| is_verified(vault, &it.id) && !hidden.contains(&it.id)) {

@@ -39,6 +39,8 @@ pub struct S3 {
     pub fail_every: Arc<AtomicU64>,
     /// While this is set, requests with this method for the parts of full backups get no response.
     pub stall_full_backups: Arc<Mutex<Option<Method>>>,
+    /// Requests whose method and URI contain this text get an error with this status.
+    pub fault: Arc<Mutex<Option<(String, StatusCode)>>>,
     address: SocketAddr,
     objects: Objects,
 }
@@ -52,14 +54,22 @@ impl S3 {
         let shared = (objects.clone(), fail_every.clone(), Arc::new(AtomicU64::new(0)));
         let stall_full_backups = Arc::<Mutex<Option<Method>>>::default();
         let stall = stall_full_backups.clone();
+        let fault = Arc::<Mutex<Option<(String, StatusCode)>>>::default();
+        let served_fault = fault.clone();
         tokio::spawn(async move {
             loop {
                 let Ok((stream, _)) = listener.accept().await else { continue };
                 let (shared, stall) = (shared.clone(), stall.clone());
+                let fault = served_fault.clone();
                 tokio::spawn(async move {
                     let service = service_fn(move |request: Request<Incoming>| {
                         let (shared, stall) = (shared.clone(), stall.clone());
+                        let fault = fault.lock().expect("the lock is not poisoned").clone();
                         async move {
+                            let line = format!("{} {}", request.method(), request.uri());
+                            if let Some((_, status)) = fault.filter(|(text, _)| line.contains(text)) {
+                                return Ok(plain(status, "<Error><Code>InjectedFault</Code></Error>"));
+                            }
                             let (path, method) = (request.uri().path(), Some(request.method().clone()));
                             let is_full = path.contains("/parts/") && path.contains("-full-");
                             while is_full && *stall.lock().expect("the lock is not poisoned") == method {
@@ -74,7 +84,7 @@ impl S3 {
                 });
             }
         });
-        Self { fail_every, stall_full_backups, address, objects }
+        Self { fail_every, stall_full_backups, fault, address, objects }
     }
 
     /// Returns the key and the content of the first object whose key contains `pattern`.

@@ -95,6 +95,10 @@ async fn find(client: &Client, id: &str) -> Result<Option<api::Backup>, ClientEr
 pub fn describe_scrub(scrub: &api::ScrubStatus) -> String {
     let age = crate::format::duration(Duration::from_secs(scrub.pass_age_ms / 1_000));
     let pass = if scrub.pass_count == 0 { "first pass in progress".to_owned() } else { format!("last pass {age} ago") };
-    let health = if scrub.problem.is_empty() { "no damage" } else { &scrub.problem };
+    let health = match scrub.problem.as_str() {
+        "" if scrub.pass_count == 0 => "nothing found yet",
+        "" => "no damage",
+        problem => problem,
+    };
     format!("{pass}; {} object(s) repaired; {health}", scrub.repaired_objects)
 }

@@ -10,14 +10,14 @@ use counterfoil_replication::membership::recover::Survivor;
 use counterfoil_replication::{Fault, Node};
 use counterfoil_store::archive::Archive;
 use counterfoil_store::backup::check::survey;
-use counterfoil_store::backup::fallback::{restore_with_fallback, with_fallback};
-use counterfoil_store::backup::manifest::Mark;
+use counterfoil_store::backup::fallback::{restore_with_fallback, with_fallback, with_least_loss};
+use counterfoil_store::backup::manifest::TimelineFacts;
 use counterfoil_store::backup::plan::{Catalogue, Goal, Plan};
 use counterfoil_store::backup::point::{self, Point};
 use counterfoil_store::backup::preflight::preflight;
 use counterfoil_store::backup::restore::{Gaps, RestoreOptions, Restored, Tolerance};
 use counterfoil_store::backup::vault::Vault;
-use counterfoil_store::backup::{BackupError, Control, Manifest, mark_text, read_catalogue};
+use counterfoil_store::backup::{BackupError, Control, Inventory, Manifest, mark_text};
 use counterfoil_store::identity::{ClusterId, NodeId};
 use counterfoil_store::{Disk, StoreError};
 
@@ -36,7 +36,7 @@ pub enum RestoreError {
         reason: String,
     },
     /// The catalogue contains backups of several clusters, each described by one line.
-    #[error("the target holds backups of {} clusters; specify one by its name or id:\n  {}", .0.len(), .0.join("\n  "))]
+    #[error("the target holds backups of {} clusters; specify one by its name or id, or by its timeline:\n  {}", .0.len(), .0.join("\n  "))]
     SeveralClusters(Vec<String>),
     /// A backup's manifest is unreadable, so the restore cannot tell which backup is the newest.
     #[error(
@@ -117,35 +117,47 @@ impl RestoreReport {
     }
 }
 
-/// Reads the catalogue of the cluster with this name or id, or of the only cluster in the vault. Returns it with the
-/// errors from unreadable manifests.
+/// Reads the catalogue of the cluster with this name, id or timeline, or of the only cluster in the vault. Returns it
+/// with the errors from unreadable manifests.
 ///
 /// # Errors
 /// Returns an error if the vault cannot be read, or if several clusters share it and none is selected.
 pub fn catalogue_of(vault: &dyn Vault, cluster: Option<&str>) -> Result<(Catalogue, Vec<BackupError>), RestoreError> {
-    let (all, problems) = read_catalogue(vault, None, &Catalogue::default())?;
-    let Some(cluster) = cluster else { return check_single_cluster(&all).map(|()| (all, problems)) };
-    let by_id = all.backups.iter().find(|manifest| manifest.cluster.eq_ignore_ascii_case(cluster));
-    let id = by_id.and_then(Manifest::cluster).unwrap_or_else(|| cluster_id_of(cluster));
-    Ok(read_catalogue(vault, Some(id), &all)?)
+    let is_named = |manifest: &Manifest, name: &str| {
+        manifest.cluster() == Some(cluster_id_of(name))
+            || manifest.cluster.eq_ignore_ascii_case(name)
+            || timeline_of(manifest).eq_ignore_ascii_case(name)
+    };
+    let inventory = Inventory::read(vault, &Inventory::default())?;
+    let (catalogue, problems) = inventory.select(|manifest| cluster.is_none_or(|name| is_named(manifest, name)));
+    check_single_cluster(&catalogue)?;
+    Ok((catalogue, problems))
 }
 
-/// Checks that all backups in `catalogue` were made by the same cluster. Manifests record only a cluster's id, not its
-/// name, so the error also describes each cluster's backups.
+/// Checks that all backups in `catalogue` were made by the same cluster on the same timeline. Manifests record only a
+/// cluster's id, not its name, so the error also describes each cluster's backups.
 fn check_single_cluster(catalogue: &Catalogue) -> Result<(), RestoreError> {
-    let mut clusters: BTreeMap<&str, (usize, Mark)> = BTreeMap::new();
+    let mut clusters: BTreeMap<String, Vec<&Manifest>> = BTreeMap::new();
     for manifest in &catalogue.backups {
-        let (count, newest) = clusters.entry(&manifest.cluster).or_default();
-        *count += 1;
-        *newest = std::cmp::max_by_key(*newest, manifest.end, |mark| mark.sequence);
+        clusters.entry(timeline_of(manifest)).or_default().push(manifest);
     }
     if clusters.len() <= 1 {
         return Ok(());
     }
-    let describe = |(id, (count, newest)): (&str, (usize, Mark))| {
-        format!("{id}  backups: {count}, up to {}", mark_text(Some(&newest)))
+    let describe = |(timeline, backups): (String, Vec<&Manifest>)| {
+        let Manifest { cluster, end, timelines, .. } = backups[backups.len() - 1];
+        let origin = timelines.last().map(|TimelineFacts { parent_cluster, fork_sequence, .. }| {
+            format!(", forked from {parent_cluster} after event {fork_sequence}")
+        });
+        let end = mark_text(Some(end));
+        format!("{cluster}  backups: {}, up to {end}; timeline {timeline}{}", backups.len(), origin.unwrap_or_default())
     };
     Err(RestoreError::SeveralClusters(clusters.into_iter().map(describe).collect()))
+}
+
+/// Returns the name that selects a backup's timeline. Manifests do not have the id of an original timeline.
+fn timeline_of(manifest: &Manifest) -> String {
+    manifest.timelines.last().map_or_else(|| format!("{}-original", manifest.cluster), |timeline| timeline.id.clone())
 }
 
 impl<'a> Restore<'a> {
@@ -178,10 +190,6 @@ impl<'a> Restore<'a> {
         let cluster = cluster_id(config);
         if catalogue.backups.iter().any(|manifest| manifest.cluster() == Some(cluster)) {
             let reason = "the backup was made by a cluster with this name; the restored cluster needs a new one";
-            return Err(RestoreError::Setting { key: "cluster.name", reason: reason.to_owned() });
-        }
-        if config.backup.is_on() && read_catalogue(vault, Some(cluster), &catalogue)?.0.newest().is_some() {
-            let reason = "the target has backups of an earlier cluster with this name, which would block new ones";
             return Err(RestoreError::Setting { key: "cluster.name", reason: reason.to_owned() });
         }
         if let (Goal::Newest, Some(problem)) = (&goal, problems.iter().find(|it| catalogue.may_lack_newest(vault, it)))
@@ -220,9 +228,13 @@ impl<'a> Restore<'a> {
     /// Returns an error if the backups cannot be read or do not cover the goal, or if they refer to an archive that is
     /// unavailable.
     pub fn dry_run(&self) -> Result<RestoreReport, RestoreError> {
+        Ok(with_least_loss(self.tolerance, &|tolerance| self.preview(tolerance))?)
+    }
+
+    fn preview(&self, tolerance: Tolerance) -> Result<RestoreReport, BackupError> {
         let control = Control::default();
         let attempt = |plan: &Plan<'_>| {
-            let events = preflight(self.vault, plan, &self.archive, self.tolerance, &control)?.missing;
+            let events = preflight(self.vault, plan, &self.archive, tolerance, &control)?.missing;
             Ok(RestoreReport::new(plan, point::of_plan(self.vault, plan)?, Gaps { events, ids: Vec::new() }, None))
         };
         Ok(with_fallback(self.vault, &self.catalogue, &self.goal, &control, &|_| {}, &attempt)?.1)

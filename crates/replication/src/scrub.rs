@@ -91,12 +91,32 @@ pub(crate) trait Subject: Send + Sync + 'static {
 /// A unit with damaged objects.
 #[derive(Debug)]
 struct DamagedUnit {
-    copies: u64,
-    first: String,
-    /// Whether an object has no intact copy.
-    is_total: bool,
+    /// The objects that have no intact copy.
+    total: Option<DamageSummary>,
+    /// The objects that the other target may have intact.
+    partial: Option<DamageSummary>,
     /// When a repair last failed to remove this damage.
     repair_failed_at: Option<Instant>,
+    /// The error of that repair.
+    repair_error: Option<String>,
+}
+
+impl DamagedUnit {
+    fn copies(&self) -> u64 {
+        self.total.iter().chain(&self.partial).map(|summary| summary.copies).sum()
+    }
+}
+
+#[derive(Debug)]
+struct DamageSummary {
+    copies: u64,
+    first: String,
+}
+
+impl DamageSummary {
+    fn of(damage: &[&Damage]) -> Option<Self> {
+        Some(Self { first: damage.first()?.to_string(), copies: damage.iter().map(|it| it.copies() as u64).sum() })
+    }
 }
 
 #[derive(Debug, Default)]
@@ -107,6 +127,8 @@ struct ScrubState {
     passes: u64,
     pass_ended_at: Option<Instant>,
     is_survey_requested: bool,
+    /// Whether a survey has published its damage or its failure.
+    has_surveyed: bool,
 }
 
 /// The scrub of one pair of targets.
@@ -138,14 +160,25 @@ impl Scrub {
         self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Returns the status, without the damage of the units that satisfy `is_accepted`.
+    /// Returns the status, without the objects that the units which satisfy `is_accepted` have lost in every target.
     pub fn status(&self, is_accepted: &dyn Fn(&str) -> bool) -> ScrubStatus {
         let state = self.state();
-        let mut damaged = state.damaged.iter().filter(|(name, _)| !is_accepted(name)).map(|(_, unit)| unit);
+        let mut damaged = 0;
+        let mut first_damage = None;
+        for (name, unit) in &state.damaged {
+            for DamageSummary { copies, first } in unit.total.iter().filter(|_| !is_accepted(name)).chain(&unit.partial)
+            {
+                damaged += copies;
+                first_damage.get_or_insert_with(|| match &unit.repair_error {
+                    Some(error) => format!("{first}; the repair failed: {error}"),
+                    None => first.clone(),
+                });
+            }
+        }
         ScrubStatus {
-            damaged: damaged.clone().map(|unit| unit.copies).sum(),
+            damaged,
             repaired: state.repaired,
-            first_damage: damaged.next().map(|unit| unit.first.clone()),
+            first_damage,
             failure: state.failure.clone(),
             passes: state.passes,
             pass_age: state.pass_ended_at.unwrap_or(self.started_at).elapsed(),
@@ -155,7 +188,7 @@ impl Scrub {
 
     /// Returns the units that have an object without an intact copy.
     pub fn incomplete_units(&self) -> Vec<String> {
-        self.state().damaged.iter().filter(|(_, unit)| unit.is_total).map(|(name, _)| name.clone()).collect()
+        self.state().damaged.iter().filter(|(_, unit)| unit.total.is_some()).map(|(name, _)| name.clone()).collect()
     }
 
     /// Reports that another check has found damage in a unit.
@@ -205,6 +238,7 @@ impl Scrub {
                 Err(error) => (FAILURE_PAUSE, Some(subject.describe(error))),
             };
             let previous = std::mem::replace(&mut self.state().failure, failure.clone());
+            self.state().has_surveyed = true;
             if let (None, Some(error)) = (previous, failure) {
                 tracing::warn!(error, "the scrub failed to check a target");
             }
@@ -223,6 +257,7 @@ impl Scrub {
         }
         let pause = SURVEY_INTERVAL.max(started.elapsed() * SURVEY_PAUSE_FACTOR);
         self.state().damaged.retain(|name, _| units.contains(name));
+        self.state().has_surveyed = true;
         let repairs_started = Instant::now();
         // The newest data matters most.
         for unit in units.iter().rev().filter(|unit| self.is_repair_due(unit)) {
@@ -238,13 +273,21 @@ impl Scrub {
     fn publish(&self, unit: &str, damage: &[Damage]) {
         let mut state = self.state();
         let previous = state.damaged.remove(unit);
-        let Some(worst) = damage.iter().find(|damage| damage.is_total()).or(damage.first()) else { return };
+        let (total, partial): (Vec<_>, Vec<_>) = damage.iter().partition(|damage| damage.is_total());
+        let Some(worst) = total.first().or(partial.first()) else { return };
         if previous.is_none() {
             tracing::warn!(objects = damage.len(), first = %worst, "the scrub found damaged objects");
         }
-        let copies = damage.iter().map(|damage| damage.copies() as u64).sum();
-        let repair_failed_at = previous.filter(|it| it.copies == copies).and_then(|it| it.repair_failed_at);
-        let damaged = DamagedUnit { copies, first: worst.to_string(), is_total: worst.is_total(), repair_failed_at };
+        let mut damaged = DamagedUnit {
+            total: DamageSummary::of(&total),
+            partial: DamageSummary::of(&partial),
+            repair_failed_at: None,
+            repair_error: None,
+        };
+        if let Some(previous) = previous.filter(|previous| previous.copies() == damaged.copies()) {
+            damaged.repair_failed_at = previous.repair_failed_at;
+            damaged.repair_error = previous.repair_error;
+        }
         state.damaged.insert(unit.to_owned(), damaged);
     }
 
@@ -261,19 +304,27 @@ impl Scrub {
             tracing::warn!(objects, "replaced missing or corrupt objects");
             self.state().repaired += objects;
         }
+        let mut repair_error = None;
         match result {
             Ok(rest) => self.publish(unit, &rest),
             Err(BackupError::Stopped) => return Err(BackupError::Stopped),
-            Err(error) => tracing::warn!(error = subject.describe(error), "failed to repair damaged objects"),
+            Err(error) => {
+                repair_error = Some(subject.describe(error));
+                tracing::warn!(error = repair_error, "failed to repair damaged objects");
+            }
         }
         if let Some(unit) = self.state().damaged.get_mut(unit) {
             unit.repair_failed_at = Some(Instant::now());
+            unit.repair_error = repair_error;
         }
         Ok(())
     }
 
     async fn pass_loop(self: &Arc<Self>, subject: &Arc<dyn Subject>) {
-        sleep(2 * TICK).await;
+        // A complete pass then implies that the status has all missing objects.
+        while !self.state().has_surveyed {
+            sleep(TICK).await;
+        }
         loop {
             let started = Instant::now();
             if self.blocking(subject, Self::pass).await.is_ok() {
@@ -296,7 +347,7 @@ impl Scrub {
         Ok(())
     }
 
-    /// Repeats a step of a pass while no target responds, which the survey reports.
+    /// Repeats a step of a pass while no target responds. The survey reads the same object, and reports the failure.
     fn until_done<T>(&self, step: &dyn Fn(&mut Inspector<'_>) -> Result<T, BackupError>) -> Result<T, BackupError> {
         loop {
             match step(&mut Inspector::new(self.vault.as_ref(), &self.suspects, &self.pass)) {
@@ -304,5 +355,28 @@ impl Scrub {
                 result => return result,
             }
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use counterfoil_store::backup::inspect::{Content, ObjectSpec};
+    use counterfoil_store::backup::mirror::Mirror;
+    use counterfoil_store::backup::testing::MemoryVault;
+
+    #[test]
+    fn an_accepted_loss_hides_only_the_objects_that_no_target_has() {
+        let first = Arc::new(MemoryVault::default());
+        first.put("kept", "x".into()).expect("written");
+        let vault = Mirror::of(first, Some(Arc::new(MemoryVault::default())));
+        let spec =
+            |name: &str| ObjectSpec { name: name.to_owned(), bytes: None, content: Content::Decodes(|_, _| true) };
+        let scrub = Scrub::new(ScrubOptions { interval: TICK, bytes_per_second_max: 0 }, vault, Suspects::default());
+        let damage = scrub.until_done(&|inspector| inspector.check(&["lost", "kept"].map(spec), Extent::Contents));
+        scrub.publish("volume", &damage.expect("checked"));
+        assert_eq!(scrub.status(&|_| false).damaged, 3);
+        let problem = scrub.status(&|_| true).problem();
+        assert_eq!(problem.as_deref(), Some("1 damaged object(s): in the second target, kept is missing"));
     }
 }

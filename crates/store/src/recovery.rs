@@ -366,6 +366,9 @@ fn open_index(
             StoreError::Archive { reason } => StoreError::Archive {
                 reason: format!("{reason}; the node cannot start without the archive, because {missing}"),
             },
+            StoreError::HistoryLost { .. } => StoreError::Archive {
+                reason: format!("{missing}, and {error}; replace this node, or restore a backup if it is the only one"),
+            },
             error => error,
         })?);
     }

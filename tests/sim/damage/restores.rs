@@ -51,7 +51,7 @@ impl Sample {
     }
 
     fn try_check(&mut self, dir: &Path) -> Result<bool, Box<dyn Error>> {
-        let (catalogue, _) = read_catalogue(self.backups.as_ref(), None, &Catalogue::default())?;
+        let (catalogue, _) = read_catalogue(self.backups.as_ref())?;
         let has_failed = catalogue.newest().map_or(Ok(false), |newest| self.compare(&catalogue, newest, dir))?;
         if let Some(id) = &self.new_backup {
             let backup = catalogue.find(id).ok_or("the new backup has no manifest")?;

@@ -6,7 +6,7 @@ use super::Archiver;
 use crate::scrub::Subject;
 use counterfoil_core::archive::Volume;
 use counterfoil_store::archive::describe;
-use counterfoil_store::archive::repair::{RepairSources, repair};
+use counterfoil_store::archive::repair::{RecordSources, RepairSources, repair};
 use counterfoil_store::archive::verify::inspect_volume;
 use counterfoil_store::backup::BackupError;
 use counterfoil_store::backup::inspect::{Damage, Extent, Inspector};
@@ -53,8 +53,9 @@ impl Subject for Archiver {
         let (volume, previous) = self.volume_named(unit);
         let options = &self.0.options;
         // The backup manager reports the failures of its own target.
-        let backups = options.backups.as_ref().and_then(|manager| manager.repair_source(volume.last).ok());
-        let backups = backups.as_ref().map(|(vault, catalogue)| (*vault, catalogue));
+        let backups = options.backups.as_ref().and_then(|manager| manager.repair_source().ok());
+        let history = &self.0.readers.journal;
+        let backups = backups.as_ref().map(|(vault, catalogue)| RecordSources { vault: *vault, catalogue, history });
         let sources = RepairSources { disk: &options.disk, data_dir: &options.data_dir, backups };
         repair(inspector, sources, previous.as_ref(), &volume)
     }

@@ -103,9 +103,14 @@ pub(super) fn spec(volume: &Volume) -> ObjectSpec {
     ObjectSpec { name: object(volume), bytes: None, content: Content::Digest(volume.manifest) }
 }
 
+/// Returns the directory of all volumes that this volume's cluster has uploaded.
+pub(super) fn cluster_directory(volume: &Volume) -> String {
+    format!("{DIRECTORY}/{:032x}", volume.cluster)
+}
+
 /// Returns the directory of the volume's objects.
 pub(super) fn directory(volume: &Volume) -> String {
-    format!("{DIRECTORY}/{:032x}/{:010}/{:016x}", volume.cluster, volume.first_segment, volume.upload)
+    format!("{}/{:010}/{:016x}", cluster_directory(volume), volume.first_segment, volume.upload)
 }
 
 /// Returns the object name of the volume's manifest.

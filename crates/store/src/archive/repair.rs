@@ -6,13 +6,13 @@
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
-use super::manifest::{ArchivedFile, Manifest, SegmentStart};
+use super::manifest::{self, ArchivedFile, Manifest, SegmentStart};
 use super::upload::read_range;
 use super::verify::{holds_events, inspect_volume, read_manifest};
 use crate::backup::BackupError;
 use crate::backup::inspect::{Damage, Extent, Inspector};
+pub use crate::backup::journal::RecordSources;
 use crate::backup::journal::rebuild_segments;
-use crate::backup::plan::Catalogue;
 use crate::backup::vault::Vault;
 use crate::file::Access;
 use crate::index::RunBuilder;
@@ -34,8 +34,8 @@ pub struct RepairSources<'a> {
     pub disk: &'a Disk,
     /// The node's data directory.
     pub data_dir: &'a Path,
-    /// The backups and their target.
-    pub backups: Option<(&'a dyn Vault, &'a Catalogue)>,
+    /// The backups.
+    pub backups: Option<RecordSources<'a>>,
 }
 
 /// Repairs a volume, which follows the volume `previous`. Returns the damage that remains.
@@ -53,6 +53,7 @@ pub fn repair(
     if damage.iter().all(Damage::lacks_key) {
         return Ok(damage);
     }
+    check_target(inspector.vault(), volume)?;
     let scratch = sources.data_dir.join(SCRATCH);
     let journal = DataDirs::of(sources.data_dir).journal;
     sources.disk.remove_dir_if_exists(&scratch)?;
@@ -72,6 +73,21 @@ pub fn repair(
     result.map(|()| repair.damage)
 }
 
+/// Refuses a target that has no object of the volume's cluster, such as a share that is not mounted. A rebuilt volume
+/// would make it look like the right target, and the node would upload to it and prune.
+fn check_target(vault: &dyn Vault, volume: &Volume) -> Result<(), BackupError> {
+    let cluster = manifest::cluster_directory(volume);
+    // The volume's own directory is much quicker to list.
+    if !vault.list(&manifest::directory(volume))?.is_empty() || !vault.list(&cluster)?.is_empty() {
+        return Ok(());
+    }
+    let reason = format!(
+        "the target has nothing under {cluster}: check archive.target and its mount; to rebuild the archive there, \
+         create the empty file {cluster}/rebuild"
+    );
+    Err(super::failure(reason).into())
+}
+
 struct Repair<'a, 'b> {
     inspector: &'a mut Inspector<'b>,
     disk: &'a Disk,
@@ -86,18 +102,25 @@ struct Repair<'a, 'b> {
 }
 
 impl Repair<'_, '_> {
-    fn run(&mut self, backups: Option<(&dyn Vault, &Catalogue)>) -> Result<(), BackupError> {
+    fn run(&mut self, backups: Option<RecordSources<'_>>) -> Result<(), BackupError> {
         self.use_directories()?;
         let lacks_events = self.manifest.is_none() || self.damage.iter().any(holds_events);
         let Some(backups) = backups.filter(|_| lacks_events) else { return Ok(()) };
+        let Volume { first, last, .. } = *self.volume;
+        if !backups
+            .catalogue
+            .backups
+            .iter()
+            .any(|backup| backup.journal_after < last.0 && first.0 <= backup.end.sequence)
+        {
+            return Ok(());
+        }
         self.check_room()?;
         let directory = self.scratch.join("backups");
-        let range = (self.start, self.volume.last);
-        // The segments before a failure are still of use.
-        let rebuilt = rebuild_segments(backups, range, self.disk, &directory, self.inspector.control());
+        let control = self.inspector.control();
+        rebuild_segments(backups, (self.start, last), self.disk, &directory, control)?;
         self.directories.push(directory);
-        self.use_directories()?;
-        if self.damage.is_empty() { Ok(()) } else { rebuilt }
+        self.use_directories()
     }
 
     fn check_room(&self) -> Result<(), StoreError> {

@@ -158,6 +158,8 @@ fn every_object_is_repaired_from_another_node_and_all_but_the_events_from_the_vo
     }
     let count = vault.names().len() as u64;
     vault.discard(DIRECTORY).expect("removed");
+    let consent = format!("{}/rebuild", manifest::cluster_directory(&archive.volumes()[0]));
+    vault.put(&consent, Bytes::new()).expect("written");
     assert_eq!(scrub(&archive, other.dir.path()), (count, 0));
 }
 

@@ -44,7 +44,7 @@ pub fn inspect_volume(
 ) -> Result<Vec<Damage>, BackupError> {
     inspector.list(&[&manifest::directory(volume)])?;
     let mut damage = inspector.check(&[manifest::spec(volume)], Extent::Contents)?;
-    if damage.iter().all(|damage| !damage.is_total() && inspector.all_responded().is_ok()) {
+    if !damage.iter().any(Damage::is_unavailable) {
         let chunks = read_manifest(inspector.vault(), volume)?.chunks(volume);
         // The manifest comes last, so that a repair writes it last, as an upload does.
         damage.splice(..0, inspector.check(&chunks, extent)?);

@@ -155,7 +155,7 @@ fn ends_at(object: &str, manifest: &Manifest, what: &str, found: u64, expected: 
 pub struct Survey {
     /// The backups with corrupt or missing parts.
     pub corrupt_backups: Vec<(String, BackupError)>,
-    /// The newest point that can be restored without the backups in `corrupt_backups`.
+    /// The newest point that can be restored from the intact parts.
     pub newest: Option<Mark>,
 }
 
@@ -165,14 +165,40 @@ pub struct Survey {
 /// Returns operational errors such as [`BackupError::Target`]. Corruption is reported in the result instead.
 pub fn survey(vault: &dyn Vault, catalogue: &Catalogue, control: &Control) -> Result<Survey, BackupError> {
     let mut corrupt_backups = Vec::new();
+    let mut rest = catalogue.clone();
     for manifest in &catalogue.backups {
         match check_parts(vault, manifest, control) {
             Ok(()) => {}
-            Err(error) if error.is_corruption() => corrupt_backups.push((manifest.id.clone(), error)),
+            Err(error) if error.is_corruption() => {
+                corrupt_backups.push((manifest.id.clone(), error));
+                rest = without_damage(vault, rest, manifest, control)?;
+            }
             Err(error) => return Err(error),
         }
     }
-    let newest =
-        catalogue.restorable(|manifest| corrupt_backups.iter().any(|(id, _)| *id == manifest.id)).newest_restorable();
-    Ok(Survey { corrupt_backups, newest })
+    Ok(Survey { corrupt_backups, newest: rest.newest_restorable() })
+}
+
+/// Removes the damaged parts of a corrupt backup from a catalogue, or the whole backup if no part explains its failure.
+fn without_damage(
+    vault: &dyn Vault,
+    mut rest: Catalogue,
+    manifest: &Manifest,
+    control: &Control,
+) -> Result<Catalogue, BackupError> {
+    let mut is_explained = false;
+    for part in &manifest.parts {
+        control.check()?;
+        match fetch(vault, manifest, part) {
+            Ok(bytes) => control.record_transfer(bytes.len() as u64),
+            Err(error) if !error.is_corruption() => return Err(error),
+            // The archive has the command ids too.
+            Err(_) if part.holds == PartKind::Keys => is_explained = true,
+            Err(_) => {
+                rest = rest.without_part(&manifest.part_object(part)).unwrap_or(rest);
+                is_explained = true;
+            }
+        }
+    }
+    Ok(if is_explained { rest } else { rest.without(&manifest.id) })
 }

@@ -15,6 +15,7 @@ const DEPTH_MAX: usize = 5;
 pub(super) fn list(root: &Path, directory: &str, found: &mut Vec<Listed>) -> Result<()> {
     let entries = match root.join(directory).read_dir() {
         Err(error) if error.kind() == ErrorKind::NotFound => return Ok(()),
+        Err(error) if error.kind() == ErrorKind::NotADirectory && root.is_dir() => return Ok(()),
         entries => entries?,
     };
     for entry in entries {

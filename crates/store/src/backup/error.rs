@@ -84,7 +84,7 @@ pub enum BackupError {
     /// The target holds backups whose history diverges from this node's.
     #[error(
         "the history in backup {id} differs from this node's, although the cluster name is the same: either another \
-         cluster writes to this target, or this cluster was rebuilt or restored under its old name; configure a new, \
+         cluster writes to this target, or this cluster was rebuilt under its old name; configure a new, \
          empty target"
     )]
     OtherHistory {

@@ -11,7 +11,7 @@ use super::BackupError;
 use super::check::{Finding, check_parts};
 use super::control::Control;
 use super::plan::{Catalogue, Goal, Plan};
-use super::restore::{RestoreOptions, Restored, restore};
+use super::restore::{RestoreOptions, Restored, Tolerance, restore};
 use super::vault::Vault;
 
 /// Returns the backups to use for a restore to `goal`: all except those that failed a check, provided that the rest
@@ -48,8 +48,29 @@ pub fn restore_with_fallback(
     (dir, options, control): (&Path, &RestoreOptions, &Control),
     on_corrupt: &dyn Fn(&BackupError),
 ) -> Result<(Catalogue, Restored), BackupError> {
-    let attempt = |plan: &Plan<'_>| restore(vault, plan, dir, options, control);
-    with_fallback(vault, all, goal, control, on_corrupt, &attempt)
+    with_least_loss(options.tolerance, &|tolerance| {
+        let options = RestoreOptions { tolerance, ..options.clone() };
+        let attempt = |plan: &Plan<'_>| restore(vault, plan, dir, &options, control);
+        with_fallback(vault, all, goal, control, on_corrupt, &attempt)
+    })
+}
+
+/// Calls `attempt` with each tolerance up to `allowed`, so that a restore omits only what no backup has.
+///
+/// # Errors
+/// Returns the error of the last attempt.
+pub fn with_least_loss<T>(
+    allowed: Tolerance,
+    attempt: &dyn Fn(Tolerance) -> Result<T, BackupError>,
+) -> Result<T, BackupError> {
+    for tolerance in [Tolerance::Nothing, Tolerance::MissingEvents].into_iter().filter(|it| *it < allowed) {
+        match attempt(tolerance) {
+            Err(BackupError::Archive { .. } | BackupError::MissingIds { .. }) => {}
+            Err(error) if error.is_corruption() => {}
+            result => return result,
+        }
+    }
+    attempt(allowed)
 }
 
 /// Calls `attempt` with plans for `goal` until one succeeds. See [`restore_with_fallback`].
@@ -72,9 +93,8 @@ pub fn with_fallback<T>(
             Err(error) => error,
         };
         let others = match &error {
-            BackupError::Archive { events, .. } | BackupError::MissingIds { events, .. } => {
-                rest.without_archive_from(events.first)
-            }
+            BackupError::Archive { events, .. } => rest.without_archive_from(events.first),
+            BackupError::MissingIds { .. } => plan.image.map_or_else(|| rest.clone(), |it| rest.without_image(it)),
             error if error.is_corruption() => match error.object().and_then(|object| rest.without_part(object)) {
                 Some(others) => others,
                 None => without_corrupt(vault, &rest, &plan, control)?,

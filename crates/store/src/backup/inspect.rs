@@ -113,6 +113,8 @@ pub struct Damage {
     /// The problem in each damaged target, by the target's index. Never empty.
     problems: Vec<(usize, BackupError)>,
     target_count: usize,
+    /// The number of targets that responded.
+    checked_count: usize,
 }
 
 impl Damage {
@@ -134,10 +136,16 @@ impl Damage {
         self.copies() == self.target_count
     }
 
+    /// Returns whether the object is damaged in every target that responded.
+    #[must_use]
+    pub fn is_unavailable(&self) -> bool {
+        self.copies() == self.checked_count
+    }
+
     /// Returns whether this node lacks the object's key. The object may then be intact, and must not be overwritten.
     #[must_use]
     pub fn lacks_key(&self) -> bool {
-        self.problems.iter().any(|(_, error)| matches!(error, BackupError::Key { .. }))
+        self.is_unavailable() && self.problems.iter().any(|(_, error)| matches!(error, BackupError::Key { .. }))
     }
 }
 
@@ -180,10 +188,13 @@ impl<'a> Inspector<'a> {
         Self::of(vault, if copies.is_empty() { vec![vault] } else { copies }, suspects, control)
     }
 
-    /// Creates an inspector that sees both targets as one, and so never waits for a target that is down.
+    /// Creates an inspector that sees both targets as one, and so never waits for a target that is down. It reads
+    /// only one copy of each suspect, so it leaves `suspects` unchanged.
     #[must_use]
-    pub fn combined(vault: &'a dyn Vault, control: &'a Control) -> Self {
-        Self::of(vault, vec![vault], &Suspects::default(), control)
+    pub fn combined(vault: &'a dyn Vault, suspects: &Suspects, control: &'a Control) -> Self {
+        let copy = Suspects::default();
+        copy.lock().names.clone_from(&suspects.lock().names);
+        Self::of(vault, vec![vault], &copy, control)
     }
 
     fn of(vault: &'a dyn Vault, copies: Vec<&'a dyn Vault>, suspects: &Suspects, control: &'a Control) -> Self {
@@ -288,7 +299,11 @@ impl<'a> Inspector<'a> {
             }
             match found.and_then(|found| object.accept(found)) {
                 Ok(_) => {}
-                Err(outage @ BackupError::Target { .. }) => target.outage = Some(outage),
+                Err(outage @ BackupError::Target { .. }) => {
+                    // The target may fail only reads, which its listings would never show.
+                    self.suspects.add(&object.name);
+                    target.outage = Some(outage);
+                }
                 Err(error) => problems.push((index, error)),
             }
         }
@@ -301,7 +316,8 @@ impl<'a> Inspector<'a> {
         if extent == Extent::Contents {
             self.suspects.add(&object.name);
         }
-        Some(Damage { object: object.clone(), problems, target_count: self.targets.len() })
+        let checked_count = self.targets.iter().filter(|target| target.outage.is_none()).count();
+        Some(Damage { object: object.clone(), problems, target_count: self.targets.len(), checked_count })
     }
 
     /// Repairs what another target has intact, and returns the rest.

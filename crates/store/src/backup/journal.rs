@@ -11,16 +11,30 @@ use super::restore::RestoreOptions;
 use super::vault::Vault;
 use super::{BackupError, Control, Manifest};
 use crate::Disk;
-use crate::journal::{Journal, JournalBase, JournalOptions};
+use crate::journal::{Journal, JournalBase, JournalOptions, JournalReader};
 use crate::recovery::DataDirs;
 use counterfoil_core::types::Sequence;
 
 /// The size of the unwritten journal blocks, in bytes, at which the restore writes them and checks for cancellation.
 const BATCH_BYTES: usize = 4 << 20;
 
-/// Writes the journal segments after `base` into `dir`, up to the event `last` or as far as the backups have them.
+/// The largest number of records in one read of the node's history.
+const READ_RECORDS: usize = 4_096;
+
+/// The sources of the records from which a volume is rebuilt.
+#[derive(Debug, Clone, Copy)]
+pub struct RecordSources<'a> {
+    /// The backups' target.
+    pub vault: &'a dyn Vault,
+    /// The backups.
+    pub catalogue: &'a Catalogue,
+    /// The node's history, whose intact part fills the gaps between the backups.
+    pub history: &'a JournalReader,
+}
+
+/// Writes the journal segments after `base` into `dir`, up to the event `last` or to the first that no source has.
 pub(crate) fn rebuild_segments(
-    (vault, catalogue): (&dyn Vault, &Catalogue),
+    RecordSources { vault, catalogue, history }: RecordSources<'_>,
     (base, last): (JournalBase, Sequence),
     disk: &Disk,
     dir: &Path,
@@ -29,10 +43,43 @@ pub(crate) fn rebuild_segments(
     let mut journal = Journal::create_at(dir, JournalOptions { disk: disk.clone(), cache_bytes: 0 }, base)?;
     // The record after a block's last one may be what closes the block.
     let need = last.plus(1);
-    let mut records = Records::new(vault, &catalogue.journal_between(base.last.0, need.0), base.last.plus(1));
-    let appended = append_records(&mut journal, &mut records, need, control);
+    let mut rest = catalogue.clone();
+    while journal.last_sequence() < need {
+        control.check()?;
+        let before = journal.last_sequence();
+        if let Some(backup) = rest.journal_after(before) {
+            // The parts of an earlier timeline's backup can continue after the end that the catalogue gives it.
+            let end = need.min(backup.end.sequence());
+            let result =
+                append_records(&mut journal, &mut Records::new(vault, &[backup], before.plus(1)), end, control);
+            if let Err(error) = result {
+                rest = error.object().and_then(|object| rest.without_part(object)).ok_or(error)?;
+                continue;
+            }
+        }
+        if journal.last_sequence() == before && !append_history(&mut journal, history)? {
+            break;
+        }
+    }
     journal.flusher().sync(journal.last_sequence())?;
-    appended
+    Ok(())
+}
+
+/// Appends the next records of the node's history. Returns `false` if it cannot read any.
+fn append_history(journal: &mut Journal, history: &JournalReader) -> Result<bool, BackupError> {
+    // A read fails as a whole if it reaches a damaged object, so shorter reads approach the damage.
+    for count in (0..=READ_RECORDS.ilog2()).map(|halvings| READ_RECORDS >> halvings) {
+        let records = match history.read(journal.last_sequence().plus(1), count, BATCH_BYTES) {
+            Err(error) if error.is_archive() => continue,
+            records => records?,
+        };
+        for record in &records {
+            journal.append(record.view());
+        }
+        journal.flusher().write_out()?;
+        return Ok(!records.is_empty());
+    }
+    Ok(false)
 }
 
 /// Appends records until the journal has the event `need`, or the records end.

@@ -48,6 +48,7 @@ pub mod restore;
 pub mod retention;
 mod rewind;
 mod s3;
+mod s3_listing;
 #[cfg(any(test, feature = "testing"))]
 pub mod testing;
 pub mod trial;
@@ -59,7 +60,7 @@ use std::collections::BTreeSet;
 
 use chrono::{DateTime, NaiveDateTime, SecondsFormat, Utc};
 
-pub use catalogue::read_catalogue;
+pub use catalogue::{Inventory, read_catalogue};
 pub use control::{Control, RateLimit};
 pub use error::BackupError;
 pub use manifest::{Kind, Manifest};

@@ -16,6 +16,7 @@ use object_store::local::LocalFileSystem;
 use object_store::path::Path;
 use object_store::{Error, ObjectStore, ObjectStoreExt as _};
 use tokio::runtime::{Builder, Runtime};
+use tokio::time::timeout;
 use url::Url;
 
 use super::vault::{Listed, Vault};
@@ -25,6 +26,12 @@ use crate::file::Access;
 
 /// The supported URL schemes. `https` is for an object store's native URLs.
 const SCHEMES: [&str; 3] = ["s3", "s3a", "https"];
+
+/// An object that is never written. A store that reports it as missing serves reads.
+const PROBE: &str = "probe";
+
+/// The time limit for reading [`PROBE`].
+const PROBE_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// Options of a target, such as `region`, by their names in the `object_store` crate.
 pub type Options = BTreeMap<String, String>;
@@ -132,6 +139,31 @@ impl Objects {
             })
         });
         Ok(listed.collect())
+    }
+
+    async fn request(&self, name: &str) -> Result<Bytes, Error> {
+        self.store.get(&self.path(name)).await?.bytes().await
+    }
+
+    /// Reads an object, and distinguishes a failure of the object from one of the target.
+    async fn read(&self, name: &str) -> Result<Option<Bytes>, BackupError> {
+        let error = match self.request(name).await {
+            response @ (Ok(_) | Err(Error::NotFound { .. })) => return self.convert("read", name, response),
+            Err(error) => error,
+        };
+        // A directory or a permission that has failed as a whole prevents listing too, which every check does first.
+        if self.directory.is_some() || matches!(error, Error::PermissionDenied { .. }) {
+            return Err(unreadable(name, &error));
+        }
+        // Stores report a disabled KMS key or a failed disk with the same statuses as an outage, or with no response.
+        if !matches!(timeout(PROBE_TIMEOUT, self.request(PROBE)).await, Ok(Ok(_) | Err(Error::NotFound { .. }))) {
+            return self.convert("read", name, Err(error));
+        }
+        // An outage may just have ended.
+        match self.request(name).await {
+            response @ (Ok(_) | Err(Error::NotFound { .. })) => self.convert("read", name, response),
+            Err(error) => Err(unreadable(name, &error)),
+        }
     }
 
     fn path(&self, name: &str) -> Path {
@@ -252,16 +284,7 @@ impl Vault for Objects {
     }
 
     fn get_many(&self, names: &[String]) -> Result<Vec<Option<Bytes>>, BackupError> {
-        let get = async |name: &String| {
-            let read = async { self.store.get(&self.path(name)).await?.bytes().await };
-            match read.await {
-                // A directory that has failed as a whole cannot be listed either, which every check does first.
-                Err(error @ Error::Generic { .. }) if self.directory.is_some() => Err(unreadable(name, &error)),
-                Err(error) if s3::concerns_object(&error) => Err(unreadable(name, &error)),
-                response => self.convert("read", name, response),
-            }
-        };
-        self.runtime("read", &self.url)?.block_on(try_join_all(names.iter().map(get)))
+        self.runtime("read", &self.url)?.block_on(try_join_all(names.iter().map(|name| self.read(name))))
     }
 
     fn list(&self, directory: &str) -> Result<Vec<Listed>, BackupError> {

@@ -117,7 +117,7 @@ fn cover<'a>(pieces: &[(u64, u64, &'a Manifest)], start: u64, end: u64) -> Resul
     Ok(chosen)
 }
 
-/// The complete backups of one cluster.
+/// The complete backups of one timeline.
 #[derive(Debug, Clone, Default)]
 pub struct Catalogue {
     /// The backups, sorted by end position.
@@ -175,6 +175,21 @@ impl Catalogue {
         Some(copy)
     }
 
+    /// Returns a copy in which this backup has no image.
+    #[must_use]
+    pub fn without_image(&self, backup: &Manifest) -> Self {
+        let mut backups = self.without(&backup.id).backups;
+        backups.push(Manifest { image: None, ..backup.clone() });
+        Self::new(backups)
+    }
+
+    /// Returns whether the newest full backup, or a later one, leaves command ids in the archive.
+    #[must_use]
+    pub fn lacks_command_ids(&self) -> bool {
+        let newest_full = self.backups.iter().rposition(|manifest| manifest.kind == Kind::Full);
+        self.backups[newest_full.unwrap_or(0)..].iter().any(|it| it.base.is_some() && it.keys_after.is_none())
+    }
+
     /// Returns a copy whose plans do not rely on the archive for this event or later ones.
     #[must_use]
     pub fn without_archive_from(&self, event: Sequence) -> Self {
@@ -224,10 +239,9 @@ impl Catalogue {
         self.backups.iter().map(|manifest| (manifest.journal_after, manifest.end.sequence, manifest)).collect()
     }
 
-    /// Returns the backups that have the events after `after`, up to `last` or to the first gap.
-    pub(super) fn journal_between(&self, after: u64, last: u64) -> Vec<&Manifest> {
-        let pieces = self.journal_pieces();
-        cover(&pieces, after, last).or_else(|gap| cover(&pieces, after, gap)).unwrap_or_default()
+    /// Returns a backup that has the event after this one.
+    pub(super) fn journal_after(&self, event: Sequence) -> Option<&Manifest> {
+        self.backups.iter().rfind(|manifest| (manifest.journal_after..manifest.end.sequence).contains(&event.0))
     }
 
     /// Returns the bases that a restore from the image at `start` can use, the better one first.
@@ -370,6 +384,7 @@ impl Catalogue {
             log: cover(&log, start.next_index().0, end.next_index().0).map_err(gap("log entry"))?,
             records: match (cover(&journal, start.sequence, end.sequence), until) {
                 (Err(_), Until::Entry(_)) => Vec::new(),
+                (Err(_), Until::Sequence(last)) if last == end.sequence() => Vec::new(),
                 (records, _) => records.map_err(|at| gap("event")(at + 1))?,
             },
             until,

@@ -31,8 +31,10 @@ impl From<&BackupRecord> for Point {
 /// Returns an error if a required part is corrupt or the target cannot be read.
 pub fn of_plan(vault: &dyn Vault, plan: &Plan<'_>) -> Result<Point, BackupError> {
     let start = Point { sequence: plan.start().sequence(), time: plan.start().time() };
+    let end = Point { sequence: plan.end.sequence(), time: plan.end.time() };
     let found = match plan.until {
-        Until::Entry(_) => Some(Point { sequence: plan.end.sequence(), time: plan.end.time() }),
+        Until::Entry(_) => Some(end),
+        Until::Sequence(sequence) if sequence == end.sequence => Some(end),
         Until::Sequence(sequence) if sequence <= start.sequence => None,
         Until::Sequence(sequence) => after_event(vault, plan, sequence)?,
         Until::Time(time) => at_time(vault, plan, time)?,

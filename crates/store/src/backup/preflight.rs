@@ -66,10 +66,7 @@ pub fn preflight(
 fn why_unavailable(inspector: Option<&mut Inspector<'_>>, volume: &Volume) -> Option<String> {
     let Some(inspector) = inspector else { return Some(NO_ARCHIVE.to_owned()) };
     match inspect_volume(inspector, volume, Extent::Listing) {
-        Ok(damage) => {
-            let is_one_target = inspector.all_responded().is_err();
-            damage.iter().find(|it| hides_events(it) && (it.is_total() || is_one_target)).map(ToString::to_string)
-        }
+        Ok(damage) => damage.iter().find(|it| hides_events(it) && it.is_unavailable()).map(ToString::to_string),
         Err(error) => Some(crate::archive::describe(error).to_string()),
     }
 }

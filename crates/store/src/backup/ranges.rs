@@ -14,6 +14,14 @@ pub struct RestorableRange {
     pub last: Mark,
 }
 
+/// The points of a range that must be restorable.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Points {
+    All,
+    /// The ends of backups, which require no journal after the image.
+    Ends,
+}
+
 /// The union of ranges, as sorted and disjoint pairs of an exclusive start and an inclusive end.
 struct Coverage(Vec<(u64, u64)>);
 
@@ -41,6 +49,10 @@ impl Catalogue {
     /// Returns the restorable points, oldest first.
     #[must_use]
     pub fn ranges(&self) -> Vec<RestorableRange> {
+        self.ranges_for(Points::All)
+    }
+
+    fn ranges_for(&self, points: Points) -> Vec<RestorableRange> {
         let log = Coverage::of(self.log_pieces());
         let journal = Coverage::of(self.journal_pieces());
         let images = self.backups.iter().filter_map(|manifest| Some((Some(manifest), manifest.image.as_ref()?.at)));
@@ -52,7 +64,7 @@ impl Catalogue {
             let journal_end = journal.reach(first.sequence);
             let reached = self.backups.partition_point(|it| it.end.next_index().0 <= log_end);
             let mut ends = self.backups[..reached].iter().map(|manifest| manifest.end);
-            let Some(last) = ends.rfind(|end| end.sequence <= journal_end) else { continue };
+            let Some(last) = ends.rfind(|end| points == Points::Ends || end.sequence <= journal_end) else { continue };
             let previous = ranges.last_mut().filter(|range| first.next_index() <= range.last.next_index());
             let adds_points = match &previous {
                 Some(range) => last.next_index() > range.last.next_index(),
@@ -73,7 +85,7 @@ impl Catalogue {
     /// Returns the newest point that an unbroken chain of backups can restore.
     #[must_use]
     pub fn newest_restorable(&self) -> Option<Mark> {
-        self.ranges().last().map(|range| range.last)
+        self.ranges_for(Points::Ends).last().map(|range| range.last)
     }
 
     /// Returns the backups whose end can be restored without those that satisfy `is_excluded`.

@@ -50,7 +50,7 @@ const LOST_AND_FOUND: &str = "lost+found";
 const FETCHED: &str = "image.fetched";
 
 /// Restore configuration.
-#[derive(Debug)]
+#[derive(Debug, Clone)]
 pub struct RestoreOptions {
     /// The disk.
     pub disk: Disk,
@@ -66,7 +66,7 @@ pub struct RestoreOptions {
 }
 
 /// What an operator allows a restored ledger to lack. Its state is always complete.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Tolerance {
     /// Only the events whose loss was accepted before the newest backup.
     #[default]

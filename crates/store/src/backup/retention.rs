@@ -169,10 +169,12 @@ fn expired(
     keep_full: usize,
     is_kept: impl Fn(&Manifest) -> bool,
 ) -> Vec<&Manifest> {
-    let fulls = catalogue.backups.iter().rev().filter(|manifest| manifest.kind == Kind::Full && good(manifest));
-    let fulls: Vec<&Manifest> = fulls.take(keep_full.max(1)).collect();
-    let Some(newest) = fulls.first() else { return Vec::new() };
-    let roots: BTreeSet<&str> = fulls.iter().map(|manifest| manifest.id.as_str()).collect();
+    let fulls = || catalogue.backups.iter().rev().filter(|manifest| manifest.kind == Kind::Full);
+    let Some(newest) = fulls().find(|manifest| good(manifest)) else { return Vec::new() };
+    // A damaged backup does not count, but does not expire any sooner, because its objects may return.
+    let oldest = fulls().enumerate().filter(|(_, manifest)| good(manifest)).nth(keep_full.saturating_sub(1));
+    let root_count = oldest.map_or(usize::MAX, |(index, _)| index + 1);
+    let roots: BTreeSet<&str> = fulls().take(root_count).map(|manifest| manifest.id.as_str()).collect();
     // Also keep the backups that end after the newest verified full backup, because they may still pass verification.
     let young = |manifest: &Manifest| is_kept(manifest) || manifest.end.next_index() > newest.end.next_index();
     let dependencies: BTreeMap<&str, &str> = catalogue
@@ -247,6 +249,13 @@ mod tests {
             "an unverified backup does not count"
         );
         assert_eq!(expired_ids(|_| false, 1, 0, 10), [""; 0], "nothing expires without a verified backup");
+    }
+
+    #[test]
+    fn damage_does_not_make_a_backup_expire_sooner() {
+        assert_eq!(expired_ids(|manifest| manifest.id != "f1", 3, 0, 10), [""; 0]);
+        assert_eq!(expired_ids(|manifest| manifest.id != "f2", 2, 0, 10), [""; 0]);
+        assert_eq!(expired_ids(|manifest| manifest.id != "f1", 2, 0, 10), ["i1", "f1"]);
     }
 
     #[test]

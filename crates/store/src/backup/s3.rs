@@ -12,6 +12,7 @@ use object_store::{Certificate, ClientConfigKey, ClientOptions, ObjectStore, Obj
 use url::Url;
 
 use super::objects::{Options, Timeouts};
+use super::s3_listing::CheckingConnector;
 
 /// The prefix of environment variables that can supply options, as for the AWS tools.
 const ENVIRONMENT: &str = "AWS_";
@@ -104,8 +105,11 @@ pub(super) fn open(
     let has_explicit_cas = environment.iter().any(|(name, _)| CA_VARIABLES.contains(&name.as_str()));
     let settings = settings(options, environment, timeouts);
     let configured = |client| {
-        let builder =
-            AmazonS3Builder::new().with_url(url.as_str()).with_retry(retry.clone()).with_client_options(client);
+        let builder = AmazonS3Builder::new()
+            .with_url(url.as_str())
+            .with_retry(retry.clone())
+            .with_client_options(client)
+            .with_http_connector(CheckingConnector);
         settings.iter().fold(builder, |builder, (key, value)| builder.with_config(*key, value))
     };
     let builder = configured(ClientOptions::default());
@@ -128,13 +132,6 @@ fn built_in_cas() -> object_store::Result<ClientOptions> {
     let none = ClientOptions::default().with_no_system_certificates(true);
     let mut roots = webpki_root_certs::TLS_SERVER_ROOT_CERTS.iter();
     roots.try_fold(none, |options, root| Ok(options.with_root_certificate(Certificate::from_der(root)?)))
-}
-
-/// Returns whether the store has responded to a read, but cannot return that object. S3 responds with 403 to a denied
-/// read and to an object in a cold storage class. Other stores respond with 500, on every retry, to a checksum error.
-pub(super) fn concerns_object(error: &object_store::Error) -> bool {
-    // The library does not expose the status of other errors.
-    matches!(error, object_store::Error::PermissionDenied { .. }) || error.to_string().contains("status code: 500")
 }
 
 /// Formats an error with its root cause, because the error for a failed client build does not include the cause.

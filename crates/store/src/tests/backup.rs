@@ -120,7 +120,7 @@ impl Node {
         vault: &dyn Vault,
         kind: Kind,
     ) -> Result<Manifest, BackupError> {
-        let (catalogue, problems) = read_catalogue(vault, None, &Catalogue::default())?;
+        let (catalogue, problems) = read_catalogue(vault)?;
         assert!(problems.is_empty(), "{problems:?}");
         let readers = self.running.engine.readers();
         let image = begun.image.as_ref();
@@ -213,7 +213,7 @@ fn reference(last: u64) -> Reference {
 }
 
 fn catalogue(vault: &dyn Vault) -> Catalogue {
-    let (catalogue, problems) = read_catalogue(vault, None, &Catalogue::default()).expect("listed");
+    let (catalogue, problems) = read_catalogue(vault).expect("listed");
     assert!(problems.is_empty(), "{problems:?}");
     catalogue
 }

@@ -9,6 +9,7 @@ use super::{BackupManager, ManagerInner};
 use crate::backup::log::RaftLog;
 use crate::backup::work::{Lane, Work};
 use crate::errors::ReadError;
+use counterfoil_core::rules::TIMELINES_SINCE;
 use counterfoil_core::types::LogIndex;
 use counterfoil_store::StoreError;
 use counterfoil_store::backup::check::Depth;
@@ -29,6 +30,8 @@ impl BackupManager {
         let snapshots = self.shared.replica.shared.apply.snapshots().clone();
         let image = self.blocking(control, move |_, _| Ok(snapshots.send_latest()?)).await?;
         let end = self.point().await.map_err(|error| BackupError::NotCaughtUp { reason: error.to_string() })?;
+        // Backups from before an upgrade would make every new one depend on the archive.
+        let kind = if end.format_level >= TIMELINES_SINCE && parents.lacks_command_ids() { Kind::Full } else { kind };
         // The next backup will need the entries after this one's end. Normally they are retained from the end of an
         // existing backup. If there is no such backup yet, this job must retain them itself.
         let keep_from = parents.newest().is_none().then(|| LogIndex(end.position.index.0 + 1));

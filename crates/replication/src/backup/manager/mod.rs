@@ -29,7 +29,6 @@ use crate::clock::Clock;
 use crate::replica::Replica;
 use crate::scrub::{Scrub, ScrubOptions};
 use crate::types::NodeId;
-use counterfoil_core::types::Sequence;
 use counterfoil_machine::{self as machine, Instant};
 use counterfoil_store::Disk;
 use counterfoil_store::backup::check::Finding;
@@ -39,7 +38,7 @@ use counterfoil_store::backup::plan::Catalogue;
 use counterfoil_store::backup::ranges::RestorableRange;
 use counterfoil_store::backup::retention::RetentionPolicy;
 use counterfoil_store::backup::vault::{CHECKS, Vault};
-use counterfoil_store::backup::{BackupError, Manifest, RateLimit, read_catalogue};
+use counterfoil_store::backup::{BackupError, Inventory, Manifest, RateLimit};
 use counterfoil_store::engine::Readers;
 use counterfoil_store::identity::{self, ClusterId};
 use state::ManagerState;
@@ -197,8 +196,8 @@ impl BackupManager {
     fn refresh(&self) -> Result<(), BackupError> {
         let vault = self.shared.options.vault.as_ref();
         let _refreshing = machine::lock(&self.shared.refreshing);
-        let old = self.manager_state().catalogue.clone();
-        let (catalogue, problems) = read_catalogue(vault, Some(self.shared.cluster), &old)?;
+        let inventory = self.read_inventory()?;
+        let (catalogue, problems) = self.own_backups(&inventory);
         let mut findings = self.manager_state().findings.clone();
         let ids: BTreeSet<&str> = catalogue.backups.iter().map(|manifest| manifest.id.as_str()).collect();
         findings.retain(|id, _| ids.contains(id.as_str()));
@@ -214,7 +213,10 @@ impl BackupManager {
         }
         self.clear_abandoned(&catalogue);
         let mut manager_state = self.manager_state();
+        manager_state.follow_timeline(&self.shared.readers.timelines.forks());
         manager_state.compare(&catalogue);
+        manager_state.compare_retained(&catalogue, self.shared.options.keep, self.clock().best_effort_ms());
+        manager_state.inventory = Arc::new(inventory);
         manager_state.unreadable = None;
         manager_state.problems = problems.iter().map(ToString::to_string).collect();
         let verified =
@@ -249,10 +251,20 @@ impl BackupManager {
         }
     }
 
+    fn read_inventory(&self) -> Result<Inventory, BackupError> {
+        let cached = Arc::clone(&self.manager_state().inventory);
+        Inventory::read(self.shared.options.vault.as_ref(), &cached)
+    }
+
+    /// Selects the backups of this timeline. An earlier restore or recovery may have had the same cluster name.
+    fn own_backups(&self, inventory: &Inventory) -> (Catalogue, Vec<BackupError>) {
+        let forks = self.shared.readers.timelines.forks();
+        inventory.select(|manifest| manifest.cluster() == Some(self.shared.cluster) && manifest.has_forks(&forks))
+    }
+
     fn read_catalogue(&self) -> Result<Catalogue, BackupError> {
-        let manager_state = self.manager_state().catalogue.clone();
-        let (catalogue, _) =
-            read_catalogue(self.shared.options.vault.as_ref(), Some(self.shared.cluster), &manager_state)?;
+        let (catalogue, _) = self.own_backups(&self.read_inventory()?);
+        self.manager_state().follow_timeline(&self.shared.readers.timelines.forks());
         self.manager_state().compare(&catalogue);
         Ok(catalogue)
     }
@@ -263,20 +275,23 @@ impl BackupManager {
         self.manager_state().intact().ranges()
     }
 
-    /// Returns the target and its backups from which the archive can be repaired up to the event `last`. They include
-    /// those of the clusters from which this one forked after that event. Blocks.
-    pub(crate) fn repair_source(&self, last: Sequence) -> Result<(&dyn Vault, Catalogue), BackupError> {
+    /// Returns the target, and the backups from which the archive can be repaired. They include damaged backups, and
+    /// those of earlier timelines up to each fork. Blocks.
+    pub(crate) fn repair_source(&self) -> Result<(&dyn Vault, Catalogue), BackupError> {
         if !self.manager_state().seen {
             self.refresh()?;
         }
         let vault = self.shared.options.vault.as_ref();
-        let mut backups = self.manager_state().intact().backups;
-        for fork in self.shared.readers.timelines.forks().iter().filter(|fork| fork.sequence >= last) {
-            let cached = self.manager_state().all_clusters.clone();
-            let (all, _) = read_catalogue(vault, None, &cached)?;
+        let inventory = Arc::clone(&self.manager_state().inventory);
+        let mut backups = self.own_backups(&inventory).0.backups;
+        let forks = self.shared.readers.timelines.forks();
+        for (index, fork) in forks.iter().enumerate() {
             let parent = Some(ClusterId(fork.timeline.parent_cluster));
-            backups.extend(all.backups.iter().filter(|manifest| manifest.cluster() == parent).cloned());
-            self.manager_state().all_clusters = all;
+            for mut manifest in inventory.select(|it| it.cluster() == parent && it.has_forks(&forks[..index])).0.backups
+            {
+                manifest.end.sequence = manifest.end.sequence.min(fork.sequence.0);
+                backups.push(manifest);
+            }
         }
         Ok((vault, Catalogue::new(backups)))
     }

@@ -35,7 +35,7 @@ impl Backups {
     fn may_be_outdated(&self, finding: &Finding) -> bool {
         let Some(problem) = &finding.problem else { return false };
         let is_repaired = |id: &str| self.manager.manager_state().finding(id).is_some_and(|it| it.problem.is_none());
-        let culprit = problem.split(['/', ' ']).nth(1);
+        let culprit = problem.split([' ', ',']).find_map(|word| word.split('/').nth(1));
         finding.depth == Depth::Parts || culprit.is_some_and(|id| id == finding.backup || is_repaired(id))
     }
 
@@ -100,12 +100,19 @@ impl Subject for Backups {
         let damage = self.inspect(inspector, id, Extent::Listing)?;
         let damage = inspector.repair_from_copies(damage)?;
         let damage = inspector.repair_from(damage, &from_memory)?;
-        let is_fatal = |it: &&Damage| it.is_total() && !it.lacks_key() && !it.object.name.starts_with(CHECKS);
-        if let Some(fatal) = damage.iter().find(is_fatal)
+        if let Some(fatal) = damage.iter().find(|damage| is_fatal(damage))
             && finding.is_none_or(|finding| finding.problem.is_none())
         {
             self.manager.record_scrub_result(&manifest, Some(fatal.error()))?;
         }
         Ok(damage)
     }
+}
+
+/// Returns whether the damage becomes the backup's check result.
+fn is_fatal(damage: &Damage) -> bool {
+    // While one target is down, the other may only have missed some uploads. Every node's listings show that.
+    let is_missing = matches!(damage.error(), BackupError::Missing { .. });
+    let is_lost = if is_missing { damage.is_total() } else { damage.is_unavailable() };
+    is_lost && !damage.lacks_key() && !damage.object.name.starts_with(CHECKS)
 }

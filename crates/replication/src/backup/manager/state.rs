@@ -6,11 +6,16 @@ use std::time::Duration;
 
 use crate::backup::work::{Lane, Work};
 use crate::types::NodeId;
+use counterfoil_core::archive::Fork;
 use counterfoil_core::types::LogIndex;
 use counterfoil_machine::Instant;
 use counterfoil_store::backup::check::Finding;
 use counterfoil_store::backup::plan::Catalogue;
-use counterfoil_store::backup::{BackupError, Control};
+use counterfoil_store::backup::retention::RetentionPolicy;
+use counterfoil_store::backup::{BackupError, Control, Inventory, Kind, Manifest};
+
+/// How far the clock of the node that ran retention may be ahead, in milliseconds.
+const CLOCK_TOLERANCE_MS: u64 = 60_000;
 
 /// The cached contents of the target, and the jobs in progress.
 #[derive(Debug, Default)]
@@ -38,8 +43,10 @@ pub struct ManagerState {
     pub retention_failure: Option<(Instant, BackupError)>,
     /// The id and the last event of the furthest backup that was ever seen verified.
     pub furthest: Option<(String, u64)>,
-    /// The backups of all clusters in the target, as of the last repair that needed an ancestor's.
-    pub all_clusters: Catalogue,
+    /// The verified backups that have disappeared, for as long as retention would have kept them.
+    pub removed_early: Vec<Manifest>,
+    /// The backups of all clusters and timelines in the target.
+    pub inventory: Arc<Inventory>,
 }
 
 impl ManagerState {
@@ -66,6 +73,27 @@ impl ManagerState {
         verified.or(self.catalogue.newest()).map(|manifest| manifest.end.next_index())
     }
 
+    /// Forgets the backups of an earlier timeline, which count as the node's own until it has applied the fork.
+    pub fn follow_timeline(&mut self, forks: &[Fork]) {
+        if self.catalogue.newest().is_some_and(|manifest| !manifest.has_forks(forks)) {
+            self.catalogue = Catalogue::default();
+            self.furthest = None;
+        }
+    }
+
+    /// Detects backups that something other than retention has removed.
+    pub fn compare_retained(&mut self, found: &Catalogue, policy: RetentionPolicy, now_ms: u64) {
+        let ids: BTreeSet<&str> = found.backups.iter().map(|manifest| manifest.id.as_str()).collect();
+        let lacks_full = found.backups.iter().filter(|manifest| manifest.kind == Kind::Full).count() < policy.full;
+        let is_retained = |manifest: &&Manifest| {
+            let is_young = manifest.ended_ms.saturating_add(policy.ms) > now_ms.saturating_add(CLOCK_TOLERANCE_MS);
+            is_young || lacks_full && manifest.kind == Kind::Full
+        };
+        let is_verified = |manifest: &&Manifest| self.finding(&manifest.id).is_some_and(|it| it.problem.is_none());
+        let known = self.removed_early.iter().chain(self.catalogue.backups.iter().filter(is_verified));
+        self.removed_early = known.filter(|it| !ids.contains(it.id.as_str())).filter(is_retained).cloned().collect();
+    }
+
     /// Detects lost backups. Retention always keeps at least one backup, so a target that became empty was replaced or
     /// wiped.
     pub fn compare(&mut self, found: &Catalogue) {
@@ -81,6 +109,13 @@ impl ManagerState {
     pub fn retention_alarm(&self, grace: Duration) -> Option<String> {
         let (since, error) = self.retention_failure.as_ref()?;
         (matches!(error, BackupError::RetentionBlocked { .. }) || since.elapsed() > grace).then(|| error.to_string())
+    }
+
+    /// Reports the backups that have disappeared before their time.
+    pub fn removal_alarm(&self) -> Option<String> {
+        let Manifest { id, .. } = self.removed_early.first()?;
+        let count = self.removed_early.len();
+        Some(format!("{count} backup(s), including {id}, were deleted before they expired: check for lifecycle rules"))
     }
 
     /// Returns a problem with the target itself that needs an operator's attention.
@@ -100,5 +135,35 @@ impl ManagerState {
         }
         let (since, reason) = self.unreadable.as_ref()?;
         (since.elapsed() > grace).then(|| format!("the target cannot be read: {reason}"))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use counterfoil_store::backup::check::Depth;
+    use counterfoil_store::backup::manifest::sample;
+
+    #[test]
+    fn a_deleted_backup_raises_an_alarm_only_while_retention_would_keep_it() {
+        const DAY_MS: u64 = 86_400_000;
+        let finding = Finding {
+            backup: "old".to_owned(),
+            depth: Depth::Parts,
+            at_ms: 0,
+            took_ms: 0,
+            problem: None,
+            log_applied: false,
+            events: 20,
+            events_lost: 0,
+        };
+        let mut state = ManagerState { catalogue: Catalogue::new(vec![sample("old")]), ..ManagerState::default() };
+        state.findings.insert("old".to_owned(), (0, finding));
+        let found = Catalogue::new(vec![sample("new")]);
+        for (full, now_ms, has_alarm) in [(1, 0, true), (2, 2 * DAY_MS, true), (1, 2 * DAY_MS, false)] {
+            state.compare_retained(&found, RetentionPolicy { full, ms: DAY_MS }, now_ms);
+            state.catalogue = found.clone();
+            assert_eq!(state.removal_alarm().is_some(), has_alarm, "{full} {now_ms}");
+        }
     }
 }

@@ -7,7 +7,6 @@ use super::state::ManagerState;
 use crate::backup::schedule::ScheduleInput;
 use crate::scrub::ScrubStatus;
 use counterfoil_core::types::Sequence;
-use counterfoil_store::backup::BackupError;
 use counterfoil_store::backup::check::{Depth, Finding};
 
 /// The status of the backups, as seen by one node.
@@ -46,15 +45,12 @@ impl BackupManager {
         let verified = seen.verified();
         let restorable = seen.restorable();
         let mut past = restorable.backups.iter().filter(|manifest| seen.is_past(manifest.begun_ms));
-        let forks = self.shared.readers.timelines.forks();
-        let foreign = catalogue.newest().filter(|newest| !newest.has_forks(&forks));
-        let newest_good = past.rfind(|manifest| verified.contains(manifest.id.as_str()) && manifest.has_forks(&forks));
+        let newest_good = past.rfind(|manifest| verified.contains(manifest.id.as_str()));
         let age = |begun_ms: u64| Duration::from_millis(now_ms.saturating_sub(begun_ms));
         let trials = findings.iter().filter(|finding| finding.depth == Depth::Trial && seen.is_past(finding.at_ms));
         // No backup can be overdue before the first event.
         let begun = manager_state.seen && self.shared.replica.published().borrow().sequence > Sequence(0);
-        let foreign = foreign.map(|newest| BackupError::OtherHistory { id: newest.id.clone() }.to_string());
-        let alarm = begun.then(|| foreign.or_else(|| self.shared.options.schedule.alarm(&seen))).flatten();
+        let alarm = begun.then(|| self.shared.options.schedule.alarm(&seen)).flatten();
         let jobs = work.values().map(|(work, control)| (work.to_string(), control.bytes()));
         BackupStatus {
             target: self.shared.options.target.clone(),
@@ -67,7 +63,8 @@ impl BackupManager {
                 .target_alarm(self.shared.options.schedule.grace)
                 .or(problems.first().cloned())
                 .or(alarm)
-                .or_else(|| manager_state.retention_alarm(self.shared.options.schedule.grace)),
+                .or_else(|| manager_state.retention_alarm(self.shared.options.schedule.grace))
+                .or_else(|| manager_state.removal_alarm()),
             work: jobs.reduce(|(one, bytes), (other, more)| (format!("{one} and {other}"), bytes + more)),
             last_problem: self.shared.replica.backup_jobs().failures.unresolved().map(|failure| failure.text()),
             held_from: self.shared.hold.from().map(|from| from.0),

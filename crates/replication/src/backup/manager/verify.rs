@@ -11,7 +11,7 @@ use counterfoil_store::backup::inspect::{Extent, Inspector};
 use counterfoil_store::backup::plan::Catalogue;
 use counterfoil_store::backup::trial::{Scratch, trial};
 use counterfoil_store::backup::vault::{MANIFESTS, PARTS};
-use counterfoil_store::backup::{BackupError, Control, Kind, Manifest, read_catalogue};
+use counterfoil_store::backup::{BackupError, Control, Inventory, Kind, Manifest};
 
 impl BackupManager {
     /// Returns the backups that a new backup may build on. First checks each backup that has no check result, because
@@ -43,9 +43,9 @@ impl BackupManager {
         Ok(catalogue.restorable(|manifest| excluded.contains(manifest.id.as_str())))
     }
 
-    /// Returns the backups that lack an object now, whatever their check results say.
+    /// Returns the backups with an object that is missing now, or fails another read, whatever their check results say.
     fn incomplete_backups<'a>(&self, all: &'a Catalogue, control: &Control) -> Result<BTreeSet<&'a str>, BackupError> {
-        let mut inspector = Inspector::combined(self.shared.options.vault.as_ref(), control);
+        let mut inspector = Inspector::combined(self.shared.options.vault.as_ref(), &self.shared.suspects, control);
         inspector.list(&[MANIFESTS, PARTS])?;
         let mut incomplete = BTreeSet::new();
         for manifest in &all.backups {
@@ -129,7 +129,7 @@ impl BackupManager {
     /// Test-restores a backup. Like a real restore, it uses nothing that this node has cached.
     fn test_restore(&self, id: &str, control: &Control) -> Result<bool, BackupError> {
         let BackupManagerOptions { vault, scratch, disk, trial_state_bytes_max, .. } = &self.shared.options;
-        let (catalogue, _) = read_catalogue(vault.as_ref(), Some(self.shared.cluster), &Catalogue::default())?;
+        let (catalogue, _) = self.own_backups(&Inventory::read(vault.as_ref(), &Inventory::default())?);
         let archive = &self.shared.readers.archive;
         let scratch = Scratch { scratch_dir: scratch, disk, archive, state_bytes_max: *trial_state_bytes_max };
         trial(vault.as_ref(), &catalogue, id, scratch, control)

@@ -82,7 +82,7 @@ fn expect_corruption_is_reported(raw: &MemoryVault, vault: &dyn Vault) {
         let other = [Manifest::object(&whole.backups[2].id)];
         for corruption in corruptions(good.len(), &other) {
             spoil(raw, &object, corruption);
-            let (found, problems) = read_catalogue(vault, None, &Catalogue::default()).expect("listed");
+            let (found, problems) = read_catalogue(vault).expect("listed");
             assert!(found.find(&manifest.id).is_none(), "{object} {corruption:?}");
             // A deleted manifest is noticed only if another backup references it, which is not the case at the end of a
             // chain.
@@ -126,12 +126,13 @@ fn expect_test_restore_fails(vault: &dyn Vault, manifest: &Manifest, name: &str)
     let dir = tempfile::tempdir().expect("temp dir");
     let catalogue = catalogue(vault).without(&id_of(3, Kind::Full));
     let scratch_dir = dir.path().join("scratch");
+    let is_replaceable = name.contains("-incremental-") && name.contains("/journal-");
     // Test with and without building the state in memory.
     for state_bytes_max in [u64::MAX, 0] {
         let scratch =
             Scratch { scratch_dir: &scratch_dir, disk: &Disk::real(), archive: &Archive::default(), state_bytes_max };
         let tried = trial(vault, &catalogue, &manifest.id, scratch, &Control::default());
-        if name.contains("-incremental-") && name.contains("/journal-") {
+        if is_replaceable {
             tried.expect("the log reproduces the records");
             continue;
         }
@@ -139,7 +140,7 @@ fn expect_test_restore_fails(vault: &dyn Vault, manifest: &Manifest, name: &str)
         assert!(error.contains(name) && !scratch_dir.exists(), "{name}: {error}");
     }
     let found = survey(vault, &catalogue, &Control::default()).expect("read");
-    assert!(found.newest.map(|mark| mark.sequence) < Some(manifest.end.sequence), "{name}");
+    assert_eq!(found.newest == Some(manifest.end), is_replaceable, "{name}");
     assert!(
         found.corrupt_backups.iter().any(|(_, error)| error.to_string().contains(name)),
         "{name}: {:?}",
@@ -159,7 +160,7 @@ fn a_damaged_manifest_hides_the_newest_point_only_if_it_may_be_the_newest() {
         vault.put(&format!("checks/{}", manifest.id), "{}".into()).expect("written");
         for harm in crate::backup::testing::Harm::ALL {
             vault.harm(&Manifest::object(&manifest.id), harm);
-            let (rest, problems) = read_catalogue(&vault, None, &Catalogue::default()).expect("listed");
+            let (rest, problems) = read_catalogue(&vault).expect("listed");
             assert_eq!((rest.backups.len(), problems.len()), (2, 1), "{harm:?}");
             assert_eq!(rest.may_lack_newest(&vault, &problems[0]), Some(manifest) == whole.newest());
             vault.put(&Manifest::object(&manifest.id), manifest.encode().into()).expect("written");

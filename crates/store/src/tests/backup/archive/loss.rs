@@ -1,7 +1,7 @@
 //! What survives the loss of archived history, and what retention keeps because of it.
 
 use super::*;
-use crate::archive::repair::{RepairSources, repair};
+use crate::archive::repair::{RecordSources, RepairSources, repair};
 use crate::backup::restore::Gaps;
 
 /// Returns the first object whose name contains `kind`.
@@ -18,6 +18,14 @@ fn started() -> (Archiving, Arc<MemoryVault>, MemoryVault) {
 }
 
 impl Archiving {
+    /// Repairs the first volume from backups, and returns whether it is intact.
+    fn repair(&mut self, vault: &dyn Vault, catalogue: &Catalogue, volume: &Volume) -> Result<bool, BackupError> {
+        let readers = self.engine().readers();
+        let backups = Some(RecordSources { vault, catalogue, history: &readers.journal });
+        let sources = RepairSources { disk: &disk(), data_dir: self.node.dir.path(), backups };
+        Ok(repair(&mut readers.archive.inspector(&Control::default())?, sources, None, volume)?.is_empty())
+    }
+
     /// Replaces the node with a restore of the newest point.
     fn replace(&mut self, vault: &dyn Vault, tolerance: Tolerance) -> Result<Gaps, BackupError> {
         let (dir, all) = (tempfile::tempdir().expect("temp dir"), catalogue(vault));
@@ -87,12 +95,7 @@ fn old_backups_stay_while_they_have_events_that_the_archive_lacks_and_repair_it(
             assert_eq!(node.check_restore(&vault, &Goal::Newest, end), Sequence(0), "the restore uses the old backup");
         }
 
-        let (archive, control) = (node.engine().readers().archive, Control::default());
-        let all = catalogue(&vault);
-        let backups = Some((&vault as &dyn Vault, &all));
-        let sources = RepairSources { disk: &disk(), data_dir: node.node.dir.path(), backups };
-        let rest = repair(&mut archive.inspector(&control).expect("a target"), sources, None, &volume);
-        assert!(rest.expect("the target works").is_empty(), "{harm:?}");
+        assert!(node.repair(&vault, &catalogue(&vault), &volume).expect("the target works"), "{harm:?}");
         node.expire(&vault).expect("removed");
         assert_eq!(catalogue(&vault).backups, [newest]);
     }
@@ -146,4 +149,48 @@ fn the_archive_replaces_the_damaged_events_of_a_backup() {
     made.parts.insert(0, crate::backup::manifest::Part { name: "lost".to_owned(), last: 9, ..whole });
     vault.put(&Manifest::object(&made.id), made.encode().into()).expect("written");
     node.check_restore(&vault, &Goal::Newest, end);
+}
+
+#[test]
+fn a_repair_combines_the_intact_events_of_the_archive_and_of_damaged_backups() {
+    let (mut node, store, vault) = started();
+    let first = node.back_up(&vault, Kind::Full);
+    for _ in 0..3 {
+        node.work();
+    }
+    node.back_up(&vault, Kind::Incremental);
+    let volume = node.archive();
+    let last_chunk = store.names().into_iter().rfind(|name| name.contains(".journal.")).expect("a chunk");
+    vault.discard(&format!("parts/{}", first.id)).expect("removed");
+    vault.harm(&object_of(&vault, "/log-"), Harm::Delete);
+    for catalogue in [catalogue(&vault), catalogue(&vault).without(&first.id)] {
+        store.harm(&last_chunk, Harm::Delete);
+        assert!(node.repair(&vault, &catalogue, &volume).expect("the target works"));
+    }
+}
+
+#[test]
+fn an_empty_archive_is_rebuilt_only_with_consent() {
+    let (mut node, store, vault) = started();
+    node.back_up(&vault, Kind::Full);
+    let volume = node.archive();
+    store.discard("archive").expect("removed");
+    let error = node.repair(&vault, &catalogue(&vault), &volume).expect_err("refused").to_string();
+    assert!(store.names().is_empty());
+    store.put(error.rsplit(' ').next().expect("a file name"), Bytes::new()).expect("written");
+    assert!(node.repair(&vault, &catalogue(&vault), &volume).expect("the target works"));
+}
+
+#[test]
+fn a_tolerant_restore_omits_nothing_that_a_backup_has() {
+    let (mut node, store, vault) = started();
+    node.back_up(&vault, Kind::Full);
+    node.archive();
+    node.work();
+    node.back_up_without_ids(&vault);
+    assert!(catalogue(&vault).lacks_command_ids());
+    node.back_up(&vault, Kind::Full);
+    assert!(!catalogue(&vault).lacks_command_ids());
+    store.discard("archive").expect("removed");
+    assert_eq!(node.replace(&vault, Tolerance::MissingIds).expect("restored"), Gaps::default());
 }

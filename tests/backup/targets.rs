@@ -1,0 +1,127 @@
+//! Targets that fail in part, and targets that several timelines share.
+
+use counterfoil::store::backup::objects::{Timeouts, open_vault_with};
+use counterfoil::store::backup::testing::Harm;
+use hyper::StatusCode;
+
+use super::*;
+use crate::support::s3::BUCKET;
+
+const UNSCHEDULED: &str =
+    "[backup]\nfull = \"\"\ndifferential = \"\"\nincremental = \"\"\ntrial = \"\"\nscrub_seconds = 1\n";
+
+/// Makes a payment and a backup. Returns the backup's id and last event.
+async fn pay_and_back_up(cluster: &Cluster, payment: u128, kind: &str) -> (String, u64) {
+    execute(&[cluster.channel(0)], transfer(payment)).await;
+    let made = cluster.back_up(kind);
+    (made["backup_id"].as_str().unwrap().to_owned(), number(&made["last_sequence"]))
+}
+
+async fn wait_for_scrub_problem(cluster: &Cluster, text: &str) {
+    let deadline = Instant::now() + TIMEOUT;
+    while !cluster.ctl_json(&["backup", "status"])["scrub"]["problem"].as_str().unwrap().contains(text) {
+        assert!(Instant::now() < deadline, "{}", cluster.logs());
+        tokio::time::sleep(Duration::from_millis(200)).await;
+    }
+}
+
+fn restore_error(target: &Path, arguments: &[&str]) -> String {
+    let new = Cluster::prepare("refused", 1, SMALL);
+    let config = new.config(0).display().to_string();
+    let (succeeded, out, error) =
+        run(&[&["restore", "--from", target.to_str().unwrap(), "--config", &config], arguments].concat());
+    assert!(!succeeded, "{out}");
+    error
+}
+
+fn restored_event(target: &Path, arguments: &[&str]) -> u64 {
+    number(&restore(target, &Cluster::prepare("last", 1, SMALL), arguments)["restored"]["sequence"])
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_error_inside_a_successful_listing_is_not_the_end_of_the_list() {
+    let store = S3::start().await;
+    for name in ["a", "b", "c", "d"] {
+        store.put(&format!("manifests/{name}"), "x".into());
+    }
+    *store.fault.lock().unwrap() = Some(("continuation-token".to_owned(), StatusCode::OK));
+    let split = |option: &String| option.split_once('=').map(|(name, value)| (name.to_owned(), value.to_owned()));
+    let options = store.options().iter().filter_map(split).collect();
+    let vault = open_vault_with(&format!("s3://{BUCKET}"), &options, None, [], Timeouts::INTERACTIVE).unwrap();
+    let error = tokio::task::spawn_blocking(move || vault.list("manifests")).await.unwrap().unwrap_err();
+    assert!(error.to_string().contains("InjectedFault"), "{error}");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn no_backup_builds_on_a_part_that_is_listed_but_unreadable() {
+    let store = S3::start().await;
+    let settings = format!("{UNSCHEDULED}target = \"s3://{BUCKET}/x\"\noptions = {:?}\n", store.options());
+    let (cluster, _) = cluster_of(1, &settings).await;
+    for (payment, status) in [(100, StatusCode::BAD_REQUEST), (200, StatusCode::UNAUTHORIZED)] {
+        let (full, _) = pay_and_back_up(&cluster, payment, "full").await;
+        *store.fault.lock().unwrap() = Some((format!("{full}/log-"), status));
+        wait_for_scrub_problem(&cluster, &full).await;
+        let (next, _) = pay_and_back_up(&cluster, payment + 1, "incremental").await;
+        cluster.ctl_json(&["backup", "verify", &next, "--trial", "--wait", "60"]);
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn no_backup_builds_on_a_corrupt_part_while_the_other_target_is_down() {
+    let dir = tempfile::tempdir().unwrap();
+    let first = dir.path().join("first");
+    let second = dir.path().join("second");
+    std::fs::write(&second, "in the way").unwrap();
+    let (cluster, _) =
+        cluster_of(1, &format!("{UNSCHEDULED}target = {first:?}\nsecond_target = {:?}\n", second.join("x"))).await;
+    let (full, _) = pay_and_back_up(&cluster, 100, "full").await;
+    let part = first.join(format!("parts/{full}/log-000001"));
+    std::fs::write(&part, Harm::Corrupt.apply(&std::fs::read(&part).unwrap()).unwrap()).unwrap();
+    wait_for_scrub_problem(&cluster, &full).await;
+    let (_, last) = pay_and_back_up(&cluster, 101, "incremental").await;
+    assert_eq!(restored_event(&first, &[]), last);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_failed_restore_names_the_newest_point_that_the_intact_parts_reach() {
+    let dir = tempfile::tempdir().unwrap();
+    let (mut cluster, _) = cluster_of(1, &format!("{UNSCHEDULED}target = {:?}\n", dir.path())).await;
+    let mut backups = Vec::new();
+    for payment in 100..104 {
+        backups.push(pay_and_back_up(&cluster, payment, "incremental").await);
+    }
+    cluster.kill(&[0]);
+    for (index, kind) in [(1, "journal"), (3, "log")] {
+        let parts = dir.path().join("parts").join(&backups[index].0).read_dir().unwrap();
+        let part = parts.flatten().find(|part| part.file_name().to_string_lossy().starts_with(kind));
+        std::fs::remove_file(part.unwrap().path()).unwrap();
+    }
+    let last = backups[2].1;
+    let error = restore_error(dir.path(), &[]);
+    assert!(error.contains(&format!("point is event {last} ")), "{error}");
+    assert_eq!(restored_event(dir.path(), &["--to-sequence", &last.to_string()]), last);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn two_restores_under_one_name_keep_their_backups_apart() {
+    let dir = tempfile::tempdir().unwrap();
+    let settings = format!("{UNSCHEDULED}target = {:?}\nkeep_full = 1\nkeep_days = 0\n", dir.path());
+    let (original, _) = cluster_of(1, &settings).await;
+    let (_, fork) = pay_and_back_up(&original, 100, "full").await;
+    let source = original.status(0).await.unwrap().cluster_id;
+    for payments in [200..203, 300..301] {
+        let mut new = Cluster::prepare("again", 1, &settings);
+        restore(dir.path(), &new, &["--of-cluster", &source]);
+        new.start_node(0);
+        new.leader().await;
+        for payment in payments {
+            pay_and_back_up(&new, payment, "incremental").await;
+        }
+        assert_eq!(new.ctl_json(&["backup", "status"])["alarm"], "");
+    }
+    let error = restore_error(dir.path(), &["--of-cluster", "again"]);
+    let timelines = error.split("; timeline ").skip(1).map(|rest| &rest[..32]);
+    let mut ends: Vec<u64> = timelines.map(|id| restored_event(dir.path(), &["--of-cluster", id])).collect();
+    ends.sort_unstable();
+    assert_eq!(ends, [fork + 1, fork + 3], "{error}");
+}
