@@ -1,7 +1,7 @@
 //! The timelines that restores and recoveries start.
 
-use counterfoil::client::{Client, ClientOptions};
-use counterfoil::proto::v1::{GetAncestryRequest, GetAncestryResponse, Timeline};
+use counterfoil::client::{Client, ClientError, ClientOptions};
+use counterfoil::proto::v1::{GetAncestryRequest, GetAncestryResponse, StreamTradesRequest, Timeline};
 
 use super::*;
 
@@ -59,4 +59,35 @@ async fn each_restore_and_recovery_records_where_it_forks() {
     pay(&third, 104).await;
     let after = ancestry(&third, &before.timelines).await;
     assert_eq!((after.timelines.split_last().unwrap().1, after.shared_sequence), (&before.timelines[..], Some(end)));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_saved_position_resumes_only_if_the_restore_kept_it() {
+    let dir = tempfile::tempdir().unwrap();
+    let (first, _) = cluster_of(1, &settings(dir.path())).await;
+    let fork = pay(&first, 100).await;
+    let end = pay(&first, 101).await;
+    first.back_up("full");
+    let parent = first.status(0).await.unwrap().cluster_id;
+    let second = restored(dir.path(), "second", &parent, fork).await;
+    let discarded = pay(&second, 102).await;
+    let mut watch = client(&second).watch(discarded, None);
+    watch.next().await.unwrap();
+    let saved = watch.timeline();
+
+    // This cluster never had the reader's timeline.
+    let sibling = restored(dir.path(), "sibling", &parent, end).await;
+    let client = client(&sibling);
+    let mut kept = client.watch(fork + 1, None).with_timeline(saved);
+    assert!(kept.next().await.unwrap().through_sequence >= end);
+    assert_ne!(kept.timeline(), saved);
+    let trades = StreamTradesRequest { market_id: 1, from_sequence: discarded + 1 };
+    for error in [
+        client.watch(discarded + 1, None).with_timeline(saved).next().await.unwrap_err(),
+        client.feed(trades).with_timeline(saved).next().await.unwrap_err(),
+    ] {
+        let ClientError::Refused(refusal) = error else { panic!("{error}") };
+        assert_eq!(refusal.reason, "TIMELINE_DIVERGED");
+        assert!(refusal.message.contains(&format!("forked the ledger after sequence {fork};")), "{refusal}");
+    }
 }

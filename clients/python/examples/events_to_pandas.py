@@ -3,7 +3,7 @@
     pip install pandas
     python events_to_pandas.py 127.0.0.1:7401
 
-The columns hold decimals, so amounts stay exact. To update a data frame incrementally, resume from `next_sequence`.
+The columns hold decimals, so amounts stay exact. To add later events, resume with `next_sequence` and `timeline`.
 """
 
 from __future__ import annotations

@@ -6,7 +6,7 @@ import { accepted, withId } from "./commands.js";
 import { type RequestError, withCommands } from "./errors.js";
 import type { Calls, CommandInput, CommandResult, PageInput, Streams } from "./generated/api.js";
 import { call } from "./http.js";
-import type { CallOptions, ClientOptions } from "./options.js";
+import type { CallOptions, ClientOptions, StreamOptions } from "./options.js";
 import { Session } from "./session.js";
 import { Subscriber, stoppable } from "./streams.js";
 
@@ -79,7 +79,7 @@ export class Client {
   stream<Name extends keyof Streams>(
     name: Name,
     request: Streams[Name]["request"] = {},
-    options: CallOptions = {},
+    options: StreamOptions = {},
   ): AsyncGenerator<Streams[Name]["response"], void> {
     return stoppable((stop) => this.#subscriber.stream(name, request, options, stop));
   }

@@ -11,6 +11,14 @@ export interface CallOptions {
   signal?: AbortSignal;
 }
 
+/** The timeline options apply to `Watch` and `StreamTrades`. */
+export interface StreamOptions extends CallOptions {
+  /** The timeline that was saved with `fromSequence`. The stream fails if a restore has discarded that position. */
+  timeline?: string;
+  /** Receives the timeline to save with the positions of the following messages. */
+  onTimeline?: (timeline: string) => void;
+}
+
 export interface ClientOptions extends Omit<CallOptions, "signal"> {
   /** The HTTP URL of every node, such as `https://10.0.0.1:7700`, or of a load balancer. */
   endpoints: readonly string[];

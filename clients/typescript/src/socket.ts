@@ -15,7 +15,8 @@ export interface ServerMessage {
   id?: number;
   ping?: number;
   ledgerId?: string;
-  open?: { fromSequence?: string };
+  acceptsTimeline?: boolean;
+  open?: { fromSequence?: string; timeline?: string };
   sequence?: string;
   data?: unknown;
   end?: boolean;
@@ -84,17 +85,34 @@ export class Socket {
     this.#watchdog = setInterval(() => this.#checkSilence(), cluster.failoverMs / SILENT_CHECKS_MAX);
   }
 
-  start(path: string, params: string | undefined, token: string | undefined, listener: Listener): SocketCall {
-    if (this.#lastId === 0 || token !== this.#token) {
-      this.#token = token;
-      // The response to Authenticate is not awaited: if authentication fails, the call below fails with the same error.
-      const credentials = { token, ledgerId: this.#cluster.ledgerId };
-      this.#send(JSON.stringify({ id: ++this.#lastId, method: "Authenticate", params: credentials }));
-    }
+  start(
+    path: string,
+    params: string | undefined,
+    token: string | undefined,
+    listener: Listener,
+    timeline?: string,
+  ): SocketCall {
+    // The response to Authenticate is not awaited: if authentication fails, the call below fails with the same error.
+    if (!timeline && (this.#lastId === 0 || token !== this.#token)) this.#authenticate(++this.#lastId, token);
     const id = ++this.#lastId;
-    this.#listeners.set(id, listener);
-    this.#send(`{"id":${id},"method":"${path}"${params ? `,"params":${params}` : ""}}`);
+    const begin = ({ acceptsTimeline }: ServerMessage): void => {
+      const position = acceptsTimeline ? `,"timeline":${JSON.stringify(timeline)}` : "";
+      this.#listeners.set(id, listener);
+      this.#send(`{"id":${id},"method":"${path}"${position}${params ? `,"params":${params}` : ""}}`);
+    };
+    if (timeline) {
+      // A node of version 0.2.0 would close the connection, so first learn whether this node accepts a timeline.
+      this.#listeners.set(id, { ...listener, onMessage: begin });
+      this.#authenticate(id, token);
+    } else {
+      begin({});
+    }
     return { send: (request) => this.#send(`{"id":${id},"params":${request}}`), cancel: () => this.#cancel(id) };
+  }
+
+  #authenticate(id: number, token: string | undefined): void {
+    this.#token = token;
+    this.#send(JSON.stringify({ id, method: "Authenticate", params: { token, ledgerId: this.#cluster.ledgerId } }));
   }
 
   #send(text: string): void {

@@ -7,7 +7,7 @@ import { RequestError } from "./errors.js";
 import type { Streams } from "./generated/api.js";
 import { METHODS } from "./generated/schema.js";
 import * as http from "./http.js";
-import type { CallOptions } from "./options.js";
+import type { CallOptions, StreamOptions } from "./options.js";
 import { type Attempt, Retry } from "./retry.js";
 import { checkSize, type ServerMessage, Socket } from "./socket.js";
 
@@ -25,7 +25,7 @@ export class Subscriber {
   async *stream<Name extends keyof Streams>(
     name: Name,
     request: object,
-    options: CallOptions,
+    options: StreamOptions,
     stop: AbortSignal,
   ): AsyncGenerator<Streams[Name]["response"], void> {
     if (!Object.hasOwn(METHODS, name) || !METHODS[name].isStream) throw new TypeError(`${name} is not a stream`);
@@ -33,14 +33,17 @@ export class Subscriber {
     const retry = new Retry(this.#cluster, options);
     stop.addEventListener("abort", retry.cancel);
     const cursor = this.#cursor(name, request, { ...options, signal: retry.signal });
+    let timeline = options.timeline;
     try {
       for (;;) {
         const attempt = retry.begin();
         try {
           const params = checkSize(encode(input, cursor.request));
-          for await (const message of this.#subscribe(path, params, attempt, retry.signal)) {
+          for await (const message of this.#subscribe(path, params, timeline, attempt, retry.signal)) {
             let data: unknown;
             if (message.open) {
+              timeline = message.open.timeline ?? timeline;
+              if (timeline) options.onTimeline?.(timeline);
               data = await cursor.open(message);
               retry.stopDeadline();
             } else if (message.data) {
@@ -73,6 +76,7 @@ export class Subscriber {
   async *#subscribe(
     path: string,
     params: string,
+    timeline: string | undefined,
     attempt: Attempt,
     signal: AbortSignal,
   ): AsyncGenerator<ServerMessage> {
@@ -103,7 +107,7 @@ export class Subscriber {
       }
       wake?.();
     };
-    const call = this.#socket.start(path, params, attempt.token, { onMessage, onError });
+    const call = this.#socket.start(path, params, attempt.token, { onMessage, onError }, timeline);
     const abort = (): void => onError(signal.reason);
     signal.addEventListener("abort", abort);
     try {

@@ -109,3 +109,20 @@ test("a session keeps its order, and the book, trades and candles equal the ledg
   await streams;
   assert.equal(book.isLive, false);
 });
+
+test("a saved position resumes only on its own timeline", async () => {
+  for (const [name, request] of [
+    ["Watch", { fromSequence: 5n }],
+    ["StreamTrades", { fromSequence: 5n, marketId: 1 }],
+  ]) {
+    const read = async (options) => {
+      for await (const message of client.stream(name, request, options)) return message;
+    };
+    const timelines = [];
+    await read({ onTimeline: (timeline) => timelines.push(timeline) });
+    const [timeline] = timelines;
+    assert.ok(timeline && (await read({ timeline })));
+    const refusal = { reason: "TIMELINE_DIVERGED", message: /forked the ledger after sequence 3;/, isRetryable: false };
+    await assert.rejects(read({ timeline: `${timeline}.3-ab` }), refusal);
+  }
+});

@@ -259,3 +259,17 @@ test("a stream times out if the archive stays unavailable", async (t) => {
 test("the package exports its manifest, which has no dependencies", () => {
   assert.equal(createRequire(import.meta.url)("counterfoil/package.json").dependencies, undefined);
 });
+
+test("a stream sends its timeline when it reconnects, except to a node of version 0.2.0", async (t) => {
+  const { client, accept } = scripted(t);
+  client.stream("StreamTrades", { marketId: 1 }).next();
+  let socket = await accept();
+  socket.reply({ open: { fromSequence: "5", timeline: "a" } });
+  for (const acceptsTimeline of [undefined, true]) {
+    socket.onclose();
+    socket = await accept();
+    socket.reply({ id: 1, acceptsTimeline, result: {} });
+    assert.equal(socket.sent[1].timeline, acceptsTimeline && "a");
+    socket.reply({ id: 1, open: { fromSequence: "5" } });
+  }
+});

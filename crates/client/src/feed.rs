@@ -8,6 +8,7 @@ use crate::api::market_data_service_client::MarketDataServiceClient;
 use crate::calls::Client;
 use crate::connect::{MESSAGE_BYTES_MAX, Reconnect, retry_at};
 use crate::error::{ClientError, Refusal};
+use crate::metadata::StreamTimeline;
 
 /// A request for a market data stream.
 pub trait Subscription: Clone {
@@ -71,12 +72,26 @@ subscriptions! {
 pub struct Feed<S: Subscription> {
     client: Client,
     request: S,
+    timeline: StreamTimeline,
     stream: Option<(String, Streaming<S::Message>)>,
 }
 
 impl<S: Subscription> Feed<S> {
     pub(crate) fn new(client: Client, request: S) -> Self {
-        Self { client, request, stream: None }
+        Self { client, request, timeline: StreamTimeline::default(), stream: None }
+    }
+
+    /// Sets the [timeline](Self::timeline) that was saved with the start position. If a restore has discarded that
+    /// position, [`Self::next`] fails with `TIMELINE_DIVERGED`.
+    #[must_use]
+    pub fn with_timeline(self, timeline: impl Into<String>) -> Self {
+        Self { timeline: StreamTimeline(timeline.into()), ..self }
+    }
+
+    /// Returns the timeline to save with a message's `through_sequence`. It is empty until a node reports one.
+    #[must_use]
+    pub fn timeline(&self) -> &str {
+        &self.timeline.0
     }
 
     /// Waits for the next message, without a timeout. This method is cancel safe.
@@ -89,11 +104,14 @@ impl<S: Subscription> Feed<S> {
             // Choose the start sequence on the client. If the node chose it and the stream broke before its first
             // message, the client would not know where to resume, and trades would be lost.
             *from_sequence = self.client.next_sequence().await?;
+            self.timeline = StreamTimeline::default();
         }
         let mut reconnect = Reconnect::new();
         loop {
             if self.stream.is_none() {
-                self.stream = Some(self.open().await?);
+                let (endpoint, response) = self.open().await?;
+                self.timeline.receive(&response);
+                self.stream = Some((endpoint, self.client.metadata.receive(response)));
             }
             let Some((endpoint, stream)) = &mut self.stream else { continue };
             let refusal = match stream.message().await {
@@ -110,11 +128,11 @@ impl<S: Subscription> Feed<S> {
         }
     }
 
-    async fn open(&self) -> Result<(String, Streaming<S::Message>), ClientError> {
+    async fn open(&self) -> Result<(String, Response<Streaming<S::Message>>), ClientError> {
         retry_at(&self.client.nodes, &self.client.options, None, |channel, _| {
             let node = MarketDataServiceClient::new(channel).max_decoding_message_size(MESSAGE_BYTES_MAX);
-            let (request, metadata) = (Request::new(self.request.clone()), self.client.metadata.clone());
-            async move { S::open(node, metadata.attach(request)).await.map(|response| metadata.receive(response)) }
+            let request = self.timeline.request(self.request.clone()).map(|it| self.client.metadata.attach(it));
+            async move { S::open(node, request?).await }
         })
         .await
     }

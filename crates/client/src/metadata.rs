@@ -7,10 +7,13 @@
 use std::sync::{Arc, OnceLock};
 
 use tonic::metadata::{Ascii, MetadataValue};
-use tonic::{Request, Response};
+use tonic::{Request, Response, Status};
 
 /// The metadata key of the ledger id, in requests and responses.
 const LEDGER_METADATA: &str = "counterfoil-ledger-id";
+
+/// The metadata key of the timeline, in the requests and responses of resumable streams.
+const TIMELINE_METADATA: &str = "counterfoil-timeline";
 
 /// The metadata key of the bearer token.
 const TOKEN_METADATA: &str = "authorization";
@@ -46,5 +49,28 @@ impl RequestMetadata {
             let _ = self.ledger.set(id.clone());
         }
         response.into_inner()
+    }
+}
+
+/// The timeline of a stream's position, which only nodes interpret. Empty if it is unknown.
+#[derive(Debug, Default)]
+pub(crate) struct StreamTimeline(pub String);
+
+impl StreamTimeline {
+    /// Returns the request that opens a stream on this timeline.
+    pub fn request<T>(&self, message: T) -> Result<Request<T>, Status> {
+        let mut request = Request::new(message);
+        if !self.0.is_empty() {
+            let invalid = |_| Status::invalid_argument("invalid timeline: it contains characters that are not allowed");
+            request.metadata_mut().insert(TIMELINE_METADATA, self.0.parse().map_err(invalid)?);
+        }
+        Ok(request)
+    }
+
+    /// Adopts the timeline of a stream that a node has accepted. Nodes before version 0.3.0 report none.
+    pub fn receive<T>(&mut self, response: &Response<T>) {
+        if let Some(text) = response.metadata().get(TIMELINE_METADATA).and_then(|text| text.to_str().ok()) {
+            text.clone_into(&mut self.0);
+        }
     }
 }

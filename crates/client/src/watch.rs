@@ -2,13 +2,16 @@
 
 use futures::FutureExt as _;
 use futures::future::BoxFuture;
-use tonic::{Request, Streaming};
+use tonic::{Response, Streaming};
 
 use crate::api;
 use crate::api::event_service_client::EventServiceClient;
 use crate::calls::Client;
 use crate::connect::{MESSAGE_BYTES_MAX, Reconnect, retry_at};
 use crate::error::{ClientError, Refusal};
+use crate::metadata::StreamTimeline;
+
+type WatchCall = Response<Streaming<api::WatchResponse>>;
 
 /// A stream of records that resumes automatically, without gaps or duplicates.
 #[derive(Debug)]
@@ -17,6 +20,7 @@ pub struct Watch {
     /// The sequence number of the next event; 0 until the current end of the journal is known.
     from_sequence: u64,
     filter: Option<api::EventFilter>,
+    timeline: StreamTimeline,
     stream: Option<(String, Streaming<api::WatchResponse>)>,
     /// A partly received record.
     partial: Option<api::Record>,
@@ -24,7 +28,20 @@ pub struct Watch {
 
 impl Watch {
     pub(crate) fn new(client: Client, from_sequence: u64, filter: Option<api::EventFilter>) -> Self {
-        Self { client, from_sequence, filter, stream: None, partial: None }
+        Self { client, from_sequence, filter, timeline: StreamTimeline::default(), stream: None, partial: None }
+    }
+
+    /// Sets the [timeline](Self::timeline) that was saved with the start position. If a restore has discarded that
+    /// position, [`Self::next`] fails with `TIMELINE_DIVERGED`.
+    #[must_use]
+    pub fn with_timeline(self, timeline: impl Into<String>) -> Self {
+        Self { timeline: StreamTimeline(timeline.into()), ..self }
+    }
+
+    /// Returns the timeline to save with a message's `through_sequence`. It is empty until a node reports one.
+    #[must_use]
+    pub fn timeline(&self) -> &str {
+        &self.timeline.0
     }
 
     /// Waits, without a timeout, for the next complete records or for a progress update in `through_sequence`. This
@@ -40,9 +57,12 @@ impl Watch {
                 // Choose the start sequence on the client. If the node chose it and the stream broke before its first
                 // message, the client would not know where to resume, and events would be lost.
                 self.from_sequence = self.client.next_sequence().await?;
+                self.timeline = StreamTimeline::default();
             }
             if self.stream.is_none() {
-                self.stream = Some(self.open().await?);
+                let (endpoint, response) = self.open().await?;
+                self.timeline.receive(&response);
+                self.stream = Some((endpoint, self.client.metadata.receive(response)));
             }
             let Some((endpoint, stream)) = &mut self.stream else { continue };
             let refusal = match stream.message().await {
@@ -59,15 +79,13 @@ impl Watch {
         }
     }
 
-    fn open(&self) -> BoxFuture<'_, Result<(String, Streaming<api::WatchResponse>), ClientError>> {
+    fn open(&self) -> BoxFuture<'_, Result<(String, WatchCall), ClientError>> {
         retry_at(&self.client.nodes, &self.client.options, None, |channel, _| {
             let mut node = EventServiceClient::new(channel).max_decoding_message_size(MESSAGE_BYTES_MAX);
             // The request has no timeout, because the stream is open-ended.
             let request = api::WatchRequest { from_sequence: self.from_sequence, filter: self.filter.clone() };
-            let metadata = self.client.metadata.clone();
-            async move {
-                node.watch(metadata.attach(Request::new(request))).await.map(|response| metadata.receive(response))
-            }
+            let request = self.timeline.request(request).map(|request| self.client.metadata.attach(request));
+            async move { node.watch(request?).await }
         })
         .boxed()
     }

@@ -3,13 +3,14 @@
 
 use bytes::Bytes;
 use futures::Stream;
-use hyper::header::HeaderMap;
+use hyper::header::{HeaderMap, HeaderValue};
 use tonic::metadata::MetadataMap;
 use tonic::{Request, Response, Streaming};
 
 use crate::accounts::AccountResolver;
 use crate::decode::Symbols;
 use crate::error::HttpError;
+use crate::event_id::TIMELINE_METADATA;
 use crate::method::Method;
 use crate::request::RequestReader;
 use crate::response;
@@ -30,15 +31,20 @@ impl ApiClient {
     }
 
     /// Starts a call of any kind. The services poll `requests` only after they have admitted the caller.
+    /// `timeline` is that of the position from which a stream resumes.
     ///
     /// # Errors
     /// Returns an error if the call fails before its first response.
     pub async fn start(
         &self,
         method: &Method,
+        timeline: Option<HeaderValue>,
         requests: impl Stream<Item = Bytes> + Send + 'static,
     ) -> Result<Response<Streaming<Bytes>>, HttpError> {
-        let AccountResolver { mut api, metadata, connection_info } = self.accounts.clone();
+        let AccountResolver { mut api, mut metadata, connection_info } = self.accounts.clone();
+        if let Some(timeline) = timeline {
+            metadata.insert(TIMELINE_METADATA, timeline);
+        }
         let request = Request::from_parts(MetadataMap::from_headers(metadata), connection_info, requests);
         Ok(api.streaming(request, method.grpc.clone(), PassThroughCodec).await?)
     }

@@ -12,7 +12,8 @@ use hyper::header::{
 use hyper::{Method as Verb, Request, Response, StatusCode};
 
 use crate::error::HttpError;
-use crate::request::{FORWARDED_HEADERS, LAST_EVENT_ID};
+use crate::event_id::LAST_EVENT_ID;
+use crate::request::FORWARDED_HEADERS;
 use crate::response::Body;
 
 /// How long a browser may cache a preflight response, in seconds.

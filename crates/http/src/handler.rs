@@ -21,6 +21,7 @@ use tower::ServiceExt as _;
 use crate::accounts::AccountResolver;
 use crate::cors::{self, Cors, CrossOrigin};
 use crate::error::HttpError;
+use crate::event_id::{EventId, TIMELINE_METADATA};
 use crate::method::{self, Method, ROOT};
 use crate::request::{self, RequestReader};
 use crate::response::{self, Body};
@@ -128,6 +129,10 @@ impl Handler {
     ) -> Result<Response<Body>, HttpError> {
         let mut metadata = request::metadata(request.headers());
         ticket::pass_on(&request, self.cors.is_enabled(), &mut metadata, &mut connection_info)?;
+        let last = EventId::of(&request)?;
+        if let Some(last) = &last {
+            metadata.insert(TIMELINE_METADATA, last.timeline.clone());
+        }
         let reader = self.reader.clone();
         let accounts = AccountResolver {
             api: self.api.clone(),
@@ -139,7 +144,7 @@ impl Handler {
         // The services poll for the message only after admitting the caller, so the body of a refused request is never
         // read.
         let message = async move {
-            let message = reader.message(method, request, accounts).await;
+            let message = reader.message(method, request, last.map(|id| id.sequence), accounts).await;
             message.map_err(|refusal| why.set(refusal)).ok()
         };
         let message = futures::stream::once(message).filter_map(std::future::ready);

@@ -16,6 +16,7 @@ mod cors;
 mod decode;
 mod encode;
 mod error;
+mod event_id;
 #[cfg(any(test, feature = "testing"))]
 pub mod fuzzing;
 mod handler;
@@ -58,6 +59,7 @@ pub use self::client::ApiClient;
 pub use self::cors::CrossOrigin;
 pub use self::decode::Symbols;
 pub use self::error::{HttpError, name as code_name, shortened};
+pub use self::event_id::TIMELINE_METADATA;
 pub use self::handler::RESPONSE_READ_TIMEOUT;
 pub use self::method::{Method, find as find_method};
 pub use self::response::Body;

@@ -5,7 +5,7 @@ use serde_json::{Map, Value};
 
 use crate::decode::Member;
 use crate::error::HttpError;
-use crate::ticket;
+use crate::{event_id, ticket};
 
 /// Parses query parameters. A repeated parameter forms a list, and a dotted name addresses a nested field.
 ///
@@ -18,7 +18,8 @@ pub fn read(descriptor: &MessageDescriptor, query: &str) -> Result<Value, HttpEr
         return Err(HttpError::malformed("", "the query string is not valid UTF-8"));
     }
     let mut request = Map::new();
-    for (name, value) in form_urlencoded::parse(query.as_bytes()).filter(|(name, _)| name != ticket::PARAMETER) {
+    let parameters = form_urlencoded::parse(query.as_bytes());
+    for (name, value) in parameters.filter(|(name, _)| name != ticket::PARAMETER && name != event_id::PARAMETER) {
         put(descriptor, &mut request, &name, &value)?;
     }
     Ok(Value::Object(request))

@@ -39,8 +39,6 @@ const OBJECTS_MAX: usize = 100_000;
 pub const FORWARDED_HEADERS: [&str; 5] =
     ["authorization", "grpc-timeout", "traceparent", "counterfoil-cluster-id", "counterfoil-ledger-id"];
 
-/// The header in which a reconnecting browser sends its position in a stream.
-pub const LAST_EVENT_ID: &str = "last-event-id";
 /// The request field that sets where a stream starts.
 const FROM: &str = "from_sequence";
 
@@ -63,7 +61,7 @@ pub struct RequestReader {
 }
 
 impl RequestReader {
-    /// Reads a GET, HEAD or POST request and returns its encoded protobuf message.
+    /// Reads a GET, HEAD or POST request and returns its encoded protobuf message. A stream resumes after `last`.
     ///
     /// # Errors
     /// Returns an error if the request does not contain a valid message of the RPC.
@@ -71,10 +69,10 @@ impl RequestReader {
         &self,
         method: &Method,
         request: Request<Incoming>,
+        last: Option<u64>,
         accounts: AccountResolver,
     ) -> Result<Bytes, HttpError> {
         let descriptor = method.descriptor.input();
-        let last = request.headers().get(LAST_EVENT_ID).filter(|id| !id.is_empty()).map(last_event).transpose()?;
         let json = self.json(&descriptor, request).await?;
         let symbols = Symbols { has_ticket: accounts.metadata.contains_key(TICKET_METADATA), ..Symbols::default() };
         let (mut encoded, _) = self.encode(&descriptor, json, symbols, &accounts).await?;
@@ -155,11 +153,6 @@ pub fn has_json_body(headers: &HeaderMap) -> bool {
 fn is_json(content_type: &HeaderValue) -> bool {
     let essence = content_type.to_str().unwrap_or_default().split(';').next().unwrap_or_default();
     essence.trim().eq_ignore_ascii_case("application/json")
-}
-
-fn last_event(id: &HeaderValue) -> Result<u64, HttpError> {
-    let number = id.to_str().ok().and_then(|id| id.trim().parse().ok());
-    number.ok_or_else(|| HttpError::malformed("Last-Event-ID", "not an event id issued by this API"))
 }
 
 /// Reads a whole body, and returns it with its share of the memory budget.

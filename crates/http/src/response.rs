@@ -1,6 +1,7 @@
 //! Responses: a JSON document, or a stream of server-sent events with JSON data.
 
 use std::convert::Infallible;
+use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
@@ -18,6 +19,7 @@ use tonic::codec::Streaming;
 
 use crate::encode;
 use crate::error::HttpError;
+use crate::event_id::{self, TIMELINE_METADATA};
 use crate::text::Budget;
 
 /// The body of a response.
@@ -88,8 +90,8 @@ pub async fn message(
     Ok(json(StatusCode::OK, budget.keep(text, Some(written))?))
 }
 
-/// Returns a stream's messages as server-sent events. A message after which a client can resume has the sequence of its
-/// last ledger event as its id.
+/// Returns a stream's messages as server-sent events. A message after which a client can resume has the id of its
+/// last ledger event.
 ///
 /// A resumable stream starts with an `id` line without data. A browser dispatches no event for that line, but sends the
 /// id when it reconnects.
@@ -99,15 +101,19 @@ pub fn events(
     budget: Budget,
 ) -> Response<Body> {
     let from = stream.metadata().get(FROM_SEQUENCE_METADATA).and_then(|from| from.to_str().ok()?.parse::<u64>().ok());
-    let start = from.map(|from| Bytes::from(format!("id: {}\n\n", from.saturating_sub(1))));
+    let timeline = stream.metadata().get(TIMELINE_METADATA).and_then(|text| text.to_str().ok());
+    let timeline: Arc<str> = timeline.unwrap_or_default().into();
+    let start =
+        from.map(|from| Bytes::from(format!("id: {}\n\n", event_id::format(&timeline, from.saturating_sub(1)))));
     let events = futures::stream::unfold(Some(stream.into_inner()), move |answers| {
         let (descriptor, budget) = (descriptor.clone(), budget.clone());
+        let timeline = Arc::clone(&timeline);
         async move {
             let mut answers = answers?;
             let event = match timeout(STREAM_KEEPALIVE_INTERVAL, answers.message()).await {
                 Err(_) => Ok(Bytes::from_static(b":\n\n")),
                 Ok(Ok(None)) => return None,
-                Ok(Ok(Some(encoded))) => event(descriptor, encoded, &budget).await,
+                Ok(Ok(Some(encoded))) => event(descriptor, encoded, &timeline, &budget).await,
                 Ok(Err(status)) => Err(status.into()),
             };
             Some(match event {
@@ -124,9 +130,14 @@ fn frames(events: impl Stream<Item = Bytes>) -> impl Stream<Item = Result<Frame<
     events.map(|event| Ok(Frame::data(event)))
 }
 
-async fn event(descriptor: MessageDescriptor, encoded: Bytes, budget: &Budget) -> Result<Bytes, HttpError> {
+async fn event(
+    descriptor: MessageDescriptor,
+    encoded: Bytes,
+    timeline: &str,
+    budget: &Budget,
+) -> Result<Bytes, HttpError> {
     let (text, id) = read(descriptor, encoded, budget).await?;
-    let id = id.map(|id| format!("id: {id}\n")).unwrap_or_default();
+    let id = id.map(|sequence| format!("id: {}\n", event_id::format(timeline, sequence))).unwrap_or_default();
     budget.keep([id.as_bytes(), b"data: ", &text, b"\n\n"].concat(), None)
 }
 

@@ -7,6 +7,9 @@ use counterfoil_proto::v1 as pb;
 use counterfoil_store::identity::ClusterId;
 use counterfoil_store::timelines::Timelines;
 
+/// Names the original timeline where its id, which derives from the first event, is unknown.
+pub const ORIGINAL: &str = "original";
+
 /// The source of a node's timelines. Cheap to clone.
 #[derive(Debug, Clone)]
 pub struct Ancestry {
@@ -19,15 +22,21 @@ impl Ancestry {
     /// Waits for the first event, and returns the timelines, oldest first. Returns `None` if that event is unreadable.
     pub async fn timelines(&self) -> Option<Vec<pb::Timeline>> {
         let first_time = self.ledger.first_time().await?;
-        Some(describe(self.cluster, first_time, &self.timelines.forks()))
+        Some(describe(self.cluster, Some(first_time), &self.timelines.forks()))
+    }
+
+    /// Returns the timelines of a ledger that ends at `end`, even if its first event is missing or unreadable.
+    pub async fn timelines_at(&self, end: Sequence) -> Vec<pb::Timeline> {
+        let first_time = if end == Sequence(0) { None } else { self.ledger.first_time().await };
+        describe(self.cluster, first_time, &self.timelines.forks())
     }
 }
 
-fn describe(cluster: ClusterId, first_time: Timestamp, forks: &[Fork]) -> Vec<pb::Timeline> {
+fn describe(cluster: ClusterId, first_time: Option<Timestamp>, forks: &[Fork]) -> Vec<pb::Timeline> {
     let clusters = forks.iter().map(|fork| ClusterId(fork.timeline.parent_cluster)).chain([cluster]);
     let starts = std::iter::once(None).chain(forks.iter().map(Some));
     let timeline = |(cluster, start): (ClusterId, Option<&Fork>)| {
-        let ledger_id = derive(cluster, first_time);
+        let ledger_id = first_time.map_or_else(|| ORIGINAL.to_owned(), |time| derive(cluster, time));
         let timeline_id = start.map_or_else(|| ledger_id.clone(), |fork| format!("{:032x}", fork.timeline.id));
         pb::Timeline { timeline_id, fork_sequence: start.map_or(0, |fork| fork.sequence.0), ledger_id }
     };
@@ -64,7 +73,7 @@ mod tests {
             sequence: Sequence(*at),
         };
         let forks: Vec<Fork> = (1..).zip(restores).map(fork).collect();
-        describe(ClusterId(restores.len() as u128 + 1), Timestamp(5), &forks)
+        describe(ClusterId(restores.len() as u128 + 1), Some(Timestamp(5)), &forks)
     }
 
     #[test]
@@ -85,7 +94,7 @@ mod tests {
             );
         }
         let shared = |known: &[pb::Timeline]| shared_sequence(&history(&[10]), Sequence(99), known);
-        assert_eq!(shared(&describe(ClusterId(1), Timestamp(6), &[])), None, "another ledger of the same name");
+        assert_eq!(shared(&describe(ClusterId(1), Some(Timestamp(6)), &[])), None, "another ledger of the same name");
         assert_eq!(shared(&history(&[20])[1..]), None, "another restore under the same name");
         assert_eq!(shared(&[pb::Timeline { timeline_id: String::new(), ..history(&[]).remove(0) }]), Some(10));
     }

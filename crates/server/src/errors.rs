@@ -22,6 +22,8 @@ pub const ERROR_DOMAIN: &str = "counterfoil";
 pub const LEADER_METADATA: &str = "leader";
 /// The `ErrorInfo` metadata key for the sequence from which to resume a stream.
 pub const RESUME_METADATA: &str = "resume_from_sequence";
+/// The `ErrorInfo` metadata key for the last event that a reader shares with the ledger.
+const FORK_METADATA: &str = "fork_sequence";
 
 /// An error that applies to a whole request.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -164,6 +166,27 @@ pub enum ApiError {
          not executed again, but its result is unknown; retry the request's other commands separately"
     )]
     HistoryLost(counterfoil_core::archive::EventRange),
+    /// A stream cannot resume, because the reader has events that are not in this ledger's history.
+    #[error("cannot resume after sequence {position}: {}", describe_fork(*fork))]
+    TimelineDiverged {
+        /// The reader's last event.
+        position: u64,
+        /// The last event that the reader shares with the ledger, if they have a timeline in common.
+        fork: Option<u64>,
+    },
+}
+
+fn describe_fork(fork: Option<u64>) -> String {
+    match fork {
+        Some(fork) => format!(
+            "a restore or recovery forked the ledger after sequence {fork}; undo the later events, and resume from \
+             sequence {}",
+            fork.saturating_add(1)
+        ),
+        None => "its timeline was discarded by a restore, or belongs to another ledger; undo that timeline's events, \
+                 and resume from an earlier position"
+            .to_owned(),
+    }
 }
 
 impl ApiError {
@@ -191,6 +214,7 @@ impl ApiError {
             | Self::BackupRefused(_)
             | Self::LevelTooLow { .. }
             | Self::HistoryLost(_)
+            | Self::TimelineDiverged { .. }
             | Self::Incalculable(_) => Code::FailedPrecondition,
             Self::Unauthenticated(_) => Code::Unauthenticated,
             Self::NotAllowed(_) | Self::RightMissing { .. } | Self::Suspended(_) => Code::PermissionDenied,
@@ -231,6 +255,7 @@ impl ApiError {
             Self::Faulty => "FAULTY",
             Self::ArchiveUnavailable => "ARCHIVE_UNAVAILABLE",
             Self::HistoryLost(_) => "HISTORY_LOST",
+            Self::TimelineDiverged { .. } => "TIMELINE_DIVERGED",
         }
     }
 
@@ -257,6 +282,7 @@ impl ApiError {
         match self {
             Self::NotLeader { leader: Some(leader) } => [(LEADER_METADATA.to_owned(), leader.clone())].into(),
             Self::SlowReader { resume_from } => [(RESUME_METADATA.to_owned(), resume_from.to_string())].into(),
+            Self::TimelineDiverged { fork: Some(fork), .. } => [(FORK_METADATA.to_owned(), fork.to_string())].into(),
             _ => HashMap::new(),
         }
     }

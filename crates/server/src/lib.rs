@@ -41,6 +41,7 @@ pub mod load;
 mod market;
 pub mod metrics;
 mod older_leader;
+mod position;
 mod progress;
 mod query;
 mod reads;
@@ -245,7 +246,8 @@ impl Service {
         let access = Access::new(reads.clone(), history.clone(), freshness.clone());
         let queries = Queries::new(reads.clone(), history, freshness.clone());
         let carry_over = CarryOverTask::new(&replica, reads.clone(), queries.clone(), commands.clone());
-        let market = MarketData::new(reads.clone(), streamed.clone(), freshness.clone(), config.clone());
+        let market =
+            MarketData::new(reads.clone(), streamed.clone(), ancestry.clone(), freshness.clone(), config.clone());
         let events = Events::new(reads.clone(), streamed, ancestry, freshness.clone(), config.clone());
         let cluster_service = Cluster::new(
             (cluster, ledger.clone()),

@@ -9,10 +9,12 @@ use std::time::Duration;
 
 use futures::stream::BoxStream;
 use futures::{FutureExt as _, Stream, StreamExt};
+use tonic::metadata::AsciiMetadataValue;
 use tonic::{Response, Status};
 
 use crate::admission::StreamPermit;
 use crate::errors::ApiError;
+use crate::position::TIMELINE_METADATA;
 use crate::slow_reader::WatchdogGuard;
 use counterfoil_core::types::Sequence;
 use counterfoil_machine::Instant;
@@ -87,9 +89,10 @@ impl<T> ResponseStream<T> {
 
     /// Returns the response of a stream that accepts `from_sequence`. Its metadata reports where the stream starts, so
     /// that a client can resume without a gap even if it never receives a message.
-    pub fn into_resumable_response(self) -> Response<Self> {
+    pub fn into_resumable_response(self, timeline: AsciiMetadataValue) -> Response<Self> {
         let from = self.read_timeout.as_ref().map(|read_timeout| read_timeout.resume_from.get());
         let mut response = Response::new(self);
+        response.metadata_mut().insert(TIMELINE_METADATA, timeline);
         if let Some(from) = from {
             response.metadata_mut().insert(FROM_SEQUENCE_METADATA, from.0.into());
         }

@@ -16,6 +16,7 @@ use crate::feed::Feed;
 use crate::filter::{Filter, filter};
 use crate::history::History;
 use crate::limits::{STREAM_MESSAGE_BYTES_MAX, ServerConfig, TIMELINES_MAX};
+use crate::position::ReaderTimeline;
 use crate::progress::{Item, Pick, Progress, first_event};
 use crate::reads::Reads;
 use crate::stream::ResponseStream;
@@ -107,7 +108,10 @@ impl Events {
         &self,
         request: Request<pb::WatchRequest>,
     ) -> Result<Response<ResponseStream<pb::WatchResponse>>, Status> {
-        Ok(self.records(Authorized::of(request)?).await?.into_resumable_response())
+        let reader = ReaderTimeline::of(request.metadata());
+        let call = Authorized::of(request)?;
+        let timeline = reader.check(&self.ancestry, self.reads.last(), call.req.from_sequence).await?;
+        Ok(self.records(call).await?.into_resumable_response(timeline))
     }
 }
 

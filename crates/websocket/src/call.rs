@@ -4,8 +4,9 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
 use bytes::Bytes;
-use counterfoil_http::{ApiClient, HttpError, Method};
+use counterfoil_http::{ApiClient, HttpError, Method, TIMELINE_METADATA};
 use counterfoil_proto::gateway::{FROM_SEQUENCE_METADATA, HAS_ACCESS_METADATA};
+use hyper::header::HeaderValue;
 use tokio::sync::mpsc;
 use tokio_tungstenite::tungstenite::Message;
 
@@ -21,6 +22,8 @@ pub struct Call {
     pub client: Arc<ApiClient>,
     /// Whether the method is `GetCaller`, whose result is sent with the ledger id.
     pub is_get_caller: bool,
+    /// The timeline of the position from which a stream resumes.
+    pub timeline: Option<HeaderValue>,
 }
 
 impl Call {
@@ -34,8 +37,8 @@ impl Call {
         let (id, errors) = (self.id, Arc::new(ConversionErrors::default()));
         let requests = requests::convert(requests, self.client.clone(), self.method, errors.clone());
         // An invalid request never reaches the services, which then report a missing request. Prefer the real error.
-        let response =
-            self.client.start(self.method, requests).await.map_err(|error| errors.fatal().unwrap_or(error))?;
+        let response = self.client.start(self.method, self.timeline.clone(), requests).await;
+        let response = response.map_err(|error| errors.fatal().unwrap_or(error))?;
         let (metadata, mut responses, _) = response.into_parts();
         let header = |key: &str| metadata.get(key).and_then(|value| value.to_str().ok());
         if !self.method.descriptor.is_server_streaming() {
@@ -45,11 +48,15 @@ impl Call {
                 .fetch_or(!self.is_get_caller || header(HAS_ACCESS_METADATA).is_some(), Ordering::Relaxed);
             // The services have finished this call, so their limits no longer cover its response.
             let _reservations = (outbox.reserve_backlog(encoded.len())?, self.client.reserve(encoded.len())?);
-            let ledger_id = header(LEDGER_METADATA).filter(|_| self.is_get_caller);
-            return self.prepare(encoded, outbox, |json, _| message::result(id, ledger_id, json)).await;
+            let wrap = |json: &[u8], _| match self.is_get_caller {
+                true => message::caller(id, header(LEDGER_METADATA), json),
+                false => message::result(id, json),
+            };
+            return self.prepare(encoded, outbox, wrap).await;
         }
         liveness.is_admitted.store(true, Ordering::Relaxed);
-        outbox.send(message::open(id, header(FROM_SEQUENCE_METADATA).and_then(|from| from.parse().ok()))).await;
+        let from = header(FROM_SEQUENCE_METADATA).and_then(|from| from.parse().ok());
+        outbox.send(message::open(id, from.zip(header(TIMELINE_METADATA)))).await;
         let mut index = 0;
         while let Some(encoded) = responses.message().await? {
             let encoded = errors.take_response(index).unwrap_or(encoded);

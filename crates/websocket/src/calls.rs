@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use counterfoil_http::{ApiClient, HttpError, find_method, shortened};
+use hyper::header::HeaderValue;
 use tokio::sync::mpsc;
 use tokio::task::JoinSet;
 use tokio_util::sync::CancellationToken;
@@ -69,9 +70,9 @@ impl Dispatcher {
             ClientMessage::Authenticate { id, metadata } => {
                 // Calls in progress keep the previous client.
                 Arc::make_mut(&mut self.client).metadata_mut().extend(metadata);
-                self.start(id, GET_CALLER, None).await?;
+                self.start(id, GET_CALLER, None, None).await?;
             }
-            ClientMessage::Start { id, method, params } => self.start(id, &method, params).await?,
+            ClientMessage::Start { id, method, params, timeline } => self.start(id, &method, params, timeline).await?,
             ClientMessage::Request { id, params } => {
                 let Some(session) = self.state.calls().get(&id).map(|call| call.session.clone()) else { return Ok(()) };
                 let session = session.ok_or_else(|| {
@@ -93,7 +94,13 @@ impl Dispatcher {
         Ok(())
     }
 
-    async fn start(&mut self, id: u64, name: &str, params: Option<&str>) -> Result<(), HttpError> {
+    async fn start(
+        &mut self,
+        id: u64,
+        name: &str,
+        params: Option<&str>,
+        timeline: Option<HeaderValue>,
+    ) -> Result<(), HttpError> {
         if self.state.calls().contains_key(&id) {
             return Err(HttpError::malformed("id", &format!("{id} belongs to a call in progress")));
         }
@@ -110,7 +117,7 @@ impl Dispatcher {
         }
         let (cancel, state) = (CancellationToken::new(), self.state.clone());
         state.calls().insert(id, CallHandle { cancel: cancel.clone(), session: is_session.then_some(sender) });
-        let call = Call { id, method, client: self.client.clone(), is_get_caller: name == GET_CALLER };
+        let call = Call { id, method, client: self.client.clone(), is_get_caller: name == GET_CALLER, timeline };
         while self.tasks.try_join_next().is_some() {}
         self.tasks.spawn(async move {
             let last = match cancel.run_until_cancelled(call.run(requests, &state.outbox, &state.liveness)).await {

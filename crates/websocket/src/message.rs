@@ -16,6 +16,8 @@ pub const LEDGER_METADATA: &str = "counterfoil-ledger-id";
 const AUTHENTICATE: &str = "Authenticate";
 /// The maximum size of the `params` of [`AUTHENTICATE`], the same as that of gRPC's headers.
 const CREDENTIALS_BYTES_MAX: usize = 16 << 10;
+/// The maximum size of a `timeline`.
+const TIMELINE_BYTES_MAX: usize = 4 << 10;
 /// Room for the members around a response.
 const ENVELOPE_BYTES: usize = 80;
 
@@ -23,7 +25,7 @@ const ENVELOPE_BYTES: usize = 80;
 #[derive(Debug, PartialEq, Eq)]
 pub enum ClientMessage<'a> {
     Authenticate { id: u64, metadata: HeaderMap },
-    Start { id: u64, method: String, params: Option<&'a str> },
+    Start { id: u64, method: String, params: Option<&'a str>, timeline: Option<HeaderValue> },
     Request { id: u64, params: &'a str },
     Cancel { id: u64 },
     Ping(u64),
@@ -37,6 +39,7 @@ struct Envelope<'a> {
     method: Option<String>,
     #[serde(borrow)]
     params: Option<&'a RawValue>,
+    timeline: Option<String>,
     cancel: Option<bool>,
     ping: Option<u64>,
     pong: Option<u64>,
@@ -56,8 +59,14 @@ pub fn parse(text: &str) -> Result<ClientMessage<'_>, HttpError> {
     if !text.trim_start().starts_with('{') {
         return Err(invalid("expected a JSON object"));
     }
-    let Envelope { id, method, params, cancel, ping, pong } =
+    let Envelope { id, method, params, timeline, cancel, ping, pong } =
         serde_json::from_str(text).map_err(|error| invalid(&shortened(&error.to_string())))?;
+    let starts_call = method.as_ref().is_some_and(|method| method != AUTHENTICATE);
+    let timeline = match timeline.map(HeaderValue::try_from) {
+        None => None,
+        Some(Ok(timeline)) if starts_call && timeline.len() <= TIMELINE_BYTES_MAX => Some(timeline),
+        Some(_) => return Err(invalid("a timeline must come from an open message, and be sent with a method")),
+    };
     Ok(match (id, method, params.map(RawValue::get), cancel, ping, pong) {
         (Some(id), ..) if id > ID_MAX => return Err(invalid(&format!("the id must be at most {ID_MAX}"))),
         (Some(id), Some(method), params, None, None, None) if method == AUTHENTICATE => {
@@ -70,7 +79,7 @@ pub fn parse(text: &str) -> Result<ClientMessage<'_>, HttpError> {
             };
             ClientMessage::Authenticate { id, metadata: credentials(params.unwrap_or("{}")).ok_or_else(error)? }
         }
-        (Some(id), Some(method), params, None, None, None) => ClientMessage::Start { id, method, params },
+        (Some(id), Some(method), params, None, None, None) => ClientMessage::Start { id, method, params, timeline },
         (Some(id), None, Some(params), None, None, None) => ClientMessage::Request { id, params },
         (Some(id), None, None, Some(true), None, None) => ClientMessage::Cancel { id },
         (None, None, None, None, Some(number), None) => ClientMessage::Ping(number),
@@ -96,10 +105,16 @@ fn credentials(params: &str) -> Option<HeaderMap> {
     Some(metadata)
 }
 
-/// Formats the response to a unary call. A ledger id consists of hexadecimal digits.
-pub fn result(id: u64, ledger_id: Option<&str>, json: &[u8]) -> Vec<u8> {
+/// Formats the response to a unary call.
+pub fn result(id: u64, json: &[u8]) -> Vec<u8> {
+    [format!(r#"{{"id":{id},"result":"#).as_bytes(), json, b"}"].concat()
+}
+
+/// Formats the response to `GetCaller`. A ledger id consists of hexadecimal digits. Clients need `acceptsTimeline`
+/// during an upgrade, because a node of version 0.2.0 closes the connection if a message has a `timeline`.
+pub fn caller(id: u64, ledger_id: Option<&str>, json: &[u8]) -> Vec<u8> {
     let ledger_id = ledger_id.map(|it| format!(r#""ledgerId":"{it}","#)).unwrap_or_default();
-    [format!(r#"{{"id":{id},{ledger_id}"result":"#).as_bytes(), json, b"}"].concat()
+    [format!(r#"{{"id":{id},{ledger_id}"acceptsTimeline":true,"result":"#).as_bytes(), json, b"}"].concat()
 }
 
 /// Formats a message of a stream.
@@ -115,8 +130,10 @@ pub fn data(id: u64, sequence: Option<u64>, json: &[u8]) -> Vec<u8> {
     text
 }
 
-pub fn open(id: u64, from_sequence: Option<u64>) -> Message {
-    let from = from_sequence.map(|from| format!(r#""fromSequence":"{from}""#)).unwrap_or_default();
+/// Formats the start of a stream. A resumable stream has a first sequence and a timeline, which needs no escaping.
+pub fn open(id: u64, start: Option<(u64, &str)>) -> Message {
+    let from = start.map(|(from, timeline)| format!(r#""fromSequence":"{from}","timeline":"{timeline}""#));
+    let from = from.unwrap_or_default();
     format!(r#"{{"id":{id},"open":{{{from}}}}}"#).into()
 }
 
@@ -162,6 +179,8 @@ mod tests {
             r#"{"id":1,"cancel":true,"params":{}}"#,
             r#"{"id":-1,"cancel":true}"#,
             r#"{"id":9007199254740992,"cancel":true}"#,
+            r#"{"id":1,"cancel":true,"timeline":"a"}"#,
+            r#"{"id":1,"method":"A/B","timeline":"\n"}"#,
             r#"{"ping":1,"pong":1}"#,
             r#"{"ping":1}{"ping":2}"#,
             r#"{"id":1,"method":"Authenticate","token":"secret"}"#,

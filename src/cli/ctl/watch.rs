@@ -15,6 +15,12 @@ pub struct Args {
     /// Sequence number of the first event to show; 0, the default, shows only new events
     #[arg(long, default_value_t = 0, hide_default_value = true, value_name = "SEQUENCE")]
     from: u64,
+    /// Timeline that --show-timeline printed with the event before --from; fail if a restore has discarded that event
+    #[arg(long, requires = "from")]
+    timeline: Option<String>,
+    /// Show the timeline with each record, to resume later with --timeline
+    #[arg(long)]
+    show_timeline: bool,
     /// Exit after the event with this sequence number and any further events of the same command or expiry
     /// [default: run until interrupted]
     #[arg(long, value_name = "SEQUENCE")]
@@ -40,7 +46,7 @@ pub async fn run(context: &mut Context, args: Args) -> Result<(), CliError> {
     for asset in &args.asset {
         filter.asset_ids.push(context.names.asset(asset).await?.asset_id);
     }
-    let mut watch = context.client.watch(args.from, Some(filter));
+    let mut watch = context.client.watch(args.from, Some(filter)).with_timeline(args.timeline.unwrap_or_default());
     let mut formatter = EventFormatter::default();
     loop {
         let response = watch.next().await?;
@@ -53,10 +59,17 @@ pub async fn run(context: &mut Context, args: Args) -> Result<(), CliError> {
                 return Ok(());
             }
             if context.prints_json() {
+                let mut json = context.output.to_json(record);
+                if args.show_timeline {
+                    json["timeline"] = watch.timeline().into();
+                }
                 // Print one line per record, so that programs can parse the output as a stream.
-                print(&context.output.to_json(record).to_string())?;
+                print(&json.to_string())?;
             } else {
                 print_record(context, &mut formatter, record).await?;
+                if args.show_timeline {
+                    print(&format!("  timeline  {}", watch.timeline()))?;
+                }
             }
         }
         if args.to.is_some_and(|to| response.through_sequence >= to) {

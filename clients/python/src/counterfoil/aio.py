@@ -70,16 +70,22 @@ class AsyncClient(AsyncCalls):
         """Opens a pipelined session, which is the fastest way to send many commands."""
         return AsyncSession(self._core)
 
-    def watch(self, *, from_sequence: int = 0, event_filter: EventFilter | None = None) -> AsyncStream[Record]:
+    def watch(
+        self, *, from_sequence: int = 0, event_filter: EventFilter | None = None, timeline: str = ""
+    ) -> AsyncStream[Record]:
         """Streams records from `from_sequence`, then live, with failover. By default, starts at the first iteration."""
-        return AsyncStream(streams.records(self._core, from_sequence, event_filter), from_sequence)
+        current = streams.StreamTimeline(timeline if from_sequence else "")
+        return AsyncStream(streams.records(self._core, from_sequence, event_filter, current), from_sequence, current)
 
-    def watch_trades(self, *, market_id: int, from_sequence: int = 0, cancellations: bool = False) -> AsyncStream[Trade]:
+    def watch_trades(
+        self, *, market_id: int, from_sequence: int = 0, cancellations: bool = False, timeline: str = ""
+    ) -> AsyncStream[Trade]:
         """Streams a market's trades from `from_sequence`, then live. By default, starts at the first iteration.
 
         With `cancellations`, a cancelled or corrected trade is yielded again with `cancelled` set, and without its amounts.
         """
-        return AsyncStream(streams.trades(self._core, market_id, from_sequence, cancellations), from_sequence)
+        current = streams.StreamTimeline(timeline if from_sequence else "")
+        return AsyncStream(streams.trades(self._core, market_id, from_sequence, cancellations, current), from_sequence, current)
 
     def watch_book(self, *, market_id: int) -> AsyncIterator[books.Book]:
         """Yields the book aggregated by price level, initially and after every change."""
@@ -153,11 +159,17 @@ class AsyncSession:
 
 
 class AsyncStream(Generic[T]):
-    """A live stream of records or trades. To resume later, open a new stream from `next_sequence`."""
+    """A live stream of records or trades. To resume later, open a new stream with `next_sequence` and `timeline`."""
 
-    def __init__(self, batches: Any, from_sequence: int) -> None:
+    def __init__(self, batches: Any, from_sequence: int, timeline: streams.StreamTimeline | None = None) -> None:
         self._batches = batches
+        self._timeline = timeline or streams.StreamTimeline()
         self.next_sequence = from_sequence
+
+    @property
+    def timeline(self) -> str:
+        """The text to save with `next_sequence`, so that a node can refuse a position that a restore has discarded."""
+        return self._timeline.text
 
     async def __aiter__(self) -> AsyncIterator[T]:
         items: Sequence[T]

@@ -74,16 +74,20 @@ class Client(Calls):
         """Opens a pipelined session, which is the fastest way to send many commands."""
         return Session(self._core)
 
-    def watch(self, *, from_sequence: int = 0, event_filter: EventFilter | None = None) -> Stream[Record]:
+    def watch(self, *, from_sequence: int = 0, event_filter: EventFilter | None = None, timeline: str = "") -> Stream[Record]:
         """Streams records from `from_sequence`, then live, with failover. By default, starts at the first iteration."""
-        return Stream(streams.records(self._core, from_sequence, event_filter), from_sequence)
+        current = streams.StreamTimeline(timeline if from_sequence else "")
+        return Stream(streams.records(self._core, from_sequence, event_filter, current), from_sequence, current)
 
-    def watch_trades(self, *, market_id: int, from_sequence: int = 0, cancellations: bool = False) -> Stream[Trade]:
+    def watch_trades(
+        self, *, market_id: int, from_sequence: int = 0, cancellations: bool = False, timeline: str = ""
+    ) -> Stream[Trade]:
         """Streams a market's trades from `from_sequence`, then live. By default, starts at the first iteration.
 
         With `cancellations`, a cancelled or corrected trade is yielded again with `cancelled` set, and without its amounts.
         """
-        return Stream(streams.trades(self._core, market_id, from_sequence, cancellations), from_sequence)
+        current = streams.StreamTimeline(timeline if from_sequence else "")
+        return Stream(streams.trades(self._core, market_id, from_sequence, cancellations, current), from_sequence, current)
 
     def watch_book(self, *, market_id: int) -> Iterator[books.Book]:
         """Yields the book aggregated by price level, initially and after every change."""
@@ -177,11 +181,17 @@ class Session:
 
 
 class Stream(Generic[T]):
-    """A live stream of records or trades. To resume later, open a new stream from `next_sequence`."""
+    """A live stream of records or trades. To resume later, open a new stream with `next_sequence` and `timeline`."""
 
-    def __init__(self, batches: Any, from_sequence: int) -> None:
+    def __init__(self, batches: Any, from_sequence: int, timeline: streams.StreamTimeline | None = None) -> None:
         self._batches = batches
+        self._timeline = timeline or streams.StreamTimeline()
         self.next_sequence = from_sequence
+
+    @property
+    def timeline(self) -> str:
+        """The text to save with `next_sequence`, so that a node can refuse a position that a restore has discarded."""
+        return self._timeline.text
 
     def __iter__(self) -> Iterator[T]:
         items: Sequence[T]

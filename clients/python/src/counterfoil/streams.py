@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 import time
-from collections.abc import AsyncGenerator, Callable, Sequence
+from collections.abc import AsyncGenerator, Callable, Iterable, Sequence
 from contextlib import aclosing
+from dataclasses import dataclass
 from types import SimpleNamespace
 from typing import Any
 
@@ -24,6 +25,26 @@ from .v1 import events_pb2, events_pb2_grpc, market_data_pb2, market_data_pb2_gr
 _HEALTHY_AFTER = 1.0
 # A candle stream checks this many of its latest candles for changes after a failover. They must fit in one response.
 _CANDLES_RECHECKED = 1000
+_TIMELINE_METADATA = "counterfoil-timeline"
+
+
+@dataclass
+class StreamTimeline:
+    """The timeline of a stream's position, which only nodes interpret. It is empty while it is unknown."""
+
+    text: str = ""
+
+    def __post_init__(self) -> None:
+        if not (isinstance(self.text, str) and self.text.isascii() and self.text.isprintable()):
+            raise ValueError(f"invalid timeline {self.text!r}: pass the `timeline` of an earlier stream")
+
+    def metadata(self) -> tuple[tuple[str, str], ...]:
+        """Returns the request metadata with which a node checks the position."""
+        return ((_TIMELINE_METADATA, self.text),) if self.text else ()
+
+    def receive(self, metadata: Iterable[tuple[str, str]]) -> None:
+        """Adopts the timeline of a stream that a node has accepted. Nodes before version 0.3.0 report none."""
+        self.text = next((value for key, value in metadata if key == _TIMELINE_METADATA), self.text)
 
 
 async def _connect(core: Core) -> tuple[Node, Any]:
@@ -44,19 +65,22 @@ async def _connect(core: Core) -> tuple[Node, Any]:
             await channel.close()
 
 
-async def responses(core: Core, start: Callable[[Any, Any], Any]) -> AsyncGenerator[Any, None]:
+async def responses(
+    core: Core, start: Callable[[Any, Any], Any], timeline: StreamTimeline | None = None
+) -> AsyncGenerator[Any, None]:
     """Yields every message of a stream, with failover.
 
     `start` receives a channel and metadata and opens the stream. It is called again after a failure and must resume correctly.
     """
+    timeline = timeline or StreamTimeline()
     backoff = Backoff()
     failing_since: float | None = None
     while True:
         node, channel = await _connect(core)
         opened: float | None = None
         try:
-            call = start(channel, core.ledger.metadata())
-            await call.initial_metadata()
+            call = start(channel, core.ledger.metadata() + timeline.metadata())
+            timeline.receive(await call.initial_metadata() or ())
             opened = time.monotonic()
             await core.ledger.read_id(call)
             async for response in call:
@@ -98,7 +122,7 @@ async def next_sequence(core: Core) -> int:
 
 
 async def records(
-    core: Core, from_sequence: int, event_filter: EventFilter | None
+    core: Core, from_sequence: int, event_filter: EventFilter | None, timeline: StreamTimeline
 ) -> AsyncGenerator[tuple[Sequence[Record], int], None]:
     """Yields batches of records from `from_sequence`, each with the sequence from which to resume after the batch."""
     # Resolve "from now" once. Requesting it again after a failure would skip the events in between.
@@ -111,7 +135,7 @@ async def records(
         stub: Any = events_pb2_grpc.EventServiceStub(channel)
         return stub.Watch(request, metadata=metadata)
 
-    async for response in responses(core, start):
+    async for response in responses(core, start, timeline):
         resume = response.through_sequence + 1
         whole = list(response.records)
         if begun is not None and whole and whole[0].position == begun.position:
@@ -127,7 +151,7 @@ async def records(
 
 
 async def trades(
-    core: Core, market_id: int, from_sequence: int, cancellations: bool
+    core: Core, market_id: int, from_sequence: int, cancellations: bool, timeline: StreamTimeline
 ) -> AsyncGenerator[tuple[Sequence[Trade], int], None]:
     """Yields batches of a market's trades from `from_sequence`, in the same form as `records`."""
     market_id = integer(market_id, "market_id")
@@ -138,7 +162,7 @@ async def trades(
         stub: Any = market_data_pb2_grpc.MarketDataServiceStub(channel)
         return stub.StreamTrades(request, metadata=metadata)
 
-    async for response in responses(core, start):
+    async for response in responses(core, start, timeline):
         resume = response.through_sequence + 1
         batch = [await core.decode(trade) for trade in response.trades]
         if cancellations and response.cancelled_trade_ids:

@@ -24,6 +24,7 @@ use tonic::{Request, Response, Status};
 
 use self::minutes::Minutes;
 use self::statistics::PreviousCloses;
+use crate::ancestry::Ancestry;
 use crate::auth::authenticate::Caller;
 use crate::auth::authorized::{Authorized, authorized_read};
 use crate::auth::freshness::Freshness;
@@ -31,6 +32,7 @@ use crate::auth::redact::redacted;
 use crate::errors::ApiError;
 use crate::history::History;
 use crate::limits::{BOOK_DEPTH_DEFAULT, BOOK_DEPTH_MAX, BOOK_ORDERS_DEFAULT, BOOK_ORDERS_MAX, ServerConfig};
+use crate::position::ReaderTimeline;
 use crate::reads::Reads;
 use crate::stream::ResponseStream;
 use counterfoil_core::Ledger;
@@ -45,6 +47,7 @@ use counterfoil_proto::v1 as pb;
 pub struct MarketData {
     reads: Reads,
     history: History,
+    ancestry: Ancestry,
     freshness: Freshness,
     minutes: Minutes,
     closes: PreviousCloses,
@@ -54,8 +57,22 @@ pub struct MarketData {
 impl MarketData {
     /// Creates the service on top of the live state and the history.
     #[must_use]
-    pub fn new(reads: Reads, history: History, freshness: Freshness, config: Arc<ServerConfig>) -> Self {
-        Self { reads, history, freshness, minutes: Minutes::default(), closes: PreviousCloses::default(), config }
+    pub fn new(
+        reads: Reads,
+        history: History,
+        ancestry: Ancestry,
+        freshness: Freshness,
+        config: Arc<ServerConfig>,
+    ) -> Self {
+        Self {
+            reads,
+            history,
+            ancestry,
+            freshness,
+            minutes: Minutes::default(),
+            closes: PreviousCloses::default(),
+            config,
+        }
     }
 
     async fn book(&self, req: pb::GetBookRequest) -> Result<pb::GetBookResponse, ApiError> {
@@ -148,7 +165,10 @@ impl MarketData {
         &self,
         request: Request<pb::StreamTradesRequest>,
     ) -> Result<Response<ResponseStream<pb::StreamTradesResponse>>, Status> {
-        Ok(self.trade_stream(Authorized::of(request)?).await?.into_resumable_response())
+        let reader = ReaderTimeline::of(request.metadata());
+        let call = Authorized::of(request)?;
+        let timeline = reader.check(&self.ancestry, self.reads.last(), call.req.from_sequence).await?;
+        Ok(self.trade_stream(call).await?.into_resumable_response(timeline))
     }
 
     pub(crate) async fn get_statistics(

@@ -1,0 +1,111 @@
+//! Checks that the position from which a reader resumes a stream is in this ledger's history.
+//!
+//! A resumable stream reports its timeline, and the reader sends that text back with its position. The text also lists
+//! the timeline's ancestors, as `ID.FORK-ID.FORK-ID`, so that a ledger that never had the reader's timeline can still
+//! find the fork point. A single id is valid too.
+
+use tonic::metadata::{AsciiMetadataValue, MetadataMap};
+
+use crate::ancestry::{Ancestry, ORIGINAL, shared_sequence};
+use crate::errors::ApiError;
+use counterfoil_core::types::Sequence;
+use counterfoil_proto::convert::{Invalid, Reason};
+use counterfoil_proto::v1 as pb;
+
+/// The metadata key of the timeline, in the requests and responses of resumable streams.
+pub const TIMELINE_METADATA: &str = "counterfoil-timeline";
+
+/// The number of timelines in the text. Older ones are omitted, because clients limit the size of metadata.
+const LISTED_MAX: usize = 32;
+
+/// The timeline that a reader sent with its position.
+#[derive(Debug)]
+pub struct ReaderTimeline(Option<AsciiMetadataValue>);
+
+impl ReaderTimeline {
+    pub fn of(metadata: &MetadataMap) -> Self {
+        Self(metadata.get(TIMELINE_METADATA).filter(|text| !text.is_empty()).cloned())
+    }
+
+    /// Checks that a ledger that ends at `end` has the reader's events before `from`, and returns the stream's
+    /// timeline. The node must have caught up, as it has when a stream is admitted.
+    pub async fn check(self, ancestry: &Ancestry, end: Sequence, from: u64) -> Result<AsciiMetadataValue, ApiError> {
+        let own = ancestry.timelines_at(end).await;
+        if let Some(text) = self.0 {
+            let invalid =
+                || Invalid::new(TIMELINE_METADATA, Reason::Malformed, "is not a timeline that a stream reported");
+            let known = text.to_str().ok().and_then(parse).ok_or_else(invalid)?;
+            check_position(&own, known, from.saturating_sub(1))?;
+        }
+        to_text(&own).parse().map_err(|_| ApiError::Faulty)
+    }
+}
+
+fn check_position(own: &[pb::Timeline], mut known: Vec<pb::Timeline>, position: u64) -> Result<(), ApiError> {
+    if let (Some(ours), Some(theirs)) = (own.first(), known.first_mut())
+        && theirs.timeline_id == ORIGINAL
+    {
+        theirs.timeline_id.clone_from(&ours.timeline_id);
+    }
+    // A position after the end of the same timeline is out of range, which `first_event` reports.
+    match shared_sequence(own, Sequence(u64::MAX), &known) {
+        fork if position <= fork.unwrap_or(0) => Ok(()),
+        // This node does not know the original timeline's id, but another node may.
+        None if own.iter().any(|timeline| timeline.timeline_id == ORIGINAL) => Err(ApiError::WrongLedger),
+        fork => Err(ApiError::TimelineDiverged { position, fork }),
+    }
+}
+
+fn to_text(timelines: &[pb::Timeline]) -> String {
+    let entries = timelines.iter().enumerate().map(|(index, timeline)| match index {
+        0 => timeline.timeline_id.clone(),
+        _ => format!("{}-{}", timeline.fork_sequence, timeline.timeline_id),
+    });
+    entries.skip(timelines.len().saturating_sub(LISTED_MAX)).collect::<Vec<_>>().join(".")
+}
+
+fn parse(text: &str) -> Option<Vec<pb::Timeline>> {
+    text.splitn(LISTED_MAX, '.').map(parse_entry).collect()
+}
+
+fn parse_entry(entry: &str) -> Option<pb::Timeline> {
+    let (fork, id) = entry.split_once('-').unwrap_or(("0", entry));
+    let fork_sequence = fork.parse().ok()?;
+    let is_valid = id == ORIGINAL || (!id.is_empty() && id.bytes().all(|digit| digit.is_ascii_hexdigit()));
+    is_valid.then(|| pb::Timeline { timeline_id: id.to_owned(), fork_sequence, ledger_id: String::new() })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_position_resumes_up_to_the_fork_point() {
+        let own = parse("a.10-b.20-c").unwrap();
+        for (reader, fork) in [
+            ("a", Some(10)),
+            ("original", Some(10)),
+            ("b", Some(20)),
+            ("a.10-b", Some(20)),
+            ("a.5-d", Some(5)),
+            ("a.15-d", Some(10)),
+            ("a.10-b.20-c.30-d", Some(30)),
+            ("d", None),
+        ] {
+            let check = |position| check_position(&own, parse(reader).unwrap(), position);
+            let position = fork.unwrap_or(0) + 1;
+            assert_eq!(check(position - 1), Ok(()), "{reader}");
+            assert_eq!(check(position), Err(ApiError::TimelineDiverged { position, fork }), "{reader}");
+        }
+    }
+
+    #[test]
+    fn the_text_has_the_newest_timelines() {
+        let all: Vec<_> = (0..40).map(|index| parse_entry(&format!("{index}-{index:x}")).unwrap()).collect();
+        assert_eq!(to_text(&all[..3]), "0.1-1.2-2");
+        assert_eq!(parse(&to_text(&all)).unwrap(), all[40 - LISTED_MAX..]);
+        for text in ["a.", "-a", "1-", "x", "1-a-b", &["a"; LISTED_MAX + 1].join(".")] {
+            assert_eq!(parse(text), None, "{text}");
+        }
+    }
+}
