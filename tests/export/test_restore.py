@@ -1,7 +1,11 @@
-"""Exports across restores and recoveries: following, stopping at a fork, rewinding, and webhook ids."""
+"""Exports and streams across restores and recoveries: following, stopping at a fork, rewinding, and webhook ids."""
 
 import json
 import random
+import shutil
+import subprocess
+import urllib.error
+import urllib.request
 
 import pytest
 
@@ -9,6 +13,7 @@ from cluster import Cluster
 from ledger import back_up, last_sequence, open_accounts, pay, recover, restore
 from oracle import Schema, assert_balances, parquet_table, query_duckdb
 from sample import ISSUER, backup_settings
+from support import WAIT_SECONDS
 from workload import LARGEST_ACCOUNT, move, prepare, submit_round
 
 
@@ -23,6 +28,21 @@ def cluster(pytestconfig, tmp_path):
 def restore_to(cluster, sequence):
     """Restores the first cluster's backups. The name, and therefore the ledger id, is the same each time."""
     restore(cluster, "restored", f"--from={cluster.directory}/backups", "--of-cluster=dev", f"--to-sequence={sequence}")
+
+
+def released_cursor(receiver):
+    """Returns the webhook's cursor as version 0.2.0 would have written it."""
+    cursor = json.loads(receiver.cursor_file.read_text())
+    return json.dumps({key: cursor[key] for key in ("schema_version", "ledger_id", "sequence", "record", "scope")})
+
+
+@pytest.fixture
+def fork(cluster):
+    """Backs up a ledger with one payment, and returns its last sequence."""
+    open_accounts(cluster)
+    sequence = pay(cluster, "ann", "100")
+    back_up(cluster)
+    return sequence
 
 
 def test_running_exporters_follow_a_restore_unless_it_discarded_their_rows(cluster, postgres, schema, export, tmp_path):
@@ -116,13 +136,11 @@ def test_a_webhook_id_names_one_event_on_every_timeline(cluster, receiver, expor
     crashed = []
     receiver.on_request = lambda: crashed.append(receiver.cursor_file.read_text())
     kept, discarded = deliveries()
-    # Version 0.2.0 wrote no timelines.
-    cursor = json.loads(receiver.cursor_file.read_text())
-    cursor.pop("timelines", None)
+    cursor = released_cursor(receiver)
 
     restore_to(cluster, fork)
     pay(cluster, "ann", "7")
-    for text in (crashed[-1], json.dumps(cursor)):
+    for text in (crashed[-1], cursor):
         receiver.cursor_file.write_text(text)
         exporter.run(exit_code=1)
     rewind = exporter.offered_rewind()
@@ -137,3 +155,118 @@ def test_a_webhook_id_names_one_event_on_every_timeline(cluster, receiver, expor
     assert recovered[1]["data"]["timeline_id"] != restored[1]["data"]["timeline_id"]
     receiver.cursor_file.unlink()
     assert deliveries() == [kept, restored, recovered]
+
+
+def test_a_webhook_follows_a_restore_that_discarded_only_filtered_events(cluster, fork, receiver, export):
+    exporter = export(*receiver.options(), "--event", "leg_changed")
+    cluster.ctl("account", "open", "carol")
+    exporter.run()
+    restore_to(cluster, fork)
+    pay(cluster, "ann", "7")
+    exporter.run()
+    assert len(receiver.requests) == 2
+
+
+def test_from_sequence_never_skips_the_events_of_a_later_restore(cluster, fork, receiver, export):
+    exporter = export(*receiver.options(), "--event", "leg_changed")
+    start = f"--from-sequence={pay(cluster, 'ann', '900') + 1}"
+    exporter.run(start)
+    restore_to(cluster, fork)
+    pay(cluster, "ann", "7")
+    assert f"lower it to {fork + 1}" in exporter.run(start, exit_code=1)
+    exporter.run(f"--from-sequence={fork + 1}")
+    assert len(receiver.requests) == 1
+
+
+def test_an_upgrade_keeps_the_ids_that_the_old_exporter_may_have_sent(cluster, fork, receiver, export):
+    exporter = export(*receiver.options(), "--event", "leg_changed")
+    restore_to(cluster, fork)
+    exporter.run()
+    receiver.cursor_file.write_text(released_cursor(receiver))
+    for amount in ("7", "8"):
+        pay(cluster, "ann", amount)
+        exporter.run()
+    assert [request.id.isdigit() for request in receiver.requests] == [True, True, False]
+
+
+def test_an_old_cursor_of_a_sibling_restore_is_offered_no_rewind(cluster, fork, receiver, export):
+    exporter = export(*receiver.options())
+    restore_to(cluster, fork)
+    pay(cluster, "ann", "901")
+    pay(cluster, "ann", "902")
+    exporter.run()
+    receiver.cursor_file.write_text(released_cursor(receiver))
+    restore_to(cluster, fork)
+    pay(cluster, "ann", "7")
+    assert "--rewind-to" not in exporter.run(exit_code=1)
+
+
+def test_a_recovery_does_not_hide_a_start_from_old_data(cluster, fork, receiver, export, tmp_path):
+    exporter = export(*receiver.options())
+    data = cluster.directory / "node-1"
+    cluster.stop()
+    shutil.copytree(data, tmp_path / "copy")
+    cluster.start()
+    pay(cluster, "ann", "901")
+    pay(cluster, "ann", "902")
+    exporter.run()
+    cluster.stop()
+    shutil.rmtree(data)
+    (tmp_path / "copy").rename(data)
+    cluster.start()
+    assert pay(cluster, "ann", "7") > fork
+    recover(cluster, "recovered")
+    assert "has diverged" in exporter.run(exit_code=1)
+
+
+def test_an_idle_export_continues_from_a_reloaded_dump(cluster, fork, postgres, schema, export):
+    exporter = export("postgres", "--to", postgres.url(), "--schema", schema)
+    exporter.run()
+    tables = [name for (name,) in postgres.rows(f"SELECT tablename FROM pg_tables WHERE schemaname = '{schema}'")]
+    postgres.execute(";".join(f"CREATE TABLE {schema}.old_{it} AS TABLE {schema}.{it}" for it in tables))
+    end = pay(cluster, "ann", "900")
+    exporter.start()
+    exporter.wait_until(lambda: postgres.cursor(schema) == end, "the payment")
+    postgres.execute(";".join(f"DELETE FROM {schema}.{it}; INSERT INTO {schema}.{it} TABLE {schema}.old_{it}" for it in tables))
+    exporter.wait_until(lambda: postgres.cursor(schema) == end, "the payment to be exported again")
+    assert_balances(cluster, postgres.rows, f"{schema}.postings")
+
+
+@pytest.mark.parametrize("in_header", [True, False])
+def test_an_event_id_resumes_only_if_the_restore_kept_its_event(cluster, fork, in_header):
+    def next_id(last):
+        url = f"{cluster.url(1)}/v1/EventService/Watch?{'' if in_header else f'lastEventId={last}'}"
+        request = urllib.request.Request(url, headers={"Last-Event-ID": last} if in_header else {})
+        with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(request, timeout=WAIT_SECONDS) as stream:
+            ids = (line[3:].decode().strip() for line in stream if line.startswith(b"id:"))
+            assert next(ids) == last
+            return next(ids)
+
+    discarded = str(pay(cluster, "ann", "900"))
+    assert next_id(str(fork)) == discarded
+    for cause in (f"forked the ledger after sequence {fork};", "discarded by a restore"):
+        restore_to(cluster, fork)
+        pay(cluster, "ann", "7")
+        restored = next_id(str(fork))
+        end = pay(cluster, "ann", "8")
+        assert next_id(restored).startswith(f"{end}-")
+        with pytest.raises(urllib.error.HTTPError, match="400") as refusal:
+            next_id(discarded)
+        assert cause in json.load(refusal.value)["message"]
+        discarded = restored
+
+
+def test_ctl_watch_stops_when_a_restore_discards_its_position(cluster, fork):
+    restore_to(cluster, fork)
+    end = pay(cluster, "ann", "900")
+    watch = [cluster.binary, "ctl", f"--endpoint={cluster.endpoint(1)}", "--output=json", "watch", f"--to={end + 1}"]
+    command = [*watch, f"--from={end}", "--show-timeline", f"--timeout={WAIT_SECONDS}"]
+    with subprocess.Popen(command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True) as running:
+        timeline = json.loads(running.stdout.readline())["timeline"]
+        restore_to(cluster, fork)
+        pay(cluster, "ann", "7")
+        pay(cluster, "ann", "8")
+        assert f"forked the ledger after sequence {fork};" in running.stdout.read()
+    for position in (fork, end):
+        resumed = subprocess.run([*watch, f"--from={position + 1}", f"--timeline={timeline}"], check=False)
+        assert (resumed.returncode == 0) == (position == fork)

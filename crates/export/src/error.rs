@@ -42,6 +42,12 @@ pub enum ExportError {
     )]
     Forked { fork: ForkPoint, exported: u64 },
     #[error(
+        "a restore or recovery forked the ledger after sequence {fork}, so --from-sequence would skip new events: lower \
+         it to {}",
+        fork + 1
+    )]
+    StartAfterFork { fork: u64 },
+    #[error(
         "a node sent event {sequence} of the unexpected timeline {timeline_id}: list only the nodes of one cluster in \
          --endpoint, and restart the exporter"
     )]

@@ -160,13 +160,14 @@ impl<S: Sink> Exporter<'_, S> {
             return Ok(None);
         }
         let exported = stored.as_ref().map_or(0, Cursor::last_sent);
-        let cursor = self.source.resume(stored).await?;
+        let cursor = self.source.resume(stored, self.sink.first_sequence()).await?;
         if cursor.last_sent() < exported {
             let names = self.sink.names_after(cursor.sequence).await?;
             let unnamed_accounts = self.source.unnamed_accounts(names).await?;
             self.sink.rewind(&Rewind { cursor: cursor.clone(), unnamed_accounts }).await?;
             tracing::warn!("rewound the export from sequence {exported} to {}", cursor.last_sent());
         }
+        self.sink.start(&cursor)?;
         Ok(Some(cursor))
     }
 

@@ -19,6 +19,14 @@ pub trait Sink: Send {
     /// `None` if the destination is new.
     fn open(&mut self) -> impl Future<Output = Result<Option<Cursor>, SinkError>> + Send;
 
+    /// Receives the checked cursor from which the export continues, after any rewind and before any `write`.
+    ///
+    /// # Errors
+    /// Returns an error if the sink fails to store the cursor.
+    fn start(&mut self, _cursor: &Cursor) -> Result<(), SinkError> {
+        Ok(())
+    }
+
     /// Accepts the next batch, which may have no rows. The sink may commit it now or later.
     fn write(&mut self, batch: Batch) -> impl Future<Output = Result<(), SinkError>> + Send;
 
@@ -112,16 +120,26 @@ pub struct Cursor {
     /// The ledger's timelines, oldest first. Empty if the exporter or the cluster was older than version 0.3.0.
     #[serde(default)]
     pub timelines: Vec<Timeline>,
-    /// The last event that a sink without transactions may have sent, although `sequence` does not count it.
+    /// The last event that a sink without transactions may have sent. It is after `sequence` during a delivery, and
+    /// before `sequence` if a filter excluded the events in between.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub attempted: Option<u64>,
+    /// The last event of a restored ledger that version 0.2.0 may have sent, with no timeline in its webhook id.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub bare_ids_through: Option<u64>,
 }
 
 impl Cursor {
     /// Returns the last event that the destination may have.
     #[must_use]
     pub fn last_sent(&self) -> u64 {
-        self.sequence.max(self.attempted.unwrap_or(0))
+        self.attempted.unwrap_or(self.sequence)
+    }
+
+    /// Returns whether this cursor is an earlier state of the export that has reached `later`.
+    pub(crate) fn precedes(&self, later: &Self) -> bool {
+        later.timelines.starts_with(&self.timelines)
+            && (self.timelines.len(), self.sequence) < (later.timelines.len(), later.sequence)
     }
 
     /// Returns the timeline of an event, or `None` for the original timeline.

@@ -78,8 +78,8 @@ impl Source {
     }
 
     /// Checks that the export may continue from the stored cursor, and returns the cursor to start from. That
-    /// cursor is earlier than the stored one if the sink must be rewound.
-    pub async fn resume(&self, stored: Option<Cursor>) -> Result<Cursor, ExportError> {
+    /// cursor is earlier than the stored one if the sink must be rewound. The sink skips the events before `first`.
+    pub async fn resume(&self, stored: Option<Cursor>, first: u64) -> Result<Cursor, ExportError> {
         let (end, ledger_id) = loop {
             let end = retry!(self, self.end().await)?;
             let id = retry!(self, self.client.get_status(api::GetStatusRequest::default()).await)?.ledger_id;
@@ -96,7 +96,18 @@ impl Source {
             let timelines = ancestry.timelines;
             return Ok(Cursor { schema_version: SCHEMA_VERSION, ledger_id, scope, timelines, ..Cursor::default() });
         };
-        follow_ancestry(&mut cursor, ancestry, self.options.rewind_to.as_ref())?;
+        if let Some(fork) = adopt_ancestry(&mut cursor, ancestry)? {
+            self.check_fork(&cursor, fork.sequence).await?;
+            follow_fork(&mut cursor, &fork, self.options.rewind_to.as_ref())?;
+            if first.saturating_sub(1) > fork.sequence {
+                return Err(ExportError::StartAfterFork { fork: fork.sequence });
+            }
+            tracing::info!(
+                timeline_id = fork.timeline_id,
+                shared_sequence = fork.sequence,
+                "following a restore or recovery"
+            );
+        }
         check_cursor(&cursor, &ledger_id, end)?;
         if cursor.scope != scope {
             self.change_scope(&mut cursor, scope)?;
@@ -157,15 +168,31 @@ impl Source {
     /// cluster can also be started from old copies of its data directories.
     async fn check_record(&self, cursor: &Cursor) -> Result<(), ExportError> {
         let Some(mark) = cursor.record else { return Ok(()) };
-        let response = match retry!(self, self.client.watch(mark.sequence, None).next().await) {
-            // The record can never be compared again, and the ancestry has shown that it belongs to this ledger.
-            Err(ClientError::Refused(error)) if error.reason == "HISTORY_LOST" && !cursor.timelines.is_empty() => {
-                return Ok(());
-            }
-            response => response?,
-        };
+        let Some(response) = self.read_at(cursor, mark.sequence).await? else { return Ok(()) };
         let is_same = response.records.first().and_then(mark_of) == Some(mark);
         if is_same { Ok(()) } else { Err(ExportError::Diverged(mark.sequence)) }
+    }
+
+    /// Checks a fork point that is before the last record that was read, which therefore cannot be compared. Time never
+    /// decreases within one history, so a newer record at the fork point shows that the ledger diverged earlier.
+    async fn check_fork(&self, cursor: &Cursor, fork: u64) -> Result<(), ExportError> {
+        let Some(mark) = cursor.record.filter(|mark| (1..mark.sequence).contains(&fork)) else { return Ok(()) };
+        let Some(response) = self.read_at(cursor, fork).await? else { return Ok(()) };
+        match response.records.first().and_then(mark_of) {
+            Some(found) if found.sequence == fork && found.time > mark.time => Err(ExportError::Diverged(fork)),
+            _ => Ok(()),
+        }
+    }
+
+    /// Reads the records from `sequence` for a comparison. Returns `None` if they are lost, and the ancestry has shown
+    /// that they belong to this ledger.
+    async fn read_at(&self, cursor: &Cursor, sequence: u64) -> Result<Option<api::WatchResponse>, ClientError> {
+        match retry!(self, self.client.watch(sequence, None).next().await) {
+            Err(ClientError::Refused(error)) if error.reason == "HISTORY_LOST" && !cursor.timelines.is_empty() => {
+                Ok(None)
+            }
+            response => response.map(Some),
+        }
     }
 
     async fn receive_all(self, from: u64, messages: mpsc::Sender<Result<api::WatchResponse, ClientError>>) {
@@ -237,30 +264,41 @@ fn mark_of(record: &api::Record) -> Option<RecordMark> {
     Some(RecordMark { sequence: record.events.last()?.sequence, time: record.time })
 }
 
-/// Moves a stored cursor to the ledger's timeline, and back to the fork point if that is needed and is `rewind_to`.
-fn follow_ancestry(cursor: &mut Cursor, ancestry: Ancestry, rewind_to: Option<&ForkPoint>) -> Result<(), ExportError> {
-    let Some(current) = ancestry.timelines.last() else { return Ok(()) };
+/// Gives a stored cursor the ledger's timelines. Returns the fork point if the cursor was on another timeline.
+fn adopt_ancestry(cursor: &mut Cursor, ancestry: Ancestry) -> Result<Option<ForkPoint>, ExportError> {
+    let Some(current) = ancestry.timelines.last() else { return Ok(None) };
     let Some(shared) = ancestry.shared_sequence else {
         return Err(ExportError::OtherLedger { stored: cursor.ledger_id.clone(), found: current.ledger_id.clone() });
     };
-    // On the same timeline, missing events have no fork point. `check_cursor` reports them.
-    if cursor.timeline_id_of(u64::MAX) != current.timeline_id {
-        let fork = ForkPoint { sequence: shared, timeline_id: current.timeline_id.clone() };
-        if cursor.last_sent() > shared && rewind_to != Some(&fork) {
-            return Err(ExportError::Forked { fork, exported: cursor.last_sent() });
-        }
-        tracing::info!(timeline_id = current.timeline_id, shared_sequence = shared, "following a restore or recovery");
-        cursor.sequence = cursor.sequence.min(shared);
-        cursor.attempted = cursor.attempted.min(Some(shared));
-        cursor.record = cursor.record.filter(|mark| mark.sequence <= shared);
+    // A cursor of version 0.2.0 has only a ledger id. Two restores under one name share it; the record tells them apart.
+    let previous =
+        cursor.timelines.last().or_else(|| ancestry.timelines.iter().find(|it| it.ledger_id == cursor.ledger_id));
+    if cursor.timelines.is_empty() && previous != ancestry.timelines.first() {
+        cursor.bare_ids_through = Some(shared);
     }
+    // On the same timeline, missing events have no fork point. `check_cursor` reports them.
+    let has_forked = previous.is_none_or(|previous| previous.timeline_id != current.timeline_id);
+    let fork = has_forked.then(|| ForkPoint { sequence: shared, timeline_id: current.timeline_id.clone() });
     cursor.ledger_id.clone_from(&current.ledger_id);
     cursor.timelines = ancestry.timelines;
+    Ok(fork)
+}
+
+/// Moves a cursor back to the fork point. If the destination has later events, `rewind_to` must be that point.
+fn follow_fork(cursor: &mut Cursor, fork: &ForkPoint, rewind_to: Option<&ForkPoint>) -> Result<(), ExportError> {
+    let shared = fork.sequence;
+    if cursor.last_sent() > shared && rewind_to != Some(fork) {
+        return Err(ExportError::Forked { fork: fork.clone(), exported: cursor.last_sent() });
+    }
+    cursor.sequence = cursor.sequence.min(shared);
+    cursor.attempted = cursor.attempted.min(Some(shared));
+    cursor.bare_ids_through = cursor.bare_ids_through.min(Some(shared));
+    cursor.record = cursor.record.filter(|mark| mark.sequence <= shared);
     Ok(())
 }
 
-/// Checks that a message belongs to the cursor's history. `Watch` reconnects to any cluster with the same ledger id,
-/// which two restores under one name have.
+/// Checks that the cursor has a message's timeline, from which webhook ids derive. `Watch` continues on a new timeline
+/// if a restore kept its position.
 fn check_timeline(cursor: &Cursor, message: &api::WatchResponse) -> Result<(), ExportError> {
     let sequence = message.through_sequence;
     // While the client holds back part of a record, the id can be that of the next event.
@@ -334,7 +372,8 @@ mod tests {
         let record = Some(RecordMark { sequence: 9, time: 1 });
         let mut cursor = Cursor { ledger_id: "a".into(), sequence: 7, record, ..Cursor::default() };
         let ancestry = Ancestry { timelines: timelines(&[("a", 0), ("b", 8)]), shared_sequence: Some(8) };
-        assert_eq!(follow_ancestry(&mut cursor, ancestry, None), Ok(()));
+        let fork = adopt_ancestry(&mut cursor, ancestry).unwrap().unwrap();
+        assert_eq!(follow_fork(&mut cursor, &fork, None), Ok(()));
         assert_eq!((cursor.sequence, cursor.record, cursor.ledger_id.as_str()), (7, None, "b"));
     }
 

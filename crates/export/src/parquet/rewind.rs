@@ -51,10 +51,6 @@ impl Destination {
                     self.rewrite(number, table, path, fork, unnamed).await?;
                 }
             }
-            // The library reports an error inside a listing's 200 response as an empty list, so list again.
-            if let Some(path) = self.files_after(table, fork).await?.first() {
-                return Err(SinkError::Retryable(format!("failed to rewind {path} in {}: it is unchanged", self.name)));
-            }
             if unnamed.is_empty() {
                 continue;
             }
@@ -81,11 +77,14 @@ impl Destination {
                 continue;
             }
             let footer = self.footer(&file).await?;
-            if footer.row_groups().iter().all(|group| last_sequence(group).is_some_and(|last| last <= fork)) {
+            let is_kept =
+                footer.row_groups().iter().all(|group| sequences(group).is_some_and(|(_, last)| last <= fork));
+            // A name after the fork point must become free, because a new file may need it.
+            if is_kept && first_sequence(&file.location) <= Some(fork) {
                 continue;
             }
             if !is_own(&file.location, &footer) {
-                let cause = format!("the exporter did not write it, and it may have rows after sequence {fork}");
+                let cause = format!("the exporter did not write it, and its name or rows may be after sequence {fork}");
                 return Err(self.cannot_rewind(&file.location, &cause));
             }
             paths.push(file.location);
@@ -166,8 +165,8 @@ impl Destination {
 
     fn cannot_rewind(&self, path: &Path, cause: &dyn Display) -> SinkError {
         SinkError::Fatal(format!(
-            "failed to rewind {path} in {}: {cause}; remove its discarded rows or move it out of the table, and \
-             restart the exporter",
+            "failed to rewind {path} in {}: {cause}; remove its discarded rows and rename it, or move it out of the \
+             table, and restart the exporter",
             self.name
         ))
     }
@@ -178,17 +177,20 @@ fn first_sequence(path: &Path) -> Option<u64> {
     path.filename()?.strip_suffix(".parquet").filter(|digits| digits.len() == NAME_DIGITS)?.parse().ok()
 }
 
-fn last_sequence(group: &RowGroupMetaData) -> Option<u64> {
+/// Returns the lowest and the highest sequence in a row group.
+fn sequences(group: &RowGroupMetaData) -> Option<(u64, u64)> {
     match group.columns().iter().find(|column| column.column_descr().name() == "sequence")?.statistics()? {
-        Statistics::Int64(statistics) => statistics.max_opt().map(|last| last.cast_unsigned()),
+        Statistics::Int64(it) => Some((it.min_opt()?.cast_unsigned(), it.max_opt()?.cast_unsigned())),
         _ => None,
     }
 }
 
-/// Returns whether the exporter wrote a file. Users may compact files.
+/// Returns whether the exporter wrote a file. A compacted file can keep the name and the metadata of one of its
+/// inputs, so the name must also match the rows.
 fn is_own(path: &Path, footer: &ParquetMetaData) -> bool {
     let mut entries = footer.file_metadata().key_value_metadata().into_iter().flatten();
-    first_sequence(path).is_some() && entries.any(|entry| entry.key == VERSION_KEY)
+    let lowest = footer.row_groups().iter().map(|group| sequences(group).map(|(first, _)| first)).min().flatten();
+    lowest.is_some() && lowest == first_sequence(path) && entries.any(|entry| entry.key == VERSION_KEY)
 }
 
 fn remove_empty_parents(directory: &std::path::Path, file: &Path) {

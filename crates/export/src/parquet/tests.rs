@@ -239,6 +239,22 @@ async fn a_rewind_that_fails_at_any_write_is_completed_or_not_started() {
 }
 
 #[tokio::test]
+async fn a_rewind_refuses_a_file_that_has_rows_before_its_name() {
+    // The file has rows 1 to 3, as after a compaction that keeps the metadata and the name of its newest input.
+    for (fork, name) in [(2, "3.parquet"), (3, "5.parquet")] {
+        let store = Arc::new(InMemory::new());
+        let mut sink = sink(store.clone(), SMALL);
+        run(&mut sink, 3).await.unwrap();
+        let oldest = names(&*store, "postings").await.remove(0);
+        store.rename(&oldest.as_str().into(), &oldest.replace("1.parquet", name).into()).await.unwrap();
+        sink.open().await.unwrap();
+        let rewind = Rewind { cursor: Cursor { sequence: fork, ..Cursor::default() }, unnamed_accounts: [].into() };
+        assert!(matches!(sink.rewind(&rewind).await, Err(SinkError::Fatal(text)) if text.contains(name)));
+        assert_complete(&*store).await;
+    }
+}
+
+#[tokio::test]
 async fn the_files_of_the_newest_commit_may_be_deleted() {
     let store = Arc::new(InMemory::new());
     run(&mut sink(store.clone(), SMALL), 2).await.unwrap();

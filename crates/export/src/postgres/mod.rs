@@ -18,7 +18,7 @@ use std::pin::pin;
 use std::time::Duration;
 
 use bytes::Bytes;
-use futures::{SinkExt as _, TryFutureExt as _};
+use futures::SinkExt as _;
 use tokio_postgres::{Client, IsolationLevel, Transaction};
 
 use self::server::Connection;
@@ -28,6 +28,10 @@ use crate::{Batch, Cursor, Rewind, Rows, Sink, SinkError};
 
 /// The table whose only row holds the cursor.
 const CURSOR_TABLE: &str = "export_cursor";
+
+/// The condition that the stored cursor has the sequence `$1` and the timelines `$2`. The sequence alone is not enough:
+/// after a rewind, it can have the same value on another timeline.
+const IS_OWN_CURSOR: &str = "sequence = $1 AND coalesce(state::jsonb -> 'timelines', '[]') = $2::text::jsonb";
 
 /// PostgreSQL truncates longer identifiers.
 const IDENTIFIER_BYTES_MAX: usize = 63;
@@ -59,6 +63,8 @@ enum Failure {
     Database(tokio_postgres::Error),
     /// The database is not in a state that this exporter can continue from.
     Conflict(String),
+    /// The tables have returned to an earlier state, for example from a dump.
+    Reverted,
 }
 
 impl From<tokio_postgres::Error> for Failure {
@@ -94,6 +100,7 @@ impl PostgresSink {
             }
             Ok(Err(Failure::Database(error))) => SinkError::Fatal(message(describe(&error))),
             Ok(Err(Failure::Conflict(cause))) => SinkError::Fatal(message(cause)),
+            Ok(Err(Failure::Reverted)) => SinkError::Retryable(message("its cursor has moved back".to_owned())),
             Err(_) => SinkError::Retryable(message(format!("timed out after {:?}", self.timeout))),
         })
     }
@@ -176,22 +183,40 @@ impl PostgresSink {
     /// Starts a transaction that replaces the cursor, unless another exporter has changed it.
     async fn move_cursor<'a>(&self, client: &'a mut Client, cursor: &Cursor) -> Result<Transaction<'a>, Failure> {
         let transaction = begin(client).await?;
-        // The sequence alone is not enough: after a rewind, it can have the same value on another timeline.
-        let update = format!(
-            "UPDATE {}.{CURSOR_TABLE} SET sequence = $1, state = $2 \
-             WHERE sequence = $3 AND coalesce(state::jsonb -> 'timelines', '[]') = $4::text::jsonb",
-            self.schema
-        );
+        let update =
+            format!("UPDATE {}.{CURSOR_TABLE} SET sequence = $3, state = $4 WHERE {IS_OWN_CURSOR}", self.schema);
         let new = cursor.sequence.cast_signed();
         let state = serde_json::json!(cursor).to_string();
         let old = self.committed().cast_signed();
-        let timelines = serde_json::json!(self.cursor.as_ref().map_or(&[][..], |it| &it.timelines)).to_string();
-        if transaction.execute(&update, &[&new, &state, &old, &timelines]).await? != 1 {
-            return Err(Failure::Conflict(
-                "another exporter has moved the cursor; run one exporter per schema".to_owned(),
-            ));
+        if transaction.execute(&update, &[&old, &self.timelines(), &new, &state]).await? != 1 {
+            return Err(self.unexpected_cursor(self.read_cursor(&transaction).await?));
         }
         Ok(transaction)
+    }
+
+    /// Classifies a stored cursor that is not the one that this exporter committed last.
+    fn unexpected_cursor(&self, stored: Option<Cursor>) -> Failure {
+        if self.cursor.as_ref().is_some_and(|own| stored.unwrap_or_default().precedes(own)) {
+            return Failure::Reverted;
+        }
+        Failure::Conflict("another exporter has moved the cursor; run one exporter per schema".to_owned())
+    }
+
+    /// Checks that the server is writable and still has this exporter's cursor.
+    async fn probe(&self, client: &mut Client) -> Result<(), Failure> {
+        // The statement normally matches no row, but fails on a server that has become read-only.
+        let probe =
+            format!("UPDATE {}.{CURSOR_TABLE} SET sequence = sequence WHERE NOT ({IS_OWN_CURSOR})", self.schema);
+        let transaction = begin(client).await?;
+        if transaction.execute(&probe, &[&self.committed().cast_signed(), &self.timelines()]).await? == 0 {
+            return Ok(transaction.commit().await?);
+        }
+        Err(self.unexpected_cursor(self.read_cursor(&transaction).await?))
+    }
+
+    /// Returns the committed cursor's timelines as JSON.
+    fn timelines(&self) -> String {
+        serde_json::json!(self.cursor.as_ref().map_or(&[][..], |it| &it.timelines)).to_string()
     }
 
     async fn commit(&self, client: &mut Client, batch: &Batch) -> Result<(), Failure> {
@@ -258,12 +283,10 @@ impl Sink for PostgresSink {
         self.cursor.as_ref().map_or(0, |cursor| cursor.sequence)
     }
 
-    /// Detects a failover while there is nothing to write, because the new primary may be missing the last rows.
+    /// Detects a failover or a reloaded dump while there is nothing to write, because the last rows may then be missing.
     async fn tick(&mut self) -> Result<(), SinkError> {
-        let connection = self.take_connection()?;
-        // The statement changes nothing, but fails on a server that has become read-only.
-        let probe = format!("UPDATE {}.{CURSOR_TABLE} SET sequence = sequence WHERE false", self.schema);
-        self.attempt("check", connection.client.batch_execute(&probe).err_into()).await?;
+        let mut connection = self.take_connection()?;
+        self.attempt("check", self.probe(&mut connection.client)).await?;
         self.connection = Some(connection);
         Ok(())
     }

@@ -67,6 +67,12 @@ impl Sink for WebhookSink {
         Ok(self.delivered.clone())
     }
 
+    /// Saves the cursor at once, because it records the timeline to which `--from-sequence` refers.
+    fn start(&mut self, cursor: &Cursor) -> Result<(), SinkError> {
+        self.delivered = Some(Cursor { attempted: Some(cursor.last_sent()), ..cursor.clone() });
+        self.save()
+    }
+
     async fn write(&mut self, batch: Batch) -> Result<(), SinkError> {
         let events: Vec<_> = event::events(&batch).filter(|event| self.filter.matches(event)).collect();
         let earlier = self.delivered.as_ref().and_then(|cursor| cursor.attempted);
@@ -90,17 +96,12 @@ impl Sink for WebhookSink {
             self.delivered = at(done, planned);
             self.save_if_due()?;
         }
-        self.delivered = at(batch.cursor.sequence, None);
+        self.delivered = at(batch.cursor.sequence, planned);
         self.save_if_due()
     }
 
     async fn rewind(&mut self, rewind: &Rewind) -> Result<(), SinkError> {
         let first = rewind.cursor.last_sent() + 1;
-        if self.filter.from_sequence > first {
-            return Err(SinkError::Fatal(format!(
-                "failed to rewind: --from-sequence would skip new events of the restored ledger; lower it to {first}"
-            )));
-        }
         // Log before saving, so that a crash cannot lose the notice.
         if let Some(old) = self.delivered.replace(rewind.cursor.clone()) {
             tracing::warn!(
@@ -131,7 +132,7 @@ impl Sink for WebhookSink {
 
 /// Returns an event's id. It names the timeline that created the event, so later restores do not change it.
 fn webhook_id(cursor: &Cursor, sequence: u64) -> String {
-    match cursor.fork_of(sequence) {
+    match cursor.fork_of(sequence).filter(|_| Some(sequence) > cursor.bare_ids_through) {
         Some(timeline) => format!("{sequence}-{}", timeline.timeline_id),
         None => sequence.to_string(),
     }
