@@ -65,6 +65,7 @@ NO_AMOUNT = re.compile(
     r"|^copies_.*|^log_syncs|_last_hour|fine_cost)$"
 )
 COUNTS = {"Repair.count", "Repair.entries", "GetBackupStatusResponse.backups", "Candle.trades", "TimesWithin.count"}
+COUNTS |= {"ScrubStatus.damaged_objects", "ScrubStatus.repaired_objects"}
 # An exact price keeps its wire units, because some messages that contain one do not name its item.
 COUNTS |= {"ExactPrice.amount", "ExactPrice.per_quantity"}
 # The load metrics of a node are not amounts either.
