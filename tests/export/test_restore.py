@@ -3,7 +3,9 @@
 import json
 import random
 import shutil
+import socket
 import subprocess
+import time
 import urllib.error
 import urllib.request
 
@@ -219,6 +221,17 @@ def test_a_recovery_does_not_hide_a_start_from_old_data(cluster, fork, receiver,
     assert "has diverged" in exporter.run(exit_code=1)
 
 
+def test_an_export_does_not_return_to_the_cluster_that_a_restore_replaced(cluster, fork, receiver, export):
+    exporter = export(*receiver.options())
+    exporter.run()
+    cursor = json.loads(receiver.cursor_file.read_text())
+    cursor["timelines"].append({"timeline_id": "b" * 32, "fork_sequence": fork, "ledger_id": "c" * 32})
+    receiver.cursor_file.write_text(json.dumps({**cursor, "ledger_id": "c" * 32}))
+    pay(cluster, "ann", "900")
+    point = exporter.run(exit_code=1).split("--rewind-to ")[1].split()[0]
+    export(*receiver.options(), "--rewind-to", point).run()
+
+
 def test_an_idle_export_continues_from_a_reloaded_dump(cluster, fork, postgres, schema, export):
     exporter = export("postgres", "--to", postgres.url(), "--schema", schema)
     exporter.run()
@@ -234,9 +247,10 @@ def test_an_idle_export_continues_from_a_reloaded_dump(cluster, fork, postgres, 
 
 @pytest.mark.parametrize("in_header", [True, False])
 def test_an_event_id_resumes_only_if_the_restore_kept_its_event(cluster, fork, in_header):
-    def next_id(last):
-        url = f"{cluster.url(1)}/v1/EventService/Watch?{'' if in_header else f'lastEventId={last}'}"
-        request = urllib.request.Request(url, headers={"Last-Event-ID": last} if in_header else {})
+    def next_id(last, has_timelines=True):
+        query = f"lastEventId={'' if in_header else last}" if has_timelines else ""
+        url = f"{cluster.url(1)}/v1/EventService/Watch?{query}"
+        request = urllib.request.Request(url, headers={"Last-Event-ID": last} if in_header or not has_timelines else {})
         with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(request, timeout=WAIT_SECONDS) as stream:
             ids = (line[3:].decode().strip() for line in stream if line.startswith(b"id:"))
             assert next(ids) == last
@@ -250,6 +264,7 @@ def test_an_event_id_resumes_only_if_the_restore_kept_its_event(cluster, fork, i
         restored = next_id(str(fork))
         end = pay(cluster, "ann", "8")
         assert next_id(restored).startswith(f"{end}-")
+        assert next_id(restored.split("-")[0], has_timelines=False) == str(end)
         with pytest.raises(urllib.error.HTTPError, match="400") as refusal:
             next_id(discarded)
         assert cause in json.load(refusal.value)["message"]
@@ -270,3 +285,24 @@ def test_ctl_watch_stops_when_a_restore_discards_its_position(cluster, fork):
     for position in (fork, end):
         resumed = subprocess.run([*watch, f"--from={position + 1}", f"--timeline={timeline}"], check=False)
         assert (resumed.returncode == 0) == (position == fork)
+
+
+def test_a_fix_store_is_refused_after_another_restore_under_the_same_name(cluster, fork, tmp_path):
+    config = tmp_path / "fix.toml"
+    config.write_text(
+        f"listen = '127.0.0.1:0'\nstore_dir = '{tmp_path}/fix'\ncluster.endpoints = ['{cluster.endpoint(1)}']\n"
+        "session = [{ comp_id = 'COPY', kind = 'drop_copy' }]"
+    )
+    for expected in (b"35=A", b"belongs to another ledger"):
+        restore_to(cluster, fork)
+        pay(cluster, "ann", "7")
+        body = f"35=A|49=COPY|56=COUNTERFOIL|34=1|52={time.strftime('%Y%m%d-%H:%M:%S', time.gmtime())}|98=0|108=30|141=Y|"
+        logon = f"8=FIX.4.4|9={len(body)}|{body}".replace("|", "\x01").encode()
+        with subprocess.Popen([cluster.binary, "fix", "--config", config], stdout=subprocess.PIPE) as gateway:
+            try:
+                port = int(gateway.stdout.readline().rsplit(b":", 1)[1])
+                with socket.create_connection(("127.0.0.1", port), WAIT_SECONDS) as peer:
+                    peer.sendall(logon + b"10=%03d\x01" % (sum(logon) % 256))
+                    assert expected in peer.recv(65536)
+            finally:
+                gateway.terminate()

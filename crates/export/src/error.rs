@@ -42,6 +42,11 @@ pub enum ExportError {
     )]
     Forked { fork: ForkPoint, exported: u64 },
     #[error(
+        "the export has followed a restore or recovery of this cluster: use the new cluster's endpoints, or pass \
+         --rewind-to {0} to return to this one"
+    )]
+    Superseded(ForkPoint),
+    #[error(
         "a restore or recovery forked the ledger after sequence {fork}, so --from-sequence would skip new events: lower \
          it to {}",
         fork + 1

@@ -75,11 +75,7 @@ pub async fn export(
 }
 
 /// Polls the ledger's end for the metrics, until the endpoints serve another timeline. Returns a client for it.
-async fn poll_ledger(
-    source: Source,
-    timeline: Option<&Timeline>,
-    new_client: &dyn Fn() -> Option<Client>,
-) -> (Client, Timeline) {
+async fn poll_ledger(source: Source, seen: &[Timeline], new_client: &dyn Fn() -> Option<Client>) -> (Client, Timeline) {
     loop {
         sleep(TICK).await;
         let mut probe = source.clone();
@@ -89,15 +85,16 @@ async fn poll_ledger(
         {
             probe.client = client;
         }
-        if let Some(other) = other_timeline(&probe, timeline).await {
+        if let Some(other) = other_timeline(&probe, seen).await {
             return (probe.client, other);
         }
     }
 }
 
-/// Returns the ledger's current timeline, if the cluster responds and is no longer on `timeline`.
-async fn other_timeline(source: &Source, timeline: Option<&Timeline>) -> Option<Timeline> {
-    source.timeline().await.ok()?.filter(|current| Some(current) != timeline)
+/// Returns the ledger's current timeline, if the cluster responds and the export has not been on that timeline or
+/// one of its descendants.
+async fn other_timeline(source: &Source, seen: &[Timeline]) -> Option<Timeline> {
+    source.timelines().await.ok()?.pop().filter(|current| !seen.contains(current))
 }
 
 struct Exporter<'a, S> {
@@ -111,22 +108,22 @@ struct Exporter<'a, S> {
 impl<S: Sink> Exporter<'_, S> {
     /// Runs the export, and restarts it from the sink's cursor whenever the ledger's timeline changes.
     async fn follow(&mut self, new_client: &dyn Fn() -> Option<Client>) -> Result<(), ExportError> {
-        let Some(timeline) = self.stopping.run_until_cancelled(self.source.timeline()).await else { return Ok(()) };
-        let mut timeline = timeline?;
+        let Some(seen) = self.stopping.run_until_cancelled(self.source.timelines()).await else { return Ok(()) };
+        let mut seen = seen?;
         loop {
-            let poll = poll_ledger(self.source.clone(), timeline.as_ref(), new_client);
+            let poll = poll_ledger(self.source.clone(), &seen, new_client);
             let next = tokio::select! {
                 result = self.run() => match result {
                     Ok(()) | Err(ExportError::Sink(_)) => return result,
                     // A read may have reached the restored cluster before the poll did.
-                    Err(error) => other_timeline(&self.source, timeline.as_ref()).await.ok_or(error)?,
+                    Err(error) => other_timeline(&self.source, &seen).await.ok_or(error)?,
                 },
                 (client, next) = poll => {
                     self.source.client = client;
                     next
                 }
             };
-            timeline = Some(next);
+            seen.push(next);
         }
     }
 

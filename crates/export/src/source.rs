@@ -97,6 +97,10 @@ impl Source {
             return Ok(Cursor { schema_version: SCHEMA_VERSION, ledger_id, scope, timelines, ..Cursor::default() });
         };
         if let Some(fork) = adopt_ancestry(&mut cursor, ancestry)? {
+            let is_ancestor = known.iter().any(|timeline| timeline.timeline_id == fork.timeline_id);
+            if is_ancestor && self.options.rewind_to.as_ref() != Some(&fork) {
+                return Err(ExportError::Superseded(fork));
+            }
             self.check_fork(&cursor, fork.sequence).await?;
             follow_fork(&mut cursor, &fork, self.options.rewind_to.as_ref())?;
             if first.saturating_sub(1) > fork.sequence {
@@ -116,9 +120,9 @@ impl Source {
         Ok(cursor)
     }
 
-    /// Returns the ledger's current timeline, if the cluster reports one.
-    pub async fn timeline(&self) -> Result<Option<Timeline>, ClientError> {
-        Ok(Ancestry::query(&self.client, &[]).await?.timelines.pop())
+    /// Returns the ledger's timelines, if the cluster reports them.
+    pub async fn timelines(&self) -> Result<Vec<Timeline>, ClientError> {
+        Ok(Ancestry::query(&self.client, &[]).await?.timelines)
     }
 
     /// Returns the accounts that do not have these names in the ledger.

@@ -105,7 +105,8 @@ impl Sink for WebhookSink {
         // Log before saving, so that a crash cannot lose the notice.
         if let Some(old) = self.delivered.replace(rewind.cursor.clone()) {
             tracing::warn!(
-                "the ledger has discarded the events with webhook-id {} to {}: undo those that the receiver processed",
+                "the ledger has discarded the events with webhook-id {} to {}: undo those that the receiver processed, \
+                 and forget their ids",
                 webhook_id(&old, first),
                 webhook_id(&old, old.last_sent())
             );

@@ -22,7 +22,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use counterfoil_client::names::Names;
-use counterfoil_client::{Client, api, id_to_bytes, random_id, rejections};
+use counterfoil_client::{Client, ClientError, api, id_to_bytes, random_id, rejections};
 use futures::FutureExt as _;
 use tokio::time::timeout;
 
@@ -71,6 +71,14 @@ async fn follow_leader(client: &Client) -> Result<(String, u64), Error> {
     Ok((status.ledger_id, head))
 }
 
+/// Returns the ledger's timeline, unless the ledger is empty or the node is older than version 0.3.0.
+async fn current_timeline(client: &Client) -> Result<Option<String>, ClientError> {
+    match client.get_ancestry(api::GetAncestryRequest::default()).await {
+        Err(ClientError::Refused(refusal)) if refusal.code == tonic::Code::Unimplemented => Ok(None),
+        response => Ok(response?.timelines.pop().map(|timeline| timeline.timeline_id)),
+    }
+}
+
 /// Returns the session's orders and the ledger's last sequence. A new session starts after that sequence.
 async fn recover(lookup: &Lookup, recovery: &Recovery) -> Result<(OrderTable, u64), Error> {
     let is_new = recovery.checkpoints.iter().all(Vec::is_empty);
@@ -87,13 +95,16 @@ async fn recover(lookup: &Lookup, recovery: &Recovery) -> Result<(OrderTable, u6
     if is_new {
         (cursor.reported, cursor.origin) = (head, newest.unwrap_or(head));
     }
-    if cursor.reported > head || (!cursor.ledger_id.is_empty() && cursor.ledger_id != ledger_id) {
+    let timeline_id = current_timeline(&lookup.client).await?.unwrap_or_else(|| cursor.timeline_id.clone());
+    let differs = |stored: &str, found: &str| !stored.is_empty() && stored != found;
+    if cursor.reported > head || differs(&cursor.ledger_id, &ledger_id) || differs(&cursor.timeline_id, &timeline_id) {
         return Err(Error::session(match ledger_id.is_empty() && head > 0 {
             true => "the cluster is starting; log on again",
             false => "the session's store belongs to another ledger; the operator must remove the store",
         }));
     }
     cursor.ledger_id = ledger_id;
+    cursor.timeline_id = timeline_id;
     if recovery.may_be_stale {
         tracing::warn!("the session's previous host failed; execution reports may repeat, with PossResend(97)=Y");
         cursor.uncertain = head;

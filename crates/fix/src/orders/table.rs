@@ -28,6 +28,9 @@ pub struct Cursor {
     /// The ledger to which the positions refer; empty if it had no id yet.
     #[prost(string, tag = "4")]
     pub ledger_id: String,
+    /// The ledger's timeline, which tells two restores under one name apart; empty if the cluster reported none.
+    #[prost(string, tag = "5")]
+    pub timeline_id: String,
 }
 
 /// The stored form of the table, or of its changes.
