@@ -16,7 +16,7 @@ use crate::config::Config;
 use crate::core::archive::EventRange;
 use crate::core::types::{Sequence, Timestamp};
 use crate::node::cluster_id;
-use crate::node::restore::{Restore, RestoreError, RestoreReport};
+use crate::node::restore::{Restore, RestoreError, RestoreReport, catalogue_of};
 use crate::store::backup::plan::Goal;
 use crate::store::backup::restore::Tolerance;
 use crate::store::backup::{BackupError, Control, parse_time};
@@ -44,8 +44,8 @@ pub struct Args {
     /// are still recognised
     #[arg(long)]
     allow_missing_history: bool,
-    /// Like --allow-missing-history, for backups from below feature level 4, whose archived command ids are only in the
-    /// archive. A retry of a command whose id is missing is executed again
+    /// Like --allow-missing-history, but also if command ids, or events that were not archived, have no intact copy. A
+    /// retry of a command whose id is missing is executed again
     #[arg(long)]
     allow_missing_ids: bool,
     /// Only print which backups would be read and which point would be reached
@@ -103,19 +103,23 @@ pub fn run(args: &Args) -> Result<(), CliError> {
     Restore::check_config(&config)?;
     let vault = args.target.open()?;
     let (catalogue, problems) = args.target.catalogue(vault.as_ref())?;
+    if catalogue.backups.is_empty() {
+        // This fails with the valid choices, if there are several.
+        catalogue_of(vault.as_ref(), None)?;
+    }
     for problem in &problems {
         eprintln!("counterfoil: {problem}");
     }
     let restore = Restore::new(&config, vault.as_ref(), catalogue, &problems, args.point.goal()?)?;
     let tolerance = match (args.allow_missing_history, args.allow_missing_ids) {
-        (_, true) => Tolerance::MissingIds,
+        (_, true) => Tolerance::AnyHistory,
         (true, false) => Tolerance::MissingEvents,
         (false, false) => Tolerance::Nothing,
     };
     let restore = restore.rewinding_time(args.rewind_time).tolerating(tolerance);
     let report = if args.dry_run { restore.dry_run()? } else { restore_with_progress(&restore)? };
     for events in &report.gaps.events {
-        warn(&format!("warning: the archive is missing history within {events}"));
+        warn(&format!("warning: the ledger is missing history within {events}"));
     }
     for events in &report.gaps.ids {
         warn(&format!("warning: the command ids of {events} are missing: a retry of such a command is executed again"));

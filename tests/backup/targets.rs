@@ -125,3 +125,76 @@ async fn two_restores_under_one_name_keep_their_backups_apart() {
     ends.sort_unstable();
     assert_eq!(ends, [fork + 1, fork + 3], "{error}");
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_damaged_manifest_of_another_timeline_requires_a_choice_but_blocks_nothing() {
+    let dir = tempfile::tempdir().unwrap();
+    let settings = format!("{UNSCHEDULED}target = {:?}\n", dir.path());
+    let (original, _) = cluster_of(1, &settings).await;
+    let (_, mistake) = pay_and_back_up(&original, 100, "full").await;
+    let source = original.status(0).await.unwrap().cluster_id;
+    let mut new = Cluster::prepare("corrected", 1, &settings);
+    restore(dir.path(), &new, &["--to-sequence", &(mistake - 1).to_string()]);
+    new.start_node(0);
+    new.leader().await;
+    let (equal, _) = pay_and_back_up(&new, 101, "full").await;
+    new.kill(&[0]);
+    std::fs::write(dir.path().join("manifests").join(&equal), "rot").unwrap();
+    assert!(restore_error(dir.path(), &[]).contains(&equal));
+    assert_eq!(restored_event(dir.path(), &["--of-cluster", &source]), mistake);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_backup_that_keeps_only_its_parts_is_repaired_or_stops_the_restore() {
+    let dir = tempfile::tempdir().unwrap();
+    let (mut cluster, _) = cluster_of(1, &format!("{UNSCHEDULED}target = {:?}\n", dir.path())).await;
+    pay_and_back_up(&cluster, 100, "full").await;
+    let (id, _) = pay_and_back_up(&cluster, 101, "incremental").await;
+    let objects = ["manifests", "checks"].map(|directory| dir.path().join(directory).join(&id));
+    let lose = || objects.iter().try_for_each(std::fs::remove_file).unwrap();
+    lose();
+    let deadline = Instant::now() + TIMEOUT;
+    while !objects.iter().all(|path| path.exists()) {
+        assert!(Instant::now() < deadline, "{}", cluster.logs());
+        tokio::time::sleep(Duration::from_millis(200)).await;
+    }
+    cluster.kill(&[0]);
+    lose();
+    assert!(restore_error(dir.path(), &[]).contains(&id));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_state_is_restored_without_the_only_copy_of_its_history() {
+    let dir = tempfile::tempdir().unwrap();
+    let settings = format!("[raft]\nsnapshot_entries = 10\n{UNSCHEDULED}target = {:?}\n", dir.path());
+    let (mut cluster, channels) = cluster_of(1, &settings).await;
+    for payment in 100..130 {
+        execute(&channels, transfer(payment)).await;
+    }
+    let (full, _) = pay_and_back_up(&cluster, 130, "full").await;
+    pay_and_back_up(&cluster, 131, "incremental").await;
+    cluster.kill(&[0]);
+    let mut parts = dir.path().join("parts").join(full).read_dir().unwrap().flatten();
+    let journal = parts.find(|part| part.file_name().to_string_lossy().starts_with("journal"));
+    std::fs::remove_file(journal.unwrap().path()).unwrap();
+    assert!(restore_error(dir.path(), &["--allow-missing-history"]).contains("--allow-missing-ids"));
+
+    let mut new = Cluster::prepare("salvaged", 1, &settings);
+    let report = restore(dir.path(), &new, &["--allow-missing-ids"]);
+    assert!(report["missing_events"][0].is_object() && report["missing_events"] == report["missing_ids"], "{report}");
+    new.start_node(0);
+    new.leader().await;
+    assert!(execute(&[new.channel(0)], transfer(131)).await.duplicate);
+    let account = crate::support::traffic::HOLDER.to_string();
+    for query in [&["watch", "--from", "1", "--to", "1"][..], &["posting", "list", "--account", &account]] {
+        let (_, out, error) = run(&[&["ctl", "--endpoint", &new.running_endpoints()], query].concat());
+        assert!(error.contains("history that is lost"), "{out}{error}");
+    }
+    let (_, last) = pay_and_back_up(&new, 132, "full").await;
+    assert_eq!(restored_event(dir.path(), &["--of-cluster", "salvaged"]), last);
+    let index = new.start_joining(2);
+    let member = &new.members[index];
+    new.ctl_json(&["cluster", "add", "2", "--client", &member.client_endpoint, "--raft", &member.raft_endpoint]);
+    new.wait_for_same_digest().await;
+    assert_balance(&new, &new.channel(index), 33).await;
+}

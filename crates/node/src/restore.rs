@@ -17,12 +17,14 @@ use counterfoil_store::backup::point::{self, Point};
 use counterfoil_store::backup::preflight::preflight;
 use counterfoil_store::backup::restore::{Gaps, RestoreOptions, Restored, Tolerance};
 use counterfoil_store::backup::vault::Vault;
-use counterfoil_store::backup::{BackupError, Control, Inventory, Manifest, mark_text};
+use counterfoil_store::backup::{BackupError, Control, Inventory, Lineage, Manifest, mark_text};
 use counterfoil_store::identity::{ClusterId, NodeId};
 use counterfoil_store::{Disk, StoreError};
 
 use crate::config::Config;
 use crate::{adopt_stored_id, cluster_id, cluster_id_of};
+
+const SALVAGE_ADVICE: &str = "; --allow-missing-ids restores the state without the history up to this part";
 
 /// An error from a restore or a recovery.
 #[derive(Debug, thiserror::Error)]
@@ -49,12 +51,14 @@ pub enum RestoreError {
         newest: String,
     },
     /// A backup that the restore requires is corrupt.
-    #[error("{problem}; nothing was restored; the newest restorable point is {newest}")]
+    #[error("{problem}; nothing was restored; the newest restorable point is {newest}{advice}")]
     Corrupt {
         /// The problem with the backup.
         problem: String,
         /// The newest point that can be restored from the other backups.
         newest: String,
+        /// Another way to continue, or an empty string.
+        advice: &'static str,
     },
     /// The backups could not be read or restored.
     #[error(transparent)]
@@ -123,13 +127,13 @@ impl RestoreReport {
 /// # Errors
 /// Returns an error if the vault cannot be read, or if several clusters share it and none is selected.
 pub fn catalogue_of(vault: &dyn Vault, cluster: Option<&str>) -> Result<(Catalogue, Vec<BackupError>), RestoreError> {
-    let is_named = |manifest: &Manifest, name: &str| {
-        manifest.cluster() == Some(cluster_id_of(name))
-            || manifest.cluster.eq_ignore_ascii_case(name)
-            || timeline_of(manifest).eq_ignore_ascii_case(name)
+    let is_named = |lineage: &Lineage, name: &str| {
+        lineage.cluster == Lineage::new(cluster_id_of(name), &[]).cluster
+            || lineage.cluster.eq_ignore_ascii_case(name)
+            || lineage.to_string().eq_ignore_ascii_case(name)
     };
     let inventory = Inventory::read(vault, &Inventory::default())?;
-    let (catalogue, problems) = inventory.select(|manifest| cluster.is_none_or(|name| is_named(manifest, name)));
+    let (catalogue, problems) = inventory.select(|lineage| cluster.is_none_or(|name| is_named(lineage, name)));
     check_single_cluster(&catalogue)?;
     Ok((catalogue, problems))
 }
@@ -137,14 +141,14 @@ pub fn catalogue_of(vault: &dyn Vault, cluster: Option<&str>) -> Result<(Catalog
 /// Checks that all backups in `catalogue` were made by the same cluster on the same timeline. Manifests record only a
 /// cluster's id, not its name, so the error also describes each cluster's backups.
 fn check_single_cluster(catalogue: &Catalogue) -> Result<(), RestoreError> {
-    let mut clusters: BTreeMap<String, Vec<&Manifest>> = BTreeMap::new();
+    let mut clusters: BTreeMap<Lineage, Vec<&Manifest>> = BTreeMap::new();
     for manifest in &catalogue.backups {
-        clusters.entry(timeline_of(manifest)).or_default().push(manifest);
+        clusters.entry(Lineage::of(manifest)).or_default().push(manifest);
     }
     if clusters.len() <= 1 {
         return Ok(());
     }
-    let describe = |(timeline, backups): (String, Vec<&Manifest>)| {
+    let describe = |(timeline, backups): (Lineage, Vec<&Manifest>)| {
         let Manifest { cluster, end, timelines, .. } = backups[backups.len() - 1];
         let origin = timelines.last().map(|TimelineFacts { parent_cluster, fork_sequence, .. }| {
             format!(", forked from {parent_cluster} after event {fork_sequence}")
@@ -153,11 +157,6 @@ fn check_single_cluster(catalogue: &Catalogue) -> Result<(), RestoreError> {
         format!("{cluster}  backups: {}, up to {end}; timeline {timeline}{}", backups.len(), origin.unwrap_or_default())
     };
     Err(RestoreError::SeveralClusters(clusters.into_iter().map(describe).collect()))
-}
-
-/// Returns the name that selects a backup's timeline. Manifests do not have the id of an original timeline.
-fn timeline_of(manifest: &Manifest) -> String {
-    manifest.timelines.last().map_or_else(|| format!("{}-original", manifest.cluster), |timeline| timeline.id.clone())
 }
 
 impl<'a> Restore<'a> {
@@ -188,11 +187,15 @@ impl<'a> Restore<'a> {
         // Require a new cluster name. With the old name, the old nodes would accept this node as a member of their
         // cluster.
         let cluster = cluster_id(config);
-        if catalogue.backups.iter().any(|manifest| manifest.cluster() == Some(cluster)) {
-            let reason = "the backup was made by a cluster with this name; the restored cluster needs a new one";
+        let had_name =
+            |it: &Manifest| (0..=it.timelines.len()).any(|forks| it.cluster_after_forks(forks) == Some(cluster));
+        if catalogue.newest().is_some_and(had_name) {
+            let reason = "a cluster in the backup's history had this name; the restored cluster needs a new one";
             return Err(RestoreError::Setting { key: "cluster.name", reason: reason.to_owned() });
         }
-        if let (Goal::Newest, Some(problem)) = (&goal, problems.iter().find(|it| catalogue.may_lack_newest(vault, it)))
+        let damaged = problems.iter().find(|problem| catalogue.may_lack_newest(vault, problem));
+        if goal == Goal::Newest
+            && let Some(problem) = damaged.cloned().or(catalogue.lost_successor(vault)?)
         {
             let newest = mark_text(catalogue.newest_restorable().as_ref());
             return Err(RestoreError::NewestUnknown { problem: problem.to_string(), newest });
@@ -283,7 +286,13 @@ impl<'a> Restore<'a> {
         if error.is_corruption()
             && let Ok(result) = survey(self.vault, &self.catalogue, &Control::default())
         {
-            return RestoreError::Corrupt { problem: error.to_string(), newest: mark_text(result.newest.as_ref()) };
+            let is_history = error.object().is_some_and(|object| object.contains("/journal-"));
+            let advice = if is_history && self.tolerance < Tolerance::AnyHistory { SALVAGE_ADVICE } else { "" };
+            return RestoreError::Corrupt {
+                advice,
+                problem: error.to_string(),
+                newest: mark_text(result.newest.as_ref()),
+            };
         }
         RestoreError::Backup(error)
     }

@@ -49,7 +49,7 @@ impl ArchiveMonitor {
             archived: last.last,
             archived_time: last.last_time,
             pruned: self.readers.journal.base().last,
-            failure: (!volumes.is_empty()).then(|| NO_TARGET.to_owned()),
+            failure: volumes.iter().any(|volume| !self.readers.archive.is_lost(volume)).then(|| NO_TARGET.to_owned()),
             lost: self.readers.archive.lost().to_vec(),
             reads: self.readers.archive.counters(),
             ..ArchiveStatus::default()

@@ -102,8 +102,9 @@ impl Archiver {
         }
         let LedgerStatus { horizons, key_window, .. } = self.state().ledger;
         let (volumes, now) = (self.0.readers.archive.volumes(), self.now());
-        let records = self.end_of_old_volumes(&volumes, now).max(horizons.records);
         let ages = &self.0.replica.shared.ages;
+        let aged = last_event(&volumes, |volume| ages.has_age(volume.last, self.0.options.keep_time));
+        let records = self.end_of_old_volumes(&volumes, now).min(aged).max(horizons.records);
         let is_outside = |volume: &Volume, window| is_older(volume, window, now) && ages.has_age(volume.last, window);
         let expired = key_window.map(|window| last_event(&volumes, |volume| is_outside(volume, window)));
         let due = Horizons { records, keys: expired.unwrap_or_default().min(records).max(horizons.keys) };

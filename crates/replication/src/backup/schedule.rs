@@ -250,6 +250,7 @@ mod tests {
             log_applied: true,
             events: 1,
             events_lost: 0,
+            lineage: None,
         }
     }
 

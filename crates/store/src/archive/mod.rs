@@ -284,15 +284,12 @@ impl Archive {
             passed?;
         }
         self.0.requests.fetch_add(objects.len() as u64, Ordering::Relaxed);
-        let vault = self.target()?;
+        let lost = || self.lost_range_of(volume).map(|events| StoreError::HistoryLost { events });
+        let vault = self.target().map_err(|error| lost().unwrap_or(error))?;
         let found = self.with_retries(|| self.read_intact(vault, objects)).map_err(|error| {
             self.0.failures.fetch_add(1, Ordering::Relaxed);
-            match self.lost_range_of(volume) {
-                Some(events) if !matches!(error, BackupError::Target { .. } | BackupError::Stopped) => {
-                    StoreError::HistoryLost { events }
-                }
-                _ => describe(error),
-            }
+            let is_damage = !matches!(error, BackupError::Target { .. } | BackupError::Stopped);
+            lost().filter(|_| is_damage).unwrap_or_else(|| describe(error))
         })?;
         self.0.bytes.fetch_add(found.iter().map(|bytes| bytes.len() as u64).sum(), Ordering::Relaxed);
         Ok(found)
@@ -342,6 +339,7 @@ pub fn describe(error: BackupError) -> StoreError {
         BackupError::Missing { part } => {
             failure(format!("{part} is missing: check that archive.target is the same on every node"))
         }
+        BackupError::Store(error @ StoreError::Archive { .. }) => error,
         error => failure(error.to_string()),
     }
 }

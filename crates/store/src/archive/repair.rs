@@ -88,6 +88,20 @@ fn check_target(vault: &dyn Vault, volume: &Volume) -> Result<(), BackupError> {
     Err(super::failure(reason).into())
 }
 
+/// Reads the volume's file that has the name of `path`, up to its first unreadable chunk. Nothing is verified.
+pub(crate) fn download(vault: &dyn Vault, volume: &Volume, path: &Path) -> Result<Option<Vec<u8>>, BackupError> {
+    let file = ArchivedFile::new(path, 0);
+    let mut bytes = Vec::new();
+    for chunk in 0.. {
+        match vault.get(&file.object(volume, chunk)) {
+            Ok(Some(found)) => bytes.extend_from_slice(&found),
+            Err(outage @ BackupError::Target { .. }) => return Err(outage),
+            Ok(None) | Err(_) => break,
+        }
+    }
+    Ok(Some(bytes).filter(|bytes| !bytes.is_empty()))
+}
+
 struct Repair<'a, 'b> {
     inspector: &'a mut Inspector<'b>,
     disk: &'a Disk,
@@ -215,17 +229,9 @@ impl Repair<'_, '_> {
                 return Ok(true);
             }
         }
-        let file = ArchivedFile::new(&segment_path(self.scratch, before.segments), 0);
-        let mut bytes = Vec::new();
-        for chunk in 0.. {
-            let found = match self.inspector.vault().get(&file.object(self.volume, chunk)) {
-                Ok(Some(found)) => found,
-                Err(outage @ BackupError::Target { .. }) => return Err(outage),
-                Ok(None) | Err(_) => break,
-            };
-            bytes.extend_from_slice(&found);
-        }
-        Ok(!bytes.is_empty() && self.store_segment(before, &bytes)?)
+        let path = segment_path(self.scratch, before.segments);
+        let Some(bytes) = download(self.inspector.vault(), self.volume, &path)? else { return Ok(false) };
+        Ok(self.store_segment(before, &bytes)?)
     }
 
     /// Stores a segment with its block index, and returns whether it is intact.

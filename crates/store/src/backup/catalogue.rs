@@ -5,8 +5,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::check::Finding;
 use super::manifest::Manifest;
 use super::plan::Catalogue;
-use super::vault::{CHECKS, MANIFESTS, Vault, read_intact};
-use super::{BackupError, begun_ms, ids_in, pending};
+use super::vault::{CHECKS, MANIFESTS, PARTS, PENDING, Vault, read_intact};
+use super::{BackupError, Lineage, begun_ms, ids_in, is_id, pending};
+use counterfoil_core::rules::TIMELINES_SINCE;
 
 /// Reads all backups in a vault that only one ledger uses. See [`Inventory::select`].
 ///
@@ -21,7 +22,8 @@ pub fn read_catalogue(vault: &dyn Vault) -> Result<(Catalogue, Vec<BackupError>)
 pub struct Inventory {
     ids: BTreeSet<String>,
     backups: Vec<Manifest>,
-    problems: Vec<BackupError>,
+    /// The damaged manifests, each with its lineage if a check result has it.
+    problems: Vec<(BackupError, Option<Lineage>)>,
 }
 
 impl Inventory {
@@ -31,7 +33,8 @@ impl Inventory {
     /// Returns [`BackupError::Target`], or [`BackupError::Key`] if no manifest can be decrypted.
     pub fn read(vault: &dyn Vault, cached: &Self) -> Result<Self, BackupError> {
         let cached: BTreeMap<&str, &Manifest> = cached.backups.iter().map(|it| (it.id.as_str(), it)).collect();
-        let ids = backup_ids(vault)?;
+        let known = cached.values().filter(|manifest| has_markers(manifest)).map(|manifest| manifest.id.clone());
+        let ids = backup_ids(vault, known.collect())?;
         let mut backups = Vec::new();
         let mut problems = Vec::new();
         let mut key_error = None;
@@ -41,10 +44,11 @@ impl Inventory {
                 Err(error @ BackupError::Target { .. }) => return Err(error),
                 Err(BackupError::Missing { .. }) if pending::is_withdrawn(vault, id)? => {}
                 Err(BackupError::Key { reason }) => {
-                    problems.push(BackupError::Unreadable { part: Manifest::object(id), reason: reason.clone() });
+                    let part = Manifest::object(id);
+                    problems.push((BackupError::Unreadable { part, reason: reason.clone() }, None));
                     key_error.get_or_insert(BackupError::Key { reason });
                 }
-                Err(error) => problems.push(error),
+                Err(error) => problems.push((error, Finding::load(vault, id)?.and_then(|finding| finding.lineage))),
             }
         }
         // If another manifest could be decrypted, the key is right for those backups, and they stay usable.
@@ -55,21 +59,24 @@ impl Inventory {
     }
 
     /// Returns the selected backups, and an error for each damaged or lost manifest that may be one of theirs.
-    pub fn select(&self, is_selected: impl Fn(&Manifest) -> bool) -> (Catalogue, Vec<BackupError>) {
-        let catalogue = Catalogue::new(self.backups.iter().filter(|it| is_selected(it)).cloned().collect());
+    pub fn select(&self, is_selected: impl Fn(&Lineage) -> bool) -> (Catalogue, Vec<BackupError>) {
+        let catalogue =
+            Catalogue::new(self.backups.iter().filter(|it| is_selected(&Lineage::of(it))).cloned().collect());
         let parents: BTreeSet<&str> = catalogue.missing().map(|(parent, _)| parent).collect();
         let unreported = parents.into_iter().filter(|parent| !self.ids.contains(*parent));
-        let mut problems = self.problems.clone();
+        let damaged = self.problems.iter().filter(|(_, lineage)| lineage.as_ref().is_none_or(&is_selected));
+        let mut problems: Vec<_> = damaged.map(|(error, _)| error.clone()).collect();
         problems.extend(unreported.map(|parent| BackupError::Missing { part: Manifest::object(parent) }));
         (catalogue, problems)
     }
 }
 
-/// Returns the ids of the backups that have a manifest, or have lost it. A check result shows that there was one.
-fn backup_ids(vault: &dyn Vault) -> Result<BTreeSet<String>, BackupError> {
-    let checked = ids_in(vault, CHECKS)?;
+/// Returns the ids of the backups that have a manifest, or have lost it. A check result shows that there was one, as
+/// does an id in `known`.
+fn backup_ids(vault: &dyn Vault, mut known: BTreeSet<String>) -> Result<BTreeSet<String>, BackupError> {
+    known.extend(ids_in(vault, CHECKS)?);
     let mut ids = ids_in(vault, MANIFESTS)?;
-    for id in checked {
+    for id in known {
         if !ids.contains(&id) && !pending::is_withdrawn(vault, &id)? {
             ids.insert(id);
         }
@@ -82,16 +89,40 @@ pub(super) fn read_manifest(vault: &dyn Vault, id: &str) -> Result<Manifest, Bac
     read_intact(vault, &name, |bytes| Manifest::decode(&name, &bytes))
 }
 
+/// Returns whether every node of the backup's cluster marks the backups that it writes and removes.
+fn has_markers(manifest: &Manifest) -> bool {
+    manifest.feature_level >= TIMELINES_SINCE
+}
+
 impl Catalogue {
+    /// Returns the problem if a backup after the newest one has lost everything but its parts.
+    ///
+    /// # Errors
+    /// Returns [`BackupError::Target`].
+    pub fn lost_successor(&self, vault: &dyn Vault) -> Result<Option<BackupError>, BackupError> {
+        let Some(newest) = self.newest().filter(|newest| has_markers(newest)) else { return Ok(None) };
+        let parts = vault.list(PARTS)?;
+        // In this order, a backup that completes meanwhile is in one of the lists.
+        let mut explained = ids_in(vault, PENDING)?;
+        explained.extend(backup_ids(vault, BTreeSet::new())?);
+        let ids: BTreeSet<&str> = parts.iter().filter_map(|part| part.name.split('/').nth(1)).collect();
+        for id in ids.into_iter().filter(|id| is_id(id) && **id > *newest.id && !explained.contains(*id)) {
+            if !pending::is_withdrawn(vault, id)? {
+                return Ok(Some(BackupError::Missing { part: Manifest::object(id) }));
+            }
+        }
+        Ok(None)
+    }
+
     /// Returns whether the manifest that [`Inventory::read`] failed to read may belong to the newest backup.
     #[must_use]
     pub fn may_lack_newest(&self, vault: &dyn Vault, problem: &BackupError) -> bool {
         let id = problem.object().and_then(|object| object.rsplit('/').next());
         let Some((id, newest)) = id.zip(self.newest()) else { return true };
         if let Ok(Some(finding)) = Finding::load(vault, id) {
-            // A later backup with fewer events may be on a newer timeline.
             let is_later = begun_ms(id) > begun_ms(&newest.id);
-            return finding.events > newest.end.sequence || finding.events < newest.end.sequence && is_later;
+            let may_be_successor = finding.lineage.map_or(is_later, |lineage| lineage != Lineage::of(newest));
+            return may_be_successor || finding.events > newest.end.sequence;
         }
         // A backup that was requested later has all that the other one promised, unless its clock was ahead.
         let newest_ms = begun_ms(&newest.id).filter(|requested| *requested <= counterfoil_machine::unix_ms());

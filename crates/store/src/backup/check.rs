@@ -3,7 +3,6 @@
 use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 
-use super::BackupError;
 use super::catalogue::read_manifest;
 use super::control::Control;
 use super::image::read_image;
@@ -12,6 +11,7 @@ use super::manifest::{Manifest, Mark, PartKind};
 use super::part::{Entries, Records, fetch};
 use super::plan::Catalogue;
 use super::vault::{CHECKS, Vault};
+use super::{BackupError, Lineage};
 use counterfoil_core::codec::Decode as _;
 use counterfoil_core::command::Proposal;
 use counterfoil_core::types::{LogIndex, Sequence};
@@ -47,6 +47,9 @@ pub struct Finding {
     pub events: u64,
     /// The number of this backup's events that no intact backup, earlier or later, can restore.
     pub events_lost: u64,
+    /// Identifies the backup's ledger if its manifest is damaged. Unset while an earlier release may read the result.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub lineage: Option<Lineage>,
 }
 
 impl Finding {

@@ -14,15 +14,17 @@ use super::plan::{Catalogue, Goal, Plan};
 use super::restore::{RestoreOptions, Restored, Tolerance, restore};
 use super::vault::Vault;
 
-/// Returns the backups to use for a restore to `goal`: all except those that failed a check, provided that the rest
-/// still reach the goal.
-///
-/// # Errors
-/// Returns an error if the target cannot be read.
-pub fn without_known_corrupt(vault: &dyn Vault, all: &Catalogue, goal: &Goal) -> Result<Catalogue, BackupError> {
-    let mut rest = all.clone();
+/// Returns the backups to use for a restore to `goal`: the `usable` ones that have not failed a check, provided
+/// that they still reach the goal.
+fn without_known_corrupt(
+    vault: &dyn Vault,
+    usable: &Catalogue,
+    all: &Catalogue,
+    goal: &Goal,
+) -> Result<Catalogue, BackupError> {
+    let mut rest = usable.clone();
     loop {
-        let Ok(plan) = rest.plan_among(all, goal) else { return Ok(all.clone()) };
+        let Ok(plan) = rest.plan_among(all, goal) else { return Ok(usable.clone()) };
         let mut corrupt_backups = Vec::new();
         for manifest in plan.backups() {
             if Finding::load(vault, &manifest.id)?.is_some_and(|finding| finding.problem.is_some()) {
@@ -63,7 +65,9 @@ pub fn with_least_loss<T>(
     allowed: Tolerance,
     attempt: &dyn Fn(Tolerance) -> Result<T, BackupError>,
 ) -> Result<T, BackupError> {
-    for tolerance in [Tolerance::Nothing, Tolerance::MissingEvents].into_iter().filter(|it| *it < allowed) {
+    for tolerance in
+        [Tolerance::Nothing, Tolerance::MissingEvents, Tolerance::MissingIds].into_iter().filter(|it| *it < allowed)
+    {
         match attempt(tolerance) {
             Err(BackupError::Archive { .. } | BackupError::MissingIds { .. }) => {}
             Err(error) if error.is_corruption() => {}
@@ -85,11 +89,12 @@ pub fn with_fallback<T>(
     on_corrupt: &dyn Fn(&BackupError),
     attempt: &dyn Fn(&Plan<'_>) -> Result<T, BackupError>,
 ) -> Result<(Catalogue, T), BackupError> {
-    let mut rest = without_known_corrupt(vault, all, goal)?;
+    let mut rest = all.clone();
     loop {
-        let plan = rest.plan_among(all, goal)?;
+        let preferred = without_known_corrupt(vault, &rest, all, goal)?;
+        let plan = preferred.plan_among(all, goal)?;
         let error = match attempt(&plan) {
-            Ok(result) => return Ok((rest, result)),
+            Ok(result) => return Ok((preferred, result)),
             Err(error) => error,
         };
         let others = match &error {

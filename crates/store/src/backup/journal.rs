@@ -7,12 +7,14 @@ use super::base::Base;
 use super::image::read_image;
 use super::part::Records;
 use super::plan::{Catalogue, Plan};
-use super::restore::RestoreOptions;
+use super::restore::{RestoreOptions, Tolerance};
 use super::vault::Vault;
-use super::{BackupError, Control, Manifest};
-use crate::Disk;
+use super::{BackupError, Control, Manifest, salvage};
 use crate::journal::{Journal, JournalBase, JournalOptions, JournalReader};
 use crate::recovery::DataDirs;
+use crate::{Disk, StoreError};
+use counterfoil_core::Record;
+use counterfoil_core::archive::EventRange;
 use counterfoil_core::types::Sequence;
 
 /// The size of the unwritten journal blocks, in bytes, at which the restore writes them and checks for cancellation.
@@ -101,25 +103,30 @@ fn append_records(
     Ok(())
 }
 
-/// Writes the journal from the base up to the image, resuming where an interrupted restore stopped.
+/// Writes the journal from the base up to the image, resuming where an interrupted restore stopped. Returns the
+/// gaps that it had to [fill](salvage).
 pub(super) fn write_journal(
     vault: &dyn Vault,
     plan: &Plan<'_>,
     dirs: &DataDirs,
     restore: &RestoreOptions,
     control: &Control,
-) -> Result<(), BackupError> {
+) -> Result<Vec<EventRange>, BackupError> {
     let options = JournalOptions { disk: restore.disk.clone(), ..JournalOptions::default() };
     let base = plan.base.map(Base::journal_base).unwrap_or_default();
     let mut journal = Journal::create_at(&dirs.journal, options, base)?;
     let flusher = journal.flusher();
     let need = plan.start().sequence();
     let mut records = Records::new(vault, &plan.journal, journal.last_sequence().plus(1));
+    let mut gaps = Vec::new();
     while let Err(error) = append_records(&mut journal, &mut records, need, control) {
-        if !error.is_corruption() || !append_archived(vault, plan, restore, &mut journal, control)? {
+        if error.is_corruption() && append_archived(vault, plan, restore, &mut journal, control)? {
+            tracing::warn!(%error, "took the events of a damaged part from the archive");
+        } else if error.is_corruption() && restore.tolerance == Tolerance::AnyHistory {
+            gaps.push(salvage::fill_gap(&mut journal, plan, error)?);
+        } else {
             return Err(error);
         }
-        tracing::warn!(%error, "took the events of a damaged part from the archive");
         records = Records::new(vault, &plan.journal, journal.last_sequence().plus(1));
     }
     let have = journal.last_sequence();
@@ -128,7 +135,7 @@ pub(super) fn write_journal(
         return Err(BackupError::Corrupt { part: records.object().to_owned(), reason });
     }
     flusher.sync(need)?;
-    for manifest in &plan.journal {
+    for manifest in plan.journal.iter().filter(|_| gaps.is_empty()) {
         let Some(chain) = manifest.chain.as_ref().filter(|chain| (base.last.0..=need.0).contains(&chain.sequence))
         else {
             continue;
@@ -138,7 +145,7 @@ pub(super) fn write_journal(
             return Err(BackupError::Corrupt { part: Manifest::object(&manifest.id), reason });
         }
     }
-    Ok(())
+    Ok(EventRange::coalesce(gaps))
 }
 
 /// Appends the rest of the archived volume that has the journal's next event. Returns whether it appended anything.
@@ -165,4 +172,46 @@ fn append_archived(
         Err(error) if !error.is_archive() => Err(error.into()),
         _ => Ok(journal.last_sequence() > before),
     }
+}
+
+/// Replaces the journal in `dir`, which ends at the event `last`, with an edited copy that may have a later base. An
+/// interruption leaves the directory unusable.
+pub(super) fn rewrite(
+    disk: &Disk,
+    dir: &Path,
+    (base, last): (Option<JournalBase>, Sequence),
+    control: &Control,
+    edit: &dyn Fn(&mut Record),
+) -> Result<(), BackupError> {
+    let copy_dir = dir.with_extension("rewritten");
+    let options = || JournalOptions { disk: disk.clone(), ..JournalOptions::default() };
+    let original = Journal::open(dir, options(), last)?.reader();
+    let base = base.unwrap_or_else(|| original.base());
+    let mut copy = Journal::create_at(&copy_dir, options(), base)?;
+    for_each_record(&original, (base.last, last), control, &mut |mut record| {
+        edit(&mut record);
+        copy.append(record.view());
+        if copy.backlog_bytes() >= BATCH_BYTES { copy.flusher().write_out() } else { Ok(()) }
+    })?;
+    copy.flusher().sync(last)?;
+    drop((original, copy));
+    disk.remove_dir_all(dir)?;
+    Ok(disk.rename(&copy_dir, dir)?)
+}
+
+/// Passes the records after the event `after`, and up to the event `last`, to `each`.
+pub(super) fn for_each_record(
+    journal: &JournalReader,
+    (mut after, last): (Sequence, Sequence),
+    control: &Control,
+    each: &mut dyn FnMut(Record) -> Result<(), StoreError>,
+) -> Result<(), BackupError> {
+    while after < last {
+        control.check()?;
+        let records = journal.read(after.plus(1), usize::MAX, BATCH_BYTES)?;
+        let ended = || StoreError::Malformed { reason: format!("the journal ends at event {after}, before {last}") };
+        after = records.last().ok_or_else(ended)?.view().last_sequence();
+        records.into_iter().take_while(|record| record.sequence <= last).try_for_each(&mut *each)?;
+    }
+    Ok(())
 }

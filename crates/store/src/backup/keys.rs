@@ -10,6 +10,8 @@ use super::plan::Plan;
 use super::restore::{RestoreOptions, Tolerance};
 use super::vault::Vault;
 use super::{BackupError, Control, PART_BYTES};
+use crate::archive::Archive;
+use crate::archive::repair::download;
 use crate::index::{IndexReader, Run, RunName, Runs, fetch_key_runs, write_empty_key_run, write_key_run};
 use crate::{Disk, StoreError};
 use counterfoil_core::archive::{EventRange, Volume};
@@ -113,7 +115,8 @@ fn install_from_archive(
         match fetch_key_runs(&options.disk, index, &archive, Sequence(events.first.0 - 1), events.last) {
             Ok(runs) => control.record_transfer(runs.iter().map(Run::bytes).sum()),
             Err(error) if !error.is_archive() => return Err(error.into()),
-            Err(_) if options.tolerance == Tolerance::MissingIds => {
+            Err(_) if install_without_manifest(&archive, volume, events, &options.disk, index)? => {}
+            Err(_) if options.tolerance >= Tolerance::MissingIds => {
                 write_empty_key_run(&options.disk, index, events)?;
                 missing.push(events);
             }
@@ -122,4 +125,29 @@ fn install_from_archive(
         }
     }
     Ok(EventRange::coalesce(missing))
+}
+
+/// Takes the ids from a volume's index, which has its own checksums. Returns whether that index is intact.
+fn install_without_manifest(
+    archive: &Archive,
+    volume: &Volume,
+    events: EventRange,
+    disk: &Disk,
+    index: &Path,
+) -> Result<bool, StoreError> {
+    let name = RunName::archived(volume.first, volume.last);
+    let fetched = index.with_file_name(FETCHED);
+    let path = fetched.join(name.file_name());
+    let Some(Ok(Some(bytes))) = archive.vault().map(|vault| download(vault.as_ref(), volume, &path)) else {
+        return Ok(false);
+    };
+    disk.create_dir(&fetched)?;
+    disk.replace_file(&path, &bytes)?;
+    let run = Run::open(disk, &fetched, name).and_then(|run| run.verify().map(|()| Arc::new(run)));
+    let written = run.and_then(|run| write_key_run(disk, index, &[run], events.first, events.last));
+    disk.remove_dir_all(&fetched)?;
+    match written {
+        Err(error) if error.is_corruption() => Ok(false),
+        written => written.map(|_| true),
+    }
 }

@@ -318,12 +318,6 @@ impl Manifest {
         parse_hex128(&self.cluster).map(ClusterId)
     }
 
-    /// Returns whether the backup is on the timeline that these forks lead to.
-    #[must_use]
-    pub fn has_forks(&self, forks: &[Fork]) -> bool {
-        forks.iter().map(TimelineFacts::from).eq(self.timelines.iter().cloned())
-    }
-
     /// Returns the cluster that ran the history after this many forks.
     #[must_use]
     pub fn cluster_after_forks(&self, forks: usize) -> Option<ClusterId> {

@@ -98,7 +98,7 @@ impl Vault for Mirror {
                 found => found,
             },
             Err(BackupError::Target { .. }) => other.get(name),
-            Err(damage) => other.get(name)?.map(Some).ok_or(damage),
+            Err(damage) if !other.is_down() => other.get(name).ok().flatten().map(Some).ok_or(damage),
             found => found,
         }
     }
@@ -142,10 +142,6 @@ impl Side {
         Ok(self.vault.get_or_init(|| opened).as_ref())
     }
 
-    fn is_down(&self) -> bool {
-        self.is_down.load(Ordering::Relaxed)
-    }
-
     fn track<T>(&self, call: impl FnOnce(&dyn Vault) -> Result<T, BackupError>) -> Result<T, BackupError> {
         let result = self.vault().and_then(call).map_err(|error| match error {
             BackupError::Store(cause) => {
@@ -163,6 +159,10 @@ impl Side {
 }
 
 impl Vault for Side {
+    fn is_down(&self) -> bool {
+        self.is_down.load(Ordering::Relaxed)
+    }
+
     fn put(&self, name: &str, bytes: Bytes) -> Result<(), BackupError> {
         self.track(|vault| vault.put(name, bytes))
     }
@@ -210,6 +210,17 @@ mod tests {
         assert!(matches!(mirror.copies()[1].list("a"), Err(BackupError::Target { .. })));
         std::fs::remove_file(dir.path().join("share")).expect("removed");
         assert_eq!(mirror.copies()[1].list("a").expect("listed"), []);
+    }
+
+    #[test]
+    fn damage_is_not_an_outage_while_the_other_target_is_down() {
+        let first = Arc::new(MemoryVault::default());
+        first.put("a/b", "1".into()).expect("written");
+        first.harm("a/b", super::super::testing::Harm::Deny);
+        let mirror =
+            Mirror::open([Box::new(move || Ok(first.clone())), Box::new(|| Err(crate::StoreError::Closed.into()))]);
+        let read = super::super::vault::read_intact(mirror.expect("opens").as_ref(), "a/b", Ok);
+        assert!(matches!(read, Err(BackupError::Unreadable { .. })), "{read:?}");
     }
 
     #[test]

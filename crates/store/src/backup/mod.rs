@@ -33,6 +33,7 @@ mod image;
 pub mod inspect;
 pub(crate) mod journal;
 mod keys;
+mod lineage;
 pub mod manifest;
 pub mod mirror;
 pub mod objects;
@@ -49,6 +50,7 @@ pub mod retention;
 mod rewind;
 mod s3;
 mod s3_listing;
+mod salvage;
 #[cfg(any(test, feature = "testing"))]
 pub mod testing;
 pub mod trial;
@@ -63,6 +65,7 @@ use chrono::{DateTime, NaiveDateTime, SecondsFormat, Utc};
 pub use catalogue::{Inventory, read_catalogue};
 pub use control::{Control, RateLimit};
 pub use error::BackupError;
+pub use lineage::Lineage;
 pub use manifest::{Kind, Manifest};
 pub use part::Entry;
 

@@ -1,7 +1,7 @@
 //! Decides whether this ledger wrote a backup. The cluster id does not prove it, because two ledgers can have one name.
 
-use super::BackupError;
 use super::manifest::Manifest;
+use super::{BackupError, Lineage};
 use crate::StoreError;
 use crate::identity::ClusterId;
 use crate::journal::JournalReader;
@@ -29,7 +29,7 @@ pub(super) fn owner(
     let volumes = journal.volumes();
     let volume = volumes.get(volumes.partition_point(|volume| volume.last < last));
     let fits_volume = volume.is_none_or(|volume| (volume.first_time..=volume.last_time).contains(&time));
-    if manifest.cluster() != Some(cluster) || !manifest.has_forks(forks) || !fits_volume {
+    if Lineage::of(manifest) != Lineage::new(cluster, forks) || !fits_volume {
         return Ok(Owner::Other);
     }
     match time_of(journal, last) {

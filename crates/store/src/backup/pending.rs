@@ -55,7 +55,14 @@ pub fn is_withdrawn(vault: &dyn Vault, id: &str) -> Result<bool, BackupError> {
         Err(outage @ BackupError::Target { .. }) => Err(outage),
         found => Ok(!matches!(found, Ok(None))),
     };
-    Ok(exists(EXPIRED)? || !exists(MANIFESTS)? && !exists(CHECKS)?)
+    if exists(EXPIRED)? {
+        return Ok(true);
+    }
+    if exists(MANIFESTS)? || exists(CHECKS)? {
+        return Ok(false);
+    }
+    // A removal may have started since the first read. Its marker outlasts the parts.
+    Ok(exists(EXPIRED)? || exists(PENDING)? || vault.list(&format!("{PARTS}/{id}"))?.is_empty())
 }
 
 /// Removes the marked backups that are incomplete and satisfy `is_abandoned`, and returns their number. The outline

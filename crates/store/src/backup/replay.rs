@@ -5,9 +5,10 @@ use super::part::{BackupRecord, Entries, Entry, Records};
 use super::plan::{Plan, Until};
 use super::restore::{Gaps, RestoreOptions, Restored};
 use super::vault::Vault;
-use super::{BackupError, READ_BYTES, rewind};
+use super::{BackupError, READ_BYTES, rewind, salvage};
 use crate::engine::{Engine, Payload};
 use counterfoil_core::Ledger;
+use counterfoil_core::archive::{EventRange, Volume};
 use counterfoil_core::codec::{Decode as _, Encode as _};
 use counterfoil_core::command::{Command, Proposal};
 use counterfoil_core::event::{Origin, Record, RecordView, Right};
@@ -29,9 +30,22 @@ pub(super) struct Replay<'a> {
 }
 
 impl Replay<'_> {
-    /// Replays the log up to the restore point, writes a snapshot and closes the engine.
-    pub fn finish(mut self, options: &RestoreOptions, gaps: Gaps) -> Result<Restored, BackupError> {
+    /// Replays the log up to the restore point, writes a snapshot and closes the engine. If the journal has
+    /// placeholders, also returns the volume up to which it must be pruned.
+    pub fn finish(
+        mut self,
+        options: &RestoreOptions,
+        mut gaps: Gaps,
+        placeholders: &[EventRange],
+    ) -> Result<(Restored, Option<Volume>), BackupError> {
         self.apply_entries()?;
+        let record_loss =
+            |gap: &EventRange| salvage::record_loss(&mut self.engine, self.plan, options.cluster, gap.last);
+        let lost = placeholders.last().map(record_loss).transpose()?;
+        let has_gap =
+            |volume: &&Volume| placeholders.iter().any(|it| it.first <= volume.last && volume.first <= it.last);
+        gaps.events.extend(self.engine.ledger().volumes().iter().filter(has_gap).map(Volume::events));
+        gaps.ids.extend(placeholders);
         if let Some(time) = options.rewind_to.filter(|time| *time < self.engine.ledger().time()) {
             rewind::check_volumes(self.engine.ledger().volumes(), time)?;
             self.engine.rewind_time(time)?;
@@ -53,7 +67,7 @@ impl Replay<'_> {
             self.engine.write_snapshot()?;
         }
         self.engine.close()?;
-        Ok(restored)
+        Ok((restored, lost))
     }
 
     fn apply_entries(&mut self) -> Result<(), BackupError> {

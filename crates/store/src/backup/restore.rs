@@ -20,12 +20,12 @@ use super::control::Control;
 use super::journal::write_journal;
 use super::manifest::PartKind;
 use super::part::{Entries, Records, blame, fetch_file};
-use super::plan::Plan;
+use super::plan::{Plan, Until};
 use super::preflight::preflight;
 use super::replay::Replay;
 use super::rewind::cap_timestamps;
 use super::vault::Vault;
-use super::{BackupError, keys};
+use super::{BackupError, keys, salvage};
 use crate::archive::Archive;
 use crate::checkpoint::Checkpoint;
 use crate::engine::{Engine, EngineOptions};
@@ -75,6 +75,8 @@ pub enum Tolerance {
     MissingEvents,
     /// Any archived events, and their command ids.
     MissingIds,
+    /// Any events before the image, and their command ids.
+    AnyHistory,
 }
 
 /// What a restored ledger lacks.
@@ -138,32 +140,52 @@ pub fn restore(
     control: &Control,
 ) -> Result<Restored, BackupError> {
     let disk = &options.disk;
-    let (_lock, gaps) = write_files(vault, plan, dir, options, control)?;
-    let start = plan.start();
-    let engine_options = EngineOptions {
-        disk: disk.clone(),
-        cluster: options.cluster,
-        log_purged: start.position(),
-        archive: options.archive.for_bulk_transfer(&Arc::default()),
-        ..EngineOptions::default()
-    };
-    let (engine, persister) = Engine::open(dir, engine_options)?;
-    let restored = std::thread::scope(|threads| {
-        let writing = threads.spawn(|| persister.run());
-        let restored = Replay { vault, plan, control, engine }.finish(options, gaps);
-        let written = writing.join().unwrap_or(Err(StoreError::Closed));
-        restored.and_then(|restored| Ok(written.map(|()| restored)?))
-    });
+    let (_lock, gaps, placeholders) = write_files(vault, plan, dir, options, control)?;
+    let mut plan = plan.clone();
+    // A damaged part may continue after the image. The digest at a backup's end verifies the replay without it.
+    if !placeholders.is_empty() && matches!(plan.until, Until::Entry(_)) && plan.log.iter().any(|it| it.end == plan.end)
+    {
+        plan.records.clear();
+    }
+    let replay = |engine| Replay { vault, plan: &plan, control, engine }.finish(options, gaps, &placeholders);
+    let restored = with_engine(dir, options, plan.start().position(), replay);
     if let Err(BackupError::ArchivedFuture { .. }) = restored {
         // This restore can never finish, so leave the directory usable for another one.
         remove_output(disk, dir)?;
         finish(disk, dir)?;
     }
-    let restored = restored?;
+    let (restored, lost) = restored?;
+    if let Some(volume) = lost {
+        salvage::prune(disk, &DataDirs::of(dir), &volume, restored.sequence, control)?;
+        with_engine(dir, options, restored.position, |engine| Ok(engine.close()?))?;
+    }
     if options.rewind_to == Some(restored.time) {
         cap_timestamps(disk, &DataDirs::of(dir).journal, restored.sequence, restored.time, control)?;
     }
     Ok(restored)
+}
+
+/// Opens the engine at the snapshot with this position, or later, and runs its persister during `work`.
+fn with_engine<T>(
+    dir: &Path,
+    options: &RestoreOptions,
+    position: Option<Position>,
+    work: impl FnOnce(Engine) -> Result<T, BackupError>,
+) -> Result<T, BackupError> {
+    let engine_options = EngineOptions {
+        disk: options.disk.clone(),
+        cluster: options.cluster,
+        log_purged: position,
+        archive: options.archive.for_bulk_transfer(&Arc::default()),
+        ..EngineOptions::default()
+    };
+    let (engine, persister) = Engine::open(dir, engine_options)?;
+    std::thread::scope(|threads| {
+        let writing = threads.spawn(|| persister.run());
+        let result = work(engine);
+        let written = writing.join().unwrap_or(Err(StoreError::Closed));
+        result.and_then(|value| Ok(written.map(|()| value)?))
+    })
 }
 
 /// Like [`restore`] to the end of a backup, but without building the state. Writes the image and the journal, and
@@ -211,23 +233,25 @@ pub(super) fn restore_without_state(
 }
 
 /// Writes the image, the command ids and the journal up to the image, unless an interrupted restore already has.
+/// Also returns the ranges of the journal that are placeholders.
 fn write_files(
     vault: &dyn Vault,
     plan: &Plan<'_>,
     dir: &Path,
     options: &RestoreOptions,
     control: &Control,
-) -> Result<(DirLock, Gaps), BackupError> {
+) -> Result<(DirLock, Gaps, Vec<EventRange>), BackupError> {
     let archived = preflight(vault, plan, &options.archive, options.tolerance, control)?;
     let lock = begin(dir, plan, options)?;
     let dirs = DataDirs::of(dir);
     let mut gaps = Gaps { events: archived.missing, ids: Vec::new() };
+    let mut placeholders = Vec::new();
     if !options.disk.exists(&dirs.state)? {
         install_image(vault, plan, &dirs, options, control)?;
         gaps.ids = keys::install(vault, (plan, &archived.volumes), &dirs.index, options, control)?;
-        write_journal(vault, plan, &dirs, options, control)?;
+        placeholders = write_journal(vault, plan, &dirs, options, control)?;
     }
-    Ok((lock, gaps))
+    Ok((lock, gaps, placeholders))
 }
 
 /// Removes everything that the restore has written, except the lock file and the marker.
@@ -255,10 +279,10 @@ fn begin(dir: &Path, plan: &Plan<'_>, options: &RestoreOptions) -> Result<DirLoc
     if rewind_to.is_some() {
         mark += "rewind\n";
     }
-    if *tolerance == Tolerance::MissingIds {
+    if *tolerance >= Tolerance::MissingIds {
         mark += "missing ids\n";
     }
-    let can_resume = rewind_to.is_none() && *tolerance != Tolerance::MissingIds;
+    let can_resume = rewind_to.is_none() && *tolerance < Tolerance::MissingIds;
     disk.create_dir(dir)?;
     let lock = disk.lock_dir(dir)?;
     let path = dir.join(RESTORING);

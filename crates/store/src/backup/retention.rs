@@ -69,6 +69,11 @@ impl Retention<'_> {
         // Decide the ages once, so that no backup becomes a candidate after the checks.
         let young = catalogue.backups.iter().filter(|manifest| !(self.has_age)(manifest, self.policy.ms));
         let mut pinned: BTreeSet<&str> = young.map(|manifest| manifest.id.as_str()).collect();
+        // A backup may have the last copy of events whose loss was accepted, even if no repair can use it.
+        for lost in self.readers.archive.lost().iter() {
+            let has_events = |it: &&Manifest| it.journal_after < lost.last.0 && lost.first.0 <= it.end.sequence;
+            pinned.extend(catalogue.backups.iter().filter(has_events).map(|manifest| manifest.id.as_str()));
+        }
         let mut blocked = Ok(());
         // The first listing avoids reading in vain. The second covers what was deleted during the reading.
         for extent in [Extent::Listing, Extent::Contents, Extent::Listing] {

@@ -7,9 +7,9 @@
 use std::path::Path;
 
 use super::control::Control;
-use super::{BackupError, READ_BYTES, time_text};
-use crate::journal::{Journal, JournalOptions};
-use crate::{Disk, StoreError};
+use super::journal::rewrite;
+use super::{BackupError, time_text};
+use crate::Disk;
 use counterfoil_core::archive::Volume;
 use counterfoil_core::types::{Sequence, Timestamp};
 
@@ -30,27 +30,5 @@ pub(super) fn cap_timestamps(
     time: Timestamp,
     control: &Control,
 ) -> Result<(), BackupError> {
-    let copy_dir = dir.with_extension("rewound");
-    let options = || JournalOptions { disk: disk.clone(), ..JournalOptions::default() };
-    {
-        let original = Journal::open(dir, options(), last)?.reader();
-        let mut copy = Journal::create_at(&copy_dir, options(), original.base())?;
-        let flusher = copy.flusher();
-        while copy.last_sequence() < last {
-            control.check()?;
-            let have = copy.last_sequence();
-            let records = original.read(have.plus(1), usize::MAX, READ_BYTES)?;
-            if records.is_empty() {
-                return Err(StoreError::JournalShort { path: dir.to_owned(), have, need: last }.into());
-            }
-            for mut record in records {
-                record.stamp.time = record.stamp.time.min(time);
-                copy.append(record.view());
-            }
-            flusher.write_out()?;
-        }
-        flusher.sync(last)?;
-    }
-    disk.remove_dir_all(dir)?;
-    Ok(disk.rename(&copy_dir, dir)?)
+    rewrite(disk, dir, (None, last), control, &|record| record.stamp.time = record.stamp.time.min(time))
 }

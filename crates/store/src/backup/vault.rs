@@ -88,12 +88,17 @@ pub trait Vault: Send + Sync + std::fmt::Debug {
     fn copies(&self) -> Vec<&dyn Vault> {
         Vec::new()
     }
+
+    /// Returns whether this is a target of a mirror, and its last call has failed.
+    fn is_down(&self) -> bool {
+        false
+    }
 }
 
 /// Reads an object that should exist, and returns the first copy that `decode` accepts.
 ///
 /// # Errors
-/// Returns the first copy's error, unless a target that may have an intact copy cannot be reached.
+/// Returns the first copy's error, even if the other target is down, so that the damage costs only this object.
 pub fn read_intact<T>(
     vault: &dyn Vault,
     name: &str,
@@ -101,16 +106,7 @@ pub fn read_intact<T>(
 ) -> Result<T, BackupError> {
     let missing = || BackupError::Missing { part: name.to_owned() };
     let read = |vault: &dyn Vault| decode(vault.get(name)?.ok_or_else(missing)?);
-    let mut error = match read(vault) {
-        Err(error) if !matches!(error, BackupError::Target { .. }) => error,
-        result => return result,
-    };
-    for copy in vault.copies() {
-        match read(copy) {
-            Ok(value) => return Ok(value),
-            Err(outage @ BackupError::Target { .. }) => error = outage,
-            Err(_) => {}
-        }
-    }
-    Err(error)
+    read(vault).or_else(|error| {
+        vault.copies().into_iter().filter(|copy| !copy.is_down()).find_map(|copy| read(copy).ok()).ok_or(error)
+    })
 }

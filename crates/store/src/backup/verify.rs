@@ -58,10 +58,12 @@ pub fn verify_backups<'a>(
     test_restore: bool,
 ) -> Result<Vec<Verification<'a>>, BackupError> {
     let control = Control::default();
+    let targets = Some(vault.copies()).filter(|copies| !copies.is_empty()).unwrap_or_else(|| vec![vault]);
     let mut results = Vec::new();
     for manifest in catalogue.backups.iter().filter(|manifest| id.is_none_or(|id| id == manifest.id)) {
         let started = Instant::now();
-        let checked = check_parts(vault, manifest, &control).and_then(|()| match test_restore {
+        let parts = targets.iter().try_for_each(|target| check_parts(*target, manifest, &control));
+        let checked = parts.and_then(|()| match test_restore {
             true => restore_to_temp_dir(vault, archive, catalogue, manifest),
             false => check_archive(vault, archive, catalogue, manifest).map(|()| false),
         });

@@ -38,7 +38,7 @@ use counterfoil_store::backup::plan::Catalogue;
 use counterfoil_store::backup::ranges::RestorableRange;
 use counterfoil_store::backup::retention::RetentionPolicy;
 use counterfoil_store::backup::vault::{CHECKS, Vault};
-use counterfoil_store::backup::{BackupError, Inventory, Manifest, RateLimit};
+use counterfoil_store::backup::{BackupError, Inventory, Lineage, Manifest, RateLimit};
 use counterfoil_store::engine::Readers;
 use counterfoil_store::identity::{self, ClusterId};
 use state::ManagerState;
@@ -213,7 +213,7 @@ impl BackupManager {
         }
         self.clear_abandoned(&catalogue);
         let mut manager_state = self.manager_state();
-        manager_state.follow_timeline(&self.shared.readers.timelines.forks());
+        manager_state.follow_timeline(&self.lineage());
         manager_state.compare(&catalogue);
         manager_state.compare_retained(&catalogue, self.shared.options.keep, self.clock().best_effort_ms());
         manager_state.inventory = Arc::new(inventory);
@@ -258,13 +258,17 @@ impl BackupManager {
 
     /// Selects the backups of this timeline. An earlier restore or recovery may have had the same cluster name.
     fn own_backups(&self, inventory: &Inventory) -> (Catalogue, Vec<BackupError>) {
-        let forks = self.shared.readers.timelines.forks();
-        inventory.select(|manifest| manifest.cluster() == Some(self.shared.cluster) && manifest.has_forks(&forks))
+        let own = self.lineage();
+        inventory.select(|lineage| *lineage == own)
+    }
+
+    fn lineage(&self) -> Lineage {
+        Lineage::new(self.shared.cluster, &self.shared.readers.timelines.forks())
     }
 
     fn read_catalogue(&self) -> Result<Catalogue, BackupError> {
         let (catalogue, _) = self.own_backups(&self.read_inventory()?);
-        self.manager_state().follow_timeline(&self.shared.readers.timelines.forks());
+        self.manager_state().follow_timeline(&self.lineage());
         self.manager_state().compare(&catalogue);
         Ok(catalogue)
     }
@@ -286,9 +290,8 @@ impl BackupManager {
         let mut backups = self.own_backups(&inventory).0.backups;
         let forks = self.shared.readers.timelines.forks();
         for (index, fork) in forks.iter().enumerate() {
-            let parent = Some(ClusterId(fork.timeline.parent_cluster));
-            for mut manifest in inventory.select(|it| it.cluster() == parent && it.has_forks(&forks[..index])).0.backups
-            {
+            let parent = Lineage::new(ClusterId(fork.timeline.parent_cluster), &forks[..index]);
+            for mut manifest in inventory.select(|lineage| *lineage == parent).0.backups {
                 manifest.end.sequence = manifest.end.sequence.min(fork.sequence.0);
                 backups.push(manifest);
             }

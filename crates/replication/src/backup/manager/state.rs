@@ -6,13 +6,12 @@ use std::time::Duration;
 
 use crate::backup::work::{Lane, Work};
 use crate::types::NodeId;
-use counterfoil_core::archive::Fork;
 use counterfoil_core::types::LogIndex;
 use counterfoil_machine::Instant;
 use counterfoil_store::backup::check::Finding;
 use counterfoil_store::backup::plan::Catalogue;
 use counterfoil_store::backup::retention::RetentionPolicy;
-use counterfoil_store::backup::{BackupError, Control, Inventory, Kind, Manifest};
+use counterfoil_store::backup::{BackupError, Control, Inventory, Kind, Lineage, Manifest};
 
 /// How far the clock of the node that ran retention may be ahead, in milliseconds.
 const CLOCK_TOLERANCE_MS: u64 = 60_000;
@@ -74,8 +73,8 @@ impl ManagerState {
     }
 
     /// Forgets the backups of an earlier timeline, which count as the node's own until it has applied the fork.
-    pub fn follow_timeline(&mut self, forks: &[Fork]) {
-        if self.catalogue.newest().is_some_and(|manifest| !manifest.has_forks(forks)) {
+    pub fn follow_timeline(&mut self, own: &Lineage) {
+        if self.catalogue.newest().is_some_and(|manifest| Lineage::of(manifest) != *own) {
             self.catalogue = Catalogue::default();
             self.furthest = None;
         }
@@ -156,6 +155,7 @@ mod tests {
             log_applied: false,
             events: 20,
             events_lost: 0,
+            lineage: None,
         };
         let mut state = ManagerState { catalogue: Catalogue::new(vec![sample("old")]), ..ManagerState::default() };
         state.findings.insert("old".to_owned(), (0, finding));

@@ -2,7 +2,7 @@
 
 use super::*;
 use crate::backup::check::{Depth, Finding};
-use crate::backup::fallback::{restore_with_fallback, without_known_corrupt};
+use crate::backup::fallback::restore_with_fallback;
 use crate::backup::pending::abandon;
 use crate::backup::point;
 
@@ -57,6 +57,7 @@ fn a_point_in_a_corrupt_backup_is_restored_from_another() {
         log_applied: false,
         events: 1,
         events_lost: 0,
+        lineage: None,
     };
     finding.store(&vault).expect("written");
     let dir = tempfile::tempdir().expect("temp dir");
@@ -83,7 +84,6 @@ fn without_a_fallback_the_restore_reports_the_corruption() {
     let refused = any_way(&vault, &Goal::Newest, dir.path()).expect_err("no fallback to an older point").to_string();
     assert!(refused.contains(&name), "{refused}");
     let before = Goal::Backup(all.backups[all.backups.len() - 2].id.clone());
-    assert!(without_known_corrupt(&vault, &all, &before).is_ok());
     let dir = tempfile::tempdir().expect("temp dir");
     any_way(&vault, &before, dir.path()).expect("the newest backup is not needed");
 }

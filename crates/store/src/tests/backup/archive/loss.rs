@@ -194,3 +194,50 @@ fn a_tolerant_restore_omits_nothing_that_a_backup_has() {
     store.discard("archive").expect("removed");
     assert_eq!(node.replace(&vault, Tolerance::MissingIds).expect("restored"), Gaps::default());
 }
+
+#[test]
+fn a_backup_with_events_of_an_accepted_loss_does_not_expire() {
+    let (mut node, store, vault) = started();
+    let copy = node.back_up(&vault, Kind::Full);
+    let volume = node.archive();
+    store.discard("archive").expect("removed");
+    node.step(ArchiveStep::AcceptLoss(volume.events()));
+    node.work();
+    node.back_up(&vault, Kind::Full);
+    node.work();
+    let newest = node.back_up(&vault, Kind::Full);
+    node.expire(&vault).expect("removed");
+    assert_eq!(catalogue(&vault).backups, [copy, newest]);
+}
+
+#[test]
+fn a_lost_manifest_of_a_volume_costs_no_command_ids() {
+    let (mut node, store, vault) = started();
+    node.archive();
+    node.back_up_without_ids(&vault);
+    store.harm(&object_of(&store, "/manifest"), Harm::Corrupt);
+    assert_eq!(node.replace(&vault, Tolerance::MissingEvents).expect("restored").ids, []);
+    assert!(node.retry_first_commands());
+}
+
+#[test]
+fn a_gap_after_the_archive_costs_neither_its_events_nor_its_ids() {
+    let (mut node, _store, vault) = started();
+    let volume = node.archive();
+    node.work();
+    node.node.snapshot();
+    let made = node.back_up(&vault, Kind::Full);
+    vault.harm(&object_of(&vault, "/journal-"), Harm::Delete);
+    let dir = tempfile::tempdir().expect("temp dir");
+    let options = RestoreOptions { tolerance: Tolerance::AnyHistory, ..node.restore_options() };
+    let target = (dir.path(), &options, &Control::default());
+    let (_, restored) =
+        restore_with_fallback(&vault, &catalogue(&vault), &Goal::Newest, target, &|_| {}).expect("restored");
+    assert_eq!((restored.gaps.ids[0].first, restored.sequence), (volume.last.plus(1), made.end.sequence()));
+    let running = node.open_restored(dir.path(), &restored);
+    let readers = running.engine.readers();
+    assert!(readers.journal.record_at(volume.last).expect("archived").is_some());
+    assert!(matches!(readers.journal.record_at(restored.sequence), Err(StoreError::HistoryLost { .. })));
+    assert!(readers.index.key_sources(volume.first, volume.last)[0].command_count() > 0);
+    running.close();
+}
