@@ -91,6 +91,8 @@ impl Scenario {
     async fn check_restored(&self, mut new: Cluster) {
         new.start_node(0);
         new.leader().await;
+        // This retry also waits until the leader accepts commands.
+        assert!(execute(&[new.channel(0)], transfer(FIRST + self.payments as u128 - 1)).await.duplicate);
         // The original result is in the archive, and may be unavailable.
         let request = ExecuteRequest { command: Some(transfer(FIRST)) };
         match CommandServiceClient::new(new.channel(0)).execute(request).await {
