@@ -150,7 +150,9 @@ impl History {
             None => recorded.answered = Some((at, bytes)),
             Some((_, first)) if *first != bytes => {
                 let before = api::CommandResult::decode(&**first).unwrap_or_default();
-                if !matches_result(&received, &before) && !matches_result(&before, &received) {
+                let horizon = self.archive.last_key_value().map_or(Sequence(0), |(_, state)| state.horizons.records);
+                let agrees = |one, other| matches_result(one, other) || omits_archived_order(one, other, horizon);
+                if !agrees(&received, &before) && !agrees(&before, &received) {
                     self.contradictions.push((operation, format!("{received:?} after first returning {before:?}")));
                 }
             }
@@ -197,6 +199,13 @@ impl History {
     pub(crate) fn contradictions(&self) -> &[(OperationId, String)] {
         &self.contradictions
     }
+}
+
+/// Returns whether a rejection lacks only the final state of an archived order, as it does if the archive is unreadable.
+fn omits_archived_order(received: &api::CommandResult, whole: &api::CommandResult, horizon: Sequence) -> bool {
+    whole.rejection() == api::Rejection::OrderNotOpen
+        && whole.order.is_some_and(|order| order.order_id <= horizon.0)
+        && *received == api::CommandResult { order: None, ..whole.clone() }
 }
 
 /// Returns whether a received result matches the complete result. Balances may be missing: they are redacted for a
