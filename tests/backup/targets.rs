@@ -39,17 +39,20 @@ fn restored_event(target: &Path, arguments: &[&str]) -> u64 {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn an_error_inside_a_successful_listing_is_not_the_end_of_the_list() {
+async fn an_error_inside_a_successful_response_fails_a_listing_or_a_removal() {
     let store = S3::start().await;
     for name in ["a", "b", "c", "d"] {
         store.put(&format!("manifests/{name}"), "x".into());
     }
-    *store.fault.lock().unwrap() = Some(("continuation-token".to_owned(), StatusCode::OK));
     let split = |option: &String| option.split_once('=').map(|(name, value)| (name.to_owned(), value.to_owned()));
     let options = store.options().iter().filter_map(split).collect();
     let vault = open_vault_with(&format!("s3://{BUCKET}"), &options, None, [], Timeouts::INTERACTIVE).unwrap();
-    let error = tokio::task::spawn_blocking(move || vault.list("manifests")).await.unwrap().unwrap_err();
-    assert!(error.to_string().contains("InjectedFault"), "{error}");
+    for request in ["continuation-token", "DELETE"] {
+        *store.fault.lock().unwrap() = Some((request.to_owned(), StatusCode::OK));
+        let vault = vault.clone();
+        let error = tokio::task::spawn_blocking(move || vault.discard("manifests")).await.unwrap().unwrap_err();
+        assert!(error.to_string().contains("InjectedFault"), "{error}");
+    }
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -88,6 +91,7 @@ async fn a_failed_restore_names_the_newest_point_that_the_intact_parts_reach() {
     let (mut cluster, _) = cluster_of(1, &format!("{UNSCHEDULED}target = {:?}\n", dir.path())).await;
     let mut backups = Vec::new();
     for payment in 100..104 {
+        execute(&[cluster.channel(0)], transfer(payment + 100)).await;
         backups.push(pay_and_back_up(&cluster, payment, "incremental").await);
     }
     cluster.kill(&[0]);
@@ -99,7 +103,9 @@ async fn a_failed_restore_names_the_newest_point_that_the_intact_parts_reach() {
     let last = backups[2].1;
     let error = restore_error(dir.path(), &[]);
     assert!(error.contains(&format!("point is event {last} ")), "{error}");
-    assert_eq!(restored_event(dir.path(), &["--to-sequence", &last.to_string()]), last);
+    for event in [backups[1].1, last - 1, last] {
+        assert_eq!(restored_event(dir.path(), &["--to-sequence", &event.to_string()]), event);
+    }
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -197,4 +203,24 @@ async fn the_state_is_restored_without_the_only_copy_of_its_history() {
     new.ctl_json(&["cluster", "add", "2", "--client", &member.client_endpoint, "--raft", &member.raft_endpoint]);
     new.wait_for_same_digest().await;
     assert_balance(&new, &new.channel(index), 33).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_restore_on_every_node_starts_only_one_cluster() {
+    let dir = tempfile::tempdir().unwrap();
+    let (original, _) = cluster_of(1, &format!("{UNSCHEDULED}target = {:?}\n", dir.path())).await;
+    pay_and_back_up(&original, 100, "full").await;
+    let mut new = Cluster::prepare("everywhere", 3, SMALL);
+    for index in 0..2 {
+        json(&["restore", "--from", dir.path().to_str().unwrap(), "--config", new.config(index).to_str().unwrap()]);
+    }
+    new.start_node(0);
+    execute(&[new.channel(0)], transfer(101)).await;
+    new.start_node(1);
+    let deadline = Instant::now() + TIMEOUT;
+    while !new.logs().contains("node 1 already has a separate cluster") {
+        assert!(Instant::now() < deadline, "{}", new.logs());
+        tokio::time::sleep(Duration::from_millis(200)).await;
+    }
+    assert_balance(&new, &new.channel(0), 2).await;
 }

@@ -232,6 +232,14 @@ def test_an_export_does_not_return_to_the_cluster_that_a_restore_replaced(cluste
     export(*receiver.options(), "--rewind-to", point).run()
 
 
+def test_an_idle_export_stores_the_new_timeline(cluster, fork, postgres, schema, export):
+    exporter = export("postgres", "--to", postgres.url(), "--schema", schema)
+    exporter.run()
+    restore_to(cluster, fork)
+    exporter.run()
+    assert postgres.rows(f"SELECT jsonb_array_length(state::jsonb -> 'timelines') FROM {schema}.export_cursor") == [(2,)]
+
+
 def test_an_idle_export_continues_from_a_reloaded_dump(cluster, fork, postgres, schema, export):
     exporter = export("postgres", "--to", postgres.url(), "--schema", schema)
     exporter.run()

@@ -9,7 +9,7 @@ use tokio_util::sync::CancellationToken;
 use crate::error::ExportError;
 use crate::metrics::Metrics;
 use crate::schema::Table;
-use crate::sink::{Cursor, Rewind, Sink, SinkError};
+use crate::sink::{Batch, Cursor, Rewind, Sink, SinkError};
 use crate::source::Source;
 use crate::timeline::{ForkPoint, Timeline};
 
@@ -157,6 +157,7 @@ impl<S: Sink> Exporter<'_, S> {
             return Ok(None);
         }
         let exported = stored.as_ref().map_or(0, Cursor::last_sent);
+        let timeline = stored.as_ref().and_then(|cursor| cursor.timelines.last()).cloned();
         let cursor = self.source.resume(stored, self.sink.first_sequence()).await?;
         if cursor.last_sent() < exported {
             let names = self.sink.names_after(cursor.sequence).await?;
@@ -165,6 +166,10 @@ impl<S: Sink> Exporter<'_, S> {
             tracing::warn!("rewound the export from sequence {exported} to {}", cursor.last_sent());
         }
         self.sink.start(&cursor)?;
+        if timeline.is_some() && timeline.as_ref() != cursor.timelines.last() && cursor.last_sent() >= exported {
+            // Like a rewind, this stores the new timeline, so that an idle export cannot return to the old one.
+            self.sink.write(Batch::new(cursor.clone())).await?;
+        }
         Ok(Some(cursor))
     }
 

@@ -24,7 +24,7 @@ use counterfoil_store::{Disk, StoreError};
 use crate::config::Config;
 use crate::{adopt_stored_id, cluster_id, cluster_id_of};
 
-const SALVAGE_ADVICE: &str = "; --allow-missing-ids restores the state without the history up to this part";
+const SALVAGE_ADVICE: &str = "; if this part precedes a state image, --allow-missing-ids restores without it";
 
 /// An error from a restore or a recovery.
 #[derive(Debug, thiserror::Error)]
@@ -231,16 +231,16 @@ impl<'a> Restore<'a> {
     /// Returns an error if the backups cannot be read or do not cover the goal, or if they refer to an archive that is
     /// unavailable.
     pub fn dry_run(&self) -> Result<RestoreReport, RestoreError> {
-        Ok(with_least_loss(self.tolerance, &|tolerance| self.preview(tolerance))?)
+        Ok(with_least_loss(&self.catalogue, self.tolerance, &|all, tolerance| self.preview(all, tolerance))?)
     }
 
-    fn preview(&self, tolerance: Tolerance) -> Result<RestoreReport, BackupError> {
+    fn preview(&self, all: &Catalogue, tolerance: Tolerance) -> Result<RestoreReport, BackupError> {
         let control = Control::default();
         let attempt = |plan: &Plan<'_>| {
             let events = preflight(self.vault, plan, &self.archive, tolerance, &control)?.missing;
             Ok(RestoreReport::new(plan, point::of_plan(self.vault, plan)?, Gaps { events, ids: Vec::new() }, None))
         };
-        Ok(with_fallback(self.vault, &self.catalogue, &self.goal, &control, &|_| {}, &attempt)?.1)
+        Ok(with_fallback(self.vault, all, &self.goal, &control, &|_| {}, &attempt)?.1)
     }
 
     /// Restores into `node.data_dir` and makes the node the only voter of the new cluster. `control` counts the bytes
@@ -283,11 +283,13 @@ impl<'a> Restore<'a> {
 
     /// Adds the newest restorable point to an error that reports corruption.
     fn with_newest(&self, error: BackupError) -> RestoreError {
+        // The survey does not count the points that lack history.
         if error.is_corruption()
+            && self.tolerance < Tolerance::AnyHistory
             && let Ok(result) = survey(self.vault, &self.catalogue, &Control::default())
         {
             let is_history = error.object().is_some_and(|object| object.contains("/journal-"));
-            let advice = if is_history && self.tolerance < Tolerance::AnyHistory { SALVAGE_ADVICE } else { "" };
+            let advice = if is_history { SALVAGE_ADVICE } else { "" };
             return RestoreError::Corrupt {
                 advice,
                 problem: error.to_string(),

@@ -37,6 +37,12 @@ pub enum Fault {
     /// A recovered cluster has replaced this node's cluster.
     #[error("{0}. This node cannot be restarted with this data directory")]
     Superseded(String),
+    /// This node is its cluster's only member, but another configured node also has a cluster of this name.
+    #[error(
+        "node {0} already has a separate cluster of this name. Run `restore` or `recover` on one node only, and add \
+         the others with empty data directories"
+    )]
+    RivalCluster(u64),
     /// An entry that this node acknowledged is missing from its log.
     #[error(
         "this node acknowledged log entry {acknowledged}, but its log ends at entry {last}: the data directory was \

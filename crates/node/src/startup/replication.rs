@@ -58,7 +58,8 @@ pub fn spawn_replication<L: Listener>(
         parts.task("automatic member replacement task", async move { replacing.replace_by_successors().await });
     }
     let fencing = replica.clone();
-    parts.startup_task("fencing check", async move { fencing.check_not_superseded().await });
+    let configured = members.clone();
+    parts.startup_task("fencing check", async move { fencing.check_not_superseded(&configured).await });
     let watching_disk = replica.clone();
     parts.task("disk stall monitor", async move { watching_disk.watch_disk().await });
     let liveness_replica = replica.clone();

@@ -4,6 +4,7 @@
 //! responds that their cluster is superseded, and they stop. The recovered node never calls the old nodes, so
 //! recovering a *copy* of a data directory at another address cannot stop a healthy cluster.
 
+use std::collections::BTreeMap;
 use std::sync::atomic::Ordering;
 
 use futures::FutureExt as _;
@@ -16,6 +17,7 @@ use crate::health::status;
 use crate::replica::Replica;
 use crate::transport::peers::{Client, IDENTITY_ERROR_METADATA, Peers};
 use crate::transport::wire::check_header;
+use crate::types::{Node, NodeId};
 use counterfoil_proto::raft::v1 as pb;
 
 /// The metadata key of a status that reports the caller's cluster as superseded.
@@ -52,8 +54,8 @@ impl Replica {
     /// its election and its first poll of the recovered node.
     ///
     /// # Errors
-    /// Returns the fault if a member refuses this node.
-    pub async fn check_not_superseded(&self) -> Result<(), Fault> {
+    /// Returns the fault if a member refuses this node, or if another of the `configured` nodes has a rival cluster.
+    pub async fn check_not_superseded(&self, configured: &BTreeMap<NodeId, Node>) -> Result<(), Fault> {
         let shared = &self.shared;
         // This call is made only to wait for Raft: by the time Raft responds, it has published its stored membership.
         shared.raft.is_initialized().await.map_err(|fatal| Fault::Raft(fatal.to_string()))?;
@@ -68,8 +70,21 @@ impl Replica {
             shared.peers.open_stream(*id, node, shared.peers.config().call_timeout, call).map(drop)
         });
         join_all(calls).await;
+        if membership.nodes().map(|(id, _)| *id).eq([shared.peers.me()]) {
+            self.check_no_rival(configured).await?;
+        }
         shared.peers.faults().get().map_or(Ok(()), Err)?;
         shared.members_polled.store(true, Ordering::Relaxed);
         Ok(())
+    }
+
+    /// Checks that the other configured nodes of a sole member are empty. Running `restore` or `recover` on each of
+    /// them creates several clusters that clients cannot tell apart.
+    async fn check_no_rival(&self, configured: &BTreeMap<NodeId, Node>) -> Result<(), Fault> {
+        let shared = &self.shared;
+        let others = configured.iter().filter(|(id, _)| **id != shared.peers.me() && !shared.apply.removed(**id));
+        let calls =
+            others.map(|(&id, node)| async move { self.contact(id, node).await.ok()?.initialized.then_some(id) });
+        join_all(calls).await.into_iter().flatten().next().map_or(Ok(()), |id| Err(Fault::RivalCluster(id)))
     }
 }

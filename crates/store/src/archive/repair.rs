@@ -230,8 +230,15 @@ impl Repair<'_, '_> {
             }
         }
         let path = segment_path(self.scratch, before.segments);
-        let Some(bytes) = download(self.inspector.vault(), self.volume, &path)? else { return Ok(false) };
-        Ok(self.store_segment(before, &bytes)?)
+        let vault = self.inspector.vault();
+        for target in [vault].into_iter().chain(vault.copies()) {
+            if let Some(bytes) = download(target, self.volume, &path)?
+                && self.store_segment(before, &bytes)?
+            {
+                return Ok(true);
+            }
+        }
+        Ok(false)
     }
 
     /// Stores a segment with its block index, and returns whether it is intact.

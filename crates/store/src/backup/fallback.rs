@@ -3,16 +3,16 @@
 //! Backups overlap, so another backup may hold the same data as a corrupt one. Backups that failed a check are avoided
 //! from the start. If the restore itself finds corruption, it starts again without that part of the backup. If
 //! the archive has lost events, it takes them from older backups. The restore point never changes. If no chain
-//! reaches it, the restore fails with the original error.
+//! reaches it, the restore fails with the last error.
 
 use std::path::Path;
 
-use super::BackupError;
 use super::check::{Finding, check_parts};
 use super::control::Control;
 use super::plan::{Catalogue, Goal, Plan};
 use super::restore::{RestoreOptions, Restored, Tolerance, restore};
 use super::vault::Vault;
+use super::{BackupError, salvage};
 
 /// Returns the backups to use for a restore to `goal`: the `usable` ones that have not failed a check, provided
 /// that they still reach the goal.
@@ -50,7 +50,7 @@ pub fn restore_with_fallback(
     (dir, options, control): (&Path, &RestoreOptions, &Control),
     on_corrupt: &dyn Fn(&BackupError),
 ) -> Result<(Catalogue, Restored), BackupError> {
-    with_least_loss(options.tolerance, &|tolerance| {
+    with_least_loss(all, options.tolerance, &|all, tolerance| {
         let options = RestoreOptions { tolerance, ..options.clone() };
         let attempt = |plan: &Plan<'_>| restore(vault, plan, dir, &options, control);
         with_fallback(vault, all, goal, control, on_corrupt, &attempt)
@@ -62,19 +62,23 @@ pub fn restore_with_fallback(
 /// # Errors
 /// Returns the error of the last attempt.
 pub fn with_least_loss<T>(
+    all: &Catalogue,
     allowed: Tolerance,
-    attempt: &dyn Fn(Tolerance) -> Result<T, BackupError>,
+    attempt: &dyn Fn(&Catalogue, Tolerance) -> Result<T, BackupError>,
 ) -> Result<T, BackupError> {
     for tolerance in
         [Tolerance::Nothing, Tolerance::MissingEvents, Tolerance::MissingIds].into_iter().filter(|it| *it < allowed)
     {
-        match attempt(tolerance) {
-            Err(BackupError::Archive { .. } | BackupError::MissingIds { .. }) => {}
+        match attempt(all, tolerance) {
+            Err(BackupError::Archive { .. } | BackupError::MissingIds { .. } | BackupError::NotRestorable { .. }) => {}
             Err(error) if error.is_corruption() => {}
             result => return result,
         }
     }
-    attempt(allowed)
+    match allowed {
+        Tolerance::AnyHistory => attempt(&salvage::with_missing_parts(all), allowed),
+        _ => attempt(all, allowed),
+    }
 }
 
 /// Calls `attempt` with plans for `goal` until one succeeds. See [`restore_with_fallback`].

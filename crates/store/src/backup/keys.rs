@@ -42,7 +42,8 @@ pub(super) fn ship(shipper: &mut PartUploader<'_>, runs: &Runs) -> Result<(), Ba
     Ok(())
 }
 
-/// Writes the key runs of a restore into the directory `index`. Returns the events whose command ids are missing.
+/// Writes the key runs of a restore into the directory `index`, each from any backup or else from the archive. Returns
+/// the events whose command ids are missing.
 pub(super) fn install(
     vault: &dyn Vault,
     (plan, volumes): (&Plan<'_>, &[Volume]),
@@ -53,49 +54,62 @@ pub(super) fn install(
     let Some(base) = plan.base else { return Ok(Vec::new()) };
     let mut rest = EventRange { first: Sequence(base.key_horizon.saturating_add(1)), last: Sequence(base.sequence) };
     options.disk.create_dir(index)?;
-    let Some(backups) = &plan.keys else { return install_from_archive(volumes, rest, index, options, control) };
-    for manifest in backups {
-        let result = install_from_backup(vault, manifest, &mut rest, (&options.disk, index), control);
+    let backups = plan.keys.iter().flatten().copied().chain(plan.all.iter().rev());
+    let mut runs: Vec<_> = backups.flat_map(stored_runs).collect();
+    let mut missing = Vec::new();
+    while rest.first <= rest.last {
+        let Some(found) = runs.iter().position(|run| (run.first..=run.name.last).contains(&rest.first)) else {
+            let later = runs.iter().map(|run| run.first).filter(|first| *first > rest.first);
+            let last = later.map(|first| Sequence(first.0 - 1)).fold(rest.last, Sequence::min);
+            missing.extend(install_from_archive(volumes, EventRange { last, ..rest }, index, options, control)?);
+            rest.first = last.plus(1);
+            continue;
+        };
+        let run = runs.remove(found);
+        let events = EventRange { last: run.name.last.min(rest.last), ..rest };
+        let result = install_from_backup(vault, &run, events, (&options.disk, index), control);
         options.disk.remove_dir_if_exists(&index.with_file_name(FETCHED))?;
         match result {
-            Err(damage) if damage.is_corruption() => {
-                tracing::warn!(%damage, "taking the command ids of a damaged part from the archive");
-                // Reporting the part lets the restore try other backups.
-                return install_from_archive(volumes, rest, index, options, control).or(Err(damage));
-            }
-            result => result?,
+            Ok(()) => rest.first = events.last.plus(1),
+            Err(damage) if damage.is_corruption() => tracing::warn!(%damage, "looking for another copy of command ids"),
+            Err(error) => return Err(error),
         }
     }
-    if rest.first <= rest.last {
-        let part = "the index of the backup".to_owned();
-        return Err(BackupError::Corrupt { part, reason: format!("it has no command ids of {rest}") });
-    }
-    Ok(Vec::new())
+    Ok(EventRange::coalesce(missing))
 }
 
-/// Writes the key runs for as much of the start of `rest` as a backup has, and shortens `rest`.
+/// An index run in a backup.
+struct StoredRun<'a> {
+    manifest: &'a Manifest,
+    parts: Vec<&'a Part>,
+    name: RunName,
+    /// The first event whose id the run is certain to have. Earlier ids may have expired.
+    first: Sequence,
+}
+
+fn stored_runs(manifest: &Manifest) -> Vec<StoredRun<'_>> {
+    let parts: Vec<&Part> = manifest.parts_of(PartKind::Keys).collect();
+    let runs = parts.chunk_by(|one, next| one.run == next.run).filter_map(|parts| {
+        let name = parts[0].run()?;
+        let first = name.first.max(Sequence(manifest.keys_after?.saturating_add(1)));
+        Some(StoredRun { manifest, parts: parts.to_vec(), name, first })
+    });
+    runs.collect()
+}
+
 fn install_from_backup(
     vault: &dyn Vault,
-    manifest: &Manifest,
-    rest: &mut EventRange,
+    StoredRun { manifest, parts, name, .. }: &StoredRun<'_>,
+    events: EventRange,
     (disk, index): (&Disk, &Path),
     control: &Control,
 ) -> Result<(), BackupError> {
     let fetched = index.with_file_name(FETCHED);
     disk.create_dir(&fetched)?;
-    let parts: Vec<&Part> = manifest.parts_of(PartKind::Keys).collect();
-    for parts in parts.chunk_by(|one, next| one.run == next.run) {
-        let is_needed = |name: &RunName| (name.first..=name.last.min(rest.last)).contains(&rest.first);
-        let Some(name) = parts[0].run().filter(is_needed) else { continue };
-        let path = fetched.join(name.file_name());
-        let last = name.last.min(rest.last);
-        fetch_file(vault, (manifest, parts), disk, &path, control)?;
-        Run::open(disk, &fetched, name)
-            .and_then(|run| write_key_run(disk, index, &[Arc::new(run)], rest.first, last))
-            .map_err(|error| blame(&manifest.part_object(parts[0]), error))?;
-        disk.remove_file(&path)?;
-        rest.first = last.plus(1);
-    }
+    fetch_file(vault, (manifest, parts), disk, &fetched.join(name.file_name()), control)?;
+    Run::open(disk, &fetched, *name)
+        .and_then(|run| write_key_run(disk, index, &[Arc::new(run)], events.first, events.last))
+        .map_err(|error| blame(&manifest.part_object(parts[0]), error))?;
     Ok(())
 }
 
@@ -109,8 +123,8 @@ fn install_from_archive(
     let archive = options.archive.for_bulk_transfer(&Arc::default());
     archive.set_volumes(volumes);
     let mut missing = Vec::new();
-    for volume in volumes.iter().filter(|volume| volume.last >= needed.first) {
-        let events = EventRange { first: volume.first.max(needed.first), last: volume.last };
+    for volume in volumes.iter().filter(|volume| volume.last >= needed.first && volume.first <= needed.last) {
+        let events = EventRange { first: volume.first.max(needed.first), last: volume.last.min(needed.last) };
         control.check()?;
         match fetch_key_runs(&options.disk, index, &archive, Sequence(events.first.0 - 1), events.last) {
             Ok(runs) => control.record_transfer(runs.iter().map(Run::bytes).sum()),

@@ -26,7 +26,7 @@ pub const FORMAT: u32 = 1;
 /// The format version of a manifest with a [`Base`]. Programs that cannot read the archive refuse it by this number.
 pub const FORMAT_WITH_BASE: u32 = 2;
 
-/// The format version of a manifest with command ids, timelines or lost events, which feature level 4 introduced.
+/// The format version of a manifest with any field that feature level 4 introduced.
 pub const FORMAT_LEVEL_4: u32 = 3;
 
 const MARK: &str = "counterfoil backup manifest";
@@ -255,6 +255,9 @@ pub struct Manifest {
     /// not expired. Unset below feature level 4, where a restore fetches the ids from the archive.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub keys_after: Option<u64>,
+    /// The time of the first event, from which the ledger's id derives. Set from feature level 4, with an image.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub first_time: Option<u64>,
     /// The timelines that restores and recoveries have started, oldest first.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub timelines: Vec<TimelineFacts>,
@@ -327,7 +330,7 @@ impl Manifest {
     /// Returns the oldest format that can hold this manifest.
     #[must_use]
     pub fn required_format(&self) -> u32 {
-        if self.keys_after.is_some() || !self.timelines.is_empty() || !self.lost.is_empty() {
+        if self.keys_after.or(self.first_time).is_some() || !self.timelines.is_empty() || !self.lost.is_empty() {
             FORMAT_LEVEL_4
         } else if self.base.is_some() {
             FORMAT_WITH_BASE
@@ -487,6 +490,7 @@ pub fn sample(id: &str) -> Manifest {
         image: None,
         base: None,
         keys_after: None,
+        first_time: None,
         timelines: Vec::new(),
         lost: Vec::new(),
         journal_after: 0,

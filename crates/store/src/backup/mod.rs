@@ -49,7 +49,7 @@ pub mod restore;
 pub mod retention;
 mod rewind;
 mod s3;
-mod s3_listing;
+mod s3_response;
 mod salvage;
 #[cfg(any(test, feature = "testing"))]
 pub mod testing;

@@ -46,14 +46,18 @@ pub struct Plan<'a> {
     pub base: Option<&'a Base>,
     /// The backups that provide the command ids up to the base, or `None` if only the archive has them.
     pub keys: Option<Vec<&'a Manifest>>,
+    /// All backups, including damaged ones, any of which may replace a part with command ids.
+    pub all: &'a [Manifest],
     /// The first and last event of each archived range whose loss had been accepted by the newest backup.
     pub lost: &'a [(u64, u64)],
     /// The backups that provide the journal from the base up to the image.
     pub journal: Vec<&'a Manifest>,
     /// The backups that provide the log after the image.
     pub log: Vec<&'a Manifest>,
-    /// The backups that provide the journal after the image. The log reproduces it, so a restore to the end of a backup
-    /// can do without, and then compares only the state's digest.
+    /// The point after which replayed records are compared with the backups'. It is the image, unless part of the
+    /// journal is damaged. The log reproduces that part, and the state's digest verifies it.
+    pub records_after: Mark,
+    /// The backups that provide the journal from there on.
     pub records: Vec<&'a Manifest>,
     /// The point at which the restore stops.
     pub until: Until,
@@ -70,6 +74,17 @@ pub enum Until {
     Sequence(Sequence),
     /// Before the first record later than this time.
     Time(Timestamp),
+}
+
+impl Until {
+    /// Returns whether the restored ledger has everything up to `at`.
+    pub(super) fn includes(self, at: &Mark) -> bool {
+        match self {
+            Self::Entry(index) => at.next_index().0 <= index.0 + 1,
+            Self::Sequence(sequence) => at.sequence() <= sequence,
+            Self::Time(time) => at.time() <= time,
+        }
+    }
 }
 
 impl<'a> Plan<'a> {
@@ -164,10 +179,8 @@ impl Catalogue {
         let manifest = copy.backups.iter_mut().find(|it| object.split('/').nth(1) == Some(it.id.as_str()))?;
         let Part { holds, last, .. } = *manifest.parts.iter().find(|part| manifest.part_object(part) == object)?;
         match holds {
-            PartKind::Image | PartKind::Keys => {
-                manifest.image = None;
-                manifest.keys_after = None;
-            }
+            PartKind::Image => manifest.image = None,
+            PartKind::Keys => manifest.keys_after = None,
             PartKind::Journal => manifest.journal_after = last,
             PartKind::Log => manifest.log_after.entry = Some(LogPosition { term: 0, index: last }),
         }
@@ -183,11 +196,11 @@ impl Catalogue {
         Self::new(backups)
     }
 
-    /// Returns whether the newest full backup, or a later one, leaves command ids in the archive.
+    /// Returns whether the newest full backup, or a later one, depends on the archive for command ids.
     #[must_use]
     pub fn lacks_command_ids(&self) -> bool {
         let newest_full = self.backups.iter().rposition(|manifest| manifest.kind == Kind::Full);
-        self.backups[newest_full.unwrap_or(0)..].iter().any(|it| it.base.is_some() && it.keys_after.is_none())
+        self.backups[newest_full.unwrap_or(0)..].iter().any(|it| self.keys_for(it.base.as_ref(), Some(it)).is_none())
     }
 
     /// Returns a copy whose plans do not rely on the archive for this event or later ones.
@@ -280,8 +293,8 @@ impl Catalogue {
     ///
     /// # Errors
     /// Same as [`Self::plan`].
-    pub fn plan_among(&self, all: &Self, goal: &Goal) -> Result<Plan<'_>, BackupError> {
-        self.try_plan(all, goal).map_err(|mut reason| {
+    pub fn plan_among<'a>(&'a self, all: &'a Self, goal: &Goal) -> Result<Plan<'a>, BackupError> {
+        self.try_plan(all, goal).map(|plan| Plan { all: &all.backups, ..plan }).map_err(|mut reason| {
             for (parent, child) in self.missing() {
                 reason +=
                     &format!(", and {}, the parent of {}, is missing or corrupt", Manifest::object(parent), child.id);
@@ -339,14 +352,9 @@ impl Catalogue {
 
     /// Builds a chain that reaches `until`, which must not be after `end`.
     fn build_chain(&self, end: Mark, until: Until) -> Result<Plan<'_>, String> {
-        let before = |at: &Mark| match until {
-            Until::Entry(index) => at.next_index().0 <= index.0 + 1,
-            Until::Sequence(sequence) => at.sequence() <= sequence,
-            Until::Time(time) => at.time() <= time,
-        };
         let images = self.backups.iter().rev().filter_map(|manifest| Some((manifest, manifest.image.as_ref()?.at)));
         let mut starts: Vec<(Option<&Manifest>, Mark)> =
-            images.filter(|(_, at)| before(at)).map(|(manifest, at)| (Some(manifest), at)).collect();
+            images.filter(|(_, at)| until.includes(at)).map(|(manifest, at)| (Some(manifest), at)).collect();
         // Try the newest image first, because it leaves the least to replay.
         starts.sort_by_key(|(_, at)| std::cmp::Reverse(at.next_index()));
         starts.push((None, Mark::default()));
@@ -375,18 +383,21 @@ impl Catalogue {
         let [own, inherited] = self.bases(image, start);
         let covered = after(own).or_else(|_| after(inherited));
         let (base, before_image) = covered.map_err(|at| gap("event")(at + 1))?;
+        let log = cover(&log, start.next_index().0, end.next_index().0).map_err(gap("log entry"))?;
+        let records_from = |after: Mark| cover(&journal, after.sequence, end.sequence).map(|chosen| (after, chosen));
+        let last_end = log.iter().map(|manifest| manifest.end).chain([end]).rfind(|end| until.includes(end));
+        let records = records_from(start).or_else(|_| records_from(last_end.unwrap_or(start)));
+        let (records_after, records) = records.map_err(|at| gap("event")(at + 1))?;
         Ok(Plan {
             image,
             base,
             keys: self.keys_for(base, image),
             lost: self.newest().map_or(&[], |newest| &newest.lost),
             journal: before_image,
-            log: cover(&log, start.next_index().0, end.next_index().0).map_err(gap("log entry"))?,
-            records: match (cover(&journal, start.sequence, end.sequence), until) {
-                (Err(_), Until::Entry(_)) => Vec::new(),
-                (Err(_), Until::Sequence(last)) if last == end.sequence() => Vec::new(),
-                (records, _) => records.map_err(|at| gap("event")(at + 1))?,
-            },
+            log,
+            records_after,
+            records,
+            all: &self.backups,
             until,
             end,
         })

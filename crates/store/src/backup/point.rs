@@ -30,7 +30,7 @@ impl From<&BackupRecord> for Point {
 /// # Errors
 /// Returns an error if a required part is corrupt or the target cannot be read.
 pub fn of_plan(vault: &dyn Vault, plan: &Plan<'_>) -> Result<Point, BackupError> {
-    let start = Point { sequence: plan.start().sequence(), time: plan.start().time() };
+    let start = Point { sequence: plan.records_after.sequence(), time: plan.records_after.time() };
     let end = Point { sequence: plan.end.sequence(), time: plan.end.time() };
     let found = match plan.until {
         Until::Entry(_) => Some(end),
@@ -66,7 +66,7 @@ fn after_event(vault: &dyn Vault, plan: &Plan<'_>, wanted: Sequence) -> Result<O
 
 /// Returns the last event at or before `time`.
 fn at_time(vault: &dyn Vault, plan: &Plan<'_>, time: Timestamp) -> Result<Option<Point>, BackupError> {
-    let first = plan.start().sequence().plus(1);
+    let first = plan.records_after.sequence().plus(1);
     // Binary search for the last part that starts at or before `time`.
     let mut begins = Records::part_starts(&plan.records, first);
     while begins.len() > 1 {

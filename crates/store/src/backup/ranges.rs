@@ -18,7 +18,7 @@ pub struct RestorableRange {
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Points {
     All,
-    /// The ends of backups, which require no journal after the image.
+    /// Images and the ends of backups, which require no journal after the image.
     Ends,
 }
 
@@ -64,7 +64,11 @@ impl Catalogue {
             let journal_end = journal.reach(first.sequence);
             let reached = self.backups.partition_point(|it| it.end.next_index().0 <= log_end);
             let mut ends = self.backups[..reached].iter().map(|manifest| manifest.end);
-            let Some(last) = ends.rfind(|end| points == Points::Ends || end.sequence <= journal_end) else { continue };
+            let last = match points {
+                Points::All => ends.rfind(|end| end.sequence <= journal_end),
+                Points::Ends => image.map(|_| first).into_iter().chain(ends.next_back()).max_by_key(Mark::next_index),
+            };
+            let Some(last) = last else { continue };
             let previous = ranges.last_mut().filter(|range| first.next_index() <= range.last.next_index());
             let adds_points = match &previous {
                 Some(range) => last.next_index() > range.last.next_index(),

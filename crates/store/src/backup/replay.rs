@@ -74,7 +74,8 @@ impl Replay<'_> {
         let applied = self.engine.applied();
         let next = LogIndex(applied.position.map_or(0, |position| position.index.0 + 1));
         let mut entries = Entries::new(self.vault, &self.plan.log, next);
-        let mut records = Records::new(self.vault, &self.plan.records, applied.sequence.plus(1));
+        let first = applied.sequence.max(self.plan.records_after.sequence()).plus(1);
+        let mut records = Records::new(self.vault, &self.plan.records, first);
         self.compare_with_manifests()?;
         let mut since_check = 0;
         while !self.has_reached_goal() {
@@ -134,7 +135,7 @@ impl Replay<'_> {
         let bytes = cut.as_deref().or(entry.proposal.as_deref());
         let payload = bytes.map_or(Payload::Blank, Payload::Commands);
         let effects = self.engine.apply(entry.position, payload)?;
-        if self.plan.records.is_empty() {
+        if entry.position.index < self.plan.records_after.next_index() {
             return Ok(());
         }
         // When many items expire at once, the effects hold only the last batch of the entry's records. Read the earlier

@@ -20,7 +20,7 @@ use super::control::Control;
 use super::journal::write_journal;
 use super::manifest::PartKind;
 use super::part::{Entries, Records, blame, fetch_file};
-use super::plan::{Plan, Until};
+use super::plan::Plan;
 use super::preflight::preflight;
 use super::replay::Replay;
 use super::rewind::cap_timestamps;
@@ -141,12 +141,7 @@ pub fn restore(
 ) -> Result<Restored, BackupError> {
     let disk = &options.disk;
     let (_lock, gaps, placeholders) = write_files(vault, plan, dir, options, control)?;
-    let mut plan = plan.clone();
-    // A damaged part may continue after the image. The digest at a backup's end verifies the replay without it.
-    if !placeholders.is_empty() && matches!(plan.until, Until::Entry(_)) && plan.log.iter().any(|it| it.end == plan.end)
-    {
-        plan.records.clear();
-    }
+    let plan = if placeholders.is_empty() { plan.clone() } else { salvage::comparing_digests(plan) };
     let replay = |engine| Replay { vault, plan: &plan, control, engine }.finish(options, gaps, &placeholders);
     let restored = with_engine(dir, options, plan.start().position(), replay);
     if let Err(BackupError::ArchivedFuture { .. }) = restored {

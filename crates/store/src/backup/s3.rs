@@ -12,7 +12,7 @@ use object_store::{Certificate, ClientConfigKey, ClientOptions, ObjectStore, Obj
 use url::Url;
 
 use super::objects::{Options, Timeouts};
-use super::s3_listing::CheckingConnector;
+use super::s3_response::CheckingConnector;
 
 /// The prefix of environment variables that can supply options, as for the AWS tools.
 const ENVIRONMENT: &str = "AWS_";

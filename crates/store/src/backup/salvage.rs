@@ -7,8 +7,9 @@
 use std::sync::Arc;
 
 use super::journal::{for_each_record, rewrite};
+use super::manifest::{Part, PartKind};
 use super::ownership::time_of;
-use super::plan::Plan;
+use super::plan::{Catalogue, Plan, Until};
 use super::{BackupError, Control};
 use crate::engine::{Engine, Payload};
 use crate::identity::ClusterId;
@@ -23,6 +24,34 @@ use counterfoil_core::command::Proposal;
 use counterfoil_core::event::{Event, EventBody, Record};
 use counterfoil_core::rules::ARCHIVE_SINCE;
 use counterfoil_core::types::{LogIndex, Sequence, Stamp, Term, Timestamp};
+
+/// Returns a catalogue in which the events of each lost manifest are a missing part of the next backup.
+pub(super) fn with_missing_parts(all: &Catalogue) -> Catalogue {
+    let mut copy = all.clone();
+    let orphans: Vec<_> = all.missing().map(|(_, child)| &child.id).collect();
+    for manifest in copy.backups.iter_mut().filter(|manifest| orphans.contains(&&manifest.id)) {
+        let last = manifest.journal_after;
+        let earlier = all.backups.iter().filter(|other| other.journal_after < last);
+        let after = earlier.map(|other| other.end.sequence).max().unwrap_or(0);
+        if after < last {
+            let name = "journal-of-parent".to_owned();
+            let holds = PartKind::Journal;
+            let part = Part { name, holds, run: None, first: after + 1, last, bytes: 0, digest: String::new() };
+            manifest.parts.insert(0, part);
+            manifest.journal_after = after;
+        }
+    }
+    copy
+}
+
+/// Returns a plan that compares records only after the last digest that the replay passes, because a damaged part may
+/// continue after the image.
+pub(super) fn comparing_digests<'a>(plan: &Plan<'a>) -> Plan<'a> {
+    let mut ends = plan.log.iter().map(|manifest| manifest.end);
+    // A replay to an event stops before any later entries without events.
+    let passed = ends.rfind(|end| plan.until.includes(end) && plan.until != Until::Sequence(end.sequence()));
+    Plan { records_after: passed.unwrap_or(plan.start()), ..plan.clone() }
+}
 
 /// Fills the rest of the journal part that `error` names, up to the image. Returns the gap, or else the error.
 pub(super) fn fill_gap(journal: &mut Journal, plan: &Plan<'_>, error: BackupError) -> Result<EventRange, BackupError> {
@@ -64,6 +93,7 @@ pub(super) fn record_loss(
         let journal = engine.readers().journal;
         let first = previous.last.plus(1);
         let is_at_image = last == plan.start().sequence();
+        let ledger_start = Timestamp(plan.image.and_then(|manifest| manifest.first_time).unwrap_or(0));
         let volume = Volume {
             cluster: cluster.0,
             first_segment: previous.end_segment,
@@ -71,7 +101,7 @@ pub(super) fn record_loss(
             first,
             last,
             // The times of missing events are unknown, so those of their neighbours bound them.
-            first_time: time_of(&journal, first)?.max(previous.last_time),
+            first_time: time_of(&journal, first)?.max(previous.last_time).max(ledger_start),
             last_time: if is_at_image { plan.start().time() } else { time_of(&journal, last.plus(1))? },
             // No query may skip the volume.
             history_kinds: u64::MAX,

@@ -316,6 +316,7 @@ fn scope<'a>(
     let archived = base.as_ref().map_or(0, |base| base.sequence.min(log_after.sequence));
     let end = order.end;
     let has_keys = end.format_level >= TIMELINES_SINCE;
+    let first_time = if has_keys && image.is_some() { origin.readers.journal.first_time()? } else { None };
     let manifest = Manifest {
         format: FORMAT,
         id: order.id.clone(),
@@ -331,6 +332,7 @@ fn scope<'a>(
         image,
         keys_after: base.as_ref().filter(|_| has_keys).map(|base| keys_after(base, parent)),
         base,
+        first_time: first_time.map(|time| time.0),
         timelines: origin.readers.timelines.forks().iter().map(Into::into).collect(),
         lost: origin.readers.archive.lost().iter().map(|events| (events.first.0, events.last.0)).collect(),
         journal_after: parent.map_or(0, |parent| parent.end.sequence).max(archived),

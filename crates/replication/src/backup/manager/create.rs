@@ -30,7 +30,7 @@ impl BackupManager {
         let snapshots = self.shared.replica.shared.apply.snapshots().clone();
         let image = self.blocking(control, move |_, _| Ok(snapshots.send_latest()?)).await?;
         let end = self.point().await.map_err(|error| BackupError::NotCaughtUp { reason: error.to_string() })?;
-        // Backups from before an upgrade would make every new one depend on the archive.
+        // A chain from before an upgrade, or with a damaged start, would make this backup depend on the archive.
         let kind = if end.format_level >= TIMELINES_SINCE && parents.lacks_command_ids() { Kind::Full } else { kind };
         // The next backup will need the entries after this one's end. Normally they are retained from the end of an
         // existing backup. If there is no such backup yet, this job must retain them itself.

@@ -241,3 +241,50 @@ fn a_gap_after_the_archive_costs_neither_its_events_nor_its_ids() {
     assert!(readers.index.key_sources(volume.first, volume.last)[0].command_count() > 0);
     running.close();
 }
+
+#[test]
+fn damage_to_a_parent_costs_only_the_ids_in_the_damaged_part() {
+    let (mut node, store, vault) = started();
+    let first = node.archive();
+    let full = node.back_up(&vault, Kind::Full);
+    node.work();
+    node.archive();
+    node.work();
+    node.back_up(&vault, Kind::Differential);
+    store.discard("archive").expect("removed");
+    let all = catalogue(&vault);
+    let rest = all.without(&full.id);
+    assert!(rest.lacks_command_ids() && !all.lacks_command_ids());
+    let missing_ids = || {
+        let dir = tempfile::tempdir().expect("temp dir");
+        let options = RestoreOptions { tolerance: Tolerance::MissingIds, ..node.restore_options() };
+        let plan = rest.plan_among(&all, &Goal::Newest).expect("a plan");
+        restore(&vault, &plan, dir.path(), &options, &Control::default()).expect("restored").gaps.ids
+    };
+    assert_eq!(missing_ids(), [], "a backup that has failed a check still supplies its ids");
+    vault.discard(&format!("parts/{}", full.id)).expect("removed");
+    assert_eq!(missing_ids(), [first.events()]);
+}
+
+#[test]
+fn an_image_is_restored_without_its_parents_manifest_and_keeps_the_ledgers_first_time() {
+    let (mut node, _store, vault) = started();
+    let full = node.back_up(&vault, Kind::Full);
+    node.work();
+    node.node.snapshot();
+    node.work();
+    let made = node.back_up(&vault, Kind::Full);
+    let child = Manifest { kind: Kind::Differential, parent: Some(full.id), journal_after: full.end.sequence, ..made };
+    let dir = tempfile::tempdir().expect("temp dir");
+    let options = RestoreOptions { tolerance: Tolerance::AnyHistory, ..node.restore_options() };
+    let target = (dir.path(), &options, &Control::default());
+    let all = Catalogue::new(vec![child]);
+    let (_, restored) = restore_with_fallback(&vault, &all, &Goal::Newest, target, &|_| {}).expect("restored");
+    assert_eq!(restored.gaps.ids[0].last, full.end.sequence());
+    let running = node.open_restored(dir.path(), &restored);
+    let [original, salvaged] = [node.engine().readers(), running.engine.readers()].map(|it| {
+        (it.journal.first_time().expect("known"), it.journal.record_at(full.end.sequence().plus(1)).expect("kept"))
+    });
+    assert_eq!(original, salvaged);
+    running.close();
+}

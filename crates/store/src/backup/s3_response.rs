@@ -1,4 +1,4 @@
-//! Detects a failed listing whose status is 200. The `object_store` crate would read it as the end of the list.
+//! Detects a failure whose status is 200. The `object_store` crate would take it for the end of a list, or for success.
 
 use futures::future::BoxFuture;
 use memchr::memmem::find;
@@ -24,14 +24,15 @@ struct CheckingClient(HttpClient);
 impl CheckingClient {
     async fn execute(&self, request: HttpRequest) -> Result<HttpResponse, HttpError> {
         let is_listing = request.uri().query().is_some_and(|query| query.contains("list-type="));
+        let returns_object = request.method().is_safe() && !is_listing;
         let response = self.0.execute(request).await?;
-        if !is_listing || !response.status().is_success() {
+        if returns_object || !response.status().is_success() {
             return Ok(response);
         }
         let (mut head, body) = response.into_parts();
         let body = body.bytes().await?;
         // Object names cannot match, because XML escapes `<`.
-        if find(&body, b"<List").is_none() || find(&body, b"<Error").is_some() {
+        if is_listing && find(&body, b"<List").is_none() || find(&body, b"<Error").is_some() {
             head.status = StatusCode::SERVICE_UNAVAILABLE;
         }
         Ok(HttpResponse::from_parts(head, body.into()))
