@@ -127,13 +127,11 @@ async fn killed_restore_resumes_with_the_same_result() {
     assert!(killed >= 5, "the restore was killed only {killed} times");
     let facts = json(&["verify", &new.members[0].dir.display().to_string()]);
     assert!(facts["problems"].as_array().unwrap().is_empty(), "{facts}");
+    // The node's digest also covers the random id of its timeline, so compare before it starts.
+    assert!(facts.to_string().contains(expected["state_digest"].as_str().unwrap()), "{facts}");
     new.start_node(0);
     new.leader().await;
-    let status = new.status(0).await.expect("the node is running");
-    assert_eq!(
-        (status.sequence, status.state_digest.as_str()),
-        (number(&expected["sequence"]), expected["state_digest"].as_str().unwrap())
-    );
+    assert_eq!(new.status(0).await.expect("the node is running").sequence, number(&expected["sequence"]));
 }
 
 /// Kills the node while it removes expired backups. All listed backups must be valid, and the newest must remain.
@@ -219,8 +217,8 @@ fn corrupt_object(target: &Path, name: &str, harm: &str, other: &str) {
     std::fs::write(&path, bytes).unwrap();
 }
 
-/// Corrupts every object of a backup chain in every way. `verify` and `restore` must name the object and restore
-/// nothing.
+/// Corrupts every object of a backup chain in every way. `verify` and `restore` must name the object. Nothing is
+/// restored, unless the log replaces the object.
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "slow: .ci/nightly runs it"]
 async fn every_corrupt_object_of_a_chain_is_named() {
@@ -234,6 +232,8 @@ async fn every_corrupt_object_of_a_chain_is_named() {
         }
         last = cluster.back_up("incremental")["backup_id"].as_str().unwrap().to_owned();
     }
+    // A running node would repair the manifests.
+    drop(cluster);
     let target = dir.path().display().to_string();
     let listed = json(&["backup", "list", "--from", &target]);
     let backups = listed["backups"].as_array().unwrap();
@@ -249,10 +249,7 @@ async fn every_corrupt_object_of_a_chain_is_named() {
         for name in objects(index) {
             let whole = std::fs::read(dir.path().join(&name)).unwrap();
             let others = objects((index + 1) % backups.len());
-            // Do not delete the chain's last manifest, because that loss cannot be detected.
-            let corruptions =
-                CORRUPTIONS.iter().filter(|harm| **harm != "missing" || name != format!("manifests/{last}"));
-            for harm in corruptions {
+            for harm in CORRUPTIONS {
                 let other = if name.starts_with("manifests") { &others[0] } else { others.last().unwrap() };
                 corrupt_object(dir.path(), &name, harm, other);
                 let (succeeded, out, error) = run(&["backup", "verify", "--from", &target]);
@@ -261,13 +258,12 @@ async fn every_corrupt_object_of_a_chain_is_named() {
                 let config = new.config(0).display().to_string();
                 let (succeeded, out, error) =
                     run(&["restore", "--from", &target, "--config", &config, "--backup", &last]);
-                assert!(!succeeded && error.contains(&name), "{name} {harm}: {out}{error}");
-                assert!(error.contains("the newest restorable point is"), "{name} {harm}: {error}");
-                let data_dir = &new.members[0].dir;
-                assert!(
-                    !data_dir.join("IDENTITY").exists(),
-                    "{name} {harm}: a node could start from the failed restore"
-                );
+                assert!(error.contains(&name), "{name} {harm}: {out}{error}");
+                assert_eq!(succeeded, name.contains("/journal-"), "{name} {harm}: {out}{error}");
+                assert_eq!(out.contains(backups[2]["end_digest"].as_str().unwrap()), succeeded, "{name} {harm}: {out}");
+                assert!(succeeded || error.contains("the newest restorable point is"), "{name} {harm}: {error}");
+                let can_start = new.members[0].dir.join("IDENTITY").exists();
+                assert_eq!(can_start, succeeded, "{name} {harm}");
                 corrupted += 1;
                 std::fs::write(dir.path().join(&name), &whole).unwrap();
             }

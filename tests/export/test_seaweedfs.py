@@ -110,7 +110,7 @@ def test_lost_history_stops_only_an_export_that_needs_it(cluster, store, receive
     cluster.start()
     leader = cluster.leader()
     [lost] = cluster.wait_for("the scrub", lambda: cluster.call(leader, "ClusterService/GetArchiveStatus", {}).get("damaged"))
-    cluster.call(leader, "ClusterService/AcceptArchiveLoss", lost)
+    cluster.ctl("archive", "accept-loss", lost["firstSequence"], lost["lastSequence"])
 
     assert "HISTORY_LOST" in exporter.run(exit_code=1)
     # The cursor's record is lost, but the events to deliver are not.
