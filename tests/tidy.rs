@@ -36,8 +36,12 @@ const IMPURE: &[&str] = &[
 
 /// Exceptions to [`IMPURE`]: the file, the name and the reason.
 const IMPURE_FILES: &[(&str, &str, &str)] = &[
-    ("crates/core/src/prefetch.rs", "unsafe", "it issues prefetch instructions, which have no observable effect"),
-    ("crates/core/src/ledger/volumes.rs", "std::time", "it uses only Duration, which reads no clock"),
+    (
+        "crates/engine/core/src/prefetch.rs",
+        "unsafe",
+        "it issues prefetch instructions, which have no observable effect",
+    ),
+    ("crates/engine/core/src/ledger/volumes.rs", "std::time", "it uses only Duration, which reads no clock"),
 ];
 
 /// Files that may be longer than [`LINES_MAX`], with the reason.
@@ -57,7 +61,7 @@ impl Source {
     /// Whether the file is compiled into the product, unlike integration tests, benchmarks and their helpers.
     fn is_product(&self) -> bool {
         match self.path.split('/').collect::<Vec<_>>()[..] {
-            ["crates", _, directory, ..] => directory == "src",
+            ["crates", _, _, directory, ..] => directory == "src",
             _ => true,
         }
     }
@@ -122,7 +126,7 @@ fn expect_none(rule: &str, problems: &[String]) {
 #[test]
 fn the_core_is_pure() {
     let mut problems = Vec::new();
-    for source in sources(&["crates/core/src"]) {
+    for source in sources(&["crates/engine/core/src"]) {
         let may = |word| IMPURE_FILES.iter().any(|&(path, what, _)| path == source.path && what == word);
         for &word in IMPURE.iter().filter(|word| !may(**word)) {
             for line in lines_with(&source.code, word) {
@@ -138,21 +142,21 @@ fn only_the_store_touches_files() {
     // Configuration, TLS, the command line and its tools access files that the user names. Only the store accesses a
     // node's data.
     let allowed = [
-        "crates/store/src/",
+        "crates/engine/store/src/",
         "src/cli/",
-        "crates/bench/src/",
-        "crates/certs/src/",
-        "crates/chaos/src/",
-        "crates/devcluster/src/",
-        "crates/replay/src/",
-        "crates/export/src/",
-        "crates/fix/src/",
-        "crates/import/src/",
-        "crates/client/src/time_zones.rs",
-        "crates/node/src/config",
-        "crates/net/src/tls",
+        "crates/tools/bench/src/",
+        "crates/platform/certs/src/",
+        "crates/tools/chaos/src/",
+        "crates/tools/devcluster/src/",
+        "crates/tools/replay/src/",
+        "crates/data/export/src/",
+        "crates/gateways/fix/src/",
+        "crates/data/import/src/",
+        "crates/api/client/src/time_zones.rs",
+        "crates/engine/node/src/config",
+        "crates/platform/net/src/tls",
         "src/main.rs",
-        "crates/proto/build.rs",
+        "crates/api/proto/build.rs",
     ];
     let mut problems = Vec::new();
     for source in sources(&["src", "crates"]).iter().filter(|source| source.is_product()) {
@@ -173,17 +177,17 @@ fn simulated_code_uses_the_machine_abstraction() {
     // The command line and its tools are never simulated. The store's tests use real threads, and sled always does.
     let allowed = [
         "src/cli/",
-        "crates/bench/src/",
-        "crates/certs/src/",
-        "crates/chaos/src/",
-        "crates/devcluster/src/",
-        "crates/export/src/",
-        "crates/replay/src/",
-        "crates/machine/src/",
+        "crates/tools/bench/src/",
+        "crates/platform/certs/src/",
+        "crates/tools/chaos/src/",
+        "crates/tools/devcluster/src/",
+        "crates/data/export/src/",
+        "crates/tools/replay/src/",
+        "crates/platform/machine/src/",
         "src/main.rs",
-        "crates/store/src/tests/",
-        "crates/store/src/log/tests.rs",
-        "crates/store/src/sled_sync.rs",
+        "crates/engine/store/src/tests/",
+        "crates/engine/store/src/log/tests.rs",
+        "crates/engine/store/src/sled_sync.rs",
     ];
     let words = ["SystemTime::now", "task::spawn_blocking", "thread::spawn", "thread::Builder", "Condvar"];
     let mut problems = Vec::new();
@@ -209,7 +213,7 @@ fn simulated_code_uses_the_machine_abstraction() {
 fn every_queue_has_a_bound() {
     // The log writer's channels need no explicit bound: the thread that prepares spare segments receives only two tasks
     // per log segment that is opened, and one per segment that is retired.
-    let bounded_otherwise = ["crates/store/src/log/writer.rs"];
+    let bounded_otherwise = ["crates/engine/store/src/log/writer.rs"];
     let mut problems = Vec::new();
     for source in sources(&["src", "crates"]).iter().filter(|source| source.is_product()) {
         if bounded_otherwise.contains(&source.path.as_str()) || source.path.ends_with("/tests.rs") {

@@ -8,7 +8,7 @@ from pathlib import Path
 
 from support import wait_until
 
-DICTIONARY = Path(__file__).resolve().parents[2] / "crates/fix/counterfoil-FIX44.xml"
+DICTIONARY = Path(__file__).resolve().parents[2] / "crates/gateways/fix/counterfoil-FIX44.xml"
 SOH = "\x01"
 SETTINGS = f"""[DEFAULT]
 ConnectionType=initiator

@@ -86,9 +86,11 @@ fn repository_paths_exist() {
 #[test]
 fn the_architecture_page_lists_every_crate() {
     let page = include_str!("../../ARCHITECTURE.md");
-    for entry in std::fs::read_dir(root().join("crates")).expect("a directory") {
-        let name = entry.expect("an entry").file_name();
-        assert!(page.contains(&format!("| `crates/{}`", name.display())), "{}", name.display());
+    let children =
+        |directory| std::fs::read_dir(directory).expect("a directory").map(|it| it.expect("an entry").path());
+    for path in children(root().join("crates")).flat_map(children) {
+        let path = path.strip_prefix(root()).expect("a path in the repository").display();
+        assert!(page.contains(&format!("| `{path}`")), "{path}");
     }
 }
 

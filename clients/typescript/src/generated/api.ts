@@ -1,4 +1,4 @@
-// Generated from proto/ by crates/http/src/typescript.rs. Do not edit.
+// Generated from proto/ by crates/gateways/http/src/typescript.rs. Do not edit.
 
 /** An enum value, with or without its prefix. */
 type Short<Name, Prefix extends string> = Name extends `${Prefix}${infer Rest}` ? Name | Rest : Name;

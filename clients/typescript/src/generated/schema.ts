@@ -1,4 +1,4 @@
-// Generated from proto/ by crates/http/src/typescript.rs. Do not edit.
+// Generated from proto/ by crates/gateways/http/src/typescript.rs. Do not edit.
 
 /** The fields of each message, as `name:type`, `name:type:optional` or `name:type:list`. */
 export const MESSAGES: Readonly<Record<string, string>> = {

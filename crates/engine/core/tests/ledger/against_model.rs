@@ -1,0 +1,263 @@
+//! Compares the core with the reference model in crates/engine/core/tests/ledger/model, step by step on generated commands.
+//! Events, rejections, balances and reservations must match.
+
+use std::collections::BTreeMap;
+
+use counterfoil_core::Rejection;
+use counterfoil_core::command::Command;
+use counterfoil_core::event::{EventBody, Outcome, Record};
+use counterfoil_core::rules::{CALLERS_SINCE, LEVEL_NEWEST};
+use counterfoil_core::types::Timestamp;
+
+use crate::model::{Expected, Model};
+use counterfoil_rng::Rng;
+use counterfoil_testkit::bench::Bench;
+use counterfoil_testkit::coverage::{
+    Coverage, interesting, interesting_in_accounting, interesting_in_production, interesting_in_venue,
+};
+use counterfoil_testkit::fold::Fold;
+use counterfoil_testkit::generate::Generator;
+use counterfoil_testkit::session::level_3_or_later;
+use counterfoil_testkit::swarm::Swarm;
+
+/// The number of sequences, and of proposals in each. A failure names a seed and a step.
+const SEQUENCES: u64 = 4_000;
+const STEPS: usize = 120;
+/// The number of sequences with access control.
+const ACCESS_SEQUENCES: u64 = 500;
+/// The number of additional sequences that all have accounting commands, each with and without access control.
+const ACCOUNTING_SEQUENCES: u64 = 400;
+/// The number of additional sequences in which the trading features often interact. A second test runs a quarter as
+/// many with access control.
+const VENUE_SEQUENCES: u64 = 600;
+
+/// The features that all sequences of a test have. Any sequence may have accounting and venue commands by chance.
+#[derive(Clone, Copy, Default)]
+struct Features {
+    access_control: bool,
+    accounting: bool,
+    venue: bool,
+}
+
+/// A core and a model that receive the same commands.
+pub struct Pair {
+    pub bench: Bench,
+    model: Model,
+    pub fold: Fold,
+    counters: Coverage,
+}
+
+impl Pair {
+    /// Creates an empty pair that starts at a feature level.
+    pub fn at_level(level: u32) -> Self {
+        let (mut bench, counters) = (Bench::new(), Coverage::default());
+        bench.raise(level);
+        Self { bench, model: Model { level, ..Model::default() }, fold: Fold { level, ..Fold::default() }, counters }
+    }
+
+    pub fn propose(&mut self, time: Timestamp, commands: Vec<Command>) {
+        let (outcomes, first) = self.bench.propose_by(self.model.caller, time, commands.clone());
+        let records: Vec<Record> = self.bench.records[first..].to_vec();
+        records.iter().for_each(|record| self.model.preview(record));
+        let mut records = records.into_iter();
+        for events in self.model.pass_time(time) {
+            let record = records.next().expect("the core must process the due deadline");
+            assert_eq!((record.origin, bodies(&record)), (None, events), "due at {time}");
+            self.fold.add(&record, None);
+            self.counters.record(&record);
+        }
+        let mut outcomes = outcomes.iter();
+        for chain in commands.split_inclusive(|command| !command.linked) {
+            for (command, expected) in chain.iter().zip(self.model.apply(chain)) {
+                let outcome = outcomes.next().expect("one outcome per command");
+                self.counters.outcome(outcome);
+                self.compare(command, &expected, outcome, &mut records);
+            }
+        }
+        assert_eq!(records.next(), None, "the core produced an unexpected record");
+        assert_eq!(self.bench.ledger.sequence().0, self.model.sequence);
+        self.compare_balances();
+    }
+
+    fn raise(&mut self) {
+        let first = self.bench.records.len();
+        self.bench.raise(LEVEL_NEWEST);
+        let record = self.bench.records[first].clone();
+        self.fold.add(&record, None);
+        self.counters.record(&record);
+        self.model.level = LEVEL_NEWEST;
+        self.model.preview(&record);
+        let mut events = vec![record.events[0].body.clone()];
+        self.model.finish_record(&mut events);
+        self.model.sequence += events.len() as u64;
+    }
+
+    fn compare(
+        &mut self,
+        command: &Command,
+        expected: &Expected,
+        outcome: &Outcome,
+        records: &mut impl Iterator<Item = Record>,
+    ) {
+        match (expected, outcome) {
+            (Expected::Duplicate(at), Outcome::Duplicate { sequence }) => assert_eq!(*at, sequence.0),
+            (Expected::IdReused(at), Outcome::IdReused { sequence }) => assert_eq!(*at, sequence.0),
+            (Expected::Rejected(..) | Expected::Applied(_), Outcome::Applied { .. }) => {
+                let record = records.next().expect("an applied command has a record");
+                match (expected, &record.events[0].body) {
+                    (Expected::Rejected(reasons, missing), EventBody::Rejected(reason)) => {
+                        assert!(reasons.contains(reason), "{reason} is not one of {reasons:?} for {command:?}");
+                        assert_eq!(record.events.get(1).map(|event| &event.body), missing.as_ref(), "{command:?}");
+                    }
+                    (Expected::Applied(events), _) => assert_eq!(&bodies(&record), events, "{command:?}"),
+                    (expected, event) => panic!("got {event:?}, expected {expected:?} for {command:?}"),
+                }
+                self.counters.record(&record);
+                self.fold.add(&record, Some(command));
+            }
+            (expected, outcome) => panic!("got {outcome:?}, expected {expected:?} for {command:?}"),
+        }
+    }
+
+    fn compare_balances(&self) {
+        let nothing = (0, 0);
+        let core: BTreeMap<_, _> = self
+            .fold
+            .balances
+            .iter()
+            .map(|(key, held)| (*key, (i128::from(held.posted), i128::from(held.reserved))))
+            .collect();
+        let model: BTreeMap<_, _> =
+            self.model.balances.iter().map(|(key, balance)| (*key, (balance.posted, balance.reserved))).collect();
+        for key in core.keys().chain(model.keys()) {
+            let (core, model) = (core.get(key).unwrap_or(&nothing), model.get(key).unwrap_or(&nothing));
+            assert_eq!(core, model, "posted and reserved of account {} asset {}", key.0, key.1);
+        }
+    }
+}
+
+fn bodies(record: &Record) -> Vec<EventBody> {
+    record.events.iter().map(|event| event.body.clone()).collect()
+}
+
+fn run(seed: u64, Features { access_control: has_access_control, accounting, venue }: Features) -> Coverage {
+    let mut generator = Generator::with(if venue { Swarm::trading(seed) } else { Swarm::new(seed) });
+    if accounting {
+        generator.swarm.add_accounting();
+    }
+    if generator.swarm.huge {
+        return Coverage::default(); // The model has no overflow limits; properties.rs covers these.
+    }
+    let (bench, model, fold, counters) = (Bench::new(), Model::default(), Fold::default(), Coverage::default());
+    let mut pair = Pair { bench, model, fold, counters };
+    if generator.swarm.fractions || has_access_control || accounting || generator.swarm.has_venue() {
+        // Some sequences start at a closed level, and are upgraded with orders and auctions in progress.
+        let requires_level_3 = accounting || (venue && !seed.is_multiple_of(3));
+        let is_level_2 = !requires_level_3 && seed.is_multiple_of(2);
+        pair = Pair::at_level(if is_level_2 { CALLERS_SINCE } else { level_3_or_later(seed) });
+    }
+    let preamble = generator.preamble();
+    pair.propose(generator.now, preamble);
+    let mut rng = Rng::new(!seed);
+    let upgraded_at = rng.below(if venue { STEPS } else { 2 * STEPS } as u64) as usize;
+    if has_access_control {
+        let preamble = generator.access_preamble(&mut rng, &pair.fold);
+        pair.propose(generator.now, preamble);
+    }
+    for step in 0..STEPS {
+        if step == upgraded_at && pair.fold.level < LEVEL_NEWEST {
+            pair.raise();
+        }
+        if has_access_control {
+            for sent in generator.access_proposals(&mut rng, &pair.fold) {
+                pair.model.caller = sent.by;
+                pair.propose(sent.time, sent.commands);
+            }
+        } else {
+            let (time, commands) = generator.proposal(&mut rng, &pair.fold);
+            pair.propose(time, commands);
+        }
+    }
+    pair.counters
+}
+
+/// Runs the sequences and returns their coverage. If `MODEL_SEED` is set, runs only that sequence and returns `None`.
+fn run_all(sequences: u64, features: Features) -> Option<Coverage> {
+    if let Some(seed) = std::env::var("MODEL_SEED").ok().and_then(|text| text.parse().ok()) {
+        run(seed, features);
+        return None;
+    }
+    let mut total = Coverage::default();
+    for seed in 0..sequences {
+        let result = std::panic::catch_unwind(|| run(seed, features));
+        total.add(&result.unwrap_or_else(|_| panic!("to reproduce, set MODEL_SEED={seed}")));
+    }
+    Some(total)
+}
+
+#[test]
+fn access_control_matches_reference_model() {
+    let Some(total) = run_all(ACCESS_SEQUENCES, Features { access_control: true, ..Features::default() }) else {
+        return;
+    };
+    total.demand(1_000, ["CommandDenied", "RoleSet", "PrincipalSuspended", "Duplicate", "IdReused"]);
+    total.demand(50, ["TokenAdded", "TokenRemoved", "OrderCancelled PrincipalSuspended"]);
+    let rejections = ["UNKNOWN_PRINCIPAL", "ROLE_NOT_GRANTED", "NOBODY_ADMINISTERS", "UNKNOWN_TOKEN"];
+    total.demand(50, rejections.map(|reason| format!("Rejected {reason}")).iter().map(String::as_str));
+}
+
+#[test]
+fn core_matches_reference_model() {
+    let Some(total) = run_all(SEQUENCES, Features::default()) else { return };
+    total.demand(400, interesting().iter().map(String::as_str));
+    total.demand(200, interesting_in_production().iter().map(String::as_str));
+    // Rare: requires a purchase, a linked order and a trade of that order.
+    total.demand(50, ["PurchaseReceived by a trade"]);
+    // Also rare: a delivery against a firmed plan, and a write-off of reserved stock.
+    total.demand(100, ["DemandDelivered", "ReservationLost"]);
+    total.demand(20, ["OrderCancelled GoodsGone"]);
+}
+
+#[test]
+fn accounting_matches_reference_model() {
+    let features = Features { accounting: true, ..Features::default() };
+    let Some(total) = run_all(ACCOUNTING_SEQUENCES, features) else { return };
+    total.demand(100, interesting_in_accounting().iter().map(String::as_str));
+    total.demand(3, ["LegChanged by a write-off"]);
+    let rejections =
+        Rejection::ALL.iter().filter(|it| (Rejection::AccountNameTaken..Rejection::MarketSuspended).contains(it));
+    let names: Vec<String> = rejections.map(|reason| format!("Rejected {reason}")).collect();
+    total.demand(20, names.iter().map(String::as_str));
+}
+
+#[test]
+fn accounting_permissions_match_reference_model() {
+    let features = Features { access_control: true, accounting: true, venue: false };
+    let Some(total) = run_all(ACCOUNTING_SEQUENCES, features) else { return };
+    total.demand(1_000, ["CommandDenied", "RoleSet over a prefix"]);
+    total.demand(50, interesting_in_accounting().iter().map(String::as_str));
+}
+
+#[test]
+fn venue_matches_reference_model() {
+    let Some(total) = run_all(VENUE_SEQUENCES, Features { venue: true, ..Features::default() }) else { return };
+    total.demand(20, interesting_in_venue().iter().map(String::as_str));
+    // Short sequences do not reach the limits on tiers, timers and reports, and archive nothing.
+    let never = [
+        Rejection::FeeTiersAboveMax,
+        Rejection::SessionTimersAboveMax,
+        Rejection::ReportsAboveMax,
+        Rejection::HistoryArchived,
+    ];
+    let rejections = Rejection::ALL.iter().filter(|it| **it >= Rejection::MarketSuspended && !never.contains(it));
+    let names: Vec<String> = rejections.map(|reason| format!("Rejected {reason}")).collect();
+    total.demand(3, names.iter().map(String::as_str).chain(["OrderCancelled PositionLimit"]));
+}
+
+#[test]
+fn venue_permissions_match_reference_model() {
+    let features = Features { access_control: true, accounting: false, venue: true };
+    let Some(total) = run_all(VENUE_SEQUENCES / 4, features) else { return };
+    total.demand(1_000, ["CommandDenied"]);
+    total.demand(20, ["TradeCancelled", "TradeSettled", "TradeReported Withdrawn", "FeeTierSet", "AuctionRulesSet"]);
+}

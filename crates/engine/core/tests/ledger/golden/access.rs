@@ -1,0 +1,133 @@
+//! Parses and prints access control in transcripts. crates/engine/core/tests/golden/README.md describes the notation.
+
+use counterfoil_core::command::{
+    AddAuditEntry, AddToken, Body, RemoveToken, SetAccess, SetKeyWindow, SetRole, SuspendPrincipal,
+};
+use counterfoil_core::event::{EventBody, Right};
+use counterfoil_core::types::{AuditAct, Over, PrefixId, PrincipalId, PrincipalName, Role, Text};
+
+use crate::golden::names::Names;
+use crate::golden::parse::{self, Parser, Result};
+use crate::golden::print::word;
+
+/// Splits off the caller: `@ann transfer …` is a command sent by ann.
+pub fn caller<'a>(line: &'a str, names: &Names) -> (PrincipalId, &'a str) {
+    match line.strip_prefix('@').and_then(|line| line.split_once(' ')) {
+        Some((name, rest)) => (names.principal(name), rest),
+        None => (PrincipalId(0), line),
+    }
+}
+
+impl Parser<'_, '_> {
+    /// Parses an access control command. Returns `None` for any other verb.
+    pub fn access(&mut self, verb: &str) -> Option<Result<Body>> {
+        Some(match verb {
+            "grant" => self.role(true),
+            "revoke" => self.role(false),
+            "suspend" | "reinstate" => self.principal().map(|principal| {
+                Body::SuspendPrincipal(Box::new(SuspendPrincipal { principal, suspended: verb == "suspend" }))
+            }),
+            "token" => self
+                .principal()
+                .map(|principal| Body::AddToken(Box::new(AddToken { principal, hash: [7; 32], expires_at: None }))),
+            "revoke-token" => self.label().map(|token| Body::RemoveToken(RemoveToken { token })),
+            "access" => Ok(Body::SetAccess(SetAccess { enabled: self.eat("on") || !self.eat("off") })),
+            "key-window" => self.key_window(),
+            "audit" => self.audit_entry(),
+            _ => return None,
+        })
+    }
+
+    fn key_window(&mut self) -> Result<Body> {
+        let seconds = match self.next("a duration")? {
+            "unlimited" => None,
+            text => Some((parse::seconds(text)? / 1_000_000_000) as u32),
+        };
+        Ok(Body::SetKeyWindow(SetKeyWindow { seconds }))
+    }
+
+    /// `audit ann ListPrincipals`: a node reports that it denied this request from ann.
+    fn audit_entry(&mut self) -> Result<Body> {
+        let principal = Text::cut(self.next("a principal")?);
+        let what = Text::cut(self.next("a request name")?);
+        let (act, why, address) = (AuditAct::Refused, Text::default(), Text::cut("10.0.0.7"));
+        Ok(Body::AddAuditEntry(Box::new(AddAuditEntry { act, principal, address, what, why, count: 1, node: 1 })))
+    }
+
+    fn principal(&mut self) -> Result<PrincipalName> {
+        PrincipalName::new(self.next("a principal")?).ok_or_else(|| "a bad name".to_owned())
+    }
+
+    fn role(&mut self, granted: bool) -> Result<Body> {
+        let principal = self.principal()?;
+        let role = match self.next("a role")? {
+            "reader" => Role::Reader,
+            "trader" => Role::Trader,
+            "planner" => Role::Planner,
+            "operator" => Role::Operator,
+            "administrator" => Role::Administrator,
+            other => return Err(format!("{other:?} is not a role")),
+        };
+        let mut prefix = None;
+        let over = match self.next("a scope")? {
+            "everything" => Over::Everything,
+            "account" => Over::Account(self.known_account()?),
+            "prefix" => {
+                prefix = Some(self.account_name()?);
+                Over::Prefix(PrefixId(0))
+            }
+            "market" => Over::Market(self.known_market()?.id),
+            "plant" => {
+                let name = self.next("a plant")?;
+                Over::Plant(self.names.plant(name))
+            }
+            "as" => {
+                let name = self.next("a group")?;
+                Over::SameAs(self.names.principal(name))
+            }
+            other => {
+                return Err(format!("a role is over everything, account, prefix, market, plant or as, not {other:?}"));
+            }
+        };
+        Ok(Body::SetRole(Box::new(SetRole { principal, role, over, granted, prefix })))
+    }
+}
+
+fn over(over: Over, names: &Names) -> String {
+    match over {
+        Over::Everything => "everything".to_owned(),
+        Over::Account(id) => names.account_name(id),
+        Over::Market(id) => names.market_symbol(id).0,
+        Over::Plant(id) => names.plant_name(id),
+        Over::Prefix(id) => format!("prefix {id}"),
+        Over::SameAs(id) => format!("what {} has", names.principal_name(id)),
+    }
+}
+
+/// Formats an access control event. Returns `None` for any other event.
+pub fn event(body: &EventBody, names: &Names) -> Option<String> {
+    let name = |id| names.principal_name(id);
+    Some(match body {
+        EventBody::RoleSet(set) => {
+            let is = if set.granted { "is" } else { "is no longer" };
+            let scope = set.prefix.as_ref().map_or_else(|| over(set.over, names), |prefix| format!("prefix {prefix}"));
+            format!("{} {is} {} over {scope}", set.name, word(&set.role))
+        }
+        EventBody::PrincipalSuspended(it) if it.suspended => {
+            format!("{} is suspended, orders: {}", name(it.principal), it.cancelled)
+        }
+        EventBody::PrincipalSuspended(it) => format!("{} is reinstated", name(it.principal)),
+        EventBody::TokenAdded(it) => format!("token of {}", name(it.principal)),
+        EventBody::TokenRemoved(it) => format!("token of {} revoked", name(it.principal)),
+        EventBody::AccessSet(it) => format!("access is {}", if it.enabled { "on" } else { "off" }),
+        EventBody::KeyWindowSet(it) => {
+            format!("key window is {}", it.seconds.map_or("unlimited".to_owned(), |seconds| format!("{seconds}s")))
+        }
+        EventBody::AuditEntryAdded(it) => format!("{} {} {} from {}", it.principal, word(&it.act), it.what, it.address),
+        EventBody::RightMissing(Right { role, over: of }) => {
+            format!("requires {} over {}", word(role), over(*of, names))
+        }
+        EventBody::CommandDenied(it) => format!("attempted {}", it.kind_name()),
+        _ => return None,
+    })
+}

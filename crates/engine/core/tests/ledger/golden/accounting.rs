@@ -1,0 +1,231 @@
+//! Parses and prints accounting in transcripts. crates/engine/core/tests/golden/README.md describes the notation.
+
+use std::fmt::Write;
+
+use counterfoil_core::Ledger;
+use counterfoil_core::command::{
+    AccountDescription, AccountRef, Annotations, Body, ClosePeriod, CreateAccount, DescribeAccount,
+    IncreaseTransaction, Leg, PostTransaction, ReverseTransaction, Transaction, VoidTransaction,
+};
+use counterfoil_core::decimal;
+use counterfoil_core::event::{EventBody, LegChange, LegChanged};
+use counterfoil_core::types::{
+    AccountId, AccountName, AccountType, Amount, AssetId, CommandId, Day, Line, Metadata, MetadataEntry, Sequence,
+    TextKey,
+};
+
+use crate::golden::START;
+use crate::golden::names::Names;
+use crate::golden::parse::{Parser, Result, number, seconds};
+use crate::golden::print::word;
+
+/// One second, in nanoseconds.
+const SECOND: u64 = 1_000_000_000;
+
+/// The lengths of the months of 2012, the year in which transcripts start and to which their dates are limited.
+const MONTHS: [i32; 12] = [31, 29, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31];
+/// 2012-01-01.
+const NEW_YEAR: Day = Day(15_340);
+
+/// Returns each day of the year with its date.
+fn dates() -> impl Iterator<Item = (Day, String)> {
+    let of_month = |(month, days)| (1..=days).map(move |day| format!("2012-{month:02}-{day:02}"));
+    (NEW_YEAR.0..).map(Day).zip((1..).zip(MONTHS).flat_map(of_month))
+}
+
+fn date_text(day: Day) -> String {
+    dates().find(|(other, _)| *other == day).expect("the day is in 2012").1
+}
+
+impl Parser<'_, '_> {
+    /// Parses an accounting command. Returns `None` for any other verb.
+    pub fn accounting(&mut self, verb: &str) -> Option<Result<Body>> {
+        Some(match verb {
+            "open" => self.open_account(),
+            "describe-account" => self.describe_account(),
+            "transaction" | "authorize" => self.transaction(verb == "authorize"),
+            "capture" | "increase" | "refund" => self.change_transaction(verb),
+            "void-hold" => self.label().map(|transaction| Body::VoidTransaction(VoidTransaction { transaction })),
+            "close-books" | "reopen-books" => {
+                let through = if self.eat("all") { Ok(None) } else { self.date().map(Some) };
+                through.map(|through| Body::ClosePeriod(ClosePeriod { through, reopen: verb == "reopen-books" }))
+            }
+            _ => return None,
+        })
+    }
+
+    /// Parses what follows a command and its label. `key` is the label if it is also the command's text key.
+    pub fn annotations(&mut self, key: Option<&str>) -> Result<Option<Box<Annotations>>> {
+        let annotations = Annotations {
+            key: key.and_then(TextKey::new),
+            effective_date: if self.eat("dated") { Some(self.date()?) } else { None },
+            reference: Line::cut(if self.eat("ref") { self.next("a reference")? } else { "" }),
+            metadata: self.metadata()?,
+            memo: Line::cut(&if self.eat("memo") { self.rest() } else { String::new() }),
+        };
+        Ok((annotations != Annotations::default()).then(|| Box::new(annotations)))
+    }
+
+    pub fn account_name(&mut self) -> Result<AccountName> {
+        AccountName::new(self.next("a name")?).ok_or_else(|| "invalid account name".to_owned())
+    }
+
+    fn rest(&mut self) -> String {
+        std::iter::from_fn(|| self.next("a word").ok()).collect::<Vec<_>>().join(" ")
+    }
+
+    fn date(&mut self) -> Result<Day> {
+        let text = self.next("a date")?;
+        dates().find(|(_, date)| date == text).map(|(day, _)| day).ok_or(format!("{text:?} is not a date in 2012"))
+    }
+
+    fn metadata(&mut self) -> Result<Metadata> {
+        let mut entries = Vec::new();
+        while let Some((key, value)) = self.peek().and_then(|word| word.split_once('=')) {
+            self.next("an entry")?;
+            entries.push(MetadataEntry { key: Line::cut(key), value: Line::cut(value) });
+        }
+        Metadata::new(entries).ok_or_else(|| "invalid metadata".to_owned())
+    }
+
+    fn description(&mut self, name: Option<AccountName>) -> Result<AccountDescription> {
+        let kind = AccountType::ALL.iter().copied().find(|kind| self.eat(&word(kind)));
+        Ok(AccountDescription { name, kind, metadata: self.metadata()? })
+    }
+
+    /// Like the API, makes an asset or expense account an issuer.
+    fn open_account(&mut self) -> Result<Body> {
+        let name = self.account_name()?;
+        let description = self.description(Some(name))?;
+        let issuer = self.eat("issuer") || description.kind.is_some_and(AccountType::is_debit_normal);
+        let (account, description) = (AccountId(0), Some(Box::new(description)));
+        Ok(Body::CreateAccount(CreateAccount { account, issuer, restricted: false, user_data: 0, description }))
+    }
+
+    fn describe_account(&mut self) -> Result<Body> {
+        let account = self.known_account()?;
+        let name = if self.eat("name") { Some(self.account_name()?) } else { None };
+        Ok(Body::DescribeAccount(Box::new(DescribeAccount { account, description: self.description(name)? })))
+    }
+
+    /// Refers to an account by name if the word has a colon, and otherwise by number.
+    fn account_ref(&mut self) -> Result<AccountRef> {
+        if self.peek().is_some_and(|word| word.contains(':')) {
+            self.account_name().map(AccountRef::Name)
+        } else {
+            self.known_account().map(AccountRef::Id)
+        }
+    }
+
+    fn money(&mut self) -> Result<(Amount, AssetId)> {
+        let (text, asset) = (self.next("an amount")?, self.known_asset()?);
+        Ok((Amount(number(text, asset.scale)? as i64), asset.id))
+    }
+
+    fn lifetime(&mut self) -> Result<u32> {
+        Ok(if self.eat("for") { (seconds(self.next("a time")?)? / SECOND) as u32 } else { 0 })
+    }
+
+    fn transaction(&mut self, pending: bool) -> Result<Body> {
+        let mut legs = Vec::new();
+        while legs.is_empty() || self.eat("and") {
+            let (debit, credit, up_to) = (self.account_ref()?, self.account_ref()?, self.eat("up-to"));
+            let (amount, asset) = self.money()?;
+            legs.push(Leg { debit, credit, asset, amount, up_to });
+        }
+        Ok(Body::Transaction(Transaction { legs, pending, expires_after: self.lifetime()? }))
+    }
+
+    fn change_transaction(&mut self, verb: &str) -> Result<Body> {
+        let (transaction, mut amounts) = (self.label()?, Vec::new());
+        while self.eat("and") || self.peek().is_some_and(|word| word.starts_with(|it: char| it.is_ascii_digit())) {
+            amounts.push(self.money()?.0);
+        }
+        Ok(match verb {
+            "capture" => {
+                Body::PostTransaction(PostTransaction { transaction, amounts, keep_pending: self.eat("keep") })
+            }
+            "refund" => Body::ReverseTransaction(ReverseTransaction { original: transaction, amounts }),
+            _ => {
+                Body::IncreaseTransaction(IncreaseTransaction { transaction, amounts, expires_after: self.lifetime()? })
+            }
+        })
+    }
+}
+
+fn money(amount: Amount, asset: AssetId, names: &Names) -> String {
+    let (code, scale) = names.asset_code(asset);
+    format!("{} {code}", decimal::format(amount.0.into(), scale))
+}
+
+fn leg_label(transaction: CommandId, leg: u16, names: &Names) -> String {
+    format!("{} leg {leg}", names.command_label(transaction).unwrap_or_else(|| "transaction".to_owned()))
+}
+
+fn entries(metadata: &Metadata) -> impl Iterator<Item = String> {
+    metadata.entries().iter().map(|entry| format!("{}={}", entry.key, entry.value))
+}
+
+fn leg_changed(leg: &LegChanged, names: &Names) -> String {
+    let [amount, posted, held] = [leg.amount, leg.posted, leg.held].map(|amount| money(amount, leg.asset, names));
+    let [debit, credit] = [leg.debit, leg.credit].map(|account| names.account_name(account));
+    let label = leg_label(leg.transaction, leg.leg, names);
+    let mut line = format!("{label} {} {amount} from {debit} to {credit}", word(&leg.change));
+    if !leg.change.is_first() && leg.posted > Amount(0) {
+        let _ = write!(line, ", {posted} captured in total");
+    }
+    if matches!(leg.change, LegChange::Increased | LegChange::Captured) {
+        let _ = write!(line, ", {held} held");
+    }
+    line.extend(leg.expires_at.map(|at| format!(" until {}s", (at.0 - START.0) / SECOND)));
+    line
+}
+
+fn annotations(it: &Annotations) -> String {
+    let text = |label, text: &str| (!text.is_empty()).then(|| format!("{label} {text:?}"));
+    let parts = [
+        it.key.as_ref().and_then(|key| text("key", key.as_str())),
+        it.effective_date.map(|day| format!("dated {}", date_text(day))),
+        text("reference", it.reference.as_str()),
+        text("memo", it.memo.as_str()),
+    ];
+    parts.into_iter().flatten().chain(entries(&it.metadata)).collect::<Vec<_>>().join(", ")
+}
+
+/// Formats an accounting event. Returns `None` for any other event.
+pub fn event(body: &EventBody, names: &Names) -> Option<String> {
+    Some(match body {
+        EventBody::AccountDescribed(it) => {
+            let AccountDescription { name, kind, metadata } = &it.description;
+            let parts = name.iter().map(|name| format!("named {name}")).chain(kind.iter().map(word));
+            format!("account {}: {}", it.account, parts.chain(entries(metadata)).collect::<Vec<_>>().join(", "))
+        }
+        EventBody::LegChanged(leg) => leg_changed(leg, names),
+        EventBody::LegReversed(it) => {
+            format!(
+                "{} refunded in total: {}",
+                leg_label(it.original, it.leg, names),
+                money(it.reversed, it.asset, names)
+            )
+        }
+        EventBody::LegRejected(leg) => format!("because of leg {leg}"),
+        EventBody::PeriodClosed(it) => {
+            it.through.map_or("all periods are open".to_owned(), |day| format!("closed through {}", date_text(day)))
+        }
+        EventBody::Annotated(it) => annotations(it),
+        _ => return None,
+    })
+}
+
+/// Writes the pending legs that an account pays or receives, oldest first.
+pub fn holds(ledger: &Ledger, account: &str, names: &Names, out: &mut String) {
+    let mut legs = ledger.pendings_involving(names.account(account), Sequence(0)..=Sequence(u64::MAX)).peekable();
+    if legs.peek().is_none() {
+        let _ = writeln!(out, "  none");
+    }
+    for leg in legs {
+        let [debit, credit] = [leg.debit, leg.credit].map(|account| names.account_name(account));
+        let (label, held) = (leg_label(leg.id, leg.leg, names), money(leg.amount, leg.asset, names));
+        let _ = writeln!(out, "  {label} holds {held} from {debit} to {credit}");
+    }
+}

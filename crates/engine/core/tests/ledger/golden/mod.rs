@@ -1,0 +1,335 @@
+//! Runs the golden transcripts in crates/engine/core/tests/golden. Each lists commands and the events that they must produce.
+//!
+//! `UPDATE_GOLDEN=1` rewrites the files with the ledger's current output. Review every changed line.
+
+mod access;
+mod accounting;
+mod capture;
+mod inventory;
+pub mod names;
+pub mod parse;
+mod parse_master_data;
+mod parse_planning;
+mod parse_production;
+mod print;
+mod print_planning;
+mod print_production;
+mod venue;
+
+use std::fmt::Write;
+use std::path::PathBuf;
+
+use counterfoil_core::archive::{ArchiveStep, EventRange, Horizons, Timeline};
+use counterfoil_core::command::Command;
+use counterfoil_core::event::{EventBody, Outcome};
+use counterfoil_core::rules::LEVEL_NEWEST;
+use counterfoil_core::types::{PrincipalId, Sequence, Timestamp, WorkOrderId};
+use counterfoil_core::{RecordKey, Table};
+
+use counterfoil_testkit::bench::Bench;
+use counterfoil_testkit::fold::Fold;
+use names::Names;
+
+/// 2012-06-21 09:30:00 in New York; any time would do.
+const START: Timestamp = Timestamp(1_340_285_400_000_000_000);
+
+struct Transcript {
+    names: Names,
+    bench: Bench,
+    fold: Fold,
+    orders: print::Orders,
+    now: Timestamp,
+    chain: Vec<Command>,
+    last: Vec<Command>,
+    /// The principal that sends the commands of the current line.
+    by: PrincipalId,
+    out: String,
+}
+
+impl Transcript {
+    fn new(level: u32) -> Self {
+        let mut bench = Bench::new();
+        bench.raise(level);
+        Self {
+            names: Names::default(),
+            bench,
+            fold: Fold { level, ..Fold::default() },
+            orders: print::Orders::new(),
+            now: START,
+            chain: Vec::new(),
+            last: Vec::new(),
+            by: PrincipalId(0),
+            out: String::new(),
+        }
+    }
+
+    /// Executes one line, and writes it followed by its output. Skips the lines of expected output.
+    fn line(&mut self, line: &str) -> Result<(), String> {
+        if line.starts_with("  ") {
+            return Ok(());
+        }
+        let _ = writeln!(self.out, "{line}");
+        match line.split_once(' ') {
+            Some((".", rest)) => rest.split(';').try_for_each(|command| self.given(command.trim())),
+            Some((">", rest)) => self.command(rest),
+            Some(("?", rest)) => self.question(rest),
+            _ if line.is_empty() || line.starts_with('#') => Ok(()),
+            _ => Err("a line must start with '#', '.', '>' or '?'".to_owned()),
+        }
+    }
+
+    /// Executes a setup command. It must succeed, and its events are not printed.
+    fn given(&mut self, line: &str) -> Result<(), String> {
+        let shown = self.out.len();
+        self.command(line)?;
+        let is_rejected = matches!(self.bench.records.last(), Some(record) if matches!(record.events[0].body, EventBody::Rejected(_)));
+        if is_rejected {
+            return Err(format!("setup command rejected: {}", &self.out[shown..]));
+        }
+        self.out.truncate(shown);
+        Ok(())
+    }
+
+    fn command(&mut self, line: &str) -> Result<(), String> {
+        let (by, line) = access::caller(line, &self.names);
+        self.by = by;
+        let unattached = line.strip_prefix("unattached ");
+        self.bench.omits_attachments = unattached.is_some();
+        let line = unattached.unwrap_or(line);
+        if line == "restore" {
+            self.fork();
+            return Ok(());
+        }
+        if let Some((verb @ ("lost" | "found"), range)) = line.split_once(' ') {
+            return self.set_lost(range, verb == "lost");
+        }
+        if matches!(line, "archive" | "forget") {
+            self.move_horizon(line == "archive");
+            return Ok(());
+        }
+        let commands = match line.split_once(' ') {
+            _ if line == "again" => self.last.clone(),
+            Some(("wait", time)) => {
+                self.now.0 += parse::seconds(time)?;
+                Vec::new()
+            }
+            _ => {
+                self.chain.push(parse::command(line, &mut self.names, START)?);
+                if self.chain.last().is_some_and(|command| command.linked) {
+                    return Ok(());
+                }
+                std::mem::take(&mut self.chain)
+            }
+        };
+        if !commands.is_empty() {
+            self.last.clone_from(&commands);
+        }
+        let (outcomes, first) = self.bench.propose_by(self.by, self.now, commands.clone());
+        let mut next_record = first;
+        let by_time = self.bench.records[first..].iter().take_while(|record| record.origin.is_none()).count();
+        for position in first..first + by_time {
+            self.show(position, None);
+            next_record += 1;
+        }
+        for (command, outcome) in commands.iter().zip(&outcomes) {
+            match outcome {
+                Outcome::Applied { .. } => {
+                    self.show(next_record, Some(command));
+                    next_record += 1;
+                }
+                Outcome::Duplicate { sequence } => writeln!(self.out, "  duplicate of #{sequence}").unwrap(),
+                Outcome::IdReused { sequence } => writeln!(self.out, "  id already used at #{sequence}").unwrap(),
+            }
+        }
+        if next_record == first && outcomes.is_empty() {
+            let _ = writeln!(self.out, "  nothing is due");
+        }
+        assert_eq!(next_record, self.bench.records.len(), "every record must belong to a command or a deadline");
+        self.check(&outcomes, first);
+        Ok(())
+    }
+
+    /// Proposes to move the archive horizon to the last event, or the key horizon to the archive horizon. Then drops the
+    /// history that the horizons hide.
+    fn move_horizon(&mut self, is_archive_horizon: bool) {
+        let Horizons { mut records, mut keys } = self.bench.ledger.horizons();
+        if is_archive_horizon {
+            self.bench.propose_step(ArchiveStep::AddVolume(self.bench.next_volume()));
+            records = self.bench.ledger.sequence();
+        } else {
+            keys = records;
+        }
+        self.bench.propose_step(ArchiveStep::Advance(Horizons { records, keys }));
+        let horizons = self.bench.ledger.horizons();
+        self.bench.history.prune(horizons);
+        self.fold.horizons = horizons;
+        let _ = writeln!(self.out, "  archive horizon #{}, key horizon #{}", horizons.records, horizons.keys);
+    }
+
+    fn fork(&mut self) {
+        let id = self.bench.ledger.forks().len() as u128 + 1;
+        self.bench.propose_step(ArchiveStep::Fork(Timeline { id, parent_cluster: id }));
+        for fork in self.bench.ledger.forks() {
+            let _ = writeln!(self.out, "  timeline {} starts after #{}", fork.timeline.id, fork.sequence);
+        }
+    }
+
+    fn set_lost(&mut self, range: &str, is_lost: bool) -> Result<(), String> {
+        let (first, last) = range.split_once(' ').ok_or("expected two sequences")?;
+        let event = |text: &str| text.parse().map(Sequence).map_err(|_| format!("invalid sequence {text}"));
+        let range = EventRange { first: event(first)?, last: event(last)? };
+        self.bench.propose_step(if is_lost { ArchiveStep::AcceptLoss(range) } else { ArchiveStep::ClearLoss(range) });
+        let lost: Vec<String> = self.bench.ledger.lost_volumes().iter().map(ToString::to_string).collect();
+        let _ = writeln!(self.out, "  lost: {}", if lost.is_empty() { "nothing".to_owned() } else { lost.join(", ") });
+        Ok(())
+    }
+
+    fn show(&mut self, position: usize, command: Option<&Command>) {
+        let record = self.bench.records[position].clone();
+        self.fold.add(&record, command);
+        self.fold.check_limits();
+        for event in &record.events {
+            match &event.body {
+                EventBody::WorkOrderCreated(created) => match created.order.plan {
+                    Some(plan) => self.names.add_ordered(plan, created.order.id.0, created.order.product),
+                    None => self.names.add_work_order(created.order.command, created.order.id),
+                },
+                EventBody::PurchasePlanned(planned) => {
+                    let purchase = &planned.purchase;
+                    self.names.add_ordered(purchase.plan, purchase.id.0, purchase.item);
+                }
+                EventBody::CustomerOrderPlaced(placed) => {
+                    let command = command.expect("a customer order is placed by a command");
+                    self.names.add_plan(command.id, placed.plan.id);
+                }
+                EventBody::PurchaseOrdered(ordered) => {
+                    let purchase = &ordered.purchase;
+                    self.names.add_bought(ordered.terms.number.as_str(), purchase.id.0, purchase.item);
+                }
+                EventBody::RoleSet(set) => self.names.add_principal(set.name.as_str(), set.principal),
+                EventBody::AccountDescribed(it) => {
+                    it.description.name.iter().for_each(|name| self.names.rename_account(it.account, name.as_str()));
+                }
+                EventBody::PlanCreated(created) => {
+                    let command = command.expect("a plan is created by a command");
+                    self.names.add_plan(command.id, created.plan.id);
+                }
+                _ => {}
+            }
+        }
+        print::record(&record, &self.names, &mut self.orders, &mut self.out);
+    }
+
+    /// Checks the invariants that must hold after every line, regardless of the expected output.
+    fn check(&self, outcomes: &[Outcome], first: usize) {
+        self.fold.check_books();
+        let rejected = |position: usize| matches!(self.bench.records[position].events[0].body, EventBody::Rejected(_));
+        let nothing_done = (first..self.bench.records.len()).all(rejected);
+        if nothing_done && !outcomes.is_empty() {
+            // A principal's first denial sets a flag in the principal's record, so that record may change too.
+            let is_bookkeeping = |key: &RecordKey| matches!(key.table, Table::Header | Table::Principal);
+            assert!(self.bench.changed().iter().all(is_bookkeeping), "a rejected command must change nothing");
+        }
+    }
+
+    fn question(&mut self, line: &str) -> Result<(), String> {
+        match line.split_once(' ') {
+            Some(("book", symbol)) => print::book(&self.bench, symbol, &self.names, &mut self.out),
+            Some(("last", symbol)) => print::last(&self.bench, symbol, &self.names, &mut self.out),
+            Some(("balance", account)) => print::balances(&self.bench, account, &self.names, &mut self.out),
+            Some(("holds", account)) => accounting::holds(&self.bench.ledger, account, &self.names, &mut self.out),
+            Some(("bands", symbol)) => venue::bands(&self.bench.ledger, symbol, &self.names, &mut self.out),
+            Some(("indication", symbol)) => venue::indication(&self.bench.ledger, symbol, &self.names, &mut self.out),
+            Some(("orders", symbol)) => venue::open_orders(&self.bench.ledger, symbol, &self.names, &mut self.out),
+            Some(("timers", account)) => venue::timers(&self.bench.ledger, account, &self.names, &mut self.out),
+            Some(("rates", subject)) => venue::fee_rates(&self.bench.ledger, subject, &self.names, &mut self.out),
+            Some(("reports", account)) => capture::reports(&self.bench.ledger, account, &self.names, &mut self.out),
+            Some((what, name)) => return self.question_of_production(what, name),
+            None => return Err(format!("the query needs an argument: {line}")),
+        }
+        Ok(())
+    }
+
+    fn question_of_production(&mut self, what: &str, name: &str) -> Result<(), String> {
+        let (ledger, names, out) = (&self.bench.ledger, &mut self.names, &mut self.out);
+        match what {
+            "work-order" => {
+                let id = match names.ordered(name) {
+                    Some((id, _)) => WorkOrderId(id),
+                    None => {
+                        let command = names.label(name);
+                        names.work_order(command)
+                    }
+                };
+                print_production::work_order(ledger, id, names, out);
+            }
+            "requirements" => {
+                let question = parse_planning::question(name, names)?;
+                print_planning::requirements(ledger, &question, names, out);
+            }
+            "promise" => {
+                let (item, question) = parse_planning::promise(name, names)?;
+                print_planning::promise(ledger, item, &question, names, out);
+            }
+            "value" => print_production::value(&self.bench, name, names, out),
+            "costs" => inventory::costs(ledger, name, names, out),
+            "lots" => print_production::lots(ledger, names.account(name), names, out),
+            "reorder" => print_production::reorder(ledger, name, names, out),
+            "where-used" => print_production::where_used(ledger, names.asset(name).id, names, out),
+            _ => return Err("? book MARKET, last MARKET, balance ACCOUNT, work-order ORDER …".to_owned()),
+        }
+        Ok(())
+    }
+}
+
+fn run(text: &str) -> Result<String, String> {
+    let level = text.lines().next().and_then(|line| line.strip_prefix("# At feature level ")?.strip_suffix('.'));
+    let level = level.map_or(Ok(LEVEL_NEWEST), str::parse).map_err(|error| error.to_string())?;
+    let mut transcript = Transcript::new(level);
+    for (number, line) in text.lines().enumerate() {
+        transcript.line(line).map_err(|error| format!("line {}: {line}\n{error}", number + 1))?;
+    }
+    assert!(transcript.chain.is_empty(), "the transcript ends inside a chain");
+    transcript.bench.check_every_change_was_marked();
+    Ok(transcript.out)
+}
+
+fn difference(wanted: &str, got: &str) -> String {
+    let (wanted, got): (Vec<_>, Vec<_>) = (wanted.lines().collect(), got.lines().collect());
+    let same = wanted.iter().zip(&got).take_while(|(one, other)| one == other).count();
+    let from = same.saturating_sub(6);
+    let part = |lines: &[&str]| lines[from.min(lines.len())..(same + 8).min(lines.len())].join("\n");
+    format!("from line {}:\n--- expected\n{}\n--- got\n{}", same + 1, part(&wanted), part(&got))
+}
+
+#[test]
+fn transcripts_match() {
+    let dir = PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("tests/golden");
+    let mut files: Vec<_> = std::fs::read_dir(&dir).unwrap().map(|entry| entry.unwrap().path()).collect();
+    files.retain(|path| path.extension().is_some_and(|extension| extension == "txt"));
+    files.sort();
+    assert!(files.len() >= 20, "too few transcripts in {}", dir.display());
+    let update = std::env::var_os("UPDATE_GOLDEN").is_some();
+    let mut failures = String::new();
+    for file in files {
+        let wanted = std::fs::read_to_string(&file).unwrap();
+        let name = file.file_stem().unwrap().to_string_lossy().into_owned();
+        match std::panic::catch_unwind(|| run(&wanted)) {
+            Ok(Ok(got)) if got == wanted => {}
+            Ok(Ok(got)) if update => std::fs::write(&file, got).unwrap(),
+            Ok(Ok(got)) => writeln!(failures, "== {name}, {}", difference(&wanted, &got)).unwrap(),
+            Ok(Err(error)) => writeln!(failures, "== {name}, {error}").unwrap(),
+            Err(_) => writeln!(failures, "== {name} panicked, see above").unwrap(),
+        }
+    }
+    assert!(failures.is_empty(), "\n{failures}");
+}
+
+#[test]
+fn wrong_transcript_fails() {
+    let text = "> asset USD 2\n  #1 asset USD\n> account bob\n  #2 account bob\n";
+    assert_eq!(run(text).as_deref(), Ok(text));
+    let wrong = text.replace("#2 account bob", "#2 account eve");
+    assert_ne!(run(&wrong), Ok(wrong));
+    assert!(run("> order nobody dances").is_err());
+}

@@ -1,0 +1,223 @@
+//! Parses and prints market administration in transcripts. crates/engine/core/tests/golden/README.md describes the notation.
+
+use std::fmt::Write;
+
+use counterfoil_core::Ledger;
+use counterfoil_core::command::{
+    AmendMarket, AmendOrder, AssignFeeTier, AuctionRules, Body, CancelSessionAfter, DelistMarket, FeeRates,
+    SetAuctionRules, SetFeeTier, SetReferencePrice, SetTradingHours, SuspendMarket, TradingCalendar, TradingPeriod,
+};
+use counterfoil_core::decimal::format as decimal;
+use counterfoil_core::event::EventBody;
+use counterfoil_core::types::{Amount, Code, MarketId, Price, Quantity, SessionId, Text, Timestamp};
+
+use crate::golden::START;
+use crate::golden::names::{Market, Names};
+use crate::golden::parse::{Parser, Result};
+use crate::golden::print::word;
+
+impl Parser<'_, '_> {
+    /// Parses a command of market administration. Returns `None` for any other verb.
+    pub fn venue(&mut self, verb: &str) -> Option<Result<Body>> {
+        Some(match verb {
+            "amend-market" => self.amend_market(),
+            "delist" => self.known_market().map(|it| Body::DelistMarket(DelistMarket { market: it.id })),
+            "fee-tier" => self.fee_tier(),
+            "assign-tier" => self.assign_tier(),
+            "suspend-market" | "resume-market" => self
+                .known_market()
+                .map(|it| Body::SuspendMarket(SuspendMarket { market: it.id, suspended: verb == "suspend-market" })),
+            "reference" => self.reference_price(),
+            "auction-rules" => self.auction_rules(),
+            "hours" => self.trading_hours(),
+            "amend" => self.amend_order(),
+            "cancel-session-after" => self.session_timer(),
+            _ => return None,
+        })
+    }
+
+    /// Parses a number that follows `key`, if the next word is `key`.
+    pub fn number_after(&mut self, key: &str, scale: u8) -> Result<Option<u64>> {
+        self.eat(key).then(|| self.decimal(key, scale)).transpose()
+    }
+
+    /// Parses `in AAPL/USD`.
+    pub fn in_market(&mut self) -> Result<Market> {
+        if self.eat("in") { self.known_market() } else { Err("'in MARKET' is missing".to_owned()) }
+    }
+
+    fn amend_market(&mut self) -> Result<Body> {
+        let Market { id: market, base, quote } = self.known_market()?;
+        Ok(Body::AmendMarket(Box::new(AmendMarket {
+            market,
+            tick: self.number_after("tick", quote.scale)?.map(Price),
+            lot: self.number_after("lot", base.scale)?.map(Quantity),
+            maker_fee: (self.peek() == Some("maker")).then(|| self.fee("maker")).transpose()?,
+            taker_fee: (self.peek() == Some("taker")).then(|| self.fee("taker")).transpose()?,
+            quantity_max: self.number_after("max", base.scale)?.map(Quantity),
+            notional_max: self.number_after("notional", quote.scale)?.map(|amount| Amount(amount as i64)),
+        })))
+    }
+
+    fn tier_name(&mut self) -> Result<Code> {
+        Code::new(self.next("a tier")?).ok_or_else(|| "an invalid tier name".to_owned())
+    }
+
+    fn fee_tier(&mut self) -> Result<Body> {
+        let tier = self.tier_name()?;
+        let market = if self.eat("in") { Some(self.known_market()?.id) } else { None };
+        let is_removed = self.eat("none");
+        let rates = FeeRates { maker: self.fee("maker")?, taker: self.fee("taker")? };
+        Ok(Body::SetFeeTier(Box::new(SetFeeTier { tier, market, rates: (!is_removed).then_some(rates) })))
+    }
+
+    fn assign_tier(&mut self) -> Result<Body> {
+        let account = self.known_account()?;
+        let tier = if self.eat("none") { None } else { Some(self.tier_name()?) };
+        Ok(Body::AssignFeeTier(Box::new(AssignFeeTier { account, tier })))
+    }
+
+    fn reference_price(&mut self) -> Result<Body> {
+        let market = self.known_market()?;
+        let price = Price(self.decimal("a price", market.quote.scale)?);
+        Ok(Body::SetReferencePrice(SetReferencePrice { market: market.id, price }))
+    }
+
+    fn auction_rules(&mut self) -> Result<Body> {
+        let market = self.known_market()?.id;
+        let rules = AuctionRules {
+            extension_seconds: self.keyed("extension", 0, 0)? as u32,
+            extensions_max: self.keyed("extensions", 0, AuctionRules::default().extensions_max.into())? as u8,
+            random_end_seconds: self.keyed("random-end", 0, 0)? as u32,
+            nearest_limit: self.eat("nearest-limit"),
+        };
+        Ok(Body::SetAuctionRules(SetAuctionRules { market, rules, seed: self.keyed("seed", 0, 0)? }))
+    }
+
+    fn trading_hours(&mut self) -> Result<Body> {
+        let market = self.known_market()?.id;
+        let calendar = self.eat("zone").then(|| self.next("a time zone")).transpose()?.map(|zone| TradingCalendar {
+            zone: Text::cut(zone),
+            weekdays: 0b1_1111,
+            periods: vec![TradingPeriod { open: 9 * 60, close: 17 * 60 }],
+            ..TradingCalendar::default()
+        });
+        Ok(Body::SetTradingHours(Box::new(SetTradingHours { market, changes: self.phase_changes()?, calendar })))
+    }
+
+    fn amend_order(&mut self) -> Result<Body> {
+        let (account, order, market) = (self.known_account()?, self.order_ref()?, self.in_market()?);
+        Ok(Body::AmendOrder(Box::new(AmendOrder {
+            account,
+            order,
+            quantity: self.number_after("to", market.base.scale)?.map(Quantity),
+            price: self.number_after("@", market.quote.scale)?.map(Price),
+            stop: self.number_after("stop", market.quote.scale)?.map(Price),
+        })))
+    }
+
+    fn session_timer(&mut self) -> Result<Body> {
+        let (account, session) = (self.known_account()?, SessionId(self.decimal("a session", 0)?));
+        let seconds = self.decimal("seconds", 0)? as u32;
+        Ok(Body::CancelSessionAfter(CancelSessionAfter { account, session, seconds }))
+    }
+}
+
+/// Formats a time as the seconds since the start of the transcript.
+pub fn time(at: Timestamp) -> String {
+    let seconds = decimal(i128::from(at.0) - i128::from(START.0), 9);
+    format!("{}s", seconds.trim_end_matches('0').trim_end_matches('.'))
+}
+
+/// Formats a price in a market's quote asset.
+pub fn price(price: Price, market: MarketId, names: &Names) -> String {
+    decimal(price.0.into(), names.market_symbol(market).1.quote.scale)
+}
+
+fn rates(rates: FeeRates) -> String {
+    format!("maker {}bp, taker {}bp", decimal(rates.maker.0.into(), 2), decimal(rates.taker.0.into(), 2))
+}
+
+/// Formats an event of market administration. Returns `None` for any other event.
+pub fn event(body: &EventBody, names: &Names) -> Option<String> {
+    let symbol = |market| names.market_symbol(market).0;
+    Some(match body {
+        EventBody::MarketAmended(it) => format!("{} is amended", symbol(it.market)),
+        EventBody::MarketDelisted(it) => format!("{} is delisted", symbol(it.market)),
+        EventBody::FeeTierSet(it) => {
+            let scope = it.market.map_or("all markets".to_owned(), symbol);
+            format!("fee tier {} in {scope}: {}", it.tier, it.rates.map_or("none".to_owned(), rates))
+        }
+        EventBody::FeeTierAssigned(it) => {
+            let tier = it.tier.map_or("no fee tier".to_owned(), |tier| format!("fee tier {tier}"));
+            format!("{} has {tier}", names.account_name(it.account))
+        }
+        EventBody::MarketSuspended(it) if it.suspended => format!("{} is suspended", symbol(it.market)),
+        EventBody::MarketSuspended(it) => format!("{} is no longer suspended", symbol(it.market)),
+        EventBody::ReferencePriceSet(it) => {
+            format!("{} has the reference price {}", symbol(it.market), price(it.price, it.market, names))
+        }
+        EventBody::AuctionRulesSet(it) => format!("{} has auction rules", symbol(it.market)),
+        EventBody::AuctionExtended(it) => {
+            let outside = |outside| format!("{} is outside the bands", price(outside, it.market, names));
+            let cause = it.price.map_or("random end".to_owned(), outside);
+            let (until, next) = (time(it.until), word(&it.next_phase));
+            format!("auction of {} is extended until {until}, {cause}, then {next}", symbol(it.market))
+        }
+        EventBody::TradingHoursSet(it) => format!("{} has hours, changes: {}", symbol(it.market), it.changes.len()),
+        EventBody::SessionTimerSet(it) => {
+            let state = it.at.map_or("is off".to_owned(), |at| format!("fires at {}", time(at)));
+            format!("timer of {} session {} {state}", names.account_name(it.account), it.session)
+        }
+        _ => return None,
+    })
+}
+
+/// Writes the range of prices at which a market can trade now.
+pub fn bands(ledger: &Ledger, symbol: &str, names: &Names, out: &mut String) {
+    let market = names.market(symbol).id;
+    let range =
+        ledger.band_range(market).map(|range| [*range.start(), *range.end()].map(|it| price(it, market, names)));
+    write_lines(range.map(|range| range.join(" to ")), out);
+}
+
+/// Writes a market's indicative auction result.
+pub fn indication(ledger: &Ledger, symbol: &str, names: &Names, out: &mut String) {
+    let market = names.market(symbol);
+    let line = ledger.indication(market.id).map(|it| {
+        let [quantity, surplus] = [it.quantity.0.into(), it.surplus].map(|it| decimal(it, market.base.scale));
+        format!("{quantity} @ {}, surplus {surplus}", price(it.price, market.id, names))
+    });
+    write_lines(line, out);
+}
+
+/// Writes a market's open orders, including waiting stop orders, with their current stop prices.
+pub fn open_orders(ledger: &Ledger, symbol: &str, names: &Names, out: &mut String) {
+    let market = names.market(symbol);
+    let lines = ledger.market_open_orders(market.id).map(|order| {
+        let label = names.command_label(order.client_order_id).unwrap_or(format!("#{}", order.id));
+        let stop = ledger.stop_price(order.id).map(|stop| format!(", stop {}", price(stop, market.id, names)));
+        let open = decimal(order.open.0.into(), market.base.scale);
+        format!("{} {label}, open {open}{}", names.account_name(order.account), stop.unwrap_or_default())
+    });
+    write_lines(lines, out);
+}
+
+/// Writes an account's running session timers.
+pub fn timers(ledger: &Ledger, account: &str, names: &Names, out: &mut String) {
+    let timers = ledger.session_timers(names.account(account));
+    write_lines(timers.map(|(session, at)| format!("session {session} fires at {}", time(at))), out);
+}
+
+/// Writes the lines of a query's result, or `none`.
+pub fn write_lines(lines: impl IntoIterator<Item = String>, out: &mut String) {
+    let lines: Vec<String> = lines.into_iter().collect();
+    let _ = writeln!(out, "  {}", if lines.is_empty() { "none".to_owned() } else { lines.join("\n  ") });
+}
+
+/// Writes the fee rates of an account's next order. `subject` is the account and the market.
+pub fn fee_rates(ledger: &Ledger, subject: &str, names: &Names, out: &mut String) {
+    let (account, symbol) = subject.split_once(' ').unwrap_or_default();
+    let found = ledger.fee_rates(names.account(account), names.market(symbol).id);
+    write_lines(found.map(rates), out);
+}
