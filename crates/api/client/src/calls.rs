@@ -16,7 +16,7 @@ use crate::session::{Session, SessionOptions};
 use crate::watch::Watch;
 use counterfoil_core::types::CommandId;
 use counterfoil_net::{Dial, dial_tcp};
-use counterfoil_proto::rpc::{self, Payload as _, UnaryRequest};
+use counterfoil_proto::rpc::{self, ApiRequest, Payload as _, Rpc, UnaryRequest};
 
 /// A client for one cluster. Cloning is cheap, and clones share their connections and the known leader.
 #[derive(Debug, Clone)]
@@ -25,17 +25,6 @@ pub struct Client {
     pub(crate) options: ClientOptions,
     pub(crate) metadata: RequestMetadata,
 }
-
-/// Calls for which a single attempt may use the whole deadline, because a calculation can take seconds.
-const LONG_CALLS: &[&str] = &[
-    api::GetRequirementsRequest::PATH,
-    api::GetStatementRequest::PATH,
-    api::GetTrialBalanceRequest::PATH,
-    api::ListPositionsRequest::PATH,
-];
-
-/// Calls that are retried as soon as a new leader is found.
-const COMMAND_CALLS: &[&str] = &[api::ExecuteRequest::PATH, api::SubmitRequest::PATH];
 
 macro_rules! calls {
     (; $($(#[$doc:meta])* $name:ident($request:ident) -> $response:ident;)*) => {
@@ -171,23 +160,27 @@ impl Client {
         Ok(last.map_or(0, |last| last.sequence) + 1)
     }
 
-    async fn call<R: UnaryRequest>(&self, request: &R) -> Result<R::Response, ClientError> {
-        let response = self.call_encoded(R::PATH, request.to_bytes()).await?;
+    /// Calls the unary RPC that accepts this request.
+    ///
+    /// # Errors
+    /// Returns an error if a node returns a non-retryable error or the deadline expires.
+    pub async fn call<R: ApiRequest + UnaryRequest>(&self, request: &R) -> Result<R::Response, ClientError> {
+        let response = self.call_encoded(R::RPC, request.to_bytes()).await?;
         R::Response::from_bytes(response).map_err(|status| ClientError::Protocol(status.message().to_owned()))
     }
 
     /// Makes a call, with retries. The future is boxed so that it is compiled once, instead of in every calling crate.
-    fn call_encoded(&self, path: &'static str, message: Bytes) -> BoxFuture<'_, Result<Bytes, ClientError>> {
-        let attempt = if LONG_CALLS.contains(&path) { self.options.deadline } else { self.options.attempt };
+    fn call_encoded(&self, method: Rpc, message: Bytes) -> BoxFuture<'_, Result<Bytes, ClientError>> {
+        let attempt = if method.is_long_running { self.options.deadline } else { self.options.attempt };
         let options = ClientOptions { attempt, ..self.options };
         let send = move |channel, timeout| {
             let mut request = self.metadata.attach(Request::new(message.clone()));
             // The node then abandons work that the client no longer awaits.
             request.set_timeout(timeout);
-            rpc::call(channel, path, request, MESSAGE_BYTES_MAX)
+            rpc::call(channel, method.path, request, MESSAGE_BYTES_MAX)
         };
         Box::pin(async move {
-            let response = if COMMAND_CALLS.contains(&path) {
+            let response = if method.has_commands {
                 retry_commands(&self.nodes, &options, send).await?
             } else {
                 retry(&self.nodes, &options, send).await?

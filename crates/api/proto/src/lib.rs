@@ -1,4 +1,4 @@
-//! The wire format: the messages and services that build.rs generates from proto/, and [`convert`], which converts
+//! The wire format: the messages and services that generator/ compiles from proto/, and [`convert`], which converts
 //! between them and the core types.
 //!
 //! Only the conversion, the gRPC services and the clients use the generated types; lower layers do not. This crate
@@ -11,7 +11,10 @@ mod encoded;
 pub mod gateway;
 mod permissions;
 pub mod rpc;
+pub mod schema;
+pub mod shape;
 pub mod text;
+mod unknown_fields;
 mod weight;
 
 pub use codec::{Codec, EncodedCodec, PassThroughCodec};

@@ -11,12 +11,14 @@ use bytes::Bytes;
 use prost::Message;
 use tonic::Status;
 
-use crate::weight::{ESTIMATED_BYTES_MIN, Shape, is_allowed, memory};
+use crate::shape::Shape;
+use crate::weight::{ESTIMATED_BYTES_MIN, is_allowed};
+use crate::{unknown_fields, v1};
 
 pub use client::call;
 pub use server::{Method, SizeLimits, add_routes};
 
-/// The request or the response of an RPC. build.rs generates the implementations.
+/// The request or the response of an RPC. The implementations are generated.
 pub trait Payload: Sized + Send + Sync + 'static {
     /// Encodes the message.
     fn to_bytes(&self) -> Bytes;
@@ -29,12 +31,69 @@ pub trait Payload: Sized + Send + Sync + 'static {
     fn from_bytes(bytes: Bytes) -> Result<Self, Status>;
 }
 
-/// The request of a unary RPC. build.rs generates the implementations.
+/// The request of a unary RPC. The implementations are generated.
 pub trait UnaryRequest: Payload {
     /// The RPC's HTTP/2 path.
     const PATH: &'static str;
     /// The RPC's response.
     type Response: Payload + Clone;
+}
+
+/// An RPC of the client API.
+#[derive(Debug, Clone, Copy)]
+pub struct Rpc {
+    /// The HTTP/2 path.
+    pub path: &'static str,
+    /// The request's fields.
+    pub request: &'static Shape,
+    /// Whether a call can take seconds.
+    pub is_long_running: bool,
+    /// Whether the request carries commands, which any node forwards to the leader.
+    pub has_commands: bool,
+}
+
+/// A request of the client API. The implementations are generated.
+pub trait ApiRequest: Payload {
+    /// The RPC that accepts the request.
+    const RPC: Rpc;
+}
+
+/// The request of an RPC that returns a list in pages. The implementations are generated from the `pages` option.
+pub trait PagedRequest: ApiRequest + UnaryRequest {
+    /// An element of the list.
+    type Item;
+    /// The name of the response's field that holds the list.
+    const ITEMS_FIELD: &'static str;
+
+    /// Returns the requested page.
+    fn page_mut(&mut self) -> &mut v1::Page;
+    /// Returns the token of the next page, which is empty on the last page.
+    fn next_page_token(response: &Self::Response) -> &str;
+    /// Returns a page's elements.
+    fn items(response: &Self::Response) -> &[Self::Item];
+    /// Like [`Self::items`], but mutable.
+    fn items_mut(response: &mut Self::Response) -> &mut Vec<Self::Item>;
+}
+
+/// A request as the server decoded it.
+#[derive(Debug)]
+pub struct Incoming<R> {
+    /// The fields that this version knows.
+    pub request: R,
+    /// The path of the first field that this version does not know, ending with its number.
+    pub unknown_field: Option<String>,
+}
+
+impl<R: ApiRequest> Payload for Incoming<R> {
+    fn to_bytes(&self) -> Bytes {
+        self.request.to_bytes()
+    }
+
+    fn from_bytes(bytes: Bytes) -> Result<Self, Status> {
+        let (request, has_skipped) = unknown_fields::detect(|| R::from_bytes(bytes.clone()));
+        let unknown = if has_skipped { R::RPC.request.first_unsupported(&bytes, u32::MAX) } else { None };
+        Ok(Self { request: request?, unknown_field: unknown.map(|field| field.path) })
+    }
 }
 
 pub(crate) fn decode<M: Message + Default>(bytes: Bytes) -> Result<M, Status> {
@@ -50,7 +109,7 @@ pub(crate) fn check_expansion(shape: &Shape, bytes: &[u8]) -> Result<(), Status>
     if bytes.len() < ESTIMATED_BYTES_MIN {
         return Ok(());
     }
-    let memory = memory(shape, bytes);
+    let memory = shape.memory(bytes);
     if is_allowed(memory, bytes.len()) {
         return Ok(());
     }

@@ -30,7 +30,7 @@ enum Handler {
     ServerStreaming(HandlerFn<BoxStream<'static, Result<Bytes, Status>>>),
 }
 
-/// An RPC and its implementation. build.rs generates a macro that lists them for each service, such as
+/// An RPC and its implementation. A generated macro lists them for each service, such as
 /// `query_methods!`.
 pub struct Method {
     path: &'static str,

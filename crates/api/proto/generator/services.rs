@@ -1,58 +1,25 @@
-//! Compiles every file under proto/ to Rust. Does not require `protoc`.
-
-use std::path::{Path, PathBuf};
+//! Generates the code of each service: tonic's client and server, and the traits and macros of `src/rpc/`.
 
 use prost_build::{Method, Service, ServiceGenerator};
-use prost_types::field_descriptor_proto::{Label, Type};
-use prost_types::{DescriptorProto, FileDescriptorSet};
+use protox::prost_reflect::{DescriptorPool, MethodDescriptor};
 
-/// The package of the client API.
-const CLIENT_PACKAGE: &str = "counterfoil.v1";
-
-/// A symlink to proto/. `cargo package` includes only files inside the crate's directory.
-const PROTO: &str = "schema";
-
-fn main() -> Result<(), Box<dyn std::error::Error>> {
-    println!("cargo:rerun-if-changed={PROTO}");
-    let mut files = Vec::new();
-    collect(Path::new(PROTO), &mut files)?;
-    files.sort();
-
-    let mut compiler = protox::Compiler::new([PROTO])?;
-    compiler.include_imports(true).include_source_info(true).open_files(&files)?;
-    let out = PathBuf::from(std::env::var("OUT_DIR")?);
-    std::fs::write(out.join("counterfoil.bin"), compiler.encode_file_descriptor_set())?;
-    std::fs::write(out.join("shapes.rs"), shapes(&compiler.file_descriptor_set()))?;
-
-    prost_build::Config::new()
-        .bytes(["."])
-        // These fields are large and rare, and a batch holds thousands of commands and results.
-        .boxed(".counterfoil.v1.Command.body.describe_item")
-        .boxed(".counterfoil.v1.Command.body.post_transaction")
-        .boxed(".counterfoil.v1.Command.body.reverse_transaction")
-        .boxed(".counterfoil.v1.Command.body.set_trading_hours")
-        .boxed(".counterfoil.v1.Command.body.receive_goods")
-        .boxed(".counterfoil.v1.Command.body.update_item")
-        .boxed(".counterfoil.v1.Event.body.item_updated")
-        .boxed(".counterfoil.v1.CommandResult.report")
-        .service_generator(Box::new(Services::new()))
-        .compile_fds(compiler.file_descriptor_set())?;
-    Ok(())
-}
+use crate::options::{PACKAGE, option};
 
 /// Generates the clients and servers. All use the message types directly, except the command service's server, whose
 /// responses are pre-encoded (see `encoded.rs`).
-struct Services {
+pub struct Services {
+    pool: DescriptorPool,
     clients: Box<dyn ServiceGenerator>,
     servers: Box<dyn ServiceGenerator>,
     command_server: Box<dyn ServiceGenerator>,
 }
 
 impl Services {
-    fn new() -> Self {
+    pub fn new(pool: DescriptorPool) -> Self {
         let configure = tonic_prost_build::configure;
         let codec = "crate::Codec";
         Self {
+            pool,
             clients: configure().build_server(false).codec_path(codec).service_generator(),
             servers: configure().build_client(false).codec_path(codec).service_generator(),
             command_server: configure().build_client(false).codec_path("crate::EncodedCodec").service_generator(),
@@ -64,10 +31,15 @@ impl ServiceGenerator for Services {
     fn generate(&mut self, mut service: Service, code: &mut String) {
         self.clients.generate(service.clone(), code);
         *code += &payloads(&service);
-        if service.package != CLIENT_PACKAGE {
+        if service.package != PACKAGE {
             return self.servers.generate(service, code);
         }
         *code += &calls(&service);
+        let descriptor = self.pool.get_service_by_name(&format!("{PACKAGE}.{}", service.proto_name));
+        for method in descriptor.expect("the service is from this pool").methods() {
+            *code += &api_request(&method);
+            code.extend(paged_request(&method));
+        }
         if service.proto_name != "CommandService" {
             *code += &methods(&service);
             return self.servers.generate(service, code);
@@ -90,7 +62,7 @@ fn is_unary(method: &Method) -> bool {
 /// Implements `rpc::Payload` for a service's requests and responses, and `rpc::UnaryRequest` for its unary requests.
 fn payloads(service: &Service) -> String {
     let request_check = match service.package.as_str() {
-        CLIENT_PACKAGE => "crate::rpc::check_expansion(<Self as crate::weight::Shaped>::SHAPE, &bytes)?;",
+        PACKAGE => "crate::rpc::check_expansion(<Self as crate::shape::Shaped>::SHAPE, &bytes)?;",
         _ => "",
     };
     let mut code = String::new();
@@ -109,6 +81,45 @@ fn payloads(service: &Service) -> String {
         }
     }
     code
+}
+
+/// Implements `rpc::ApiRequest` for a method's request.
+fn api_request(method: &MethodDescriptor) -> String {
+    let input = method.input();
+    let request = input.name();
+    let path = format!("/{}/{}", method.parent_service().full_name(), method.name());
+    let is_long_running = option(&method.options(), "long_running").is_some();
+    let has_commands = method.parent_service().name() == "CommandService";
+    format!(
+        "impl crate::rpc::ApiRequest for {request} {{
+            const RPC: crate::rpc::Rpc = crate::rpc::Rpc {{
+                path: {path:?},
+                request: <Self as crate::shape::Shaped>::SHAPE,
+                is_long_running: {is_long_running},
+                has_commands: {has_commands},
+            }};
+        }}"
+    )
+}
+
+/// Implements `rpc::PagedRequest` for the request of a method that returns pages.
+fn paged_request(method: &MethodDescriptor) -> Option<String> {
+    let pages = option(&method.options(), "pages")?;
+    let list = pages.as_str()?;
+    let kind = method.output().get_field_by_name(list).expect("`pages` names a field of the response").kind();
+    let item = kind.as_message().expect("a page is a list of messages").name();
+    let input = method.input();
+    let request = input.name();
+    Some(format!(
+        "impl crate::rpc::PagedRequest for {request} {{
+            type Item = {item};
+            fn page_mut(&mut self) -> &mut Page {{ self.page.get_or_insert_default() }}
+            fn next_page_token(response: &Self::Response) -> &str {{ &response.next_page_token }}
+            fn items(response: &Self::Response) -> &[{item}] {{ &response.{list} }}
+            fn items_mut(response: &mut Self::Response) -> &mut Vec<{item}> {{ &mut response.{list} }}
+            const ITEMS_FIELD: &'static str = {list:?};
+        }}"
+    ))
 }
 
 /// Implements `rpc::Payload` for one message. `check` is a statement that may refuse the bytes before they are decoded.
@@ -169,57 +180,4 @@ fn calls(service: &Service) -> String {
          ($rows:ident $($about:tt)*) => {{ $rows! {{ $($about)*; {rows} }} }}; }}\n",
         service.proto_name
     )
-}
-
-/// Generates a `Shape` for each client API message: the list of its fields that contain repeated messages. `weight.rs`
-/// uses the shapes to estimate a request's decoded size.
-fn shapes(files: &FileDescriptorSet) -> String {
-    let files = files.file.iter().filter(|file| file.package() == CLIENT_PACKAGE);
-    let messages: Vec<&DescriptorProto> = files.flat_map(|file| &file.message_type).collect();
-    let mut code = String::new();
-    for message in &messages {
-        let name = message.name();
-        let mut fields = String::new();
-        for field in message.field.iter().filter(|field| field.r#type() == Type::Message) {
-            let Some(of) = field.type_name().strip_prefix(&format!(".{CLIENT_PACKAGE}.")) else { continue };
-            let bytes = match field.label() {
-                Label::Repeated => format!("size_of::<crate::v1::{of}>()"),
-                _ if holds_lists(&messages, of, &mut Vec::new()) => "0".to_owned(),
-                _ => continue,
-            };
-            let (number, shape) = (field.number(), format!("<crate::v1::{of} as Shaped>::SHAPE"));
-            fields += &format!("Field {{ number: {number}, bytes: {bytes}, shape: {shape} }}, ");
-        }
-        code += &format!(
-            "impl Shaped for crate::v1::{name} {{ const SHAPE: &'static Shape = &Shape {{ fields: &[{fields}] }}; }}\n"
-        );
-    }
-    code
-}
-
-/// Returns whether a message contains a repeated message field at any depth.
-fn holds_lists<'a>(messages: &[&'a DescriptorProto], name: &str, above: &mut Vec<&'a str>) -> bool {
-    let Some(message) = messages.iter().find(|message| message.name() == name) else { return false };
-    assert!(!above.contains(&message.name()), "{name} is recursive, so its shape cannot be generated");
-    above.push(message.name());
-    let fields = message.field.iter().filter(|field| field.r#type() == Type::Message);
-    let found = fields.into_iter().any(|field| {
-        let of = field.type_name().rsplit('.').next().unwrap_or_default();
-        field.label() == Label::Repeated || holds_lists(messages, of, above)
-    });
-    above.pop();
-    found
-}
-
-/// Adds every .proto file under `directory` to `files`.
-fn collect(directory: &Path, files: &mut Vec<PathBuf>) -> std::io::Result<()> {
-    for entry in std::fs::read_dir(directory)? {
-        let path = entry?.path();
-        if path.is_dir() {
-            collect(&path, files)?;
-        } else if path.extension().is_some_and(|extension| extension == "proto") {
-            files.push(path);
-        }
-    }
-    Ok(())
 }
