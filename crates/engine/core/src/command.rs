@@ -9,6 +9,7 @@ mod accounting;
 mod archive;
 mod capture;
 mod key;
+mod levels;
 mod lots;
 mod master_data;
 mod orders;
@@ -19,59 +20,39 @@ mod receipts;
 mod rework;
 mod sales;
 mod supply;
+mod table;
 mod terms;
 mod value;
 mod venue;
 
-use crate::codec::{Decode, DecodeError, Encode, Input, Output, optional, record, tagged};
+use crate::codec::{Decode, DecodeError, Encode, Input, Output, optional, record};
 use crate::digest::hash64;
 use crate::types::{
     AccountId, AccountState, Amount, AssetId, AssetKind, Code, CommandId, FeeRate, MarketId, Phase, Price, Quantity,
     Timestamp,
 };
 
-pub use access::{AddAuditEntry, AddToken, CallerRun, RemoveToken, SetAccess, SetRole, SuspendPrincipal};
-pub use accounting::{
-    AccountDescription, AccountRef, Annotations, ClosePeriod, DescribeAccount, IncreaseTransaction, Leg,
-    PostTransaction, ReverseTransaction, Transaction, VoidTransaction,
-};
-pub use archive::SetKeyWindow;
-pub use capture::{CancelTrade, ConfirmTrade, Correction, ReportTrade, TradeFees, WithdrawTrade};
+pub use access::*;
+pub use accounting::*;
+pub use archive::*;
+pub use capture::*;
 pub use key::{CommandKey, Scope};
-pub use lots::{LotChange, ReleaseIssuedLot, SetLot};
-pub use master_data::{
-    Capacity, Conversion, DayCapacity, DescribeItem, PolicyKey, PriceBreak, SetStockPolicy, SetWorkCentre, StockPolicy,
-    Substitute, Supplier, SupplierPrice, Units, UpdateItem, WorkCentreKey,
-};
-pub use orders::{
-    AmendOrder, CancelAllAfter, CancelOrder, CancelSessionAfter, EnterOrder, MassCancel, NewOrder, OrderRef, OrderTerm,
-    OrderTerms, Pricing, ReplaceOrder,
-};
-pub use plan::{
-    BuyPurchase, ClosePlan, ClosePurchase, CreatePlan, DemandLine, DemandPeg, FirmPlan, LinkPurchase, OrderToFirm,
-    PurchaseReceipt, ReceivePurchase, SetPlanLines,
-};
-pub use production::{
-    AdjustStock, BomLine, ByProduct, CompleteWorkOrder, CountStock, CreateWorkOrder, DefineBom, DefineItem,
-    DefinePlant, IssueMaterials, IssueStock, Material, MoveStock, Operation, ReceiveStock, ReleaseWorkOrder,
-    ReportOperation, ReturnMaterials, ScrapStock, SetCalendar, SetWorkOrder,
-};
+pub use lots::*;
+pub use master_data::*;
+pub use orders::*;
+pub use plan::*;
+pub use production::*;
 pub(crate) use proposal::Callers;
 pub use proposal::{Proposal, Ticket, append_attached, append_callers};
-pub use receipts::{Receipt, ReceiptTerms, ReceiveGoods};
-pub use rework::{
-    ChangeMaterials, Disassemble, MaterialChange, ReplanWorkOrder, Salvage, Substitution, UndoCompletion,
-};
-pub use sales::PlaceCustomerOrder;
-pub use supply::{ConfirmPurchase, PlacePricedOrder, PlacePurchaseOrder, PurchaseOrderLine, ReturnPurchase};
-pub use terms::{
-    PhaseChange, PriceBands, SetMarketSchedule, SetPriceBands, SetTradingHours, SetTradingLimits, TradingLimits,
-};
-pub use value::{CarryOverValue, Revaluation, RevalueStock};
-pub use venue::{
-    AmendMarket, AssignFeeTier, AuctionRules, DelistMarket, EarlyClose, FeeRates, SetAuctionRules, SetFeeTier,
-    SetReferencePrice, SuspendMarket, TradingCalendar, TradingPeriod,
-};
+pub use receipts::*;
+pub use rework::*;
+pub use sales::*;
+pub use supply::*;
+pub use table::Body;
+pub(crate) use table::dispatch;
+pub use terms::*;
+pub use value::*;
+pub use venue::*;
 
 /// A command and its idempotency key.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -112,194 +93,6 @@ impl Decode for Command {
         let body = Body::decode(input)?;
         let annotations = if flags & optional::FLAG == 0 { None } else { Some(optional::take_flagged(input)?) };
         Ok(Self { id, linked: flags & 1 == 1, body, annotations })
-    }
-}
-
-tagged! {
-    /// The operation that a command requests.
-    pub enum Body {
-        /// Creates an asset.
-        1 => CreateAsset(CreateAsset),
-        /// Creates an account.
-        2 => CreateAccount(CreateAccount),
-        /// Freezes, unfreezes or closes an account.
-        3 => SetAccountState(SetAccountState),
-        /// Sets whether an account may receive an asset, and its credit limit in that asset.
-        4 => SetAccountAsset(SetAccountAsset),
-        /// Creates a market.
-        5 => CreateMarket(CreateMarket),
-        /// Moves a market to another trading phase.
-        6 => SetMarketPhase(SetMarketPhase),
-        /// Transfers an amount between two accounts, either immediately or as a pending transfer.
-        10 => Transfer(Transfer),
-        /// Posts a pending transfer, in full or in part.
-        11 => PostPending(PostPending),
-        /// Voids a pending transfer and releases its reservation.
-        12 => VoidPending(VoidPending),
-        /// Reverses a transfer, in full or in part.
-        13 => ReverseTransfer(Box<ReverseTransfer>),
-        /// Enters an order (FIX NewOrderSingle).
-        20 => NewOrder(NewOrder),
-        /// Changes the price or quantity of an open order (FIX OrderCancelReplaceRequest).
-        21 => ReplaceOrder(ReplaceOrder),
-        /// Cancels an open order (FIX OrderCancelRequest).
-        22 => CancelOrder(CancelOrder),
-        /// Cancels open orders of an account (FIX OrderMassCancelRequest).
-        23 => MassCancel(MassCancel),
-        /// Enters an order that fulfils a planned purchase.
-        24 => BuyPurchase(BuyPurchase),
-        /// Enters an order with additional terms, such as a stop price or an iceberg display quantity.
-        25 => EnterOrder(Box<EnterOrder>),
-        /// Cancels an account's open orders after a timeout, unless the timer is reset first.
-        26 => CancelAllAfter(CancelAllAfter),
-        /// Sets a market's schedule of phase changes.
-        27 => SetMarketSchedule(Box<SetMarketSchedule>),
-        /// Sets a market's price bands.
-        28 => SetPriceBands(SetPriceBands),
-        /// Sets an account's trading limits for an asset.
-        29 => SetTradingLimits(SetTradingLimits),
-        /// Defines a plant.
-        30 => DefinePlant(DefinePlant),
-        /// Sets a plant's working days.
-        31 => SetCalendar(SetCalendar),
-        /// Defines how an asset is planned.
-        32 => DefineItem(DefineItem),
-        /// Adds a version of a bill of materials.
-        33 => DefineBom(DefineBom),
-        /// Sets additional master data of an item.
-        34 => DescribeItem(Box<DescribeItem>),
-        /// Sets the stock policy of an item at a plant or location.
-        35 => SetStockPolicy(Box<SetStockPolicy>),
-        /// Sets the capacity of a work centre.
-        36 => SetWorkCentre(Box<SetWorkCentre>),
-        /// Receives goods into stock.
-        40 => ReceiveStock(ReceiveStock),
-        /// Issues goods from stock.
-        41 => IssueStock(IssueStock),
-        /// Adjusts stock by a known difference.
-        42 => AdjustStock(AdjustStock),
-        /// Records a stock count and posts the difference.
-        43 => CountStock(CountStock),
-        /// Scraps goods.
-        44 => ScrapStock(ScrapStock),
-        /// Moves goods between locations.
-        45 => MoveStock(MoveStock),
-        /// Changes a lot's expiry date or quarantine status.
-        46 => SetLot(SetLot),
-        /// Disassembles products.
-        47 => Disassemble(Box<Disassemble>),
-        /// Creates a work order.
-        50 => CreateWorkOrder(CreateWorkOrder),
-        /// Reserves a work order's materials.
-        51 => ReleaseWorkOrder(ReleaseWorkOrder),
-        /// Starts, holds, resumes or ends a work order.
-        52 => SetWorkOrder(SetWorkOrder),
-        /// Issues materials to a work order.
-        53 => IssueMaterials(IssueMaterials),
-        /// Returns materials from a work order to stock.
-        54 => ReturnMaterials(ReturnMaterials),
-        /// Reports work on an operation.
-        55 => ReportOperation(ReportOperation),
-        /// Completes products of a work order.
-        56 => CompleteWorkOrder(CompleteWorkOrder),
-        /// Changes a work order's quantity and dates.
-        57 => ReplanWorkOrder(ReplanWorkOrder),
-        /// Reverses a reported completion.
-        58 => UndoCompletion(UndoCompletion),
-        /// Changes a work order's material requirements.
-        59 => ChangeMaterials(ChangeMaterials),
-        /// Creates a production plan.
-        60 => CreatePlan(CreatePlan),
-        /// Sets and removes lines of a plan's demand.
-        61 => SetPlanLines(SetPlanLines),
-        /// Turns a plan's calculated orders into planned orders.
-        62 => FirmPlan(FirmPlan),
-        /// Closes a plan.
-        63 => ClosePlan(ClosePlan),
-        /// Records a receipt against a planned purchase.
-        64 => ReceivePurchase(ReceivePurchase),
-        /// Closes a planned purchase.
-        65 => ClosePurchase(ClosePurchase),
-        /// Links a planned purchase to the order that fulfils it.
-        66 => LinkPurchase(LinkPurchase),
-        /// Places a purchase order with a supplier.
-        67 => PlacePurchaseOrder(PlacePurchaseOrder),
-        /// Records a supplier's confirmation.
-        68 => ConfirmPurchase(ConfirmPurchase),
-        /// Returns goods to a supplier.
-        69 => ReturnPurchase(ReturnPurchase),
-        /// Grants or revokes a role.
-        70 => SetRole(Box<SetRole>),
-        /// Suspends or reinstates a principal.
-        71 => SuspendPrincipal(Box<SuspendPrincipal>),
-        /// Adds a token for a principal.
-        72 => AddToken(Box<AddToken>),
-        /// Revokes a token.
-        73 => RemoveToken(RemoveToken),
-        /// Enables or disables access control.
-        74 => SetAccess(SetAccess),
-        /// Records an action other than a command in the audit trail.
-        75 => AddAuditEntry(Box<AddAuditEntry>),
-        /// Places a customer order.
-        80 => PlaceCustomerOrder(PlaceCustomerOrder),
-        /// Sets an account's name, type or metadata.
-        90 => DescribeAccount(Box<DescribeAccount>),
-        /// Applies several legs atomically, either immediately or as a hold.
-        91 => Transaction(Transaction),
-        /// Posts a pending transaction, in full or in part.
-        92 => PostTransaction(PostTransaction),
-        /// Voids a pending transaction and releases what it holds.
-        93 => VoidTransaction(VoidTransaction),
-        /// Increases or extends a pending transaction.
-        94 => IncreaseTransaction(IncreaseTransaction),
-        /// Reverses a transaction, in full or in part.
-        95 => ReverseTransaction(ReverseTransaction),
-        /// Closes or reopens accounting periods.
-        96 => ClosePeriod(ClosePeriod),
-        /// Changes a market's tick, lot, size limits or fees.
-        100 => AmendMarket(Box<AmendMarket>),
-        /// Closes a market permanently.
-        101 => DelistMarket(DelistMarket),
-        /// Sets or removes the rates of a fee tier.
-        102 => SetFeeTier(Box<SetFeeTier>),
-        /// Assigns an account to a fee tier.
-        103 => AssignFeeTier(Box<AssignFeeTier>),
-        /// Suspends a market, or lifts its suspension.
-        104 => SuspendMarket(SuspendMarket),
-        /// Sets a market's reference price.
-        105 => SetReferencePrice(SetReferencePrice),
-        /// Sets how a market's auctions end.
-        106 => SetAuctionRules(SetAuctionRules),
-        /// Sets a market's calendar and schedule, with immediate effect.
-        107 => SetTradingHours(Box<SetTradingHours>),
-        /// Changes the price, quantity or stop price of an open order.
-        108 => AmendOrder(Box<AmendOrder>),
-        /// Cancels a session's orders after a timeout, unless the timer is reset first.
-        109 => CancelSessionAfter(CancelSessionAfter),
-        /// Reports a trade that was agreed elsewhere.
-        110 => ReportTrade(Box<ReportTrade>),
-        /// Confirms a reported trade.
-        111 => ConfirmTrade(ConfirmTrade),
-        /// Withdraws or declines a reported trade.
-        112 => WithdrawTrade(WithdrawTrade),
-        /// Cancels or corrects a settled trade.
-        113 => CancelTrade(Box<CancelTrade>),
-        /// Receives goods together with their expiry date or price.
-        48 => ReceiveGoods(Box<ReceiveGoods>),
-        /// Disassembles products of a blocked lot, and releases the parts.
-        49 => Salvage(Box<Salvage>),
-        /// Changes some fields of an item.
-        37 => UpdateItem(Box<UpdateItem>),
-        /// Places a purchase order with exact prices.
-        81 => PlacePricedOrder(Box<PlacePricedOrder>),
-        /// Releases a blocked lot for one work order to which it was issued.
-        82 => ReleaseIssuedLot(Box<ReleaseIssuedLot>),
-        /// Changes the value of stock.
-        83 => RevalueStock(Box<RevalueStock>),
-        /// Carries the value of stock over from an earlier feature level.
-        84 => CarryOverValue(CarryOverValue),
-        /// Sets the time for which ids stay in use.
-        115 => SetKeyWindow(SetKeyWindow),
     }
 }
 
@@ -504,6 +297,21 @@ impl Command {
     #[must_use]
     pub const fn new(id: CommandId, body: Body) -> Self {
         Self { id, linked: false, body, annotations: None }
+    }
+
+    /// Returns the idempotency key, which makes the command take effect once no matter how often it is retried.
+    #[must_use]
+    pub fn key(&self) -> CommandKey {
+        let (scope, account) = self.body.key_space();
+        CommandKey { scope, account, id: self.id }
+    }
+
+    /// Returns the lowest level that supports this command. A command above the state's level must never enter the log,
+    /// because nodes that do not support it could no longer read the log.
+    #[must_use]
+    pub fn since(&self) -> u32 {
+        let level = self.body.since();
+        if self.annotations.is_some() { level.max(3) } else { level }
     }
 
     /// Returns a hash of the whole command. It distinguishes a retry from a different command with the same id.

@@ -6,12 +6,11 @@
 //! permanently, because a restart or a restore replays the log of any release at that release's level.
 
 use crate::codec::{Decode as _, Reader};
-use crate::command::{Body, BuyPurchase, Command, CreateAccount, CreateMarket, NewOrder, OrderTerm, SetMarketPhase};
 use crate::event::{Effects, EventBody, FeatureLevelRaised};
 use crate::ledger::Ledger;
 use crate::ledger::records::Header;
 use crate::state::{RecordKey, Table};
-use crate::types::{Over, Phase, Sequence, Stamp, TimeInForce};
+use crate::types::{Sequence, Stamp};
 
 /// The rules of the first release.
 pub const LEVEL_FIRST: u32 = 1;
@@ -120,133 +119,6 @@ impl Rule {
             | Self::IssueAfterCompletion
             | Self::Archive => 3,
             Self::AcceptedLoss => 4,
-        }
-    }
-}
-
-impl Command {
-    /// Returns the lowest level that supports this command. A command above the state's level must never enter the log,
-    /// because nodes that do not support it could no longer read the log.
-    #[must_use]
-    pub const fn since(&self) -> u32 {
-        if self.annotations.is_some() { 3 } else { self.body.since() }
-    }
-}
-
-impl Body {
-    /// Returns the level that introduced this operation. See [`Command::since`].
-    #[must_use]
-    pub const fn since(&self) -> u32 {
-        match self {
-            Self::CreateAccount(CreateAccount { description: Some(_), .. })
-            | Self::DescribeAccount(_)
-            | Self::Transaction(_)
-            | Self::PostTransaction(_)
-            | Self::VoidTransaction(_)
-            | Self::IncreaseTransaction(_)
-            | Self::ReverseTransaction(_)
-            | Self::ClosePeriod(_)
-            | Self::AmendMarket(_)
-            | Self::DelistMarket(_)
-            | Self::SetFeeTier(_)
-            | Self::AssignFeeTier(_)
-            | Self::SuspendMarket(_)
-            | Self::SetReferencePrice(_)
-            | Self::SetAuctionRules(_)
-            | Self::SetTradingHours(_)
-            | Self::AmendOrder(_)
-            | Self::CancelSessionAfter(_)
-            | Self::ReportTrade(_)
-            | Self::ConfirmTrade(_)
-            | Self::WithdrawTrade(_)
-            | Self::CancelTrade(_)
-            | Self::ReceiveGoods(_)
-            | Self::Salvage(_)
-            | Self::UpdateItem(_)
-            | Self::PlacePricedOrder(_)
-            | Self::ReleaseIssuedLot(_)
-            | Self::RevalueStock(_)
-            | Self::SetKeyWindow(_)
-            | Self::CarryOverValue(_) => 3,
-            // The terms are sorted by tag, so the last one is the newest kind.
-            Self::EnterOrder(enter)
-                if matches!(
-                    enter.terms.as_slice(),
-                    [.., OrderTerm::TrailRate(_) | OrderTerm::Activation(_) | OrderTerm::Session(_)]
-                ) =>
-            {
-                3
-            }
-            Self::SetRole(set) if matches!(set.over, Over::Prefix(_)) || set.prefix.is_some() => 3,
-            Self::SetRole(_)
-            | Self::SuspendPrincipal(_)
-            | Self::AddToken(_)
-            | Self::RemoveToken(_)
-            | Self::SetAccess(_)
-            | Self::AddAuditEntry(_)
-            | Self::ReverseTransfer(_)
-            | Self::EnterOrder(_)
-            | Self::CancelAllAfter(_)
-            | Self::SetMarketSchedule(_)
-            | Self::SetPriceBands(_)
-            | Self::SetTradingLimits(_)
-            | Self::CreateMarket(CreateMarket { phase: Phase::Auction, .. })
-            | Self::SetMarketPhase(SetMarketPhase { phase: Phase::Auction, .. })
-            | Self::NewOrder(NewOrder { time_in_force: TimeInForce::Day | TimeInForce::GoodForAuction, .. })
-            | Self::BuyPurchase(BuyPurchase {
-                order: NewOrder { time_in_force: TimeInForce::Day | TimeInForce::GoodForAuction, .. },
-                ..
-            })
-            | Self::SetLot(_)
-            | Self::DescribeItem(_)
-            | Self::SetStockPolicy(_)
-            | Self::SetWorkCentre(_)
-            | Self::Disassemble(_)
-            | Self::ChangeMaterials(_)
-            | Self::ReplanWorkOrder(_)
-            | Self::UndoCompletion(_)
-            | Self::PlacePurchaseOrder(_)
-            | Self::ConfirmPurchase(_)
-            | Self::ReturnPurchase(_)
-            | Self::PlaceCustomerOrder(_) => 2,
-            Self::CreateAsset(_)
-            | Self::CreateAccount(_)
-            | Self::SetAccountState(_)
-            | Self::SetAccountAsset(_)
-            | Self::CreateMarket(_)
-            | Self::SetMarketPhase(_)
-            | Self::Transfer(_)
-            | Self::PostPending(_)
-            | Self::VoidPending(_)
-            | Self::NewOrder(_)
-            | Self::ReplaceOrder(_)
-            | Self::CancelOrder(_)
-            | Self::MassCancel(_)
-            | Self::BuyPurchase(_)
-            | Self::DefinePlant(_)
-            | Self::SetCalendar(_)
-            | Self::DefineItem(_)
-            | Self::DefineBom(_)
-            | Self::ReceiveStock(_)
-            | Self::IssueStock(_)
-            | Self::AdjustStock(_)
-            | Self::CountStock(_)
-            | Self::ScrapStock(_)
-            | Self::MoveStock(_)
-            | Self::CreateWorkOrder(_)
-            | Self::ReleaseWorkOrder(_)
-            | Self::SetWorkOrder(_)
-            | Self::IssueMaterials(_)
-            | Self::ReturnMaterials(_)
-            | Self::ReportOperation(_)
-            | Self::CompleteWorkOrder(_)
-            | Self::CreatePlan(_)
-            | Self::SetPlanLines(_)
-            | Self::FirmPlan(_)
-            | Self::ClosePlan(_)
-            | Self::ReceivePurchase(_)
-            | Self::ClosePurchase(_)
-            | Self::LinkPurchase(_) => LEVEL_FIRST,
         }
     }
 }

@@ -39,7 +39,7 @@ use volumes::ArchiveState;
 use crate::access::Access;
 use crate::accounting::Names;
 use crate::capture::Capture;
-use crate::command::{Body, Callers, Command, Proposal};
+use crate::command::{AddAuditEntry, Body, Callers, Command, Proposal, dispatch};
 use crate::event::{Effects, EventBody, Origin, Outcome, Right};
 use crate::history::HistoryView;
 use crate::injected_bugs::{self, Bug};
@@ -326,105 +326,13 @@ impl Ledger {
         effects: &mut Effects,
     ) -> Result<(), Rejection> {
         self.check_effective_date(command)?;
-        match &command.body {
-            Body::CreateAsset(new) => self.create_asset(new, effects),
-            Body::CreateAccount(new) => self.create_account(new, effects),
-            Body::SetAccountState(set) => self.set_account_state(set, effects),
-            Body::SetAccountAsset(set) => self.set_account_asset(set, effects),
-            Body::CreateMarket(new) => self.create_market(new, effects),
-            Body::SetMarketPhase(set) => self.set_market_phase(set, effects),
-            Body::SetMarketSchedule(set) => self.set_market_schedule(set, effects),
-            Body::SetPriceBands(set) => self.set_price_bands(set, effects),
-            Body::SetTradingLimits(set) => self.set_trading_limits(set, effects),
-            Body::Transfer(transfer) => self.transfer(command.id, transfer, effects),
-            Body::ReverseTransfer(reverse) => self.reverse_transfer(command.id, reverse, history, effects),
-            Body::PostPending(post) => self.post_pending(post, history, effects),
-            Body::VoidPending(void) => self.void_pending(void, history, effects),
-            Body::DescribeAccount(describe) => self.describe_account(describe, effects),
-            Body::Transaction(new) => self.transaction(command.id, new, effects),
-            Body::PostTransaction(post) => self.post_transaction(post, history, effects),
-            Body::VoidTransaction(void) => self.void_transaction(void, history, effects),
-            Body::IncreaseTransaction(increase) => self.increase_transaction(increase, history, effects),
-            Body::ReverseTransaction(reverse) => self.reverse_transaction(command.id, reverse, history, effects),
-            Body::ClosePeriod(close) => self.close_period(close, effects),
-            Body::NewOrder(new) => self.new_order(command.id, new, None, effects),
-            Body::EnterOrder(enter) => self.enter_order(command.id, enter, effects),
-            Body::BuyPurchase(buy) => self.buy_purchase(command.id, buy, history, effects),
-            Body::ReplaceOrder(replace) => self.replace_order(replace, history, effects),
-            Body::CancelOrder(cancel) => self.cancel_order(cancel, history, effects),
-            Body::MassCancel(cancel) => self.mass_cancel(cancel, effects),
-            Body::CancelAllAfter(set) => self.cancel_all_after(set, effects),
-            Body::AmendMarket(amend) => self.amend_market(amend, effects),
-            Body::DelistMarket(delist) => self.delist_market(delist, effects),
-            Body::SetFeeTier(set) => self.set_fee_tier(set, effects),
-            Body::AssignFeeTier(assign) => self.assign_fee_tier(assign, effects),
-            Body::SuspendMarket(suspend) => self.suspend_market(suspend, effects),
-            Body::SetReferencePrice(set) => self.set_reference_price(set, effects),
-            Body::SetAuctionRules(set) => self.set_auction_rules(set, effects),
-            Body::SetTradingHours(set) => self.set_trading_hours(set, effects),
-            Body::AmendOrder(amend) => self.amend_order(amend, history, effects),
-            Body::CancelSessionAfter(set) => self.cancel_session_after(set, effects),
-            Body::ReportTrade(report) => self.report_trade(report, effects),
-            Body::ConfirmTrade(confirm) => self.confirm_trade(confirm, effects),
-            Body::WithdrawTrade(withdraw) => self.withdraw_trade(withdraw, effects),
-            Body::CancelTrade(cancel) => self.cancel_trade(cancel, history, effects),
-            Body::DefinePlant(new) => self.define_plant(new, effects),
-            Body::SetCalendar(set) => self.set_calendar(set, effects),
-            Body::DefineItem(new) => self.define_item(new, effects),
-            Body::DefineBom(new) => self.define_bom(new, effects),
-            Body::ReceiveStock(receive) => self.receive_stock(receive, effects),
-            Body::IssueStock(issue) => self.issue_stock(issue, effects),
-            Body::AdjustStock(adjust) => self.adjust_stock(adjust, effects),
-            Body::CountStock(count) => self.count_stock(count, effects),
-            Body::ScrapStock(scrap) => self.scrap_stock(scrap, effects),
-            Body::MoveStock(moved) => self.move_stock(moved, effects),
-            Body::SetLot(set) => self.set_lot(set, effects),
-            Body::DescribeItem(describe) => self.describe_item(describe, effects),
-            Body::SetStockPolicy(set) => self.set_stock_policy(set, effects),
-            Body::SetWorkCentre(set) => self.set_work_centre(set, effects),
-            Body::Disassemble(disassemble) => self.disassemble(disassemble, effects),
-            Body::ChangeMaterials(change) => self.change_materials(change, effects),
-            Body::CreateWorkOrder(new) => self.create_work_order(command.id, new, effects),
-            Body::ReleaseWorkOrder(release) => self.release_work_order(release, effects),
-            Body::SetWorkOrder(set) => self.set_work_order(set, effects),
-            Body::IssueMaterials(issue) => self.issue_materials(issue, effects),
-            Body::ReturnMaterials(return_command) => self.return_materials(return_command, effects),
-            Body::ReportOperation(report) => self.report_operation(report, effects),
-            Body::CompleteWorkOrder(complete) => self.complete_work_order(complete, effects),
-            Body::CreatePlan(new) => self.create_plan(new, effects),
-            Body::SetPlanLines(set) => self.set_plan_lines(set, effects),
-            Body::FirmPlan(firm) => self.firm_plan(command.id, firm, effects),
-            Body::ClosePlan(close) => self.close_plan(close, effects),
-            Body::ReceivePurchase(receive) => self.receive_purchase(receive, effects),
-            Body::ClosePurchase(close) => self.close_purchase(close, effects),
-            Body::LinkPurchase(link) => self.link_purchase(link, history, effects),
-            Body::PlacePurchaseOrder(order) => self.place_purchase_order(order, effects),
-            Body::ConfirmPurchase(confirm) => self.confirm_purchase(confirm, effects),
-            Body::ReturnPurchase(return_command) => self.return_purchase(return_command, effects),
-            Body::PlaceCustomerOrder(order) => self.place_customer_order(order, effects),
-            Body::ReplanWorkOrder(replan) => self.replan_work_order(replan, effects),
-            Body::UndoCompletion(undo) => self.undo_completion(undo, effects),
-            Body::ReceiveGoods(receive) => self.receive_goods(receive, effects),
-            Body::Salvage(salvage) => self.salvage(salvage, effects),
-            Body::UpdateItem(update) => self.update_item(update, effects),
-            Body::PlacePricedOrder(order) => self.place_priced_order(order, effects),
-            Body::ReleaseIssuedLot(release) => self.release_issued_lot(release, effects),
-            Body::RevalueStock(revalue) => self.revalue_stock(revalue, effects),
-            Body::CarryOverValue(carry) => self.carry_over_value(carry, effects),
-            Body::SetRole(set) => self.set_role(set, effects),
-            Body::SuspendPrincipal(suspend) => self.suspend_principal(suspend, effects),
-            Body::AddToken(new) => self.add_token(command.id, new, effects),
-            Body::RemoveToken(remove) => self.remove_token(remove, effects),
-            Body::SetAccess(set) => self.set_access(set, effects),
-            Body::SetKeyWindow(set) => {
-                self.set_key_window(*set, effects);
-                Ok(())
-            }
-            Body::AddAuditEntry(entry) => {
-                self.emit(EventBody::AuditEntryAdded(entry.clone()), effects);
-                Ok(())
-            }
-        }
+        dispatch!(self, command, history, effects)
+    }
+
+    #[allow(clippy::unnecessary_wraps, reason = "every command's handler returns a result")]
+    fn add_audit_entry(&mut self, entry: &AddAuditEntry, effects: &mut Effects) -> Result<(), Rejection> {
+        self.emit(EventBody::AuditEntryAdded(Box::new(entry.clone())), effects);
+        Ok(())
     }
 
     /// Returns the permission that the caller is missing for a command, if access control is enabled.

@@ -11,6 +11,7 @@ use crate::archive::{ArchiveStep, EventRange, Fork, Horizons, Timeline, Volume};
 use crate::codec::record;
 use crate::command::SetKeyWindow;
 use crate::event::{Effects, EventBody};
+use crate::rejection::Rejection;
 use crate::rules::Rule;
 use crate::types::Sequence;
 
@@ -81,9 +82,11 @@ impl Ledger {
         self.archive.retention.key_window.map(|seconds| Duration::from_secs(seconds.into()))
     }
 
-    pub(super) fn set_key_window(&mut self, set: SetKeyWindow, effects: &mut Effects) {
+    #[allow(clippy::unnecessary_wraps, reason = "every command's handler returns a result")]
+    pub(super) fn set_key_window(&mut self, set: SetKeyWindow, effects: &mut Effects) -> Result<(), Rejection> {
         self.set_retention(Retention { key_window: set.seconds, ..self.archive.retention });
         self.emit(EventBody::KeyWindowSet(set), effects);
+        Ok(())
     }
 
     /// Applies a step, or ignores it if it is not valid in the current state.

@@ -1,0 +1,38 @@
+//! The feature levels of commands that gained a field or a value after their introduction.
+
+use super::{CreateAccount, EnterOrder, NewOrder, OrderTerm, SetRole};
+use crate::types::{Over, Phase, TimeInForce};
+
+impl CreateAccount {
+    pub(super) const fn since(&self) -> u32 {
+        if self.description.is_some() { 3 } else { 1 }
+    }
+}
+
+impl Phase {
+    pub(super) const fn since(self) -> u32 {
+        if matches!(self, Self::Auction) { 2 } else { 1 }
+    }
+}
+
+impl NewOrder {
+    pub(super) const fn since(&self) -> u32 {
+        if matches!(self.time_in_force, TimeInForce::Day | TimeInForce::GoodForAuction) { 2 } else { 1 }
+    }
+}
+
+impl EnterOrder {
+    pub(super) fn since(&self) -> u32 {
+        // The terms are sorted by tag, so the last one is the newest kind.
+        match self.terms.as_slice() {
+            [.., OrderTerm::TrailRate(_) | OrderTerm::Activation(_) | OrderTerm::Session(_)] => 3,
+            _ => 2,
+        }
+    }
+}
+
+impl SetRole {
+    pub(super) const fn since(&self) -> u32 {
+        if matches!(self.over, Over::Prefix(_)) || self.prefix.is_some() { 3 } else { 2 }
+    }
+}
