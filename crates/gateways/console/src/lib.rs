@@ -11,50 +11,22 @@
 //! and `format` formats values. This crate may call the API through `counterfoil_http`, the client library for
 //! formatting and health rules, and the importer.
 
-mod account_names;
-mod accounts;
 mod api;
-mod archive;
-mod audit;
-mod backups;
-mod chart;
-mod cluster;
-mod console;
-mod export;
 mod format;
 mod forms;
-mod leaders;
-mod live;
-mod load;
-mod markets;
-mod multipart;
-mod names;
-mod orders;
-mod page;
-mod permissions;
-mod principals;
-mod production;
-mod query;
-mod report_filter;
-mod reports;
-mod respond;
-mod route;
-mod search;
-mod sign_in;
-mod survey;
-mod table;
-mod trading;
-mod transactions;
-mod transfers;
+mod http;
+mod pages;
+mod serve;
+mod view;
 
 use std::sync::Arc;
 
+use counterfoil_http::{Api, Pages};
 use tower::util::BoxCloneSyncService;
 
-use self::console::Console;
-pub use self::load::load_chart;
-pub use self::survey::{Survey, Surveys, merge_terms};
-use counterfoil_http::{Api, Pages};
+pub use self::api::survey::{Survey, Surveys, merge_terms};
+pub use self::pages::cluster::load::load_chart;
+use self::serve::handler::Console;
 
 /// Returns the service that renders the console's pages from `api` and the node's `surveys`. `is_secure` is true if the
 /// pages are served over TLS. `demo_accounts` may trade through the pages even if access control is disabled.

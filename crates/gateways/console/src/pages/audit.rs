@@ -1,0 +1,180 @@
+//! The audit trail page, available when access control is enabled.
+
+use counterfoil_client::audit::{Entry, Labels, Reference, entries, kind_name};
+use counterfoil_proto::v1 as pb;
+use maud::{Markup, html};
+use tonic::Status;
+
+use crate::api::client::ApiClient;
+use crate::format::{INVALID_TIME_MESSAGE, NANOS_PER_MS, TIME_EXAMPLE, parse_time, time};
+use crate::http::query::Query;
+use crate::view::page::{Page, PageError, Refresh, Section};
+use crate::view::table::head;
+
+/// Records per page.
+const RECORDS_SHOWN: u32 = 50;
+/// The maximum number of plant names fetched.
+const PLANTS_MAX: u32 = 1_000;
+
+/// The kinds that the filter offers, with their labels.
+const KINDS: [(pb::AuditKind, &str); 5] = [
+    (pb::AuditKind::AccessChange, "Access changes"),
+    (pb::AuditKind::ReferenceData, "Reference data"),
+    (pb::AuditKind::Denial, "Denials"),
+    (pb::AuditKind::ClusterOperation, "Cluster operations"),
+    (pb::AuditKind::TrailRead, "Reads of the trail"),
+];
+
+/// Renders the audit trail. The page has no live updates, because every read of the trail is itself audited.
+pub async fn page(client: &ApiClient, query: &Query) -> Result<Page, PageError> {
+    let page = Page::new(Section::Audit, "Audit trail").at(Refresh::Never).part("filter", filter_form(query));
+    let request = match request(query) {
+        Ok(request) => request,
+        Err(message) => return Ok(page.part("trail", html! { p.alert { (message) } })),
+    };
+    let response = client.of(request).await?;
+    let labels = labels(client, &response).await?;
+    let next = &response.next_page_token;
+    let body = html! {
+        @if response.records.is_empty() {
+            p.quiet { @if next.is_empty() { "No audit records." } @else { "No matches yet. Try older records." } }
+        } @else {
+            div.table {
+                table {
+                    (head("Time (UTC) | Principal | Action"))
+                    tbody {
+                        @for record in &response.records {
+                            @for entry in entries(record, &labels) { (row(record.time, &entry)) }
+                        }
+                    }
+                }
+            }
+        }
+        @if !next.is_empty() {
+            p {
+                a href=(query.with("/audit", "page", next)) { "Older records" }
+            }
+        }
+    };
+    Ok(page.part("trail", body))
+}
+
+/// Builds the request from the filter's fields, or returns a message for the user.
+fn request(query: &Query) -> Result<pb::ListAuditTrailRequest, &'static str> {
+    let bound = |name| match query.get(name) {
+        "" => Ok(0),
+        // In the API, 0 means unbounded.
+        text => parse_time(text).map(|ms| ms.saturating_mul(NANOS_PER_MS).max(1)).ok_or(INVALID_TIME_MESSAGE),
+    };
+    let kind = match query.get("kind") {
+        "" => pb::AuditKind::Unspecified,
+        name => KINDS.iter().find(|(kind, _)| kind_name(*kind) == name).ok_or("Unknown kind of action.")?.0,
+    };
+    Ok(pb::ListAuditTrailRequest {
+        page: Some(pb::Page { size: RECORDS_SHOWN, token: query.get("page").to_owned(), descending: true }),
+        principal: query.get("principal").to_owned(),
+        from_time: bound("from")?,
+        until_time: bound("to")?,
+        kind: kind.into(),
+    })
+}
+
+/// Looks up the names that the records refer to.
+async fn labels(client: &ApiClient, response: &pb::ListAuditTrailResponse) -> Result<Labels, Status> {
+    let (mut labels, consistency) = (Labels::default(), client.read_consistency());
+    labels.add_principals(response);
+    loop {
+        let missing = labels.missing(&response.records);
+        if missing.is_empty() {
+            return Ok(labels);
+        }
+        for reference in missing {
+            match reference {
+                Reference::Asset(id) => {
+                    let key = Some(pb::get_asset_request::Key::AssetId(id));
+                    let found = client.call_optional(pb::GetAssetRequest { key, consistency }).await?;
+                    labels.assets.extend(found.and_then(|it| it.asset).map(|asset| (id, asset)));
+                }
+                Reference::Market(id) => {
+                    let key = Some(pb::get_market_request::Key::MarketId(id));
+                    let found = client.call_optional(pb::GetMarketRequest { key, consistency }).await?;
+                    labels.markets.extend(found.and_then(|it| it.market).map(|market| (id, market)));
+                }
+                Reference::Plant(_) if labels.plants.is_empty() => {
+                    let page = Some(pb::Page { size: PLANTS_MAX, ..pb::Page::default() });
+                    let found = client.call_optional(pb::ListPlantsRequest { page, consistency }).await?;
+                    labels.plants.extend(found.unwrap_or_default().plants.into_iter().map(|it| (it.plant_id, it.name)));
+                }
+                // Nothing to fetch: the plants were loaded above, and the audit trail response already contains the
+                // principals' names.
+                Reference::Plant(_) | Reference::Principal(_) => {}
+            }
+        }
+    }
+}
+
+fn filter_form(query: &Query) -> Markup {
+    html! {
+        p {
+            "Changes to permissions and reference data, denied requests, cluster operations and reads of the audit \
+             trail. Newest first."
+        }
+        form.line {
+            label { "Principal " input name="principal" value=(query.get("principal")) size="12"; }
+            label { "From (UTC) " input name="from" value=(query.get("from")) placeholder=(TIME_EXAMPLE) size="16"; }
+            label { "To " input name="to" value=(query.get("to")) placeholder=(TIME_EXAMPLE) size="16"; }
+            label {
+                "Kind "
+                select name="kind" {
+                    option value="" { "All" }
+                    @for (kind, label) in KINDS {
+                        @let name = kind_name(kind);
+                        option value=(name) selected[name == query.get("kind")] { (label) }
+                    }
+                }
+            }
+            button { "Filter" }
+        }
+    }
+}
+
+fn row(nanoseconds: u64, entry: &Entry) -> Markup {
+    let mut action = entry.action.clone();
+    if let Some(first) = action.get_mut(..1) {
+        first.make_ascii_uppercase();
+    }
+    html! {
+        tr {
+            td { time { (time(nanoseconds)) } }
+            td { (entry.principal) }
+            td.wraps { span.bad[entry.kind == pb::AuditKind::Denial] { (action) } }
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn denied_request_text_is_escaped() {
+        let entry = pb::AddAuditEntry {
+            act: pb::AuditAct::Refused.into(),
+            principal: "<b>eve</b>".to_owned(),
+            what: "<script>alert(1)</script>".to_owned(),
+            ..pb::AddAuditEntry::default()
+        };
+        let event = pb::Event { body: Some(pb::event::Body::AuditEntryAdded(entry)), ..pb::Event::default() };
+        let record = pb::Record { events: vec![event], ..pb::Record::default() };
+        let text = row(1, &entries(&record, &Labels::default())[0]).into_string();
+        assert!(text.contains("Denied: &lt;script&gt;") && text.contains("&lt;b&gt;eve"), "{text}");
+    }
+
+    #[test]
+    fn an_invalid_filter_is_reported_and_not_ignored() {
+        let valid = request(&Query::read(b"principal=ann&kind=denial&to=1970-01-02")).expect("a valid filter");
+        assert_eq!((valid.principal.as_str(), valid.kind()), ("ann", pb::AuditKind::Denial));
+        assert_eq!((valid.from_time, valid.until_time), (0, 86_400_000 * NANOS_PER_MS));
+        assert!(request(&Query::read(b"from=soon")).is_err() && request(&Query::read(b"kind=other")).is_err());
+    }
+}

@@ -1,0 +1,197 @@
+//! The transaction page, and the links to transactions and transfers.
+
+use counterfoil_client::accounting::{transaction_change, transaction_state};
+use counterfoil_proto::v1 as pb;
+use maud::{Markup, html};
+
+use crate::api::assets::Assets;
+use crate::api::client::ApiClient;
+use crate::format::{describe, hex, parse_hex, time};
+use crate::http::query::Query;
+use crate::pages::accounts::named_link;
+use crate::view::page::{Page, PageError, Section};
+use crate::view::table::{head, next_page};
+
+/// Changes per page.
+const CHANGES_SHOWN: u32 = 50;
+/// The number of hexadecimal digits that stand for an id in a link.
+const DIGITS_SHOWN: usize = 8;
+
+/// Renders a command's text key or, if it has none, the last digits of its id.
+pub fn id_label(id: &[u8], key: &str) -> Markup {
+    let id = hex(id);
+    html! {
+        @if key.is_empty() {
+            code { "…" (id.get(id.len().saturating_sub(DIGITS_SHOWN)..).unwrap_or(&id)) }
+        } @else {
+            code.key { bdi { (key) } }
+        }
+    }
+}
+
+/// Returns the URL of a transaction's page.
+pub fn transaction_path(id: &[u8]) -> String {
+    format!("/transactions/{}", hex(id))
+}
+
+/// Returns the URL of a transfer's page.
+pub fn transfer_path(id: &[u8]) -> String {
+    format!("/transfers/{}", hex(id))
+}
+
+/// Renders a link to a transaction. `key` is empty if it is unknown.
+pub fn transaction_link(id: &[u8], key: &str) -> Markup {
+    html! {
+        a href=(transaction_path(id)) title=(hex(id)) { (id_label(id, key)) }
+    }
+}
+
+/// Renders a link to a transfer. `key` is empty if it is unknown.
+pub fn transfer_link(id: &[u8], key: &str) -> Markup {
+    html! {
+        a href=(transfer_path(id)) title=(hex(id)) { (id_label(id, key)) }
+    }
+}
+
+/// Renders an entry of a description list, unless the user-supplied text is empty.
+pub fn text_entry(term: &str, text: &str) -> Markup {
+    html! {
+        @if !text.is_empty() {
+            dt { (term) }
+            dd { bdi { (text) } }
+        }
+    }
+}
+
+/// Renders metadata with one entry per line.
+pub fn metadata(entries: &[pb::MetadataEntry]) -> Markup {
+    html! {
+        @for entry in entries {
+            div { bdi.quiet { (entry.key) } " " bdi { (entry.value) } }
+        }
+    }
+}
+
+/// Renders the page of the transaction with this hexadecimal id.
+pub async fn page(client: &ApiClient, query: &Query, id: &str) -> Result<Page, PageError> {
+    let id = parse_hex(id).ok_or_else(|| {
+        PageError::Missing(format!("{id:?} is not a valid transaction ID. Use up to 32 hexadecimal digits or a UUID."))
+    })?;
+    let (path, page) = (transaction_path(&id), query.page("page", CHANGES_SHOWN));
+    let request = pb::GetTransactionRequest { transaction_id: id.into(), consistency: client.read_consistency(), page };
+    let response = client.of(request).await?;
+    let transaction = response.transaction.unwrap_or_default();
+    let assets = client.assets(transaction.legs.iter().map(|leg| leg.asset_id)).await?;
+    let changes = html! {
+        @if !response.changes.is_empty() {
+            h2 { "Later changes" }
+            div.table {
+                table.lists {
+                    (head("Recorded (UTC) | Effective | Change | Key | Amounts: | Details"))
+                    tbody {
+                        @for it in &response.changes { (change(it, &transaction.legs, &assets)) }
+                    }
+                }
+            }
+        }
+        (next_page(query, &path, "page", &response.next_page_token, "Next page"))
+    };
+    Ok(Page::new(Section::Accounts, "Transaction")
+        .part("transaction", summary(&transaction))
+        .part("legs", legs(&transaction, &assets))
+        .part("changes", changes))
+}
+
+fn summary(transaction: &pb::TransactionDetails) -> Markup {
+    html! {
+        p.headline.wraps {
+            @if !transaction.memo.is_empty() { bdi { (transaction.memo) } ": " }
+            strong { (transaction_state(transaction.state)) }
+        }
+        @if transaction.rejection != 0 {
+            p.answer { "Rejected: " (describe!(pb::Rejection, "REJECTION", transaction.rejection)) "." }
+        }
+        dl {
+            (text_entry("Key", &transaction.key))
+            (text_entry("Reference", &transaction.reference))
+            @if !transaction.original_id.is_empty() {
+                dt { "Reverses" }
+                dd { (transaction_link(&transaction.original_id, &transaction.original_key)) }
+            }
+            (text_entry("Effective date", &transaction.effective_date))
+            dt { "Recorded" }
+            dd { (time(transaction.time)) " UTC, event " (transaction.sequence) }
+            @if transaction.expires_at != 0 {
+                dt { "Expires" }
+                dd { (time(transaction.expires_at)) " UTC" }
+            }
+            @if !transaction.metadata.is_empty() {
+                dt { "Metadata" }
+                dd { (metadata(&transaction.metadata)) }
+            }
+            dt { "ID" }
+            dd { code { (hex(&transaction.transaction_id)) } }
+        }
+    }
+}
+
+fn legs(transaction: &pb::TransactionDetails, assets: &Assets) -> Markup {
+    html! {
+        @if !transaction.legs.is_empty() {
+            h2 { "Legs" }
+            div.table {
+                table {
+                    (head("Leg | From (debit) | To (credit) | Asset | Posted: | Held: | Reversed:"))
+                    tbody {
+                        @for leg in &transaction.legs {
+                            tr {
+                                td { (leg.leg) }
+                                td.text { (named_link(leg.debit_account_id, &leg.debit_account)) }
+                                td.text { (named_link(leg.credit_account_id, &leg.credit_account)) }
+                                td { (assets.code(leg.asset_id)) }
+                                td.number { (assets.amount(leg.asset_id, leg.posted)) }
+                                td.number { @if leg.held != 0 { (assets.amount(leg.asset_id, leg.held)) } }
+                                td.number { @if leg.reversed != 0 { (assets.amount(leg.asset_id, leg.reversed)) } }
+                            }
+                        }
+                    }
+                }
+            }
+        }
+        @if transaction.legs_hidden {
+            p.quiet { "The transaction has other legs that you do not have permission to view." }
+        }
+    }
+}
+
+fn change(change: &pb::TransactionChange, legs: &[pb::LegState], assets: &Assets) -> Markup {
+    html! {
+        tr {
+            td { time { (time(change.time)) } }
+            td { (change.effective_date) }
+            td { (transaction_change(change)) }
+            td {
+                @if change.reversal && !change.command_id.is_empty() {
+                    (transaction_link(&change.command_id, &change.key))
+                } @else if !change.command_id.is_empty() {
+                    (id_label(&change.command_id, &change.key))
+                }
+            }
+            td.number {
+                @for (leg, amount) in legs.iter().zip(&change.amounts).filter(|(_, amount)| **amount != 0) {
+                    div {
+                        @if legs.len() > 1 { span.quiet { "leg " (leg.leg) } " " }
+                        (assets.sum(leg.asset_id, *amount))
+                    }
+                }
+            }
+            td.text {
+                div { bdi { (change.memo) } }
+                @if !change.reference.is_empty() {
+                    div { span.quiet { "reference" } " " bdi { (change.reference) } }
+                }
+                (metadata(&change.metadata))
+            }
+        }
+    }
+}

@@ -1,0 +1,6 @@
+//! Request handling: signs the user in, and routes each request to a page, its live updates or a form.
+
+pub mod handler;
+pub mod live;
+pub mod route;
+pub mod sign_in;
