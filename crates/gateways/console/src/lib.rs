@@ -3,13 +3,12 @@
 //!
 //! A page is a function of its URL and of the API's responses to the user (`api`). It passes the same access control as
 //! any other client and sees only what that client would see. Requesting the same URL as an event stream sends each
-//! part of the page again when it changes (`live`). An open page therefore keeps updating, even during a leader change,
+//! part of the page again when it changes (`serve::live`). An open page therefore keeps updating, even during a leader change,
 //! and no page has a second path to its data. The one exception is the cluster page, which also shows the status of the
-//! other members (`survey`).
+//! other members (`api::survey`).
 //!
-//! `route` maps URLs to pages, `page` has the shared layout, `permissions` decides which tabs and links a user sees,
-//! and `format` formats values. This crate may call the API through `counterfoil_http`, the client library for
-//! formatting and health rules, and the importer.
+//! Each layer uses only the layers after it: `serve`, `pages`, `forms`, `view`, `api`, `http`, `format`. This crate may
+//! call the client library, the importer and `counterfoil_http`.
 
 mod api;
 mod format;

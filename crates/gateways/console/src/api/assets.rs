@@ -1,7 +1,7 @@
 //! A cache of asset codes and scales. They never change, so each asset is fetched once and shared by all pages.
 
 use std::collections::{BTreeSet, HashMap};
-use std::sync::{Mutex, PoisonError};
+use std::sync::PoisonError;
 
 use counterfoil_client::amounts;
 use counterfoil_proto::v1 as pb;
@@ -13,10 +13,6 @@ use crate::format::grouped;
 
 /// The maximum number of cached assets. The cache is cleared when it is full.
 const CACHE_ENTRIES_MAX: usize = 100_000;
-
-/// The asset cache, keyed by asset id.
-#[derive(Debug, Default)]
-pub struct AssetCache(Mutex<HashMap<u32, pb::Asset>>);
 
 /// The assets that one page displays.
 #[derive(Debug, Default, Clone)]

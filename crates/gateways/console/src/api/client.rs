@@ -18,8 +18,6 @@ use tonic::codegen::http::uri::PathAndQuery;
 use tonic::metadata::{Ascii, MetadataMap, MetadataValue};
 use tonic::{Code, Request, Status, Streaming};
 
-use super::assets::AssetCache;
-
 /// The timeout for an API call. Users do not wait longer than this for a page.
 const TIMEOUT: Duration = Duration::from_secs(10);
 
@@ -189,3 +187,7 @@ impl ApiClient {
 fn means_no_data(code: Code) -> bool {
     matches!(code, Code::NotFound | Code::PermissionDenied | Code::FailedPrecondition | Code::Unimplemented)
 }
+
+/// The asset cache, keyed by asset id.
+#[derive(Debug, Default)]
+pub struct AssetCache(pub(super) Mutex<HashMap<u32, pb::Asset>>);

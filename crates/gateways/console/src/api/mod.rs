@@ -4,4 +4,7 @@ pub mod account_names;
 pub mod assets;
 pub mod client;
 pub mod instrument;
+pub mod orders;
+pub mod principals;
 pub mod survey;
+pub mod viewer;

@@ -2,46 +2,31 @@
 //! Forms require access control, except for the orders of the demo accounts (`console.demo_accounts`).
 //!
 //! A form leads to a confirmation page, which submits the command through the same API call as any other client. The
-//! confirmation page carries the command id, so a form that is submitted twice takes effect once. There are two
-//! defences against cross-site request forgery: the browser must report the console as the form's origin
-//! ([`is_same_origin`]), and the token cookie is `SameSite=Strict`. The demo accounts need no cookie, so they
-//! rely on the origin check, on a loopback address, and on the gateway's check of the host name against DNS rebinding.
+//! confirmation page carries the command id, so a form that is submitted twice takes effect once.
 
+mod fields;
 pub mod orders;
 
-use std::time::Duration;
-
 use bytes::Bytes;
-use counterfoil_client::amounts;
 use counterfoil_http::Body;
 use counterfoil_machine as machine;
 use counterfoil_proto::v1 as pb;
-use http_body_util::{BodyExt as _, Limited};
-use hyper::body::Incoming;
-use hyper::header::{HOST, HeaderMap, ORIGIN};
-use hyper::{Response, StatusCode, Uri};
+use hyper::{Response, StatusCode};
 use maud::{Markup, html};
 use pb::command::Body as Command;
-use tokio::time::timeout;
 use tonic::Status;
 
+use self::fields::{account, amount};
 use self::orders::OrderCommand;
 use crate::api::client::ApiClient;
+use crate::api::viewer::Viewer;
 use crate::format::{describe, hex, parse_hex};
 use crate::http::query::{Query, in_path};
 use crate::http::respond;
-use crate::pages::accounts::named_link;
-use crate::serve::handler::{Console, PageRequest};
+use crate::view::accounts::{ACCOUNT_HINT, named_link};
 use crate::view::filter::{Choices, choice, choice_input};
-use crate::view::page::{self, Page, PageError, Refresh, Section, Viewer, error_page};
+use crate::view::page::{self, Page, PageError, Refresh, Section, error_page};
 
-/// The maximum size of a form body, in bytes.
-const FORM_BYTES_MAX: usize = 64 << 10;
-/// The timeout for receiving a form body.
-const BODY_TIMEOUT: Duration = Duration::from_secs(10);
-
-/// The placeholder text of an account field.
-pub const ACCOUNT_HINT: &str = "Name or number";
 /// The roles that can be granted over a name prefix.
 const PREFIX_ROLES: &Choices<pb::Role> = &[
     (pb::Role::Reader, "reader", "reader"),
@@ -51,24 +36,6 @@ const PREFIX_ROLES: &Choices<pb::Role> = &[
 ];
 /// Whether a role is granted or revoked.
 const ROLE_CHANGES: &Choices<bool> = &[(true, "grant", "Grant"), (false, "revoke", "Revoke")];
-
-/// Reads the fields of a submitted form. Returns `None` if the body is too large, incomplete or times out.
-pub async fn read(body: Incoming) -> Option<Query> {
-    let body = timeout(BODY_TIMEOUT, Limited::new(body, FORM_BYTES_MAX).collect()).await.ok()?.ok()?;
-    Some(Query::read(&body.to_bytes()))
-}
-
-/// Returns whether a form was submitted from this console. Browsers have sent `Sec-Fetch-Site` since 2020; for older
-/// ones, `Origin` must match the host.
-pub fn is_same_origin(headers: &HeaderMap, uri: &Uri) -> bool {
-    let text = |name: &str| headers.get(name).and_then(|value| value.to_str().ok());
-    if let Some(site) = text("sec-fetch-site") {
-        return site == "same-origin";
-    }
-    let host = uri.authority().map(|authority| authority.as_str()).or_else(|| text(HOST.as_str()));
-    let origin = text(ORIGIN.as_str()).and_then(|origin| origin.split_once("://")).map(|(_, host)| host);
-    origin.is_some() && origin == host
-}
 
 /// Returns whether access control is enabled and the user has `role` over `scope`.
 fn has_role(viewer: &Viewer, role: pb::Role, scope: pb::right::Over) -> bool {
@@ -166,32 +133,6 @@ pub fn prefix_role(viewer: &Viewer) -> Option<Markup> {
             }
         }
     })
-}
-
-fn invalid_input(what: String) -> PageError {
-    PageError::Failed(Status::invalid_argument(what))
-}
-
-/// Returns the number and name of the account in a field.
-///
-/// # Errors
-/// Returns an error if the field identifies no account, or the API call fails.
-pub async fn account(client: &ApiClient, form: &Query, name: &str) -> Result<pb::AccountLabel, Status> {
-    let label = client.account(form.get(name)).await?;
-    if label.account_id == 0 {
-        return Err(Status::invalid_argument("0 is not a valid account number."));
-    }
-    Ok(label)
-}
-
-/// Parses the amount of an asset in a field.
-///
-/// # Errors
-/// Returns an error if the text is not such an amount.
-pub fn amount(form: &Query, name: &str, asset: &pb::Asset) -> Result<u64, PageError> {
-    let text = form.get(name);
-    amounts::parse(text, asset.scale)
-        .map_err(|why| invalid_input(format!("{text:?} is not a valid {} amount: {why}.", asset.code)))
 }
 
 /// The command that a form specifies.
@@ -354,14 +295,12 @@ fn submission(action: &str, form: &Query, id: &str, label: &str, back_url: Optio
 }
 
 /// Executes a confirmed form's command, then redirects to the result or shows the rejection or error.
-pub async fn submit(console: &Console, address: &PageRequest) -> Response<Body> {
-    let (viewer, outcome) = match console.viewer(address).await {
-        Ok(viewer) => {
-            let outcome = try_submit(address, &viewer).await;
-            (viewer, outcome)
-        }
-        Err(status) => (Viewer::default(), Err(status.into())),
+pub async fn submit(client: &ApiClient, viewer: Result<Viewer, Status>, kind: &str, form: &Query) -> Response<Body> {
+    let outcome = match &viewer {
+        Ok(viewer) => try_submit(client, viewer, kind, form).await,
+        Err(status) => Err(status.clone().into()),
     };
+    let viewer = viewer.unwrap_or_default();
     let (status, title, body) = match outcome {
         Ok(Outcome::Applied(url)) => return respond::redirect(&url),
         Ok(Outcome::Rejected { reason, back_url }) => {
@@ -379,7 +318,7 @@ pub async fn submit(console: &Console, address: &PageRequest) -> Response<Body> 
             (StatusCode::OK, "Command rejected", body)
         }
         Err(problem) if problem.status().is_server_error() || problem.status() == StatusCode::TOO_MANY_REQUESTS => {
-            let (form, action) = (&address.query, format!("/enter/{}", in_path(kind_of(address))));
+            let action = format!("/enter/{}", in_path(kind));
             let body = html! {
                 p.headline.wraps { "The command may or may not have been applied: " (problem.message()) }
                 (submission(&action, form, form.get("id"), "Retry", None))
@@ -401,13 +340,8 @@ enum Outcome {
     },
 }
 
-fn kind_of(address: &PageRequest) -> &str {
-    address.path.strip_prefix("/enter/").unwrap_or_default()
-}
-
-async fn try_submit(address: &PageRequest, viewer: &Viewer) -> Result<Outcome, PageError> {
-    let (kind, form) = (kind_of(address), &address.query);
-    let entry = Entry::of(&address.client, viewer, kind, form).await?;
+async fn try_submit(client: &ApiClient, viewer: &Viewer, kind: &str, form: &Query) -> Result<Outcome, PageError> {
+    let entry = Entry::of(client, viewer, kind, form).await?;
     let no_id =
         || PageError::Failed(Status::invalid_argument("The form's command ID is missing or invalid. Reload the form."));
     let id: Bytes = parse_hex(form.get("id")).ok_or_else(no_id)?.into();
@@ -416,7 +350,7 @@ async fn try_submit(address: &PageRequest, viewer: &Viewer) -> Result<Outcome, P
         Entry::Other(command, _) => command.as_ref().clone(),
     };
     let command = pb::Command { id: id.clone(), linked: false, body: Some(body) };
-    let result = address.client.of(pb::ExecuteRequest { command: Some(command) }).await?.result.unwrap_or_default();
+    let result = client.of(pb::ExecuteRequest { command: Some(command) }).await?.result.unwrap_or_default();
     if result.rejection != 0 {
         let reason = describe!(pb::Rejection, "REJECTION", result.rejection);
         return Ok(Outcome::Rejected { reason, back_url: entry.back_url(form) });
@@ -429,29 +363,4 @@ async fn try_submit(address: &PageRequest, viewer: &Viewer) -> Result<Outcome, P
         (_, "role") => format!("/principals?after={after}"),
         _ => format!("/production?after={after}"),
     }))
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn cross_origin_forms_are_denied() {
-        let own = |headers: &[(&'static str, &str)]| {
-            let headers = headers.iter().map(|(name, value)| {
-                (hyper::header::HeaderName::from_static(name), value.parse().expect("valid header value"))
-            });
-            is_same_origin(&headers.collect(), &Uri::from_static("/enter/order"))
-        };
-        let host = ("host", "10.0.0.1:7700");
-        assert!(own(&[host, ("sec-fetch-site", "same-origin")]));
-        assert!(own(&[host, ("origin", "https://10.0.0.1:7700")]));
-        for other in ["cross-site", "same-site", "none"] {
-            assert!(!own(&[host, ("sec-fetch-site", other), ("origin", "https://10.0.0.1:7700")]), "{other}");
-        }
-        for origin in ["https://example.com", "null", "https://10.0.0.1"] {
-            assert!(!own(&[host, ("origin", origin)]), "{origin}");
-        }
-        assert!(!own(&[host]), "a client that sends neither header is not a browser and should use the API");
-    }
 }

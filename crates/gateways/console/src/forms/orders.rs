@@ -8,16 +8,16 @@ use maud::{Markup, html};
 use pb::command::Body as Command;
 use tonic::Status;
 
-use super::{account, amount};
+use super::fields::{account, amount};
 use crate::api::client::ApiClient;
 use crate::api::instrument::Instrument;
+use crate::api::orders;
 use crate::format::{describe, percent};
 use crate::http::query::Query;
-use crate::pages::accounts::{link, named_link};
-use crate::pages::orders::{self, status};
-use crate::pages::trading::screen_url;
+use crate::view::accounts::{link, named_link};
 use crate::view::filter::{Choices, choice};
 use crate::view::markets::notices;
+use crate::view::orders::{screen_url, status};
 use crate::view::page::PageError;
 
 /// The denominator of a fee rate.

@@ -11,15 +11,16 @@ use tonic::Status;
 
 use crate::api::assets::Assets;
 use crate::api::client::ApiClient;
+use crate::api::orders::request;
+use crate::api::principals::Principals;
+use crate::api::viewer::Viewer;
 use crate::format::{count, describe, hex, percent, time};
 use crate::http::query::Query;
-use crate::pages::accounts::link;
-use crate::pages::markets::trade_tags;
-use crate::pages::principals::Principals;
-use crate::pages::trading::order_actions;
-use crate::pages::transactions::{id_label, text_entry, transaction_link, transfer_link};
-use crate::view::page::{Page, PageError, Section, Viewer};
+use crate::view::accounts::link;
+use crate::view::orders::{cancel_explanation, order_actions, side, status, trade_tags};
+use crate::view::page::{Page, PageError, Section};
 use crate::view::table::head;
+use crate::view::transactions::{id_label, text_entry, transaction_link, transfer_link};
 
 /// The time limit for searching the journal for an order's history.
 const SEARCH_TIMEOUT: Duration = Duration::from_millis(1_500);
@@ -120,64 +121,6 @@ pub fn list(orders: &[pb::Order], markets: &Markets, may_trade: bool) -> Markup 
             }
         }
     }
-}
-
-/// Renders a side in its colour.
-pub fn side(number: i32) -> Markup {
-    let class = if number == pb::Side::Buy as i32 { "bid" } else { "ask" };
-    html! {
-        span.(class) { (describe!(pb::Side, "SIDE", number)) }
-    }
-}
-
-/// Returns an order's status in words.
-pub fn status(order: &pb::Order) -> String {
-    if order.waiting {
-        "waiting for stop price".to_owned()
-    } else {
-        describe!(pb::OrderStatus, "ORDER_STATUS", order.status)
-    }
-}
-
-/// Returns a sentence that explains why an order ended before it was completely filled.
-pub fn cancel_explanation(reason: i32) -> Option<&'static str> {
-    use pb::CancelReason as Reason;
-    Some(match Reason::try_from(reason).ok()? {
-        Reason::Unspecified => return None,
-        Reason::Requested => "Cancellation was requested by the owner.",
-        Reason::MassCancel => "The order was included in a mass cancel by account, market or side.",
-        Reason::NotFilled => {
-            "The order had to trade immediately or in an auction, and found no more liquidity at its price."
-        }
-        Reason::SelfTrade => "The order would have traded with another order of the same account.",
-        Reason::Expired => "The order's time in force expired.",
-        Reason::AccountFrozen => "The account was frozen.",
-        Reason::MatchLimit => "The order reached the limit of 65,536 matching steps for one command.",
-        Reason::BudgetSpent => "The order spent its budget and counts as filled.",
-        Reason::BudgetTooSmall => "The order's budget was too small to buy one lot.",
-        Reason::OutOfRange => "The stop was triggered, but entering the order would have overflowed a total.",
-        Reason::NotCalledAgain => "The account's dead man's switch (CancelAllAfter) was not renewed in time.",
-        Reason::PriceBand => {
-            "The order would have traded outside the price bands: too far from the last trade or auction price."
-        }
-        Reason::GoodsGone => {
-            "The reserved goods were written off by a count, an adjustment or scrap, or their lot was blocked."
-        }
-        Reason::PrincipalSuspended => "The principal that placed the order was suspended.",
-        Reason::MarketAmended => "The order did not fit the market's new tick or lot size.",
-        Reason::MarketDelisted => "The market was delisted.",
-        Reason::PositionLimit => "The order's next trade would have exceeded the account's position limit.",
-    })
-}
-
-/// Returns the API's reference to the order with this id.
-pub fn reference(order_id: u64) -> pb::OrderReference {
-    pb::OrderReference { reference: Some(pb::order_reference::Reference::OrderId(order_id)) }
-}
-
-/// Returns the request for the order with this id.
-pub fn request(client: &ApiClient, order_id: u64) -> pb::GetOrderRequest {
-    pb::GetOrderRequest { account_id: 0, order: Some(reference(order_id)), consistency: client.read_consistency() }
 }
 
 /// Renders an order's page, including its history.
@@ -522,19 +465,6 @@ pub fn result(scope: &str, answer: &pb::GetCommandResultResponse, principals: &P
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn every_reason_has_its_sentence() {
-        for number in 1..64 {
-            if pb::CancelReason::try_from(number).is_ok() {
-                assert!(
-                    cancel_explanation(number).is_some_and(|cancel_explanation| cancel_explanation.ends_with('.')),
-                    "{number}"
-                );
-            }
-        }
-        assert_eq!((cancel_explanation(0), cancel_explanation(-1)), (None, None));
-    }
 
     #[test]
     fn an_order_ends_with_its_last_fill() {

@@ -10,7 +10,7 @@ use crate::api::assets::Assets;
 use crate::api::client::ApiClient;
 use crate::http::export::CsvFile;
 use crate::http::query::Query;
-use crate::pages::accounts::{named_link, prefix_link};
+use crate::view::accounts::{named_link, prefix_link};
 use crate::view::filter::{self, Choices, asset_input, basis_input, choice_input, date_input};
 use crate::view::page::{Page, PageError, Refresh, Section};
 use crate::view::table::{head, next_page};

@@ -6,8 +6,8 @@ use maud::html;
 use crate::api::client::ApiClient;
 use crate::api::instrument::Instrument;
 use crate::format::{describe, time};
-use crate::pages::accounts::link;
-use crate::pages::markets::trade_tags;
+use crate::view::accounts::link;
+use crate::view::orders::trade_tags;
 use crate::view::page::{Page, PageError, Section};
 
 /// Renders a trade report's page.

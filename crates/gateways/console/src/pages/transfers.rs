@@ -5,9 +5,9 @@ use maud::html;
 
 use crate::api::client::ApiClient;
 use crate::format::{describe, hex, parse_hex, time};
-use crate::pages::accounts::link;
-use crate::pages::transactions::{text_entry, transfer_link};
+use crate::view::accounts::link;
 use crate::view::page::{Page, PageError, Section};
+use crate::view::transactions::{text_entry, transfer_link};
 
 /// Renders a transfer's page.
 pub async fn page(client: &ApiClient, id: &str) -> Result<Page, PageError> {

@@ -1,71 +1,49 @@
 //! Request handling: identifies the user, then serves a page, its live updates or a form submission.
 
 use std::sync::Arc;
-use std::time::Duration;
 
 use counterfoil_http::{Api, Body};
-use counterfoil_proto::v1 as pb;
 use hyper::body::Incoming;
 use hyper::header::{ACCEPT, CONTENT_TYPE, COOKIE, HeaderMap};
 use hyper::{Method, Request, Response, StatusCode};
-use tokio::sync::{OwnedSemaphorePermit, Semaphore};
-use tokio::time::timeout;
+use tokio::sync::Semaphore;
 use tonic::Status;
 
-use super::route::{self, Export};
+use super::renderer::{Renderer, acquire};
+use super::request::PageRequest;
+use super::route::Export;
 use super::{live, sign_in};
-use crate::api::account_names::AccountNames;
-use crate::api::assets::AssetCache;
-use crate::api::client::ApiClient;
+use crate::api::client::{ApiClient, AssetCache};
 use crate::api::survey::Surveys;
+use crate::api::viewer::Viewer;
 use crate::forms;
 use crate::http::query::Query;
-use crate::http::{export, multipart, respond};
-use crate::pages::accounts::SubtotalCache;
+use crate::http::{export, form, multipart, respond};
 use crate::pages::production::{import, import_form};
-use crate::view::page::{self, Page, PageError, Viewer};
-
-/// The maximum number of pages rendered concurrently. Further requests wait.
-const CONCURRENT_RENDERS_MAX: usize = 8;
-/// How long a request waits for a permit to render a page, or to write or import a file.
-const PAGE_WAIT: Duration = Duration::from_secs(5);
+use crate::view::page::{self, PageError};
 
 /// The console's request handler.
 #[derive(Debug)]
 pub struct Console {
     api: Api,
-    surveys: Surveys,
+    renderer: Arc<Renderer>,
     /// Whether the console is served over TLS. Without TLS there are no principals and no access control.
     is_secure: bool,
     demo_accounts: Vec<u64>,
     names: Arc<AssetCache>,
-    subtotals: SubtotalCache,
-    render_permits: Arc<Semaphore>,
     export_permits: Arc<Semaphore>,
     import_permits: Arc<Semaphore>,
     live: Arc<Semaphore>,
 }
 
-/// A request's path and fields, with an API client for its user.
-#[derive(Debug, Clone)]
-pub struct PageRequest {
-    pub path: String,
-    pub query: Query,
-    pub client: ApiClient,
-    pub has_token: bool,
-}
-
 impl Console {
     pub fn new(api: Api, surveys: Surveys, is_secure: bool, demo_accounts: Vec<u64>) -> Self {
-        let render_permits = Arc::new(Semaphore::new(CONCURRENT_RENDERS_MAX));
         Self {
             api,
-            surveys,
+            renderer: Arc::new(Renderer::new(surveys)),
             is_secure,
             demo_accounts,
             names: Arc::default(),
-            subtotals: SubtotalCache::default(),
-            render_permits,
             export_permits: Arc::new(Semaphore::new(export::CONCURRENT_MAX)),
             import_permits: Arc::new(Semaphore::new(import::CONCURRENT_MAX)),
             live: Arc::new(Semaphore::new(live::STREAMS_MAX)),
@@ -73,7 +51,7 @@ impl Console {
     }
 
     /// Handles a request.
-    pub async fn respond(self: Arc<Self>, request: Request<Incoming>) -> Response<Body> {
+    pub async fn respond(&self, request: Request<Incoming>) -> Response<Body> {
         let path = request.uri().path();
         match *request.method() {
             Method::GET | Method::HEAD => {}
@@ -91,13 +69,13 @@ impl Console {
         let address = self.address(&request);
         if wants_events(request.headers()) {
             return match self.live.clone().try_acquire_owned() {
-                Ok(permit) => live::events(self, address, permit),
+                Ok(permit) => live::events(self.renderer.clone(), address, permit),
                 Err(_) => {
                     respond::response(StatusCode::SERVICE_UNAVAILABLE, "text/plain", "too many live pages\n".into())
                 }
             };
         }
-        let (viewer, identified) = match self.viewer(&address).await {
+        let (viewer, identified) = match address.viewer().await {
             Ok(viewer) => (viewer, Ok(())),
             Err(status) => (Viewer { has_token: address.has_token, ..Viewer::default() }, Err(status)),
         };
@@ -124,10 +102,10 @@ impl Console {
             let permit = acquire(&self.export_permits).await?;
             return Ok(export.write(address).await?.into_response(permit)?);
         }
-        Ok(respond::page(StatusCode::OK, page::document(&self.page(address, viewer).await?, viewer)))
+        Ok(respond::page(StatusCode::OK, page::document(&self.renderer.page(address, viewer).await?, viewer)))
     }
 
-    async fn post(self: Arc<Self>, request: Request<Incoming>) -> Response<Body> {
+    async fn post(&self, request: Request<Incoming>) -> Response<Body> {
         let refuse = |why: &str| {
             let problem = PageError::Failed(Status::permission_denied(why));
             respond::page(problem.status(), page::error_page(&problem, &Viewer::default()))
@@ -138,27 +116,30 @@ impl Console {
         if boundary.is_none() && !kind.starts_with("application/x-www-form-urlencoded") {
             return refuse("The request body must be a URL-encoded form.");
         }
-        if !forms::is_same_origin(request.headers(), request.uri()) {
+        if !form::is_same_origin(request.headers(), request.uri()) {
             return refuse("The form was not submitted from this console. Cross-origin requests are not allowed.");
         }
         let mut address = self.address(&request);
         if let Some(boundary) = boundary {
             return self.upload(address, request.into_body(), boundary).await;
         }
-        let Some(form) = forms::read(request.into_body()).await else {
+        let Some(form) = form::read(request.into_body()).await else {
             return refuse("The form is too large, is incomplete or took too long to arrive.");
         };
         address.query = form;
         match address.path.as_str() {
-            sign_in::PATH => sign_in::sign_in(&self, &address).await,
+            sign_in::PATH => sign_in::sign_in(&address).await,
             sign_in::OUT => sign_in::sign_out(),
-            _ => forms::submit(&self, &address).await,
+            path => {
+                let kind = path.strip_prefix("/enter/").unwrap_or_default();
+                forms::submit(&address.client, address.viewer().await, kind, &address.query).await
+            }
         }
     }
 
     /// Handles the import form. The user is authorized before any of the file is received.
     async fn upload(&self, address: PageRequest, body: Incoming, boundary: String) -> Response<Body> {
-        let viewer = self.viewer(&address).await;
+        let viewer = address.viewer().await;
         let response = async {
             let viewer = viewer.clone()?;
             import::authorize(&viewer)?;
@@ -183,45 +164,8 @@ impl Console {
             Some(token) => client.with_token(&token),
             None => client,
         };
-        PageRequest { path: uri.path().to_owned(), query, client, has_token }
+        PageRequest { path: uri.path().to_owned(), query, client, has_token, demo_accounts: self.demo_accounts.clone() }
     }
-
-    /// Fetches the user's identity and the node's status.
-    ///
-    /// # Errors
-    /// Returns `UNAUTHENTICATED` if the user must sign in, or the API's error if a call fails.
-    pub async fn viewer(&self, address: &PageRequest) -> Result<Viewer, Status> {
-        let caller = address.client.of(pb::GetCallerRequest {}).await?;
-        if caller.enabled && caller.principal.is_empty() {
-            // The API would return the same error, but would also add an entry to the audit trail.
-            return Err(Status::unauthenticated("Sign in to view this page."));
-        }
-        let status = address.client.of(pb::GetStatusRequest {}).await?;
-        Ok(Viewer { status, caller, has_token: address.has_token, demo_accounts: self.demo_accounts.clone() })
-    }
-
-    /// Waits for a render permit, then renders the page at `address`.
-    ///
-    /// # Errors
-    /// Returns a [`PageError`] if the page does not exist, the user may not view it, or the wait or an API call fails.
-    pub async fn page(&self, address: &PageRequest, viewer: &Viewer) -> Result<Page, PageError> {
-        let _permit = acquire(&self.render_permits).await?;
-        let mut page = route::page(address, viewer, &self.surveys, &self.subtotals).await?;
-        let bodies: Vec<_> = page.parts.iter().map(|part| &part.body).collect();
-        let names = AccountNames::linked_from(&address.client, &bodies).await?;
-        for part in &mut page.parts {
-            part.body = viewer.without_forbidden_links(&names.label_links(&part.body), &names);
-        }
-        Ok(page)
-    }
-}
-
-async fn acquire(permits: &Arc<Semaphore>) -> Result<OwnedSemaphorePermit, Status> {
-    let permit = timeout(PAGE_WAIT, permits.clone().acquire_owned()).await;
-    permit
-        .ok()
-        .and_then(Result::ok)
-        .ok_or_else(|| Status::resource_exhausted("The console is serving too many requests. Try again shortly."))
 }
 
 /// Returns whether the request is for a page's stream of live updates.

@@ -18,9 +18,11 @@ use serde_json::json;
 use tokio::sync::OwnedSemaphorePermit;
 use tokio::time::{Instant, sleep};
 
-use super::handler::{Console, PageRequest};
+use super::renderer::Renderer;
+use super::request::PageRequest;
+use crate::api::viewer::Viewer;
 use crate::http::respond;
-use crate::view::page::{self, Page, PageError, Refresh, STATUS_LINE_ID, Viewer, status_line};
+use crate::view::page::{self, Page, PageError, Refresh, STATUS_LINE_ID, status_line};
 
 /// The content type of an update stream.
 pub const KIND: &str = "text/event-stream";
@@ -46,7 +48,7 @@ const STREAM_LIFETIME: Duration = Duration::from_secs(RESPONSE_READ_TIMEOUT.as_s
 /// The state of one update stream.
 #[derive(Debug)]
 struct UpdateStream {
-    console: Arc<Console>,
+    renderer: Arc<Renderer>,
     address: PageRequest,
     until: Instant,
     /// The HTML last sent for each part.
@@ -73,11 +75,19 @@ struct LastRender {
 }
 
 /// Returns the response that streams a page's updates.
-pub fn events(console: Arc<Console>, address: PageRequest, permit: OwnedSemaphorePermit) -> Response<Body> {
+pub fn events(renderer: Arc<Renderer>, address: PageRequest, permit: OwnedSemaphorePermit) -> Response<Body> {
     let until = Instant::now() + STREAM_LIFETIME;
     let sent = HashMap::new();
-    let state =
-        UpdateStream { console, address, until, sent, last_render: None, error: None, is_over: false, _permit: permit };
+    let state = UpdateStream {
+        renderer,
+        address,
+        until,
+        sent,
+        last_render: None,
+        error: None,
+        is_over: false,
+        _permit: permit,
+    };
     let events = futures::stream::unfold((state, Duration::ZERO), |(mut state, pause)| async move {
         sleep(pause).await;
         let is_over = state.is_over || Instant::now() > state.until;
@@ -94,7 +104,7 @@ impl UpdateStream {
     /// receives nothing knows that the node is unreachable.
     async fn poll(&mut self) -> String {
         let mut text = String::new();
-        match self.console.viewer(&self.address).await {
+        match self.address.viewer().await {
             Ok(viewer) => {
                 self.send(&mut text, STATUS_LINE_ID, respond::to_html(&status_line(&viewer)));
                 if self.last_render.as_mut().is_none_or(|last_render| last_render.is_due(viewer.status.sequence)) {
@@ -113,7 +123,7 @@ impl UpdateStream {
 
     async fn render(&mut self, text: &mut String, viewer: &Viewer) {
         let begun = Instant::now();
-        let page = self.console.page(&self.address, viewer).await;
+        let page = self.renderer.page(&self.address, viewer).await;
         let cooldown_until = Instant::now() + (begun.elapsed() * COOLDOWN_FACTOR).min(COOLDOWN_MAX);
         let refresh = page.as_ref().map_or(Refresh::Events, |page| page.refresh);
         self.last_render = Some(LastRender { refresh, sequence: viewer.status.sequence, ticks: 0, cooldown_until });

@@ -2,5 +2,7 @@
 
 pub mod handler;
 pub mod live;
+pub mod renderer;
+pub mod request;
 pub mod route;
 pub mod sign_in;

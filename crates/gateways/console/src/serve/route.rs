@@ -2,17 +2,19 @@
 
 use tonic::Status;
 
-use super::handler::PageRequest;
+use super::request::PageRequest;
 use crate::api::survey::Surveys;
+use crate::api::viewer::Viewer;
 use crate::forms;
 use crate::http::export::CsvFile;
 use crate::http::query::from_path;
-use crate::pages::accounts::{self, SubtotalCache};
+use crate::pages::accounts::subtotals::SubtotalCache;
 use crate::pages::production::{self, import};
 use crate::pages::{
-    audit, backups, cluster, markets, orders, principals, reports, search, trade_reports, transactions, transfers,
+    accounts, audit, backups, cluster, markets, orders, principals, reports, search, trade_reports, transactions,
+    transfers,
 };
-use crate::view::page::{Page, PageError, Viewer};
+use crate::view::page::{Page, PageError};
 
 /// Renders the page at `address`.
 ///

@@ -7,9 +7,10 @@ use hyper::header::{HeaderValue, SET_COOKIE};
 use hyper::{Response, StatusCode};
 use maud::{Markup, html};
 
-use super::handler::{Console, PageRequest};
+use super::request::PageRequest;
+use crate::api::viewer::Viewer;
 use crate::http::respond;
-use crate::view::page::{PageError, Section, Viewer, frame};
+use crate::view::page::{PageError, Section, frame};
 
 /// The sign-in path.
 pub const PATH: &str = "/sign-in";
@@ -69,7 +70,7 @@ pub fn page(viewer: &Viewer, to: &str, error: Option<&str>) -> Markup {
 }
 
 /// Validates the submitted token. Stores it in a cookie and redirects if it is valid, or shows the form again if not.
-pub async fn sign_in(console: &Console, address: &PageRequest) -> Response<Body> {
+pub async fn sign_in(address: &PageRequest) -> Response<Body> {
     let given = address.query.get("token");
     let result = if is_token(given) && given.starts_with(TOKEN_PREFIX) {
         address.client.clone().with_token(given).of(pb::GetCallerRequest {}).await
@@ -77,7 +78,7 @@ pub async fn sign_in(console: &Console, address: &PageRequest) -> Response<Body>
         Err(tonic::Status::unauthenticated("Invalid token format."))
     };
     if let Err(status) = result {
-        let viewer = console.viewer(address).await.unwrap_or_default();
+        let viewer = address.viewer().await.unwrap_or_default();
         let status = PageError::from(status);
         return respond::page(status.status(), page(&viewer, address.query.get("to"), Some(status.message())));
     }

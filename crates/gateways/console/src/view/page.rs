@@ -1,14 +1,14 @@
 //! The layout that all pages share, including the status line that shows how current a page is.
 
 use counterfoil_client::health::SILENCE_MAX_MS;
-use counterfoil_machine as machine;
 use counterfoil_proto::v1 as pb;
 use hyper::StatusCode;
 use maud::{DOCTYPE, Markup, html};
 use tonic::{Code, Status};
 
 use crate::api::account_names::AccountNames;
-use crate::format::{NANOS_PER_MS, clock_ms, span};
+use crate::api::viewer::Viewer;
+use crate::format::{clock_ms, span};
 use crate::http::respond::{ICON, SCRIPT, STYLE};
 
 /// A section of the console's navigation.
@@ -123,27 +123,6 @@ impl PageError {
                 _ => StatusCode::INTERNAL_SERVER_ERROR,
             },
         }
-    }
-}
-
-/// The user and the serving node, as shown at the top of every page.
-#[derive(Debug, Clone, Default)]
-pub struct Viewer {
-    /// The serving node's status, including its view of the cluster.
-    pub status: pb::GetStatusResponse,
-    /// The user's identity and permissions, as reported by the API.
-    pub caller: pb::GetCallerResponse,
-    /// Whether the user signed in with a token, and can therefore sign out.
-    pub has_token: bool,
-    /// The accounts that may trade through the console while access control is disabled (`console.demo_accounts`).
-    pub demo_accounts: Vec<u64>,
-}
-
-impl Viewer {
-    /// Returns cluster time in milliseconds since the Unix epoch, or this node's wall clock while that is unknown.
-    pub fn now_ms(&self) -> u64 {
-        let known = self.status.clock.filter(|clock| clock.time != 0);
-        known.map_or_else(machine::unix_ms, |clock| clock.time / NANOS_PER_MS)
     }
 }
 

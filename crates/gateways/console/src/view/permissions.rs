@@ -1,74 +1,17 @@
-//! The user's permissions, derived from `GetCaller`.
-//!
-//! Pages use them to omit tabs, links and optional requests that the API would deny, because each denial adds an entry
-//! to the audit trail. They never grant anything: the API authorizes every request.
+//! The pages that a user may open. Tabs and links to other pages are omitted.
 
 use counterfoil_proto::v1 as pb;
 use maud::{Markup, PreEscaped};
 use pb::Role;
 use pb::right::Over;
 
-use super::page::Viewer;
 use crate::api::account_names::AccountNames;
+use crate::api::viewer::Viewer;
 
 /// The start of a link in rendered HTML. User-supplied text cannot contain it, because `<` and `"` are escaped.
 const LINK_START: &str = "<a href=\"";
 
 impl Viewer {
-    /// Returns whether the user has `role` over `scope`.
-    pub fn may(&self, role: Role, scope: Over) -> bool {
-        self.caller.may(role, scope)
-    }
-
-    /// Returns whether the user may read everything.
-    pub fn reads_all(&self) -> bool {
-        self.may(Role::Reader, Over::Everything(true))
-    }
-
-    /// Returns whether the user may read an account. `name` is empty if the account has none.
-    pub fn reads_account(&self, id: u64, name: &str) -> bool {
-        self.caller.may_account(Role::Reader, id, name)
-    }
-
-    /// Returns whether the user has a role over at least one account or name prefix.
-    fn reads_any_account(&self) -> bool {
-        let mut rights = self.caller.rights.iter().chain(&self.caller.inherited_rights);
-        self.reads_all() || rights.any(|right| matches!(right.over, Some(Over::AccountId(_) | Over::PrefixId(_))))
-    }
-
-    /// Returns whether the user may read a market's book, trades and statistics.
-    pub fn reads_market(&self, id: u32) -> bool {
-        self.may(Role::Reader, Over::MarketId(id))
-    }
-
-    /// Returns whether the user gets the order form of a market.
-    pub fn trades_in(&self, market_id: u32) -> bool {
-        if self.caller.enabled {
-            self.may(Role::Trader, Over::MarketId(market_id))
-        } else {
-            !self.demo_accounts.is_empty()
-        }
-    }
-
-    /// Returns whether the user may manage an account's orders in the console. `name` is empty if the account has none.
-    pub fn trades_for(&self, id: u64, name: &str) -> bool {
-        if self.caller.enabled {
-            self.caller.may_account(Role::Trader, id, name)
-        } else {
-            self.demo_accounts.contains(&id)
-        }
-    }
-
-    /// Returns whether the user may read at least one plant, and therefore the data that all plants share.
-    pub fn reads_any_plant(&self) -> bool {
-        self.caller.reads_any_plant()
-    }
-
-    /// Returns whether access control is enabled and the user may manage it.
-    pub fn administers(&self) -> bool {
-        self.caller.enabled && self.may(Role::Administrator, Over::Everything(true))
-    }
-
     /// Returns whether the user may open the page at a local URL. `names` has the name of the account in the URL.
     pub fn may_open(&self, url: &str, names: &AccountNames) -> bool {
         let path = url.split(['?', '#']).next().unwrap_or_default();

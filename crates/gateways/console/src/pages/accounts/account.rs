@@ -4,15 +4,18 @@ use counterfoil_client::accounting::{account_type, entry_side, on_normal_side};
 use counterfoil_proto::v1 as pb;
 use maud::{Markup, html};
 
-use super::{breadcrumbs, holds, postings, state};
+use super::{holds, postings};
 use crate::api::assets::Assets;
 use crate::api::client::ApiClient;
+use crate::api::viewer::Viewer;
 use crate::format::{INVALID_TIME_MESSAGE, TIME_EXAMPLE, parse_time, time_ms};
 use crate::forms;
 use crate::http::query::Query;
-use crate::pages::{orders, transactions};
-use crate::view::page::{Page, PageError, Section, Viewer};
+use crate::pages::orders;
+use crate::view::accounts::{breadcrumbs, state};
+use crate::view::page::{Page, PageError, Section};
 use crate::view::table::head;
+use crate::view::transactions;
 
 /// Orders per page.
 const ORDERS_SHOWN: u32 = 50;

@@ -4,13 +4,13 @@ use counterfoil_proto::v1 as pb;
 use maud::{Markup, html};
 use tonic::Status;
 
-use super::named_link;
 use crate::api::assets::Assets;
 use crate::api::client::ApiClient;
 use crate::format::{PLACEHOLDER, count, time};
 use crate::http::query::Query;
-use crate::pages::transactions::{transaction_link, transfer_link};
+use crate::view::accounts::named_link;
 use crate::view::table::{head, next_page};
+use crate::view::transactions::{transaction_link, transfer_link};
 
 /// Holds per page.
 const HOLDS_SHOWN: u32 = 25;

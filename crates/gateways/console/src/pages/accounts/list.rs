@@ -5,11 +5,13 @@ use counterfoil_proto::v1 as pb;
 use maud::{Markup, html};
 use tonic::Status;
 
+use super::subtotals::SubtotalCache;
 use super::tree::{self, Continues, Row};
-use super::{SEPARATOR, SubtotalCache, breadcrumbs};
 use crate::api::client::ApiClient;
+use crate::api::viewer::Viewer;
 use crate::http::query::Query;
-use crate::view::page::{Page, PageError, Refresh, Section, Viewer};
+use crate::view::accounts::{SEPARATOR, breadcrumbs};
+use crate::view::page::{Page, PageError, Refresh, Section};
 use crate::view::table::next_page;
 
 /// Accounts per page.

@@ -4,12 +4,12 @@ use counterfoil_client::accounting::on_normal_side;
 use counterfoil_proto::v1 as pb;
 use maud::{Markup, html};
 
-use super::{counterparties, hidden, link};
 use crate::api::assets::Assets;
 use crate::format::{hex, time};
 use crate::http::query::Query;
-use crate::pages::transactions::{id_label, transaction_path, transfer_path};
+use crate::view::accounts::{counterparties, hidden, link};
 use crate::view::table::head;
+use crate::view::transactions::{id_label, transaction_path, transfer_path};
 
 /// Renders a page of postings, with amounts on the account's normal side.
 pub fn history(list: &pb::ListPostingsResponse, assets: &Assets, query: &Query, account: &pb::Account) -> Markup {

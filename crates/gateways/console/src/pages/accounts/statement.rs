@@ -7,16 +7,16 @@ use counterfoil_proto::v1 as pb;
 use maud::{Markup, html};
 use tonic::Status;
 
-use super::{counterparties, named_link};
 use crate::api::assets::Assets;
 use crate::api::client::ApiClient;
 use crate::format::{NANOS_PER_MS, format_with};
 use crate::http::export::CsvFile;
 use crate::http::query::Query;
-use crate::pages::transactions::{transaction_path, transfer_path};
+use crate::view::accounts::{counterparties, named_link};
 use crate::view::filter::{self, asset_input, basis_input, date_input};
 use crate::view::page::{Page, PageError, Refresh, Section};
 use crate::view::table::{head, next_page};
+use crate::view::transactions::{transaction_path, transfer_path};
 
 /// Lines per page.
 const LINES_SHOWN: u32 = 100;

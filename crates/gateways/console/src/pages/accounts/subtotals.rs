@@ -14,11 +14,11 @@ use tokio::sync::{Semaphore, watch};
 use tokio::time::{Instant, timeout};
 use tonic::Status;
 
-use super::SEPARATOR;
 use super::tree::{self, Row, Subject, Sums};
 use crate::api::client::ApiClient;
+use crate::api::viewer::Viewer;
 use crate::http::query::Query;
-use crate::view::page::Viewer;
+use crate::view::accounts::SEPARATOR;
 
 /// The maximum number of trial balance rows shown. The reports page has the rest.
 const ROWS_SHOWN: u32 = 50;

@@ -7,9 +7,9 @@ use counterfoil_proto::v1 as pb;
 use maud::{Markup, html};
 use tonic::Status;
 
-use super::{SEPARATOR, named_link, prefix_link, prefixes, state};
 use crate::api::assets::Assets;
 use crate::api::client::ApiClient;
+use crate::view::accounts::{SEPARATOR, named_link, prefix_link, prefixes, state};
 
 /// The maximum number of balances shown in a row.
 const BALANCES_SHOWN: usize = 4;

@@ -9,9 +9,10 @@ use maud::{Markup, html};
 
 use crate::api::client::ApiClient;
 use crate::api::survey::{Survey, merge_terms};
+use crate::api::viewer::Viewer;
 use crate::format::{NANOS_PER_MS, PLACEHOLDER, bytes, count, describe, sentence, span, time, time_ms, with_code};
 use crate::http::query::Query;
-use crate::view::page::{Page, PageError, Refresh, Section, Viewer};
+use crate::view::page::{Page, PageError, Refresh, Section};
 use crate::view::table::head;
 
 /// The maximum number of recent events listed.

@@ -7,12 +7,14 @@ use maud::{Markup, html};
 
 use crate::api::client::ApiClient;
 use crate::api::instrument::Instrument;
+use crate::api::viewer::Viewer;
 use crate::format::{self, NANOS_PER_MS, time_short};
 use crate::http::query::Query;
 use crate::pages::trading;
 use crate::view::chart;
 use crate::view::markets::{change, phase, schedule_warning, summary};
-use crate::view::page::{Page, PageError, Section, Viewer};
+use crate::view::orders::trade_tags;
+use crate::view::page::{Page, PageError, Section};
 use crate::view::table::{head, next_page};
 
 /// Markets per page.
@@ -144,16 +146,6 @@ pub async fn page(client: &ApiClient, query: &Query, viewer: &Viewer, market_id:
         .part("book", ladder(&instrument, &book));
     page.parts.extend(trading::parts(client, query, viewer, &instrument).await?);
     Ok(page.part("trades", tape(&instrument, &trades)))
-}
-
-/// Renders the tags of a trade that was cancelled or that corrects another trade.
-pub fn trade_tags(is_cancelled: bool, corrects_trade_id: u64) -> Markup {
-    html! {
-        @if is_cancelled { " " span.tag.bad { "cancelled" } }
-        @if corrects_trade_id != 0 {
-            " " span.tag title=(format!("Corrects trade {corrects_trade_id}")) { "correction" }
-        }
-    }
 }
 
 fn ladder(instrument: &Instrument, book: &pb::GetBookResponse) -> Markup {

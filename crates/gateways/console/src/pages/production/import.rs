@@ -24,9 +24,10 @@ use tonic::Status;
 
 use super::import_form::{BODY_BYTES_MAX, PATH, Upload, too_large};
 use crate::api::client::{ApiClient, UnaryRequest};
+use crate::api::viewer::Viewer;
 use crate::http::query::Query;
 use crate::http::respond;
-use crate::view::page::{self, Page, PageError, Refresh, Section, Viewer};
+use crate::view::page::{self, Page, PageError, Refresh, Section};
 use crate::view::table::head;
 
 /// The maximum number of files that a node receives or imports at a time.

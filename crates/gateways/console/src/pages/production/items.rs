@@ -9,13 +9,14 @@ use counterfoil_proto::v1 as pb;
 use maud::{Markup, html};
 use tonic::Status;
 
-use super::item_link;
 use crate::api::assets::Assets;
 use crate::api::client::ApiClient;
+use crate::api::viewer::Viewer;
 use crate::format::{count, day, describe, today};
 use crate::http::query::in_path;
-use crate::pages::accounts;
-use crate::view::page::{Page, PageError, Refresh, Section, Viewer};
+use crate::view::accounts;
+use crate::view::page::{Page, PageError, Refresh, Section};
+use crate::view::production::item_link;
 use crate::view::table::head;
 
 /// The maximum number of bills of materials fetched for one tree.

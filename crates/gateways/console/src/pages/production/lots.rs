@@ -5,15 +5,15 @@ use std::collections::BTreeMap;
 use counterfoil_proto::v1 as pb;
 use maud::{Markup, html};
 
-use super::item_link;
 use crate::api::assets::Assets;
 use crate::api::client::ApiClient;
 use crate::format::{day, describe, time};
 use crate::http::query::in_path;
-use crate::pages::accounts;
-use crate::pages::transactions::transfer_link;
+use crate::view::accounts;
 use crate::view::page::{Page, PageError, Refresh, Section};
+use crate::view::production::item_link;
 use crate::view::table::head;
+use crate::view::transactions::transfer_link;
 
 /// Renders a lot's page, tracing it in both directions.
 pub async fn lot(client: &ApiClient, asset_id: u32, lot: &str) -> Result<Page, PageError> {

@@ -3,12 +3,13 @@
 use counterfoil_proto::v1 as pb;
 use maud::{Markup, html};
 
-use super::{due, item_link, work_orders};
+use super::work_orders;
 use crate::api::assets::Assets;
 use crate::api::client::ApiClient;
 use crate::format::{day, describe, today};
 use crate::view::chart::{Span, days};
 use crate::view::page::{Page, PageError, Refresh, Section};
+use crate::view::production::{due, item_link};
 use crate::view::table::head;
 
 /// The number of work orders or purchases per request.

@@ -8,13 +8,15 @@ use counterfoil_proto::v1 as pb;
 use maud::{Markup, html};
 
 use self::value::PlantValue;
-use super::{due, item_link, work_orders};
+use super::work_orders;
 use crate::api::assets::Assets;
 use crate::api::client::ApiClient;
+use crate::api::viewer::Viewer;
 use crate::format::{day, describe};
 use crate::forms;
 use crate::http::query::Query;
-use crate::view::page::{Page, PageError, Refresh, Section, Viewer};
+use crate::view::page::{Page, PageError, Refresh, Section};
+use crate::view::production::{due, item_link};
 use crate::view::table::head;
 
 /// Plants per page.

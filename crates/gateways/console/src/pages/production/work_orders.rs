@@ -4,12 +4,12 @@ use counterfoil_proto::v1 as pb;
 use maud::{Markup, html};
 use tonic::Code;
 
-use super::{due, item_link};
 use crate::api::assets::Assets;
 use crate::api::client::ApiClient;
 use crate::format::{day, describe};
-use crate::pages::accounts;
+use crate::view::accounts;
 use crate::view::page::{Page, PageError, Section};
+use crate::view::production::{due, item_link};
 use crate::view::table::head;
 
 /// Renders a table of work orders.

@@ -5,13 +5,13 @@ use counterfoil_proto::v1 as pb;
 use maud::{Markup, html};
 use tonic::Status;
 
-use super::look_up;
+use super::look_up::look_up;
 use super::names::{Candidate, Results};
 use crate::api::client::ApiClient;
 use crate::http::query::Query;
-use crate::pages::accounts::{SEPARATOR, named_link, prefix_link};
-use crate::pages::transactions::transaction_link;
+use crate::view::accounts::{SEPARATOR, named_link, prefix_link};
 use crate::view::table::next_page;
+use crate::view::transactions::transaction_link;
 
 /// Results of one kind per page.
 const RESULTS_SHOWN: u32 = 20;

@@ -1,6 +1,7 @@
 //! The search page: looks up a term as every kind of id, key, name or reference that it could be.
 
 mod accounting;
+mod look_up;
 mod names;
 
 use bytes::Bytes;
@@ -8,15 +9,17 @@ use counterfoil_proto::v1 as pb;
 use maud::{Markup, html};
 use tonic::{Code, Status};
 
+use self::look_up::look_up;
 use self::names::Results;
-use crate::api::client::{ApiClient, UnaryRequest};
+use crate::api::client::ApiClient;
+use crate::api::principals::Principals;
+use crate::api::viewer::Viewer;
 use crate::format::parse_hex;
 use crate::http::query::Query;
-use crate::pages::accounts;
 use crate::pages::orders::result;
-use crate::pages::principals::Principals;
-use crate::pages::transactions::transfer_link;
-use crate::view::page::{Page, PageError, Refresh, Section, Viewer};
+use crate::view::accounts;
+use crate::view::page::{Page, PageError, Refresh, Section};
+use crate::view::transactions::transfer_link;
 
 /// Renders the search form and its results.
 pub async fn page(client: &ApiClient, query: &Query, viewer: &Viewer) -> Result<Page, PageError> {
@@ -70,14 +73,6 @@ pub async fn page(client: &ApiClient, query: &Query, viewer: &Viewer) -> Result<
         }
     };
     Ok(Page::new(Section::Other, "Search").at(Refresh::Never).part("found", body))
-}
-
-/// Treats an error, such as an invalid name, as no match. Passes on only `UNAVAILABLE` and `RESOURCE_EXHAUSTED`.
-async fn look_up<R: UnaryRequest>(client: &ApiClient, request: R) -> Result<Option<R::Response>, Status> {
-    match client.of(request).await {
-        Err(status) if matches!(status.code(), Code::Unavailable | Code::ResourceExhausted) => Err(status),
-        response => Ok(response.ok()),
-    }
 }
 
 /// Returns the number of the account with this name or number, if the user may read it.

@@ -8,10 +8,10 @@ use maud::{Markup, html};
 use pb::list_lots_request::Of;
 use tonic::Status;
 
-use super::look_up;
+use super::look_up::look_up;
 use crate::api::client::{ApiClient, UnaryRequest};
+use crate::api::viewer::Viewer;
 use crate::http::query::in_path;
-use crate::view::page::Viewer;
 
 /// The API's maximum page size.
 const PAGE_SIZE: u32 = 1_000;

@@ -5,12 +5,11 @@ use counterfoil_proto::v1 as pb;
 use maud::{Markup, html};
 use tonic::Status;
 
-use super::{Screen, order_actions};
+use super::screen::Screen;
 use crate::api::instrument::Instrument;
 use crate::format::{NANOS_PER_MS, PLACEHOLDER, time, time_short, today};
-use crate::forms::ACCOUNT_HINT;
-use crate::pages::markets::trade_tags;
-use crate::pages::orders::{cancel_explanation, side, status};
+use crate::view::accounts::ACCOUNT_HINT;
+use crate::view::orders::{cancel_explanation, order_actions, side, status, trade_tags};
 use crate::view::table::head;
 
 /// The number of open orders listed, newest first. The account's page lists the rest.

@@ -3,33 +3,23 @@
 //! `ticket` has the forms, and `activity` shows the account's orders, fills, position and balances.
 
 mod activity;
+mod screen;
 mod ticket;
 
 use counterfoil_proto::v1 as pb;
-use maud::{Markup, html};
+use maud::Markup;
 use pb::right::Over;
 use tonic::{Code, Status};
 
+use self::screen::{Screen, label, order_in};
 use crate::api::client::ApiClient;
 use crate::api::instrument::Instrument;
+use crate::api::viewer::Viewer;
 use crate::http::query::Query;
-use crate::view::page::{Part, Viewer};
+use crate::view::page::Part;
 
 /// The maximum number of accounts that the account field suggests.
 const SUGGESTIONS_MAX: usize = 20;
-
-/// The data that all parts of the trading screen share.
-#[derive(Debug)]
-struct Screen<'a> {
-    client: &'a ApiClient,
-    query: &'a Query,
-    viewer: &'a Viewer,
-    instrument: &'a Instrument,
-    /// The selected account; `None` if there is none, or if the user may not read it.
-    account: Option<pb::GetAccountResponse>,
-    /// The names or numbers of some accounts that the user may trade for.
-    suggestions: Vec<String>,
-}
 
 /// Returns the parts of the trading screen, or no parts if no account is selected and the user may not trade in this
 /// market.
@@ -73,14 +63,6 @@ pub async fn outcome(client: &ApiClient, query: &Query, instrument: &Instrument)
     Ok(order.map(|order| activity::outcome(&order, instrument)).unwrap_or_default())
 }
 
-/// Fetches an order, if it is in this market and the user may read it.
-async fn order_in(client: &ApiClient, id: Option<u64>, instrument: &Instrument) -> Result<Option<pb::Order>, Status> {
-    let Some(id) = id.filter(|id| *id != 0) else { return Ok(None) };
-    let order =
-        client.call_optional(crate::pages::orders::request(client, id)).await?.and_then(|response| response.order);
-    Ok(order.filter(|order| order.market_id == instrument.market.market_id))
-}
-
 /// Returns the names or numbers of the demo accounts and of the accounts that the user's trader roles specify.
 async fn suggestions(client: &ApiClient, viewer: &Viewer) -> Result<Vec<String>, Status> {
     let caller = &viewer.caller;
@@ -105,11 +87,6 @@ async fn suggestions(client: &ApiClient, viewer: &Viewer) -> Result<Vec<String>,
     Ok(labels)
 }
 
-/// Returns the text that identifies an account in a form: its name if it has one, and otherwise its number.
-fn label(id: u64, name: &str) -> String {
-    if name.is_empty() { id.to_string() } else { name.to_owned() }
-}
-
 async fn readable_account(
     client: &ApiClient,
     viewer: &Viewer,
@@ -124,38 +101,5 @@ async fn readable_account(
         }
         Err(status) if status.code() != Code::NotFound => Err(status),
         _ => Ok(None),
-    }
-}
-
-impl Screen<'_> {
-    fn account(&self) -> Option<&pb::Account> {
-        self.account.as_ref()?.account.as_ref()
-    }
-
-    /// Returns the text of an account field: the selected account, or else what the user entered.
-    fn account_text(&self) -> String {
-        self.account().map_or_else(|| self.query.get("account").to_owned(), |it| label(it.account_id, &it.name))
-    }
-
-    /// Renders the hidden field that keeps the chart's interval when a form is submitted.
-    fn interval_input(&self) -> Markup {
-        html! { input type="hidden" name="interval" value=(self.query.get("interval")); }
-    }
-}
-
-/// Returns the URL of a market's trading screen for an account, with the chart interval of `query`.
-fn screen_url(market_id: u32, account_id: u64, query: &Query, field: &str, value: &str) -> String {
-    let fields = Query::of(&[("account", &account_id.to_string()), ("interval", query.get("interval"))]);
-    fields.with(&format!("/markets/{market_id}"), field, value)
-}
-
-/// Renders the links that amend and cancel an open order.
-pub fn order_actions(order: &pb::Order, query: &Query) -> Markup {
-    let id = order.order_id.to_string();
-    let cancel = Query::of(&[("interval", query.get("interval"))]).with("/enter/cancel", "order", &id);
-    html! {
-        a href=(screen_url(order.market_id, order.account_id, query, "amend", &id) + "#enter") { "Amend" }
-        " · "
-        a href=(cancel) { "Cancel" }
     }
 }

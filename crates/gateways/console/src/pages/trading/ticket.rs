@@ -7,12 +7,12 @@ use counterfoil_proto::v1 as pb;
 use maud::{Markup, html};
 use tonic::Status;
 
-use super::{Screen, order_in, screen_url};
+use super::screen::{Screen, order_in};
 use crate::format::percent;
-use crate::forms::ACCOUNT_HINT;
 use crate::forms::orders::TIMES_IN_FORCE;
-use crate::pages::orders::{side, status};
+use crate::view::accounts::ACCOUNT_HINT;
 use crate::view::filter::choice_input;
+use crate::view::orders::{screen_url, side, status};
 
 impl Screen<'_> {
     /// Renders the amendment form if the URL selects an order, and otherwise the order form. Returns `None` if the user

@@ -1,0 +1,20 @@
+//! Links to items, and due dates.
+
+use maud::{Markup, html};
+
+use crate::api::assets::Assets;
+use crate::format::today;
+
+/// Renders a link to an item, labelled with its code.
+pub fn item_link(assets: &Assets, id: u32) -> Markup {
+    html! {
+        a href=(format!("/items/{id}")) { (assets.code(id)) }
+    }
+}
+
+/// Renders a due date, highlighted if it is overdue.
+pub fn due(day: i32) -> Markup {
+    html! {
+        span.bad[day < today()] { (crate::format::day(day)) }
+    }
+}
