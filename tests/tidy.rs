@@ -1,5 +1,7 @@
 //! Source rules that the compiler does not check: the purity of the core, which code may access files or spawn threads,
-//! and the maximum file length. Each rule states its reason. The crates' manifests enforce the layering.
+//! import cycles, and the maximum file length. Each rule states its reason. The crates' manifests enforce the layering.
+
+mod cycles;
 
 use std::fmt::Write as _;
 use std::path::{Path, PathBuf};
@@ -95,7 +97,9 @@ fn walk(dir: &Path, files: &mut Vec<PathBuf>) {
 fn read(file: &Path) -> Source {
     let text = std::fs::read_to_string(file).expect("a source file is text");
     let path = file.strip_prefix(root()).expect("below the root").to_string_lossy().replace('\\', "/");
-    let product = text.split("#[cfg(test)]\nmod ").next().unwrap_or_default();
+    let is_inline = |start: &usize| text[*start..].lines().nth(1).is_some_and(|line| line.ends_with('{'));
+    let tests = text.match_indices("#[cfg(test)]\nmod ").map(|(start, _)| start).find(is_inline);
+    let product = &text[..tests.unwrap_or(text.len())];
     let code = product.lines().map(|line| line.split("//").next().unwrap_or_default()).collect::<Vec<_>>().join("\n");
     Source { path, text, code }
 }

@@ -1,0 +1,159 @@
+//! Finds import cycles between the modules of a crate.
+//!
+//! A directory counts as one module for everything outside it, so two directories must not use each other either.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use super::{expect_none, sources};
+
+/// The crates that have import cycles. Do not add to this list.
+const CYCLIC_CRATES: &[&str] = &[
+    "crates/api/client/src/",
+    "crates/api/proto/src/",
+    "crates/data/export/src/",
+    "crates/data/import/src/",
+    "crates/engine/core/src/",
+    "crates/engine/node/src/",
+    "crates/engine/replication/src/",
+    "crates/engine/server/src/",
+    "crates/engine/store/src/",
+    "crates/gateways/fix/src/",
+    "crates/gateways/http/src/",
+    "crates/gateways/websocket/src/",
+    "crates/platform/machine/src/",
+    "crates/platform/net/src/",
+    "crates/tools/bench/src/",
+    "crates/tools/chaos/src/",
+    "crates/tools/checker/src/",
+    "crates/tools/devcluster/src/",
+    "crates/tools/replay/src/",
+    "src/",
+];
+
+/// The segments of a path such as `crate::view::page`.
+type Path<'a> = Vec<&'a str>;
+
+/// The paths that each module of a crate contains, as they are written.
+type Modules<'a> = BTreeMap<Path<'a>, Vec<Path<'a>>>;
+
+/// The modules that each module uses.
+type Graph = BTreeMap<String, BTreeSet<String>>;
+
+fn is_in_name(letter: char) -> bool {
+    letter.is_alphanumeric() || letter == '_'
+}
+
+/// Reads the path or the `use` tree at the start of `text` into `paths`, and returns the remaining text.
+fn read_tree<'a>(text: &'a str, mut prefix: Path<'a>, paths: &mut Vec<Path<'a>>) -> &'a str {
+    let mut text = text.trim_start();
+    if text.starts_with('{') {
+        while let Some(branch) = text.strip_prefix(['{', ',']) {
+            text = read_tree(branch, prefix.clone(), paths).trim_start_matches(|letter| !matches!(letter, ',' | '}'));
+        }
+        return text.strip_prefix('}').unwrap_or(text);
+    }
+    if text.starts_with('}') {
+        return text;
+    }
+    let (name, rest) = text.split_at(text.find(|letter| !is_in_name(letter)).unwrap_or(text.len()));
+    prefix.push(name);
+    if let Some(rest) = rest.strip_prefix("::") {
+        return read_tree(rest, prefix, paths);
+    }
+    if prefix.len() > 1 {
+        paths.push(prefix);
+    }
+    rest
+}
+
+fn paths_in(mut code: &str) -> Vec<Path<'_>> {
+    let mut paths = Vec::new();
+    while let Some(start) = code.find(is_in_name) {
+        code = read_tree(&code[start..], Path::new(), &mut paths);
+    }
+    paths
+}
+
+/// Returns the module of a file, given its path below `src/`.
+fn module_of(file: &str) -> Path<'_> {
+    file.trim_end_matches(".rs").split('/').filter(|name| !matches!(*name, "lib" | "mod")).collect()
+}
+
+/// Returns the module that `path` leads to from the module `from`. That is `from` for a path into another crate.
+fn resolve<'a>(modules: &Modules<'a>, from: &[&'a str], path: &[&'a str]) -> Path<'a> {
+    let mut module = from.to_vec();
+    for &name in path {
+        match name {
+            "crate" => module.clear(),
+            "self" => {}
+            "super" => module.truncate(module.len().saturating_sub(1)),
+            _ if modules.contains_key(&[&module[..], &[name]].concat()) => module.push(name),
+            _ => break,
+        }
+    }
+    module
+}
+
+/// Returns the name of the file or directory at `depth` that contains `module`.
+fn name_at(module: &[&str], depth: usize) -> String {
+    match module.get(..=depth) {
+        Some(ancestor) => ancestor.join("::"),
+        None => [module, &["self"]].concat().join("::"),
+    }
+}
+
+/// Returns a cycle that continues `trail`. Removes the modules that it visits from the graph.
+fn search(graph: &mut Graph, trail: &[&str], module: &str) -> Option<String> {
+    if let Some(start) = trail.iter().position(|earlier| *earlier == module) {
+        return Some(format!("{} -> {module}", trail[start..].join(" -> ")));
+    }
+    let trail = [trail, &[module]].concat();
+    graph.remove(module)?.iter().find_map(|next| search(graph, &trail, next))
+}
+
+/// Returns one import cycle of a crate, given the path below `src/` and the code of each file.
+fn find_cycle(files: &[(&str, &str)]) -> Option<String> {
+    let modules: Modules = files.iter().map(|(file, code)| (module_of(file), paths_in(code))).collect();
+    let mut graph = Graph::new();
+    for (from, paths) in &modules {
+        for to in paths.iter().map(|path| resolve(&modules, from, path)).filter(|to| to != from) {
+            let depth = from.iter().zip(&to).take_while(|(left, right)| left == right).count();
+            graph.entry(name_at(from, depth)).or_default().insert(name_at(&to, depth));
+        }
+    }
+    let starts: Vec<String> = graph.keys().cloned().collect();
+    starts.iter().find_map(|module| search(&mut graph, &[], module))
+}
+
+#[test]
+fn modules_have_no_import_cycles() {
+    let sources = sources(&["src", "crates"]);
+    let mut crates: BTreeMap<&str, Vec<(&str, &str)>> = BTreeMap::new();
+    for source in &sources {
+        if let Some(start) = source.path.find("src/") {
+            let (directory, file) = source.path.split_at(start + "src/".len());
+            crates.entry(directory).or_default().push((file, &source.code));
+        }
+    }
+    let mut problems = Vec::new();
+    for (directory, files) in crates {
+        match (find_cycle(&files), CYCLIC_CRATES.contains(&directory)) {
+            (Some(cycle), false) => problems.push(format!("{directory}: {cycle}")),
+            (None, true) => problems.push(format!("{directory} has no cycle: remove it from CYCLIC_CRATES")),
+            _ => {}
+        }
+    }
+    expect_none("Modules must not import each other. Move the code that they share to a module of its own:", &problems);
+}
+
+#[test]
+fn cycles_are_found_between_files_directories_and_parents() {
+    let cycle = |code| {
+        let a = "use crate::{\n    b::{y::{self, Y as Z},},\n};";
+        find_cycle(&[("a.rs", a), ("b/mod.rs", "x::run()"), ("b/x.rs", code), ("b/y.rs", "use super::x::*;")])
+    };
+    assert_eq!(cycle("use other::a::A;"), None);
+    assert_eq!(cycle("crate::a::run()").as_deref(), Some("a -> b -> a"));
+    assert_eq!(cycle("use super::y;").as_deref(), Some("b::x -> b::y -> b::x"));
+    assert_eq!(cycle("use super::Shared;").as_deref(), Some("b::self -> b::x -> b::self"));
+}
