@@ -202,7 +202,7 @@ fn a_transaction_is_held_captured_and_reversed() {
     assert!(!books.exits(1, "transaction show cafe").1.contains("--by-id"));
 
     let events = books.text(&format!("watch --account club:ann --from {0} --to {0}", details["sequence"]));
-    assert_shows(&events, &["UTC card", "amount 30.00, asset SEK, change HELD", "debit account id 71 (club:ann)"]);
+    assert_shows(&events, &["UTC card", "asset SEK, amount 30.00 SEK", "change HELD, debit account 71 (club:ann)"]);
 }
 
 #[test]

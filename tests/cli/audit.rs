@@ -111,12 +111,12 @@ fn entries_state_what_happened_and_can_be_filtered() {
     assert_eq!(cluster.run(Some(&formula), theft).status.code(), Some(3));
     // A reader sees the names in the trail, although it may not list principals.
     let rows = cluster.trail(Some(&auditor), "--principal =1+1");
-    let action =
-        "denied: transfer of 900,000.00 USD from account 1002 to 1001 (requires the role trader on account 1002)";
+    let action = "denied: transfer with debit account 1002 (customers:bob), credit account 1001 (customers:ann), \
+         asset USD, amount 900000.00 USD (requires the role trader on account 1002)";
     assert_eq!(rows.iter().map(|row| [&row[2], &row[3], &row[4]]).collect::<Vec<_>>(), [["'=1+1", "denial", action]]);
 
     let events = cluster.ctl(&format!("watch --from 1 --to {}", &rows[0][0]));
-    for text in expected.into_iter().chain(["disabled access control", "denied: transfer of 900,000.00 USD"]) {
+    for text in expected.into_iter().chain(["disabled access control", "denied: transfer with debit account 1002"]) {
         assert!(events.contains(text), "{text}: {events}");
     }
 }

@@ -209,7 +209,8 @@ fn events_have_names_and_decimals(dev: &Dev) {
     let sequence = &placed["position"]["sequence"];
     let printed = prints(dev, &format!("watch --from {sequence} --to {sequence}"));
     assert!(
-        printed.contains("limit price 50.30, market AAPL/USD, quantity 3,") && printed.contains("UTC"),
+        printed.contains("market AAPL/USD, side BUY, quantity 3 AAPL, limit price 50.30 USD,")
+            && printed.contains("UTC"),
         "{printed}"
     );
 }

@@ -90,7 +90,7 @@ fn a_market_is_amended_suspended_and_delisted() {
     venue.check(0, "market tickers", &["AAPL/USD continuous"]);
     venue.check(0, "market delist AAPL/USD --yes", &[]);
     venue.check(0, "market list", &["closed delisted"]);
-    let sentences = ["amended market AAPL/USD (tick 0.05 USD, maker fee 0%)", "resumed market AAPL/USD"];
+    let sentences = ["market amended market AAPL/USD, tick 0.05 USD, maker fee 0%", "market AAPL/USD, suspended no"];
     assert!(!venue.check_events(&sentences).contains("987654321"), "the seed is secret");
 }
 
@@ -125,7 +125,7 @@ fn hours_take_effect_at_once_and_the_stored_calendar_is_edited() {
     hours(0, &remove, &["duplicate request"]);
     let shown = venue.check(0, "market hours AAPL/USD", &[&format!("{added} 09:00"), &format!("{} 09:00", day(365))]);
     assert!(!shown.contains("runs out"), "{shown}");
-    venue.check_events(&["set the trading hours of market AAPL/USD (Mon Tue", "3 holidays, 1 early close"]);
+    venue.check_events(&["weekdays [Mon; Tue", "holidays [", "early closes [date"]);
 
     hours(2, &format!("--early-close {}=11:00", day(1)), &["--early-close", "is a holiday"]);
     for time in ["17:00", "00:00"] {
@@ -201,7 +201,7 @@ fn trades_are_reported_corrected_and_cancelled() {
     let spent = ["PROCEEDS_SPENT", "received 4 AAPL and the seller 478.50 USD", "Account 7 currently has 1 AAPL"];
     venue.check(3, &format!("trade cancel {block}"), &spent);
     venue.check(0, &format!("trade cancel {block} --allow-overdraft"), &[]);
-    venue.check_events(&["trade reported", "seller fee 1.50", "trade cancelled last price 110.00"]);
+    venue.check_events(&["trade reported", "seller fee 1.50", "trade cancelled", "last price 110.00 USD"]);
 }
 
 #[test]
@@ -225,7 +225,7 @@ fn stops_are_amended_and_trail_by_a_percentage() {
     venue.check(0, "order cancel-all-after --account 1001 3600", &[]);
     venue.check(0, "order cancel-all-after --account 1001 --session 9 3600", &[]);
     venue.check(0, "--output csv order timers --account 1001", &["dead man's switch,,", "session,9,"]);
-    venue.check_events(&["stop amended", "stop price 95.00", "trail rate 2.5 %", "session timer set"]);
+    venue.check_events(&["stop amended", "stop price 95.00", "trail rate 2.5%", "session timer set"]);
 
     venue.check(0, "market phase AAPL/USD auction", &[]);
     venue.place("--account 1001 --side buy --quantity 1 --limit 90");

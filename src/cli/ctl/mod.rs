@@ -19,7 +19,6 @@ mod candles;
 mod cluster;
 mod command;
 mod disassembly;
-mod event;
 mod fee_tier;
 mod hidden;
 mod hours;

@@ -3,12 +3,14 @@
 use std::fmt::Write as _;
 
 use super::account_names::Account;
-use super::event::{EventFormatter, load_account_names};
 use super::keys::key_or_id;
 use super::{Context, print};
 use crate::cli::CliError;
 use crate::cli::table::time;
-use crate::client::api;
+use crate::client::api::event::Body;
+use crate::client::display::{self, Formatter, Labels};
+use crate::client::{api, audit};
+use crate::proto::audit::kind_of;
 
 #[derive(Debug, clap::Args)]
 pub struct Args {
@@ -47,11 +49,11 @@ pub async fn run(context: &mut Context, args: Args) -> Result<(), CliError> {
         filter.asset_ids.push(context.names.asset(asset).await?.asset_id);
     }
     let mut watch = context.client.watch(args.from, Some(filter)).with_timeline(args.timeline.unwrap_or_default());
-    let mut formatter = EventFormatter::default();
+    let mut labels = Labels::default();
     loop {
         let response = watch.next().await?;
         if !context.prints_json() {
-            load_account_names(context, &response).await;
+            load_labels(context, &mut labels, &response.records).await;
         }
         for record in &response.records {
             let sequence = record.position.map_or(0, |position| position.sequence);
@@ -66,7 +68,7 @@ pub async fn run(context: &mut Context, args: Args) -> Result<(), CliError> {
                 // Print one line per record, so that programs can parse the output as a stream.
                 print(&json.to_string())?;
             } else {
-                print_record(context, &mut formatter, record).await?;
+                print_record(context, &labels, record).await?;
                 if args.show_timeline {
                     print(&format!("  timeline  {}", watch.timeline()))?;
                 }
@@ -78,13 +80,42 @@ pub async fn run(context: &mut Context, args: Args) -> Result<(), CliError> {
     }
 }
 
-async fn print_record(
-    context: &mut Context,
-    formatter: &mut EventFormatter,
-    record: &api::Record,
-) -> Result<(), CliError> {
+async fn load_labels(context: &mut Context, labels: &mut Labels, records: &[api::Record]) {
+    let events = || records.iter().flat_map(|record| record.events.iter().map(move |event| (record, event)));
+    for (record, event) in events() {
+        match &event.body {
+            Some(Body::AccountDescribed(it)) if !it.name.is_empty() => {
+                drop(labels.accounts.insert(it.account_id, it.name.clone()))
+            }
+            Some(body) if is_about_access(body) => labels.fetch(&mut context.names, std::slice::from_ref(record)).await,
+            _ => {}
+        }
+    }
+    labels
+        .load(&context.client, |labels| events().for_each(|(record, event)| drop(describe(record, event, labels))))
+        .await;
+}
+
+fn is_about_access(body: &Body) -> bool {
+    !matches!(body, Body::Rejected(_)) && kind_of(body) != api::AuditKind::ReferenceData
+}
+
+/// Returns an event's name and its details. Events of access control have the sentences of the audit trail.
+fn describe(record: &api::Record, event: &api::Event, labels: &Labels) -> Option<(String, String)> {
+    let body = event.body.as_ref()?;
+    if !is_about_access(body) {
+        return display::event(record, event, Formatter::new(labels));
+    }
+    let caller = match body {
+        Body::AuditEntryAdded(it) if !it.principal.is_empty() => format!("{}: ", it.principal),
+        _ => String::new(),
+    };
+    Some((audit::kind_name(kind_of(body)).replace('-', " "), caller + &audit::sentence(body, labels)?))
+}
+
+async fn print_record(context: &mut Context, labels: &Labels, record: &api::Record) -> Result<(), CliError> {
     let key = match record.events.last().and_then(|event| event.body.as_ref()) {
-        Some(api::event::Body::Annotated(annotations)) => annotations.key.as_str(),
+        Some(Body::Annotated(annotations)) => annotations.key.as_str(),
         _ => "",
     };
     let command = if record.command_id.is_empty() { "time".to_owned() } else { key_or_id(key, &record.command_id) };
@@ -93,7 +124,7 @@ async fn print_record(
     let by = if by.is_empty() { by } else { format!("  by {by}") };
     let mut text = format!("{}  {command}{by}", time(record.time));
     for event in &record.events {
-        let (name, details) = formatter.describe(context, record, event).await;
+        let (name, details) = describe(record, event, labels).unwrap_or_default();
         // Writing to a string cannot fail.
         let _ = write!(text, "\n  {:>8}  {name:<18} {details}", event.sequence);
     }

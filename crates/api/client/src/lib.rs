@@ -16,6 +16,7 @@
 //! | [`firming`], [`bom`] | firm a production plan; expand a bill of materials |
 //! | [`items`], [`stock`] | define and describe items; quarantine lots and value stock |
 //! | [`amendments`] | replaces orders and reverses transfers idempotently |
+//! | [`display`] | formats any message, with names for ids and scaled amounts |
 //! | [`rejections`] | names a rejection and describes the limit or balance that caused it |
 //! | [`tokens`], [`audit`] | generate access tokens; describe the audit trail |
 //! | [`membership`], [`backups`] | wait for a new node to catch up; wait for a backup to be verified |
@@ -60,6 +61,7 @@ pub mod calendar;
 mod calls;
 mod connect;
 pub mod dates;
+pub mod display;
 mod error;
 mod failover;
 mod feed;

@@ -131,7 +131,7 @@ impl<T> Cache<T> {
 /// otherwise, its methods return a [`LookupError`] if nothing matches or a request fails.
 #[derive(Debug)]
 pub struct Names {
-    client: Client,
+    pub(crate) client: Client,
     accounts: AccountCache,
     assets: Cache<api::Asset>,
     markets: Cache<api::Market>,

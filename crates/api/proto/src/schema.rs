@@ -122,6 +122,18 @@ pub fn is_in_millionths(field: &FieldDescriptor) -> bool {
     option(&field.options(), "in_millionths").is_some()
 }
 
+/// Returns whether a field is displayed even if it is unset.
+#[must_use]
+pub fn is_always_displayed(field: &FieldDescriptor) -> bool {
+    option(&field.options(), "always_displayed").is_some()
+}
+
+/// Returns whether a field's value must not be displayed.
+#[must_use]
+pub fn is_secret(field: &FieldDescriptor) -> bool {
+    option(&field.options(), "secret").is_some()
+}
+
 /// Returns whether an RPC changes nothing.
 #[must_use]
 pub fn reads(method: &MethodDescriptor) -> bool {

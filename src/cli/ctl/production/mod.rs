@@ -24,7 +24,6 @@ mod work_order;
 
 pub(super) use self::import::DecimalSeparator;
 pub(super) use self::materials::material;
-pub use self::plant::weekdays;
 use super::{ConsistencyArgs, Context, Key};
 use crate::cli::CliError;
 use crate::client::{api, dates};

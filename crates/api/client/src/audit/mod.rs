@@ -1,22 +1,27 @@
-//! Describes the audit trail in sentences, such as `revoked the role trader on account 7 from bob`.
+//! Describes the audit trail in sentences, such as `revoked the role trader on account 7 from bob`. Changes to
+//! reference data and denied commands are listed field by field, by [`crate::display`].
 //!
 //! Events refer to assets, markets, plants and principals by id. Fill a [`Labels`] with their names, then call
 //! [`entries`]. Anything that is not in the `Labels` is described by its id.
 
-mod attempts;
-mod changes;
-mod labels;
+mod access;
 #[cfg(test)]
 mod tests;
-mod venue;
 
 use counterfoil_proto::audit::kind_of;
+use counterfoil_proto::schema::reflect;
 
-pub use self::labels::{Labels, Reference};
+use self::access::{plural, principal, role};
 use crate::api::event::Body;
 use crate::api::{self, AuditAct, AuditKind};
+use crate::display::{self, Formatter};
+pub use crate::display::{Labels, Reference};
 use crate::format::{enum_name, escape_hidden};
+use crate::names::Names;
 use crate::rejections;
+
+/// The maximum number of elements of a list that an entry displays.
+const ELEMENTS_MAX: usize = 10;
 
 /// One action in the audit trail. Hidden characters in its text are escaped.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -31,6 +36,35 @@ pub struct Entry {
     pub kind: AuditKind,
     /// What the principal did, or attempted.
     pub action: String,
+}
+
+impl Labels {
+    /// Adds the principal names of a response.
+    pub fn add_principals(&mut self, response: &api::ListAuditTrailResponse) {
+        self.principals.extend(response.principals.iter().map(|it| (it.principal_id, it.name.clone())));
+    }
+
+    /// Returns the entities that these records refer to and that are not cached. Each is returned only once. Add those
+    /// that you can look up, and call this again until it returns none, because an added market refers to assets that
+    /// may be missing too.
+    pub fn missing(&mut self, records: &[api::Record]) -> Vec<Reference> {
+        self.note_misses(records);
+        self.take_unreported()
+    }
+
+    /// Looks up the entities that these records refer to, as far as the caller may read them.
+    pub async fn fetch(&mut self, names: &mut Names, records: &[api::Record]) {
+        for reference in self.missing(records) {
+            if let Reference::Principal(id) = reference {
+                self.principals.insert(id, names.principal_name(id).await);
+            }
+        }
+        self.load(&names.client, |labels| labels.note_misses(records)).await;
+    }
+
+    fn note_misses(&self, records: &[api::Record]) {
+        records.iter().for_each(|record| drop(entries(record, self)));
+    }
 }
 
 /// Returns the display name of a kind of action, such as `access-change`.
@@ -49,7 +83,7 @@ pub fn entries(record: &api::Record, labels: &Labels) -> Vec<Entry> {
             // A new cluster applies `cluster.administrator` before it has a clock.
             _ if record.principal_id == 0 && record.time == 0 => "(configuration)".to_owned(),
             _ if record.principal_id == 0 => String::new(),
-            _ => labels.principal(record.principal_id),
+            _ => principal(record.principal_id, labels),
         };
         let principal = if principal.is_empty() { "anonymous".to_owned() } else { escape_hidden(&principal).into() };
         Entry { sequence, principal, kind: kind_of(body), action: escape_hidden(&action).into() }
@@ -60,8 +94,8 @@ pub fn entries(record: &api::Record, labels: &Labels) -> Vec<Entry> {
         let (mut attempt, mut cause) = ("a command".to_owned(), rejections::name(*reason));
         for (_, body) in bodies() {
             match body {
-                Body::RightMissing(right) => cause = format!("requires {}", labels.role(Some(right))),
-                Body::CommandDenied(denied) => attempt = attempts::describe(denied, labels),
+                Body::RightMissing(right) => cause = format!("requires {}", role(right, "", labels)),
+                Body::CommandDenied(denied) => attempt = denied_command(denied, labels),
                 _ => {}
             }
         }
@@ -73,16 +107,32 @@ pub fn entries(record: &api::Record, labels: &Labels) -> Vec<Entry> {
     actions.map(|(sequence, body)| entry(sequence, body, sentence(body, labels).unwrap_or_else(unknown))).collect()
 }
 
-/// Describes one event, without escaping hidden characters. Returns `None` for a kind of event that is not part of the
-/// audit trail.
+/// Describes one event, without escaping hidden characters. Returns `None` for an event that this version
+/// does not know.
 #[must_use]
 pub fn sentence(body: &Body, labels: &Labels) -> Option<String> {
     Some(match body {
         Body::AuditEntryAdded(entry) => request(entry),
-        Body::RightMissing(right) => format!("the command requires {}", labels.role(Some(right))),
-        Body::CommandDenied(denied) => format!("denied: {}", attempts::describe(denied, labels)),
-        body => changes::of_event(body, labels)?.completed(),
+        Body::RightMissing(right) => format!("the command requires {}", role(right, "", labels)),
+        Body::CommandDenied(denied) => format!("denied: {}", denied_command(denied, labels)),
+        body => access::sentence(body, labels).or_else(|| change(body, labels))?,
     })
+}
+
+fn change(body: &Body, labels: &Labels) -> Option<String> {
+    let event = api::Event { body: Some(body.clone()), ..api::Event::default() };
+    let formatter = Formatter::new(labels).with_elements_max(ELEMENTS_MAX);
+    let (name, fields) = display::event(&api::Record::default(), &event, formatter)?;
+    Some(format!("{name}: {fields}"))
+}
+
+/// A command that was too large to record is described by its kind alone.
+fn denied_command(denied: &api::CommandDenied, labels: &Labels) -> String {
+    let formatter = Formatter::new(labels).with_elements_max(ELEMENTS_MAX);
+    match denied.command.as_ref().and_then(|command| formatter.body(&[&reflect(command)])) {
+        Some((name, fields)) => format!("{name} with {fields}"),
+        None => format!("{} command", denied.kind),
+    }
 }
 
 /// Describes a request that was not a command.
@@ -128,14 +178,5 @@ fn operation(what: &str) -> String {
         "SetLogFilter" => format!("changed the log filter: {subject}"),
         _ if verb.is_empty() || subject.is_empty() => format!("called {what}"),
         _ => format!("{verb} {subject}"),
-    }
-}
-
-/// Formats a count with its noun: `no orders`, `1 order`, `2 orders`.
-fn plural(count: usize, noun: &str) -> String {
-    match count {
-        0 => format!("no {noun}s"),
-        1 => format!("1 {noun}"),
-        _ => format!("{count} {noun}s"),
     }
 }

@@ -36,13 +36,13 @@ fn false_and_zero_values_change_the_sentence() {
         (Body::PrincipalSuspended(suspension(true)), "suspended bob (no open orders cancelled)"),
         (Body::PrincipalSuspended(suspension(false)), "resumed bob"),
         (Body::AccessSet(api::SetAccess { enabled: false }), "disabled access control"),
-        (Body::KeyWindowSet(api::SetKeyWindow { seconds: 30 * 86_400 }), "set the key window (30 days)"),
-        (Body::TradingLimitsSet(limits), "removed the USD trading limits of account 7"),
-        (Body::PriceBandsSet(api::SetPriceBands { market_id: 5, bands: None }), "removed the price bands of market 5"),
+        (Body::KeyWindowSet(api::SetKeyWindow { seconds: 30 * 86_400 }), "key window set: seconds 2592000"),
+        (Body::TradingLimitsSet(limits), "trading limits set: account 7, asset USD, limits none"),
         (
-            Body::AccountAssetSet(terms),
-            "set the terms of account 7 for USD (credit limit 0.00 USD, not allowed if the account is restricted)",
+            Body::PriceBandsSet(api::SetPriceBands { market_id: 5, bands: None }),
+            "price bands set: market 5, bands none",
         ),
+        (Body::AccountAssetSet(terms), "account asset set: account 7, asset USD, allowed no, credit limit 0.00 USD"),
     ] {
         assert_eq!(action([body]), expected);
     }
@@ -62,10 +62,12 @@ fn a_denied_command_is_one_entry_that_states_the_attempt() {
     let cause = "(requires the role trader on account 1002)";
     assert_eq!(
         attempt(Some(api::command::Body::Transfer(transfer))),
-        format!("denied: transfer of 900,000.00 USD from account 1002 to 1001 {cause}")
+        format!(
+            "denied: transfer with debit account 1002, credit account 1001, asset USD, amount 900000.00 USD {cause}"
+        )
     );
     let disable = api::command::Body::SetAccess(api::SetAccess { enabled: false });
-    assert_eq!(attempt(Some(disable)), format!("denied: disabling of access control {cause}"));
+    assert_eq!(attempt(Some(disable)), format!("denied: set access with enabled no {cause}"));
     assert_eq!(attempt(None), format!("denied: Transfer command {cause}"));
     assert_eq!(action(denial()), format!("denied: a command {cause}"), "before feature level 3");
 }
@@ -79,9 +81,9 @@ fn accounting_changes_have_sentences() {
     let closed = |date: &str| Body::PeriodClosed(api::PeriodClosed { through_date: date.to_owned() });
     for (body, expected) in [
         (Body::RoleSet(role), "granted the role reader on the accounts at or below shops to bob"),
-        (Body::AccountDescribed(described), "set the description of account 7 (name bank, type asset)"),
-        (closed("2026-01-31"), "set the closing date of the books to 2026-01-31"),
-        (closed(""), "reopened all accounting periods"),
+        (Body::AccountDescribed(described), "account described: account 7, name bank, type ASSET"),
+        (closed("2026-01-31"), "period closed: through date 2026-01-31"),
+        (closed(""), "period closed: through date none"),
     ] {
         assert_eq!(action([body, Body::Annotated(api::Annotations::default())]), expected);
     }
@@ -95,13 +97,16 @@ fn market_administration_has_sentences() {
     let rules =
         api::AuctionRules { extension_seconds: 60, extensions_max: 1, random_end_seconds: 30, nearest_limit: false };
     for (body, expected) in [
-        (Body::MarketAmended(amend), "amended market 5 (maker fee 0%, taker fee 0.025%)"),
-        (Body::MarketSuspended(api::SuspendMarket { market_id: 5, suspended: false }), "resumed market 5"),
-        (tier(Some(rebate)), "set the rates of fee tier MM for all markets (maker fee -0.01%, taker fee 0.03%)"),
-        (tier(None), "removed the rates of fee tier MM for all markets"),
+        (Body::MarketAmended(amend), "market amended: market 5, maker fee 0%, taker fee 0.025%"),
+        (
+            Body::MarketSuspended(api::SuspendMarket { market_id: 5, suspended: false }),
+            "market suspended: market 5, suspended no",
+        ),
+        (tier(Some(rebate)), "fee tier set: tier MM, rates (maker fee -0.01%, taker fee 0.03%)"),
+        (tier(None), "fee tier set: tier MM, rates none"),
         (
             Body::AuctionRulesSet(api::SetAuctionRules { market_id: 5, rules: Some(rules), seed: 7 }),
-            "set the auction rules of market 5 (up to 1 extension of 60 s, a random end within 30 s)",
+            "auction rules set: market 5, rules (extension seconds 60, extensions max 1, random end seconds 30)",
         ),
     ] {
         assert_eq!(action([body]), expected);
@@ -112,11 +117,11 @@ fn market_administration_has_sentences() {
 fn a_denied_transaction_lists_its_first_legs() {
     let debit_account = "ann".to_owned();
     let leg = api::Leg { debit_account, credit_account_id: 7, asset_id: 1, amount: 500, ..Default::default() };
-    let body = api::command::Body::Transaction(api::Transaction { legs: vec![leg; 5], ..Default::default() });
+    let body = api::command::Body::Transaction(api::Transaction { legs: vec![leg; 12], ..Default::default() });
     let command = Some(api::Command { body: Some(body), ..api::Command::default() });
     let denied = Body::CommandDenied(api::CommandDenied { kind: "Transaction".to_owned(), command });
-    let legs = "5.00 USD from account ann to 7 and ".repeat(3);
-    assert_eq!(action([denied]), format!("denied: transaction of {legs}2 more legs"));
+    let legs = "debit account ann, credit account 7, asset USD, amount 5.00 USD; ".repeat(10);
+    assert_eq!(action([denied]), format!("denied: transaction with legs [{legs}2 more]"));
 }
 
 #[test]
