@@ -49,6 +49,7 @@ mod input;
 mod lots;
 mod monitoring;
 mod node;
+mod operations;
 mod order_lists;
 mod partition;
 mod planning;

@@ -16,7 +16,7 @@ pub const SUPPLIER: u64 = 103;
 pub const CART: u32 = 10;
 pub const WHEEL: u32 = 11;
 pub const GLUE: u32 = 12;
-const FLEET: u32 = 13;
+pub const FLEET: u32 = 13;
 const LOTS_MARKET: u32 = 2;
 
 pub type Client = ProductionServiceClient<Channel>;

@@ -4,6 +4,7 @@
 mod denials;
 mod lagging;
 mod limits;
+mod operations;
 mod prefixes;
 mod random_history;
 mod samples;
@@ -119,8 +120,9 @@ fn kinds() -> BTreeSet<String> {
 
 /// Returns the names of all RPCs except those that send commands.
 fn rpcs() -> Vec<String> {
+    const SENDERS: [&str; 2] = ["CommandService", "OperationService"];
     let pool = DescriptorPool::decode(counterfoil::proto::FILE_DESCRIPTOR_SET).expect("valid descriptors");
-    let services = pool.services().filter(|it| it.package_name() == "counterfoil.v1" && it.name() != "CommandService");
+    let services = pool.services().filter(|it| it.package_name() == "counterfoil.v1" && !SENDERS.contains(&it.name()));
     services.flat_map(|service| service.methods().map(|method| method.name().to_owned()).collect::<Vec<_>>()).collect()
 }
 

@@ -29,6 +29,7 @@ mod lots;
 mod market;
 mod market_admin;
 mod on_hand;
+mod operate;
 mod options;
 mod order;
 mod pages;

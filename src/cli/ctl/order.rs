@@ -11,7 +11,7 @@ use super::{ConsistencyArgs, Context, Key, print, trade};
 use crate::cli::CliError;
 use crate::cli::table::{Column, list, time};
 use crate::client::amounts::{PERCENT_SCALE, format_percent};
-use crate::client::{amendments, api, dates, id_from_hex, id_to_bytes, key_to_bytes};
+use crate::client::{api, dates, id_from_hex, id_to_bytes, key_to_bytes};
 use crate::core::decimal::DecimalError;
 use api::command::Body;
 
@@ -382,11 +382,11 @@ async fn replace(
         let amend = api::AmendOrder { account_id, order, quantity: quantity.unwrap_or(0), limit_price, stop_price };
         return context.execute(key, Body::AmendOrder(amend)).await;
     }
-    // Unlike AmendOrder, ReplaceOrder works at every feature level.
-    let quantity = match quantity {
-        Some(quantity) => quantity,
-        None => amendments::unchanged_quantity(&context.client, &now, key.id()).await?,
+    let Some(quantity) = quantity else {
+        let request = api::RepriceOrderRequest { account_id, order, limit_price, ..Default::default() };
+        return context.operate(&key, request, &[]).await.map(drop);
     };
+    // Unlike AmendOrder, ReplaceOrder works at every feature level.
     context.execute(key, Body::ReplaceOrder(api::ReplaceOrder { account_id, order, quantity, limit_price })).await
 }
 

@@ -12,7 +12,7 @@ use super::values::positive;
 use super::{ConsistencyArgs, Context, Key, print, words};
 use crate::cli::CliError;
 use crate::cli::table::{Column, amount, list, time};
-use crate::client::{amendments, api, id_to_hex};
+use crate::client::{api, id_to_hex};
 use crate::core::types::CommandId;
 
 #[derive(Debug, clap::Subcommand)]
@@ -186,17 +186,13 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
 }
 
 async fn reverse(context: &mut Context, original: &Reference, part: Option<&str>, key: Key) -> Result<(), CliError> {
-    let found = get(context, original, None).await?;
-    let Some(mut back) = amendments::reversal(&found) else {
-        let reason = format!("nothing to reverse: the transfer is {}", words::transfer_state(found.state));
-        return Err(CliError::Usage { option: "TRANSFER", reason });
-    };
-    let scale = context.names.asset_by_id(back.asset_id).await?.scale;
-    if let Some(text) = part {
-        back.amount = positive("--amount", text, scale)?;
+    let mut request = api::RefundTransferRequest { transfer_id: original.id(), ..Default::default() };
+    if let Some(text) = part
+        && let Some(transfer) = get(context, original, None).await?.transfer
+    {
+        request.amount = positive("--amount", text, context.names.asset_by_id(transfer.asset_id).await?.scale)?;
     }
-    let reverse = api::ReverseTransfer { original_id: original.id(), transfer: Some(back) };
-    context.execute(key, api::command::Body::ReverseTransfer(reverse)).await
+    context.operate(&key, request, &[("transfer_id", "TRANSFER")]).await.map(drop)
 }
 
 async fn get(

@@ -83,6 +83,8 @@ requests! {
     |_it| ListWhereUsedRequest { component_id: WHEEL }
     |_it| ExplodeBomRequest { product_id: CART, quantity: 1, on_day: 10 }
     |_it| RollUpCostRequest { product_id: CART, on_day: 10 }
+    |_it| GetComponentsRequest { product_id: CART, quantity: 1, on_day: 10 }
+    |_it| ConvertQuantityRequest { item_id: CART, number: "1".to_owned() }
     |_it| ListStockRequest { plant_id: PLANT }
     |_it| ListReorderRequest { plant_id: PLANT }
     |_it| ListStockPoliciesRequest { plant_id: PLANT }

@@ -1,4 +1,5 @@
 //! Defaults for replacing an order and reversing a transfer, chosen so that a retry sends an identical command.
+//! [`Client::reprice_order`] and [`Client::refund_transfer`] do each in one call.
 
 use counterfoil_core::types::CommandId;
 
@@ -32,15 +33,5 @@ pub async fn unchanged_quantity(
 /// posted. Lower its amount for a partial reversal.
 #[must_use]
 pub fn reversal(original: &api::GetTransferResponse) -> Option<api::Transfer> {
-    let transfer = original.transfer.clone().filter(|_| original.posted_amount > 0)?;
-    Some(api::Transfer {
-        debit_account_id: transfer.credit_account_id,
-        credit_account_id: transfer.debit_account_id,
-        // Use the full posted amount. The amount not yet reversed changes with the first attempt, so a retry would send
-        // a different command.
-        amount: original.posted_amount,
-        pending: false,
-        expires_at: 0,
-        ..transfer
-    })
+    original.reversal()
 }

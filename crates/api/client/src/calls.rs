@@ -43,6 +43,7 @@ macro_rules! calls {
 counterfoil_proto::query_calls!(calls);
 counterfoil_proto::accounting_calls!(calls);
 counterfoil_proto::production_calls!(calls);
+counterfoil_proto::operation_calls!(calls);
 counterfoil_proto::marketdata_calls!(calls);
 counterfoil_proto::trading_calls!(calls);
 counterfoil_proto::event_calls!(calls);

@@ -158,6 +158,11 @@ pub enum ClientError {
     SessionEnded,
 }
 
+/// Returns the result in the response to an operation.
+pub(crate) fn required(result: Option<api::CommandResult>) -> Result<api::CommandResult, ClientError> {
+    result.ok_or_else(|| ClientError::Protocol("the response has no result".to_owned()))
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -1,21 +1,12 @@
-//! Plan firming: runs the requirements calculation for a plan and turns its planned orders into work orders and
-//! purchases.
-//!
-//! A calculation with more orders than fit in one command is firmed by several commands, and only the last one carries
-//! the caller's id. A result for that id therefore means that firming completed. A retry orders nothing twice, because
-//! the next calculation counts the orders of an interrupted attempt as already on order.
-//!
-//! A retry calculates from a different state, so it would send a different command under the same id. To retry with a
-//! known id, call [`earlier_result`] first, and call [`Firming::run`] only if there is no earlier result.
+//! Firms a plan with [`Client::firm_planned_orders`].
 
 use bytes::Bytes;
-use counterfoil_core::command::FirmPlan;
 use counterfoil_core::types::CommandId;
 use counterfoil_proto::convert::keys;
 
-use crate::api::command::Body;
+use crate::error::required;
 use crate::names::{LookupError, NameOrId, Names};
-use crate::{Client, ClientError, api, derived_id, id_to_bytes, rejections};
+use crate::{Client, ClientError, api, id_to_bytes, rejections};
 
 /// The parameters for firming a plan. Days count from 1970-01-01.
 #[derive(Debug, Clone, Default, PartialEq)]
@@ -92,59 +83,31 @@ impl Firming {
         key: Bytes,
     ) -> Result<FirmingOutcome, FirmingError> {
         let id = keys::id_of(&key);
-        let (mut work_orders, mut purchases) = (0, 0);
-        loop {
-            let requirements = client.get_requirements(self.request(plan)).await?;
-            let (computed_at, truncated) = (requirements.computed_at, requirements.orders_truncated);
-            let mut orders: Vec<api::OrderToFirm> = requirements.orders.iter().map(to_firm).collect();
-            orders.retain(|order| self.until_day.is_none_or(|until| order.release_day <= until));
-            work_orders += orders.iter().filter(|order| order.version.is_some()).count();
-            purchases += orders.iter().filter(|order| order.version.is_none()).count();
-            // If a truncated calculation has nothing to order up to `until_day`, repeating it would change nothing.
-            let is_final = !truncated || orders.is_empty();
-            let mut batches: Vec<Vec<api::OrderToFirm>> =
-                orders.chunks(FirmPlan::ORDERS_MAX).map(<[_]>::to_vec).collect();
-            // A plan without orders is still firmed, so that its demand counts from now on.
-            let last = batches.pop().unwrap_or_default();
-            for (index, orders) in (0_u64..).zip(batches) {
-                let command = self.command(plan.plan_id, computed_at, orders, true);
-                send_batch(client, batch_id(id, computed_at, index), command).await?;
-            }
-            let command = self.command(plan.plan_id, computed_at, last, !is_final);
-            if is_final {
-                let result = execute(client, key, command).await?;
-                return Ok(FirmingOutcome { result, work_orders, purchases, truncated });
-            }
-            send_batch(client, batch_id(id, computed_at, u64::MAX), command).await?;
-        }
-    }
-
-    fn request(&self, plan: &api::ProductionPlan) -> api::GetRequirementsRequest {
-        api::GetRequirementsRequest {
-            plant_id: plan.plant_id,
+        let over_issue = if self.allow_over_issue { api::OverIssue::Warn } else { api::OverIssue::Refuse };
+        let request = api::FirmPlannedOrdersRequest {
+            id: key,
             plan_id: plan.plan_id,
             planning_day: self.planning_day,
-            versions: self.versions.clone(),
-            expedited: self.expedited,
-            substituted: self.substituted,
-            pegs_max: FirmPlan::ORDER_PEGS as u32,
-            parts: vec![api::RequirementsPart::Orders.into()],
-            ..Default::default()
-        }
-    }
-
-    fn command(&self, plan_id: u64, computed_at: u64, orders: Vec<api::OrderToFirm>, more: bool) -> api::FirmPlan {
-        let over_issue = if self.allow_over_issue { api::OverIssue::Warn } else { api::OverIssue::Refuse };
-        api::FirmPlan {
-            plan_id,
-            computed_at,
+            until_day: self.until_day,
             location_id: self.location_id,
             output_id: self.output_location_id,
             backflush: self.backflush,
             over_issue: over_issue.into(),
-            orders,
-            more,
+            versions: self.versions.clone(),
+            expedited: self.expedited,
+            substituted: self.substituted,
+        };
+        let response = client.firm_planned_orders(request).await?;
+        let result = required(response.result)?;
+        if keys::id_of(&result.id) != id {
+            return Err(FirmingError::Rejected(result.rejection));
         }
+        Ok(FirmingOutcome {
+            result,
+            work_orders: response.work_order_count as usize,
+            purchases: response.purchase_count as usize,
+            truncated: response.truncated,
+        })
     }
 }
 
@@ -162,19 +125,14 @@ pub async fn earlier_result(
     if is_firming_of(client, plan, &result).await? {
         return Ok(Some(result));
     }
-    // The ledger rejects a reused id before it examines the command, so any well-formed command will do.
-    let over_issue = api::OverIssue::Refuse.into();
-    let placeholder = api::FirmPlan { plan_id: 1, computed_at: 1, location_id: 1, over_issue, ..Default::default() };
-    Ok(Some(execute(client, id_to_bytes(id), placeholder).await?))
+    // No plan has this id, so the node returns the stored rejection or that of a reused id.
+    let request = api::FirmPlannedOrdersRequest { id: id_to_bytes(id), plan_id: u64::MAX, ..Default::default() };
+    Ok(client.firm_planned_orders(request).await?.result)
 }
 
-/// Returns whether `result` belongs to a command that firmed `plan`. A rejected command leaves no event that names the
-/// plan, so it counts as firming only if its rejection is `PLAN_OUTDATED`, which no other command can get.
+/// Returns whether `result` belongs to a command that firmed `plan`.
 async fn is_firming_of(client: &Client, plan: &str, result: &api::CommandResult) -> Result<bool, LookupError> {
-    if result.rejection != 0 {
-        return Ok(result.rejection() == api::Rejection::PlanOutdated);
-    }
-    let Some(position) = result.position else { return Ok(false) };
+    let Some(position) = result.position.filter(|_| result.rejection == 0) else { return Ok(false) };
     let events = client.record_events(position.sequence).await?;
     let firmed = events.into_iter().rev().find_map(|event| match event.body {
         Some(api::event::Body::PlanFirmed(firmed)) => firmed.plan,
@@ -188,40 +146,5 @@ async fn is_firming_of(client: &Client, plan: &str, result: &api::CommandResult)
             Ok(Names::new(client.clone()).plan_id(plan).await? == firmed.plan_id)
         }
         _ => Ok(false),
-    }
-}
-
-/// Converts a planned order into an order to firm. Only pegs to plan lines are kept.
-fn to_firm(order: &api::PlannedOrder) -> api::OrderToFirm {
-    use api::requirement_peg::Cause;
-    let demand_peg = |peg: &api::RequirementPeg| match peg.cause {
-        Some(Cause::PlanLine(api::PlanLine { plan_id, line_id })) => {
-            Some(api::DemandPeg { plan_id, line_id, quantity: peg.quantity })
-        }
-        _ => None,
-    };
-    api::OrderToFirm {
-        item_id: order.item_id,
-        version: order.version,
-        quantity: order.quantity,
-        release_day: order.release_day,
-        due_day: order.due_day,
-        pegs: order.pegs.iter().filter_map(demand_peg).collect(),
-    }
-}
-
-fn batch_id(id: CommandId, computed_at: u64, index: u64) -> CommandId {
-    derived_id(&[b"firm", &id_to_bytes(id), &computed_at.to_le_bytes(), &index.to_le_bytes()])
-}
-
-async fn execute(client: &Client, id: Bytes, firm: api::FirmPlan) -> Result<api::CommandResult, ClientError> {
-    client.execute(api::Command { id, linked: false, body: Some(Body::FirmPlan(firm)) }).await
-}
-
-/// Sends a batch of orders that is not the last one.
-async fn send_batch(client: &Client, id: CommandId, firm: api::FirmPlan) -> Result<(), FirmingError> {
-    match execute(client, id_to_bytes(id), firm).await?.rejection {
-        0 => Ok(()),
-        rejection => Err(FirmingError::Rejected(rejection)),
     }
 }

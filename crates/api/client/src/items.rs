@@ -1,12 +1,14 @@
-//! Changes to items that take several commands or depend on the item's current details.
+//! Finds and defines items. [`Client::save_item`] and [`Client::edit_item_details`] change single fields.
 
 use bytes::Bytes;
 use counterfoil_core::types::CommandId;
-use counterfoil_proto::convert::keys;
 use tonic::Code;
 
-use crate::api::command::Body;
-use crate::{Client, ClientError, api, derived_id, id_to_bytes};
+use crate::error::required;
+use crate::{Client, ClientError, api, id_to_bytes};
+
+/// The feature level that introduced exact costs.
+const FINE_COST_LEVEL: u32 = 2;
 
 /// The reason why [`define_with_fine_cost`] failed.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -19,8 +21,7 @@ pub enum FineCostError {
     FeatureLevel(u32),
 }
 
-/// Defines an item and, if that succeeds, sets its cost in millionths of the currency's smallest unit with a second
-/// command. Returns the second command's result if that command is rejected, and otherwise the definition's.
+/// Defines an item with a cost in millionths of the currency's smallest unit.
 ///
 /// # Errors
 /// Returns an error if the cluster's feature level is too low or a request fails. It is safe to retry with the same
@@ -44,20 +45,29 @@ pub async fn define_with_fine_cost_and_key(
     item: api::DefineItem,
     fine_cost: u64,
 ) -> Result<api::CommandResult, FineCostError> {
-    let id = keys::id_of(&key);
-    let since = counterfoil_core::command::Body::DescribeItem(Box::default()).since();
-    if client.get_status(api::GetStatusRequest::default()).await?.feature_level < since {
-        return Err(FineCostError::FeatureLevel(since));
+    // A text key requires a higher level, which the node's own error names.
+    let is_binary_id = key.len() == size_of::<CommandId>();
+    let request = api::SaveItemRequest {
+        id: key,
+        asset_id: item.asset_id,
+        source: item.source,
+        currency_asset_id: item.currency_asset_id,
+        lead_days: Some(item.lead_days),
+        lot_rule: Some(item.lot_rule.unwrap_or_default()),
+        safety_stock: Some(item.safety_stock),
+        reorder_point: Some(item.reorder_point),
+        standard_cost: Some(item.standard_cost),
+        fine_cost: Some(fine_cost),
+        lot_tracked: Some(item.lot_tracked),
+        phantom: Some(item.phantom),
+        ..Default::default()
+    };
+    match client.save_item(request).await {
+        Err(ClientError::Refused(refusal)) if refusal.is_unsupported_command() && is_binary_id => {
+            Err(FineCostError::FeatureLevel(FINE_COST_LEVEL))
+        }
+        response => Ok(required(response?.result)?),
     }
-    let describe = api::DescribeItem { asset_id: item.asset_id, fine_cost: Some(fine_cost), ..Default::default() };
-    let command = |id, body| api::Command { id, linked: false, body: Some(body) };
-    let defined = client.execute(command(key, Body::DefineItem(item))).await?;
-    if defined.rejection != 0 {
-        return Ok(defined);
-    }
-    let describe_id = id_to_bytes(derived_id(&[b"fine cost", &id_to_bytes(id)]));
-    let described = client.execute(command(describe_id, Body::DescribeItem(Box::new(describe)))).await?;
-    Ok(if described.rejection == 0 { defined } else { described })
 }
 
 /// Returns the item of an asset, or `None` if the asset is not an item.
@@ -75,18 +85,7 @@ pub async fn find(client: &Client, asset_id: u32) -> Result<Option<api::Item>, C
 /// the item's more precise `fine_cost`.
 #[must_use]
 pub fn definition(item: &api::Item) -> api::DefineItem {
-    api::DefineItem {
-        asset_id: item.asset_id,
-        source: item.source,
-        lead_days: item.lead_days,
-        lot_rule: item.lot_rule,
-        safety_stock: item.safety_stock,
-        reorder_point: item.reorder_point,
-        standard_cost: item.standard_cost,
-        currency_asset_id: item.currency_asset_id,
-        lot_tracked: item.lot_tracked,
-        phantom: item.phantom,
-    }
+    item.definition()
 }
 
 /// Returns an item's units with a new stock unit, if one is given, and optionally without its conversions.
@@ -94,9 +93,6 @@ pub fn definition(item: &api::Item) -> api::DefineItem {
 #[must_use]
 pub fn merge_units(item: api::Item, stock_unit: Option<String>, clear_conversions: bool) -> api::Units {
     let mut units = item.details.and_then(|details| details.units).unwrap_or_default();
-    units.stock_unit = stock_unit.unwrap_or(units.stock_unit);
-    if clear_conversions {
-        units.conversions.clear();
-    }
+    units.edit(stock_unit, clear_conversions, &[]);
     units
 }

@@ -7,10 +7,6 @@ use counterfoil_proto::convert::master_data;
 use crate::amounts::{self, AmountError};
 use crate::{ClientError, api};
 
-/// SI symbols that differ from a built-in unit only in case. Case is otherwise ignored, which would turn a megagram
-/// into a milligram.
-const MEGA_UNITS: [&str; 4] = ["Mg", "Ml", "Mm", "Mm2"];
-
 /// The reason why a quantity could not be parsed.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[non_exhaustive]
@@ -65,12 +61,7 @@ pub fn to_core(wire: &api::Units) -> Result<Units, ClientError> {
 pub fn parse_quantity(text: &str, asset: &api::Asset, units: &api::Units) -> Result<u64, QuantityError> {
     let Some((number, unit)) = split(text) else { return Ok(amounts::parse(text, asset.scale)?) };
     let scale = u8::try_from(asset.scale).unwrap_or(u8::MAX);
-    let is_defined = units.stock_unit == unit || units.conversions.iter().any(|it| it.unit == unit);
-    let converted = if MEGA_UNITS.contains(&unit) && !is_defined {
-        Err(UnitError::Unknown)
-    } else {
-        to_core(units)?.quantity(&amounts::normalize(number)?, unit, scale)
-    };
+    let converted = to_core(units)?.quantity(&amounts::normalize(number)?, unit, scale);
     converted.map(|quantity| quantity.0).map_err(|error| match error {
         UnitError::Number(source) => QuantityError::Amount(AmountError::Decimal(source)),
         UnitError::Inexact => {

@@ -7,6 +7,7 @@
 pub mod audit;
 mod codec;
 pub mod convert;
+mod edits;
 mod encoded;
 pub mod gateway;
 mod permissions;

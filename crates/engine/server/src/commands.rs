@@ -126,7 +126,8 @@ impl Commands {
         !self.forwarder.leads() && !Forwarder::is_forwarded(request)
     }
 
-    fn time_left<T>(&self, request: &Request<T>) -> Duration {
+    /// Returns the time until the call's deadline.
+    pub fn time_left<T>(&self, request: &Request<T>) -> Duration {
         Deadline::of(request).map_or(self.config.call_timeout, Deadline::left)
     }
 }

@@ -6,17 +6,19 @@
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
+use bytes::Bytes;
 use futures::{FutureExt, Stream, StreamExt};
 use tokio::sync::{Semaphore, watch};
 use tokio::time::{Instant, timeout};
 use tonic::transport::{Channel, Endpoint};
-use tonic::{Request, Status};
+use tonic::{Code, Request, Status};
 use tonic_types::StatusExt as _;
 
 use crate::auth::authenticate::Caller;
 use crate::errors::{ApiError, is_deadline, not_leader};
 use crate::limits::ServerConfig;
 use counterfoil_net::Dial;
+use counterfoil_proto::rpc;
 use counterfoil_proto::v1 as pb;
 use counterfoil_proto::v1::command_service_client::CommandServiceClient;
 use counterfoil_replication::{Leadership, Node, NodeId, Replica};
@@ -36,7 +38,7 @@ pub struct Forwarder {
     me: NodeId,
     leadership: watch::Receiver<Leadership>,
     /// The cached connection to the most recent leader, with its endpoint.
-    connection: Arc<Mutex<Option<(String, Client)>>>,
+    connection: Arc<Mutex<Option<(String, Channel)>>>,
     calls: Arc<Semaphore>,
     config: Arc<ServerConfig>,
     dial: Dial,
@@ -80,17 +82,48 @@ impl Forwarder {
         deadline: Duration,
         call: impl AsyncFnOnce(Client, Request<T>) -> Result<R, Status>,
     ) -> Result<R, Status> {
+        self.forward(message, caller, deadline, |channel, request| call(self.client(channel), request)).await
+    }
+
+    /// Like [`Self::call`], for any unary RPC. Returns `None` if the leader is too old to have the RPC.
+    ///
+    /// # Errors
+    /// Same as [`Self::call`].
+    pub async fn call_encoded(
+        &self,
+        path: &'static str,
+        message: Bytes,
+        caller: &Caller,
+        deadline: Duration,
+    ) -> Result<Option<Bytes>, Status> {
+        let bytes_max = self.config.response_bytes_max;
+        let call = |channel, request| async move {
+            match rpc::call(channel, path, request, bytes_max).await {
+                Err(status) if status.code() == Code::Unimplemented => Ok(None),
+                response => Ok(Some(response?.into_inner())),
+            }
+        };
+        self.forward(message, caller, deadline, call).await
+    }
+
+    async fn forward<T, R, F: Future<Output = Result<R, Status>>>(
+        &self,
+        message: T,
+        caller: &Caller,
+        deadline: Duration,
+        call: impl FnOnce(Channel, Request<T>) -> F,
+    ) -> Result<R, Status> {
         let _permit = self.calls.try_acquire().map_err(|_| ApiError::Overloaded("forwarded calls"))?;
         let mut leadership = self.leadership.clone();
         let leader = leadership.borrow_and_update().leader.clone();
-        let (leader, client) = self.client(leader)?;
+        let (leader, channel) = self.channel(leader)?;
         let mut request = Request::new(message);
         mark(&mut request);
         caller.pass_on(&mut request);
         request.set_timeout(deadline);
         tokio::select! {
             biased;
-            response = timeout(deadline, call(client, request)) => match response {
+            response = timeout(deadline, call(channel, request)) => match response {
                 Ok(response) => response.map_err(explain),
                 Err(_) => Err(ApiError::DeadlineExceeded.into()),
             },
@@ -119,7 +152,8 @@ impl Forwarder {
     ) -> Result<impl Stream<Item = Result<pb::SessionResponse, Status>> + Send + 'static, Status> {
         let mut leadership = self.leadership.clone();
         let leader = leadership.borrow_and_update().leader.clone();
-        let (leader, mut client) = self.client(leader)?;
+        let (leader, channel) = self.channel(leader)?;
+        let mut client = self.client(channel);
         let mut onward = Request::new(requests);
         mark(&mut onward);
         caller.pass_on(&mut onward);
@@ -136,7 +170,12 @@ impl Forwarder {
         Ok(responses.chain(futures::stream::once(last).filter_map(std::future::ready)))
     }
 
-    fn client(&self, leader: Option<(NodeId, Node)>) -> Result<(NodeId, Client), ApiError> {
+    fn client(&self, channel: Channel) -> Client {
+        let bytes_max = self.config.response_bytes_max;
+        Client::new(channel).max_decoding_message_size(bytes_max).max_encoding_message_size(bytes_max)
+    }
+
+    fn channel(&self, leader: Option<(NodeId, Node)>) -> Result<(NodeId, Channel), ApiError> {
         let Some((id, node)) = leader.filter(|(_, node)| !node.client.is_empty()) else {
             return Err(not_leader(None));
         };
@@ -145,17 +184,17 @@ impl Forwarder {
             return Err(ApiError::NoMajority);
         }
         let mut connection = self.connection.lock().unwrap_or_else(PoisonError::into_inner);
-        if let Some((endpoint, client)) = connection.as_ref()
+        if let Some((endpoint, channel)) = connection.as_ref()
             && *endpoint == node.client
         {
-            return Ok((id, client.clone()));
+            return Ok((id, channel.clone()));
         }
-        let client = self.connect(&node.client)?;
-        *connection = Some((node.client, client.clone()));
-        Ok((id, client))
+        let channel = self.connect(&node.client)?;
+        *connection = Some((node.client, channel.clone()));
+        Ok((id, channel))
     }
 
-    fn connect(&self, endpoint: &str) -> Result<Client, ApiError> {
+    fn connect(&self, endpoint: &str) -> Result<Channel, ApiError> {
         let config = &self.config;
         let uri = format!("http://{endpoint}");
         let endpoint = Endpoint::from_shared(uri).map_err(|error| ApiError::LeaderUnreachable(error.to_string()))?;
@@ -168,9 +207,7 @@ impl Forwarder {
             .http2_max_local_error_reset_streams(None)
             .initial_stream_window_size(config.stream_window_bytes)
             .initial_connection_window_size(config.connection_window_bytes);
-        Ok(Client::new((self.dial)(endpoint))
-            .max_decoding_message_size(config.response_bytes_max)
-            .max_encoding_message_size(config.response_bytes_max))
+        Ok((self.dial)(endpoint))
     }
 }
 

@@ -11,6 +11,7 @@ use counterfoil_replication::Replica;
 /// The services whose health is reported, in addition to the whole node (the empty name).
 pub const SERVICES: &[&str] = &[
     "counterfoil.v1.CommandService",
+    "counterfoil.v1.OperationService",
     "counterfoil.v1.QueryService",
     "counterfoil.v1.AccountingService",
     "counterfoil.v1.TradingService",

@@ -8,6 +8,8 @@
 //! - Queries (`query`, `market`) read the live state (`reads`) and the journal and index (`history`).
 //! - Streams (`watch`, `market`) are projections of the journal (`feed`).
 //!
+//! `operations` combines queries and commands on behalf of a caller.
+//!
 //! `cluster`, `archive`, `backup` and `health` implement the operational services. [`errors`] maps every error to a
 //! gRPC status, and [`limits`] defines every bound. [`metrics`] and [`trace`] provide telemetry.
 //!
@@ -41,6 +43,7 @@ pub mod load;
 mod market;
 pub mod metrics;
 mod older_leader;
+mod operations;
 mod position;
 mod progress;
 mod query;
@@ -83,6 +86,7 @@ use self::history::History;
 use self::ledger_id::LedgerId;
 use self::load::{DiskSpace, Load};
 use self::market::MarketData;
+use self::operations::Operations;
 use self::query::Queries;
 use self::reads::Reads;
 use self::results::ResponseBuilder;
@@ -244,7 +248,8 @@ impl Service {
         let streamed = history.with_own_permits(config.stream_reads_max);
         let symbols = SymbolResolver(reads.clone());
         let access = Access::new(reads.clone(), history.clone(), freshness.clone());
-        let queries = Queries::new(reads.clone(), history, freshness.clone());
+        let queries = Queries::new(reads.clone(), history.clone(), freshness.clone());
+        let operations = Operations::new(commands.clone(), queries.clone(), history);
         let carry_over = CarryOverTask::new(&replica, reads.clone(), queries.clone(), commands.clone());
         let market =
             MarketData::new(reads.clone(), streamed.clone(), ancestry.clone(), freshness.clone(), config.clone());
@@ -266,6 +271,7 @@ impl Service {
             counterfoil_proto::accounting_methods!(query::QueryRpcs(queries.clone())),
             counterfoil_proto::trading_methods!(query::QueryRpcs(queries.clone())),
             counterfoil_proto::production_methods!(query::QueryRpcs(queries)),
+            counterfoil_proto::operation_methods!(operations),
             counterfoil_proto::marketdata_methods!(market),
             counterfoil_proto::event_methods!(events),
             counterfoil_proto::cluster_methods!(cluster_service.clone()),

@@ -94,6 +94,13 @@ mod tests {
             "ClusterService/UpgradeCluster",
             "ClusterService/SetLogFilter",
             "ClusterService/AcceptArchiveLoss",
+            "OperationService/FirmPlannedOrders",
+            "OperationService/AddPlanLines",
+            "OperationService/SaveItem",
+            "OperationService/EditItemDetails",
+            "OperationService/AmendPurchase",
+            "OperationService/RepriceOrder",
+            "OperationService/RefundTransfer",
         ];
         assert_eq!(changes, expected, "a new read-only RPC needs a prefix in `READ_ONLY_PREFIXES` to accept GET");
         assert!(

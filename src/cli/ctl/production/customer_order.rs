@@ -51,7 +51,7 @@ pub struct Promise {
 pub async fn place(context: &mut Context, order: CustomerOrder) -> Result<(), CliError> {
     let plant_id = context.names.plant(&order.plant).await?.plant_id;
     let mut lines = demand_lines(context, "--line", &order.lines).await?;
-    number_lines("--line", &mut lines, &[])?;
+    number_lines("--line", &mut lines)?;
     let (customer_account_id, number) = (context.account(&order.customer).await?, order.number);
     let place = api::PlaceCustomerOrder { plant_id, customer_account_id, number, lines };
     context.execute(order.key, Body::PlaceCustomerOrder(place)).await

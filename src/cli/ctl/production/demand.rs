@@ -35,13 +35,9 @@ pub async fn demand_lines(
     Ok(lines)
 }
 
-/// Gives each line without a number the next number after those in `lines` and `existing`.
-pub fn number_lines(
-    option: &'static str,
-    lines: &mut [api::DemandLine],
-    existing: &[api::DemandLine],
-) -> Result<(), CliError> {
-    let mut last = lines.iter().chain(existing).map(|line| line.line_id).max().unwrap_or_default();
+/// Gives each line without a number the next number after those in `lines`.
+pub fn number_lines(option: &'static str, lines: &mut [api::DemandLine]) -> Result<(), CliError> {
+    let mut last = lines.iter().map(|line| line.line_id).max().unwrap_or_default();
     for line in lines.iter_mut().filter(|line| line.line_id == 0) {
         let reason = || format!("there is no line number after {last}: add line=NUMBER");
         line.line_id = last.checked_add(1).ok_or_else(|| CliError::Usage { option, reason: reason() })?;

@@ -4,13 +4,11 @@ use super::super::account_names::Account;
 use super::super::values::{above_zero, in_units};
 use super::super::{Context, Key, print};
 use super::settings::{split, unknown};
-use super::suppliers::Suppliers;
-use super::{earlier_event, require_level_3};
+use super::suppliers::SupplierParser;
 use crate::cli::CliError;
 use crate::cli::table::{Column, amount, list};
-use crate::client::{api, items, prices};
+use crate::client::{api, prices};
 use crate::proto::convert::master_data;
-use api::command::Body;
 
 #[derive(Debug, clap::Args)]
 #[command(group = clap::ArgGroup::new("any_detail").required(true).multiple(true))]
@@ -74,139 +72,69 @@ enum List {
     Suppliers,
 }
 
-impl Describe {
-    /// Returns whether the options replace a whole list.
-    fn replaces(&self, list: List) -> bool {
-        let entries = match list {
-            List::Conversions => &self.conversions,
-            List::Substitutes => &self.substitutes,
-            List::Suppliers => &self.suppliers,
-        };
-        !entries.is_empty() || self.without.contains(&list)
-    }
-
-    /// Returns the item's units with the options applied. On a retry, removing a missing unit is not an error, because
-    /// the first attempt has already removed it.
-    fn units(&self, item: api::Item, asset: &api::Asset, is_retry: bool) -> Result<api::Units, CliError> {
-        let mut units = items::merge_units(item, self.unit.clone(), self.replaces(List::Conversions));
-        for unit in &self.removed_conversions {
-            if units.conversions.extract_if(.., |it| it.unit.eq_ignore_ascii_case(unit)).count() == 0 && !is_retry {
-                let reason = format!("{unit:?} is not an additional unit of {}", asset.code);
-                return Err(CliError::Usage { option: "--remove-conversion", reason });
-            }
-        }
-        check("--unit", &units)?;
-        let added = self.conversions.iter().map(|text| ("--conversion", text, false));
-        for (option, text, may_exist) in
-            added.chain(self.set_conversions.iter().map(|text| ("--set-conversion", text, true)))
-        {
-            let wrong = || CliError::Usage { option, reason: format!("{text:?} is not in the form UNIT=QUANTITY") };
-            let (unit, quantity) =
-                text.split_once('=').filter(|(unit, _)| unit.starts_with(char::is_alphabetic)).ok_or_else(wrong)?;
-            let (unit, quantity) = (unit.trim(), above_zero(option, in_units(option, quantity, asset, &units)?)?);
-            match units.conversions.iter_mut().find(|it| may_exist && it.unit.eq_ignore_ascii_case(unit)) {
-                Some(known) => known.quantity = quantity,
-                None => units.conversions.push(api::UnitConversion { unit: unit.to_owned(), quantity }),
-            }
-            check(option, &units)?;
-        }
-        Ok(units)
-    }
-
-    /// Applies the options to the item's suppliers. On a retry, removing a missing supplier is not an error, because
-    /// the first attempt has already removed it.
-    async fn change(
-        &self,
-        context: &mut Context,
-        suppliers: &mut Suppliers<'_>,
-        is_retry: bool,
-    ) -> Result<(), CliError> {
-        if self.replaces(List::Suppliers) {
-            (suppliers.list, suppliers.exact_prices) = Default::default();
-        }
-        for account in context.accounts(&self.removed_suppliers).await? {
-            if !suppliers.remove(account) && !is_retry {
-                let reason = format!("account {account} is not a supplier of {}", suppliers.item.code);
-                return Err(CliError::Usage { option: "--remove-supplier", reason });
-            }
-        }
-        for (option, texts) in [("--supplier", &self.suppliers), ("--set-supplier", &self.set_suppliers)] {
-            for text in texts {
-                suppliers.set(context, option, text).await?;
-            }
-        }
-        Ok(())
-    }
-}
-
 pub async fn describe(context: &mut Context, args: Describe) -> Result<(), CliError> {
     let asset = context.names.item_asset(&args.asset).await?;
-    let mut item = context.names.item(asset.asset_id).await?;
+    let item = context.names.item(asset.asset_id).await?;
     let currency = context.names.asset_by_id(item.currency_asset_id).await?;
-    let earlier = earlier_event(context, &args.key).await?;
-    if let Some(earlier) = earlier.clone() {
-        restore_lists(&mut item, earlier);
-    }
-    let api::ItemDetails { suppliers: list, exact_prices, .. } = item.details.clone().unwrap_or_default();
+    let replaces = |list, entries: &[String]| !entries.is_empty() || args.without.contains(&list);
+    let clear_conversions = replaces(List::Conversions, &args.conversions);
 
-    let units = args.units(item, &asset, earlier.is_some())?;
-    let changes_conversions = !args.set_conversions.is_empty() || !args.removed_conversions.is_empty();
-    let has_units = args.unit.is_some() || args.replaces(List::Conversions) || changes_conversions;
+    // A quantity may use a unit that an earlier option defines.
+    let mut units = item.details.and_then(|details| details.units).unwrap_or_default();
+    units.edit(args.unit.clone(), clear_conversions, &args.removed_conversions);
+    check("--unit", &units)?;
+    let mut set_conversions = Vec::new();
+    for text in &args.conversions {
+        set_conversions.push(conversion("--conversion", text, &asset, &units)?);
+        units.conversions.clone_from(&set_conversions);
+        check("--conversion", &units)?;
+    }
+    for text in &args.set_conversions {
+        let conversion = conversion("--set-conversion", text, &asset, &units)?;
+        set_conversions.push(conversion.clone());
+        units.set_conversion(conversion);
+        check("--set-conversion", &units)?;
+    }
     let mut substitutes = Vec::new();
     for text in &args.substitutes {
         substitutes.push(substitute(context, text, &asset, &units).await?);
     }
-    let had_exact_prices = !exact_prices.is_empty();
-    let mut suppliers = Suppliers { list, exact_prices, item: &asset, units: &units, currency: &currency };
-    args.change(context, &mut suppliers, earlier.is_some()).await?;
-    let Suppliers { list, exact_prices, .. } = suppliers;
-    let has_suppliers =
-        args.replaces(List::Suppliers) || !args.set_suppliers.is_empty() || !args.removed_suppliers.is_empty();
-
-    let describe = api::DescribeItem {
+    let options = [
+        ("remove_conversions", "--remove-conversion"),
+        ("remove_supplier_ids", "--remove-supplier"),
+        ("LEVEL_TOO_LOW", "item describe"),
+    ];
+    let suppliers = SupplierParser { item: &asset, units: &units, currency: &currency };
+    let request = api::EditItemDetailsRequest {
         asset_id: asset.asset_id,
-        substitutes: args.replaces(List::Substitutes).then_some(api::Substitutes { substitutes }),
         name: args.name,
         description: args.description,
-        units: has_units.then_some(units),
-        suppliers: has_suppliers.then_some(api::Suppliers { suppliers: list }),
-        fine_cost: None,
-    };
-    // `DescribeItem` works at every feature level, so it is used unless the change requires `UpdateItem`.
-    let has_exact_prices = has_suppliers && (had_exact_prices || !exact_prices.is_empty());
-    let was_update = matches!(earlier, Some(api::event::Body::ItemUpdated(_)));
-    if args.part_number.is_none() && !has_exact_prices && !was_update {
-        return context.execute(args.key, Body::DescribeItem(Box::new(describe))).await;
-    }
-    match args.part_number {
-        Some(_) => require_level_3(context, "--part-number", "a part number").await?,
-        None => require_level_3(context, "--supplier", "a unit price more precise than the currency").await?,
-    }
-    let update = api::UpdateItem {
-        describe: Some(describe),
         part_number: args.part_number,
-        exact_prices: has_suppliers.then_some(api::SupplierPrices { prices: exact_prices }),
+        stock_unit: args.unit,
+        clear_conversions,
+        remove_conversions: args.removed_conversions,
+        set_conversions,
+        substitutes: replaces(List::Substitutes, &args.substitutes).then_some(api::Substitutes { substitutes }),
+        clear_suppliers: replaces(List::Suppliers, &args.suppliers),
+        remove_supplier_ids: context.accounts(&args.removed_suppliers).await?,
+        add_suppliers: suppliers.parse(context, "--supplier", &args.suppliers).await?,
+        set_suppliers: suppliers.parse(context, "--set-supplier", &args.set_suppliers).await?,
         ..Default::default()
     };
-    context.execute(args.key, Body::UpdateItem(Box::new(update))).await
+    context.operate(&args.key, request, &options).await.map(drop)
 }
 
-/// Sets the units and suppliers of `item` to those that an earlier attempt sent. A retry then sends the same lists,
-/// even if the stored item has changed since.
-fn restore_lists(item: &mut api::Item, earlier: api::event::Body) {
-    let (describe, exact_prices) = match earlier {
-        api::event::Body::ItemDescribed(describe) => (describe, None),
-        api::event::Body::ItemUpdated(update) => (update.describe.unwrap_or_default(), update.exact_prices),
-        _ => return,
+fn conversion(
+    option: &'static str,
+    text: &str,
+    item: &api::Asset,
+    units: &api::Units,
+) -> Result<api::UnitConversion, CliError> {
+    let Some((unit, quantity)) = text.split_once('=').filter(|(unit, _)| unit.starts_with(char::is_alphabetic)) else {
+        return Err(CliError::Usage { option, reason: format!("{text:?} is not in the form UNIT=QUANTITY") });
     };
-    if describe.asset_id != item.asset_id {
-        return;
-    }
-    let details = item.details.get_or_insert_default();
-    details.units = describe.units.or_else(|| details.units.take());
-    if let Some(api::Suppliers { suppliers }) = describe.suppliers {
-        (details.suppliers, details.exact_prices) = (suppliers, exact_prices.unwrap_or_default().prices);
-    }
+    let quantity = above_zero(option, in_units(option, quantity, item, units)?)?;
+    Ok(api::UnitConversion { unit: unit.trim().to_owned(), quantity })
 }
 
 /// Validates units as a node would. This is done locally because the other options are parsed with these units.

@@ -1,12 +1,11 @@
-//! `ctl production plan firm`: options and output for [`crate::client::firming`].
+//! `ctl production plan firm`: creates the orders that a plan requires.
 
 use super::super::account_names::Account;
-use super::super::{Context, Key, print, words};
+use super::super::{Context, Key, print};
 use super::day;
 use super::requirements::WhatIfArgs;
 use crate::cli::CliError;
-use crate::cli::ctl::rejection;
-use crate::client::firming::{self, Firming, FirmingError};
+use crate::client::{api, firming};
 
 #[derive(Debug, clap::Args)]
 pub struct Firm {
@@ -39,33 +38,30 @@ pub struct Firm {
 
 pub async fn run(context: &mut Context, firm: Firm) -> Result<(), CliError> {
     context.require_non_spreadsheet()?;
+    // A retry may name a plan that has since been closed. Only the first attempt's record still has that name.
     if let Some(id) = firm.key.id()
         && let Some(result) = firming::earlier_result(&context.client, &firm.plan, id).await?
     {
         return context.report(&result, None).await;
     }
-    let id = firm.key.or_random();
-    let plan = context.names.plan(&firm.plan).await?;
-    let firming = Firming {
+    let over_issue = if firm.allow_over_issue { api::OverIssue::Warn } else { api::OverIssue::Refuse };
+    let request = api::FirmPlannedOrdersRequest {
+        plan_id: context.names.plan(&firm.plan).await?.plan_id,
         planning_day: firm.on,
         until_day: firm.until,
         location_id: context.account(&firm.location).await?,
-        output_location_id: context.account(&firm.output_location).await?,
+        output_id: context.account(&firm.output_location).await?,
         backflush: firm.backflush,
-        allow_over_issue: firm.allow_over_issue,
+        over_issue: over_issue.into(),
         versions: firm.assumptions.read(context).await?,
         expedited: firm.assumptions.expedited,
         substituted: firm.assumptions.substituted,
+        ..Default::default()
     };
-    let outcome = firming.run_with_key(&context.client, &plan, id.clone()).await.map_err(|error| match error {
-        FirmingError::Client(error) => firm.key.send_error(error, &id),
-        FirmingError::Rejected(reason) => rejection::error(&words::rejection(reason), reason, None),
-        error => CliError::Failed(Box::new(error)),
-    })?;
-    context.report(&outcome.result, None).await?;
+    let outcome = context.operate(&firm.key, request, &[]).await?;
     if context.prints_json() {
         return Ok(());
     }
-    print(&format!("{} to make, {} to buy", outcome.work_orders, outcome.purchases))?;
+    print(&format!("{} to make, {} to buy", outcome.work_order_count, outcome.purchase_count))?;
     if outcome.truncated { print("… and more orders, which start later or were not calculated") } else { Ok(()) }
 }

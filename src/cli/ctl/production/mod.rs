@@ -24,7 +24,7 @@ mod work_order;
 
 pub(super) use self::import::DecimalSeparator;
 pub(super) use self::materials::material;
-use super::{ConsistencyArgs, Context, Key};
+use super::{ConsistencyArgs, Context};
 use crate::cli::CliError;
 use crate::client::{api, dates};
 
@@ -80,11 +80,6 @@ pub async fn run(context: &mut Context, noun: Noun) -> Result<(), CliError> {
         Noun::Import(import) => import::run(context, *import).await,
         Noun::State { plant, fresh } => state::run(context, &plant, fresh).await,
     }
-}
-
-/// Returns the first event of the accepted production command with this key, if there is one.
-async fn earlier_event(context: &Context, key: &Key) -> Result<Option<api::event::Body>, CliError> {
-    Ok(context.earlier_record(key).await?.and_then(|(_, events)| events.into_iter().next()))
 }
 
 /// Returns whether the cluster runs at feature level 3 or later, which has item updates and exact prices.

@@ -3,7 +3,7 @@
 use super::super::pages::PageArgs;
 use super::super::words;
 use super::super::{ConsistencyArgs, Context, Key, print};
-use super::demand::{demand_lines, number_lines};
+use super::demand::demand_lines;
 use super::firm::{self, Firm};
 use super::requirements::{self, RequirementsArgs};
 use crate::cli::CliError;
@@ -94,7 +94,12 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
             let plan_id = result.position.map_or(0, |position| position.sequence);
             if context.prints_json() { Ok(()) } else { print(&format!("plan {plan_id}")) }
         }
-        Verb::Add { plan, demand, key } => add(context, &plan, &demand, key).await,
+        Verb::Add { plan, demand, key } => {
+            let lines = demand_lines(context, "--demand", &demand).await?;
+            let plan_id = context.names.plan(&plan).await?.plan_id;
+            let request = api::AddPlanLinesRequest { plan_id, lines, ..Default::default() };
+            context.operate(&key, request, &[("lines", "--demand")]).await.map(drop)
+        }
         Verb::Remove { plan, lines: remove_line_ids, key } => {
             let plan_id = context.names.plan(&plan).await?.plan_id;
             let remove = api::SetPlanLines { plan_id, set: Vec::new(), remove_line_ids };
@@ -129,21 +134,6 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
             context.execute(key, Body::ClosePlan(api::ClosePlan { plan_id })).await
         }
     }
-}
-
-async fn add(context: &mut Context, plan: &str, demand: &[String], key: Key) -> Result<(), CliError> {
-    let mut set = demand_lines(context, "--demand", demand).await?;
-    let plan_id = context.names.plan(plan).await?.plan_id;
-    if set.iter().any(|line| line.line_id == 0) {
-        if key.id().is_some() {
-            let reason = "every line requires line=NUMBER with --id or --key, so that a retry is identical".to_owned();
-            return Err(CliError::Usage { option: "--demand", reason });
-        }
-        let lines = context.client.get_plan(api::GetPlanRequest { plan_id, consistency: None }).await?.lines;
-        number_lines("--demand", &mut set, &lines)?;
-    }
-    let add = api::SetPlanLines { plan_id, set, remove_line_ids: Vec::new() };
-    context.execute(key, Body::SetPlanLines(add)).await
 }
 
 async fn print_plan(context: &mut Context, response: &api::GetPlanResponse) -> Result<(), CliError> {

@@ -112,14 +112,12 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
         }
         Verb::Print(args) => purchase_print::run(context, args).await,
         Verb::Confirm { purchase, quantity, due, key } => {
-            let (known, item) = purchase_of(context, purchase).await?;
-            let quantity = match quantity {
-                Some(text) => context.quantity("--quantity", &text, &item).await?,
-                None => known.quantity,
-            };
-            let due_day = due.unwrap_or(known.due_day);
-            let confirm = api::ConfirmPurchase { purchase_id: purchase, quantity, due_day };
-            context.execute(key, Body::ConfirmPurchase(confirm)).await
+            let mut request = api::AmendPurchaseRequest { purchase_id: purchase, due_day: due, ..Default::default() };
+            if let Some(text) = quantity {
+                let (_, item) = purchase_of(context, purchase).await?;
+                request.quantity = Some(context.quantity("--quantity", &text, &item).await?);
+            }
+            context.operate(&key, request, &[]).await.map(drop)
         }
         Verb::Return { purchase, quantity, lot, reason, replace, key } => {
             let (known, position) = super::purchase::fetch(context, &key, purchase).await?;

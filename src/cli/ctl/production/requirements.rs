@@ -209,7 +209,7 @@ pub async fn calculate(
         None => 0,
     };
     let mut what_if = demand_lines(context, "--what-if", &query.what_if).await?;
-    number_lines("--what-if", &mut what_if, &[])?;
+    number_lines("--what-if", &mut what_if)?;
     let mut item_ids = Vec::new();
     for item in &query.items {
         item_ids.push(context.names.item_asset(item).await?.asset_id);

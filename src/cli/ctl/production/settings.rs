@@ -40,6 +40,12 @@ pub fn split<'a>(option: &'static str, text: &'a str) -> Result<(&'a str, &'a st
     Ok((name, quantity, settings(option, rest)?))
 }
 
+/// Splits `name,key=value,flag` into the name and the settings.
+pub fn named<'a>(option: &'static str, text: &'a str) -> Result<(&'a str, Settings<'a>), CliError> {
+    let (name, rest) = text.split_once(',').map_or((text, None), |(name, rest)| (name, Some(rest)));
+    Ok((name, settings(option, rest)?))
+}
+
 /// Splits `key=value,flag` into settings. A repeated setting is an error, because one of its values would be ignored.
 pub fn settings<'a>(option: &'static str, mut rest: Option<&'a str>) -> Result<Settings<'a>, CliError> {
     let mut settings = Settings::new();

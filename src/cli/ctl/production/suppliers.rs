@@ -3,66 +3,75 @@
 use super::super::Context;
 use super::super::account_names::Account;
 use super::super::values::{in_units, price};
-use super::settings::{number, settings, unknown};
+use super::settings::{Settings, named, number, unknown};
 use crate::cli::CliError;
 use crate::cli::table::{Column, amount};
 use crate::client::{api, prices};
 
-/// An item's suppliers while options change them.
-pub struct Suppliers<'a> {
-    pub list: Vec<api::Supplier>,
-    pub exact_prices: Vec<api::SupplierPrice>,
+/// Parses the terms of an item's suppliers.
+pub struct SupplierParser<'a> {
     pub item: &'a api::Asset,
     pub units: &'a api::Units,
     pub currency: &'a api::Asset,
 }
 
-impl Suppliers<'_> {
-    /// Adds the supplier in `text`, or changes the given settings of an existing supplier.
-    pub async fn set(&mut self, context: &mut Context, option: &'static str, text: &str) -> Result<(), CliError> {
-        let usage = |reason| CliError::Usage { option, reason };
-        let (account, rest) = text.split_once(',').map_or((text, None), |(head, rest)| (head, Some(rest)));
-        let account: Account = account.parse().map_err(|reason| usage(format!("{account:?}: {reason}")))?;
-        let account_id = context.account(&account).await?;
-        // `--supplier` only adds, so that the ledger rejects an account that is listed twice.
-        let known = self.list.iter().position(|it| it.account_id == account_id).filter(|_| option != "--supplier");
-        let index = known.unwrap_or(self.list.len());
-        if known.is_none() {
-            self.list.push(api::Supplier { account_id, ..api::Supplier::default() });
+impl SupplierParser<'_> {
+    pub async fn parse(
+        &self,
+        context: &mut Context,
+        option: &'static str,
+        texts: &[String],
+    ) -> Result<Vec<api::SupplierEdit>, CliError> {
+        let mut edits = Vec::new();
+        for text in texts {
+            let (account, settings) = named(option, text)?;
+            let account: Account = account
+                .parse()
+                .map_err(|reason| CliError::Usage { option, reason: format!("{account:?}: {reason}") })?;
+            edits.push(self.terms(option, context.account(&account).await?, settings)?);
         }
-        let (supplier, mut breaks) = (&mut self.list[index], Vec::new());
-        let quantity = |text| in_units(option, text, self.item, self.units);
-        for (name, value) in settings(option, rest)? {
+        Ok(edits)
+    }
+
+    fn terms(
+        &self,
+        option: &'static str,
+        account_id: u64,
+        settings: Settings<'_>,
+    ) -> Result<api::SupplierEdit, CliError> {
+        let mut edit = api::SupplierEdit { account_id, ..Default::default() };
+        for (name, value) in settings {
             match name {
-                "code" => value.clone_into(&mut supplier.code),
-                "lead-days" => supplier.lead_days = Some(number(option, value)?),
-                "minimum" => supplier.minimum = quantity(value)?,
-                "multiple" => supplier.multiple = quantity(value)?,
-                "price" => {
-                    let (text, from) = value.split_once('@').unwrap_or((value, "0"));
-                    let (price, from) = (price(option, text, self.item, self.units, self.currency)?, quantity(from)?);
-                    if (price.amount, price.millionths) == (0, 0) {
-                        return Err(usage("a price must be above 0".to_owned()));
-                    }
-                    if breaks.contains(&from) {
-                        return Err(usage(format!(
-                            "two prices apply from the same quantity, {}",
-                            amount(from, self.item.scale)
-                        )));
-                    }
-                    breaks.push(from);
-                    prices::set_break(supplier, &mut self.exact_prices, from, price, self.item);
-                }
+                "code" => edit.code = Some(value.to_owned()),
+                "lead-days" => edit.lead_days = Some(number(option, value)?),
+                "minimum" => edit.minimum = Some(in_units(option, value, self.item, self.units)?),
+                "multiple" => edit.multiple = Some(in_units(option, value, self.item, self.units)?),
+                "price" => self.add_price(option, value, &mut edit)?,
                 _ => return Err(unknown(option, name)),
             }
         }
-        Ok(())
+        Ok(edit)
     }
 
-    /// Removes a supplier with its prices. Returns false if the account is not a supplier.
-    pub fn remove(&mut self, account_id: u64) -> bool {
-        self.exact_prices.retain(|it| it.supplier_account_id != account_id);
-        self.list.extract_if(.., |it| it.account_id == account_id).count() > 0
+    fn add_price(&self, option: &'static str, text: &str, edit: &mut api::SupplierEdit) -> Result<(), CliError> {
+        let (text, from) = text.split_once('@').unwrap_or((text, "0"));
+        let price = price(option, text, self.item, self.units, self.currency)?;
+        let quantity = in_units(option, from, self.item, self.units)?;
+        if (price.amount, price.millionths) == (0, 0) {
+            return Err(CliError::Usage { option, reason: "a price must be above 0".to_owned() });
+        }
+        if edit.prices.iter().any(|it| it.quantity == quantity)
+            || edit.exact_prices.iter().any(|it| it.quantity == quantity)
+        {
+            let reason = format!("two prices apply from the same quantity, {}", amount(quantity, self.item.scale));
+            return Err(CliError::Usage { option, reason });
+        }
+        let supplier_account_id = edit.account_id;
+        match prices::plain(price, self.item) {
+            Some(unit_price) => edit.prices.push(api::PriceBreak { quantity, unit_price }),
+            None => edit.exact_prices.push(api::SupplierPrice { supplier_account_id, quantity, price: Some(price) }),
+        }
+        Ok(())
     }
 }
 

@@ -41,6 +41,10 @@ const STANDARD: [(&str, Dimension, u64); 19] = [
     ("m3", Dimension::Volume, 1_000_000_000),
 ];
 
+/// SI symbols that differ from a built-in unit only in case. Case is otherwise ignored, which would turn a megagram
+/// into a milligram.
+const MEGA_UNITS: [&str; 4] = ["Mg", "Ml", "Mm", "Mm2"];
+
 /// An error converting a quantity to an item's own unit.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum UnitError {
@@ -90,6 +94,9 @@ impl Units {
         let stock = (self.stock.as_str(), 10_u128.checked_pow(scale.into()).ok_or(overflow)?);
         let known =
             || [stock].into_iter().chain(self.conversions.iter().map(|it| (it.unit.as_str(), it.quantity.0.into())));
+        if MEGA_UNITS.contains(&unit) && known().all(|(name, _)| name != unit) {
+            return Err(UnitError::Unknown);
+        }
         let named = known().filter(|(name, _)| name.eq_ignore_ascii_case(unit));
         let leads = |(name, size)| Some((ratio(unit, name)?, size));
         let ((times, per), size) = named.chain(known()).find_map(leads).ok_or(UnitError::Unknown)?;

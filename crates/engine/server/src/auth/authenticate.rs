@@ -240,6 +240,14 @@ impl Caller {
         self.quota.as_ref().map_or(Ok(()), |quota| quota.take(commands))
     }
 
+    /// Charges one read to the caller's rate limit.
+    ///
+    /// # Errors
+    /// Returns [`ApiError::Overloaded`] if the caller is over the limit.
+    pub fn take_read(&self) -> Result<(), ApiError> {
+        self.quota.as_ref().map_or(Ok(()), |quota| quota.read())
+    }
+
     /// Returns how long the caller must wait before the rate limit admits more commands.
     #[must_use]
     pub fn command_rate_delay(&self) -> Duration {

@@ -101,6 +101,8 @@ required_permission! {
     ListBomsRequest { |_| Permission::AnyPlant }
     ListWhereUsedRequest { |_| Permission::AnyPlant }
     ExplodeBomRequest { |_| Permission::AnyPlant }
+    GetComponentsRequest { |_| Permission::AnyPlant }
+    ConvertQuantityRequest { |_| Permission::AnyPlant }
     RollUpCostRequest { |_| Permission::AnyPlant }
     ListStockRequest { |it| plant(it.plant_id) }
     ListReorderRequest { |it| plant(it.plant_id) }

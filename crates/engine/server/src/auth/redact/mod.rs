@@ -58,7 +58,7 @@ macro_rules! no_redaction {
 // Authorizing the request covers everything in these responses.
 no_redaction! {
     GetAssetResponse ListAssetsResponse GetMarketResponse ListMarketsResponse GetAccountResponse ListBalancesResponse
-    GetPlantResponse GetItemResponse ListItemsResponse GetBomResponse ListBomsResponse
+    GetPlantResponse GetItemResponse ListItemsResponse GetBomResponse ListBomsResponse GetComponentsResponse ConvertQuantityResponse
     ListWhereUsedResponse ExplodeBomResponse RollUpCostResponse ListStockResponse ListReorderResponse ListStockPoliciesResponse ListLotsResponse
     ListWorkOrdersResponse TraceLotResponse GetPromiseResponse GetRecallResponse ListExpiringLotsResponse ListStockValueResponse
     FindItemsResponse GetCompositionResponse GetProductionStateResponse ListPurchasesResponse GetBookResponse

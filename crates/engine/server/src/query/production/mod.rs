@@ -1,6 +1,7 @@
 //! `ProductionService`: queries for master data, stock and its value, work orders, lot traces and recalls, plans,
 //! requirements, costs, and the overall state of a plant.
 
+mod components;
 mod composition;
 mod costs;
 mod mrp_request;
@@ -13,6 +14,7 @@ mod schedule;
 mod state;
 mod stock;
 mod trace;
+mod units;
 mod value;
 mod work_orders;
 

@@ -1,0 +1,165 @@
+//! A running operation: queries and commands on the caller's behalf.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use bytes::Bytes;
+use futures::future::BoxFuture;
+use prost::Message as _;
+use tokio::sync::OwnedMutexGuard;
+use tonic::{Code, Request, Status};
+
+use crate::auth::authenticate::Caller;
+use crate::commands::Commands;
+use crate::errors::ApiError;
+use crate::history::{EventReader, History};
+use crate::query::QueryRpcs;
+use counterfoil_core::types::{CommandId, Sequence};
+use counterfoil_proto::convert::{Invalid, Reason, event, id_bytes, keys};
+use counterfoil_proto::v1 as pb;
+
+/// The services that operations use.
+pub(super) struct Backend {
+    pub commands: Commands,
+    pub queries: QueryRpcs,
+    pub history: History,
+}
+
+/// One call of an operation.
+#[derive(Clone)]
+pub(super) struct Operation {
+    backend: Arc<Backend>,
+    caller: Caller,
+    timeout: Duration,
+    edit_lock: Option<Arc<OwnedMutexGuard<()>>>,
+}
+
+/// The command that first used an id. It may be unrelated to the operation.
+pub(super) struct Attempt {
+    pub result: pb::CommandResult,
+    /// The events are not redacted, so do not return them.
+    pub events: Vec<pb::event::Body>,
+}
+
+/// Defines queries that are authorized and redacted as if the caller had sent them.
+macro_rules! reads {
+    ($($rpc:ident($request:ident) -> $response:ident;)*) => {
+        impl Operation {$(
+            pub fn $rpc(&self, message: pb::$request) -> BoxFuture<'_, Result<pb::$response, Status>> {
+                let mut request = Request::new(message);
+                request.extensions_mut().insert(self.caller.clone());
+                Box::pin(async { Ok(self.backend.queries.$rpc(request).await?.into_inner()) })
+            }
+        )*}
+    };
+}
+
+reads! {
+    get_asset(GetAssetRequest) -> GetAssetResponse;
+    get_command_result(GetCommandResultRequest) -> GetCommandResultResponse;
+    get_item(GetItemRequest) -> GetItemResponse;
+    get_order(GetOrderRequest) -> GetOrderResponse;
+    get_plan(GetPlanRequest) -> GetPlanResponse;
+    get_purchase(GetPurchaseRequest) -> GetPurchaseResponse;
+    get_requirements(GetRequirementsRequest) -> GetRequirementsResponse;
+    get_transfer(GetTransferRequest) -> GetTransferResponse;
+}
+
+impl Operation {
+    pub const fn new(backend: Arc<Backend>, caller: Caller, timeout: Duration) -> Self {
+        Self { backend, caller, timeout, edit_lock: None }
+    }
+
+    /// Holds the edit lock until the operation and its commands have ended.
+    pub fn holding(self, edit_lock: OwnedMutexGuard<()>) -> Self {
+        Self { edit_lock: Some(Arc::new(edit_lock)), ..self }
+    }
+
+    /// Returns the cluster's feature level, which is current after any query.
+    pub fn level(&self) -> u32 {
+        self.caller.access_policy().level
+    }
+
+    /// Executes a command as the caller.
+    pub async fn execute(&self, id: Bytes, body: pb::command::Body) -> Result<pb::CommandResult, Status> {
+        let execution = self.clone().execution(pb::Command { id, linked: false, body: Some(body) });
+        if self.edit_lock.is_none() {
+            return execution.await;
+        }
+        // A proposed command commits even if its call is cancelled. The task keeps the next edit waiting until then.
+        tokio::spawn(execution).await.map_err(|_| ApiError::ShuttingDown)?
+    }
+
+    fn execution(self, command: pb::Command) -> BoxFuture<'static, Result<pb::CommandResult, Status>> {
+        let Self { backend, caller, timeout, edit_lock } = self;
+        Box::pin(async move {
+            // The lock excludes only this node's edits, so after a leader change the whole edit must start again.
+            let stays_here = edit_lock.is_some();
+            let request = pb::ExecuteRequest { command: Some(command) };
+            let encoded = backend.commands.execute_on_leader(request, &caller, stays_here, timeout).await?;
+            let response = pb::ExecuteResponse::decode(encoded.into_inner().encode_to_vec().as_slice());
+            Ok(response.expect("this node encoded the response").result.expect("an executed command has a result"))
+        })
+    }
+
+    /// Returns the command that has used this id, if the caller may read its result. Also validates the id.
+    pub async fn earlier(
+        &self,
+        scope: pb::CommandScope,
+        account_id: u64,
+        id: &Bytes,
+    ) -> Result<Option<Attempt>, Status> {
+        let request =
+            pb::GetCommandResultRequest { scope: scope.into(), account_id, id: id.clone(), consistency: None };
+        let Some(response) = found(self.get_command_result(request).await)? else { return Ok(None) };
+        let result = response.result.expect("a stored command has a result");
+        let sequence = Sequence(result.position.expect("a stored result has a position").sequence);
+        let record =
+            self.backend.history.read(move |reader| EventReader::new(reader).record(sequence).cloned()).await?;
+        let events = event::events(record.view(), record.sequence).filter_map(|event| event.body).collect();
+        Ok(Some(Attempt { result, events }))
+    }
+
+    /// Returns the first event of the production command that has used this id.
+    pub async fn earlier_production_event(&self, id: &Bytes) -> Result<Option<pb::event::Body>, Status> {
+        let attempt = self.earlier(pb::CommandScope::Production, 0, id).await?;
+        Ok(attempt.and_then(|attempt| attempt.events.into_iter().next()))
+    }
+
+    /// Returns an asset's code, for an error message.
+    pub async fn asset_code(&self, asset_id: u32) -> Result<String, Status> {
+        let key = Some(pb::get_asset_request::Key::AssetId(asset_id));
+        let response = self.get_asset(pb::GetAssetRequest { key, consistency: None }).await?;
+        Ok(response.asset.expect("the asset was found").code)
+    }
+}
+
+/// Converts a `NOT_FOUND` error to `None`.
+pub(super) fn found<T>(response: Result<T, Status>) -> Result<Option<T>, Status> {
+    match response {
+        Err(status) if status.code() == Code::NotFound => Ok(None),
+        response => response.map(Some),
+    }
+}
+
+/// Returns the error for an invalid field of an operation's request.
+pub(super) fn invalid(field: &str, reason: Reason, message: impl Into<String>) -> Status {
+    ApiError::from(Invalid::new(field, reason, message)).into()
+}
+
+/// Returns the id of a further command of the operation with this id. It equals the Rust client's `derived_id`, with
+/// which older clients sent the same commands.
+pub(super) fn step_id(label: &[u8], id: &[u8], numbers: &[u64]) -> Bytes {
+    let mut hasher = blake3::Hasher::new();
+    let mut add = |part: &[u8]| {
+        hasher.update(&(part.len() as u64).to_le_bytes());
+        hasher.update(part);
+    };
+    add(label);
+    add(&id_bytes(keys::id_of(id)));
+    for number in numbers {
+        add(&number.to_le_bytes());
+    }
+    let hash = hasher.finalize();
+    id_bytes(CommandId(u128::from_be_bytes(std::array::from_fn(|index| hash.as_bytes()[index])).max(1)))
+}

@@ -1,0 +1,65 @@
+//! Starts operations, either on the node that received them or one at a time on the leader.
+
+use std::sync::Arc;
+
+use tokio::sync::Mutex;
+use tonic::{Request, Response, Status};
+
+use super::operation::{Backend, Operation};
+use crate::auth::authenticate::Caller;
+use crate::commands::Commands;
+use crate::forward::Forwarder;
+use crate::history::History;
+use crate::query::{Queries, QueryRpcs};
+use counterfoil_proto::rpc::{Payload as _, UnaryRequest};
+
+pub(super) type RpcResult<R> = Result<Response<R>, Status>;
+
+/// The operation service of one node.
+pub(crate) struct Operations {
+    backend: Arc<Backend>,
+    edit_lock: Arc<Mutex<()>>,
+}
+
+impl Operations {
+    pub(crate) fn new(commands: Commands, queries: Queries, history: History) -> Self {
+        let backend = Backend { commands, queries: QueryRpcs(queries), history };
+        Self { backend: Arc::new(backend), edit_lock: Arc::default() }
+    }
+
+    /// Starts an operation on this node. Use it if the ledger rejects the commands when their inputs are outdated.
+    pub(super) fn begin<Q>(&self, request: &Request<Q>) -> Result<Operation, Status> {
+        let caller = Caller::of(request)?;
+        caller.take_read()?;
+        Ok(Operation::new(self.backend.clone(), caller, self.backend.commands.time_left(request)))
+    }
+
+    /// Runs a read-modify-write operation. The leader runs these one at a time, so that none overwrites another.
+    pub(super) async fn edit<Q, F>(&self, request: Request<Q>, run: fn(Operation, Q) -> F) -> RpcResult<Q::Response>
+    where
+        Q: UnaryRequest + Clone,
+        F: Future<Output = Result<Q::Response, Status>>,
+    {
+        let commands = &self.backend.commands;
+        let is_forwarded = Forwarder::is_forwarded(&request);
+        let mut retries = commands.forwarder.retries(commands.time_left(&request));
+        loop {
+            let response = if is_forwarded || commands.forwarder.leads() {
+                let operation = self.begin(&request)?.holding(self.edit_lock.clone().lock_owned().await);
+                run(operation, request.get_ref().clone()).await
+            } else {
+                let caller = Caller::of(&request)?;
+                let message = request.get_ref().to_bytes();
+                match commands.forwarder.call_encoded(Q::PATH, message, &caller, retries.left()).await.transpose() {
+                    Some(response) => response.and_then(Q::Response::from_bytes),
+                    // During a rolling upgrade, an older leader accepts only the commands.
+                    None => run(self.begin(&request)?, request.get_ref().clone()).await,
+                }
+            };
+            match response {
+                Err(error) if !is_forwarded => retries.wait_to_retry(error).await?,
+                response => return response.map(Response::new),
+            }
+        }
+    }
+}

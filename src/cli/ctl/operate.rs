@@ -1,0 +1,66 @@
+//! Calls an operation and prints its result.
+
+use bytes::Bytes;
+
+use super::{Context, Key};
+use crate::cli::CliError;
+use crate::client::{ClientError, Refusal, api};
+use crate::proto::rpc::{ApiRequest, UnaryRequest};
+
+/// A request of `OperationService`.
+pub trait Operation: ApiRequest + UnaryRequest {
+    fn set_id(&mut self, id: Bytes);
+    fn result(response: &Self::Response) -> Option<&api::CommandResult>;
+}
+
+macro_rules! operations {
+    ($($request:ident)*) => {$(
+        impl Operation for api::$request {
+            fn set_id(&mut self, id: Bytes) {
+                self.id = id;
+            }
+
+            fn result(response: &Self::Response) -> Option<&api::CommandResult> {
+                response.result.as_ref()
+            }
+        }
+    )*};
+}
+
+operations! {
+    AddPlanLinesRequest AmendPurchaseRequest EditItemDetailsRequest FirmPlannedOrdersRequest RefundTransferRequest
+    RepriceOrderRequest SaveItemRequest
+}
+
+/// The options to which errors are attributed. Each follows a field of the request, or the reason of an error.
+type Options<'a> = &'a [(&'a str, &'static str)];
+
+impl Context {
+    /// Like [`Self::execute`], for an operation. It sets the request's id.
+    pub async fn operate<R: Operation>(
+        &mut self,
+        key: &Key,
+        mut request: R,
+        options: Options<'_>,
+    ) -> Result<R::Response, CliError> {
+        self.require_non_spreadsheet()?;
+        let id = key.or_random();
+        request.set_id(id.clone());
+        let response = self.client.call(&request).await.map_err(|error| match error {
+            ClientError::Refused(refusal) => attributed(refusal, options),
+            error => key.send_error(error, &id),
+        })?;
+        let missing = || ClientError::Protocol("the response has no result".to_owned());
+        self.report(R::result(&response).ok_or_else(missing)?, None).await?;
+        Ok(response)
+    }
+}
+
+fn attributed(refusal: Refusal, options: Options<'_>) -> CliError {
+    let Some((_, option)) = options.iter().find(|(cause, _)| *cause == refusal.field || *cause == refusal.reason)
+    else {
+        return ClientError::Refused(refusal).into();
+    };
+    let reason = refusal.message.strip_prefix(&refusal.field).unwrap_or(&refusal.message);
+    CliError::Usage { option, reason: reason.trim_start().to_owned() }
+}
