@@ -18,6 +18,7 @@ use counterfoil_testkit::swarm::{Kind, Swarm};
 use crate::lockstep;
 use crate::mirror::{Mirror, log_index};
 use crate::workload::{SharedState, client};
+use counterfoil_proto::convert::ToWire;
 
 /// Derives a separate random stream for this workload.
 const STREAM: u64 = 0x6765_6e65_7261_7465;
@@ -144,7 +145,7 @@ impl Workload<'_> {
 
     /// Converts a command, unless it is malformed, requires a higher feature level or has an id that may have expired.
     fn to_wire(&self, command: &Command) -> Option<api::Command> {
-        let wire = convert::wire_command::command(command);
+        let wire = command.to_wire();
         let is_valid = command.since() <= self.mirror.fold.level && convert::command::command(&wire).is_ok();
         (is_valid && self.notes.may_send(&wire)).then_some(wire)
     }

@@ -2,7 +2,7 @@
 
 use counterfoil_core::command::Units;
 use counterfoil_core::production::UnitError;
-use counterfoil_proto::convert::master_data;
+use counterfoil_proto::convert::FromWire;
 
 use crate::amounts::{self, AmountError};
 use crate::{ClientError, api};
@@ -50,7 +50,7 @@ pub(crate) fn split(text: &str) -> Option<(&str, &str)> {
 /// # Errors
 /// Returns [`ClientError::Protocol`] if the units are invalid.
 pub fn to_core(wire: &api::Units) -> Result<Units, ClientError> {
-    master_data::units(wire).map_err(|invalid| ClientError::Protocol(format!("invalid item units: {invalid}")))
+    Units::from_wire(wire, "").map_err(|invalid| ClientError::Protocol(format!("invalid item units: {invalid}")))
 }
 
 /// Parses a quantity of `asset` and returns it in the asset's smallest unit. Get `units` from

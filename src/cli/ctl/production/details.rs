@@ -8,7 +8,7 @@ use super::suppliers::SupplierParser;
 use crate::cli::CliError;
 use crate::cli::table::{Column, amount, list};
 use crate::client::{api, prices};
-use crate::proto::convert::master_data;
+use crate::proto::convert::FromWire;
 
 #[derive(Debug, clap::Args)]
 #[command(group = clap::ArgGroup::new("any_detail").required(true).multiple(true))]
@@ -139,7 +139,9 @@ fn conversion(
 
 /// Validates units as a node would. This is done locally because the other options are parsed with these units.
 fn check(option: &'static str, units: &api::Units) -> Result<(), CliError> {
-    master_data::units(units).map(drop).map_err(|invalid| CliError::Usage { option, reason: invalid.to_string() })
+    counterfoil_core::command::Units::from_wire(units, "")
+        .map(drop)
+        .map_err(|invalid| CliError::Usage { option, reason: invalid.to_string() })
 }
 
 async fn substitute(

@@ -1,25 +1,129 @@
-//! Validation of accounting commands, and of the names, dates and metadata that queries also accept.
+//! The mappings of accounting, and the validation of the names and dates that queries also accept.
 
 use std::borrow::Cow;
 
+use jiff::Span;
 use jiff::civil::Date;
 use unicode_normalization::UnicodeNormalization as _;
 
-use super::keys::command_id;
-use super::shape::{account, amount_or_zero, asset, line, optional_enum, user_data};
-use super::{Invalid, Reason};
+use super::prelude::*;
 use crate::text::hidden_characters;
-use crate::v1 as pb;
-use counterfoil_core::command::{
-    AccountDescription, AccountRef, Annotations, ClosePeriod, CreateAccount, DescribeAccount, IncreaseTransaction, Leg,
-    PostTransaction, ReverseTransaction, Transaction, VoidTransaction,
-};
-use counterfoil_core::types::{AccountId, AccountName, AccountType, Amount, Day, Metadata, MetadataEntry};
-
-type Validated<T> = Result<T, Invalid>;
 
 /// The date of `Day(0)`.
-pub(super) const EPOCH: Date = Date::constant(1970, 1, 1);
+const EPOCH: Date = Date::constant(1970, 1, 1);
+
+two_way! {
+    |wire, it|
+    DescribeAccount { account_id: account }
+    incoming { description: description(&wire.name, wire.r#type, &wire.metadata)? }
+    outgoing {
+        name: it.description.name.to_wire(),
+        r#type: it.description.kind.to_wire(),
+        metadata: it.description.metadata.to_wire(),
+    };
+    MetadataEntry { key = non_empty_line, value };
+
+    // The unmapped fields are the command's annotations.
+    Transaction { legs = legs(wire.pending), pending = pending(wire), expires_after_seconds: expires_after }
+    unmapped { memo, reference, metadata, effective_date };
+    PostTransaction { transaction_id: transaction, amounts = amounts, keep_pending }
+    unmapped { memo, reference, metadata, effective_date };
+    ReverseTransaction { original_id: original, amounts = amounts }
+    unmapped { memo, reference, metadata, effective_date };
+    VoidTransaction { transaction_id: transaction } unmapped { memo };
+    IncreaseTransaction { transaction_id: transaction, amounts = amounts, expires_after_seconds: expires_after }
+    unmapped { memo }
+    check increases_something;
+
+    Leg {
+        debit_account: debit = account_ref(wire.debit_account_id),
+        credit_account: credit = account_ref(wire.credit_account_id),
+        asset_id: asset,
+        amount = or_zero,
+        up_to,
+    }
+    outgoing { debit_account_id: it.debit.to_wire(), credit_account_id: it.credit.to_wire() };
+
+    ClosePeriod { through_date: through, reopen } check closing_has_date;
+}
+
+one_way! {
+    |it|
+    Annotations { key, memo, reference, metadata, effective_date };
+    AccountDescribed {
+        account_id: account,
+        name: description.name,
+        r#type: description.kind,
+        metadata: description.metadata,
+    };
+    LegChanged {
+        transaction_id: transaction,
+        leg,
+        change,
+        debit_account_id: debit,
+        credit_account_id: credit,
+        asset_id: asset,
+        amount,
+        posted,
+        held,
+        expires_at,
+    };
+    LegReversed {
+        original_id: original,
+        leg,
+        debit_account_id: debit,
+        credit_account_id: credit,
+        asset_id: asset,
+        reversed,
+    };
+    PeriodClosed { through_date: through };
+}
+
+scalars!(String: Day; |wire, field| required(date(wire, field)?, field); |it| date_text(*it));
+scalars!(String: AccountRef; |it| if let Self::Name(name) = it { name.to_wire() } else { String::new() });
+scalars!(u64: AccountRef; |it| if let Self::Id(id) = it { id.0 } else { 0 });
+scalars!(Vec<pb::MetadataEntry>: Metadata; |it| it.entries().to_wire());
+
+impl FromWire<pb::OpenAccount> for CreateAccount {
+    fn from_wire(wire: &pb::OpenAccount, field: &str) -> Validated<Self> {
+        open_account(wire).map_err(|error| error.within(field))
+    }
+}
+
+impl ToWire<pb::OpenAccount> for CreateAccount {
+    fn to_wire(&self) -> pb::OpenAccount {
+        let description = self.description.as_deref().cloned().unwrap_or_default();
+        let pb::CreateAccount { account_id, issuer, restricted, user_data } = self.to_wire();
+        let pb::DescribeAccount { name, r#type, metadata, .. } =
+            DescribeAccount { account: self.account, description }.to_wire();
+        pb::OpenAccount { name, r#type, metadata, account_id, issuer, restricted, user_data }
+    }
+}
+
+fn open_account(wire: &pb::OpenAccount) -> Validated<CreateAccount> {
+    let description = description(&wire.name, wire.r#type, &wire.metadata)?;
+    description.name.as_ref().ok_or_else(|| Invalid::missing("name"))?;
+    Ok(CreateAccount {
+        account: AccountId(wire.account_id),
+        issuer: wire.issuer || description.kind.is_some_and(AccountType::is_debit_normal),
+        restricted: wire.restricted,
+        user_data: user_data(&wire.user_data, "user_data")?,
+        description: Some(Box::new(description)),
+    })
+}
+
+fn description(name: &str, kind: i32, entries: &[pb::MetadataEntry]) -> Validated<AccountDescription> {
+    Ok(AccountDescription {
+        name: (!name.is_empty()).then(|| new_account_name(name, "name")).transpose()?,
+        kind: FromWire::from_wire(&kind, "type")?,
+        metadata: metadata(entries)?,
+    })
+}
+
+fn metadata(wire: &[pb::MetadataEntry]) -> Validated<Metadata> {
+    let entries = counted_list(wire, "metadata", Metadata::ENTRIES_MAX)?;
+    Metadata::new(entries).ok_or_else(|| Invalid::not_allowed("metadata", "has two entries with the same key"))
+}
 
 /// Validates an account name, and converts it to Unicode normalization form C, so that names which look the same are
 /// the same.
@@ -88,118 +192,48 @@ pub fn date(text: &str, field: &str) -> Validated<Option<Day>> {
     days.map(|days| Some(Day(days.get_days()))).ok_or_else(malformed)
 }
 
-pub(super) fn check_count(count: usize, max: usize, field: &str) -> Validated<()> {
-    if count > max {
-        return Err(Invalid::new(field, Reason::TooMany, format!("has {count} items, at most {max} are allowed")));
-    }
-    Ok(())
+/// Formats a day as YYYY-MM-DD. A day outside the range of the API's dates becomes empty text.
+#[must_use]
+pub fn date_text(day: Day) -> String {
+    let date = Span::new().try_days(day.0).and_then(|days| EPOCH.checked_add(days));
+    date.map(|date| date.to_string()).unwrap_or_default()
 }
 
-fn metadata(wire: &[pb::MetadataEntry]) -> Validated<Metadata> {
-    check_count(wire.len(), Metadata::ENTRIES_MAX, "metadata")?;
-    let entry = |wire: &pb::MetadataEntry| match wire.key.as_str() {
-        "" => Err(Invalid::missing("key")),
-        key => Ok(MetadataEntry { key: line(key, "key")?, value: line(&wire.value, "value")? }),
-    };
-    let entries = wire.iter().enumerate().map(|(index, it)| entry(it).map_err(|e| e.within_item("metadata", index)));
-    Metadata::new(entries.collect::<Validated<_>>()?)
-        .ok_or_else(|| Invalid::not_allowed("metadata", "has two entries with the same key"))
-}
-
-fn description(name: &str, kind: i32, entries: &[pb::MetadataEntry]) -> Validated<AccountDescription> {
-    Ok(AccountDescription {
-        name: (!name.is_empty()).then(|| new_account_name(name, "name")).transpose()?,
-        kind: optional_enum(kind, AccountType::from_number, "type")?,
-        metadata: metadata(entries)?,
-    })
-}
-
-pub(super) fn open_account(wire: &pb::OpenAccount) -> Validated<CreateAccount> {
-    let description = description(&wire.name, wire.r#type, &wire.metadata)?;
-    description.name.as_ref().ok_or_else(|| Invalid::missing("name"))?;
-    Ok(CreateAccount {
-        account: AccountId(wire.account_id),
-        issuer: wire.issuer || description.kind.is_some_and(AccountType::is_debit_normal),
-        restricted: wire.restricted,
-        user_data: user_data(&wire.user_data, "user_data")?,
-        description: Some(Box::new(description)),
-    })
-}
-
-pub(super) fn describe_account(wire: &pb::DescribeAccount) -> Validated<Box<DescribeAccount>> {
-    let account = account(wire.account_id, "account_id")?;
-    Ok(Box::new(DescribeAccount { account, description: description(&wire.name, wire.r#type, &wire.metadata)? }))
-}
-
-fn account_ref(name: &str, number: u64, [name_field, number_field]: [&str; 2]) -> Validated<AccountRef> {
+fn account_ref(name: &str, field: &str, number: u64) -> Validated<AccountRef> {
     match (name, number) {
-        (name, 0) => account_name(name, name_field).map(AccountRef::Name),
+        (name, 0) => account_name(name, field).map(AccountRef::Name),
         ("", number) => Ok(AccountRef::Id(AccountId(number))),
-        _ => Err(Invalid::not_allowed(number_field, &format!("cannot be combined with {name_field}"))),
+        _ => Err(Invalid::not_allowed(&format!("{field}_id"), &format!("cannot be combined with {field}"))),
     }
 }
 
-fn leg(wire: &pb::Leg) -> Validated<Leg> {
-    Ok(Leg {
-        debit: account_ref(&wire.debit_account, wire.debit_account_id, ["debit_account", "debit_account_id"])?,
-        credit: account_ref(&wire.credit_account, wire.credit_account_id, ["credit_account", "credit_account_id"])?,
-        asset: asset(wire.asset_id, "asset_id")?,
-        amount: amount_or_zero(wire.amount, "amount")?,
-        up_to: wire.up_to,
-    })
+fn legs(wire: &[pb::Leg], field: &str, is_pending: bool) -> Validated<Vec<Leg>> {
+    required(wire.first(), field)?;
+    counted_list(wire, field, if is_pending { Transaction::PENDING_LEGS_MAX } else { Transaction::LEGS_MAX })
 }
 
-pub(super) fn transaction(wire: &pb::Transaction) -> Validated<Transaction> {
-    if wire.legs.is_empty() {
-        return Err(Invalid::missing("legs"));
-    }
-    let legs_max = if wire.pending { Transaction::PENDING_LEGS_MAX } else { Transaction::LEGS_MAX };
-    check_count(wire.legs.len(), legs_max, "legs")?;
-    if !wire.pending && wire.expires_after_seconds != 0 {
-        return Err(Invalid::not_allowed("expires_after_seconds", "is allowed only for pending transactions"));
-    }
-    if wire.pending && !wire.effective_date.is_empty() {
+fn pending(&is_pending: &bool, _field: &str, wire: &pb::Transaction) -> Validated<bool> {
+    if is_pending {
         let message = "is not allowed for a pending transaction: give the date when you post it";
-        return Err(Invalid::not_allowed("effective_date", message));
+        forbid(!wire.effective_date.is_empty(), "effective_date", message)?;
+    } else {
+        forbid(wire.expires_after_seconds != 0, "expires_after_seconds", "is allowed only for pending transactions")?;
     }
-    let mut legs = Vec::with_capacity(wire.legs.len());
-    for (index, wire) in wire.legs.iter().enumerate() {
-        legs.push(leg(wire).map_err(|error| error.within_item("legs", index))?);
-    }
-    Ok(Transaction { legs, pending: wire.pending, expires_after: wire.expires_after_seconds })
+    Ok(is_pending)
 }
 
-fn amounts(wire: &[u64]) -> Validated<Vec<Amount>> {
-    check_count(wire.len(), Transaction::LEGS_MAX, "amounts")?;
-    wire.iter().map(|amount| amount_or_zero(*amount, "amounts")).collect()
+fn amounts(wire: &[u64], field: &str) -> Validated<Vec<Amount>> {
+    check_count(wire.len(), field, Transaction::LEGS_MAX)?;
+    wire.iter().map(|amount| or_zero(amount, field)).collect()
 }
 
-pub(super) fn post_transaction(wire: &pb::PostTransaction) -> Validated<PostTransaction> {
-    let transaction = command_id(&wire.transaction_id, "transaction_id")?;
-    Ok(PostTransaction { transaction, amounts: amounts(&wire.amounts)?, keep_pending: wire.keep_pending })
+fn increases_something(it: &IncreaseTransaction) -> Validated<()> {
+    let has_change = !it.amounts.is_empty() || it.expires_after != 0;
+    ensure(has_change, "amounts", Reason::Missing, "is required unless expires_after_seconds is set")
 }
 
-pub(super) fn void_transaction(wire: &pb::VoidTransaction) -> Validated<VoidTransaction> {
-    Ok(VoidTransaction { transaction: command_id(&wire.transaction_id, "transaction_id")? })
-}
-
-pub(super) fn increase_transaction(wire: &pb::IncreaseTransaction) -> Validated<IncreaseTransaction> {
-    let transaction = command_id(&wire.transaction_id, "transaction_id")?;
-    if wire.amounts.is_empty() && wire.expires_after_seconds == 0 {
-        return Err(Invalid::new("amounts", Reason::Missing, "is required unless expires_after_seconds is set"));
-    }
-    Ok(IncreaseTransaction { transaction, amounts: amounts(&wire.amounts)?, expires_after: wire.expires_after_seconds })
-}
-
-pub(super) fn reverse_transaction(wire: &pb::ReverseTransaction) -> Validated<ReverseTransaction> {
-    Ok(ReverseTransaction { original: command_id(&wire.original_id, "original_id")?, amounts: amounts(&wire.amounts)? })
-}
-
-pub(super) fn close_period(wire: &pb::ClosePeriod) -> Validated<ClosePeriod> {
-    match date(&wire.through_date, "through_date")? {
-        None if !wire.reopen => Err(Invalid::missing("through_date")),
-        through => Ok(ClosePeriod { through, reopen: wire.reopen }),
-    }
+fn closing_has_date(it: &ClosePeriod) -> Validated<()> {
+    if it.reopen || it.through.is_some() { Ok(()) } else { Err(Invalid::missing("through_date")) }
 }
 
 /// Validates the memo, reference, metadata and effective date of a command that has such fields.
@@ -230,10 +264,28 @@ pub(super) fn annotations(wire: &pb::command::Body) -> Validated<Option<Box<Anno
     Ok((annotations != Annotations::default()).then(|| Box::new(annotations)))
 }
 
+/// Sets the fields that [`annotations`] reads.
+pub(super) fn annotate(body: &mut pb::command::Body, annotations: pb::Annotations) {
+    use pb::command::Body;
+    use std::mem::take;
+    let pb::Annotations { key: _, memo, reference, metadata, effective_date } = annotations;
+    match body {
+        Body::Transaction(it) => *it = pb::Transaction { memo, reference, metadata, effective_date, ..take(it) },
+        Body::PostTransaction(it) => {
+            **it = pb::PostTransaction { memo, reference, metadata, effective_date, ..take(&mut **it) };
+        }
+        Body::ReverseTransaction(it) => {
+            **it = pb::ReverseTransaction { memo, reference, metadata, effective_date, ..take(&mut **it) };
+        }
+        Body::VoidTransaction(it) => it.memo = memo,
+        Body::IncreaseTransaction(it) => it.memo = memo,
+        _ => {}
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::convert::wire_accounting::date_text;
 
     #[test]
     fn dates_have_one_form() {

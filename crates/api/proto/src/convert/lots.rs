@@ -1,48 +1,71 @@
-//! Validation and conversion of lot expiry and quarantine.
+//! The mappings of lots: their movements, expiry and quarantine.
 
-use super::shape::{asset, code};
-use super::{Invalid, Reason, wire_command};
-use crate::v1 as pb;
-use counterfoil_core::command::{LotChange, SetLot};
-use counterfoil_core::event::LotSet;
+use super::prelude::*;
 use counterfoil_core::production::records::{Lot, LotTerms};
-use counterfoil_core::types::Day;
+use pb::set_lot::Change;
 
-/// Validates and converts a `SetLot` command.
-pub(super) fn set_lot(wire: &pb::SetLot) -> Result<SetLot, Invalid> {
-    use pb::set_lot::Change;
-    let change = match wire.change.as_ref().ok_or_else(|| Invalid::missing("change"))? {
-        Change::ExpiresDay(day) => LotChange::Expires(Some(Day(*day))),
-        Change::NeverExpires(true) => LotChange::Expires(None),
-        Change::NeverExpires(false) => {
-            return Err(Invalid::new("never_expires", Reason::OutOfRange, "must be true when it is set"));
-        }
-        Change::Quarantine(reason) => LotChange::Quarantine(code(reason, "quarantine")?),
-        Change::Release(reason) => LotChange::Release(code(reason, "release")?),
+two_way! {
+    |wire, it|
+    SetLot { asset_id: asset, lot, change };
+    ReleaseIssuedLot { work_order_id: work_order, asset_id: asset, lot, reason };
+}
+
+one_way! {
+    |it|
+    LotTerms { asset_id: asset, lot: number, expires_day: expires, expired, quarantined };
+    LotSet { terms }
+    outgoing { set: SetLot { asset: it.terms.asset, lot: it.terms.number, change: it.change }.to_wire() };
+    LotExpired { terms };
+
+    LotsMoved { moves };
+    LotMove { asset_id: asset, lot, from_account_id: from, to_account_id: to, quantity, counted_to }
+    unmapped { from_hidden, to_hidden };
+    TracedMove as LotMove { from_account_id: from, to_account_id: to, quantity, counted_to }
+    unmapped { sequence, time, cause };
+
+    BlockedStock { balances };
+    BlockedBalance { account_id: account, asset_id: asset, quantity };
+}
+
+scalars! {
+    Option<Change>: LotChange;
+    |wire, field| match required(wire.as_ref(), field)? {
+        Change::ExpiresDay(day) => Ok(Self::Expires(Some(Day(*day)))),
+        Change::NeverExpires(flag) => selected(*flag, "never_expires").map(|()| Self::Expires(None)),
+        Change::Quarantine(reason) => code(reason, "quarantine").map(Self::Quarantine),
+        Change::Release(reason) => code(reason, "release").map(Self::Release),
     };
-    Ok(SetLot { asset: asset(wire.asset_id, "asset_id")?, lot: code(&wire.lot, "lot")?, change })
+    |it| Some(match it {
+        Self::Expires(Some(day)) => Change::ExpiresDay(day.0),
+        Self::Expires(None) => Change::NeverExpires(true),
+        Self::Quarantine(reason) => Change::Quarantine(reason.to_wire()),
+        Self::Release(reason) => Change::Release(reason.to_wire()),
+    })
 }
 
-/// Converts a lot's expiry and quarantine status to protobuf.
+/// Converts a location's holding of a lot.
 #[must_use]
-pub fn terms(terms: &LotTerms) -> pb::LotTerms {
-    pb::LotTerms {
-        asset_id: terms.asset.0,
-        lot: terms.number.to_string(),
-        expires_day: terms.expires.map(|day| day.0),
-        expired: terms.expired,
-        quarantined: terms.quarantined,
-    }
+pub fn stocked(lot: &Lot, terms: &LotTerms) -> pb::StockedLot {
+    pb::StockedLot { location_id: lot.account.0, quantity: lot.quantity.0, terms: terms.to_wire() }
 }
 
-/// Converts a `LotSet` event to protobuf.
-pub(super) fn set(set: &LotSet) -> pb::LotSet {
-    let command = SetLot { asset: set.terms.asset, lot: set.terms.number, change: set.change };
-    pb::LotSet { terms: Some(terms(&set.terms)), set: Some(wire_command::set_lot(&command)) }
-}
-
-/// Converts a location's holding of a lot to protobuf.
+/// Converts a lot movement for a lot trace. `cause` is the event that caused the movement and directly precedes it, and
+/// `before` is the sequence of `cause`.
 #[must_use]
-pub fn stocked(lot: &Lot, stored_terms: &LotTerms) -> pb::StockedLot {
-    pb::StockedLot { location_id: lot.account.0, quantity: lot.quantity.0, terms: Some(terms(stored_terms)) }
+pub fn traced_move(
+    sequence: Sequence,
+    time: u64,
+    moved: &LotMove,
+    before: Sequence,
+    cause: &EventBody,
+) -> pb::TracedMove {
+    use pb::traced_move::Cause;
+    let cause = match cause {
+        EventBody::StockMoved(stock) => Some(Cause::StockMove(stock.kind.to_wire())),
+        EventBody::Trade(_) => Some(Cause::TradeId(before.0)),
+        EventBody::Transferred(transferred) => Some(Cause::TransferId(transferred.id.to_wire())),
+        EventBody::PendingPosted(posted) => Some(Cause::TransferId(posted.transfer.to_wire())),
+        other => other.work_order().map(|order| Cause::WorkOrderId(order.id.0)),
+    };
+    pb::TracedMove { sequence: sequence.0, time, cause, ..moved.to_wire() }
 }

@@ -3,20 +3,24 @@
 //!
 //! Incoming messages ([`command`], [`request`]) are validated here, once. An error identifies the field path and a
 //! reason ([`Invalid`]). A command that passes is well-formed, although the ledger may still reject it. Outgoing
-//! conversions ([`event`], [`state`], [`result`]) cannot fail.
+//! conversions ([`event`], [`state`], [`result`]) cannot fail. `mapping.rs` explains how to declare a mapping.
 
 pub mod access;
 pub mod accounting;
 pub mod command;
 pub mod event;
-pub mod inventory;
+mod fields;
+mod hours;
+mod inventory;
 pub mod keys;
+mod ledger;
 pub mod lots;
-pub mod market;
-pub mod master_data;
+mod mapping;
+mod market;
+mod master_data;
+mod orders;
 pub mod planning;
-pub mod production;
-pub mod production_event;
+mod prelude;
 pub mod production_state;
 pub mod request;
 pub mod result;
@@ -25,11 +29,11 @@ pub mod state;
 mod supply;
 #[cfg(test)]
 mod tests;
-mod venue;
-pub mod wire_accounting;
-pub mod wire_command;
-pub mod wire_venue;
+pub mod trades;
+mod work_orders;
 
+pub use fields::{list, list_with};
+pub use mapping::{FromWire, ToWire};
 pub use shape::{Invalid, Reason};
 
 use bytes::Bytes;
@@ -41,19 +45,6 @@ use counterfoil_core::types::CommandId;
 pub fn id_bytes(id: CommandId) -> Bytes {
     Bytes::copy_from_slice(&id.0.to_be_bytes())
 }
-
-/// Encodes application-defined user data. Zero is encoded as empty.
-fn user_data_bytes(number: u128) -> Bytes {
-    if number == 0 { Bytes::new() } else { Bytes::copy_from_slice(&number.to_be_bytes()) }
-}
-
-/// Returns a core enum's protobuf number, which equals its number on disk. Zero is reserved for "unspecified".
-macro_rules! wire_number {
-    ($value:expr) => {
-        i32::from($value.number())
-    };
-}
-use wire_number;
 
 #[cfg(test)]
 mod enum_tests {

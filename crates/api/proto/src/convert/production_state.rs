@@ -1,9 +1,6 @@
 //! Conversion of the current production and inventory state to protobuf.
 
-use super::production_event::{
-    bom_line, by_product, lot_rule, operation as bom_operation, order_yield, requirement, work_order,
-};
-use super::{master_data, wire_number};
+use super::ToWire;
 use crate::v1 as pb;
 use counterfoil_core::command::{BomLine, StockPolicy};
 use counterfoil_core::event::Valuation;
@@ -12,8 +9,8 @@ use counterfoil_core::production::records::{
     Bom, Calendar, Item, ItemDetails, Lot, LotTerms, OperationProgress, OrderYield, Plant, Requirement, WorkOrder,
     cost_rounded,
 };
-use counterfoil_core::production::{BomView, GrossNeed, ItemStock, Shortage, StockValue};
-use counterfoil_core::types::{AssetId, Day, Quantity, StockCause, WorkOrderId};
+use counterfoil_core::production::{GrossNeed, ItemStock, StockValue};
+use counterfoil_core::types::{AssetId, Day, Quantity, StockCause};
 
 /// A total for this item is too large for its response field.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -41,31 +38,17 @@ pub fn plant(plant: &Plant, calendar: &Calendar) -> pb::Plant {
 pub fn item(item: &Item, details: Option<&ItemDetails>) -> pb::Item {
     pb::Item {
         asset_id: item.asset.0,
-        source: wire_number!(item.source),
+        source: item.source.to_wire(),
         lead_days: item.lead_days,
-        lot_rule: lot_rule(item.lot_rule),
+        lot_rule: item.lot_rule.to_wire(),
         safety_stock: item.safety_stock.0,
         reorder_point: item.reorder_point.0,
         standard_cost: item.standard_cost.0,
         currency_asset_id: item.currency.0,
         lot_tracked: item.lot_tracked,
         phantom: item.phantom,
-        details: details.map(master_data::details),
+        details: details.map(ToWire::to_wire),
         fine_cost: u64::try_from(item.fine_cost()).ok().filter(|_| item.cost_remainder != 0).unwrap_or(0),
-    }
-}
-
-/// Converts a version of a bill of materials.
-#[must_use]
-pub fn bom(view: BomView<'_>) -> pb::Bom {
-    pb::Bom {
-        product_id: view.bom.product.0,
-        version: view.bom.version.0,
-        from_day: view.bom.from.0,
-        output: view.bom.output.0,
-        lines: view.lines.iter().map(bom_line).collect(),
-        by_products: view.by_products.iter().map(by_product).collect(),
-        operations: view.operations.iter().map(bom_operation).collect(),
     }
 }
 
@@ -99,7 +82,7 @@ pub fn where_used(bom: &Bom, line: &BomLine) -> pb::WhereUsed {
         version: bom.version.0,
         from_day: bom.from.0,
         output: bom.output.0,
-        line: Some(bom_line(line)),
+        line: line.to_wire(),
     }
 }
 
@@ -135,11 +118,7 @@ pub fn stock_level(
 pub fn stock_value(item: &Item, value: &StockValue, days: &[(Day, Valuation)]) -> Result<pb::StockValue, TooLarge> {
     let number = |number: i128| i64::try_from(number).map_err(|_| TooLarge(item.asset));
     let change = |(cause, worth): &(StockCause, Valuation)| {
-        Ok(pb::StockChange {
-            cause: wire_number!(*cause),
-            quantity: number(worth.quantity)?,
-            value: number(worth.value)?,
-        })
+        Ok(pb::StockChange { cause: cause.to_wire(), quantity: number(worth.quantity)?, value: number(worth.value)? })
     };
     let day = |(day, worth): &(Day, Valuation)| {
         Ok(pb::DayValue { on_day: day.0, quantity: number(worth.quantity)?, value: number(worth.value)? })
@@ -236,9 +215,9 @@ pub fn work_order_detail<'a>(
         pb::OperationProgress { work_centre: work_centre.clone(), good, scrap, waiting }
     });
     let operations = operations.collect();
-    let lines = lines.into_iter().map(requirement).collect();
-    let yields = yields.into_iter().map(order_yield).collect();
-    pb::WorkOrderDetail { work_order: Some(work_order(order)), lines, operations, yields, ..Default::default() }
+    let lines = lines.into_iter().map(ToWire::to_wire).collect();
+    let yields = yields.into_iter().map(ToWire::to_wire).collect();
+    pb::WorkOrderDetail { work_order: order.to_wire(), lines, operations, yields, ..Default::default() }
 }
 
 /// Converts a work order's standard usage of a component. `exact_cost` is in 10⁻¹² of the currency's smallest unit.
@@ -250,13 +229,6 @@ pub fn standard_material(
 ) -> Result<pb::StandardMaterial, TooLarge> {
     let cost = i64::try_from(cost_rounded(exact_cost)).map_err(|_| TooLarge(component))?;
     Ok(pb::StandardMaterial { component_id: component.0, quantity: quantity.0, cost })
-}
-
-/// Converts a work order's shortage of a component.
-#[must_use]
-pub fn shortage(shortage: Shortage) -> pb::MaterialShortage {
-    let Shortage { work_order: WorkOrderId(work_order_id), component: AssetId(component_id), short } = shortage;
-    pb::MaterialShortage { work_order_id, component_id, short }
 }
 
 /// Converts a product's work in progress. `exact_cost` is in 10⁻¹² of the currency's smallest unit.

@@ -8,9 +8,7 @@ use prost::Message;
 use prost::encoding::{self, WireType, message, uint64};
 
 use super::event::{position, unsigned};
-use super::{
-    access, id_bytes, keys, lots, production_event, production_state, wire_accounting, wire_number, wire_venue,
-};
+use super::{ToWire, id_bytes, keys};
 use crate::{Encoded, v1 as pb};
 use counterfoil_core::Rejection;
 use counterfoil_core::event::LotSet;
@@ -22,7 +20,7 @@ use counterfoil_core::types::Sequence;
 pub fn result(given: &[u8], summary: &Summary, duplicate: bool) -> pb::CommandResult {
     pb::CommandResult {
         id: id_bytes(keys::id_of(given)),
-        rejection: summary.rejection.map_or(0, |rejection| wire_number!(rejection)),
+        rejection: summary.rejection.to_wire(),
         duplicate,
         position: Some(position(summary.stamp, summary.sequence)),
         time: summary.stamp.time.0,
@@ -30,21 +28,21 @@ pub fn result(given: &[u8], summary: &Summary, duplicate: bool) -> pb::CommandRe
         cancelled_count: summary.cancelled_count.unwrap_or_default(),
         balances: summary.balances.iter().map(balance).collect(),
         conflicting_sequence: 0,
-        work_order: summary.work_order.as_ref().map(production_event::work_order),
-        lacking: summary.lacking.iter().copied().map(production_state::shortage).collect(),
-        right_missing: summary.right_missing.map(access::to_right),
+        work_order: summary.work_order.to_wire(),
+        lacking: summary.lacking.to_wire(),
+        right_missing: summary.right_missing.to_wire(),
         key: keys::as_text(given).unwrap_or_default().to_owned(),
         account_id: summary.account.unwrap_or_default().0,
-        leg_amounts: wire_accounting::amounts(&summary.leg_amounts),
+        leg_amounts: summary.leg_amounts.to_wire(),
         rejected_leg: summary.rejected_leg.unwrap_or_default().into(),
         report: summary.capture.as_deref().and_then(report).map(Box::new),
         trade_id: summary.capture.as_deref().map_or(0, trade_id),
-        quarantined: summary.quarantined.iter().map(lots::set).collect(),
+        quarantined: summary.quarantined.to_wire(),
     }
 }
 
 fn report(capture: &CaptureSummary) -> Option<pb::TradeReport> {
-    Some(pb::TradeReport { trade_id: trade_id(capture), ..wire_venue::trade_report(capture.report.as_ref()?) })
+    Some(pb::TradeReport { trade_id: trade_id(capture), ..capture.report.as_ref()?.to_wire() })
 }
 
 fn trade_id(capture: &CaptureSummary) -> u64 {
@@ -58,7 +56,7 @@ pub fn id_reused(given: &[u8], sequence: Sequence) -> pb::CommandResult {
     pb::CommandResult {
         id: id_bytes(keys::id_of(given)),
         key: keys::as_text(given).unwrap_or_default().to_owned(),
-        rejection: wire_number!(Rejection::IdReused),
+        rejection: Rejection::IdReused.to_wire(),
         conflicting_sequence: sequence.0,
         ..Default::default()
     }
@@ -67,14 +65,14 @@ pub fn id_reused(given: &[u8], sequence: Sequence) -> pb::CommandResult {
 fn order(order: &OrderSummary) -> pb::OrderResult {
     pb::OrderResult {
         order_id: order.order.0,
-        status: wire_number!(order.status),
+        status: order.status.to_wire(),
         filled: order.filled.0,
         filled_notional: unsigned(order.notional),
         fees: order.fee.0,
         open: order.open.0,
         trade_count: order.trades,
         cancelled: order.cancelled.0,
-        end_reason: order.reason.map_or(0, |reason| wire_number!(reason)),
+        end_reason: order.reason.to_wire(),
     }
 }
 
@@ -190,20 +188,20 @@ fn write_result(given: &[u8], summary: &Summary, duplicate: bool, out: &mut impl
         message::encode(8, &balance(left), out);
     }
     if let Some(it) = &summary.work_order {
-        message::encode(10, &production_event::work_order(it), out);
+        message::encode::<pb::WorkOrder>(10, &it.to_wire(), out);
     }
     for &shortage in &summary.lacking {
-        message::encode(11, &production_state::shortage(shortage), out);
+        message::encode::<pb::MaterialShortage>(11, &shortage.to_wire(), out);
     }
     if let Some(right) = summary.right_missing {
-        message::encode(12, &access::to_right(right), out);
+        message::encode::<pb::Right>(12, &right.to_wire(), out);
     }
     if let Some(key) = keys::as_text(given).filter(|key| !key.is_empty()) {
         write_bytes(13, key.as_bytes(), out);
     }
     write_number(14, summary.account.unwrap_or_default().0, out);
     if !summary.leg_amounts.is_empty() {
-        uint64::encode_packed(15, &wire_accounting::amounts(&summary.leg_amounts), out);
+        uint64::encode_packed(15, &ToWire::<Vec<u64>>::to_wire(&summary.leg_amounts), out);
     }
     write_number(16, summary.rejected_leg.unwrap_or_default().into(), out);
     if let Some(capture) = &summary.capture {
@@ -217,7 +215,7 @@ fn write_result(given: &[u8], summary: &Summary, duplicate: bool, out: &mut impl
 #[cold]
 fn write_quarantined(quarantined: &[LotSet], out: &mut impl BufMut) {
     for set in quarantined {
-        message::encode(19, &lots::set(set), out);
+        message::encode::<pb::LotSet>(19, &set.to_wire(), out);
     }
 }
 

@@ -2,25 +2,12 @@
 
 use std::ops::RangeInclusive;
 
-use super::event::unsigned;
-use super::{id_bytes, user_data_bytes, wire_accounting, wire_number, wire_venue};
-use crate::v1 as pb;
+use super::market::unless_default;
+use super::orders::with_terms;
+use super::prelude::*;
 use counterfoil_core::Ledger;
-use counterfoil_core::command::{OrderTerms, Pricing};
 use counterfoil_core::ledger::Hold;
-use counterfoil_core::ledger::records::{Account, Asset, Balance, Market, Order};
-use counterfoil_core::types::{AccountType, Amount, AssetId, CancelReason, Side};
-
-/// Converts an asset.
-#[must_use]
-pub fn asset(asset: &Asset) -> pb::Asset {
-    pb::Asset {
-        asset_id: asset.id.0,
-        code: asset.code.as_str().to_owned(),
-        scale: u32::from(asset.scale),
-        kind: wire_number!(asset.kind),
-    }
-}
+use counterfoil_core::ledger::records::{Account, Balance, Market, Order};
 
 /// Converts a market of this ledger, without its schedule and calendar.
 #[must_use]
@@ -38,19 +25,19 @@ pub fn market(ledger: &Ledger, market: &Market) -> pb::Market {
         fee_account_id: market.fee_account.0,
         quantity_max: market.quantity_max.0,
         notional_max: unsigned(market.notional_max),
-        phase: wire_number!(market.phase),
-        last_price: market.last_price.map_or(0, |price| price.0),
-        bands: super::market::price_bands(market.bands),
-        auction_price: market.auction_price.map_or(0, |price| price.0),
-        reopens_at: market.reopens_at.map_or(0, |at| at.0),
+        phase: market.phase.to_wire(),
+        last_price: market.last_price.to_wire(),
+        bands: unless_default(&market.bands),
+        auction_price: market.auction_price.to_wire(),
+        reopens_at: market.reopens_at.to_wire(),
         schedule: Vec::new(),
         suspended: ledger.is_suspended(market.id),
         delisted: ledger.is_delisted(market.id),
-        auction_rules: Some(wire_venue::auction_rules(ledger.auction_rules(market.id))),
+        auction_rules: ledger.auction_rules(market.id).to_wire(),
         calendar: None,
         band_low: band_low.0,
         band_high: band_high.0,
-        schedule_ends_at: ledger.schedule_ends_at(market.id).map_or(0, |at| at.0),
+        schedule_ends_at: ledger.schedule_ends_at(market.id).to_wire(),
     }
 }
 
@@ -62,14 +49,14 @@ pub fn account(ledger: &Ledger, account: &Account) -> pb::Account {
     let is_debit_normal = kind.is_some_and(AccountType::is_debit_normal);
     pb::Account {
         account_id: account.id.0,
-        state: wire_number!(account.state),
+        state: account.state.to_wire(),
         issuer: account.issuer,
         restricted: account.restricted,
-        user_data: user_data_bytes(account.user_data),
-        name: description.map(wire_accounting::name).unwrap_or_default(),
-        r#type: wire_accounting::account_type(kind),
+        user_data: account.user_data.to_wire(),
+        name: description.map(|it| it.name.to_wire()).unwrap_or_default(),
+        r#type: kind.to_wire(),
         normal_side: if is_debit_normal { pb::EntrySide::Debit } else { pb::EntrySide::Credit }.into(),
-        metadata: description.map(|it| wire_accounting::metadata(&it.metadata)).unwrap_or_default(),
+        metadata: description.map(|it| it.metadata.to_wire()).unwrap_or_default(),
     }
 }
 
@@ -101,15 +88,14 @@ pub fn balance_with_blocked(balance: &Balance, blocked: Option<u64>) -> pb::Bala
 #[must_use]
 pub fn order(order: &Order, terms: &OrderTerms, reason: Option<CancelReason>, accepted_at: u64) -> pb::Order {
     use pb::order::Pricing as Wire;
-    let terms = super::event::order_terms(terms);
-    pb::Order {
+    with_terms! { *terms, Order {
         client_order_key: String::new(),
         order_id: order.id.0,
-        client_order_id: id_bytes(order.client_order_id),
+        client_order_id: order.client_order_id.to_wire(),
         account_id: order.account.0,
         market_id: order.market.0,
-        side: wire_number!(order.side),
-        status: wire_number!(order.status(reason)),
+        side: order.side.to_wire(),
+        status: order.status(reason).to_wire(),
         quantity: order.quantity.0,
         filled: order.filled.0,
         open: order.open.0,
@@ -118,27 +104,19 @@ pub fn order(order: &Order, terms: &OrderTerms, reason: Option<CancelReason>, ac
             Pricing::MarketToPrice(price) => Wire::WorstPrice(price.0),
             Pricing::MarketForBudget(budget) => Wire::QuoteBudget(unsigned(budget)),
         }),
-        time_in_force: wire_number!(order.time_in_force),
-        expires_at: order.expires_at.map_or(0, |time| time.0),
+        time_in_force: order.time_in_force.to_wire(),
+        expires_at: order.expires_at.to_wire(),
         post_only: order.post_only,
-        self_trade_prevention: wire_number!(order.self_trade_prevention),
+        self_trade_prevention: order.self_trade_prevention.to_wire(),
         filled_notional: unsigned(order.filled_notional),
         fees: order.fee_paid.0,
         reserved: order.reserved.0,
         accepted_at,
-        end_reason: reason.map_or(0, |reason| wire_number!(reason)),
+        end_reason: reason.to_wire(),
         principal_id: order.entered_by.0,
-        stop_price: terms.stop_price,
         waiting: order.waits(),
-        display_quantity: terms.display_quantity,
-        trail: terms.trail,
-        stop_limit_price: terms.stop_limit_price,
-        stop_worst_price: terms.stop_worst_price,
-        trail_rate: terms.trail_rate,
-        activation_price: terms.activation_price,
-        session_id: terms.session_id,
         details_unavailable: false,
-    }
+    }}
 }
 
 /// Converts an open order as it is displayed in the book.
@@ -147,7 +125,7 @@ pub fn book_order(order: &Order) -> pb::BookOrder {
     pb::BookOrder {
         order_id: order.id.0,
         account_id: order.account.0,
-        side: wire_number!(order.side),
+        side: order.side.to_wire(),
         price: match order.pricing {
             Pricing::Limit(price) | Pricing::MarketToPrice(price) => price.0,
             Pricing::MarketForBudget(_) => 0,
@@ -155,12 +133,6 @@ pub fn book_order(order: &Order) -> pb::BookOrder {
         open: order.shown().0,
         account_hidden: false,
     }
-}
-
-/// Returns a side's protobuf number.
-#[must_use]
-pub fn side(side: Side) -> i32 {
-    wire_number!(side)
 }
 
 /// Converts a hold: the part of a reserved balance that is reserved for one purpose, such as an order.
@@ -172,8 +144,8 @@ pub fn hold(hold: Hold<'_>, asset: AssetId, amount: Amount) -> pb::Hold {
         amount: amount.0,
         holder: Some(match hold {
             Hold::Order(order) => Holder::OrderId(order.id.0),
-            Hold::Pending(leg) if leg.is_leg() => Holder::TransactionId(id_bytes(leg.id)),
-            Hold::Pending(pending) => Holder::TransferId(id_bytes(pending.id)),
+            Hold::Pending(leg) if leg.is_leg() => Holder::TransactionId(leg.id.to_wire()),
+            Hold::Pending(pending) => Holder::TransferId(pending.id.to_wire()),
             Hold::Report(report) => Holder::ReportId(report.id.0),
             Hold::WorkOrder(order) => Holder::WorkOrderId(order.id.0),
         }),

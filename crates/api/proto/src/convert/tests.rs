@@ -1,12 +1,13 @@
 //! Tests that each invalid command is reported with the right field path and reason.
 
 mod accounting;
+mod generated;
 mod venue;
 
 use bytes::Bytes;
 
 use super::command::command;
-use super::{Invalid, Reason};
+use super::{Invalid, Reason, ToWire};
 use crate::v1 as pb;
 use crate::v1::command::Body as Wire;
 use counterfoil_core::command::{Body, Pricing, TransferMode};
@@ -274,7 +275,7 @@ fn commands_survive_a_round_trip() {
     let Ok(Body::NewOrder(inside)) = command(&of(Wire::NewOrder(requested))).map(|it| it.body) else {
         panic!("expected a valid order");
     };
-    assert_eq!(super::event::new_order(&inside), requested);
+    assert_eq!(requested, inside.to_wire());
     let requested = with(transfer(), |it| {
         it.pending = true;
         it.expires_at = 5;
@@ -284,5 +285,5 @@ fn commands_survive_a_round_trip() {
     let Ok(Body::Transfer(inside)) = command(&of(Wire::Transfer(requested.clone()))).map(|it| it.body) else {
         panic!("expected a valid transfer");
     };
-    assert_eq!(super::event::transfer(&inside), requested);
+    assert_eq!(requested, inside.to_wire());
 }

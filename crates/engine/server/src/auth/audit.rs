@@ -20,7 +20,8 @@ use crate::commands::Commands;
 use counterfoil_core::types::{AuditAct, PrincipalName, Text};
 use counterfoil_machine as machine;
 use counterfoil_net::Peer;
-use counterfoil_proto::{convert, v1 as pb};
+use counterfoil_proto::convert::ToWire;
+use counterfoil_proto::v1 as pb;
 use counterfoil_replication::{Leadership, NodeId, Principals};
 
 /// The maximum number of distinct buffered entries. Further entries are counted under one overflow entry per action.
@@ -172,7 +173,7 @@ impl AuditTask {
         let PendingEntry { act, principal, address, what, why } = note;
         let entry =
             counterfoil_core::command::AddAuditEntry { act, principal, address, what, why, count, node: self.me };
-        let body = pb::command::Body::AddAuditEntry(convert::access::to_audit_entry(&entry));
+        let body = pb::command::Body::AddAuditEntry(entry.to_wire());
         let id = (u128::from(machine::random()) << u64::BITS) | u128::from(machine::random().max(1));
         let id = id.to_be_bytes().to_vec().into();
         let message = pb::ExecuteRequest { command: Some(pb::Command { id, linked: false, body: Some(body) }) };

@@ -15,7 +15,8 @@ use crate::reads::Reads;
 use counterfoil_core::Ledger;
 use counterfoil_core::access::PrincipalEntry;
 use counterfoil_core::types::{Over, PrefixId};
-use counterfoil_proto::convert::access::{to_prefixes, to_principal, to_right};
+use counterfoil_proto::convert::ToWire;
+use counterfoil_proto::convert::access::to_prefixes;
 use counterfoil_proto::convert::request::Consistency;
 use counterfoil_proto::gateway::HAS_ACCESS_METADATA;
 use counterfoil_proto::v1 as pb;
@@ -54,7 +55,7 @@ impl Access {
         let page = PageQuery::of(req.page.as_ref(), "principals", &[])?;
         let list = move |ledger: &Ledger| {
             let (principals, token) = page.slice(ledger.access().principals());
-            (principals.into_iter().map(to_principal).collect(), token)
+            (principals.into_iter().map(|it| it.to_wire()).collect(), token)
         };
         let state_read = self.reads.inspect(Consistency::Linearizable, list).await?;
         let (principals, next_page_token) = state_read.value;
@@ -76,7 +77,7 @@ fn inherited_rights(entry: &PrincipalEntry, principals: &Principals) -> (Vec<pb:
         let scopes: BTreeSet<Over> = rights.iter().map(|right| right.over).collect();
         let used = to_prefixes(&group).filter(|prefix| scopes.contains(&Over::Prefix(PrefixId(prefix.prefix_id))));
         prefixes.extend(used.map(|prefix| (prefix.prefix_id, prefix)));
-        inherited.extend(rights.into_iter().map(to_right));
+        inherited.extend(rights.into_iter().map(|it| -> pb::Right { it.to_wire() }));
     }
     (inherited, prefixes.into_values().collect())
 }
@@ -95,7 +96,7 @@ impl Access {
             principal: caller.name().map(|name| name.to_string()).unwrap_or_default(),
             principal_id: caller.id().0,
             enabled: caller.access_policy().enforced,
-            rights: entry.iter().flat_map(|entry| entry.roles()).map(to_right).collect(),
+            rights: entry.iter().flat_map(|entry| entry.roles()).map(|it| it.to_wire()).collect(),
             inherited_rights,
             prefixes,
             suspended: entry.is_some_and(|entry| entry.principal.suspended),

@@ -19,9 +19,9 @@ use counterfoil_core::event::EventBody;
 use counterfoil_core::ledger::records::Order;
 use counterfoil_core::types::{MarketId, OrderId, Price, Sequence, Side};
 use counterfoil_core::{Ledger, Record};
-use counterfoil_proto::convert::market::book_trade;
 use counterfoil_proto::convert::request::Consistency;
-use counterfoil_proto::convert::{request, state};
+use counterfoil_proto::convert::trades::book_trade;
+use counterfoil_proto::convert::{ToWire, request};
 use counterfoil_proto::v1 as pb;
 
 /// The part of a book snapshot that one read of the live state returns.
@@ -322,7 +322,7 @@ fn book_order(id: OrderId, resting: &RestingOrder) -> pb::BookOrder {
     pb::BookOrder {
         order_id: id.0,
         account_id: resting.account.0,
-        side: state::side(resting.side),
+        side: resting.side.to_wire(),
         price: resting.price.0,
         open: resting.open.0,
         account_hidden: false,

@@ -9,7 +9,7 @@ use crate::history::HistoryReader;
 use counterfoil_core::Record;
 use counterfoil_core::event::{EventBody, SettledTrade};
 use counterfoil_core::types::{AccountId, Side, Timestamp};
-use counterfoil_proto::convert::{request, state};
+use counterfoil_proto::convert::{ToWire, request};
 use counterfoil_proto::v1 as pb;
 use counterfoil_store::index::HistoryKey;
 
@@ -53,7 +53,7 @@ fn fill(trade: &SettledTrade, time: Timestamp, account: AccountId) -> pb::Fill {
     pb::Fill {
         trade_id: trade.id.0,
         market_id: terms.market.0,
-        side: state::side(side),
+        side: side.to_wire(),
         price: terms.price.0,
         quantity: terms.quantity.0,
         notional: terms.notional.0.unsigned_abs(),

@@ -19,8 +19,7 @@ use counterfoil_core::event::EventBody;
 use counterfoil_core::ledger::records::Order;
 use counterfoil_core::types::{AccountId, CommandId, MarketId, OrderId, Price, Quantity, Sequence, Side};
 use counterfoil_core::{Ledger, Record};
-use counterfoil_proto::convert::command::order_reference;
-use counterfoil_proto::convert::{Invalid, Reason, event, keys, request, state};
+use counterfoil_proto::convert::{FromWire, Invalid, Reason, keys, request, state, trades};
 use counterfoil_proto::v1 as pb;
 use counterfoil_store::index::HistoryKey;
 
@@ -69,7 +68,7 @@ impl OpenOrder {
 impl Queries {
     pub(super) async fn get_order(&self, req: pb::GetOrderRequest) -> Result<pb::GetOrderResponse, ApiError> {
         let consistency = request::consistency(req.consistency.as_ref())?;
-        let named = order_reference(req.order.as_ref())?;
+        let named = FromWire::from_wire(&req.order, "order")?;
         let account = request::account_id_or_all(req.account_id);
         if account.is_none() && matches!(named, OrderRef::ClientOrderId(_)) {
             return Err(Invalid::missing("account_id").into());
@@ -317,7 +316,7 @@ fn rebuild(
     past.key = client_order_key(record, accepted.id);
     let mut take = |sequence, time, body: &EventBody| {
         past.take(body);
-        if let EventBody::Trade(trade) = body { on_fill(event::trade(sequence, time, trade)) } else { true }
+        if let EventBody::Trade(trade) = body { on_fill(trades::trade(sequence, time, trade)) } else { true }
     };
     let ends = |body: &EventBody| body.executions().any(|it| (it.order, it.open) == (id, Quantity(0)));
     // The index omits changes made by the command that placed the order, so read them from that command's record.

@@ -21,7 +21,7 @@ use counterfoil_core::event::{EventBody, Posting};
 use counterfoil_core::ledger::records::Balance;
 use counterfoil_core::types::{AccountId, AssetId, Sequence, Timestamp};
 use counterfoil_core::{Ledger, Record};
-use counterfoil_proto::convert::{event, id_bytes, keys, request};
+use counterfoil_proto::convert::{ToWire, id_bytes, keys, request};
 use counterfoil_proto::v1 as pb;
 
 /// The maximum number of balance chains to seek in. Each seek costs as much as scanning a few hundred journal events.
@@ -131,7 +131,7 @@ fn entries(
         let entry = pb::PostingEntry {
             sequence: sequence.0,
             time: record.stamp.time.0,
-            posting: Some(event::posting(posting)),
+            posting: Some(posting.to_wire()),
             command_id: record
                 .origin
                 .filter(|_| !hidden.command_id)

@@ -11,8 +11,7 @@ use crate::limits::HOLDS_MAX;
 use counterfoil_core::Ledger;
 use counterfoil_core::ledger::records::Account;
 use counterfoil_core::types::{AccountId, Code};
-use counterfoil_proto::convert::market::{phase_change, trading_limits};
-use counterfoil_proto::convert::{Invalid, request, state, wire_venue};
+use counterfoil_proto::convert::{Invalid, ToWire, request, state};
 use counterfoil_proto::v1 as pb;
 
 impl Queries {
@@ -25,8 +24,8 @@ impl Queries {
             Key::Code(code) => code.clone(),
         };
         let find = move |ledger: &Ledger| match key {
-            Key::AssetId(id) => ledger.asset(counterfoil_core::types::AssetId(id)).map(state::asset),
-            Key::Code(code) => Code::new(&code).and_then(|code| ledger.asset_by_code(code)).map(state::asset),
+            Key::AssetId(id) => ledger.asset(counterfoil_core::types::AssetId(id)).map(|it| it.to_wire()),
+            Key::Code(code) => Code::new(&code).and_then(|code| ledger.asset_by_code(code)).map(|it| it.to_wire()),
         };
         let state_read = self.reads.inspect(consistency, find).await?;
         let asset = state_read.value.ok_or(ApiError::NotFound { what: "asset", key: name })?;
@@ -38,7 +37,7 @@ impl Queries {
         let page = PageQuery::of(req.page.as_ref(), "assets", &[])?;
         let list = move |ledger: &Ledger| {
             let (assets, token) = page.slice(ledger.assets());
-            (assets.into_iter().map(state::asset).collect(), token)
+            (assets.into_iter().map(|it| it.to_wire()).collect(), token)
         };
         let state_read = self.reads.inspect(consistency, list).await?;
         let (assets, next_page_token) = state_read.value;
@@ -58,8 +57,8 @@ impl Queries {
                 Key::MarketId(id) => ledger.market(counterfoil_core::types::MarketId(id)),
                 Key::Symbol(symbol) => Code::new(&symbol).and_then(|symbol| ledger.market_by_symbol(symbol)),
             }?;
-            let schedule = ledger.schedule(market.id).map(phase_change).collect();
-            let calendar = ledger.calendar_of(market.id).map(wire_venue::calendar);
+            let schedule = ledger.schedule(market.id).map(|it| it.to_wire()).collect();
+            let calendar = ledger.calendar_of(market.id).map(|it| it.to_wire());
             Some(pb::Market { schedule, calendar, ..state::market(ledger, market) })
         };
         let state_read = self.reads.inspect(consistency, find).await?;
@@ -90,7 +89,7 @@ impl Queries {
             let holds_truncated = holds.len() > HOLDS_MAX;
             holds.truncate(HOLDS_MAX);
             let account = Some(account);
-            let trading_limits = ledger.trading_limits(id).map(trading_limits).collect();
+            let trading_limits = ledger.trading_limits(id).map(|it| it.to_wire()).collect();
             let position = None;
             Some(pb::GetAccountResponse { account, balances, holds, holds_truncated, position, trading_limits })
         };

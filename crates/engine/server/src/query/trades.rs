@@ -10,9 +10,9 @@ use crate::history::{Creation, EventReader, HistoryReader};
 use counterfoil_core::event::{EventBody, SettledTrade};
 use counterfoil_core::types::{AccountId, MarketId, Sequence};
 use counterfoil_core::{Ledger, Record};
-use counterfoil_proto::convert::market::book_trade;
 use counterfoil_proto::convert::request::{self, Consistency};
-use counterfoil_proto::convert::{Invalid, Reason, wire_venue};
+use counterfoil_proto::convert::trades::book_trade;
+use counterfoil_proto::convert::{Invalid, Reason, ToWire};
 use counterfoil_proto::v1 as pb;
 use counterfoil_store::index::HistoryKey;
 
@@ -82,7 +82,7 @@ impl Queries {
         let trade = trade.ok_or_else(|| ApiError::NotFound { what: "trade", key: id.to_string() })?;
         let (cancelled_at, correction) = state_read.value.unwrap_or_default();
         Ok(pb::GetTradeResponse {
-            trade: Some(wire_venue::settled_trade(&trade)),
+            trade: Some(trade.to_wire()),
             cancelled_sequence: cancelled_at.0,
             correction_trade_id: correction.unwrap_or_default().0,
             position: Some(state_read.position),

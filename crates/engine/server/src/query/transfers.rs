@@ -13,7 +13,7 @@ use counterfoil_core::event::EventBody;
 use counterfoil_core::reply::Summary;
 use counterfoil_core::types::{CommandId, Sequence};
 use counterfoil_core::{Ledger, Record};
-use counterfoil_proto::convert::{event, id_bytes, keys, request, result};
+use counterfoil_proto::convert::{ToWire, event, id_bytes, keys, request, result};
 use counterfoil_proto::text::escape_hidden;
 use counterfoil_proto::v1 as pb;
 use counterfoil_store::index::HistoryKey;
@@ -208,8 +208,7 @@ fn transfer(
     let response = match body {
         EventBody::Transferred(transferred) => {
             let amount = event::unsigned(transferred.transfer.amount);
-            let response =
-                pb::GetTransferResponse { transfer: Some(event::transfer(&transferred.transfer)), ..response };
+            let response = pb::GetTransferResponse { transfer: Some(transferred.transfer.to_wire()), ..response };
             match transferred.transfer.mode {
                 TransferMode::Immediate => {
                     pb::GetTransferResponse { state: State::Posted.into(), posted_amount: amount, ..response }

@@ -9,7 +9,7 @@ use crate::history::{EventReader, HistoryReader, ReadFault};
 use counterfoil_core::Ledger;
 use counterfoil_core::event::{EventBody, TradeReport};
 use counterfoil_core::types::Sequence;
-use counterfoil_proto::convert::{request, wire_venue};
+use counterfoil_proto::convert::{ToWire, request};
 use counterfoil_proto::v1 as pb;
 use counterfoil_store::index::HistoryKey;
 
@@ -20,7 +20,7 @@ impl Queries {
     ) -> Result<pb::GetTradeReportResponse, ApiError> {
         let consistency = request::consistency(req.consistency.as_ref())?;
         let id = request::report_id(req.report_id)?;
-        let find = move |ledger: &Ledger| ledger.open_report(id).map(wire_venue::trade_report);
+        let find = move |ledger: &Ledger| ledger.open_report(id).map(|it| it.to_wire());
         let state_read = self.reads.inspect(consistency, find).await?;
         let last = state_read.sequence;
         let report = match state_read.value {
@@ -48,7 +48,7 @@ impl Queries {
                 after => after.unwrap_or_default()..=Sequence(u64::MAX),
             };
             let reports = ledger.open_reports(account, ids).filter(|report| Some(report.id) != after);
-            let item = |report: &TradeReport| (Cursor::at(report.id.0), wire_venue::trade_report(report));
+            let item = |report: &TradeReport| (Cursor::at(report.id.0), report.to_wire());
             let items = reports.map(item);
             Ok::<_, ApiError>(if page.descending { page.fill(items.rev(), None) } else { page.fill(items, None) })
         };
@@ -62,7 +62,7 @@ impl Queries {
         req: pb::ListFeeTiersRequest,
     ) -> Result<pb::ListFeeTiersResponse, ApiError> {
         let consistency = request::consistency(req.consistency.as_ref())?;
-        let list = |ledger: &Ledger| ledger.fee_tiers().map(|tier| wire_venue::set_fee_tier(&tier)).collect();
+        let list = |ledger: &Ledger| ledger.fee_tiers().map(|tier| tier.to_wire()).collect();
         let state_read = self.reads.inspect(consistency, list).await?;
         Ok(pb::ListFeeTiersResponse { tiers: state_read.value, position: Some(state_read.position) })
     }
@@ -78,7 +78,7 @@ impl Queries {
         let state_read = self.reads.inspect(consistency, find).await?;
         let (rates, tier) = state_read.value?;
         Ok(pb::GetFeeRatesResponse {
-            rates: rates.map(wire_venue::fee_rates),
+            rates: rates.map(|it| it.to_wire()),
             tier: tier.map(|tier| tier.to_string()).unwrap_or_default(),
             position: Some(state_read.position),
         })
@@ -108,7 +108,7 @@ fn ended_report(reading: &HistoryReader, id: Sequence, last: Sequence) -> Result
     let mut events = EventReader::new(reading);
     let (record, body, _) = events.event(changed.unwrap_or(id))?;
     let report = match body {
-        EventBody::TradeReported(report) if report.id == id => wire_venue::trade_report(report),
+        EventBody::TradeReported(report) if report.id == id => report.to_wire(),
         _ => return Ok(None),
     };
     let trade_id = record.view().events().find_map(|(_, body, _)| match body {

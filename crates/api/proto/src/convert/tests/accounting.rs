@@ -4,7 +4,7 @@ use bytes::Bytes;
 
 use super::{Case, TOO_LARGE, assert_invalid, id, of, with};
 use crate::convert::command::command;
-use crate::convert::{Reason, keys, wire_command};
+use crate::convert::{Reason, ToWire, keys};
 use crate::v1 as pb;
 use crate::v1::command::Body as Wire;
 use Reason::{Malformed, Missing, NotAllowed, OutOfRange, TooMany, UnknownValue, WrongLength};
@@ -193,7 +193,7 @@ fn accounting_commands_survive_a_round_trip_with_any_kind_of_id() {
             let wire = pb::Command { id, ..of(body.clone()) };
             let converted = command(&wire).expect("a valid command");
             assert_eq!((converted.since(), converted.id), (3, keys::id_of(&wire.id)));
-            assert_eq!(wire_command::command(&converted), wire);
+            assert_eq!(wire, converted.to_wire());
         }
     }
 }

@@ -2,7 +2,7 @@
 
 use super::{Case, TOO_LARGE, assert_invalid, of, order, reference, with};
 use crate::convert::command::command;
-use crate::convert::{Reason, wire_command};
+use crate::convert::{Reason, ToWire};
 use crate::v1 as pb;
 use crate::v1::command::Body as Wire;
 use Reason::{Malformed, Missing, NotAllowed, OutOfRange, TooMany, UnknownValue};
@@ -10,7 +10,7 @@ use Reason::{Malformed, Missing, NotAllowed, OutOfRange, TooMany, UnknownValue};
 /// Asserts that `valid` survives a round trip, and that each change makes it invalid.
 fn check<T: Clone>(valid: &T, kind: (fn(T) -> Wire, &str), cases: &[Case<T>]) {
     let wire = of(kind.0(valid.clone()));
-    assert_eq!(command(&wire).map(|it| wire_command::command(&it)), Ok(wire));
+    assert_eq!(command(&wire).map(|it| it.to_wire()), Ok(wire));
     assert_invalid(valid, kind, cases);
 }
 

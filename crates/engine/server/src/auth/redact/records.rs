@@ -13,8 +13,8 @@ use crate::reads::Reads;
 use counterfoil_core::event::{EventBody, Posting};
 use counterfoil_core::types::{AccountId, PlanId, Sequence};
 use counterfoil_core::{Ledger, Record};
-use counterfoil_proto::convert::event;
 use counterfoil_proto::convert::request::Consistency;
+use counterfoil_proto::convert::{ToWire, event};
 use counterfoil_proto::v1 as pb;
 
 impl Viewer {
@@ -153,7 +153,7 @@ impl<'a> RedactedRecord<'a> {
     fn convert(&self, visible: &RedactedEvent<'_>) -> pb::Event {
         use pb::event::Body;
         let Some(body) = visible.body else {
-            let postings = visible.postings.iter().map(event::posting).collect();
+            let postings = visible.postings.iter().map(|it| it.to_wire()).collect();
             return pb::Event { sequence: visible.sequence.0, body: Some(Body::Hidden(pb::HiddenEvent {})), postings };
         };
         let viewer = self.viewer;

@@ -21,7 +21,7 @@ use counterfoil_core::types::{CommandId, Sequence};
 use counterfoil_core::{Ledger, Record};
 use counterfoil_proto::convert::event::unsigned;
 use counterfoil_proto::convert::request::{self, Consistency};
-use counterfoil_proto::convert::{id_bytes, keys, wire_accounting};
+use counterfoil_proto::convert::{ToWire, accounting::date_text, id_bytes, keys};
 use counterfoil_proto::v1 as pb;
 use counterfoil_store::index::HistoryKey;
 use prost::Message as _;
@@ -141,14 +141,14 @@ pub(super) fn details(
 /// Returns the fields that come from the record of the command that created a transaction.
 fn heading(id: CommandId, record: &Record) -> pb::TransactionDetails {
     let pb::Annotations { memo, reference, metadata, .. } =
-        record.view().annotations().map(wire_accounting::annotations).unwrap_or_default();
+        record.view().annotations().map(|it| it.to_wire()).unwrap_or_default();
     pb::TransactionDetails {
         transaction_id: id_bytes(id),
         key: keys::key_of(record.view()),
         memo,
         reference,
         metadata,
-        effective_date: wire_accounting::date_text(record.view().effective_date()),
+        effective_date: date_text(record.view().effective_date()),
         sequence: record.sequence.0,
         time: record.stamp.time.0,
         ..Default::default()
@@ -231,7 +231,7 @@ fn change(
     // command's id and text.
     let origin = record.origin.filter(|_| kind != Some(LegChange::Expired) && !viewer.hidden_origin(record).command_id);
     let pb::Annotations { memo, reference, metadata, .. } =
-        origin.and(view.annotations()).map(wire_accounting::annotations).unwrap_or_default();
+        origin.and(view.annotations()).map(|it| it.to_wire()).unwrap_or_default();
     Some(pb::TransactionChange {
         change: kind.map_or(0, |kind| kind.number().into()),
         reversal: kind.is_none(),
@@ -239,7 +239,7 @@ fn change(
         key: origin.map(|_| keys::key_of(view)).unwrap_or_default(),
         sequence: sequence.0,
         time: record.stamp.time.0,
-        effective_date: wire_accounting::date_text(view.effective_date()),
+        effective_date: date_text(view.effective_date()),
         memo,
         reference,
         metadata,

@@ -17,7 +17,7 @@ use counterfoil_core::command::MaterialChange;
 use counterfoil_core::event::{EventBody, LotMove, MaterialMoved};
 use counterfoil_core::production::records::{Requirement, WorkOrder};
 use counterfoil_core::types::{AssetId, Code, PlantId, Sequence, WorkOrderId};
-use counterfoil_proto::convert::{Invalid, lots, request};
+use counterfoil_proto::convert::{Invalid, ToWire, request};
 use counterfoil_proto::v1 as pb;
 use counterfoil_store::index::HistoryKey;
 
@@ -315,7 +315,7 @@ impl OrderHistory {
         let part = |(lot, weight): (Code, u64)| {
             let quantity = share(quantity_left, weight, weight_left);
             (quantity_left, weight_left) = (quantity_left - quantity, weight_left - weight);
-            let terms = Some(lots::terms(&ledger.lot_terms(component, lot)));
+            let terms = Some(ledger.lot_terms(component, lot).to_wire());
             pb::BuiltInPart { item_id: component.0, lot: lot.to_string(), quantity, terms }
         };
         weights.into_iter().map(part).collect()

@@ -15,10 +15,8 @@ use counterfoil_core::production::{
     DemandSource, OrderAdvice, Procurement, ReceiptSource, Requirements, RequirementsQuery,
 };
 use counterfoil_core::types::{AssetId, BomVersion, Day, PlanId, PlantId};
-use counterfoil_proto::convert::inventory::to_exact_price;
-use counterfoil_proto::convert::planning::{demand_line, plan};
-use counterfoil_proto::convert::production::list;
 use counterfoil_proto::convert::request::{self, asset_id as asset, plant_id as plant};
+use counterfoil_proto::convert::{FromWire, ToWire, list, list_with};
 use counterfoil_proto::convert::{Invalid, Reason};
 use counterfoil_proto::v1 as pb;
 
@@ -64,7 +62,7 @@ impl MrpRequest {
 /// # Errors
 /// Returns [`Invalid`] for the first invalid field.
 pub fn mrp_request(wire: &pb::GetRequirementsRequest) -> Checked<MrpRequest> {
-    let draft = if wire.plan_id == 0 { None } else { Some(plan(wire.plan_id)?) };
+    let draft = Option::<PlanId>::from_wire(&wire.plan_id, "plan_id")?;
     let of_plant = if wire.plant_id == 0 && draft.is_some() { None } else { Some(plant(wire.plant_id)?) };
     let days = request::size(wire.bucket_days, "bucket_days", BUCKET_DAYS_DEFAULT, BUCKET_DAYS_MAX)?;
     let count = request::size(wire.bucket_count, "bucket_count", BUCKETS_DEFAULT, BUCKETS_MAX)?;
@@ -76,7 +74,7 @@ pub fn mrp_request(wire: &pb::GetRequirementsRequest) -> Checked<MrpRequest> {
             "is too late: the planning horizon would end after the last supported day",
         )
     };
-    let mut items = list(&wire.item_ids, FILTER_IDS_MAX, "item_ids", |item| asset(*item, "item_ids"))?;
+    let mut items = list_with(&wire.item_ids, "item_ids", FILTER_IDS_MAX, |item| asset(*item, "item_ids"))?;
     items.sort_unstable();
     let part = |part: &i32| {
         let parsed = pb::RequirementsPart::try_from(*part).ok();
@@ -92,8 +90,8 @@ pub fn mrp_request(wire: &pb::GetRequirementsRequest) -> Checked<MrpRequest> {
         Buckets::regular(planning_date, days as u32, count as u32 + u32::from(is_scheduled)).ok_or_else(no_days)?;
     let mrp_query = RequirementsQuery {
         draft,
-        what_if: list(&wire.what_if, WHAT_IF_MAX, "what_if", demand_line)?,
-        versions: list(&wire.versions, WHAT_IF_MAX, "versions", version)?,
+        what_if: list(&wire.what_if, "what_if", WHAT_IF_MAX)?,
+        versions: list_with(&wire.versions, "versions", WHAT_IF_MAX, version)?,
         expedited: wire.expedited,
         substituted: wire.substituted,
         scheduling: is_scheduled.then(|| Scheduling { bounds: bounds.starts().to_vec(), ahead_days: wire.ahead_days }),
@@ -266,7 +264,7 @@ impl<'a> ResponseWriter<'a> {
                 supplier_account_id,
                 unit_price: price.map_or(0, |(_, rounded)| rounded.0),
                 from_location_id,
-                exact_price: price.map(|(exact, _)| to_exact_price(exact)),
+                exact_price: price.map(|(exact, _)| exact.to_wire()),
                 expired_item_ids: expired.remove(&index).into_iter().flatten().map(|item| item.0).collect(),
             });
         }

@@ -11,18 +11,18 @@ use crate::query::paging::PageQuery;
 use counterfoil_core::Ledger;
 use counterfoil_core::production::records::{ProductionPlan, Purchase};
 use counterfoil_core::types::{AssetId, PlanId, PurchaseId};
-use counterfoil_proto::convert::{inventory, planning, request};
+use counterfoil_proto::convert::{FromWire, ToWire, planning, request};
 use counterfoil_proto::v1 as pb;
 
 impl Queries {
     pub(in crate::query) async fn get_plan(&self, req: pb::GetPlanRequest) -> Result<pb::GetPlanResponse, ApiError> {
         let consistency = request::consistency(req.consistency.as_ref())?;
-        let id = planning::plan(req.plan_id)?;
+        let id = FromWire::from_wire(&req.plan_id, "plan_id")?;
         let find = move |ledger: &Ledger| -> Result<_, ApiError> {
             let plan = known_plan(ledger, id)?;
             Ok((
                 planning::production_plan(plan, ledger.customer_of(id)),
-                ledger.plan_lines(id).map(planning::plan_line).collect(),
+                ledger.plan_lines(id).map(|it| it.to_wire()).collect(),
             ))
         };
         let state_read = self.reads.inspect(consistency, find).await?;
@@ -68,7 +68,7 @@ impl Queries {
         req: pb::GetPurchaseRequest,
     ) -> Result<pb::GetPurchaseResponse, ApiError> {
         let consistency = request::consistency(req.consistency.as_ref())?;
-        let id = planning::purchase(req.purchase_id)?;
+        let id = FromWire::from_wire(&req.purchase_id, "purchase_id")?;
         let find = move |ledger: &Ledger| ledger.purchase(id).map(|purchase| to_wire(ledger, purchase));
         let state_read = self.reads.inspect(consistency, find).await?;
         let missing = || ApiError::NotFound { what: "purchase", key: id.to_string() };
@@ -111,10 +111,10 @@ impl Queries {
 
 /// Converts a purchase and its agreed terms to a protobuf message.
 pub(super) fn to_wire(ledger: &Ledger, purchase: &Purchase) -> pb::Purchase {
-    let exact_price = ledger.exact_purchase_price(purchase.id).map(inventory::to_exact_price);
-    let terms = ledger.purchase_terms(purchase.id).map(planning::purchase_terms);
+    let exact_price = ledger.exact_purchase_price(purchase.id).map(|it| it.to_wire());
+    let terms = ledger.purchase_terms(purchase.id).map(|it| it.to_wire());
     let terms = terms.map(|terms| pb::PurchaseTerms { exact_price, ..terms });
-    pb::Purchase { terms, ..planning::planned_purchase(purchase) }
+    pb::Purchase { terms, ..purchase.to_wire() }
 }
 
 /// Returns the plan, or a `NOT_FOUND` error.

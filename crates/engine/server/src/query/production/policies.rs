@@ -11,7 +11,7 @@ use counterfoil_core::Ledger;
 use counterfoil_core::command::{PolicyKey, StockPolicy};
 use counterfoil_core::types::{AccountId, AssetId, PlantId};
 use counterfoil_proto::convert::production_state::TooLarge;
-use counterfoil_proto::convert::{master_data, request};
+use counterfoil_proto::convert::{ToWire, request};
 use counterfoil_proto::v1 as pb;
 
 impl Queries {
@@ -71,7 +71,7 @@ fn kept(ledger: &Ledger, key: &PolicyKey, policy: &StockPolicy) -> Result<pb::Ke
     Ok(pb::KeptStock {
         item_id: key.item.0,
         location_id: key.location.unwrap_or_default().0,
-        policy: Some(master_data::stock_policy(policy)),
+        policy: Some(policy.to_wire()),
         available: number(stock.available())?,
         on_order: number(stock.on_order)?,
         to_replenish: ledger.to_replenish(*key).0,

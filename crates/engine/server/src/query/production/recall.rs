@@ -11,7 +11,7 @@ use crate::query::Queries;
 use crate::query::paging::{Cursor, PageQuery};
 use counterfoil_core::Ledger;
 use counterfoil_core::types::{AccountId, AssetId, Code, Day, WorkOrderId};
-use counterfoil_proto::convert::{lots, request};
+use counterfoil_proto::convert::{ToWire, lots, request};
 use counterfoil_proto::v1 as pb;
 
 /// The purpose (stock, production, scrap or adjustment) and the plant of each plant account, by account id.
@@ -125,7 +125,7 @@ fn with_state(
     for terms in response.lots.iter_mut().filter_map(|lot| lot.terms.as_mut()) {
         if let Some(number) = Code::new(&terms.lot) {
             recalled.insert((AssetId(terms.asset_id), number));
-            *terms = lots::terms(&ledger.lot_terms(AssetId(terms.asset_id), number));
+            *terms = ledger.lot_terms(AssetId(terms.asset_id), number).to_wire();
         }
     }
     let open = orders.iter().filter_map(|id| ledger.work_order(*id)).map(|view| view.order);

@@ -10,7 +10,7 @@ use counterfoil_core::digest::hash64;
 use counterfoil_core::production::GrossNeed;
 use counterfoil_core::production::records::{Item, Plant};
 use counterfoil_core::types::{AssetId, BomVersion, Day, LongText};
-use counterfoil_proto::convert::{Invalid, Reason, master_data, production_state, request};
+use counterfoil_proto::convert::{Invalid, Reason, ToWire, production_state, request};
 use counterfoil_proto::text::search_key;
 use counterfoil_proto::v1 as pb;
 
@@ -20,8 +20,8 @@ impl Queries {
         let id = request::plant_id(req.plant_id)?;
         let find = move |ledger: &Ledger| {
             let centres = ledger.work_centres(id);
-            let centres = centres
-                .map(|(name, it)| pb::WorkCentre { name: name.to_string(), capacity: Some(master_data::capacity(it)) });
+            let centres =
+                centres.map(|(name, it)| pb::WorkCentre { name: name.to_string(), capacity: Some(it.to_wire()) });
             Ok(pb::Plant { work_centres: centres.collect(), ..plant(ledger, known_plant(ledger, id)?) })
         };
         let state_read = self.reads.inspect(consistency, find).await?;
@@ -112,7 +112,7 @@ impl Queries {
                 Key::Version(version) => ledger.bom(product, BomVersion(version)),
                 Key::OnDay(day) => ledger.bom_on(product, Day(day)),
             };
-            found.map(production_state::bom)
+            found.map(|it| it.to_wire())
         };
         let state_read = self.reads.inspect(consistency, find).await?;
         let bom = state_read.value.ok_or_else(|| no_bom(product, &key))?;
@@ -126,7 +126,7 @@ impl Queries {
         let list = move |ledger: &Ledger| -> Result<_, ApiError> {
             known_item(ledger, product)?;
             let versions: Vec<_> = ledger.boms(product).collect();
-            Ok(within_bytes(&page, page.slice(versions.into_iter().enumerate()), production_state::bom))
+            Ok(within_bytes(&page, page.slice(versions.into_iter().enumerate()), |it| it.to_wire()))
         };
         let state_read = self.reads.inspect(consistency, list).await?;
         let (boms, next_page_token) = state_read.value?;

@@ -12,7 +12,7 @@ use counterfoil_core::Ledger;
 use counterfoil_core::production::records::WorkOrder;
 use counterfoil_core::types::{AssetId, PlanId, PlantId, WorkOrderState};
 use counterfoil_proto::convert::production_state::TooLarge;
-use counterfoil_proto::convert::{planning, production_state, request};
+use counterfoil_proto::convert::{ToWire, planning, production_state, request};
 use counterfoil_proto::v1 as pb;
 
 impl Queries {
@@ -59,7 +59,7 @@ fn state(ledger: &Ledger, id: PlantId) -> Result<pb::GetProductionStateResponse,
     }
     add_plans(ledger, id, &open_orders, &mut response);
     for shortage in ledger.shortages(id).take(STATE_ITEMS_MAX + 1) {
-        push(&mut response.shortages, &mut response.shortages_truncated, || production_state::shortage(shortage));
+        push(&mut response.shortages, &mut response.shortages_truncated, || shortage.to_wire());
     }
     for (product, made) in in_progress {
         let currency = ledger.item(product).map_or(AssetId(0), |item| item.currency);
@@ -91,7 +91,7 @@ fn add_plans(
     let mut room = STATE_ITEMS_MAX;
     for plan in ledger.plans().filter(|plan| plan.plant == id).take(STATE_ITEMS_MAX + 1) {
         push(&mut response.plans, &mut response.plans_truncated, || {
-            let lines: Vec<_> = ledger.plan_lines(plan.id).take(room).map(planning::plan_line).collect();
+            let lines: Vec<_> = ledger.plan_lines(plan.id).take(room).map(|it| it.to_wire()).collect();
             room -= lines.len();
             let OpenOrderCounts { work_order_count, purchase_count } =
                 open_orders.get(&plan.id).copied().unwrap_or_default();

@@ -8,7 +8,7 @@ use counterfoil_core::Ledger;
 use counterfoil_core::command::PolicyKey;
 use counterfoil_core::production::records::{Item, Lot};
 use counterfoil_core::types::{AccountId, PlantId};
-use counterfoil_proto::convert::{Invalid, lots, production_state, request};
+use counterfoil_proto::convert::{Invalid, ToWire, production_state, request};
 use counterfoil_proto::v1 as pb;
 
 impl Queries {
@@ -94,7 +94,7 @@ impl Queries {
                 }
                 (None, None) => (Vec::new(), String::new()),
             };
-            let terms = lot.map(|lot| lots::terms(&ledger.lot_terms(asset, lot)));
+            let terms = lot.map(|lot| ledger.lot_terms(asset, lot).to_wire());
             let convert = |lot: &Lot| production_state::lot(lot, &ledger.lot_terms(lot.asset, lot.number));
             Ok((lots.into_iter().map(convert).collect(), token, terms))
         };

@@ -18,7 +18,7 @@ use crate::query::Queries;
 use counterfoil_core::Ledger;
 use counterfoil_core::event::{EventBody, LotMove, Record};
 use counterfoil_core::types::{AccountId, AssetId, Code, PlantId, Sequence, StockMoveKind, WorkOrderId};
-use counterfoil_proto::convert::{Invalid, production_event, request};
+use counterfoil_proto::convert::{Invalid, lots, request};
 use counterfoil_proto::v1 as pb;
 use counterfoil_store::index::HistoryKey;
 
@@ -212,7 +212,7 @@ impl<'a> Trace<'a> {
                     _ => {}
                 }
                 onward.counted_to.extend(moved.counted_to.filter(|_| counts));
-                traced.moves.push(production_event::traced_move(sequence, time, &moved, before, cause));
+                traced.moves.push(lots::traced_move(sequence, time, &moved, before, cause));
                 self.moves += 1;
             }
         }

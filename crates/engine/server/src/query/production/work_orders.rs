@@ -15,7 +15,7 @@ use counterfoil_core::event::{EventBody, MaterialMoved};
 use counterfoil_core::production::WorkOrderView;
 use counterfoil_core::production::records::{Item, OperationProgress, OrderYield, Requirement, WorkOrder};
 use counterfoil_core::types::{AssetId, PlantId, Quantity, Sequence, WorkOrderId, WorkOrderState};
-use counterfoil_proto::convert::{production_event, production_state, request};
+use counterfoil_proto::convert::{ToWire, production_state, request};
 use counterfoil_proto::v1 as pb;
 use counterfoil_store::index::HistoryKey;
 
@@ -129,7 +129,7 @@ fn past_page(
     page_of_items(reading, HistoryKey::WorkOrdersOf(plant), page, Sequence(1)..=last, |events, id| {
         let newest = reading.last_in(HistoryKey::WorkOrder(WorkOrderId(id.0)), id..=last)?;
         let (_, body, _) = events.event(newest.unwrap_or(id))?;
-        Ok(body.work_order().filter(|order| shows(order)).map(production_event::work_order))
+        Ok(body.work_order().filter(|order| shows(order)).map(|it| it.to_wire()))
     })
 }
 
@@ -148,7 +148,7 @@ fn page_of(
         }
     };
     let (orders, token) = page.scan_by_id(ledger.sequence(), from, |order| order.id.0, shows)?;
-    Ok((orders.iter().map(production_event::work_order).collect(), token))
+    Ok((orders.iter().map(|it| it.to_wire()).collect(), token))
 }
 
 /// Converts a work order with its lines, yields and operations to a protobuf message.

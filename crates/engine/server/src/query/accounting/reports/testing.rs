@@ -6,7 +6,7 @@ use counterfoil_core::command::Proposal;
 use counterfoil_core::ledger::records::Balance;
 use counterfoil_core::rules::LEVEL_NEWEST;
 use counterfoil_core::types::{AccountId, AssetId, Day, Sequence, Timestamp};
-use counterfoil_proto::convert::{command::command, wire_accounting::date_text};
+use counterfoil_proto::convert::{accounting::date_text, command::command};
 use counterfoil_proto::v1 as pb;
 use counterfoil_rng::Rng;
 use pb::command::Body;

@@ -8,7 +8,7 @@ use crate::query::postings::counterparties;
 use counterfoil_core::Record;
 use counterfoil_core::event::{EventBody, Posting, SettledTrade, Trade};
 use counterfoil_core::types::{CommandId, Sequence, Side};
-use counterfoil_proto::convert::wire_accounting::date_text;
+use counterfoil_proto::convert::accounting::date_text;
 use counterfoil_proto::convert::{id_bytes, keys};
 use counterfoil_proto::v1 as pb;
 use pb::EntryKind;

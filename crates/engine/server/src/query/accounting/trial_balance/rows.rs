@@ -7,7 +7,7 @@ use crate::limits::TRIAL_BALANCE_ROWS_MAX;
 use crate::query::accounting::reports::narrow;
 use counterfoil_core::digest::hash64;
 use counterfoil_core::types::{AccountId, AccountName, AccountType, AssetId};
-use counterfoil_proto::convert::wire_accounting::account_type;
+use counterfoil_proto::convert::ToWire;
 use counterfoil_proto::v1 as pb;
 
 /// The net balance of an account, or of a group of accounts, in one asset.
@@ -45,7 +45,7 @@ impl Row {
         Ok(pb::TrialBalanceRow {
             account_id: self.account.0,
             name: self.name().to_owned(),
-            r#type: account_type(self.kind),
+            r#type: self.kind.to_wire(),
             asset_id: self.asset.0,
             debit: narrow((-self.amount).max(0))?,
             credit: narrow(self.amount.max(0))?,
@@ -88,7 +88,7 @@ impl Report {
         rows.shrink_to_fit();
         let mut checksum = 0;
         for row in &rows {
-            let kind = if layout.grouping == pb::Grouping::Type { account_type(row.kind) } else { 0 };
+            let kind = if layout.grouping == pb::Grouping::Type { row.kind.to_wire() } else { 0 };
             // Fail before the first page, rather than in the middle of the report.
             let amount: u64 = narrow(row.amount.abs())?;
             let (name, is_debit) = (hash64(row.name().as_bytes()), row.amount < 0);
@@ -125,7 +125,7 @@ fn totals(accounts: &[Row], include_zero: bool) -> Result<Vec<pb::TrialBalanceTo
 fn by_type(accounts: &[Row]) -> Vec<Row> {
     let mut groups = BTreeMap::new();
     for row in accounts {
-        let key = (row.kind.is_none(), account_type(row.kind), row.asset);
+        let key = (row.kind.is_none(), row.kind, row.asset);
         groups.entry(key).or_insert_with(|| Row::new(AccountId(0), (None, row.kind), row.asset, 0)).amount +=
             row.amount;
     }

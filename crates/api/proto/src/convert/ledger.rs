@@ -1,0 +1,71 @@
+//! The mappings of assets, accounts, transfers and the ledger's settings.
+
+use super::prelude::*;
+use counterfoil_core::ledger::records::Asset;
+
+two_way! {
+    |wire, it|
+    CreateAsset { asset_id: asset, code, scale = scale, kind };
+    CreateAccount { account_id: account, issuer, restricted, user_data } incoming { description: None };
+    SetAccountState { account_id: account, state };
+    SetAccountAsset { account_id: account, asset_id: asset, allowed, credit_limit = or_zero };
+    SetKeyWindow { seconds = key_window };
+
+    Transfer { debit_account_id: debit, credit_account_id: credit, asset_id: asset, amount, user_data, code }
+    incoming { mode: transfer_mode(wire)? }
+    outgoing { pending: it.mode != TransferMode::Immediate, expires_at: expiry(it.mode).to_wire() };
+
+    PostPending { transfer_id: transfer, amount };
+    VoidPending { transfer_id: transfer };
+    ReverseTransfer { original_id: original, transfer } check reversal_is_immediate;
+}
+
+one_way! {
+    |it|
+    Asset { asset_id: id, code, scale, kind };
+    Posting { account_id: account, asset_id: asset, amount, hold, posted, reserved, number };
+    FeatureLevelRaised { feature_level: to, previous_feature_level: from };
+    Transferred { transfer_id: id, transfer };
+    PendingPosted { transfer_id: transfer, amount };
+    PendingEnded { transfer_id: transfer, amount };
+    TransferReversed {
+        original_id: original,
+        debit_account_id: left.debit,
+        credit_account_id: left.credit,
+        asset_id: left.asset,
+        reversible: left.amount,
+    };
+}
+
+fn scale(wire: &u32, field: &str) -> Validated<u8> {
+    let max = CreateAsset::SCALE_MAX;
+    at_most(wire, field, max).map_err(|error| Invalid { message: format!("must be between 0 and {max}"), ..error })
+}
+
+fn key_window(seconds: &u32, field: &str) -> Validated<Option<u32>> {
+    if (1..SetKeyWindow::SECONDS_MIN).contains(seconds) {
+        let message = format!("must be at least {}, or 0 for an unlimited window", SetKeyWindow::SECONDS_MIN);
+        return Err(Invalid::new(field, Reason::OutOfRange, message));
+    }
+    FromWire::from_wire(seconds, field)
+}
+
+#[inline]
+fn transfer_mode(wire: &pb::Transfer) -> Validated<TransferMode> {
+    if wire.pending {
+        return Ok(TransferMode::Pending { expires_at: FromWire::from_wire(&wire.expires_at, "expires_at")? });
+    }
+    forbid(wire.expires_at != 0, "expires_at", "is allowed only for pending transfers")?;
+    Ok(TransferMode::Immediate)
+}
+
+const fn expiry(mode: TransferMode) -> Option<Timestamp> {
+    match mode {
+        TransferMode::Immediate => None,
+        TransferMode::Pending { expires_at } => expires_at,
+    }
+}
+
+fn reversal_is_immediate(it: &ReverseTransfer) -> Validated<()> {
+    forbid(it.transfer.mode != TransferMode::Immediate, "transfer.pending", "is not allowed for reversals")
+}
