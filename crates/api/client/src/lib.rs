@@ -12,6 +12,7 @@
 //! | [`names`] | resolves accounts, assets, markets, plants and plans by name or id |
 //! | [`accounting`] | formats statements and trial balances; has an example of a transaction |
 //! | [`amounts`], [`units`], [`prices`], [`dates`] | parse and format amounts, quantities with units, prices, dates and timestamps |
+//! | [`notation`] | parses durations, times and rates as users type them |
 //! | [`calendar`], [`time_zones`] | convert trading hours into a market schedule, and edit a stored calendar; look up time zones |
 //! | [`firming`], [`bom`] | firm a production plan; expand a bill of materials |
 //! | [`items`], [`stock`] | define and describe items; quarantine lots and value stock |
@@ -74,6 +75,7 @@ pub mod load;
 pub mod membership;
 mod metadata;
 pub mod names;
+pub mod notation;
 mod pager;
 pub mod polling;
 pub mod prices;
