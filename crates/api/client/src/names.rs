@@ -10,18 +10,17 @@ mod items;
 
 use std::collections::HashMap;
 
+use counterfoil_proto::rpc::PagedRequest;
 use tonic::Code;
 
 use self::accounts::AccountCache;
 use crate::api::right::Over;
-use crate::{Client, ClientError, amounts, api, units};
+use crate::{Client, ClientError, Pager, amounts, api, units};
 
 /// The prefix that marks a key as an id.
 const ID_PREFIX: &str = "id:";
 /// The number of individual lookups after which a cache starts to fetch whole pages.
 const SINGLE_LOOKUPS_MAX: usize = 8;
-/// The API's maximum page size.
-const PAGE_SIZE: u32 = 1_000;
 /// The maximum number of pages searched for suggestions.
 const PAGES_SEARCHED: usize = 10;
 /// The maximum number of suggestions.
@@ -99,31 +98,31 @@ impl<'a> NameOrId<'a> {
 
 /// A cache of a paginated list.
 #[derive(Debug)]
-struct Cache<T> {
+struct Cache<R, T> {
     by_id: HashMap<u32, T>,
     /// The number of cache misses so far.
-    lookups: usize,
-    /// The token of the next page; `None` after the last page.
-    next_page: Option<String>,
+    misses: usize,
+    pages: Pager<R>,
 }
 
-impl<T> Cache<T> {
-    fn new() -> Self {
-        Self { by_id: HashMap::new(), lookups: 0, next_page: Some(String::new()) }
+impl<R: PagedRequest<Item = T>, T: Clone> Cache<R, T> {
+    fn new(pages: Pager<R>) -> Self {
+        Self { by_id: HashMap::new(), misses: 0, pages }
     }
 
-    /// Records a cache miss. After `SINGLE_LOOKUPS_MAX` misses, returns the next page of the list, to be fetched before
-    /// an individual lookup. Paging saves thousands of calls when many entries are needed, and individual lookups avoid
-    /// loading the whole list when few are needed.
-    fn page(&mut self) -> Option<api::Page> {
-        self.lookups += 1;
-        let token = self.next_page.as_ref().filter(|_| self.lookups > SINGLE_LOOKUPS_MAX)?.clone();
-        Some(api::Page { size: PAGE_SIZE, token, descending: false })
-    }
-
-    fn add(&mut self, entries: impl IntoIterator<Item = (u32, T)>, next_page: String) {
-        self.by_id.extend(entries);
-        self.next_page = Some(next_page).filter(|token| !token.is_empty());
+    /// Returns a cached entry. After `SINGLE_LOOKUPS_MAX` misses, each miss also loads the next page of the list. Paging
+    /// saves thousands of calls when many entries are needed, and individual lookups avoid loading the whole list when
+    /// few are needed.
+    async fn get(&mut self, id: u32, id_of: fn(&T) -> u32) -> Result<Option<T>, ClientError> {
+        if !self.by_id.contains_key(&id) {
+            self.misses += 1;
+            if self.misses > SINGLE_LOOKUPS_MAX
+                && let Some(mut page) = self.pages.next().await?
+            {
+                self.by_id.extend(R::items_mut(&mut page).drain(..).map(|entry| (id_of(&entry), entry)));
+            }
+        }
+        Ok(self.by_id.get(&id).cloned())
     }
 }
 
@@ -133,8 +132,8 @@ impl<T> Cache<T> {
 pub struct Names {
     pub(crate) client: Client,
     accounts: AccountCache,
-    assets: Cache<api::Asset>,
-    markets: Cache<api::Market>,
+    assets: Cache<api::ListAssetsRequest, api::Asset>,
+    markets: Cache<api::ListMarketsRequest, api::Market>,
     plants: Vec<api::Plant>,
     /// All principals, once loaded.
     principals: Option<Vec<api::Principal>>,
@@ -145,6 +144,8 @@ pub struct Names {
 /// A stale read is sufficient for immutable data that is looked up by id: every node that has it returns the same
 /// value.
 const STALE: Option<api::Consistency> = Some(api::Consistency { level: Some(api::consistency::Level::Stale(true)) });
+const ALL_ASSETS: api::ListAssetsRequest = api::ListAssetsRequest { page: None, consistency: STALE };
+const ALL_MARKETS: api::ListMarketsRequest = api::ListMarketsRequest { page: None, consistency: STALE };
 
 fn is_not_found(error: &ClientError) -> bool {
     matches!(error, ClientError::Refused(refusal) if refusal.code == Code::NotFound)
@@ -154,14 +155,19 @@ fn is_unimplemented(error: &ClientError) -> bool {
     matches!(error, ClientError::Refused(refusal) if refusal.code == Code::Unimplemented)
 }
 
+/// Treats an RPC that an older node does not implement as if it had returned nothing.
+fn empty_if_unimplemented<T: Default>(response: Result<T, ClientError>) -> Result<T, ClientError> {
+    if response.as_ref().is_err_and(is_unimplemented) { Ok(T::default()) } else { response }
+}
+
 impl Names {
     /// Creates a resolver with an empty cache.
     pub fn new(client: Client) -> Self {
         Self {
-            client,
             accounts: AccountCache::default(),
-            assets: Cache::new(),
-            markets: Cache::new(),
+            assets: Cache::new(client.pages(ALL_ASSETS)),
+            markets: Cache::new(client.pages(ALL_MARKETS)),
+            client,
             plants: Vec::new(),
             principals: None,
             caller: None,
@@ -173,11 +179,7 @@ impl Names {
     pub async fn caller(&mut self) -> Result<&api::GetCallerResponse, LookupError> {
         let caller = match self.caller.take() {
             Some(caller) => caller,
-            None => match self.client.get_caller(api::GetCallerRequest {}).await {
-                // Nodes of the first release have no access control.
-                Err(error) if is_unimplemented(&error) => api::GetCallerResponse::default(),
-                response => response?,
-            },
+            None => empty_if_unimplemented(self.client.call(&api::GetCallerRequest {}).await)?,
         };
         Ok(self.caller.insert(caller))
     }
@@ -209,24 +211,14 @@ impl Names {
 
     /// Returns every principal that has ever had a role. A caller without permission to list them gets only itself.
     pub async fn principals(&mut self) -> Result<&[api::Principal], LookupError> {
-        if self.principals.is_none() && !self.caller().await?.may(api::Role::Administrator, Over::Everything(true)) {
+        if self.principals.is_none() {
             let caller = self.caller().await?;
-            let (principal_id, name) = (caller.principal_id, caller.principal.clone());
-            self.principals = Some(vec![api::Principal { principal_id, name, ..api::Principal::default() }]);
-        }
-        let mut token = self.principals.is_none().then(String::new);
-        while let Some(next) = token.take() {
-            let page = Some(api::Page { size: PAGE_SIZE, token: next, descending: false });
-            let known = self.principals.get_or_insert_default();
-            match self.client.list_principals(api::ListPrincipalsRequest { page }).await {
-                Ok(mut response) => {
-                    known.append(&mut response.principals);
-                    token = Some(response.next_page_token).filter(|token| !token.is_empty());
-                }
-                // Nodes of the first release do not implement principals.
-                Err(error) if is_unimplemented(&error) => {}
-                Err(error) => return Err(error.into()),
-            }
+            self.principals = Some(if caller.may(api::Role::Administrator, Over::Everything(true)) {
+                empty_if_unimplemented(self.client.list(api::ListPrincipalsRequest::default()).await)?
+            } else {
+                let name = caller.principal.clone();
+                vec![api::Principal { principal_id: caller.principal_id, name, ..api::Principal::default() }]
+            });
         }
         Ok(self.principals.as_deref().unwrap_or_default())
     }
@@ -265,9 +257,7 @@ impl Names {
         }
         match response {
             Err(error) if named.name.is_some() && is_not_found(&error) => {
-                let page = Some(api::Page { size: PAGE_SIZE, ..api::Page::default() });
-                let markets = self.client.list_markets(api::ListMarketsRequest { page, consistency: STALE }).await?;
-                Err(not_found(error.to_string(), key, markets.markets.into_iter().map(|market| market.symbol)))
+                Err(self.with_suggestions(&error, key, ALL_MARKETS, |market| market.symbol).await?)
             }
             response => Ok(response?),
         }
@@ -276,16 +266,8 @@ impl Names {
     /// Returns the market with this id.
     pub async fn market_by_id(&mut self, id: u32) -> Result<Market, LookupError> {
         use api::get_market_request::Key;
-        if !self.markets.by_id.contains_key(&id)
-            && let Some(page) = self.markets.page()
-        {
-            let request = api::ListMarketsRequest { page: Some(page), consistency: STALE };
-            let response = self.client.list_markets(request).await?;
-            let markets = response.markets.into_iter().map(|market| (market.market_id, market));
-            self.markets.add(markets, response.next_page_token);
-        }
-        let market = match self.markets.by_id.get(&id) {
-            Some(market) => market.clone(),
+        let market = match self.markets.get(id, |market| market.market_id).await? {
+            Some(market) => market,
             None => {
                 let request = api::GetMarketRequest { key: Some(Key::MarketId(id)), consistency: None };
                 self.client.get_market(request).await?.market.ok_or_else(|| missing("market"))?
@@ -330,17 +312,7 @@ impl Names {
 
     /// Returns every plant that the caller may read.
     pub async fn all_plants(&self) -> Result<Vec<api::Plant>, LookupError> {
-        let mut plants = Vec::new();
-        let mut token = String::new();
-        loop {
-            let page = Some(api::Page { token, size: PAGE_SIZE, ..api::Page::default() });
-            let mut response = self.client.list_plants(api::ListPlantsRequest { page, consistency: None }).await?;
-            plants.append(&mut response.plants);
-            token = response.next_page_token;
-            if token.is_empty() {
-                return Ok(plants);
-            }
-        }
+        Ok(self.client.list(api::ListPlantsRequest::default()).await?)
     }
 
     /// Returns the plan with this id, or the only open plan with this name.
@@ -383,18 +355,24 @@ impl Names {
 
     /// Returns the open plans of a plant, or of all plants if `plant_id` is 0.
     pub async fn plans(&self, plant_id: u32) -> Result<Vec<api::ProductionPlan>, LookupError> {
-        let mut plans = Vec::new();
-        let mut token = String::new();
-        loop {
-            let page = Some(api::Page { token, size: PAGE_SIZE, ..api::Page::default() });
-            let request = api::ListPlansRequest { plant_id, page, consistency: None };
-            let mut response = self.client.list_plans(request).await?;
-            plans.append(&mut response.plans);
-            token = response.next_page_token;
-            if token.is_empty() {
-                return Ok(plans);
-            }
+        Ok(self.client.list(api::ListPlansRequest { plant_id, page: None, consistency: None }).await?)
+    }
+
+    /// Returns the error for the unknown name `key`, with similar names from the first pages of a list.
+    async fn with_suggestions<R: PagedRequest>(
+        &self,
+        error: &ClientError,
+        key: &str,
+        list: R,
+        name_of: fn(R::Item) -> String,
+    ) -> Result<LookupError, ClientError> {
+        let mut pages = self.client.pages(list);
+        let mut names = Vec::new();
+        for _ in 0..PAGES_SEARCHED {
+            let Some(mut page) = pages.next().await? else { break };
+            names.extend(R::items_mut(&mut page).drain(..).map(name_of));
         }
+        Ok(not_found(error.to_string(), key, names.into_iter()))
     }
 
     /// Looks up a market's base and quote assets.

@@ -46,16 +46,8 @@ pub async fn asset(client: &Client, asset_id: u32) -> Result<api::Asset, ClientE
 
 /// Returns all markets that are not delisted.
 pub async fn listed_markets(client: &Client) -> Result<Vec<api::Market>, ClientError> {
-    let (mut markets, mut token) = (Vec::new(), String::new());
-    loop {
-        let page = Some(api::Page { token, ..api::Page::default() });
-        let response = client.list_markets(api::ListMarketsRequest { page, consistency: None }).await?;
-        markets.extend(response.markets.into_iter().filter(|market| !market.delisted));
-        token = response.next_page_token;
-        if token.is_empty() {
-            return Ok(markets);
-        }
-    }
+    let markets = client.list(api::ListMarketsRequest::default()).await?;
+    Ok(markets.into_iter().filter(|market| !market.delisted).collect())
 }
 
 /// The markets that one session has used.

@@ -17,17 +17,13 @@ pub async fn read_trial_balance(
     size: u32,
     consistency: Option<api::Consistency>,
 ) -> Result<Vec<api::GetTrialBalanceResponse>, ClientError> {
-    let (mut pages, mut token) = (Vec::new(), String::new());
-    loop {
-        let page = Some(api::Page { size, token, descending: false });
-        let request = api::GetTrialBalanceRequest { page, consistency, ..api::GetTrialBalanceRequest::default() };
-        let response = client.get_trial_balance(request).await?;
-        token = response.next_page_token.clone();
-        pages.push(response);
-        if token.is_empty() {
-            return Ok(pages);
-        }
+    let page = Some(api::Page { size, ..api::Page::default() });
+    let mut pager = client.pages(api::GetTrialBalanceRequest { page, consistency, ..Default::default() });
+    let mut pages = Vec::new();
+    while let Some(page) = pager.next().await? {
+        pages.push(page);
     }
+    Ok(pages)
 }
 
 /// Describes how the pages differ from the ledger's trial balance, if they do. Account names are not compared, because

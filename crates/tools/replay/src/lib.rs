@@ -31,8 +31,6 @@ use stage::Stage;
 
 /// The maximum number of orders per side in the final order book query.
 const BOOK_ORDERS_MAX: u32 = 10_000;
-/// The page size for listing accounts.
-const PAGE_SIZE: u32 = 1_000;
 
 /// The options of a replay.
 #[derive(Debug, Clone, Default)]
@@ -175,19 +173,14 @@ async fn book_equal(client: &Client, stage: &Stage, checker: &Checker<'_>) -> Re
 /// Returns whether every asset sums to zero over all accounts. The cluster must be idle.
 async fn assets_sum_to_zero(client: &Client) -> Result<bool, ReplayError> {
     let mut sums = BTreeMap::<u32, i128>::new();
-    let mut page = api::Page { size: PAGE_SIZE, ..api::Page::default() };
-    loop {
-        let request = api::ListAccountsRequest { page: Some(page.clone()), consistency: None };
-        let accounts = client.list_accounts(request).await?;
-        for account in &accounts.accounts {
+    let mut pages = client.pages(api::ListAccountsRequest::default());
+    while let Some(page) = pages.next().await? {
+        for account in page.accounts {
             let request = api::ListBalancesRequest { account_id: account.account_id, ..Default::default() };
             for balance in client.list_balances(request).await?.balances {
                 *sums.entry(balance.asset_id).or_default() += i128::from(balance.posted);
             }
         }
-        if accounts.next_page_token.is_empty() {
-            return Ok(sums.values().all(|&sum| sum == 0));
-        }
-        page.token = accounts.next_page_token;
     }
+    Ok(sums.values().all(|&sum| sum == 0))
 }

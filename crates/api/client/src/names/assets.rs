@@ -1,6 +1,6 @@
 //! Resolves assets by code or id.
 
-use super::{LookupError, NameOrId, Names, PAGE_SIZE, PAGES_SEARCHED, STALE, is_not_found, missing, not_found};
+use super::{ALL_ASSETS, LookupError, NameOrId, Names, STALE, is_not_found, missing};
 use crate::{ClientError, api};
 
 impl Names {
@@ -14,7 +14,7 @@ impl Names {
         let asset = match (self.fetch_asset(key, None).await, code) {
             (Err(error), Some(text)) if is_not_found(&error) => match self.only_item(text).await? {
                 Some(asset) => asset,
-                None => return Err(self.no_asset(key, &error).await),
+                None => return Err(self.with_suggestions(&error, key, ALL_ASSETS, |asset| asset.code).await?),
             },
             (response, _) => {
                 let asset = response?.asset.ok_or_else(|| missing("asset"))?;
@@ -36,17 +36,9 @@ impl Names {
     ) -> Result<api::GetAssetResponse, LookupError> {
         match self.fetch_asset(key, consistency).await {
             Err(error) if NameOrId::new(key).name.is_some() && is_not_found(&error) => {
-                Err(self.no_asset(key, &error).await)
+                Err(self.with_suggestions(&error, key, ALL_ASSETS, |asset| asset.code).await?)
             }
             response => Ok(response?),
-        }
-    }
-
-    /// Returns the error for an unknown asset code, with suggestions.
-    async fn no_asset(&self, key: &str, error: &ClientError) -> LookupError {
-        match self.every_asset().await {
-            Ok(assets) => not_found(error.to_string(), key, assets.into_iter().map(|asset| asset.code)),
-            Err(error) => error,
         }
     }
 
@@ -68,34 +60,11 @@ impl Names {
         response
     }
 
-    /// Returns up to `PAGES_SEARCHED` pages of assets.
-    async fn every_asset(&self) -> Result<Vec<api::Asset>, LookupError> {
-        let (mut assets, mut token) = (Vec::new(), String::new());
-        for _ in 0..PAGES_SEARCHED {
-            let page = Some(api::Page { size: PAGE_SIZE, token, descending: false });
-            let mut response = self.client.list_assets(api::ListAssetsRequest { page, consistency: STALE }).await?;
-            assets.append(&mut response.assets);
-            token = response.next_page_token;
-            if token.is_empty() {
-                break;
-            }
-        }
-        Ok(assets)
-    }
-
     /// Returns the asset with this id.
     pub async fn asset_by_id(&mut self, id: u32) -> Result<api::Asset, LookupError> {
         use api::get_asset_request::Key;
-        if let Some(asset) = self.assets.by_id.get(&id) {
-            return Ok(asset.clone());
-        }
-        if let Some(page) = self.assets.page() {
-            let request = api::ListAssetsRequest { page: Some(page), consistency: STALE };
-            let response = self.client.list_assets(request).await?;
-            self.assets.add(response.assets.into_iter().map(|asset| (asset.asset_id, asset)), response.next_page_token);
-            if let Some(asset) = self.assets.by_id.get(&id) {
-                return Ok(asset.clone());
-            }
+        if let Some(asset) = self.assets.get(id, |asset| asset.asset_id).await? {
+            return Ok(asset);
         }
         let request = |consistency| api::GetAssetRequest { key: Some(Key::AssetId(id)), consistency };
         let mut response = self.client.get_asset(request(STALE)).await;

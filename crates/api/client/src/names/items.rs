@@ -2,7 +2,7 @@
 
 use counterfoil_proto::text::search_key;
 
-use super::{LookupError, NameOrId, Names, PAGE_SIZE, is_unimplemented};
+use super::{LookupError, NameOrId, Names, empty_if_unimplemented};
 use crate::api;
 
 /// The prefix that marks a key as a part number.
@@ -69,23 +69,11 @@ impl Names {
 
     /// Returns the items that have `text` as a whole identifier. There are none for a caller who may not read items.
     async fn find_items(&mut self, text: &str) -> Result<Vec<api::Item>, LookupError> {
-        let (mut items, mut token) = (Vec::new(), String::new());
         if text.is_empty() || !self.caller().await?.reads_any_plant() {
-            return Ok(items);
+            return Ok(Vec::new());
         }
-        loop {
-            let page = Some(api::Page { size: PAGE_SIZE, token, descending: false });
-            let request = api::FindItemsRequest { text: text.to_owned(), partial: false, page, consistency: None };
-            let mut response = match self.client.find_items(request).await {
-                Err(error) if is_unimplemented(&error) => return Ok(items),
-                response => response?,
-            };
-            items.append(&mut response.items);
-            token = response.next_page_token;
-            if token.is_empty() {
-                return Ok(items);
-            }
-        }
+        let request = api::FindItemsRequest { text: text.to_owned(), partial: false, page: None, consistency: None };
+        Ok(empty_if_unimplemented(self.client.list(request).await)?)
     }
 
     async fn ambiguous(&mut self, key: &str, items: &[api::Item]) -> LookupError {

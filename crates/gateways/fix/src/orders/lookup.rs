@@ -72,17 +72,14 @@ impl Lookup {
     }
 
     async fn newest_in(&self, account_id: u64, market_id: u32) -> Result<u64, ClientError> {
-        let mut token = String::new();
-        loop {
-            let page = Some(api::Page { size: PAGE_SIZE, token, descending: true });
-            let request = api::ListOrdersRequest { account_id, market_id, page, ..Default::default() };
-            let page = self.client.list_orders(request).await?;
-            let own = page.orders.iter().find(|order| self.cl_ord_id(&order.client_order_key).is_some());
-            if own.is_some() || page.next_page_token.is_empty() {
-                return Ok(own.map_or(0, |order| order.order_id));
+        let page = Some(api::Page { size: PAGE_SIZE, token: String::new(), descending: true });
+        let mut pages = self.client.pages(api::ListOrdersRequest { account_id, market_id, page, ..Default::default() });
+        while let Some(page) = pages.next().await? {
+            if let Some(own) = page.orders.iter().find(|order| self.cl_ord_id(&order.client_order_key).is_some()) {
+                return Ok(own.order_id);
             }
-            token = page.next_page_token;
         }
+        Ok(0)
     }
 
     /// Returns one of the session's orders, with its first ClOrdID and its current terms. Only the fills with a
@@ -108,22 +105,16 @@ impl Lookup {
     /// Scans the account's trades back to the order's entry.
     async fn all_fills(&self, order: &api::Order) -> Result<Vec<api::Trade>, ClientError> {
         let &api::Order { order_id, account_id, market_id, .. } = order;
-        let (mut fills, mut token) = (Vec::new(), String::new());
-        loop {
-            let page = Some(api::Page { size: PAGE_SIZE, token, descending: true });
-            let page = self
-                .client
-                .list_trades(api::ListTradesRequest { account_id, market_id, page, consistency: None })
-                .await?;
-            let is_last =
-                page.next_page_token.is_empty() || page.trades.last().is_some_and(|it| it.trade_id < order_id);
-            fills.extend(
-                page.trades.into_iter().filter(|it| [it.maker_order_id, it.taker_order_id].contains(&order_id)),
-            );
+        let page = Some(api::Page { size: PAGE_SIZE, token: String::new(), descending: true });
+        let mut pages = self.client.pages(api::ListTradesRequest { account_id, market_id, page, consistency: None });
+        let mut fills = Vec::new();
+        while let Some(api::ListTradesResponse { trades, .. }) = pages.next().await? {
+            let is_last = trades.last().is_some_and(|it| it.trade_id < order_id);
+            fills.extend(trades.into_iter().filter(|it| [it.maker_order_id, it.taker_order_id].contains(&order_id)));
             if is_last {
-                return Ok(fills);
+                break;
             }
-            token = page.next_page_token;
         }
+        Ok(fills)
     }
 }
