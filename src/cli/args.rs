@@ -6,12 +6,32 @@ use std::time::Duration;
 use clap::{Args, ValueEnum};
 
 use super::{CliError, profiles};
-use crate::client::{Client, ClientOptions, ConnectionOptions, DEFAULT_ENDPOINTS};
+use crate::client::notation::TimeUnit;
+use crate::client::{Client, ClientOptions, ConnectionOptions, DEFAULT_ENDPOINTS, notation};
 use crate::config::Config;
 use crate::machine;
 use crate::net::tls::{Credentials, TlsFiles, dial_tls, dial_uncertified};
 use crate::net::{Dial, dial_tcp};
 use crate::proto::convert::access::TOKEN_PREFIX;
+
+/// Declares the values of an option, and their conversion to the library enum that has the same variants.
+macro_rules! choices {
+    ($name:ident for $target:ty: $($(#[$help:meta])* $variant:ident,)*) => {
+        #[derive(Debug, Clone, Copy, PartialEq, Eq, clap::ValueEnum)]
+        enum $name {
+            $($(#[$help])* $variant,)*
+        }
+
+        impl From<$name> for $target {
+            fn from(value: $name) -> Self {
+                match value {
+                    $($name::$variant => Self::$variant,)*
+                }
+            }
+        }
+    };
+}
+pub(super) use choices;
 
 /// The output format.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum, Default)]
@@ -40,6 +60,7 @@ pub struct Connection {
     pub certificate_file: Option<PathBuf>,
     /// Private key (PEM) of the client certificate
     #[arg(long, global = true, help_heading = CONNECTION, env = "COUNTERFOIL_KEY_FILE", value_name = "FILE")]
+    #[arg(visible_alias = "tls-key-file")]
     pub key_file: Option<PathBuf>,
     /// Access token to authenticate with instead of a client certificate
     #[arg(long, global = true, help_heading = CONNECTION, env = "COUNTERFOIL_TOKEN", hide_env_values = true, value_name = "TOKEN")]
@@ -48,14 +69,14 @@ pub struct Connection {
     /// ~/.config
     #[arg(long, global = true, help_heading = CONNECTION, env = "COUNTERFOIL_PROFILE", value_name = "NAME")]
     pub profile: Option<String>,
-    /// Request timeout in seconds, including retries
-    #[arg(long, global = true, help_heading = CONNECTION, default_value_t = 15, value_name = "SECONDS",
-          value_parser = clap::value_parser!(u64).range(1..=86_400))]
+    /// Request timeout including retries, such as 2m; a bare number is in seconds
+    #[arg(long, global = true, help_heading = CONNECTION, default_value_t = 15, value_name = "DURATION")]
+    #[arg(value_parser = notation::within(TimeUnit::Seconds, 1..=86_400_u64))]
     pub timeout: u64,
-    /// Timeout for establishing a TCP connection, in milliseconds. The TLS handshake has a separate timeout of twice
-    /// this value [default: 500]
-    #[arg(long, global = true, help_heading = CONNECTION, value_name = "MS",
-          value_parser = clap::value_parser!(u64).range(1..=60_000))]
+    /// Timeout for establishing a TCP connection, such as 2s; a bare number is in milliseconds. The TLS handshake has a
+    /// separate timeout of twice this value [default: 500ms]
+    #[arg(long, global = true, help_heading = CONNECTION, visible_alias = "connect-timeout", value_name = "DURATION")]
+    #[arg(value_parser = notation::within(TimeUnit::Milliseconds, 1..=60_000_u64))]
     pub connect_timeout_ms: Option<u64>,
 }
 
@@ -94,7 +115,7 @@ impl Connection {
         Ok(match &connection.token {
             Some(token) if !token.starts_with(TOKEN_PREFIX) => {
                 let reason = format!("invalid token: it must start with {TOKEN_PREFIX}");
-                return Err(CliError::Usage { option: "--token", reason });
+                return Err(CliError::usage("--token", reason));
             }
             Some(token) => client.with_token(token)?,
             None => client,
@@ -127,7 +148,7 @@ impl Connection {
         let credentials = match (&self.ca_file, &self.certificate_file, &self.key_file) {
             (None, None, None) => return Ok(dial_tcp()),
             (Some(authority), None, None) if self.token.is_some() => {
-                return dial_uncertified(authority).map_err(|error| CliError::Check(error.to_string()));
+                return dial_uncertified(authority).map_err(CliError::failed);
             }
             (Some(authority), Some(certificate), Some(key)) => Credentials::load(TlsFiles {
                 certificate: certificate.clone(),
@@ -138,10 +159,10 @@ impl Connection {
             _ => {
                 let reason =
                     "TLS requires --ca-file with both --certificate-file and --key-file, or with --token".to_owned();
-                return Err(CliError::Usage { option: "--ca-file", reason });
+                return Err(CliError::usage("--ca-file", reason));
             }
         };
-        Ok(dial_tls(credentials.map_err(|error| CliError::Check(error.to_string()))?))
+        Ok(dial_tls(credentials.map_err(CliError::failed)?))
     }
 }
 

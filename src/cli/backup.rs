@@ -1,6 +1,5 @@
 //! `counterfoil backup`: generates an encryption key, and lists and verifies backups without a running cluster.
 
-use std::io::Write as _;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
@@ -9,7 +8,9 @@ use serde_json::json;
 
 use super::CliError;
 use super::args::Output;
-use super::table::{Column, table, time};
+use super::json::to_json;
+use super::table::{Table, time, time_ms};
+use super::terminal::{print, print_json, print_raw};
 use crate::client::api;
 use crate::machine;
 use crate::node::restore::catalogue_of;
@@ -52,7 +53,7 @@ enum Verb {
     Verify(VerifyArgs),
 }
 
-#[derive(Debug, clap::Args)]
+#[derive(Debug, Default, clap::Args)]
 pub struct VerifyArgs {
     #[command(flatten)]
     target: Target,
@@ -93,24 +94,14 @@ pub struct Target {
     #[arg(long = "second-option", value_name = "NAME=VALUE", requires = "second_from")]
     pub second_options: Vec<String>,
     /// File with the keys that the backups are encrypted with, one per line
-    #[arg(long, value_name = "FILE")]
+    #[arg(long, value_name = "FILE", visible_alias = "encryption-key-file")]
     pub key_file: Option<PathBuf>,
     /// Name, id or timeline of the cluster that made the backups; required if several clusters share the target
     #[arg(long, value_name = "NAME")]
     pub of_cluster: Option<String>,
 }
 
-/// Converts a backup error into a failure with exit code 1.
-fn failed(error: BackupError) -> CliError {
-    CliError::Check(error.to_string())
-}
-
 impl Target {
-    /// Returns the target for a local directory, without options or a key.
-    pub(super) fn folder(path: &Path) -> Self {
-        Self { from: path.display().to_string(), ..Self::default() }
-    }
-
     pub(super) fn open(&self) -> Result<Arc<dyn Vault>, CliError> {
         let first = self.open_with("--option")?;
         let Some(from) = self.second_from.clone() else { return Ok(first) };
@@ -128,10 +119,9 @@ impl Target {
     fn open_with(&self, flag: &'static str) -> Result<Arc<dyn Vault>, CliError> {
         let mut options = Options::new();
         for option in &self.options {
-            let (name, value) = option.split_once('=').ok_or_else(|| CliError::Usage {
-                option: flag,
-                reason: format!("{option:?} is not of the form NAME=VALUE"),
-            })?;
+            let (name, value) = option
+                .split_once('=')
+                .ok_or_else(|| CliError::usage(flag, format!("{option:?} is not of the form NAME=VALUE")))?;
             options.insert(name.trim().to_ascii_lowercase(), value.trim().to_owned());
         }
         let local = !self.from.contains("://");
@@ -139,7 +129,7 @@ impl Target {
             let source = std::io::Error::from(std::io::ErrorKind::NotADirectory);
             return Err(CliError::File { path: PathBuf::from(&self.from), source });
         }
-        open_vault(&self.from, &options, self.key_file.as_deref(), machine::environment()).map_err(failed)
+        open_vault(&self.from, &options, self.key_file.as_deref(), machine::environment()).map_err(CliError::failed)
     }
 
     /// Reads the catalogue of the selected cluster, and returns it with the errors from unreadable manifests. Fails if
@@ -151,11 +141,7 @@ impl Target {
 
 pub fn run(args: Args) -> Result<(), CliError> {
     match args.verb {
-        Verb::Key => {
-            let mut out = std::io::stdout().lock();
-            out.write_all(EncryptionKey::generate().to_text().as_bytes())?;
-            Ok(out.flush()?)
-        }
+        Verb::Key => print_raw(EncryptionKey::generate().to_text().as_bytes()),
         Verb::List { target, output } => list(&target, output),
         Verb::Verify(args) => verify(&args),
     }
@@ -164,36 +150,20 @@ pub fn run(args: Args) -> Result<(), CliError> {
 fn list(target: &Target, output: Output) -> Result<(), CliError> {
     let vault = target.open()?;
     let (catalogue, problems) = target.catalogue(vault.as_ref())?;
-    let intact = intact_backups(vault.as_ref(), &catalogue).map_err(failed)?;
+    let intact = intact_backups(vault.as_ref(), &catalogue).map_err(CliError::failed)?;
     let ranges: Vec<_> = intact.ranges().into_iter().map(restorable_range).collect();
-    let mut out = std::io::stdout().lock();
-    match output {
-        Output::Json => {
-            let problems: Vec<String> = problems.iter().map(ToString::to_string).collect();
-            let all = json!({
-                "backups": catalogue.backups,
-                "problems": problems,
-                "newest_restorable": intact.newest_restorable(),
-                "restorable": ranges.iter().map(range_json).collect::<Vec<_>>(),
-            });
-            writeln!(out, "{all:#}")?;
-        }
-        Output::Table => {
-            writeln!(out, "{}", backups(&catalogue.backups))?;
-            for manifest in &catalogue.backups {
-                if let Some(base) = &manifest.base {
-                    writeln!(out, "{}", archive_notice(&manifest.id, base.sequence))?;
-                }
-            }
-            for range in &ranges {
-                writeln!(out, "{}", range_notice(range))?;
-            }
-            for problem in &problems {
-                writeln!(out, "{problem}")?;
-            }
-        }
+    let problems: Vec<String> = problems.iter().map(ToString::to_string).collect();
+    if output == Output::Json {
+        return print_json(&json!({
+            "backups": catalogue.backups,
+            "problems": problems,
+            "newest_restorable": intact.newest_restorable(),
+            "restorable": ranges.iter().map(to_json).collect::<Vec<_>>(),
+        }));
     }
-    Ok(out.flush()?)
+    print_backups(&catalogue.backups)?;
+    let notices = catalogue.backups.iter().filter_map(|it| Some(archive_notice(&it.id, it.base.as_ref()?.sequence)));
+    notices.chain(ranges.iter().map(range_notice)).chain(problems).try_for_each(|line| print(&line))
 }
 
 /// Returns the notice, printed in a list of backups, that backup `id` requires the archive for the events up to `last`.
@@ -208,38 +178,16 @@ pub(super) fn range_notice(range: &api::RestorableRange) -> String {
     format!("restorable: events {} to {}, from {start} to {end}", range.first_sequence, range.last_sequence)
 }
 
-fn range_json(range: &api::RestorableRange) -> serde_json::Value {
-    json!({
-        "first_sequence": range.first_sequence,
-        "first_time": range.first_time,
-        "last_sequence": range.last_sequence,
-        "last_time": range.last_time,
-    })
-}
-
-fn backups(backups: &[Manifest]) -> String {
-    const NANOS_PER_MS: u64 = 1_000_000;
-    let columns = [
-        Column::Text("backup"),
-        Column::Text("parent"),
-        Column::Text("completed at"),
-        Column::Number("bytes"),
-        Column::Number("from event"),
-        Column::Number("to event"),
-        Column::Text("event time"),
-    ];
-    let rows = backups.iter().map(|manifest| {
-        vec![
-            manifest.id.clone(),
-            manifest.parent.clone().unwrap_or_default(),
-            time(manifest.ended_ms.saturating_mul(NANOS_PER_MS)),
-            manifest.bytes().to_string(),
-            manifest.log_after.sequence.to_string(),
-            manifest.end.sequence.to_string(),
-            time(manifest.end.time),
-        ]
-    });
-    table(&columns, rows)
+fn print_backups(backups: &[Manifest]) -> Result<(), CliError> {
+    Table::of(backups)
+        .text("backup", |manifest| &manifest.id)
+        .text("parent", |manifest| manifest.parent.as_ref())
+        .text("completed at", |manifest| time_ms(manifest.ended_ms))
+        .number("bytes", Manifest::bytes)
+        .number("from event", |manifest| manifest.log_after.sequence)
+        .number("to event", |manifest| manifest.end.sequence)
+        .text("event time", |manifest| time(manifest.end.time))
+        .print()
 }
 
 /// Verifies all backups in a target, or the selected one, and prints the result.
@@ -251,9 +199,9 @@ pub(super) fn verify(args: &VerifyArgs) -> Result<(), CliError> {
         Target { from, options, key_file, ..Target::default() }.open_with("--archive-option")
     });
     let archive = Archive::new(archive.transpose()?.unwrap_or_else(|| vault.clone()), ARCHIVE_CACHE_BYTES);
-    let found =
-        verify_backups(vault.as_ref(), &archive, &catalogue, args.backup.as_deref(), args.trial).map_err(failed)?;
-    let newest = survey(vault.as_ref(), &catalogue, &Control::default()).map_err(failed)?.newest;
+    let found = verify_backups(vault.as_ref(), &archive, &catalogue, args.backup.as_deref(), args.trial)
+        .map_err(CliError::failed)?;
+    let newest = survey(vault.as_ref(), &catalogue, &Control::default()).map_err(CliError::failed)?.newest;
     report(args, &found, &problems, &mark_text(newest.as_ref()))
 }
 
@@ -264,7 +212,6 @@ fn report(
     newest: &str,
 ) -> Result<(), CliError> {
     let (target, output) = (&args.target.from, args.output);
-    let mut out = std::io::stdout().lock();
     let bad = found.iter().filter(|verified| verified.problem.is_some()).count() + manifests.len();
     let text = |problem: &BackupError| problem.to_string();
     if output == Output::Json {
@@ -283,22 +230,23 @@ fn report(
             "problems": manifests.iter().map(text).collect::<Vec<_>>(),
             "newest_restorable": newest,
         });
-        writeln!(out, "{all:#}")?;
+        print_json(&all)?;
     } else {
-        let columns =
-            [Column::Text("backup"), Column::Number("bytes"), Column::Number("seconds"), Column::Text("result")];
-        let rows = found.iter().map(|Verification { manifest, problem, log_applied, seconds }| {
-            let ok = if args.trial && !log_applied { "ok, but the log was not replayed" } else { "ok" };
-            let found = problem.as_ref().map_or_else(|| ok.to_owned(), text);
-            vec![manifest.id.clone(), manifest.bytes().to_string(), format!("{seconds:.1}"), found]
-        });
-        writeln!(out, "{}", table(&columns, rows))?;
+        Table::of(found)
+            .text("backup", |it| &it.manifest.id)
+            .number("bytes", |it| it.manifest.bytes())
+            .number("seconds", |it| format!("{:.1}", it.seconds))
+            .text("result", |it| match &it.problem {
+                Some(problem) => problem.to_string(),
+                None if args.trial && !it.log_applied => "ok, but the log was not replayed".to_owned(),
+                None => "ok".to_owned(),
+            })
+            .print()?;
         for problem in manifests {
-            writeln!(out, "{problem}")?;
+            print(&problem.to_string())?;
         }
-        writeln!(out, "the newest restorable point is {newest}")?;
+        print(&format!("the newest restorable point is {newest}"))?;
     }
-    out.flush()?;
     let misses_archive = found.iter().any(|verified| matches!(verified.problem, Some(BackupError::Archive { .. })));
     match bad {
         count if misses_archive => Err(CliError::Check(format!(
@@ -318,7 +266,6 @@ pub(super) fn holds_backups(path: &Path) -> bool {
 
 /// Verifies all backups in a local directory.
 pub(super) fn verify_in(folder: &Path, output: Output) -> Result<(), CliError> {
-    let (archive, archive_options, archive_key_file) = (None, Vec::new(), None);
-    let target = Target::folder(folder);
-    verify(&VerifyArgs { target, backup: None, trial: false, archive, archive_options, archive_key_file, output })
+    let target = Target { from: folder.display().to_string(), ..Target::default() };
+    verify(&VerifyArgs { target, output, ..VerifyArgs::default() })
 }

@@ -1,24 +1,23 @@
 //! `counterfoil bench`: runs a load against a cluster and prints throughput and latency.
 
-use std::io::Write as _;
 use std::path::PathBuf;
-use std::time::Duration;
 
-use clap::ValueEnum;
 use counterfoil_bench::{BenchError, Gateway, Latency, Options, Phase, PlannerReport, Report, ResultCounts};
-use indicatif::{ProgressBar, ProgressStyle};
+use indicatif::ProgressBar;
 
-use super::args::{Connection, Output};
+use super::args::{Connection, Output, choices};
 use super::process::ShutdownSignal;
 use super::table::list;
+use super::terminal::{print, print_json, spinner};
 use super::{CliError, block_on};
-use crate::client::{Client, ClientOptions};
+use crate::client::notation::TimeUnit;
+use crate::client::{Client, ClientOptions, notation};
 
 /// One day.
 const SECONDS_MAX: u64 = 86_400;
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
-enum Workload {
+choices! {
+    Workload for counterfoil_bench::Workload:
     /// Transfers between random accounts
     Transfers,
     /// Transactions that have three legs between named accounts, a text idempotency key and a memo
@@ -35,39 +34,14 @@ enum Workload {
     Postings,
 }
 
-impl From<Workload> for counterfoil_bench::Workload {
-    fn from(value: Workload) -> Self {
-        match value {
-            Workload::Transfers => Self::Transfers,
-            Workload::Transactions => Self::Transactions,
-            Workload::Orders => Self::Orders,
-            Workload::Mixed => Self::Mixed,
-            Workload::Production => Self::Production,
-            Workload::Reads => Self::Reads,
-            Workload::Postings => Self::Postings,
-        }
-    }
-}
-
-/// The nodes that serve the read workloads.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
-enum ReadFrom {
+choices! {
+    ReadFrom for counterfoil_bench::ReadFrom:
     /// The node that is the leader when the run starts
     Leader,
     /// The other nodes, round-robin
     Followers,
     /// All nodes, round-robin
     All,
-}
-
-impl From<ReadFrom> for counterfoil_bench::ReadFrom {
-    fn from(value: ReadFrom) -> Self {
-        match value {
-            ReadFrom::Leader => Self::Leader,
-            ReadFrom::Followers => Self::Followers,
-            ReadFrom::All => Self::All,
-        }
-    }
 }
 
 #[derive(Debug, Clone, clap::Args)]
@@ -135,11 +109,13 @@ pub struct Args {
     /// Enable mutual TLS and access control on the spawned nodes
     #[arg(long, requires = "spawn")]
     secure: bool,
-    /// Duration of the measurement, in seconds
-    #[arg(long, default_value_t = 10, value_parser = clap::value_parser!(u64).range(1..=SECONDS_MAX))]
+    /// Duration of the measurement, such as 2m; a bare number is in seconds
+    #[arg(long, default_value_t = 10, visible_alias = "duration", value_name = "DURATION")]
+    #[arg(value_parser = notation::within(TimeUnit::Seconds, 1..=SECONDS_MAX))]
     seconds: u64,
-    /// Duration of the warm-up before the measurement, in seconds
-    #[arg(long, default_value_t = 2, value_parser = clap::value_parser!(u64).range(..=SECONDS_MAX))]
+    /// Duration of the warm-up before the measurement, such as 5s; a bare number is in seconds
+    #[arg(long, default_value_t = 2, value_name = "DURATION")]
+    #[arg(value_parser = notation::within(TimeUnit::Seconds, 0..=SECONDS_MAX))]
     warm_up: u64,
     /// Output format
     #[arg(long, value_enum, default_value_t)]
@@ -164,10 +140,10 @@ impl From<BenchError> for CliError {
 }
 
 pub fn run(args: &Args) -> Result<(), CliError> {
-    let bar = bar();
+    let bar = spinner("{spinner} {elapsed} {msg}");
     let report = block_on(bench(args, &bar));
     bar.finish_and_clear();
-    print(args.output, &report?)
+    print_report(args.output, &report?)
 }
 
 async fn bench(args: &Args, bar: &ProgressBar) -> Result<Report, CliError> {
@@ -215,22 +191,10 @@ async fn bench(args: &Args, bar: &ProgressBar) -> Result<Report, CliError> {
     Ok(counterfoil_bench::run(&options, &client, connect, &progress).await?)
 }
 
-/// Creates a spinner with the elapsed time on standard error.
-fn bar() -> ProgressBar {
-    let bar = ProgressBar::new_spinner();
-    if let Ok(style) = ProgressStyle::with_template("{spinner} {elapsed} {msg}") {
-        bar.set_style(style);
-    }
-    bar.enable_steady_tick(Duration::from_millis(200));
-    bar
-}
-
-fn print(output: Output, report: &Report) -> Result<(), CliError> {
+fn print_report(output: Output, report: &Report) -> Result<(), CliError> {
     let options = &report.load;
-    let mut out = std::io::stdout().lock();
     if output == Output::Json {
-        writeln!(out, "{:#}", serde_json::to_value(report).unwrap_or_default())?;
-        return Ok(());
+        return print_json(report);
     }
     let milliseconds = |us: u64| format!("{}.{:03} ms", us / 1_000, us % 1_000);
     let Latency { p50, p90, p99, p999, max } = report.latency_us;
@@ -268,6 +232,5 @@ fn print(output: Output, report: &Report) -> Result<(), CliError> {
         let (written, memory) = (node.written_bytes >> 20, node.memory_bytes >> 20);
         ("node", format!("{}: {:.2} s CPU, {written} MiB written, {memory} MiB resident", node.id, node.cpu_seconds))
     }));
-    writeln!(out, "{}", list(rows))?;
-    Ok(())
+    print(&list(rows))
 }

@@ -1,12 +1,13 @@
 //! `counterfoil certs`: issues, renews and lists the TLS certificates of nodes and clients.
 
-use std::io::Write as _;
 use std::path::PathBuf;
 
 use counterfoil_certs::{CA_DAYS, CertDir, CertError, Files, Kind};
 
 use super::CliError;
-use super::table::{Column, table};
+use super::table::Table;
+use super::terminal::print;
+use crate::client::notation::{self, TimeUnit};
 use crate::config::Config;
 
 #[derive(Debug, Clone, clap::Args)]
@@ -15,8 +16,9 @@ pub struct Args {
     /// created if they do not exist
     #[arg(long, global = true, value_name = "DIR", default_value = "certificates")]
     dir: PathBuf,
-    /// Validity of issued certificates, in days
-    #[arg(long, global = true, value_name = "DAYS", default_value_t = 365, value_parser = clap::value_parser!(u64).range(1..=CA_DAYS))]
+    /// Validity of issued certificates, such as 90d; a bare number is in days
+    #[arg(long, global = true, default_value_t = 365, value_name = "DURATION")]
+    #[arg(value_parser = notation::within(TimeUnit::Days, 1..=CA_DAYS))]
     days: u64,
     #[command(subcommand)]
     verb: Verb,
@@ -39,8 +41,8 @@ enum Verb {
     },
     /// Renew the certificates that expire soon
     Renew {
-        /// Renew certificates that expire within this many days
-        #[arg(long, value_name = "DAYS", default_value_t = 30)]
+        /// Renew certificates that expire within this time, such as 30d; a bare number is in days
+        #[arg(long, default_value_t = 30, value_name = "DURATION", value_parser = notation::days::<u64>)]
         within: u64,
     },
     /// List the issued certificates
@@ -58,29 +60,31 @@ impl From<CertError> for CliError {
 
 pub fn run(args: &Args) -> Result<(), CliError> {
     let certs = CertDir::at(&args.dir);
-    let mut out = std::io::stdout().lock();
     if !matches!(args.verb, Verb::List) && certs.prepare()? {
-        writeln!(out, "certificate authorities: created in {}", args.dir.display())?;
+        print(&format!("certificate authorities: created in {}", args.dir.display()))?;
     }
-    let mut print = |issued: &Files| {
-        writeln!(out, "certificate: {}\nkey:         {}", issued.certificate.display(), issued.key.display())
-    };
     match &args.verb {
-        Verb::Node { name, host } => print(&certs.issue_new(Kind::Node, name, host, args.days)?)?,
-        Verb::Client { name } => print(&certs.issue_new(Kind::Client, name, &[], args.days)?)?,
+        Verb::Node { name, host } => print_files(&certs.issue_new(Kind::Node, name, host, args.days)?)?,
+        Verb::Client { name } => print_files(&certs.issue_new(Kind::Client, name, &[], args.days)?)?,
         Verb::Renew { within } => {
             for old in certs.expiring(*within)? {
-                print(&certs.issue(old.kind, &old.name, &old.hosts, args.days)?)?;
+                print_files(&certs.issue(old.kind, &old.name, &old.hosts, args.days)?)?;
             }
         }
         Verb::List => {
-            let rows = certs.list()?.into_iter();
-            let rows = rows.map(|it| vec![it.name, it.kind.word().to_owned(), it.valid_until, it.hosts.join(", ")]);
-            let columns = ["name", "kind", "valid until", "hosts"].map(Column::Text);
-            writeln!(out, "{}", table(&columns, rows))?;
+            Table::of(&certs.list()?)
+                .text("name", |it| &it.name)
+                .text("kind", |it| it.kind.word())
+                .text("valid until", |it| &it.valid_until)
+                .text("hosts", |it| it.hosts.join(", "))
+                .print()?;
         }
     }
     Ok(())
+}
+
+fn print_files(issued: &Files) -> Result<(), CliError> {
+    print(&format!("certificate: {}\nkey:         {}", issued.certificate.display(), issued.key.display()))
 }
 
 /// Returns instructions for the administrator `name` to regain access to a cluster that was restored or recovered with

@@ -2,6 +2,7 @@
 
 use clap::CommandFactory as _;
 
+use super::terminal::print_raw;
 use super::{Cli, CliError};
 
 #[derive(Debug, clap::Args)]
@@ -13,6 +14,5 @@ pub struct Args {
 pub fn run(args: &Args) -> Result<(), CliError> {
     let mut script = Vec::new();
     clap_complete::generate(args.shell, &mut Cli::command(), "counterfoil", &mut script);
-    std::io::Write::write_all(&mut std::io::stdout().lock(), &script)?;
-    Ok(())
+    print_raw(&script)
 }

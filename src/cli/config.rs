@@ -1,9 +1,8 @@
 //! `counterfoil config`: validates or prints a node's effective configuration.
 
-use std::io::Write as _;
-
 use super::CliError;
 use super::args::ConfigSource;
+use super::terminal::{print, print_raw};
 use crate::node;
 
 #[derive(Debug, clap::Subcommand)]
@@ -15,16 +14,14 @@ pub enum Args {
 }
 
 pub fn run(args: &Args) -> Result<(), CliError> {
-    let mut out = std::io::stdout().lock();
     match args {
         Args::Check(source) => {
             let config = source.load()?;
-            if let Some(fault) = node::check(&config).map_err(|error| CliError::Check(error.to_string()))? {
+            if let Some(fault) = node::check(&config).map_err(CliError::failed)? {
                 eprintln!("counterfoil: the node would start, but the other nodes would reject it: {fault}");
             }
-            writeln!(out, "the configuration is valid")?;
+            print("the configuration is valid")
         }
-        Args::Show(source) => write!(out, "{}", source.load()?.to_toml())?,
+        Args::Show(source) => print_raw(source.load()?.to_toml().as_bytes()),
     }
-    Ok(())
 }

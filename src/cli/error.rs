@@ -62,6 +62,16 @@ pub enum CliError {
 }
 
 impl CliError {
+    /// Returns the error for an option with an invalid value.
+    pub fn usage(option: &'static str, reason: impl ToString) -> Self {
+        Self::Usage { option, reason: reason.to_string() }
+    }
+
+    /// Returns a failure with exit code 1.
+    pub fn failed(reason: impl ToString) -> Self {
+        Self::Check(reason.to_string())
+    }
+
     /// Returns the process's exit code: 2 for a usage error, 3 for a rejection, and 1 otherwise.
     #[must_use]
     pub fn exit_code(&self) -> u8 {

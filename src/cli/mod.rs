@@ -23,6 +23,7 @@ mod replay;
 mod restore;
 mod serve;
 mod table;
+mod terminal;
 mod top;
 mod verify;
 mod workbook;
@@ -34,7 +35,7 @@ use clap::{CommandFactory as _, Parser, Subcommand};
 
 pub use error::CliError;
 
-use crate::client::format::escape_hidden;
+use self::terminal::warn;
 use crate::core::rules::LEVEL_NEWEST;
 use crate::server::build_info;
 use crate::telemetry;
@@ -48,6 +49,7 @@ static VERSION: LazyLock<String> =
 /// A replicated trading ledger.
 #[derive(Debug, Parser)]
 #[command(name = "counterfoil", version = VERSION.as_str(), about, propagate_version = true, max_term_width = 100)]
+#[command(mut_subcommands = with_synonyms)]
 pub struct Cli {
     #[command(subcommand)]
     command: Command,
@@ -120,11 +122,6 @@ pub fn run(cli: Cli) -> ExitCode {
     exit_code
 }
 
-/// Prints an error or a warning to standard error, with hidden characters escaped.
-fn warn(message: &dyn std::fmt::Display) {
-    telemetry::print(&format!("counterfoil: {}", escape_hidden(&message.to_string())));
-}
-
 /// Returns the `-h` text of a subcommand.
 fn help_of(subcommand: &str) -> String {
     let mut all = Cli::command();
@@ -136,4 +133,14 @@ fn help_of(subcommand: &str) -> String {
 fn block_on<T>(work: impl Future<Output = Result<T, CliError>>) -> Result<T, CliError> {
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().map_err(CliError::Start)?;
     runtime.block_on(work)
+}
+
+/// Makes `get` and `show` aliases of each other, in a command and in all its subcommands.
+fn with_synonyms(command: clap::Command) -> clap::Command {
+    let synonym = match command.get_name() {
+        "get" => Some("show"),
+        "show" => Some("get"),
+        _ => None,
+    };
+    command.visible_aliases(synonym).mut_subcommands(with_synonyms)
 }

@@ -1,12 +1,11 @@
 //! `counterfoil recover`: the last resort after a quorum is permanently lost.
 
-use std::io::Write as _;
-
 use serde_json::json;
 
 use super::CliError;
 use super::args::{ConfigSource, Output};
 use super::certs::access_instructions;
+use super::terminal::{print, print_json};
 use crate::config::Config;
 use crate::node::restore::Recovery;
 use crate::replication::membership::recover::Survivor;
@@ -41,20 +40,17 @@ pub struct Args {
 pub fn run(args: &Args) -> Result<(), CliError> {
     let mut config = args.source.load()?;
     let recovery = Recovery::open(&mut config)?;
-    let mut out = std::io::stdout().lock();
     if args.output == Output::Table {
-        writeln!(out, "{}", warning(&config, &recovery.survivor, args.fence))?;
-        out.flush()?;
+        print(&warning(&config, &recovery.survivor, args.fence))?;
     }
     let report = facts(&recovery.survivor, recovery.cluster, args.i_accept_data_loss);
     if args.i_accept_data_loss {
         recovery.run(args.fence)?;
     }
     if args.output == Output::Json {
-        writeln!(out, "{report:#}")?;
+        print_json(&report)?;
     } else if args.i_accept_data_loss {
-        writeln!(
-            out,
+        print(&format!(
             "\ndone: node {} is the only voter of cluster \"{}\". Start it with this configuration, check its balances, \
              then add nodes with new ids and empty data directories (`counterfoil ctl cluster add`). Never start an old \
              node's data directory under the new name.\n\
@@ -64,7 +60,7 @@ pub fn run(args: &Args) -> Result<(), CliError> {
             config.node.id,
             config.cluster.name,
             access_instructions(&config, "NAME")
-        )?;
+        ))?;
     }
     Ok(())
 }

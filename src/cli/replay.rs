@@ -1,6 +1,5 @@
 //! `counterfoil replay`: replays a recorded trading day into a market and prints the result.
 
-use std::io::Write as _;
 use std::path::PathBuf;
 
 use clap::ValueEnum;
@@ -8,10 +7,10 @@ use counterfoil_replay::check::Counts;
 use counterfoil_replay::lobster::Day;
 use counterfoil_replay::profit::Profit;
 use counterfoil_replay::{Options, ReplayError, Report};
-use indicatif::{ProgressBar, ProgressStyle};
 
 use super::args::{Connection, Output};
 use super::table::list;
+use super::terminal::{print, print_json, progress_bar};
 use super::{CliError, block_on};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
@@ -77,7 +76,7 @@ pub(super) fn run(args: &Args) -> Result<(), CliError> {
     let day = Day::open(&args.file)
         .map_err(|error| CliError::Check(format!("failed to read {}: {error}", args.file.display())))?;
     let report = block_on(replay(args, &day))?;
-    print(args, &report)?;
+    print_report(args, &report)?;
     Ok(report.check()?)
 }
 
@@ -89,27 +88,17 @@ async fn replay(args: &Args, day: &Day) -> Result<Report, CliError> {
         market: args.market.clone(),
         speed: args.speed.0,
     };
-    let bar = progress_bar(day);
+    let bar = progress_bar("{prefix} {wide_bar} {pos}/{len} events {per_sec} {eta} {msg}");
+    bar.set_prefix(day.ticker.clone());
+    bar.set_length(day.messages.len() as u64);
     let report = counterfoil_replay::run(&client, day, &options, &|events| bar.set_position(events)).await;
     bar.finish_and_clear();
     Ok(report?)
 }
 
-/// Creates a progress bar on standard error. The bar is hidden if standard error is not a terminal.
-fn progress_bar(day: &Day) -> ProgressBar {
-    let bar = ProgressBar::new(day.messages.len() as u64);
-    let style = ProgressStyle::with_template("{prefix} {wide_bar} {pos}/{len} events {per_sec} {eta} {msg}");
-    if let Ok(style) = style {
-        bar.set_style(style);
-    }
-    bar.with_prefix(day.ticker.clone())
-}
-
-fn print(args: &Args, report: &Report) -> Result<(), CliError> {
-    let mut out = std::io::stdout().lock();
+fn print_report(args: &Args, report: &Report) -> Result<(), CliError> {
     if args.output == Output::Json {
-        writeln!(out, "{:#}", serde_json::to_value(report).unwrap_or_default())?;
-        return Ok(());
+        return print_json(report);
     }
     let Counts { events, commands, duplicates, rejected, seeds, .. } = report.counts;
     let mut rows = vec![
@@ -144,8 +133,7 @@ fn print(args: &Args, report: &Report) -> Result<(), CliError> {
         let matches = word(profits.iter().all(Profit::matches_balances));
         rows.push(("P&L matches balances", format!("{matches}, in {} accounts", profits.len())));
     }
-    writeln!(out, "{}", list(rows))?;
-    Ok(())
+    print(&list(rows))
 }
 
 fn word(good: bool) -> String {

@@ -1,15 +1,12 @@
 //! `counterfoil restore`: creates a new cluster from a backup.
 
-use std::io::Write as _;
-use std::time::Duration;
-
-use indicatif::{ProgressBar, ProgressStyle};
 use serde_json::json;
 
 use super::args::{ConfigSource, Output};
 use super::backup::Target;
 use super::certs::access_instructions;
-use super::table::{list, time};
+use super::table::{Facts, time};
+use super::terminal::{REFRESH_INTERVAL, print, print_json, progress_bar};
 use super::{CliError, warn};
 use crate::client::dates;
 use crate::config::Config;
@@ -65,25 +62,29 @@ struct Point {
     #[arg(long, value_name = "SEQUENCE")]
     to_sequence: Option<u64>,
     /// Stop after the last event at or before this time: 2026-05-04T03:02:01Z, or nanoseconds since 1970
-    #[arg(long, value_name = "TIME")]
-    to_time: Option<String>,
+    #[arg(long, value_name = "TIME", value_parser = restore_time)]
+    to_time: Option<Timestamp>,
     /// Stop at the end of the backup with this id, as shown by `backup list`
     #[arg(long, value_name = "ID")]
     backup: Option<String>,
 }
 
 impl Point {
-    fn goal(&self) -> Result<Goal, CliError> {
-        if let Some(sequence) = self.to_sequence {
-            return Ok(Goal::Sequence(Sequence(sequence)));
+    fn goal(&self) -> Goal {
+        match self {
+            Self { to_sequence: Some(sequence), .. } => Goal::Sequence(Sequence(*sequence)),
+            Self { to_time: Some(time), .. } => Goal::Time(*time),
+            Self { backup, .. } => backup.clone().map_or(Goal::Newest, Goal::Backup),
         }
-        if let Some(text) = &self.to_time {
-            let reason = format!("{text:?} is neither a time such as 2026-05-04T03:02:01Z nor nanoseconds since 1970");
-            let time = parse_time(text).or_else(|| dates::parse_time(text).ok().map(Timestamp));
-            return time.map(Goal::Time).ok_or(CliError::Usage { option: "--to-time", reason });
-        }
-        Ok(self.backup.clone().map_or(Goal::Newest, Goal::Backup))
     }
+}
+
+/// One year in nanoseconds. Unix time in seconds, milliseconds or microseconds is a smaller number.
+const END_OF_1970: u64 = 365 * 24 * 60 * 60 * 1_000_000_000;
+
+fn restore_time(text: &str) -> Result<Timestamp, &'static str> {
+    let time = parse_time(text).or_else(|| dates::parse_time(text).ok().map(Timestamp));
+    time.ok_or("neither a time such as 2026-05-04T03:02:01Z nor nanoseconds since 1970")
 }
 
 impl From<RestoreError> for CliError {
@@ -99,6 +100,9 @@ impl From<RestoreError> for CliError {
 }
 
 pub fn run(args: &Args) -> Result<(), CliError> {
+    if args.point.to_time.is_some_and(|time| time.0 < END_OF_1970) {
+        warn(&"warning: --to-time is in 1970; a bare number is in nanoseconds, not seconds");
+    }
     let config = args.source.load()?;
     Restore::check_config(&config)?;
     let vault = args.target.open()?;
@@ -110,7 +114,7 @@ pub fn run(args: &Args) -> Result<(), CliError> {
     for problem in &problems {
         eprintln!("counterfoil: {problem}");
     }
-    let restore = Restore::new(&config, vault.as_ref(), catalogue, &problems, args.point.goal()?)?;
+    let restore = Restore::new(&config, vault.as_ref(), catalogue, &problems, args.point.goal())?;
     let tolerance = match (args.allow_missing_history, args.allow_missing_ids) {
         (_, true) => Tolerance::AnyHistory,
         (true, false) => Tolerance::MissingEvents,
@@ -124,16 +128,12 @@ pub fn run(args: &Args) -> Result<(), CliError> {
     for events in &report.gaps.ids {
         warn(&format!("warning: the command ids of {events} are missing: a retry of such a command is executed again"));
     }
-    print(args.output, report, &config)
+    print_report(args.output, report, &config)
 }
 
 fn restore_with_progress(restore: &Restore<'_>) -> Result<RestoreReport, RestoreError> {
-    const REFRESH_INTERVAL: Duration = Duration::from_millis(200);
     let control = Control::default();
-    let bar = ProgressBar::no_length();
-    if let Ok(style) = ProgressStyle::with_template("{spinner} {bytes} restored in {elapsed}") {
-        bar.set_style(style);
-    }
+    let bar = progress_bar("{spinner} {bytes} restored in {elapsed}");
     std::thread::scope(|threads| {
         let (sender, done) = std::sync::mpsc::sync_channel::<()>(1);
         let (bar, control) = (&bar, &control);
@@ -157,11 +157,10 @@ fn range_json(events: &EventRange) -> serde_json::Value {
     json!({ "first_sequence": events.first.0, "last_sequence": events.last.0 })
 }
 
-fn print(output: Output, report: RestoreReport, config: &Config) -> Result<(), CliError> {
+fn print_report(output: Output, report: RestoreReport, config: &Config) -> Result<(), CliError> {
     let RestoreReport { image, image_sequence, archived_sequence, journal, log, point: reached, restored, gaps } =
         report;
     let restored = restored.as_ref();
-    let mut out = std::io::stdout().lock();
     if output == Output::Json {
         let restored = restored.map(|restored| {
             json!({
@@ -187,37 +186,29 @@ fn print(output: Output, report: RestoreReport, config: &Config) -> Result<(), C
             "missing_events": gaps.events.iter().map(range_json).collect::<Vec<_>>(),
             "missing_ids": gaps.ids.iter().map(range_json).collect::<Vec<_>>(),
         });
-        writeln!(out, "{all:#}")?;
-        return Ok(out.flush()?);
+        return print_json(&all);
     }
-    let mut facts = vec![
-        ("image", image.unwrap_or_else(|| "none; starting at the first command".to_owned())),
-        ("log from", log.join(", ")),
-        ("data directory", config.node.data_dir.display().to_string()),
-        ("event", reached.sequence.to_string()),
-        ("time", time(reached.time.0)),
-    ];
-    if archived_sequence > 0 {
-        facts.push(("in the archive", format!("events 1 to {archived_sequence}")));
-    }
-    if let Some(restored) = restored {
-        facts.push(("state digest", restored.digest.to_string()));
-    }
-    writeln!(out, "{}", list(facts))?;
+    let mut facts = Facts::default();
+    facts.add("image", image.as_deref().unwrap_or("none; starting at the first command"));
+    facts.add("log from", log.join(", "));
+    facts.add("data directory", config.node.data_dir.to_string_lossy());
+    facts.add("event", reached.sequence.0);
+    facts.add("time", time(reached.time.0));
+    facts.add_if(archived_sequence > 0, "in the archive", format!("events 1 to {archived_sequence}"));
+    facts.add("state digest", restored.map(|restored| restored.digest.to_string()));
+    facts.print()?;
     if restored.is_some() {
         let (node, name) = (config.node.id, &config.cluster.name);
-        writeln!(
-            out,
+        print(&format!(
             "\ndone: node {node} is the only voter of cluster \"{name}\". Start it with this configuration, check its \
              balances, then add nodes with empty data directories (`counterfoil ctl cluster add`)."
-        )?;
+        ))?;
     }
     if let Some(name) = restored.and_then(|restored| restored.administrator) {
-        writeln!(
-            out,
+        print(&format!(
             "\nAccess control is enabled, and {name} is an administrator. {}",
             access_instructions(config, name.as_str())
-        )?;
+        ))?;
     }
-    Ok(out.flush()?)
+    Ok(())
 }

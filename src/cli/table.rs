@@ -1,7 +1,12 @@
 //! Formats tables as text or CSV. Text tables escape hidden characters; CSV keeps them, because programs read it.
 
-use comfy_table::{Cell, CellAlignment, ColumnConstraint, LineStyle, Table, TableStyle, Width, presets};
+mod columns;
 
+use comfy_table::{Cell, CellAlignment, ColumnConstraint, LineStyle, TableStyle, Width, presets};
+
+pub use self::columns::{HIDDEN, Presence, Series, Table, into_rows, nonzero};
+use super::error::CliError;
+use super::terminal::print;
 pub use crate::client::accounting::Column;
 pub use crate::client::amounts::{FINE_PLACES, format as amount, format_fine as fine_amount};
 use crate::client::dates;
@@ -17,6 +22,39 @@ pub fn table(columns: &[Column], rows: impl IntoIterator<Item = Vec<String>>) ->
     Sheet::default().part(columns, rows)
 }
 
+impl<T> Table<'_, T> {
+    /// Prints the table as text, without account names.
+    pub fn print(self) -> Result<(), CliError> {
+        let (columns, rows) = into_rows(self.series, false);
+        print(&table(&columns, rows))
+    }
+
+    /// Like [`Self::print`], but prints nothing if there are no rows.
+    pub fn print_unless_empty(self) -> Result<(), CliError> {
+        if self.series.iter().all(|series| series.cells.is_empty()) { Ok(()) } else { self.print() }
+    }
+}
+
+/// Named values, which are printed one per line.
+#[derive(Debug, Default)]
+pub struct Facts(Vec<(&'static str, String)>);
+
+impl Facts {
+    /// Adds a line, unless the value is `None` or `false`.
+    pub fn add(&mut self, name: &'static str, value: impl columns::Cell) {
+        self.0.extend(value.text().map(|text| (name, text)));
+    }
+
+    /// Adds a line if `condition` holds.
+    pub fn add_if(&mut self, condition: bool, name: &'static str, value: impl columns::Cell) {
+        self.add(name, condition.then_some(value));
+    }
+
+    pub fn print(self) -> Result<(), CliError> {
+        print(&list(self.0))
+    }
+}
+
 /// A table that is printed incrementally, as its rows arrive.
 #[derive(Debug, Default)]
 pub struct Sheet {
@@ -29,7 +67,7 @@ impl Sheet {
     /// wider.
     #[must_use]
     pub fn part(&mut self, columns: &[Column], rows: impl IntoIterator<Item = Vec<String>>) -> String {
-        let mut table = Table::new();
+        let mut table = comfy_table::Table::new();
         table.load_style(STYLE);
         if self.widths.is_empty() {
             table.set_header(columns.iter().map(|column| match column {
@@ -52,9 +90,7 @@ impl Sheet {
         self.widths.iter_mut().zip(widths).for_each(|(known, new)| *known = new.max(*known));
         table.trim_fmt()
     }
-}
 
-impl Sheet {
     /// Formats the next rows as CSV, with headings in the first part. Text that looks like a formula is escaped.
     ///
     /// # Errors
@@ -83,7 +119,7 @@ impl Sheet {
 /// Formats key/value pairs as a table without headings.
 #[must_use]
 pub fn list(rows: impl IntoIterator<Item = (&'static str, String)>) -> String {
-    let mut table = Table::new();
+    let mut table = comfy_table::Table::new();
     table.load_style(presets::NOTHING);
     for (name, value) in rows {
         table.add_row([name.to_owned(), escape_hidden(&value).into_owned()]);
@@ -95,6 +131,12 @@ pub fn list(rows: impl IntoIterator<Item = (&'static str, String)>) -> String {
 #[must_use]
 pub fn time(nanoseconds: u64) -> String {
     if nanoseconds == 0 { String::new() } else { format!("{} UTC", dates::format_time_ms(nanoseconds / 1_000_000)) }
+}
+
+/// Like [`time`], for milliseconds.
+#[must_use]
+pub fn time_ms(milliseconds: u64) -> String {
+    time(milliseconds.saturating_mul(1_000_000))
 }
 
 #[cfg(test)]

@@ -1,6 +1,5 @@
 //! `counterfoil verify`: checks a data directory and its archive, or a directory of backups offline.
 
-use std::io::Write as _;
 use std::path::PathBuf;
 use std::sync::Arc;
 
@@ -9,7 +8,8 @@ use indicatif::ProgressBar;
 use super::CliError;
 use super::args::{ConfigSource, Output};
 use super::backup;
-use super::table::{Column, list, table};
+use super::table::{Table, list};
+use super::terminal::{print, print_json};
 use crate::node::config::Config;
 use crate::store::archive::verify::verify_volume;
 use crate::store::verify::{Problem, StateFacts, VerifyReport};
@@ -38,7 +38,7 @@ pub fn run(args: &Args) -> Result<(), CliError> {
     if backup::holds_backups(&args.folder) {
         if args.archive {
             let reason = "requires a node's data directory, but this directory contains backups".to_owned();
-            return Err(CliError::Usage { option: "--archive", reason });
+            return Err(CliError::usage("--archive", reason));
         }
         return backup::verify_in(&args.folder, args.output);
     }
@@ -47,22 +47,19 @@ pub fn run(args: &Args) -> Result<(), CliError> {
     if args.archive {
         verify_archive(&args.source.load()?, &mut report)?;
     }
-    let mut out = std::io::stdout().lock();
     if args.output == Output::Json {
-        writeln!(out, "{:#}", serde_json::to_value(&report).unwrap_or_default())?;
+        print_json(&report)?;
     } else {
-        writeln!(out, "{}", list(facts(&report, args.archive)))?;
-        if !report.problems.is_empty() {
-            writeln!(out, "{}", problems(&report))?;
-        }
+        print(&list(facts(&report, args.archive)))?;
+        Table::of(&report.problems)
+            .text("file", |problem| problem.file.to_string_lossy())
+            .number("byte", |problem| problem.offset)
+            .text("problem", |problem| &problem.reason)
+            .print_unless_empty()?;
     }
     match report.problems.len() {
-        0 => {
-            if args.output == Output::Table {
-                writeln!(out, "{}: no problems found", args.folder.display())?;
-            }
-            Ok(())
-        }
+        0 if args.output == Output::Table => print(&format!("{}: no problems found", args.folder.display())),
+        0 => Ok(()),
         count => Err(CliError::Check(format!("{}: {count} problem(s) found", args.folder.display()))),
     }
 }
@@ -72,9 +69,9 @@ pub fn run(args: &Args) -> Result<(), CliError> {
 fn verify_archive(config: &Config, report: &mut VerifyReport) -> Result<(), CliError> {
     if !config.archive.is_on() {
         let reason = "archive.target is not set: pass the node's configuration with --config".to_owned();
-        return Err(CliError::Usage { option: "--archive", reason });
+        return Err(CliError::usage("--archive", reason));
     }
-    let archive = config.archive.open().map_err(|error| CliError::Check(error.to_string()))?;
+    let archive = config.archive.open().map_err(CliError::failed)?;
     let archive = archive.for_bulk_transfer(&Arc::default());
     let progress = ProgressBar::new(report.volumes.len() as u64);
     let mut previous = None;
@@ -87,14 +84,6 @@ fn verify_archive(config: &Config, report: &mut VerifyReport) -> Result<(), CliE
     }
     progress.finish_and_clear();
     Ok(())
-}
-
-fn problems(report: &VerifyReport) -> String {
-    let rows = report.problems.iter().map(|problem| {
-        let offset = problem.offset.map(|offset| offset.to_string()).unwrap_or_default();
-        vec![problem.file.display().to_string(), offset, problem.reason.clone()]
-    });
-    table(&[Column::Text("file"), Column::Number("byte"), Column::Text("problem")], rows)
 }
 
 /// Returns a summary row for each part of the data directory.

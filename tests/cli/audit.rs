@@ -194,6 +194,31 @@ fn a_new_token_is_printed_as_plain_text_in_every_format() {
 }
 
 #[test]
+fn an_expiry_with_a_unit_means_the_same_for_tokens_and_transfers() {
+    let cluster = SecureCluster::start();
+    let json = |line: &str| -> serde_json::Value {
+        serde_json::from_str(&cluster.ctl(&format!("{line} --output json"))).expect("JSON")
+    };
+    let hours_until = |time: &serde_json::Value| {
+        let now = std::time::UNIX_EPOCH.elapsed().expect("after 1970").as_secs_f64();
+        ((time.as_f64().expect("a time") / 1e9 - now) / 3_600.0).round() as u64
+    };
+    for (name, lifetime, hours) in [("ann", "1h", 1), ("bob", "2", 48)] {
+        cluster.ctl(&format!("access grant {name} reader --everything"));
+        let output = cluster.run(None, &format!("ctl access token {name} --expires-in {lifetime}"));
+        assert_eq!(String::from_utf8_lossy(&output.stderr).contains(" days"), lifetime == "2", "{output:?}");
+        let list = json("access list");
+        let principal = list["principals"].as_array().expect("a list").iter().find(|it| it["name"] == name);
+        assert_eq!(hours_until(&principal.expect(name)["tokens"][0]["expires_at"]), hours);
+    }
+    let hold = "transfer create --debit 1001 --credit 1002 --asset USD --amount 1 --pending";
+    for (id, lifetime) in [("a1", "1h"), ("a2", "3600")] {
+        cluster.ctl(&format!("{hold} --id {id} --expires-in {lifetime}"));
+        assert_eq!(hours_until(&json(&format!("transfer show {id}"))["transfer"]["expires_at"]), 1);
+    }
+}
+
+#[test]
 fn ambiguous_values_are_usage_errors() {
     let cluster = SecureCluster::start();
     cluster.add_plant();

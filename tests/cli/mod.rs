@@ -12,6 +12,7 @@ mod imports;
 mod lots;
 mod market_data;
 mod month_close;
+mod notation;
 mod planner;
 mod planning;
 mod production;

@@ -1,12 +1,9 @@
 //! Shows the progress of a chaos test on standard error.
 
-use std::time::Duration;
-
 use counterfoil_chaos::{InjectedFault, Progress};
-use indicatif::{ProgressBar, ProgressStyle};
+use indicatif::ProgressBar;
 
-/// The refresh interval of the status line.
-const PERIOD: Duration = Duration::from_millis(250);
+use crate::cli::terminal::spinner;
 
 /// A status line, with one line per healed fault printed above it.
 #[derive(Debug, Clone)]
@@ -17,12 +14,7 @@ pub struct Live {
 impl Live {
     /// Starts showing the status line.
     pub fn start() -> Self {
-        let bar = ProgressBar::new_spinner();
-        if let Ok(style) = ProgressStyle::with_template("{spinner} {elapsed} {prefix:18} {msg}") {
-            bar.set_style(style);
-        }
-        bar.enable_steady_tick(PERIOD);
-        Self { bar }
+        Self { bar: spinner("{spinner} {elapsed} {prefix:18} {msg}") }
     }
 
     /// Removes the status line.

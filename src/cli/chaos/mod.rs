@@ -11,15 +11,16 @@ use clap::ValueEnum;
 use counterfoil_chaos::{ChaosError, Options, Outcome, OwnOptions, Pace, TargetOptions, Templates, Until};
 
 use super::CliError;
-use super::args::{ConfigSource, Output};
+use super::args::{ConfigSource, Output, choices};
 use super::process::ShutdownSignal;
+use crate::client::notation::{self, TimeUnit};
 use live::Live;
 
 /// The number of runtime threads for the clients and any proxies.
 const THREADS: usize = 2;
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
-enum Scenario {
+choices! {
+    Scenario for counterfoil_chaos::Scenario:
     /// Kill the leader with SIGKILL
     KillLeader,
     /// Kill a follower with SIGKILL
@@ -53,30 +54,8 @@ enum Scenario {
     All,
 }
 
-impl From<Scenario> for counterfoil_chaos::Scenario {
-    fn from(value: Scenario) -> Self {
-        match value {
-            Scenario::KillLeader => Self::KillLeader,
-            Scenario::KillFollower => Self::KillFollower,
-            Scenario::KillAny => Self::KillAny,
-            Scenario::KillAll => Self::KillAll,
-            Scenario::TerminateLeader => Self::TerminateLeader,
-            Scenario::RollingRestart => Self::RollingRestart,
-            Scenario::Pause => Self::Pause,
-            Scenario::Partition => Self::Partition,
-            Scenario::OneWay => Self::OneWay,
-            Scenario::Flap => Self::Flap,
-            Scenario::Delay => Self::Delay,
-            Scenario::Slow => Self::Slow,
-            Scenario::Break => Self::Break,
-            Scenario::Upgrade => Self::Upgrade,
-            Scenario::All => Self::All,
-        }
-    }
-}
-
-#[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
-enum Workload {
+choices! {
+    Workload for counterfoil_chaos::Workload:
     /// Orders, pending transfers, atomic chains of transfers, and transactions
     Trading,
     /// Stock movements, work orders and sales of the products
@@ -85,23 +64,15 @@ enum Workload {
     All,
 }
 
-impl From<Workload> for counterfoil_chaos::Workload {
-    fn from(value: Workload) -> Self {
-        match value {
-            Workload::Trading => Self::Trading,
-            Workload::Inventory => Self::Inventory,
-            Workload::All => Self::All,
-        }
-    }
-}
-
 #[derive(Debug, Clone, clap::Args)]
 pub struct Args {
     /// Faults to inject; `all` injects every fault that the target supports, except `upgrade`
     #[arg(long, value_enum, default_value = "all")]
     scenario: Scenario,
-    /// Minimum duration in seconds; the test continues until each kind of fault has been injected
-    #[arg(long, default_value_t = 60, value_parser = clap::value_parser!(u64).range(1..))]
+    /// Minimum duration, such as 5m; a bare number is in seconds. The test continues until each kind of fault has been
+    /// injected
+    #[arg(long, default_value_t = 60, visible_alias = "duration", value_name = "DURATION")]
+    #[arg(value_parser = notation::within(TimeUnit::Seconds, 1..=u64::MAX))]
     seconds: u64,
     /// Stop after this many faults of any kind, instead of after --seconds
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(1..))]
@@ -114,17 +85,20 @@ pub struct Args {
     #[arg(long, default_value_t = 16, value_parser = clap::value_parser!(u32).range(1..=1_024))]
     writers: u32,
     /// Transfers per second that all --writers send together; 0 is unlimited
-    #[arg(long, default_value_t = 1_000)]
+    #[arg(long, default_value_t = 1_000, value_name = "COUNT")]
     rate: u32,
-    /// How long a client waits for one node before it tries another, in milliseconds
-    #[arg(long, default_value_t = 500, value_parser = clap::value_parser!(u64).range(10..))]
+    /// How long a client waits for one node before it tries another, such as 1s; a bare number is in milliseconds
+    #[arg(long, default_value_t = 500, visible_alias = "attempt", value_name = "DURATION")]
+    #[arg(value_parser = notation::within(TimeUnit::Milliseconds, 10..=u64::MAX))]
     attempt_ms: u64,
-    /// Duration of a pause or network fault, in milliseconds; `flap` lasts twice as long. A killed or stopped node
-    /// stays down for this time, but at most 2 seconds
-    #[arg(long, default_value_t = 5_000, value_parser = clap::value_parser!(u64).range(100..))]
+    /// Duration of a pause or network fault, such as 5s; a bare number is in milliseconds. `flap` lasts twice as long.
+    /// A killed or stopped node stays down for this time, but at most 2 seconds
+    #[arg(long, default_value_t = 5_000, visible_alias = "hold", value_name = "DURATION")]
+    #[arg(value_parser = notation::within(TimeUnit::Milliseconds, 100..=u64::MAX))]
     hold_ms: u64,
-    /// Fault-free interval before and after each fault, in milliseconds
-    #[arg(long, default_value_t = 2_000, value_parser = clap::value_parser!(u64).range(100..))]
+    /// Fault-free interval before and after each fault, such as 2s; a bare number is in milliseconds
+    #[arg(long, default_value_t = 2_000, visible_alias = "calm", value_name = "DURATION")]
+    #[arg(value_parser = notation::within(TimeUnit::Milliseconds, 100..=u64::MAX))]
     calm_ms: u64,
     /// Seed for the order of faults and the choice of nodes [default: random]
     #[arg(long)]
@@ -227,7 +201,7 @@ pub fn run(args: &Args) -> Result<(), CliError> {
     let runtime = tokio::runtime::Builder::new_multi_thread().worker_threads(THREADS).enable_all().build();
     let outcome = runtime.map_err(CliError::Start)?.block_on(chaos(&options))?;
     let scenario = args.scenario.to_possible_value().map(|value| value.get_name().to_owned()).unwrap_or_default();
-    report::print(&outcome, &scenario, args.output)?;
+    report::print_outcome(&outcome, &scenario, args.output)?;
     Ok(outcome.judge()?)
 }
 
@@ -252,7 +226,7 @@ fn target(args: &Args) -> Result<TargetOptions, CliError> {
     }
     if templates.is_given() {
         let reason = "this and the other --*-command options require --endpoint to identify the nodes".to_owned();
-        return Err(CliError::Usage { option: "--kill-command", reason });
+        return Err(CliError::usage("--kill-command", reason));
     }
     Ok(TargetOptions::Own(Box::new(OwnOptions {
         nodes: args.nodes,

@@ -1,20 +1,18 @@
 //! Prints the result of a chaos test.
 
-use std::io::Write as _;
-
-use counterfoil_chaos::{InjectedFault, Outcome, Spread};
+use counterfoil_chaos::{Outcome, Spread};
 
 use crate::cli::CliError;
 use crate::cli::args::Output;
-use crate::cli::table::{Column, list, table};
+use crate::cli::table::{Table, list};
+use crate::cli::terminal::{print, print_json};
 
-pub fn print(outcome: &Outcome, scenario: &str, output: Output) -> Result<(), CliError> {
-    let mut out = std::io::stdout().lock();
+pub fn print_outcome(outcome: &Outcome, scenario: &str, output: Output) -> Result<(), CliError> {
     if output == Output::Json {
-        writeln!(out, "{:#}", serde_json::to_value(outcome).unwrap_or_default())?;
-        return Ok(());
+        return print_json(outcome);
     }
-    writeln!(out, "{}\n", by_fault(outcome))?;
+    print_faults(outcome)?;
+    print("")?;
     let spread = |spread: Spread| format!("median {} ms, longest {} ms", spread.median, spread.max);
     let unknown = format!("{}, of which {} took effect", outcome.unknown, outcome.unknown_done);
     let failed: u64 = outcome.failed_calls.values().sum();
@@ -32,34 +30,27 @@ pub fn print(outcome: &Outcome, scenario: &str, output: Output) -> Result<(), Cl
         ("back in sync", spread(outcome.rejoin_ms)),
         ("failed calls", failed.to_string()),
     ];
-    writeln!(out, "{}", list(rows))?;
+    print(&list(rows))?;
     for violation in &outcome.violations {
-        writeln!(out, "  {violation}")?;
+        print(&format!("  {violation}"))?;
     }
     for quiet in &outcome.void {
-        writeln!(out, "  too little activity: {quiet}")?;
+        print(&format!("  too little activity: {quiet}"))?;
     }
-    writeln!(out, "verdict: {}", outcome.verdict)?;
-    Ok(())
+    print(&format!("verdict: {}", outcome.verdict))
 }
 
-/// Returns a table with one row per kind of fault.
-fn by_fault(outcome: &Outcome) -> String {
-    let columns = [
-        Column::Text("fault"),
-        Column::Number("times"),
-        Column::Number("pause median ms"),
-        Column::Number("longest ms"),
-        Column::Number("in sync median ms"),
-        Column::Number("longest ms"),
-    ];
-    let rows = outcome.faults.iter().map(|(fault, times)| {
-        let of = |pick: fn(&InjectedFault) -> u64| {
-            Spread::of(outcome.inflicted.iter().filter(|one| one.fault == fault).map(pick))
-        };
-        let (gap, rejoin) = (of(|one| one.gap_ms), of(|one| one.rejoin_ms));
-        let numbers = [*times, gap.median, gap.max, rejoin.median, rejoin.max];
-        std::iter::once(fault.clone()).chain(numbers.map(|number| number.to_string())).collect()
-    });
-    table(&columns, rows)
+/// Prints a table with one row per kind of fault.
+fn print_faults(outcome: &Outcome) -> Result<(), CliError> {
+    let injected = |fault| outcome.inflicted.iter().filter(move |one| one.fault == fault);
+    let pause = |fault| Spread::of(injected(fault).map(|one| one.gap_ms));
+    let rejoin = |fault| Spread::of(injected(fault).map(|one| one.rejoin_ms));
+    Table::of(&Vec::from_iter(&outcome.faults))
+        .text("fault", |&(fault, _)| fault)
+        .number("times", |&(_, times)| *times)
+        .number("pause median ms", |&(fault, _)| pause(fault).median)
+        .number("longest ms", |&(fault, _)| pause(fault).max)
+        .number("in sync median ms", |&(fault, _)| rejoin(fault).median)
+        .number("longest ms", |&(fault, _)| rejoin(fault).max)
+        .print()
 }

@@ -5,38 +5,26 @@ use std::time::Duration;
 use super::account_names::Account;
 use super::pages::PageArgs;
 use super::{Context, Key, audit, print, words};
-use crate::cli::CliError;
-use crate::cli::table::{Column, list, time, word};
+use crate::cli::table::{Table, list, time, word};
+use crate::cli::{CliError, warn};
 use crate::client::api::command::Body;
 use crate::client::format::escape_hidden;
+use crate::client::notation::TimeUnit;
 use crate::client::tokens::{self, NewToken};
-use crate::client::{api, id_to_bytes, id_to_hex};
+use crate::client::{api, id_to_bytes, id_to_hex, notation};
 
 #[derive(Debug, clap::Subcommand)]
 pub enum Verb {
     /// Show your principal (the name that you are authenticated as) and its roles
     Whoami,
     /// List all principals that have or had a role
-    List {
-        #[command(flatten)]
-        page: PageArgs,
-    },
+    List(PageArgs),
     /// Show the audit trail: changes to permissions and reference data, cluster operations, and denied requests
     Audit(audit::Args),
     /// Grant a role to a principal
-    Grant {
-        #[command(flatten)]
-        right: Right,
-        #[command(flatten)]
-        key: Key,
-    },
+    Grant(Right),
     /// Revoke a role from a principal
-    Revoke {
-        #[command(flatten)]
-        right: Right,
-        #[command(flatten)]
-        key: Key,
-    },
+    Revoke(Right),
     /// Suspend a principal immediately: reject its commands, close its sessions and streams, and cancel its open orders
     Suspend {
         /// Principal name
@@ -56,9 +44,9 @@ pub enum Verb {
     Token {
         /// Name of the principal that the token authenticates; it must have, or have had, a role
         name: String,
-        /// Days until the token expires [default: never]
-        #[arg(long, value_name = "DAYS", value_parser = clap::value_parser!(u64).range(1..=36_500))]
-        expires_in: Option<u64>,
+        /// Lifetime of the token, such as 1h or 30d; a bare number is in days [default: no expiry]
+        #[arg(long, value_name = "DURATION", value_parser = lifetime)]
+        expires_in: Option<Lifetime>,
     },
     /// Revoke an access token
     #[command(alias = "end-token")]
@@ -70,15 +58,27 @@ pub enum Verb {
         key: Key,
     },
     /// Enable access control, so that roles are enforced. A principal must already have the administrator role
-    Enable {
-        #[command(flatten)]
-        key: Key,
-    },
+    Enable(Key),
     /// Disable access control: every client that can connect has full access
-    Disable {
-        #[command(flatten)]
-        key: Key,
-    },
+    Disable(Key),
+}
+
+/// The longest lifetime of a token: 100 years.
+const LIFETIME_MAX: Duration = Duration::from_secs(36_500 * 24 * 60 * 60);
+
+/// A token's lifetime, as the user typed it.
+#[derive(Debug, Clone)]
+pub struct Lifetime {
+    duration: Duration,
+    text: String,
+}
+
+fn lifetime(text: &str) -> Result<Lifetime, String> {
+    let duration = notation::duration(text, TimeUnit::Days).map_err(|error| error.to_string())?;
+    if !(Duration::from_secs(1)..=LIFETIME_MAX).contains(&duration) {
+        return Err("must be between 1s and 36500d".to_owned());
+    }
+    Ok(Lifetime { duration, text: text.to_owned() })
 }
 
 /// A principal, a role and the role's scope.
@@ -92,6 +92,8 @@ pub struct Right {
     role: words::Role,
     #[command(flatten)]
     over: Over,
+    #[command(flatten)]
+    key: Key,
 }
 
 #[derive(Debug, clap::Args)]
@@ -129,7 +131,7 @@ impl Over {
                 let known = context.names.principals().await?.iter().find(|known| known.name == *name);
                 let reason = || format!("unknown principal {name:?}: it has never had a role");
                 let id = known.map(|known| known.principal_id);
-                Wire::SameAsPrincipalId(id.ok_or_else(|| CliError::Usage { option: "--same-as", reason: reason() })?)
+                Wire::SameAsPrincipalId(id.ok_or_else(|| CliError::usage("--same-as", reason()))?)
             }
             _ => Wire::Everything(true),
         })
@@ -139,17 +141,11 @@ impl Over {
 pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
     let suspend = |principal, suspended| Body::SuspendPrincipal(api::SuspendPrincipal { principal, suspended });
     match verb {
-        Verb::Whoami => whoami(context).await,
-        Verb::List { page } => {
-            let client = context.client.clone();
-            let fetch = async |page| client.list_principals(api::ListPrincipalsRequest { page: Some(page) }).await;
-            context
-                .print_pages(&page, fetch, async |context, response| print_all(context, &response.principals).await)
-                .await
-        }
+        Verb::Whoami => context.show(api::GetCallerRequest {}, print_caller).await,
+        Verb::List(page) => context.list(api::ListPrincipalsRequest::default(), &page, print_all).await,
         Verb::Audit(args) => audit::run(context, args).await,
-        Verb::Grant { right, key } => set(context, right, key, true).await,
-        Verb::Revoke { right, key } => set(context, right, key, false).await,
+        Verb::Grant(right) => set(context, right, true).await,
+        Verb::Revoke(right) => set(context, right, false).await,
         Verb::Suspend { name, key } => {
             let result = context.execute_for_result(key, suspend(name.clone(), true)).await?;
             report_suspension(context, &name, &result).await
@@ -159,22 +155,22 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
         Verb::RevokeToken { token_id, key } => {
             // The argument may contain a secret, so the error does not repeat it.
             let reason = "expected a hexadecimal token id or a token".to_owned();
-            let id = tokens::id_of(&token_id).ok_or(CliError::Usage { option: "TOKEN_ID", reason })?;
+            let id = tokens::id_of(&token_id).ok_or(CliError::usage("TOKEN_ID", reason))?;
             context.execute(key, Body::RemoveToken(api::RemoveToken { token_id: id_to_bytes(id) })).await
         }
-        Verb::Enable { key } => context.execute(key, Body::SetAccess(api::SetAccess { enabled: true })).await,
-        Verb::Disable { key } => context.execute(key, Body::SetAccess(api::SetAccess { enabled: false })).await,
+        Verb::Enable(key) => context.execute(key, Body::SetAccess(api::SetAccess { enabled: true })).await,
+        Verb::Disable(key) => context.execute(key, Body::SetAccess(api::SetAccess { enabled: false })).await,
     }
 }
 
-async fn set(context: &mut Context, right: Right, key: Key, granted: bool) -> Result<(), CliError> {
+async fn set(context: &mut Context, right: Right, granted: bool) -> Result<(), CliError> {
     if let Some(name_prefix) = right.over.prefix {
         let set = api::SetPrefixRole { principal: right.name, role: right.role.into(), name_prefix, granted };
-        return context.execute(key, Body::SetPrefixRole(set)).await;
+        return context.execute(right.key, Body::SetPrefixRole(set)).await;
     }
     let over = Some(right.over.wire(context).await?);
     let wire = api::Right { role: right.role.into(), over };
-    context.execute(key, Body::SetRole(api::SetRole { principal: right.name, right: Some(wire), granted })).await
+    context.execute(right.key, Body::SetRole(api::SetRole { principal: right.name, right: Some(wire), granted })).await
 }
 
 /// Reports the effect of a suspension. One command cancels a bounded number of orders, so some may remain open.
@@ -199,8 +195,12 @@ async fn report_suspension(context: &Context, name: &str, result: &api::CommandR
     }
 }
 
-async fn token(context: &mut Context, principal: String, expires_in: Option<u64>) -> Result<(), CliError> {
-    let token = NewToken::generate(principal, expires_in.map(|days| Duration::from_secs(days * 24 * 60 * 60)));
+async fn token(context: &mut Context, principal: String, lifetime: Option<Lifetime>) -> Result<(), CliError> {
+    // Everywhere else, a bare --expires-in is in seconds.
+    if let Some(Lifetime { text, .. }) = lifetime.as_ref().filter(|it| notation::is_bare(&it.text)) {
+        warn(&format!("warning: for a token, --expires-in {text} means {text} days; write {text}d or {text}s"));
+    }
+    let token = NewToken::generate(principal, lifetime.map(|it| it.duration));
     let result = context.client.execute(token.command).await?;
     if result.rejection != 0 {
         return Err(super::rejection::error(&context.rejection_summary(&result).await, result.rejection, None));
@@ -208,11 +208,7 @@ async fn token(context: &mut Context, principal: String, expires_in: Option<u64>
     print(&token.text)
 }
 
-async fn whoami(context: &mut Context) -> Result<(), CliError> {
-    let caller = context.client.get_caller(api::GetCallerRequest {}).await?;
-    if context.printed_json(&caller)? {
-        return Ok(());
-    }
+async fn print_caller(context: &mut Context, caller: &api::GetCallerResponse) -> Result<(), CliError> {
     let name = if caller.principal.is_empty() { "anonymous".to_owned() } else { caller.principal.clone() };
     let permissions = match (caller.enabled, caller.suspended) {
         (false, _) => "full access (access control is disabled)".to_owned(),
@@ -226,29 +222,20 @@ async fn whoami(context: &mut Context) -> Result<(), CliError> {
 async fn print_all(context: &mut Context, principals: &[api::Principal]) -> Result<(), CliError> {
     let mut rows = Vec::new();
     for it in principals {
-        let token = |token: &api::Token| {
-            let until =
-                if token.expires_at == 0 { String::new() } else { format!(" until {}", time(token.expires_at)) };
-            id_to_hex(&token.token_id) + &until
-        };
-        let tokens: Vec<String> = it.tokens.iter().map(token).collect();
-        let (rights, suspended) = (context.format_rights(&it.rights, &it.prefixes).await, words::yes(it.suspended));
-        rows.push(vec![
-            it.principal_id.to_string(),
-            escape_hidden(&it.name).into(),
-            suspended,
-            rights,
-            tokens.join("\n"),
-        ]);
+        rows.push((it, context.format_rights(&it.rights, &it.prefixes).await));
     }
-    let columns = [
-        Column::Number("id"),
-        Column::Text("name"),
-        Column::Text("suspended"),
-        Column::Text("roles"),
-        Column::Text("tokens"),
-    ];
-    context.print_table(&columns, rows)
+    let table = Table::of(&rows)
+        .number("id", |(principal, _)| principal.principal_id)
+        .text("name", |(principal, _)| escape_hidden(&principal.name))
+        .text("suspended", |(principal, _)| principal.suspended)
+        .text("roles", |(_, roles)| roles)
+        .text("tokens", |(principal, _)| principal.tokens.iter().map(format_token).collect::<Vec<_>>().join("\n"));
+    context.print(table).await
+}
+
+fn format_token(token: &api::Token) -> String {
+    let id = id_to_hex(&token.token_id);
+    if token.expires_at == 0 { id } else { format!("{id} until {}", time(token.expires_at)) }
 }
 
 impl Context {

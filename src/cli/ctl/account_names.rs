@@ -1,12 +1,12 @@
 //! Account names in arguments and in output.
 //!
-//! Every argument that takes an account has the type [`Account`], and most tables with account numbers are printed
-//! with [`Context::print_with_names`]. An account that is given by number requires no lookup.
+//! Every argument that takes an account has the type [`Account`], and most tables show names next to account
+//! numbers. An account that is given by number requires no lookup.
 
 use std::str::FromStr;
 
 use super::Context;
-use crate::cli::table::Column;
+use crate::cli::table::{Column, Presence, Series};
 use crate::cli::{CliError, warn};
 use crate::proto::convert::accounting::new_account_name;
 
@@ -137,6 +137,39 @@ impl Context {
             warn(&format!("failed to look up account names, so some may be missing from the output: {error}"));
         }
         self.print_table(&columns, rows)
+    }
+
+    /// Fills in the account names that a table's columns request. A failed lookup causes only a warning.
+    pub async fn add_account_names(&mut self, table: &mut [Series]) {
+        let mut lookup = Ok(());
+        for index in 0..table.len() {
+            let Presence::NamesOf(heading) = table[index].presence else { continue };
+            let Some(numbers) = table.iter_mut().find(|series| series.column.heading() == heading) else { continue };
+            if lookup.is_ok() {
+                let parts = numbers.cells.iter().flat_map(|cell| cell.split(SEPARATOR));
+                lookup = self.names.try_load_account_names(parts.filter_map(|part| part.parse().ok())).await;
+            }
+            if self.is_for_spreadsheet() {
+                let names = numbers.cells.iter().map(|cell| names_cell(&self.cell_parts(cell).collect::<Vec<_>>()));
+                table[index].cells = names.collect();
+                continue;
+            }
+            let labels: Vec<String> = numbers.cells.iter().map(|cell| self.labels(cell)).collect();
+            if labels != numbers.cells {
+                numbers.cells = labels;
+                numbers.column = Column::Text(heading);
+            }
+        }
+        if let Err(error) = lookup {
+            warn(&format!("failed to look up account names, so some may be missing from the output: {error}"));
+        }
+    }
+
+    /// Replaces each account number in a cell with its [`label`].
+    fn labels(&self, cell: &str) -> String {
+        let parts =
+            self.cell_parts(cell).map(|(part, name)| part.parse().map_or(part.to_owned(), |id| label(id, name)));
+        parts.collect::<Vec<_>>().join(SEPARATOR)
     }
 
     /// Splits a cell into its parts, each with its name if it is the number of a named account.

@@ -2,13 +2,14 @@
 
 use std::time::Duration;
 
-use super::accounting::seconds;
-use super::backup::scrub_facts;
+use super::words::or_none;
 use super::{Context, Key, print};
-use crate::cli::table::{list, time};
+use crate::cli::table::{Facts, list, nonzero, time};
 use crate::cli::{CliError, warn};
-use crate::client::api;
+use crate::client::backups::describe_scrub;
 use crate::client::format::{bytes, duration};
+use crate::client::notation::TimeUnit;
+use crate::client::{api, notation};
 
 #[derive(Debug, clap::Subcommand)]
 pub enum Verb {
@@ -18,7 +19,7 @@ pub enum Verb {
     /// are older than this window, and executes a retry of such a command as a new command
     KeyWindow {
         /// Minimum time to remember an id, such as 30d or 12h (at least 10s), or "unlimited", the initial setting
-        #[arg(value_parser = key_window)]
+        #[arg(value_name = "DURATION", value_parser = key_window)]
         window: KeyWindow,
         #[command(flatten)]
         key: Key,
@@ -42,17 +43,16 @@ pub struct KeyWindow {
 }
 
 fn key_window(text: &str) -> Result<KeyWindow, String> {
-    let seconds = if text == "unlimited" { 0 } else { seconds(text).map_err(|it| format!("{it}, or unlimited"))? };
-    Ok(KeyWindow { seconds, has_unit: text.trim().parse::<u32>().is_err() })
+    let parse = notation::within(TimeUnit::Seconds, 1..=u32::MAX);
+    let seconds = if text == "unlimited" { 0 } else { parse(text).map_err(|it| format!("{it}, or unlimited"))? };
+    Ok(KeyWindow { seconds, has_unit: !notation::is_bare(text) })
 }
 
 pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
     match verb {
         Verb::AcceptLoss { first, last } => {
-            context.require_non_spreadsheet()?;
             let request = api::AcceptArchiveLossRequest { first_sequence: first, last_sequence: last };
-            let response = context.client.accept_archive_loss(request).await?;
-            if context.printed_json(&response)? { Ok(()) } else { print(&list(ranges("lost", &response.lost))) }
+            context.show(request, async |_, it| print(&list(it.lost.iter().map(|it| ("lost", range(it)))))).await
         }
         Verb::KeyWindow { window: KeyWindow { seconds, has_unit }, key } => {
             if !has_unit {
@@ -63,55 +63,44 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
             }
             context.execute(key, api::command::Body::SetKeyWindow(api::SetKeyWindow { seconds })).await
         }
-        Verb::Status => {
-            context.require_non_spreadsheet()?;
-            let status = context.client.get_archive_status(api::GetArchiveStatusRequest {}).await?;
-            if context.printed_json(&status)? { Ok(()) } else { print(&describe(status)) }
-        }
+        Verb::Status => context.show(api::GetArchiveStatusRequest {}, async |_, status| print_status(status)).await,
     }
 }
 
-fn ranges(label: &'static str, ranges: &[api::EventRange]) -> Vec<(&'static str, String)> {
-    ranges.iter().map(|range| (label, format!("events {} to {}", range.first_sequence, range.last_sequence))).collect()
+fn range(range: &api::EventRange) -> String {
+    format!("events {} to {}", range.first_sequence, range.last_sequence)
 }
 
-fn describe(status: api::GetArchiveStatusResponse) -> String {
-    let or_none = |text: String| if text.is_empty() { "none".to_owned() } else { text };
+fn print_status(status: &api::GetArchiveStatusResponse) -> Result<(), CliError> {
     let event = |sequence| if sequence == 0 { "none".to_owned() } else { format!("event {sequence}") };
     let span = |milliseconds| duration(Duration::from_millis(milliseconds));
-    let has_target = !status.target.is_empty();
-    let mut facts = vec![("node", status.node_id.to_string()), ("target", or_none(status.target))];
-    facts.push(("volumes", status.volume_count.to_string()));
+    let mut facts = Facts::default();
+    facts.add("node", status.node_id);
+    facts.add("target", or_none(&status.target));
+    facts.add("volumes", status.volume_count);
     if status.volume_count > 0 {
-        facts.extend([
-            ("size", bytes(status.archived_bytes)),
-            ("archived through", format!("{} at {}", event(status.archived_sequence), time(status.archived_time))),
-            ("pruned through", event(status.pruned_sequence)),
-            ("archive horizon", event(status.horizon_sequence)),
-            ("key horizon", event(status.key_horizon_sequence)),
-        ]);
+        facts.add("size", bytes(status.archived_bytes));
+        facts.add("archived through", format!("{} at {}", event(status.archived_sequence), time(status.archived_time)));
+        facts.add("pruned through", event(status.pruned_sequence));
+        facts.add("archive horizon", event(status.horizon_sequence));
+        facts.add("key horizon", event(status.key_horizon_sequence));
     }
-    let window = Some(status.key_window_seconds).filter(|seconds| *seconds > 0);
-    facts.push(("key window", window.map_or_else(|| "unlimited".to_owned(), |it| duration(Duration::from_secs(it)))));
-    if has_target {
-        facts.extend([
-            ("local journal", bytes(status.local_bytes)),
-            ("waiting", bytes(status.waiting_bytes)),
-            ("lag", span(status.lag_ms)),
-            ("failures", status.failure_count.to_string()),
-            ("reads", status.read_count.to_string()),
-            ("cache", bytes(status.cached_bytes)),
-        ]);
+    let window = nonzero(status.key_window_seconds).map(Duration::from_secs);
+    facts.add("key window", window.map_or_else(|| "unlimited".to_owned(), duration));
+    if !status.target.is_empty() {
+        facts.add("local journal", bytes(status.local_bytes));
+        facts.add("waiting", bytes(status.waiting_bytes));
+        facts.add("lag", span(status.lag_ms));
+        facts.add("failures", status.failure_count);
+        facts.add("reads", status.read_count);
+        facts.add("cache", bytes(status.cached_bytes));
     }
-    facts.extend(scrub_facts(&status.second_target, status.scrub.as_ref()));
-    facts.extend(ranges("damaged", &status.damaged));
-    facts.extend(ranges("lost", &status.lost));
-    facts.push(("problem", or_none(status.problem)));
-    if !status.last_read_error.is_empty() {
-        facts.push((
-            "last failed read",
-            format!("{} ago: {}", span(status.last_read_error_age_ms), status.last_read_error),
-        ));
-    }
-    list(facts)
+    facts.add("second target", nonzero(status.second_target.as_str()));
+    facts.add("scrub", status.scrub.as_ref().map(describe_scrub));
+    status.damaged.iter().for_each(|events| facts.add("damaged", range(events)));
+    status.lost.iter().for_each(|events| facts.add("lost", range(events)));
+    facts.add("problem", or_none(&status.problem));
+    let failed_read = format!("{} ago: {}", span(status.last_read_error_age_ms), status.last_read_error);
+    facts.add_if(!status.last_read_error.is_empty(), "last failed read", failed_read);
+    facts.print()
 }

@@ -2,34 +2,12 @@
 
 use std::time::Duration;
 
+use super::words::{BackupKind, or_none};
 use super::{Context, print};
-use crate::cli::table::{Column, list, time};
+use crate::cli::table::{Facts, Table, nonzero, time, time_ms};
 use crate::cli::{CliError, warn};
-use crate::client::api;
 use crate::client::backups::{PendingVerification, WaitError, describe_scrub};
-
-const NANOS_PER_MS: u64 = 1_000_000;
-
-/// The kind of backup.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, clap::ValueEnum)]
-pub enum Kind {
-    /// All data
-    Full,
-    /// Changes since the last full backup
-    Differential,
-    /// Changes since the last backup of any kind
-    Incremental,
-}
-
-impl Kind {
-    fn to_wire(self) -> i32 {
-        i32::from(match self {
-            Self::Full => api::BackupKind::Full,
-            Self::Differential => api::BackupKind::Differential,
-            Self::Incremental => api::BackupKind::Incremental,
-        })
-    }
-}
+use crate::client::{api, notation};
 
 #[derive(Debug, clap::Subcommand)]
 pub enum Verb {
@@ -39,9 +17,10 @@ pub enum Verb {
     Run {
         /// Kind of backup
         #[arg(ignore_case = true, value_enum)]
-        kind: Kind,
-        /// Wait up to this many seconds for the backup to complete and be verified [default: do not wait]
-        #[arg(long, value_name = "SECONDS")]
+        kind: BackupKind,
+        /// Wait up to this long for the backup to complete and be verified, such as 10m; a bare number is in seconds
+        /// [default: do not wait]
+        #[arg(long, value_name = "DURATION", value_parser = notation::seconds::<u64>)]
         wait: Option<u64>,
     },
     /// List completed backups
@@ -53,8 +32,9 @@ pub enum Verb {
         /// Also run a test restore
         #[arg(long)]
         trial: bool,
-        /// Wait up to this many seconds for the verification to finish [default: do not wait]
-        #[arg(long, value_name = "SECONDS")]
+        /// Wait up to this long for the verification to finish, such as 10m; a bare number is in seconds
+        /// [default: do not wait]
+        #[arg(long, value_name = "DURATION", value_parser = notation::seconds::<u64>)]
         wait: Option<u64>,
     },
 }
@@ -63,42 +43,25 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
     if !matches!(verb, Verb::List) {
         context.require_non_spreadsheet()?;
     }
-    let client = context.client.clone();
     match verb {
-        Verb::Status => {
-            let response = client.get_backup_status(api::GetBackupStatusRequest {}).await?;
-            if context.printed_json(&response)? { Ok(()) } else { print_status(&response) }
-        }
-        Verb::List => {
-            let response = client.list_backups(api::ListBackupsRequest {}).await?;
-            if context.printed_list_json(&response)? { Ok(()) } else { print_list(context, &response) }
-        }
+        Verb::Status => context.show(api::GetBackupStatusRequest {}, async |_, status| print_status(status)).await,
+        Verb::List => context.show_table(api::ListBackupsRequest {}, print_list).await,
         Verb::Run { kind, wait } => {
-            let response = client.run_backup(api::RunBackupRequest { kind: kind.to_wire() }).await?;
-            let Some(seconds) = wait else {
-                let done = context.printed_json(&response)?;
-                return if done {
-                    Ok(())
-                } else {
-                    print(&format!("node {} started backup {}", response.node_id, response.backup_id))
-                };
-            };
-            let pending = PendingVerification::first(response.backup_id);
-            finish(context, pending.wait(&client, Duration::from_secs(seconds)).await?)
+            let response = context.client.call(&api::RunBackupRequest { kind: kind.into() }).await?;
+            match wait {
+                Some(seconds) => finish(context, PendingVerification::first(response.backup_id), seconds).await,
+                None if context.printed_json(&response)? => Ok(()),
+                None => print(&format!("node {} started backup {}", response.node_id, response.backup_id)),
+            }
         }
         Verb::Verify { backup, trial, wait } => {
-            let pending = PendingVerification::next(&client, backup.clone()).await?;
-            let request = api::CheckBackupRequest { backup_id: backup, trial };
-            let response = client.check_backup(request).await?;
-            let Some(seconds) = wait else {
-                let done = context.printed_json(&response)?;
-                return if done {
-                    Ok(())
-                } else {
-                    print(&format!("node {} is verifying the backup", response.node_id))
-                };
-            };
-            finish(context, pending.wait(&client, Duration::from_secs(seconds)).await?)
+            let pending = PendingVerification::next(&context.client, backup.clone()).await?;
+            let response = context.client.call(&api::CheckBackupRequest { backup_id: backup, trial }).await?;
+            match wait {
+                Some(seconds) => finish(context, pending, seconds).await,
+                None if context.printed_json(&response)? => Ok(()),
+                None => print(&format!("node {} is verifying the backup", response.node_id)),
+            }
         }
     }
 }
@@ -112,17 +75,18 @@ impl From<WaitError> for CliError {
     }
 }
 
-/// Prints a verified backup, and returns an error if verification found a problem.
-fn finish(context: &mut Context, backup: api::Backup) -> Result<(), CliError> {
+/// Waits until a backup is verified, and prints it. Returns an error if the verification found a problem.
+async fn finish(context: &mut Context, pending: PendingVerification, seconds: u64) -> Result<(), CliError> {
+    let backup = pending.wait(&context.client, Duration::from_secs(seconds)).await?;
     let problem = backup.check.as_ref().map(|check| check.problem.clone()).unwrap_or_default();
     if !context.printed_json(&backup)? {
-        print_backups(context, std::slice::from_ref(&backup))?;
+        print_backups(context, std::slice::from_ref(&backup)).await?;
     }
     if problem.is_empty() { Ok(()) } else { Err(CliError::Check(format!("{}: {problem}", backup.backup_id))) }
 }
 
-fn print_list(context: &mut Context, response: &api::ListBackupsResponse) -> Result<(), CliError> {
-    print_backups(context, &response.backups)?;
+async fn print_list(context: &mut Context, response: &api::ListBackupsResponse) -> Result<(), CliError> {
+    print_backups(context, &response.backups).await?;
     let referring = response.backups.iter().filter(|backup| backup.archived_sequence > 0);
     let notices =
         referring.map(|backup| crate::cli::backup::archive_notice(&backup.backup_id, backup.archived_sequence));
@@ -137,17 +101,7 @@ fn print_list(context: &mut Context, response: &api::ListBackupsResponse) -> Res
     Ok(())
 }
 
-fn print_backups(context: &mut Context, backups: &[api::Backup]) -> Result<(), CliError> {
-    let columns = [
-        Column::Text("backup"),
-        Column::Number("node"),
-        Column::Text("completed at"),
-        Column::Number("bytes"),
-        Column::Number("from event"),
-        Column::Number("to event"),
-        Column::Text("last event at"),
-        Column::Text("verified"),
-    ];
+async fn print_backups(context: &mut Context, backups: &[api::Backup]) -> Result<(), CliError> {
     let checked = |check: Option<&api::BackupCheck>| match check {
         None => "no".to_owned(),
         Some(check) if !check.problem.is_empty() => check.problem.clone(),
@@ -157,50 +111,33 @@ fn print_backups(context: &mut Context, backups: &[api::Backup]) -> Result<(), C
         }
         Some(_) => "good".to_owned(),
     };
-    let rows = backups.iter().map(|backup| {
-        vec![
-            backup.backup_id.clone(),
-            backup.node_id.to_string(),
-            time(backup.ended_ms.saturating_mul(NANOS_PER_MS)),
-            backup.bytes.to_string(),
-            backup.first_sequence.to_string(),
-            backup.last_sequence.to_string(),
-            time(backup.last_time),
-            checked(backup.check.as_ref()),
-        ]
-    });
-    context.print_table(&columns, rows)
+    let table = Table::of(backups)
+        .text("backup", |backup| &backup.backup_id)
+        .number("node", |backup| backup.node_id)
+        .text("completed at", |backup| time_ms(backup.ended_ms))
+        .number("bytes", |backup| backup.bytes)
+        .number("from event", |backup| backup.first_sequence)
+        .number("to event", |backup| backup.last_sequence)
+        .text("last event at", |backup| time(backup.last_time))
+        .text("verified", |backup| checked(backup.check.as_ref()));
+    context.print(table).await
 }
 
 fn print_status(response: &api::GetBackupStatusResponse) -> Result<(), CliError> {
     if response.target.is_empty() {
         return print("this node has no backup target");
     }
-    let none = |text: &str| if text.is_empty() { "none".to_owned() } else { text.to_owned() };
-    let mut facts = vec![
-        ("target", response.target.clone()),
-        ("backups", response.backups.to_string()),
-        ("newest good", none(&response.newest_good_id)),
-    ];
-    if !response.newest_good_id.is_empty() {
-        facts.push(("started", format!("{:?} ago", Duration::from_millis(response.newest_good_age_ms))));
-    }
-    facts.extend(scrub_facts(&response.second_target, response.scrub.as_ref()));
-    facts.push(("alarm", none(&response.alarm)));
-    facts.push((
-        "in progress",
-        if response.work.is_empty() {
-            "no".to_owned()
-        } else {
-            format!("{}, {} bytes", response.work, response.work_bytes)
-        },
-    ));
-    facts.push(("last problem", none(&response.last_problem)));
-    print(&list(facts))
-}
-
-/// Returns the rows that the statuses of the backups and of the archive have in common.
-pub(super) fn scrub_facts(second_target: &str, scrub: Option<&api::ScrubStatus>) -> Vec<(&'static str, String)> {
-    let second = (!second_target.is_empty()).then(|| ("second target", second_target.to_owned()));
-    second.into_iter().chain(scrub.map(|scrub| ("scrub", describe_scrub(scrub)))).collect()
+    let mut facts = Facts::default();
+    facts.add("target", &response.target);
+    facts.add("backups", response.backups);
+    facts.add("newest good", or_none(&response.newest_good_id));
+    let age = Duration::from_millis(response.newest_good_age_ms);
+    facts.add_if(!response.newest_good_id.is_empty(), "started", format!("{age:?} ago"));
+    facts.add("second target", nonzero(response.second_target.as_str()));
+    facts.add("scrub", response.scrub.as_ref().map(describe_scrub));
+    facts.add("alarm", or_none(&response.alarm));
+    let work = format!("{}, {} bytes", response.work, response.work_bytes);
+    facts.add("in progress", if response.work.is_empty() { "no" } else { &work });
+    facts.add("last problem", or_none(&response.last_problem));
+    facts.print()
 }

@@ -2,10 +2,9 @@
 
 use super::account_names::Account;
 use super::pages::PageArgs;
-use super::posting::moment;
 use super::{ConsistencyArgs, Context};
 use crate::cli::CliError;
-use crate::client::api;
+use crate::client::{api, notation};
 
 #[derive(Debug, clap::Subcommand)]
 pub enum Verb {
@@ -19,7 +18,7 @@ pub enum Verb {
         at_sequence: u64,
         /// Show the balances as of just before this time, such as 2027-01-01 or 2026-12-31T17:00:00Z; UTC unless a zone
         /// is given
-        #[arg(long, value_name = "TIME", value_parser = moment, conflicts_with = "at_sequence")]
+        #[arg(long, value_name = "TIME", value_parser = notation::time, conflicts_with = "at_sequence")]
         at: Option<u64>,
         /// Maximum number of balances; 0 lists all [default: all, from one consistent snapshot]
         #[arg(long, value_name = "COUNT")]
@@ -34,19 +33,14 @@ pub enum Verb {
 
 pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
     let Verb::List { account, at_sequence, at, limit, page_token, fresh } = verb;
-    let account = context.account(&account).await?;
-    let (client, consistency) = (context.client.clone(), fresh.consistency());
-    let is_paged = limit.is_some() || page_token.is_some();
-    let fetch = async |page| {
+    let account_id = context.account(&account).await?;
+    let consistency = fresh.consistency();
+    let request =
+        api::ListBalancesRequest { account_id, at_sequence, consistency, page: None, at_time: at.unwrap_or(0) };
+    if limit.is_none() && page_token.is_none() {
         // An unpaged request returns all balances in one response, so they are mutually consistent.
-        let page = Some(page).filter(|_| is_paged);
-        let at_time = at.unwrap_or(0);
-        let request = api::ListBalancesRequest { account_id: account, at_sequence, consistency, page, at_time };
-        client.list_balances(request).await
-    };
+        return context.show_table(request, async |context, it| context.print_balances(&it.balances).await).await;
+    }
     let page = PageArgs::new(limit.unwrap_or(0), false, page_token.unwrap_or_default());
-    let show = async |context: &mut Context, response: &api::ListBalancesResponse| {
-        context.print_balances(&response.balances).await
-    };
-    context.print_pages(&page, fetch, show).await
+    context.list(request, &page, Context::print_balances).await
 }

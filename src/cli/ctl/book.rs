@@ -1,9 +1,8 @@
 //! `ctl book`: shows a market's order book.
 
-use super::hidden::HIDDEN;
 use super::{ConsistencyArgs, Context, print};
 use crate::cli::CliError;
-use crate::cli::table::{Column, table};
+use crate::cli::table::Table;
 use crate::client::api;
 use crate::client::names::Market;
 use api::stream_book_response::Update;
@@ -82,7 +81,7 @@ async fn show(
             return Ok(sequence_of(response.position));
         }
         let is_cut = fetches_extra && (cut(&mut response.bids, args.depth) | cut(&mut response.asks, args.depth));
-        print(&by_price(market, &response))?;
+        print_by_price(market, &response)?;
         (is_cut, response.position)
     };
     if is_cut {
@@ -98,28 +97,20 @@ fn cut<T>(side: &mut Vec<T>, depth: u32) -> bool {
     is_longer
 }
 
-/// Formats price levels with bids on the left, asks on the right, and the best prices on top.
-fn by_price(market: &Market, book: &api::GetBookResponse) -> String {
-    let level = |level: Option<&api::BookLevel>| match level {
-        Some(level) => [level.order_count.to_string(), market.quantity(level.quantity), market.price(level.price)],
-        None => Default::default(),
-    };
-    let rows = (0..book.bids.len().max(book.asks.len())).map(|index| {
-        let [bid_orders, bid_quantity, bid_price] = level(book.bids.get(index));
-        let [ask_orders, ask_quantity, ask_price] = level(book.asks.get(index));
-        vec![bid_orders, bid_quantity, bid_price, ask_price, ask_quantity, ask_orders]
-    });
-    let columns = [
-        Column::Number("orders"),
-        Column::Number("quantity"),
-        Column::Number("bid"),
-        Column::Number("ask"),
-        Column::Number("quantity"),
-        Column::Number("orders"),
-    ];
+/// Prints price levels with bids on the left, asks on the right, and the best prices on top.
+fn print_by_price(market: &Market, book: &api::GetBookResponse) -> Result<(), CliError> {
     let last = if book.last_price == 0 { "no trade yet".to_owned() } else { market.price(book.last_price) };
-    let sequence = sequence_of(book.position);
-    format!("{} at sequence {sequence}, last {last}\n{}", market.market.symbol, table(&columns, rows))
+    print(&format!("{} at sequence {}, last {last}", market.market.symbol, sequence_of(book.position)))?;
+    let depth = book.bids.len().max(book.asks.len());
+    let rows: Vec<_> = (0..depth).map(|index| (book.bids.get(index), book.asks.get(index))).collect();
+    Table::of(&rows)
+        .number("orders", |(bid, _)| bid.map(|level| level.order_count))
+        .number("quantity", |(bid, _)| bid.map(|level| market.quantity(level.quantity)))
+        .number("bid", |(bid, _)| bid.map(|level| market.price(level.price)))
+        .number("ask", |(_, ask)| ask.map(|level| market.price(level.price)))
+        .number("quantity", |(_, ask)| ask.map(|level| market.quantity(level.quantity)))
+        .number("orders", |(_, ask)| ask.map(|level| level.order_count))
+        .print()
 }
 
 /// Prints orders by descending price: asks from worst to best, then bids from best to worst.
@@ -128,25 +119,16 @@ async fn print_by_order(
     market: &Market,
     book: &api::GetOrderBookResponse,
 ) -> Result<(), CliError> {
-    let row = |side: &str, order: &api::BookOrder| {
-        vec![
-            side.to_owned(),
-            market.price(order.price),
-            market.quantity(order.open),
-            order.order_id.to_string(),
-            if order.account_hidden { HIDDEN.to_owned() } else { order.account_id.to_string() },
-        ]
-    };
-    let asks = book.asks.iter().rev().map(|order| row("ask", order));
-    let bids = book.bids.iter().map(|order| row("bid", order));
-    let columns = [
-        Column::Text("side"),
-        Column::Number("price"),
-        Column::Number("open"),
-        Column::Number("order"),
-        Column::Number("account"),
-    ];
-    let sequence = sequence_of(book.position);
-    print(&format!("{} at sequence {sequence}", market.market.symbol))?;
-    context.print_with_names(&columns, asks.chain(bids).collect(), &[("account", "account name")]).await
+    print(&format!("{} at sequence {}", market.market.symbol, sequence_of(book.position)))?;
+    let asks = book.asks.iter().rev().map(|order| ("ask", order));
+    let rows: Vec<_> = asks.chain(book.bids.iter().map(|order| ("bid", order))).collect();
+    let table = Table::of(&rows)
+        .text("side", |(side, _)| *side)
+        .number("price", |(_, order)| market.price(order.price))
+        .number("open", |(_, order)| market.quantity(order.open))
+        .number("order", |(_, order)| order.order_id)
+        .number("account", |(_, order)| order.account_id)
+        .hidden_if("account", |(_, order)| order.account_hidden)
+        .names_of("account", "account name");
+    context.print(table).await
 }

@@ -4,13 +4,13 @@ use std::path::PathBuf;
 
 use counterfoil_import::books::{BooksOptions, DateOrder, InputFile, NewAccount, PreparedBooks, Summary};
 use counterfoil_import::{Encoding, encoding_by_name};
-use indicatif::{ProgressBar, ProgressStyle};
 use serde_json::{Value, json};
 
 use super::production::DecimalSeparator;
 use super::{Context, print};
 use crate::cli::CliError;
-use crate::cli::table::{Column, list, table, word};
+use crate::cli::table::{Table, list, word};
+use crate::cli::terminal::{progress_bar, spinner};
 use crate::client::api::AccountType;
 use crate::client::dates;
 
@@ -141,13 +141,11 @@ impl Import {
 }
 
 pub async fn run(context: &mut Context, Verb::Import(import): Verb) -> Result<(), CliError> {
-    const SPINNER_INTERVAL: std::time::Duration = std::time::Duration::from_millis(200);
     context.require_non_spreadsheet()?;
     let (is_dry_run, mut notes) = (import.dry_run, Vec::new());
-    let spinner = progress_bar("{spinner} reading and checking the files, {elapsed}");
-    spinner.enable_steady_tick(SPINNER_INTERVAL);
+    let reading = spinner("{spinner} reading and checking the files, {elapsed}");
     let books = PreparedBooks::new(&context.client, &import.into_options(), &mut notes).await;
-    spinner.finish_and_clear();
+    reading.finish_and_clear();
     for note in notes {
         crate::cli::warn(&format!("note: {note}"));
     }
@@ -170,31 +168,18 @@ pub async fn run(context: &mut Context, Verb::Import(import): Verb) -> Result<()
     print(&summary_text(&summary))
 }
 
-/// Returns a progress bar on standard error. It is hidden unless that is a terminal.
-fn progress_bar(template: &str) -> ProgressBar {
-    let bar = ProgressBar::no_length();
-    if let Ok(style) = ProgressStyle::with_template(template) {
-        bar.set_style(style);
-    }
-    bar
-}
-
 fn type_name(account: &NewAccount<'_>) -> Option<String> {
     let kind = account.open.r#type();
     (kind != AccountType::Unspecified).then(|| word(kind.as_str_name(), "ACCOUNT_TYPE"))
 }
 
 fn print_new_accounts(summary: &Summary<'_>) -> Result<(), CliError> {
-    if summary.new_accounts.is_empty() {
-        return Ok(());
-    }
-    let row = |account: &NewAccount<'_>| {
-        let issuer = if account.open.issuer { "yes" } else { "no" };
-        let source = if account.is_listed { "accounts" } else { "transactions" };
-        vec![account.open.name.clone(), type_name(account).unwrap_or_default(), issuer.to_owned(), source.to_owned()]
-    };
-    let columns = ["new account", "type", "issuer", "file"].map(Column::Text);
-    print(&table(&columns, summary.new_accounts.iter().map(row)))
+    Table::of(&summary.new_accounts)
+        .text("new account", |account| &account.open.name)
+        .text("type", type_name)
+        .text("issuer", |account| if account.open.issuer { "yes" } else { "no" })
+        .text("file", |account| if account.is_listed { "accounts" } else { "transactions" })
+        .print_unless_empty()
 }
 
 fn summary_text(summary: &Summary<'_>) -> String {

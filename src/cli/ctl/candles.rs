@@ -4,25 +4,23 @@ use std::ffi::OsStr;
 
 use clap::builder::{PossibleValue, TypedValueParser};
 
+use super::option_groups::Period;
 use super::pages::PageArgs;
-use super::posting::Period;
 use super::{ConsistencyArgs, Context, print, words};
 use crate::cli::CliError;
-use crate::cli::table::{Column, time};
+use crate::cli::table::{Table, nonzero, time};
 use crate::client::names::Market;
-use crate::client::{amounts, api};
+use crate::client::{amounts, api, notation};
 
 const DAY_SECONDS: u32 = 24 * 60 * 60;
 const WEEK_SECONDS: u32 = 7 * DAY_SECONDS;
 
 /// Parses the duration of a candle, such as `2h`, into seconds.
 fn interval(text: &str) -> Result<u32, String> {
-    let seconds = [('m', 60), ('h', 60 * 60), ('d', DAY_SECONDS), ('w', WEEK_SECONDS)]
-        .into_iter()
-        .find_map(|(unit, seconds)| text.strip_suffix(unit)?.parse::<u32>().ok()?.checked_mul(seconds));
-    seconds
-        .filter(|seconds| DAY_SECONDS.is_multiple_of(*seconds) || *seconds == WEEK_SECONDS)
-        .ok_or_else(|| "use minutes or hours that divide a day evenly, such as 5m or 2h, or use 1d or 1w".to_owned())
+    const ADVICE: &str = "use minutes or hours that divide a day evenly, such as 5m or 2h, or use 1d or 1w";
+    let seconds: u32 = notation::seconds(text).map_err(|error| format!("{error}; {ADVICE}"))?;
+    let is_supported = seconds.is_multiple_of(60) && (DAY_SECONDS.is_multiple_of(seconds) || seconds == WEEK_SECONDS);
+    if is_supported && !notation::is_bare(text) { Ok(seconds) } else { Err(ADVICE.to_owned()) }
 }
 
 /// Accepts every [`interval`], and offers the common ones to the help and to shell completion.
@@ -47,7 +45,7 @@ pub struct Args {
     market: String,
     /// Duration of each candle: a listed value, or any number of minutes or hours that divides a day evenly, such as
     /// 2h. Days start at midnight UTC, and weeks on Monday
-    #[arg(long, value_parser = IntervalParser, default_value = "1h")]
+    #[arg(long, value_name = "DURATION", value_parser = IntervalParser, default_value = "1h")]
     interval: u32,
     /// Stream candle updates until interrupted; starts with the current candle unless --from is given
     #[arg(long, conflicts_with_all = ["to", "limit", "newest_first", "page_token"])]
@@ -65,83 +63,63 @@ fn average(market: &Market, candle: &api::Candle) -> String {
     amounts::average_price(candle, market.base.scale).map(|price| market.price(price)).unwrap_or_default()
 }
 
-/// Formats a price for which 0 means that there is none.
-fn price_cell(market: &Market, price: u64) -> String {
-    if price == 0 { String::new() } else { market.price(price) }
-}
-
 pub async fn list(context: &mut Context, args: Args) -> Result<(), CliError> {
     let market = context.names.market(&args.market).await?;
-    let (client, consistency) = (context.client.clone(), args.fresh.consistency());
+    let consistency = args.fresh.consistency();
     let (from_time, until_time) = args.period.bounds();
     let (market_id, interval_seconds) = (market.market.market_id, args.interval);
     if args.watch {
         let show = async |context: &mut Context, response: api::StreamCandlesResponse| {
             // An interval whose trades were all cancelled is printed again with no trades.
             let removed = response.removed_times.iter().map(|&time| api::Candle { time, ..api::Candle::default() });
-            print_candles(context, &market, &removed.chain(response.candles).collect::<Vec<_>>())
+            print_candles(context, &market, &removed.chain(response.candles).collect::<Vec<_>>()).await
         };
         return context.print_feed(api::StreamCandlesRequest { market_id, interval_seconds, from_time }, show).await;
     }
     let query = api::ListCandlesRequest { market_id, interval_seconds, from_time, until_time, page: None, consistency };
-    let fetch = async |page| client.list_candles(api::ListCandlesRequest { page: Some(page), ..query.clone() }).await;
-    let show = async |context: &mut Context, response: &api::ListCandlesResponse| {
-        print_candles(context, &market, &response.candles)
-    };
-    context.print_pages(&args.page, fetch, show).await
+    context.list(query, &args.page, async |context, candles| print_candles(context, &market, candles).await).await
 }
 
-fn print_candles(context: &mut Context, market: &Market, candles: &[api::Candle]) -> Result<(), CliError> {
-    let row = |candle: &api::Candle| {
-        let prices = [candle.open, candle.high, candle.low, candle.close].map(|price| price_cell(market, price));
-        let sums = [average(market, candle), market.quantity(candle.quantity), candle.trades.to_string()];
-        [vec![time(candle.time)], prices.to_vec(), sums.to_vec()].concat()
-    };
-    let columns = [
-        Column::Text("from"),
-        Column::Number("open"),
-        Column::Number("high"),
-        Column::Number("low"),
-        Column::Number("close"),
-        Column::Number("average"),
-        Column::Number("quantity"),
-        Column::Number("trades"),
-    ];
-    context.print_table(&columns, candles.iter().map(row))
+async fn print_candles(context: &mut Context, market: &Market, candles: &[api::Candle]) -> Result<(), CliError> {
+    let price = |price| nonzero(price).map(|price| market.price(price));
+    let table = Table::of(candles)
+        .text("from", |candle| time(candle.time))
+        .number("open", |candle| price(candle.open))
+        .number("high", |candle| price(candle.high))
+        .number("low", |candle| price(candle.low))
+        .number("close", |candle| price(candle.close))
+        .number("average", |candle| average(market, candle))
+        .number("quantity", |candle| market.quantity(candle.quantity))
+        .number("trades", |candle| candle.trades);
+    context.print(table).await
 }
 
 pub async fn tickers(context: &mut Context, page: &PageArgs, fresh: ConsistencyArgs) -> Result<(), CliError> {
-    let (client, consistency) = (context.client.clone(), fresh.consistency());
-    let fetch = async |page| client.list_tickers(api::ListTickersRequest { page: Some(page), consistency }).await;
-    context.print_pages(page, fetch, async |context, response| print_tickers(context, &response.tickers).await).await
+    context.list(api::ListTickersRequest { page: None, consistency: fresh.consistency() }, page, print_tickers).await
 }
 
 async fn print_tickers(context: &mut Context, tickers: &[api::MarketStatistics]) -> Result<(), CliError> {
-    let mut rows = Vec::new();
-    for ticker in tickers {
-        let market = context.names.market_by_id(ticker.market_id).await?;
-        let [bid, ask] = [ticker.best_bid, ticker.best_ask].map(|level| level.map_or(0, |level| level.price));
-        let candle = ticker.last_24_hours.unwrap_or_default();
-        let mut row = vec![market.market.symbol.clone(), words::phase(ticker.phase)];
-        let prices = [bid, ask, ticker.last_price, candle.open, candle.high, candle.low];
-        row.extend(prices.map(|price| price_cell(&market, price)));
-        row.extend([average(&market, &candle), market.quantity(candle.quantity), candle.trades.to_string()]);
-        rows.push(row);
-    }
-    let numbers =
-        ["bid", "ask", "last", "24h open", "24h high", "24h low", "24h average", "24h quantity", "24h trades"];
-    let columns = [Column::Text("market"), Column::Text("phase")].into_iter().chain(numbers.map(Column::Number));
-    context.print_table(&columns.collect::<Vec<_>>(), rows)
+    let recent = |ticker: &api::MarketStatistics| ticker.last_24_hours.unwrap_or_default();
+    let rows = context.with_markets(tickers, |ticker| ticker.market_id).await?;
+    let table = Table::of(&rows)
+        .market()
+        .text("phase", |(ticker, _)| words::phase(ticker.phase))
+        .price("bid", |ticker| ticker.best_bid.map(|level| level.price))
+        .price("ask", |ticker| ticker.best_ask.map(|level| level.price))
+        .price("last", |ticker| nonzero(ticker.last_price))
+        .price("24h open", |ticker| nonzero(recent(ticker).open))
+        .price("24h high", |ticker| nonzero(recent(ticker).high))
+        .price("24h low", |ticker| nonzero(recent(ticker).low))
+        .number("24h average", |(ticker, market)| average(market, &recent(ticker)))
+        .quantity("24h quantity", |ticker| recent(ticker).quantity)
+        .number("24h trades", |(ticker, _)| recent(ticker).trades);
+    context.print(table).await
 }
 
 pub async fn statistics(context: &mut Context, market: &str, fresh: ConsistencyArgs) -> Result<(), CliError> {
     let market = context.names.market(market).await?;
     let query = api::GetStatisticsRequest { market_id: market.market.market_id, consistency: fresh.consistency() };
-    let response = context.client.get_statistics(query).await?;
-    if context.printed_json(&response)? {
-        return Ok(());
-    }
-    print(&statistics_of(&market, &response.statistics.unwrap_or_default()))
+    context.show(query, async |_, it| print(&statistics_of(&market, &it.statistics.unwrap_or_default()))).await
 }
 
 pub async fn watch_statistics(context: &mut Context, market: &str) -> Result<(), CliError> {

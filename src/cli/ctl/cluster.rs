@@ -4,13 +4,10 @@ use std::time::Duration;
 
 use super::{Context, print, words};
 use crate::cli::CliError;
-use crate::cli::table::{Column, list, table, time};
+use crate::cli::table::{Table, list, nonzero, time, time_ms};
 use crate::client::format::{clock_offset, duration};
 use crate::client::membership::{MembershipError, replacement_of, when_in_sync};
-use crate::client::{Refusal, api};
-
-/// Nanoseconds per millisecond.
-const NANOS: u64 = 1_000_000;
+use crate::client::{Refusal, api, notation};
 
 /// A node's advertised addresses.
 #[derive(Debug, Clone, clap::Args)]
@@ -26,9 +23,9 @@ pub struct Addresses {
 /// The timeout for a new node to catch up.
 #[derive(Debug, Clone, Copy, clap::Args)]
 pub struct CatchUp {
-    /// Seconds to wait for the new node to catch up with the leader's log. After that, the command fails and the node
-    /// stays a learner
-    #[arg(long = "catch-up", value_name = "SECONDS", default_value_t = 600)]
+    /// Time to wait for the new node to catch up with the leader's log, such as 10m; a bare number is in seconds. After
+    /// that, the command fails and the node stays a learner
+    #[arg(long = "catch-up", value_name = "DURATION", value_parser = notation::seconds::<u64>, default_value_t = 600)]
     seconds: u64,
 }
 
@@ -140,8 +137,7 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
         }
         Verb::Promote { node, catch_up } => promoted(context, node, catch_up).await,
         Verb::Remove { node } => {
-            let response = client.remove_member(api::RemoveMemberRequest { node_id: node }).await?;
-            if context.printed_json(&response)? { Ok(()) } else { print_members(&response.members) }
+            context.show(api::RemoveMemberRequest { node_id: node }, async |_, it| print_members(&it.members)).await
         }
         Verb::Replace { old, new, client: for_clients, raft, catch_up } => {
             let addition = match for_clients.zip(raft) {
@@ -156,26 +152,10 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
         Verb::SetAddress { node, at } => {
             let Addresses { client_endpoint, raft_endpoint } = at;
             let request = api::SetMemberAddressRequest { node_id: node, client_endpoint, raft_endpoint };
-            let response = client.set_member_address(request).await?;
-            if context.printed_json(&response)? { Ok(()) } else { print_members(&response.members) }
+            context.show(request, async |_, it| print_members(&it.members)).await
         }
-        Verb::LogFilter { filter } => {
-            let response = client.set_log_filter(api::SetLogFilterRequest { filter }).await?;
-            if context.printed_json(&response)? {
-                return Ok(());
-            }
-            let api::SetLogFilterResponse { node_id, filter, previous_filter: before } = response;
-            print(&format!("node {node_id} now uses log filter {filter} (was {before})"))
-        }
-        Verb::Upgrade => {
-            let response = client.upgrade_cluster(api::UpgradeClusterRequest {}).await?;
-            if context.printed_json(&response)? {
-                return Ok(());
-            }
-            let api::UpgradeClusterResponse { feature_level: now, previous_feature_level: before } = response;
-            let was = if now == before { "unchanged".to_owned() } else { format!("was {before}") };
-            print(&format!("the cluster is at feature level {now} ({was})"))
-        }
+        Verb::LogFilter { filter } => context.show(api::SetLogFilterRequest { filter }, print_log_filter).await,
+        Verb::Upgrade => context.show(api::UpgradeClusterRequest {}, print_upgrade).await,
         Verb::Transfer { node } => {
             let request = api::TransferLeadershipRequest { node_id: node };
             let response = client.transfer_leadership(request).await?;
@@ -190,6 +170,16 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
             Ok(())
         }
     }
+}
+
+async fn print_log_filter(_: &mut Context, it: &api::SetLogFilterResponse) -> Result<(), CliError> {
+    print(&format!("node {} now uses log filter {} (was {})", it.node_id, it.filter, it.previous_filter))
+}
+
+async fn print_upgrade(_: &mut Context, response: &api::UpgradeClusterResponse) -> Result<(), CliError> {
+    let api::UpgradeClusterResponse { feature_level: now, previous_feature_level: before } = response;
+    let was = if now == before { "unchanged".to_owned() } else { format!("was {before}") };
+    print(&format!("the cluster is at feature level {now} ({was})"))
 }
 
 fn add(node_id: u64, at: Addresses) -> api::AddMemberRequest {
@@ -330,12 +320,12 @@ fn repaired(repair: &api::Repair) -> String {
         };
         return format!(
             "in progress since {}: the node cannot vote {goal}; {damage}; corrupt files moved to {aside}",
-            time(begun_ms * NANOS)
+            time_ms(*begun_ms)
         );
     }
     format!(
         "{count} in total, the last at {}: {} log entries and {} KiB from node {} in {} ms; {damage}; corrupt files moved to {aside}",
-        time(ended_ms * NANOS),
+        time_ms(*ended_ms),
         repair.entries,
         repair.bytes.div_ceil(1 << 10),
         repair.from_node_id,
@@ -364,30 +354,17 @@ fn copies(figures: &api::Figures) -> String {
 }
 
 fn print_members(members: &[api::Member]) -> Result<(), CliError> {
-    let rows = members.iter().map(|member| {
-        vec![
-            member.node_id.to_string(),
-            match (member.voter, member.under_repair) {
-                (true, true) => "under repair",
-                (true, false) => "voter",
-                (false, _) => "learner",
-            }
-            .to_owned(),
-            member.client_endpoint.clone(),
-            member.raft_endpoint.clone(),
-            if member.matched_index == 0 { String::new() } else { member.matched_index.to_string() },
-            member.silence_ms.map(|silence| format!("{silence} ms")).unwrap_or_default(),
-            member.phi.map(|phi| format!("{phi:.1}")).unwrap_or_default(),
-        ]
-    });
-    let columns = [
-        Column::Number("node"),
-        Column::Text("vote"),
-        Column::Text("client address"),
-        Column::Text("raft address"),
-        Column::Number("matched"),
-        Column::Number("last contact"),
-        Column::Number("φ"),
-    ];
-    print(&table(&columns, rows))
+    Table::of(members)
+        .number("node", |member| member.node_id)
+        .text("vote", |member| match (member.voter, member.under_repair) {
+            (true, true) => "under repair",
+            (true, false) => "voter",
+            (false, _) => "learner",
+        })
+        .text("client address", |member| &member.client_endpoint)
+        .text("raft address", |member| &member.raft_endpoint)
+        .number("matched", |member| nonzero(member.matched_index))
+        .number("last contact", |member| member.silence_ms.map(|silence| format!("{silence} ms")))
+        .number("φ", |member| member.phi.map(|phi| format!("{phi:.1}")))
+        .print()
 }

@@ -3,37 +3,42 @@
 
 use std::io;
 
+use prost::Message;
 use serde::Serialize;
 use tokio::task::{JoinHandle, spawn_blocking};
 
-use super::pages::{Paged, print_raw};
-use super::{Output, print};
+use super::output::Output;
+use crate::cli::terminal::{print, print_raw};
 use crate::cli::{CliError, json};
 use crate::client::format::escape_hidden;
 
 /// A list that is being printed.
 pub struct JsonPages {
     output: Output,
+    /// The name of the field that holds the entries.
+    field: &'static str,
     pages: usize,
     entries: usize,
     printing: Option<JoinHandle<Result<(), CliError>>>,
 }
 
 impl JsonPages {
-    pub const fn new(output: Output) -> Self {
-        Self { output, pages: 0, entries: 0, printing: None }
+    pub const fn new(output: Output, field: &'static str) -> Self {
+        Self { output, field, pages: 0, entries: 0, printing: None }
     }
 
-    /// Starts printing a page. [`Self::flush`] must have completed since the previous page.
-    pub fn start<R: Paged>(&mut self, page: R, is_last: bool) {
-        let (output, is_first) = (self.output, self.pages == 0);
-        let needs_comma = self.entries > 0 && page.count() > 0;
-        (self.pages, self.entries) = (self.pages + 1, self.entries + page.count());
+    /// Starts printing `count` entries. [`Self::flush`] must have completed since the previous page.
+    pub fn start(&mut self, page: impl Message + 'static, count: usize, is_last: bool) {
+        let Self { output, field, .. } = *self;
+        let is_first = self.pages == 0;
+        let needs_comma = self.entries > 0 && count > 0;
+        self.pages += 1;
+        self.entries += count;
         self.spawn(Box::new(move || {
             if is_first && is_last {
                 return print(&format!("{:#}", output.to_json(&page)));
             }
-            let name = output.json_name(R::ENTRIES);
+            let name = output.json_name(field);
             if is_first {
                 print_raw(format!("{{\n  \"{name}\": [").as_bytes())?;
             } else if needs_comma {

@@ -48,6 +48,11 @@ pub fn command_id(text: &str) -> Result<CommandId, String> {
     id_from_hex(text).ok_or_else(|| "expected 1 to 32 hexadecimal digits, not all 0, or a UUID".to_owned())
 }
 
+/// Parses the value of `--user-data` into 16 bytes.
+pub fn user_data(text: &str) -> Result<Bytes, &'static str> {
+    id_from_hex(text).map(id_to_bytes).ok_or("expected 1 to 32 hexadecimal digits, not all 0")
+}
+
 /// Validates a text key.
 pub fn text_key(text: &str) -> Result<String, String> {
     let error = || format!("expected a text key of 1 to {} bytes, but it has {}", TextKey::LEN_MAX, text.len());

@@ -4,15 +4,12 @@ use std::collections::BTreeMap;
 
 use super::account_names::Account;
 use super::pages::PageArgs;
-use super::{ConsistencyArgs, Context, lots, words};
+use super::{ConsistencyArgs, Context, lots};
 use crate::cli::CliError;
-use crate::cli::table::{Column, amount};
+use crate::cli::table::{Table, amount};
 use crate::client::stock::lots_of;
-use crate::client::{Client, ClientError, api, dates};
+use crate::client::{api, dates};
 use api::list_lots_request::Of;
-
-/// The number of entries per page of a list that is read completely: the maximum that the API allows.
-const PAGE_SIZE: u32 = 1_000;
 
 #[derive(Debug, clap::Args)]
 pub struct OnHand {
@@ -63,67 +60,48 @@ async fn stock_request(context: &mut Context, args: &OnHand) -> Result<api::List
 }
 
 pub async fn on_hand(context: &mut Context, args: OnHand) -> Result<(), CliError> {
-    let (client, request) = (context.client.clone(), stock_request(context, &args).await?);
-    let fetch = async |page| client.list_stock(api::ListStockRequest { page: Some(page), ..request }).await;
-    context.print_merged_pages(&args.page, fetch, async |context, it| print_stock(context, &it.stock).await).await
+    let request = stock_request(context, &args).await?;
+    context.list_merged(request, &args.page, async |context, it| print_stock(context, &it.stock).await).await
 }
 
 /// Prints each item's total stock, followed by its stock at each location. Most plants have no blocked stock, so that
 /// column appears only when needed.
 pub async fn print_stock(context: &mut Context, stock: &[api::StockLevel]) -> Result<(), CliError> {
-    let with_blocked = stock.iter().any(|level| level.blocked != 0);
-    let mut rows = Vec::new();
+    let mut lines = Vec::new();
     for level in stock {
-        let asset = context.names.asset_by_id(level.asset_id).await?;
-        let number = |number: i64| amount(number, asset.scale);
-        let several = level.locations.len() > 1;
-        let location = match &level.locations[..] {
-            [only] => only.location_id.to_string(),
-            _ => "all".to_owned(),
-        };
-        let blocked = |blocked: i64| with_blocked.then_some(blocked);
-        let mut row = vec![asset.code.clone(), location];
-        row.extend([level.on_hand, level.reserved].into_iter().chain(blocked(level.blocked)).map(number));
-        row.extend([level.available, level.on_order].map(number));
-        rows.push(row);
-        for at in level.locations.iter().filter(|_| several) {
-            let mut row = vec![String::new(), at.location_id.to_string()];
-            let numbers = [at.on_hand, at.reserved].into_iter().chain(blocked(at.blocked)).chain([at.available]);
-            row.extend(numbers.map(number));
-            rows.push(row);
+        lines.push((level, None));
+        if level.locations.len() > 1 {
+            lines.extend(level.locations.iter().map(|at| (level, Some(at))));
         }
     }
-    let mut columns = vec![Column::Text("item"), Column::Text("location")];
-    let headings = ["on hand", "reserved"].into_iter().chain(with_blocked.then_some("blocked"));
-    columns.extend(headings.chain(["available", "on order"]).map(Column::Number));
-    context.print_with_names(&columns, rows, &[("location", "location name")]).await
+    let rows = context.with_assets(lines, |(level, _)| level.asset_id).await?;
+    let table = Table::of(&rows)
+        .text("item", |((_, at), item)| at.is_none().then_some(&item.code))
+        .text("location", |((level, at), _)| match (*at, level.locations.as_slice()) {
+            (Some(at), _) | (None, [at]) => at.location_id.to_string(),
+            (None, _) => "all".to_owned(),
+        })
+        .amount("on hand", |(level, at)| at.map_or(level.on_hand, |at| at.on_hand))
+        .amount("reserved", |(level, at)| at.map_or(level.reserved, |at| at.reserved))
+        .amount("blocked", |(level, at)| at.map_or(level.blocked, |at| at.blocked))
+        .only_if(stock.iter().any(|level| level.blocked != 0))
+        .amount("available", |(level, at)| at.map_or(level.available, |at| at.available))
+        .number("on order", |((level, at), item)| at.is_none().then(|| amount(level.on_order, item.scale)))
+        .names_of("location", "location name");
+    context.print(table).await
 }
 
 /// Prints the items that are at or below their reorder point.
 pub async fn print_low(context: &mut Context, stock: &[api::StockLevel]) -> Result<(), CliError> {
-    let mut rows = Vec::new();
-    for level in stock {
-        let asset = context.names.asset_by_id(level.asset_id).await?;
-        let number = |number: i128| amount(number, asset.scale);
-        rows.push(vec![
-            asset.code.clone(),
-            number(level.available.into()),
-            number(level.on_order.into()),
-            number(level.reorder_point.into()),
-            number(level.safety_stock.into()),
-            // An older node does not report this quantity.
-            if level.to_replenish == 0 { String::new() } else { number(level.to_replenish.into()) },
-        ]);
-    }
-    let columns = [
-        Column::Text("item"),
-        Column::Number("available"),
-        Column::Number("on order"),
-        Column::Number("reorder at"),
-        Column::Number("safety stock"),
-        Column::Number("wanted"),
-    ];
-    context.print_table(&columns, rows)
+    let rows = context.with_assets(stock, |level| level.asset_id).await?;
+    let table = Table::of(&rows)
+        .text("item", |(_, item)| &item.code)
+        .amount("available", |level| level.available)
+        .amount("on order", |level| level.on_order)
+        .amount("reorder at", |level| level.reorder_point)
+        .amount("safety stock", |level| level.safety_stock)
+        .amount_or_blank("wanted", |level| level.to_replenish);
+    context.print(table).await
 }
 
 pub async fn list_lots(context: &mut Context, args: Lots) -> Result<(), CliError> {
@@ -135,45 +113,34 @@ pub async fn list_lots(context: &mut Context, args: Lots) -> Result<(), CliError
     let location = context.optional_account(location.as_ref()).await?;
     let asset = context.names.item_asset(&asset.unwrap_or_default()).await?;
     let of = Some(location.map_or(Of::Lot(lot.unwrap_or_default()), Of::AccountId));
-    let (client, consistency, asset_id) = (context.client.clone(), fresh.consistency(), asset.asset_id);
-    let fetch = async |page| {
-        let page = Some(page);
-        client.list_lots(api::ListLotsRequest { asset_id, of: of.clone(), page, consistency }).await
-    };
-    let columns = [
-        Column::Text("lot"),
-        Column::Number("account"),
-        Column::Number("quantity"),
-        Column::Number("since event"),
-        Column::Text("state"),
-        Column::Text("item"),
-    ];
-    let show = async |context: &mut Context, response: &api::ListLotsResponse| {
-        let state = |lot: &api::Lot| lots::state(lot.expires_day, lot.expired, lot.quarantined);
-        let rows = response.lots.iter().map(|lot| {
-            let (quantity, since) = (amount(lot.quantity, asset.scale), lot.since_sequence.to_string());
-            vec![lot.lot.clone(), lot.account_id.to_string(), quantity, since, state(lot), asset.code.clone()]
-        });
-        let accounts = [("account", "account name")];
-        if context.is_for_spreadsheet() {
-            return context.print_with_names_before(&columns, rows.collect(), &accounts, 1).await;
-        }
-        // Most lots have no expiry date or quarantine, so a table has the column only when needed.
-        let is_any = response.lots.iter().any(|lot| !state(lot).is_empty());
-        context.print_with_names(&columns[..4 + usize::from(is_any)], rows.collect(), &accounts).await
-    };
-    context.print_pages(&page, fetch, show).await
+    let request = api::ListLotsRequest { asset_id: asset.asset_id, of, page: None, consistency: fresh.consistency() };
+    context.list(request, &page, async |context, lots| print_lots(context, lots, &asset).await).await
+}
+
+async fn print_lots(context: &mut Context, lots: &[api::Lot], item: &api::Asset) -> Result<(), CliError> {
+    let state = |lot: &api::Lot| lots::state(lot.expires_day, lot.expired, lot.quarantined);
+    let table = Table::of(lots)
+        .text("lot", |lot| &lot.lot)
+        .number("account", |lot| lot.account_id)
+        .number("quantity", |lot| amount(lot.quantity, item.scale))
+        .number("since event", |lot| lot.since_sequence)
+        .text("state", state)
+        .only_if(context.is_for_spreadsheet() || lots.iter().any(|lot| !state(lot).is_empty()))
+        .names_of("account", "account name")
+        .export("item", |_| &item.code);
+    context.print(table).await
 }
 
 /// Prints one row for each item, location and lot of a plant. An item that is not lot-tracked has an empty lot.
 async fn lots_of_plant(context: &mut Context, args: OnHand) -> Result<(), CliError> {
-    let (client, request) = (context.client.clone(), stock_request(context, &args).await?);
+    let client = context.client.clone();
+    let request = stock_request(context, &args).await?;
     let items = match request.asset_id {
-        0 => all_items(&client, request.consistency).await?,
-        id => BTreeMap::from([(id, context.names.item(id).await?)]),
+        0 => client.list(api::ListItemsRequest { page: None, consistency: request.consistency }).await?,
+        id => vec![context.names.item(id).await?],
     };
-    let fetch = async |page| {
-        let stock = client.list_stock(api::ListStockRequest { page: Some(page), ..request }).await?;
+    let items: BTreeMap<_, _> = items.into_iter().map(|item| (item.asset_id, item)).collect();
+    let to_lots = async |stock: api::ListStockResponse| {
         let after = stock.position.map(|position| api::consistency::Level::AtLeastSequence(position.sequence));
         let mut lots = Vec::new();
         for level in &stock.stock {
@@ -190,47 +157,19 @@ async fn lots_of_plant(context: &mut Context, args: OnHand) -> Result<(), CliErr
         let api::ListStockResponse { next_page_token, position, .. } = stock;
         Ok(api::ListLotsResponse { lots, next_page_token, position, terms: None })
     };
-    let columns = [
-        Column::Text("item"),
-        Column::Number("location"),
-        Column::Text("lot"),
-        Column::Number("quantity"),
-        Column::Text("expires"),
-        Column::Text("quarantined"),
-        Column::Text("unit"),
-    ];
+    let unit = |lot: &api::Lot| Some(&items.get(&lot.asset_id)?.details.as_ref()?.units.as_ref()?.stock_unit);
     let show = async |context: &mut Context, response: &api::ListLotsResponse| {
-        let mut rows = Vec::new();
-        for lot in &response.lots {
-            let asset = context.names.asset_by_id(lot.asset_id).await?;
-            let units = items.get(&lot.asset_id).and_then(|item| item.details.as_ref()?.units.as_ref());
-            rows.push(vec![
-                asset.code,
-                lot.account_id.to_string(),
-                lot.lot.clone(),
-                amount(lot.quantity, asset.scale),
-                lot.expires_day.map(dates::format).unwrap_or_default(),
-                words::yes(lot.quarantined),
-                units.map(|units| units.stock_unit.clone()).unwrap_or_default(),
-            ]);
-        }
-        context.print_with_names(&columns, rows, &[("location", "location name")]).await
+        let rows = context.with_assets(&response.lots, |lot| lot.asset_id).await?;
+        let table = Table::of(&rows)
+            .text("item", |(_, item)| &item.code)
+            .number("location", |(lot, _)| lot.account_id)
+            .text("lot", |(lot, _)| &lot.lot)
+            .amount("quantity", |lot| lot.quantity)
+            .text("expires", |(lot, _)| lot.expires_day.map(dates::format))
+            .text("quarantined", |(lot, _)| lot.quarantined)
+            .text("unit", |(lot, _)| unit(lot))
+            .names_of("location", "location name");
+        context.print(table).await
     };
-    context.print_pages(&args.page, fetch, show).await
-}
-
-async fn all_items(
-    client: &Client,
-    consistency: Option<api::Consistency>,
-) -> Result<BTreeMap<u32, api::Item>, ClientError> {
-    let (mut items, mut token) = (BTreeMap::new(), String::new());
-    loop {
-        let page = Some(api::Page { size: PAGE_SIZE, token, descending: false });
-        let response = client.list_items(api::ListItemsRequest { page, consistency }).await?;
-        items.extend(response.items.into_iter().map(|item| (item.asset_id, item)));
-        token = response.next_page_token;
-        if token.is_empty() {
-            return Ok(items);
-        }
-    }
+    context.list_as::<api::ListLotsRequest, _>(request, &args.page, to_lots, show).await
 }

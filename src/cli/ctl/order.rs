@@ -1,18 +1,18 @@
 //! `ctl order`: places, replaces, cancels and shows orders.
 
-use std::time::{Duration, SystemTime, UNIX_EPOCH};
-
 use super::account_names::Account;
 use super::keys::text_key;
+use super::option_groups::Expiry;
 use super::pages::PageArgs;
-use super::values::{optional, parse, positive};
+use super::values::{above_zero, optional, positive};
 use super::words::{self, SelfTradePrevention, Side, TimeInForce};
 use super::{ConsistencyArgs, Context, Key, print, trade};
 use crate::cli::CliError;
-use crate::cli::table::{Column, list, time};
-use crate::client::amounts::{PERCENT_SCALE, format_percent};
-use crate::client::{api, dates, id_from_hex, id_to_bytes, key_to_bytes};
-use crate::core::decimal::DecimalError;
+use crate::cli::table::{Column, Table, list, nonzero, time};
+use crate::client::amounts::format_percent;
+use crate::client::names::Market;
+use crate::client::notation::TimeUnit;
+use crate::client::{api, id_from_hex, id_to_bytes, key_to_bytes, notation};
 use api::command::Body;
 
 #[derive(Debug, clap::Subcommand)]
@@ -63,8 +63,8 @@ pub enum Verb {
         /// Account whose orders are cancelled
         #[arg(long)]
         account: Account,
-        /// Timeout in seconds from now, up to 86,400; 0 disables the timer
-        #[arg(value_parser = clap::value_parser!(u32).range(0..=86_400))]
+        /// Timeout from now, such as 30s, up to 1d; a bare number is in seconds, and 0 disables the timer
+        #[arg(value_name = "DURATION", value_parser = notation::within(TimeUnit::Seconds, 0..=86_400_u32))]
         seconds: u32,
         /// Set a separate timer, which cancels only the orders placed with this `order place --session` number. The
         /// timer of session 0 cancels all of the account's orders
@@ -140,7 +140,7 @@ pub struct Place {
     #[arg(long, group = "trigger")]
     stop: Option<String>,
     /// Trailing stop: trigger on a trade this far below the highest price since placement (sell), or this far above the
-    /// lowest price (buy). The distance is a price difference, or a percentage such as 2%
+    /// lowest price (buy). The distance is a price difference, or a rate such as 2% or 50bp
     #[arg(long, group = "trigger", value_name = "DISTANCE")]
     trail: Option<String>,
     /// Start trailing only after a trade at or above this price (sell), or at or below it (buy)
@@ -180,60 +180,6 @@ pub struct Place {
     key: Key,
 }
 
-/// Options that set an expiry time.
-#[derive(Debug, Clone, clap::Args)]
-pub struct Expiry {
-    /// Expiry time of an order or a pending transfer, such as 2027-01-31T17:00:00Z (UTC unless a zone is given), or
-    /// Unix time in seconds; 0 means no expiry
-    #[arg(long, value_name = "TIME")]
-    expires_at: Option<String>,
-    /// Expiry in seconds from now. Use --expires-at if you may retry with the same `--id` or `--key`: a retry with
-    /// --expires-in computes a different time and is rejected
-    #[arg(long, value_name = "SECONDS", conflicts_with = "expires_at")]
-    expires_in: Option<u64>,
-}
-
-const EXPIRES_AT: &str = "--expires-at";
-/// The scale that converts seconds to nanoseconds.
-const NANOSECOND_SCALE: u32 = 9;
-
-/// Characters that distinguish a date from a number of seconds.
-const DATE_SIGNS: [char; 2] = ['-', ':'];
-
-impl Expiry {
-    /// Returns the expiry in nanoseconds since the Unix epoch, or 0 for none.
-    pub fn nanoseconds(&self) -> Result<u64, CliError> {
-        match (&self.expires_at, self.expires_in) {
-            (Some(text), _) if text.contains(DATE_SIGNS) => match dates::parse_time(text) {
-                // The API would read this time as "no expiry".
-                Ok(0) => {
-                    Err(CliError::Usage { option: EXPIRES_AT, reason: "must be after the start of 1970".to_owned() })
-                }
-                time => time.map_err(|error| CliError::Usage { option: EXPIRES_AT, reason: error.to_string() }),
-            },
-            (Some(text), _) => parse(EXPIRES_AT, text, NANOSECOND_SCALE).map_err(|error| match error {
-                CliError::Decimal { source: DecimalError::Overflow, .. } => {
-                    let reason = format!("{text} is too large for Unix time in seconds: is it in milliseconds?");
-                    CliError::Usage { option: EXPIRES_AT, reason }
-                }
-                CliError::Decimal { source: DecimalError::NotADigit(_), .. } => {
-                    let reason =
-                        format!("{text:?} is neither a time such as 2027-01-31T17:00:00Z nor Unix time in seconds");
-                    CliError::Usage { option: EXPIRES_AT, reason }
-                }
-                error => error,
-            }),
-            (None, Some(seconds)) => {
-                let now = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
-                let then = now.saturating_add(Duration::from_secs(seconds));
-                let too_late = |_| CliError::Usage { option: "--expires-in", reason: "is too large".to_owned() };
-                u64::try_from(then.as_nanos()).map_err(too_late)
-            }
-            (None, None) => Ok(0),
-        }
-    }
-}
-
 /// Arguments that identify an account's order.
 #[derive(Debug, Clone, clap::Args)]
 pub struct Reference {
@@ -256,7 +202,7 @@ fn reference(text: &str) -> Result<api::OrderReference, CliError> {
     let reason = || format!("{text:?} is not an order id (123), a client order id (c:1f) or a text key (k:order-7)");
     match reference {
         Some(reference) => Ok(api::OrderReference { reference: Some(reference) }),
-        None => Err(CliError::Usage { option: "ORDER", reason: reason() }),
+        None => Err(CliError::usage("ORDER", reason())),
     }
 }
 
@@ -292,24 +238,28 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
             };
             context.execute(key, body).await
         }
-        Verb::Timers { account, fresh } => timers(context, &account, fresh).await,
-        Verb::Get { order, account, fresh } => get(context, &account, reference(&order)?, fresh).await,
+        Verb::Timers { account, fresh } => {
+            let account_id = context.account(&account).await?;
+            let request = api::GetCancelTimersRequest { account_id, consistency: fresh.consistency() };
+            context.show_table(request, print_timers).await
+        }
+        Verb::Get { order, account, fresh } => {
+            let order = Some(reference(&order)?);
+            let account_id = context.account(&account).await?;
+            context
+                .show(api::GetOrderRequest { account_id, order, consistency: fresh.consistency() }, print_order)
+                .await
+        }
         Verb::List { account, market, side, all, page, fresh } => {
-            let market_id = context.market_id(market.as_deref()).await?;
-            let (client, consistency) = (context.client.clone(), fresh.consistency());
             let request = api::ListOrdersRequest {
+                market_id: context.market_id(market.as_deref()).await?,
                 account_id: context.account(&account).await?,
-                market_id,
                 side: side.map_or(0, Into::into),
                 include_ended: all,
                 page: None,
-                consistency,
+                consistency: fresh.consistency(),
             };
-            let fetch =
-                async |page| client.list_orders(api::ListOrdersRequest { page: Some(page), ..request.clone() }).await;
-            context
-                .print_pages(&page, fetch, async |context, response| print_orders(context, &response.orders).await)
-                .await
+            context.list(request, &page, print_orders).await
         }
     }
 }
@@ -322,10 +272,7 @@ async fn place_order(context: &mut Context, place: Place) -> Result<(), CliError
         (_, Some(worst), _) => Pricing::WorstPrice(positive("--worst", worst, market.quote.scale)?),
         (_, _, Some(budget)) => Pricing::QuoteBudget(positive("--budget", budget, market.quote.scale)?),
         (None, None, None) => {
-            return Err(CliError::Usage {
-                option: "--limit",
-                reason: "an order requires one of --limit, --worst or --budget".to_owned(),
-            });
+            return Err(CliError::usage("--limit", "an order requires one of --limit, --worst or --budget"));
         }
     };
     // An expiry time makes good-till-date the default time in force of a limit or stop order. This does not apply to a
@@ -334,10 +281,9 @@ async fn place_order(context: &mut Context, place: Place) -> Result<(), CliError
     let ends = expires_at != 0 && (place.limit.is_some() || place.stop.is_some() || place.trail.is_some());
     let time_in_force = place.tif.or(ends.then_some(TimeInForce::Gtd));
     let price = |option, text: Option<String>| text.map_or(Ok(0), |text| positive(option, &text, market.quote.scale));
-    let (trail, trail_rate) = match place.trail.as_deref().and_then(|text| text.trim().strip_suffix('%')) {
-        // The node rejects a rate of 100% or more.
-        Some(percent) => (0, u32::try_from(positive("--trail", percent, PERCENT_SCALE)?).unwrap_or(u32::MAX)),
-        None => (price("--trail", place.trail)?, 0),
+    let (trail, trail_rate) = match place.trail {
+        Some(text) if notation::is_rate(&text) => (0, trail_rate(&text)?),
+        distance => (price("--trail", distance)?, 0),
     };
     let order = api::NewOrder {
         account_id: context.account(&place.account).await?,
@@ -365,6 +311,12 @@ async fn place_order(context: &mut Context, place: Place) -> Result<(), CliError
     context.execute(place.key, body).await
 }
 
+fn trail_rate(text: &str) -> Result<u32, CliError> {
+    let rate = notation::rate(text).map_err(|error| CliError::usage("--trail", error))?;
+    // The node rejects a rate of 100% or more.
+    Ok(u32::try_from(above_zero("--trail", rate)?).unwrap_or(u32::MAX))
+}
+
 async fn replace(
     context: &mut Context,
     key: Key,
@@ -390,31 +342,14 @@ async fn replace(
     context.execute(key, Body::ReplaceOrder(api::ReplaceOrder { account_id, order, quantity, limit_price })).await
 }
 
-async fn timers(context: &mut Context, account: &Account, fresh: ConsistencyArgs) -> Result<(), CliError> {
-    let account_id = context.account(account).await?;
-    let request = api::GetCancelTimersRequest { account_id, consistency: fresh.consistency() };
-    let response = context.client.get_cancel_timers(request).await?;
-    if context.printed_list_json(&response)? {
-        return Ok(());
-    }
+async fn print_timers(context: &mut Context, response: &api::GetCancelTimersResponse) -> Result<(), CliError> {
     let switch = (response.cancel_all_at != 0).then_some(("dead man's switch", String::new(), response.cancel_all_at));
     let sessions = response.sessions.iter().map(|timer| ("session", timer.session_id.to_string(), timer.cancel_at));
     let rows = switch.into_iter().chain(sessions).map(|(kind, session, at)| vec![kind.to_owned(), session, time(at)]);
     context.print_table(&[Column::Text("timer"), Column::Number("session"), Column::Text("cancels at")], rows)
 }
 
-async fn get(
-    context: &mut Context,
-    account: &Account,
-    order: api::OrderReference,
-    fresh: ConsistencyArgs,
-) -> Result<(), CliError> {
-    let account_id = context.account(account).await?;
-    let request = api::GetOrderRequest { account_id, order: Some(order), consistency: fresh.consistency() };
-    let response = context.client.get_order(request).await?;
-    if context.printed_json(&response)? {
-        return Ok(());
-    }
+async fn print_order(context: &mut Context, response: &api::GetOrderResponse) -> Result<(), CliError> {
     print_orders(context, response.order.as_slice()).await?;
     if let Some(order) = response.order.as_ref().filter(|order| order.session_id != 0) {
         print(&list([("session", order.session_id.to_string())]))?;
@@ -423,69 +358,53 @@ async fn get(
         trade::print_trades(context, &response.fills).await?;
     }
     let shown: u64 = response.fills.iter().map(|fill| fill.quantity).sum();
-    if response.order.is_some_and(|order| order.filled > shown) {
+    if response.order.as_ref().is_some_and(|order| order.filled > shown) {
         return print("… and more: `ctl trade list` shows all fills");
     }
     Ok(())
 }
 
 async fn print_orders(context: &mut Context, orders: &[api::Order]) -> Result<(), CliError> {
+    let rows = context.with_markets(orders, |order| order.market_id).await?;
+    let table = Table::of(&rows)
+        .number("order", |(order, _)| order.order_id)
+        .number("account", |(order, _)| order.account_id)
+        .market()
+        .text("side", |(order, _)| words::side(order.side))
+        .number("price", |(order, market)| terms(order, market))
+        .quantity("quantity", |order| order.quantity)
+        .quantity("filled", |order| order.filled)
+        .quantity("open", |order| order.open)
+        .text(
+            "status",
+            |(it, _)| if it.waiting { "waiting".to_owned() } else { words::ended(it.status, it.end_reason) },
+        )
+        .text("tif", |(order, _)| words::time_in_force(order.time_in_force))
+        .text("client order id", |(order, _)| context.id_cell(&order.client_order_key, &order.client_order_id))
+        .export("key", |(order, _)| &order.client_order_key)
+        .names_of("account", "account name");
+    context.print(table).await
+}
+
+/// Formats an order's price, followed by its stop and iceberg terms.
+fn terms(order: &api::Order, market: &Market) -> String {
     use api::order::Pricing;
-    let mut rows = Vec::new();
-    for order in orders {
-        let market = context.names.market_by_id(order.market_id).await?;
-        let price = match order.pricing {
-            Some(Pricing::LimitPrice(price)) => market.price(price),
-            Some(Pricing::WorstPrice(price)) => format!("market to {}", market.price(price)),
-            Some(Pricing::QuoteBudget(budget)) => format!("market for {}", market.money(budget)),
-            None => String::new(),
-        };
-        let terms = [
-            ("stop", order.stop_price),
-            ("trail", order.trail),
-            ("activation", order.activation_price),
-            ("then", order.stop_limit_price),
-            ("then market to", order.stop_worst_price),
-        ];
-        let terms = terms.into_iter().filter(|(_, term)| *term != 0);
-        let price = match order.trail_rate {
-            0 => price,
-            rate => format!("{price}, trail {}", format_percent(rate)),
-        };
-        let price = terms.fold(price, |price, (name, term)| format!("{price}, {name} {}", market.price(term)));
-        let price = match order.display_quantity {
-            0 => price,
-            display => format!("{price}, shows {}", market.quantity(display)),
-        };
-        let status = if order.waiting { "waiting".to_owned() } else { words::ended(order.status, order.end_reason) };
-        rows.push(vec![
-            order.order_id.to_string(),
-            order.account_id.to_string(),
-            market.market.symbol.clone(),
-            words::side(order.side),
-            price,
-            market.quantity(order.quantity),
-            market.quantity(order.filled),
-            market.quantity(order.open),
-            status,
-            words::time_in_force(order.time_in_force),
-            context.id_cell(&order.client_order_key, &order.client_order_id),
-            order.client_order_key.clone(),
-        ]);
+    let mut parts = vec![match order.pricing {
+        Some(Pricing::LimitPrice(price)) => market.price(price),
+        Some(Pricing::WorstPrice(price)) => format!("market to {}", market.price(price)),
+        Some(Pricing::QuoteBudget(budget)) => format!("market for {}", market.money(budget)),
+        None => String::new(),
+    }];
+    parts.extend(nonzero(order.trail_rate).map(|rate| format!("trail {}", format_percent(rate))));
+    for (name, price) in [
+        ("stop", order.stop_price),
+        ("trail", order.trail),
+        ("activation", order.activation_price),
+        ("then", order.stop_limit_price),
+        ("then market to", order.stop_worst_price),
+    ] {
+        parts.extend(nonzero(price).map(|price| format!("{name} {}", market.price(price))));
     }
-    let mut columns = vec![
-        Column::Number("order"),
-        Column::Number("account"),
-        Column::Text("market"),
-        Column::Text("side"),
-        Column::Number("price"),
-        Column::Number("quantity"),
-        Column::Number("filled"),
-        Column::Number("open"),
-        Column::Text("status"),
-        Column::Text("tif"),
-        Column::Text("client order id"),
-    ];
-    columns.extend(context.is_for_spreadsheet().then_some(Column::Text("key")));
-    context.print_with_names(&columns, rows, &[("account", "account name")]).await
+    parts.extend(nonzero(order.display_quantity).map(|display| format!("shows {}", market.quantity(display))));
+    parts.join(", ")
 }

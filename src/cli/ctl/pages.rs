@@ -1,15 +1,17 @@
 //! Fetches paginated lists and prints each page as it arrives.
 
-use std::io::{IsTerminal as _, Write as _};
+use std::io::IsTerminal as _;
 
 use prost::Message;
 
 use super::json_pages::JsonPages;
 use super::{Context, Output, print};
-use crate::cli::CliError;
-use crate::cli::table::{Column, Sheet, table};
+use crate::cli::table::{Column, Sheet, Table, into_rows, table};
+use crate::cli::terminal::print_raw;
+use crate::cli::{CliError, warn};
 use crate::client::format::escape_hidden;
 use crate::client::{ClientError, Subscription, api};
+use crate::proto::rpc::PagedRequest;
 
 /// The number of entries per page: the maximum that the API allows.
 const PAGE_SIZE: u32 = 1_000;
@@ -101,7 +103,94 @@ impl PageArgs {
     }
 }
 
+/// The request of a list that can be printed.
+pub trait ListRequest: PagedRequest<Response: Message + Default + 'static> {}
+
+impl<R: PagedRequest<Response: Message + Default + 'static>> ListRequest for R {}
+
 impl Context {
+    /// Prints a list until the limit or the end is reached. `print` prints one page's entries in the non-JSON formats.
+    pub async fn list<R: ListRequest>(
+        &mut self,
+        request: R,
+        args: &PageArgs,
+        mut print: impl AsyncFnMut(&mut Self, &[R::Item]) -> Result<(), CliError>,
+    ) -> Result<(), CliError> {
+        self.list_pages(request, args, async |context, page| print(context, R::items(page)).await).await
+    }
+
+    /// Like [`Self::list`], but `print` receives the whole response.
+    pub async fn list_pages<R: ListRequest>(
+        &mut self,
+        request: R,
+        args: &PageArgs,
+        print: impl AsyncFnMut(&mut Self, &R::Response) -> Result<(), CliError>,
+    ) -> Result<(), CliError> {
+        self.list_as::<R, R>(request, args, async |page| Ok(page), print).await
+    }
+
+    /// Like [`Self::list_pages`], for a list whose columns depend on its entries. `print` is called once, with the
+    /// entries of all pages.
+    pub async fn list_merged<R: ListRequest>(
+        &mut self,
+        request: R,
+        args: &PageArgs,
+        print: impl AsyncFnOnce(&mut Self, &R::Response) -> Result<(), CliError>,
+    ) -> Result<(), CliError> {
+        // Decoding concatenated protobuf messages appends to their repeated fields.
+        let mut encoded = Vec::new();
+        self.list_pages(request, args, async |_, page| page.encode(&mut encoded).map_err(CliError::failed)).await?;
+        if self.prints_json() {
+            return Ok(());
+        }
+        print(self, &R::Response::decode(encoded.as_slice()).map_err(CliError::failed)?).await
+    }
+
+    /// Like [`Self::list_pages`], but first converts each page to a page of the list `L`, in all output formats.
+    pub async fn list_as<L: ListRequest, R: PagedRequest>(
+        &mut self,
+        mut request: R,
+        args: &PageArgs,
+        mut convert: impl AsyncFnMut(R::Response) -> Result<L::Response, ClientError>,
+        mut print: impl AsyncFnMut(&mut Self, &L::Response) -> Result<(), CliError>,
+    ) -> Result<(), CliError> {
+        request.page_mut().token.clone_from(&args.page_token);
+        request.page_mut().descending = args.newest_first;
+        let mut pages = self.client.pages(request);
+        let mut remaining = if args.limit == 0 { usize::MAX } else { args.limit as usize };
+        let mut json = JsonPages::new(self.output, L::ITEMS_FIELD);
+        self.sheet = Some(Sheet::default());
+        while remaining > 0
+            && let Some(next) = pages.request_mut().map(R::page_mut)
+        {
+            next.size = next.size.min(u32::try_from(remaining).unwrap_or(u32::MAX));
+            let page = pages.next().await;
+            json.flush().await?;
+            let page = convert(page?.expect("the pager has a request")).await?;
+            let count = L::items(&page).len();
+            remaining = remaining.saturating_sub(count);
+            if self.prints_json() {
+                json.start(page, count, remaining == 0 || pages.request_mut().is_none());
+            } else {
+                print(self, &page).await?;
+            }
+        }
+        json.flush().await?;
+        self.sheet = None;
+        if let Some(api::Page { token, .. }) = pages.request_mut().map(R::page_mut) {
+            // Warn, so that a partial list is not mistaken for the complete one.
+            warn(&format!("the list is truncated; use --limit 0 to list all, or --page-token {token} to continue"));
+        }
+        Ok(())
+    }
+
+    /// Prints a table in the selected format, or appends its rows to the list that is being printed.
+    pub async fn print<T>(&mut self, mut table: Table<'_, T>) -> Result<(), CliError> {
+        self.add_account_names(&mut table.series).await;
+        let (columns, rows) = into_rows(table.series, self.is_for_spreadsheet());
+        self.print_table(&columns, rows)
+    }
+
     /// Prints a list page by page until the limit or the end is reached. `show` prints one page in the non-JSON
     /// formats.
     pub async fn print_pages<R: Paged>(
@@ -139,7 +228,7 @@ impl Context {
     ) -> Result<(), CliError> {
         let limit = if args.limit == 0 { usize::MAX } else { args.limit as usize };
         let (mut token, mut count) = (args.page_token.clone(), 0);
-        let mut json = JsonPages::new(self.output);
+        let mut json = JsonPages::new(self.output, R::ENTRIES);
         self.sheet = Some(Sheet::default());
         loop {
             let size = u32::try_from(limit - count).unwrap_or(R::SIZE).min(R::SIZE);
@@ -150,7 +239,8 @@ impl Context {
             token = response.next().to_owned();
             let is_last = token.is_empty() || count == limit;
             if self.prints_json() {
-                json.start(response, is_last);
+                let count = response.count();
+                json.start(response, count, is_last);
             } else {
                 show(self, response, is_last).await?;
             }
@@ -177,7 +267,7 @@ impl Context {
     ) -> Result<(), CliError> {
         if self.output == Output::Xlsx {
             let reason = "cannot write a stream as a workbook, because it never ends; use csv instead".to_owned();
-            return Err(CliError::Usage { option: "--output", reason });
+            return Err(CliError::usage("--output", reason));
         }
         let mut feed = self.client.feed(request);
         self.sheet = Some(Sheet::default());
@@ -223,12 +313,5 @@ impl Context {
 }
 
 fn no_workbook(error: rust_xlsxwriter::XlsxError) -> CliError {
-    CliError::Usage { option: "--output", reason: format!("failed to create the workbook ({error}); use csv instead") }
-}
-
-pub(super) fn print_raw(text: &[u8]) -> Result<(), CliError> {
-    let mut out = std::io::stdout().lock();
-    out.write_all(text)?;
-    out.flush()?;
-    Ok(())
+    CliError::usage("--output", format!("failed to create the workbook ({error}); use csv instead"))
 }

@@ -4,8 +4,8 @@ use super::account_names::Account;
 use super::pages::PageArgs;
 use super::{ConsistencyArgs, Context, Key};
 use crate::cli::CliError;
-use crate::cli::table::{Column, amount};
-use crate::client::api;
+use crate::cli::table::{Table, nonzero};
+use crate::client::{api, notation};
 
 #[derive(Debug, clap::Subcommand)]
 pub enum Verb {
@@ -42,7 +42,8 @@ pub struct Keep {
     /// another plant otherwise
     #[arg(long, value_name = "LOCATION")]
     from: Option<Account>,
-    /// Lead time of a transfer between plants, in working days
+    /// Lead time of a transfer between plants, in working days, such as 5d
+    #[arg(value_name = "DURATION", value_parser = notation::working_days::<u32>)]
     #[arg(long, default_value_t = 0, requires = "from", conflicts_with = "location")]
     lead_days: u32,
     /// Remove the policy
@@ -80,42 +81,33 @@ async fn set(context: &mut Context, keep: Keep) -> Result<(), CliError> {
         from_location_id: context.account_or_zero(keep.from.as_ref()).await?,
         lead_days: keep.lead_days,
     };
-    let (item_id, location_id, policy) =
-        (item.asset_id, context.account_or_zero(keep.location.as_ref()).await?, (!keep.remove).then_some(policy));
-    let set = api::SetStockPolicy { plant_id, item_id, location_id, policy };
+    let location_id = context.account_or_zero(keep.location.as_ref()).await?;
+    let policy = (!keep.remove).then_some(policy);
+    let set = api::SetStockPolicy { plant_id, item_id: item.asset_id, location_id, policy };
     context.execute(keep.key, api::command::Body::SetStockPolicy(set)).await
 }
 
 async fn list(context: &mut Context, args: List, to_replenish: bool) -> Result<(), CliError> {
     let plant_id = context.names.plant(&args.plant).await?.plant_id;
-    let (client, consistency) = (context.client.clone(), args.fresh.consistency());
-    let fetch = async |page| {
-        client
-            .list_stock_policies(api::ListStockPoliciesRequest {
-                plant_id,
-                to_replenish,
-                page: Some(page),
-                consistency,
-            })
-            .await
-    };
-    context.print_pages(&args.page, fetch, async |context, response| print(context, &response.policies).await).await
+    let consistency = args.fresh.consistency();
+    let request = api::ListStockPoliciesRequest { plant_id, to_replenish, page: None, consistency };
+    context.list(request, &args.page, print).await
 }
 
 async fn print(context: &mut Context, policies: &[api::KeptStock]) -> Result<(), CliError> {
-    let mut rows = Vec::new();
-    for kept in policies {
-        let item = context.names.asset_by_id(kept.item_id).await?;
-        let policy = kept.policy.unwrap_or_default();
-        let some = |number: u64| if number == 0 { String::new() } else { amount(number, item.scale) };
-        let location = |id: u64, or: &str| if id == 0 { or.to_owned() } else { id.to_string() };
-        let mut row = vec![item.code.clone(), location(kept.location_id, "all")];
-        row.extend([policy.safety_stock, policy.reorder_point, policy.maximum].map(some));
-        row.extend([kept.available, kept.on_order].map(|number| amount(number, item.scale)));
-        row.extend([some(kept.to_replenish), location(policy.from_location_id, "")]);
-        rows.push(row);
-    }
-    let numbers = ["safety stock", "reorder at", "maximum", "available", "on order", "wanted"].map(Column::Number);
-    let columns = [&[Column::Text("item"), Column::Text("location")][..], &numbers, &[Column::Text("from")]].concat();
-    context.print_with_names(&columns, rows, &[("location", "location name"), ("from", "from name")]).await
+    let policy = |kept: &api::KeptStock| kept.policy.unwrap_or_default();
+    let rows = context.with_assets(policies, |kept| kept.item_id).await?;
+    let table = Table::of(&rows)
+        .text("item", |(_, item)| &item.code)
+        .text("location", |(kept, _)| nonzero(kept.location_id).map_or("all".to_owned(), |id| id.to_string()))
+        .amount_or_blank("safety stock", |kept| policy(kept).safety_stock)
+        .amount_or_blank("reorder at", |kept| policy(kept).reorder_point)
+        .amount_or_blank("maximum", |kept| policy(kept).maximum)
+        .amount("available", |kept| kept.available)
+        .amount("on order", |kept| kept.on_order)
+        .amount_or_blank("wanted", |kept| kept.to_replenish)
+        .text("from", |(kept, _)| nonzero(policy(kept).from_location_id))
+        .names_of("location", "location name")
+        .names_of("from", "from name");
+    context.print(table).await
 }

@@ -1,11 +1,10 @@
 //! `ctl position`: shows an account's positions, with their profit and loss.
 
 use super::account_names::Account;
-use super::posting::moment;
 use super::{ConsistencyArgs, Context};
 use crate::cli::CliError;
-use crate::cli::table::{Column, amount};
-use crate::client::api;
+use crate::cli::table::Table;
+use crate::client::{api, notation};
 
 #[derive(Debug, clap::Subcommand)]
 pub enum Verb {
@@ -19,7 +18,7 @@ pub enum Verb {
         market: Option<String>,
         /// Show the positions as of just before this time, such as 2027-01-01 or 2026-12-31T17:00:00Z; UTC unless a
         /// zone is given
-        #[arg(long, value_name = "TIME", value_parser = moment)]
+        #[arg(long, value_name = "TIME", value_parser = notation::time)]
         at: Option<u64>,
         #[command(flatten)]
         fresh: ConsistencyArgs,
@@ -34,37 +33,21 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
         at_time: at.unwrap_or(0),
         consistency: fresh.consistency(),
     };
-    let response = context.client.list_positions(request).await?;
-    if context.printed_list_json(&response)? {
-        return Ok(());
-    }
-    let mut rows = Vec::new();
-    for position in &response.positions {
-        let market = context.names.market_by_id(position.market_id).await?;
-        rows.push(vec![
-            market.market.symbol.clone(),
-            amount(position.quantity, market.base.scale),
-            if position.quantity == 0 { String::new() } else { market.price(position.average_price) },
-            market.price(position.mark_price),
-            market.money(position.cost),
-            market.money(position.realised),
-            market.money(position.unrealised),
-            market.money(position.fees),
-            market.money(i128::from(position.realised) + i128::from(position.unrealised) - i128::from(position.fees)),
-            market.quote.code.clone(),
-        ]);
-    }
-    let columns = [
-        Column::Text("market"),
-        Column::Number("quantity"),
-        Column::Number("average price"),
-        Column::Number("mark price"),
-        Column::Number("cost"),
-        Column::Number("realised"),
-        Column::Number("unrealised"),
-        Column::Number("fees"),
-        Column::Number("net"),
-        Column::Text("currency"),
-    ];
-    context.print_table(&columns, rows)
+    context.show_table(request, print_positions).await
+}
+
+async fn print_positions(context: &mut Context, response: &api::ListPositionsResponse) -> Result<(), CliError> {
+    let rows = context.with_markets(&response.positions, |position| position.market_id).await?;
+    let table = Table::of(&rows)
+        .market()
+        .quantity("quantity", |position| position.quantity)
+        .price("average price", |position| (position.quantity != 0).then_some(position.average_price))
+        .price("mark price", |position| position.mark_price)
+        .money("cost", |position| position.cost)
+        .money("realised", |position| position.realised)
+        .money("unrealised", |position| position.unrealised)
+        .money("fees", |position| position.fees)
+        .money("net", |it| i128::from(it.realised) + i128::from(it.unrealised) - i128::from(it.fees))
+        .text("currency", |(_, market)| &market.quote.code);
+    context.print(table).await
 }

@@ -3,12 +3,12 @@
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 use super::account_names::Account;
-use super::hidden::{self, HIDDEN, HiddenCells};
+pub use super::option_groups::Period;
 use super::pages::PageArgs;
 use super::{ConsistencyArgs, Context};
 use crate::cli::CliError;
-use crate::cli::table::{Column, amount, time};
-use crate::client::{api, dates, id_to_hex};
+use crate::cli::table::{HIDDEN, Table, amount, time};
+use crate::client::{api, id_to_hex};
 
 #[derive(Debug, clap::Subcommand)]
 pub enum Verb {
@@ -33,153 +33,96 @@ pub enum Verb {
     },
 }
 
-/// Options that select a time range.
-#[derive(Debug, clap::Args)]
-pub struct Period {
-    /// Start of the period (inclusive), such as 2026-12-01 or 2026-12-01T17:00:00Z; UTC unless a zone is given
-    #[arg(long, value_name = "TIME", value_parser = moment)]
-    from: Option<u64>,
-    /// End of the period (exclusive), in the format of --from. A date means 00:00 UTC, so that day is not included
-    /// [default: no limit]
-    #[arg(long, alias = "until", value_name = "TIME", value_parser = moment)]
-    to: Option<u64>,
-}
-
-impl Period {
-    /// Returns the start and end in the API's form, where 0 means unbounded.
-    pub fn bounds(&self) -> (u64, u64) {
-        (self.from.unwrap_or(0), self.to.unwrap_or(0))
-    }
-}
-
-/// Parses a time. A date without a time means midnight UTC at the start of that day.
-pub fn moment(text: &str) -> Result<u64, dates::DateError> {
-    let time = match dates::parse(text) {
-        Ok(_) => dates::parse_time(&format!("{}T00:00:00Z", text.trim())),
-        Err(_) => dates::parse_time(text),
-    };
-    // The API reads 0 as "no time given", so send 1 ns for the epoch itself. The result is the same, because no client
-    // command is that old.
-    time.map(|nanoseconds| nanoseconds.max(1))
-}
-
 pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
     let Verb::List { account, asset, statement, period, page, fresh } = verb;
-    let account = context.account(&account).await?;
-    let asset_id = match asset {
-        Some(asset) => context.names.asset(&asset).await?.asset_id,
-        None => 0,
-    };
-    let (client, consistency) = (context.client.clone(), fresh.consistency());
-    let fetch = async |page| {
-        let (from_time, until_time) = period.bounds();
-        let page = Some(page);
-        let request =
-            api::ListPostingsRequest { account_id: account, asset_id, page, consistency, from_time, until_time };
-        client.list_postings(request).await
-    };
+    let account_id = context.account(&account).await?;
+    let asset_id = context.asset_id(asset.as_deref()).await?;
+    let consistency = fresh.consistency();
+    let (from_time, until_time) = period.bounds();
+    let request = api::ListPostingsRequest { account_id, asset_id, page: None, consistency, from_time, until_time };
+    let balances =
+        |at_time, at_sequence| api::ListBalancesRequest { account_id, at_time, at_sequence, consistency, page: None };
     let mut opens_at = period.from.filter(|_| statement);
     let show = async |context: &mut Context, response: &api::ListPostingsResponse| {
-        let balances = api::ListBalancesRequest { account_id: account, consistency, ..Default::default() };
-        let mut rows = Vec::new();
+        let mut lines = Vec::new();
         if let Some(at_time) = opens_at.take() {
-            rows = balance_rows(context, "opening", api::ListBalancesRequest { at_time, ..balances.clone() }, asset_id)
-                .await?;
+            lines = balance_lines(context, "opening", balances(at_time, 0)).await?;
         }
-        rows.extend(posting_rows(context, &response.postings).await?);
+        for entry in &response.postings {
+            let by = context.names.principal_name(entry.principal_id).await;
+            lines.extend(entry.posting.map(|posting| Line { when: time(entry.time), posting, entry: Some(entry), by }));
+        }
         if statement && response.next_page_token.is_empty() {
             // If the period has not ended, read the closing balances at the same sequence number as the postings.
             let closing = match period.to.filter(|to| UNIX_EPOCH + Duration::from_nanos(*to) < SystemTime::now()) {
-                Some(at_time) => api::ListBalancesRequest { at_time, ..balances },
-                None => {
-                    api::ListBalancesRequest { at_sequence: response.position.unwrap_or_default().sequence, ..balances }
-                }
+                Some(at_time) => balances(at_time, 0),
+                None => balances(0, response.position.unwrap_or_default().sequence),
             };
-            rows.extend(balance_rows(context, "closing", closing, asset_id).await?);
+            lines.extend(balance_lines(context, "closing", closing).await?);
         }
-        print_rows(context, rows).await
+        lines.retain(|line| asset_id == 0 || line.posting.asset_id == asset_id);
+        print_lines(context, &lines).await
     };
-    let page = if statement { PageArgs::ALL } else { page };
-    context.print_pages(&page, fetch, show).await
+    context.list_pages(request, &if statement { PageArgs::ALL } else { page }, show).await
+}
+
+/// A posting, or an opening or closing balance.
+struct Line<'a> {
+    when: String,
+    posting: api::Posting,
+    /// `None` for a balance.
+    entry: Option<&'a api::PostingEntry>,
+    by: String,
 }
 
 /// The maximum number of counterparties listed per posting. An order that sweeps the book can have thousands.
 const COUNTERPARTIES_SHOWN: usize = 4;
 
-fn with(accounts: &[u64]) -> String {
+fn counterparties(entry: &api::PostingEntry, is_export: bool) -> String {
+    let accounts = &entry.counterparty_ids;
     let mut shown: Vec<String> = accounts.iter().take(COUNTERPARTIES_SHOWN).map(u64::to_string).collect();
     if accounts.len() > COUNTERPARTIES_SHOWN {
         shown.push(format!("and {} more", accounts.len() - COUNTERPARTIES_SHOWN));
     }
+    if entry.counterparties_hidden && !is_export {
+        shown.push(HIDDEN.to_owned());
+    }
     shown.join(", ")
 }
 
-/// Formats balances as rows of the postings table. An `asset_id` of 0 selects all assets.
-async fn balance_rows(
-    context: &mut Context,
+async fn balance_lines(
+    context: &Context,
     name: &str,
-    query: api::ListBalancesRequest,
-    asset_id: u32,
-) -> Result<Vec<Vec<String>>, CliError> {
-    let mut rows = Vec::new();
-    let balances = context.client.list_balances(query).await?.balances;
-    for balance in balances.iter().filter(|balance| asset_id == 0 || balance.asset_id == asset_id) {
-        let asset = context.names.asset_by_id(balance.asset_id).await?;
-        let [posted, reserved] = [balance.posted, balance.reserved].map(|number| amount(number, asset.scale));
-        let row = ["", name, &asset.code, "", "", &posted, &reserved, "", "", "", ""].map(str::to_owned);
-        rows.push(HiddenCells::new(context).finish(row.to_vec()));
-    }
-    Ok(rows)
+    request: api::ListBalancesRequest,
+) -> Result<Vec<Line<'static>>, CliError> {
+    let line = |api::Balance { asset_id, posted, reserved, .. }| {
+        let posting = api::Posting { asset_id, posted, reserved, ..Default::default() };
+        Line { when: name.to_owned(), posting, entry: None, by: String::new() }
+    };
+    Ok(context.client.call(&request).await?.balances.into_iter().map(line).collect())
 }
 
-async fn posting_rows(context: &mut Context, entries: &[api::PostingEntry]) -> Result<Vec<Vec<String>>, CliError> {
-    let mut rows = Vec::new();
-    for (entry, posting) in entries.iter().filter_map(|entry| Some((entry, entry.posting?))) {
-        let asset = context.names.asset_by_id(posting.asset_id).await?;
-        let number = |number: i64| amount(number, asset.scale);
-        let mut cells = HiddenCells::new(context);
-        let known = with(&entry.counterparty_ids);
-        let counterparties = match cells.cell("with", entry.counterparties_hidden, known.clone()) {
-            cell if cell == HIDDEN && !known.is_empty() => format!("{known}, {HIDDEN}"),
-            cell => cell,
-        };
-        let command =
-            cells.cell("command", entry.command_id_hidden, context.id_cell(&entry.command_key, &entry.command_id));
-        let by = cells.cell("by", entry.principal_hidden, context.names.principal_name(entry.principal_id).await);
-        let mut row = cells.finish(vec![
-            entry.sequence.to_string(),
-            time(entry.time),
-            asset.code.clone(),
-            number(posting.amount),
-            number(posting.hold),
-            number(posting.posted),
-            number(posting.reserved),
-            counterparties,
-            command,
-            by,
-            id_to_hex(&entry.transfer_id),
-        ]);
-        row.extend([id_to_hex(&entry.transaction_id), entry.command_key.clone()]);
-        rows.push(row);
-    }
-    Ok(rows)
-}
-
-async fn print_rows(context: &mut Context, rows: Vec<Vec<String>>) -> Result<(), CliError> {
-    let columns = vec![
-        Column::Number("sequence"),
-        Column::Text("time"),
-        Column::Text("asset"),
-        Column::Number("amount"),
-        Column::Number("hold"),
-        Column::Number("posted"),
-        Column::Number("reserved"),
-        Column::Text("with"),
-        Column::Text("command"),
-        Column::Text("by"),
-        Column::Text("transfer"),
-    ];
-    let mut columns = hidden::columns(context, columns, &["transaction", "key"]);
-    columns.extend((!context.is_for_spreadsheet()).then_some(Column::Text("transaction")));
-    context.print_with_names(&columns, rows, &[("with", "with name")]).await
+async fn print_lines(context: &mut Context, lines: &[Line<'_>]) -> Result<(), CliError> {
+    let is_export = context.is_for_spreadsheet();
+    let rows = context.with_assets(lines, |line| line.posting.asset_id).await?;
+    let table = Table::of(&rows)
+        .number("sequence", |(line, _)| line.entry.map(|it| it.sequence))
+        .text("time", |(line, _)| &line.when)
+        .text("asset", |(_, asset)| &asset.code)
+        .number("amount", |(line, asset)| line.entry.map(|_| amount(line.posting.amount, asset.scale)))
+        .number("hold", |(line, asset)| line.entry.map(|_| amount(line.posting.hold, asset.scale)))
+        .amount("posted", |line| line.posting.posted)
+        .amount("reserved", |line| line.posting.reserved)
+        .text("with", |(line, _)| line.entry.map(|it| counterparties(it, is_export)))
+        .hidden_if("with", |(line, _)| is_export && line.entry.is_some_and(|it| it.counterparties_hidden))
+        .text("command", |(line, _)| line.entry.map(|it| context.id_cell(&it.command_key, &it.command_id)))
+        .hidden_if("command", |(line, _)| line.entry.is_some_and(|it| it.command_id_hidden))
+        .text("by", |(line, _)| &line.by)
+        .hidden_if("by", |(line, _)| line.entry.is_some_and(|it| it.principal_hidden))
+        .text("transfer", |(line, _)| line.entry.map(|it| id_to_hex(&it.transfer_id)))
+        .hidden_names()
+        .text("transaction", |(line, _)| line.entry.map(|it| id_to_hex(&it.transaction_id)))
+        .export("key", |(line, _)| line.entry.map(|it| &it.command_key))
+        .names_of("with", "with name");
+    context.print(table).await
 }

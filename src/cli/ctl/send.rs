@@ -2,7 +2,7 @@
 
 use super::keys::one_line;
 use super::{Context, Key, lots, print, rejection, words};
-use crate::cli::table::{Column, amount, list, table, time};
+use crate::cli::table::{Table, amount, list, time};
 use crate::cli::{CliError, warn};
 use crate::client::names::Market;
 use crate::client::{api, id_to_hex, rejections};
@@ -204,21 +204,18 @@ impl Context {
             rows.push(("completed", quantity(order.completed)));
         }
         print(&list(rows))?;
-        if !result.lacking.is_empty() {
-            self.print_shortages(&result.lacking).await?;
-        }
+        self.print_shortages(&result.lacking).await?;
         if result.balances.is_empty() { Ok(()) } else { self.print_balances_after(&result.balances).await }
     }
 
     /// Prints the material shortages reported in a command's result.
     async fn print_shortages(&mut self, lacking: &[api::MaterialShortage]) -> Result<(), CliError> {
-        let mut rows = Vec::new();
-        for shortage in lacking {
-            let component = self.names.asset_by_id(shortage.component_id).await?;
-            let short = amount(shortage.short, component.scale);
-            rows.push(vec![shortage.work_order_id.to_string(), component.code, short]);
-        }
-        print(&table(&[Column::Number("work order"), Column::Text("missing"), Column::Number("quantity")], rows))
+        let rows = self.with_assets(lacking, |shortage| shortage.component_id).await?;
+        Table::of(&rows)
+            .number("work order", |(shortage, _)| shortage.work_order_id)
+            .text("missing", |(_, component)| &component.code)
+            .amount("quantity", |shortage| shortage.short)
+            .print_unless_empty()
     }
 
     /// Formats material shortages on one line, such as `3 BOLT, 0.5 GLUE`.
@@ -236,20 +233,17 @@ impl Context {
 
     /// Prints the balances after a command.
     async fn print_balances_after(&mut self, balances: &[api::BalanceLeft]) -> Result<(), CliError> {
-        let any_blocked = balances.iter().any(|balance| balance.blocked != 0);
-        let mut rows = Vec::new();
-        for balance in balances {
-            let asset = self.names.asset_by_id(balance.asset_id).await?;
-            let blocked = any_blocked.then_some(balance.blocked);
-            let numbers = [balance.posted, balance.reserved].into_iter().chain(blocked).chain([balance.available]);
-            let mut row = vec![balance.account_id.to_string(), asset.code.clone()];
-            row.extend(numbers.map(|number| amount(number, asset.scale)));
-            rows.push(row);
-        }
-        let mut columns = vec![Column::Number("account"), Column::Text("asset")];
-        let headings = ["posted", "reserved"].into_iter().chain(any_blocked.then_some("blocked")).chain(["available"]);
-        columns.extend(headings.map(Column::Number));
-        self.print_with_names(&columns, rows, &[("account", "account name")]).await
+        let rows = self.with_assets(balances, |balance| balance.asset_id).await?;
+        let table = Table::of(&rows)
+            .number("account", |(balance, _)| balance.account_id)
+            .text("asset", |(_, asset)| &asset.code)
+            .amount("posted", |balance| balance.posted)
+            .amount("reserved", |balance| balance.reserved)
+            .amount("blocked", |balance| balance.blocked)
+            .only_if(balances.iter().any(|balance| balance.blocked != 0))
+            .amount("available", |balance| balance.available)
+            .names_of("account", "account name");
+        self.print(table).await
     }
 
     /// Fetches an order's current state and its market.
@@ -264,37 +258,21 @@ impl Context {
 
     /// Prints balances as a table.
     pub async fn print_balances(&mut self, balances: &[api::Balance]) -> Result<(), CliError> {
-        let mut rows = Vec::new();
-        for balance in balances {
-            let asset = self.names.asset_by_id(balance.asset_id).await?;
-            let number = |number: i64| amount(number, asset.scale);
-            rows.push(vec![
-                balance.account_id.to_string(),
-                asset.code.clone(),
-                number(balance.posted),
-                number(balance.reserved),
-                number(balance.available),
-                if balance.credit_limit == 0 { String::new() } else { number(balance.credit_limit) },
-                words::yes(balance.allowed),
-                if balance.blocked == 0 { String::new() } else { number(balance.blocked) },
-            ]);
-        }
-        let columns = [
-            Column::Number("account"),
-            Column::Text("asset"),
-            Column::Number("posted"),
-            Column::Number("reserved"),
-            Column::Number("available"),
-            Column::Number("credit"),
-            Column::Text("allowed"),
-            Column::Number("blocked"),
-        ];
         if balances.iter().any(|balance| balance.blocked_unknown) {
             warn(&"the blocked quantity is unknown: finding it would require reading more than 400,000 events");
         }
-        // Most accounts have no blocked stock, so a table has the column only when needed.
-        let with_blocked = self.is_for_spreadsheet() || balances.iter().any(|balance| balance.blocked != 0);
-        let columns = &columns[..columns.len() - usize::from(!with_blocked)];
-        self.print_with_names_before(columns, rows, &[("account", "account name")], usize::from(with_blocked)).await
+        let rows = self.with_assets(balances, |balance| balance.asset_id).await?;
+        let table = Table::of(&rows)
+            .number("account", |(balance, _)| balance.account_id)
+            .text("asset", |(_, asset)| &asset.code)
+            .amount("posted", |balance| balance.posted)
+            .amount("reserved", |balance| balance.reserved)
+            .amount("available", |balance| balance.available)
+            .amount_or_blank("credit", |balance| balance.credit_limit)
+            .text("allowed", |(balance, _)| balance.allowed)
+            .names_of("account", "account name")
+            .amount_or_blank("blocked", |balance| balance.blocked)
+            .only_if(self.is_for_spreadsheet() || balances.iter().any(|balance| balance.blocked != 0));
+        self.print(table).await
     }
 }

@@ -1,13 +1,13 @@
 //! `ctl trade`: lists and streams trades, and lists an account's fills.
 
 use super::account_names::Account;
-use super::hidden::{self, HiddenCells};
+use super::option_groups::Period;
 use super::pages::PageArgs;
-use super::posting::Period;
 use super::{ConsistencyArgs, Context, trade_capture, words};
 use crate::cli::CliError;
-use crate::cli::table::{Column, time};
+use crate::cli::table::{HIDDEN, Table, into_rows, nonzero, time};
 use crate::client::api;
+use crate::client::names::Market;
 
 #[derive(Debug, clap::Subcommand)]
 pub enum Verb {
@@ -54,29 +54,22 @@ pub enum Verb {
 
 pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
     match verb {
-        Verb::List { account, market, page, fresh } => list(context, &account, market.as_deref(), &page, fresh).await,
+        Verb::List { account, market, page, fresh } => {
+            let account_id = context.account(&account).await?;
+            let market_id = context.market_id(market.as_deref()).await?;
+            let request =
+                api::ListTradesRequest { account_id, market_id, page: None, consistency: fresh.consistency() };
+            context.list(request, &page, print_trades).await
+        }
         Verb::Watch { market, from } => watch(context, &market, from).await,
         Verb::Fills { account, market, period, page, fresh } => {
-            let (account_id, market_id) =
-                (context.account(&account).await?, context.market_id(market.as_deref()).await?);
-            let (client, consistency, (from_time, until_time)) =
-                (context.client.clone(), fresh.consistency(), period.bounds());
-            let fetch = async |page| {
-                let page = Some(page);
-                client
-                    .list_fills(api::ListFillsRequest {
-                        account_id,
-                        market_id,
-                        from_time,
-                        until_time,
-                        page,
-                        consistency,
-                    })
-                    .await
-            };
-            context
-                .print_pages(&page, fetch, async |context, response| print_fills(context, &response.fills).await)
-                .await
+            let account_id = context.account(&account).await?;
+            let market_id = context.market_id(market.as_deref()).await?;
+            let (from_time, until_time) = period.bounds();
+            let consistency = fresh.consistency();
+            let request =
+                api::ListFillsRequest { account_id, market_id, from_time, until_time, page: None, consistency };
+            context.list(request, &page, print_fills).await
         }
         Verb::Capture(verb) => trade_capture::run(context, verb).await,
     }
@@ -96,7 +89,7 @@ async fn watch(context: &mut Context, market: &str, from: u64) -> Result<(), Cli
         if response.cancelled_trade_ids.is_empty() {
             return Ok(());
         }
-        let columns = columns(context);
+        let (columns, _) = into_rows(trade_table(context, &[]).series, context.is_for_spreadsheet());
         let row =
             |id: &u64| [vec![id.to_string()], vec![String::new(); columns.len() - 2], vec![note(true, 0)]].concat();
         context.print_table(&columns, response.cancelled_trade_ids.iter().map(row))
@@ -104,78 +97,39 @@ async fn watch(context: &mut Context, market: &str, from: u64) -> Result<(), Cli
     context.print_feed(request, show).await
 }
 
-async fn list(
-    context: &mut Context,
-    account: &Account,
-    market: Option<&str>,
-    page: &PageArgs,
-    fresh: ConsistencyArgs,
-) -> Result<(), CliError> {
-    let (account, market_id) = (context.account(account).await?, context.market_id(market).await?);
-    let (client, consistency) = (context.client.clone(), fresh.consistency());
-    let fetch = async |page| {
-        let request = api::ListTradesRequest { account_id: account, market_id, page: Some(page), consistency };
-        client.list_trades(request).await
-    };
-    context.print_pages(page, fetch, async |context, response| print_trades(context, &response.trades).await).await
-}
-
 /// Prints trades as a table.
 pub async fn print_trades(context: &mut Context, trades: &[api::Trade]) -> Result<(), CliError> {
-    let mut rows = Vec::new();
     context.names.load_account_names(trades.iter().flat_map(|it| [it.maker_account_id, it.taker_account_id])).await;
-    for trade in trades {
-        let market = context.names.market_by_id(trade.market_id).await?;
-        let mut cells = HiddenCells::new(context);
-        let mut side = |name, is_hidden, order: u64, account: u64, fee: i64| {
-            let account = match context.names.cached_account_name(account) {
-                name if name.is_empty() || context.is_for_spreadsheet() => account.to_string(),
-                name => format!("{account} {name}"),
-            };
-            (
-                cells.cell(name, is_hidden, format!("{order} ({account})")),
-                cells.cell(name, is_hidden, market.money(fee)),
-            )
-        };
-        let (maker, maker_fee) =
-            side("maker", trade.maker_hidden, trade.maker_order_id, trade.maker_account_id, trade.maker_fee);
-        let (taker, taker_fee) =
-            side("taker", trade.taker_hidden, trade.taker_order_id, trade.taker_account_id, trade.taker_fee);
-        let mut row = cells.finish(vec![
-            trade.trade_id.to_string(),
-            time(trade.time),
-            market.market.symbol.clone(),
-            words::side(trade.taker_side),
-            market.price(trade.price),
-            market.quantity(trade.quantity),
-            maker,
-            taker,
-            format!("{maker_fee} / {taker_fee}"),
-        ]);
-        if context.is_for_spreadsheet() {
-            let accounts = [trade.maker_account_id, trade.taker_account_id];
-            row.extend(accounts.map(|id| context.names.cached_account_name(id).to_owned()));
-        }
-        row.push(note(trade.cancelled, trade.corrects_trade_id));
-        rows.push(row);
-    }
-    context.print_table(&columns(context), rows)
+    let rows = context.with_markets(trades, |trade| trade.market_id).await?;
+    context.print(trade_table(context, &rows)).await
 }
 
-/// Returns the columns of a list of trades.
-fn columns(context: &Context) -> Vec<Column> {
-    let columns = vec![
-        Column::Number("trade"),
-        Column::Text("time"),
-        Column::Text("market"),
-        Column::Text("taker"),
-        Column::Number("price"),
-        Column::Number("quantity"),
-        Column::Text("maker order (account)"),
-        Column::Text("taker order (account)"),
-        Column::Text("maker / taker fee"),
-    ];
-    [hidden::columns(context, columns, &["maker name", "taker name"]), vec![Column::Text("note")]].concat()
+fn trade_table<'a>(context: &Context, rows: &'a [(&api::Trade, Market)]) -> Table<'a, (&'a api::Trade, Market)> {
+    let party = |order: u64, account: u64| match context.names.cached_account_name(account) {
+        name if name.is_empty() || context.is_for_spreadsheet() => format!("{order} ({account})"),
+        name => format!("{order} ({account} {name})"),
+    };
+    Table::of(rows)
+        .number("trade", |(trade, _)| trade.trade_id)
+        .text("time", |(trade, _)| time(trade.time))
+        .market()
+        .text("taker", |(trade, _)| words::side(trade.taker_side))
+        .price("price", |trade| trade.price)
+        .quantity("quantity", |trade| trade.quantity)
+        .text("maker order (account)", |(trade, _)| party(trade.maker_order_id, trade.maker_account_id))
+        .hidden_if("maker", |(trade, _)| trade.maker_hidden)
+        .text("taker order (account)", |(trade, _)| party(trade.taker_order_id, trade.taker_account_id))
+        .hidden_if("taker", |(trade, _)| trade.taker_hidden)
+        .text("maker / taker fee", |(trade, market)| fees(trade, market, context.is_for_spreadsheet()))
+        .hidden_names()
+        .export("maker name", |(trade, _)| context.names.cached_account_name(trade.maker_account_id))
+        .export("taker name", |(trade, _)| context.names.cached_account_name(trade.taker_account_id))
+        .text("note", |(trade, _)| note(trade.cancelled, trade.corrects_trade_id))
+}
+
+fn fees(trade: &api::Trade, market: &Market, is_export: bool) -> String {
+    let fee = |fee, is_hidden| if is_hidden && !is_export { HIDDEN.to_owned() } else { market.money(fee) };
+    format!("{} / {}", fee(trade.maker_fee, trade.maker_hidden), fee(trade.taker_fee, trade.taker_hidden))
 }
 
 /// Describes a trade that is a correction, or that was cancelled.
@@ -185,43 +139,23 @@ fn note(is_cancelled: bool, corrects: u64) -> String {
 }
 
 async fn print_fills(context: &mut Context, fills: &[api::Fill]) -> Result<(), CliError> {
-    let id = |id: u64| if id == 0 { String::new() } else { id.to_string() };
-    let mut rows = Vec::new();
-    for fill in fills {
-        let market = context.names.market_by_id(fill.market_id).await?;
-        let role = match (fill.report_id, fill.maker) {
+    let rows = context.with_markets(fills, |fill| fill.market_id).await?;
+    let table = Table::of(&rows)
+        .number("trade", |(fill, _)| fill.trade_id)
+        .text("time", |(fill, _)| time(fill.time))
+        .market()
+        .text("side", |(fill, _)| words::side(fill.side))
+        .price("price", |fill| fill.price)
+        .quantity("quantity", |fill| fill.quantity)
+        .money("notional", |fill| fill.notional)
+        .money("fee", |fill| fill.fee)
+        .text("role", |(fill, _)| match (fill.report_id, fill.maker) {
             (1.., _) => "reported",
             (0, true) => "maker",
             (0, false) => "taker",
-        };
-        rows.push(vec![
-            fill.trade_id.to_string(),
-            time(fill.time),
-            market.market.symbol.clone(),
-            words::side(fill.side),
-            market.price(fill.price),
-            market.quantity(fill.quantity),
-            market.money(fill.notional),
-            market.money(fill.fee),
-            role.to_owned(),
-            id(fill.order_id),
-            id(fill.report_id),
-            note(fill.cancelled, fill.corrects_trade_id),
-        ]);
-    }
-    let columns = [
-        Column::Number("trade"),
-        Column::Text("time"),
-        Column::Text("market"),
-        Column::Text("side"),
-        Column::Number("price"),
-        Column::Number("quantity"),
-        Column::Number("notional"),
-        Column::Number("fee"),
-        Column::Text("role"),
-        Column::Number("order"),
-        Column::Number("report"),
-        Column::Text("note"),
-    ];
-    context.print_table(&columns, rows)
+        })
+        .number("order", |(fill, _)| nonzero(fill.order_id))
+        .number("report", |(fill, _)| nonzero(fill.report_id))
+        .text("note", |(fill, _)| note(fill.cancelled, fill.corrects_trade_id));
+    context.print(table).await
 }

@@ -1,14 +1,13 @@
 //! `ctl trade`: reports trades that were agreed elsewhere, and shows, cancels and corrects settled trades.
 
 use super::account_names::Account;
-use super::hidden::{self, HIDDEN, HiddenCells};
 use super::pages::PageArgs;
-use super::posting::moment;
 use super::values::{optional, positive, signed};
 use super::{ConsistencyArgs, Context, Key, print, words};
 use crate::cli::CliError;
-use crate::cli::table::{Column, list, time};
+use crate::cli::table::{HIDDEN, Table, list, nonzero, time};
 use crate::client::api::{self, command::Body};
+use crate::client::notation;
 
 #[derive(Debug, clap::Subcommand)]
 pub enum Verb {
@@ -53,6 +52,7 @@ pub enum Verb {
         fresh: ConsistencyArgs,
     },
     /// Show a trade report in any state
+    #[command(visible_alias = "show-report")]
     GetReport {
         /// Report id
         report: u64,
@@ -119,7 +119,7 @@ pub struct Report {
     reporter: Option<Party>,
     /// Time of settlement, such as 2027-01-05 or 2027-01-05T16:00:00Z; UTC unless a zone is given [default: as soon as
     /// both sides agree]
-    #[arg(long, value_name = "TIME", value_parser = moment)]
+    #[arg(long, value_name = "TIME", value_parser = notation::time)]
     settles_at: Option<u64>,
     /// Buyer's fee as an amount of the quote asset; only an operator may set it [default: the taker rate]
     #[arg(long, value_name = "AMOUNT", requires = "seller_fee", allow_negative_numbers = true)]
@@ -133,7 +133,9 @@ pub struct Report {
 
 pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
     match verb {
-        Verb::Get { trade, fresh } => get(context, trade, fresh).await,
+        Verb::Get { trade, fresh } => {
+            context.show(api::GetTradeRequest { trade_id: trade, consistency: fresh.consistency() }, print_trade).await
+        }
         Verb::Report(args) => report(context, *args).await,
         Verb::Confirm { report, account, key } => {
             let confirm = api::ConfirmTrade { account_id: context.account(&account).await?, report_id: report };
@@ -145,24 +147,12 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
         }
         Verb::Reports { account, page, fresh } => {
             let account_id = context.account_or_zero(account.as_ref()).await?;
-            let (client, consistency) = (context.client.clone(), fresh.consistency());
-            let fetch = async |page| {
-                client
-                    .list_trade_reports(api::ListTradeReportsRequest { account_id, page: Some(page), consistency })
-                    .await
-            };
-            context
-                .print_pages(&page, fetch, async |context, response| print_reports(context, &response.reports).await)
-                .await
+            let request = api::ListTradeReportsRequest { account_id, page: None, consistency: fresh.consistency() };
+            context.list(request, &page, print_reports).await
         }
         Verb::GetReport { report, fresh } => {
             let request = api::GetTradeReportRequest { report_id: report, consistency: fresh.consistency() };
-            let response = context.client.get_trade_report(request).await?;
-            if context.printed_json(&response)? {
-                Ok(())
-            } else {
-                print_reports(context, response.report.as_slice()).await
-            }
+            context.show(request, async |context, it| print_reports(context, it.report.as_slice()).await).await
         }
         Verb::Cancel(Reversal { trade, allow_overdraft, key }) => {
             context.execute(key, Body::CancelTrade(api::CancelTrade { trade_id: trade, allow_overdraft })).await
@@ -210,12 +200,7 @@ async fn report(context: &mut Context, args: Report) -> Result<(), CliError> {
     context.execute(args.key, Body::ReportTrade(report)).await
 }
 
-async fn get(context: &mut Context, trade_id: u64, fresh: ConsistencyArgs) -> Result<(), CliError> {
-    let response =
-        context.client.get_trade(api::GetTradeRequest { trade_id, consistency: fresh.consistency() }).await?;
-    if context.printed_json(&response)? {
-        return Ok(());
-    }
+async fn print_trade(context: &mut Context, response: &api::GetTradeResponse) -> Result<(), CliError> {
     let trade = response.trade.unwrap_or_default();
     let terms = trade.terms.unwrap_or_default();
     let (market, fees) = (context.names.market_by_id(terms.market_id).await?, terms.fees.unwrap_or_default());
@@ -251,48 +236,32 @@ async fn get(context: &mut Context, trade_id: u64, fresh: ConsistencyArgs) -> Re
 }
 
 async fn print_reports(context: &mut Context, reports: &[api::TradeReport]) -> Result<(), CliError> {
-    let mut rows = Vec::new();
-    for report in reports {
-        let terms = report.terms.unwrap_or_default();
-        let (market, fees) = (context.names.market_by_id(terms.market_id).await?, terms.fees.unwrap_or_default());
-        let reporter = match report.reporter() {
+    let terms = |report: &api::TradeReport| report.terms.unwrap_or_default();
+    let rows = context.with_markets(reports, |report| terms(report).market_id).await?;
+    let table = Table::of(&rows)
+        .number("report", |(report, _)| report.report_id)
+        .text("state", |(report, _)| words::report_state(report.state))
+        .market()
+        .number("buyer", |(report, _)| terms(report).buyer_account_id)
+        .hidden_if("buyer", |(report, _)| terms(report).buyer_hidden)
+        .number("seller", |(report, _)| terms(report).seller_account_id)
+        .hidden_if("seller", |(report, _)| terms(report).seller_hidden)
+        .price("price", |report| terms(report).price)
+        .quantity("quantity", |report| terms(report).quantity)
+        .money("buyer fee", |report| terms(report).fees.unwrap_or_default().buyer_fee)
+        .hidden_if("buyer-fee", |(report, _)| terms(report).buyer_fee_hidden)
+        .money("seller fee", |report| terms(report).fees.unwrap_or_default().seller_fee)
+        .hidden_if("seller-fee", |(report, _)| terms(report).seller_fee_hidden)
+        .text("reported by", |(report, _)| match report.reporter() {
             api::Side::Buy => "buyer",
             api::Side::Sell => "seller",
             api::Side::Unspecified => "both",
-        };
-        let mut cells = HiddenCells::new(context);
-        let row = vec![
-            report.report_id.to_string(),
-            words::report_state(report.state),
-            market.market.symbol.clone(),
-            cells.cell("buyer", terms.buyer_hidden, terms.buyer_account_id.to_string()),
-            cells.cell("seller", terms.seller_hidden, terms.seller_account_id.to_string()),
-            market.price(terms.price),
-            market.quantity(terms.quantity),
-            cells.cell("buyer-fee", terms.buyer_fee_hidden, market.money(fees.buyer_fee)),
-            cells.cell("seller-fee", terms.seller_fee_hidden, market.money(fees.seller_fee)),
-            reporter.to_owned(),
-            time(report.reported_at),
-            time(report.settles_at),
-            if report.trade_id == 0 { String::new() } else { report.trade_id.to_string() },
-        ];
-        rows.push(cells.finish(row));
-    }
-    let columns = vec![
-        Column::Number("report"),
-        Column::Text("state"),
-        Column::Text("market"),
-        Column::Number("buyer"),
-        Column::Number("seller"),
-        Column::Number("price"),
-        Column::Number("quantity"),
-        Column::Number("buyer fee"),
-        Column::Number("seller fee"),
-        Column::Text("reported by"),
-        Column::Text("reported at"),
-        Column::Text("settles at"),
-        Column::Number("trade"),
-    ];
-    let columns = hidden::columns(context, columns, &[]);
-    context.print_with_names(&columns, rows, &[("buyer", "buyer name"), ("seller", "seller name")]).await
+        })
+        .text("reported at", |(report, _)| time(report.reported_at))
+        .text("settles at", |(report, _)| time(report.settles_at))
+        .number("trade", |(report, _)| nonzero(report.trade_id))
+        .hidden_names()
+        .names_of("buyer", "buyer name")
+        .names_of("seller", "seller name");
+    context.print(table).await
 }

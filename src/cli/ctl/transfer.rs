@@ -2,16 +2,14 @@
 
 use bytes::Bytes;
 
-use super::account::user_number;
 use super::account_names::Account;
-use super::keys::{command_id, id_or_key, one_line, text_key};
-use super::order::Expiry;
+use super::keys::{command_id, id_or_key, one_line, text_key, user_data};
+use super::option_groups::{Expiry, Period};
 use super::pages::PageArgs;
-use super::posting::Period;
 use super::values::positive;
-use super::{ConsistencyArgs, Context, Key, print, words};
+use super::{ConsistencyArgs, Context, Key, words};
 use crate::cli::CliError;
-use crate::cli::table::{Column, amount, list, time};
+use crate::cli::table::{Facts, Table, amount, nonzero, time};
 use crate::client::{api, id_to_hex};
 use crate::core::types::CommandId;
 
@@ -58,8 +56,8 @@ pub enum Verb {
         #[arg(long, default_value_t = 0, hide_default_value = true)]
         code: u32,
         /// Show only transfers with this user data, in hexadecimal
-        #[arg(long, value_name = "HEX")]
-        user_data: Option<String>,
+        #[arg(long, value_name = "HEX", value_parser = user_data)]
+        user_data: Option<Bytes>,
         #[command(flatten)]
         period: Period,
         #[command(flatten)]
@@ -81,11 +79,15 @@ pub enum Verb {
 #[group(required = true, multiple = false)]
 pub struct Reference {
     /// Transfer id, in hexadecimal or as a UUID
-    #[arg(value_parser = command_id)]
+    #[arg(value_parser = transfer_id)]
     transfer: Option<CommandId>,
     /// The --key that the transfer was created with, instead of its id
     #[arg(long, value_name = "TEXT", value_parser = text_key)]
     transfer_key: Option<String>,
+}
+
+fn transfer_id(text: &str) -> Result<CommandId, String> {
+    command_id(text).map_err(|reason| format!("{reason}; for a text key, use --transfer-key"))
 }
 
 impl Reference {
@@ -114,8 +116,8 @@ pub struct Create {
     #[command(flatten)]
     expiry: Expiry,
     /// Application-defined value to store with the transfer: 1 to 32 hexadecimal digits, not all 0
-    #[arg(long, value_name = "HEX")]
-    user_data: Option<String>,
+    #[arg(long, value_name = "HEX", value_parser = user_data)]
+    user_data: Option<Bytes>,
     /// Application-defined numeric reason code; 0 means none
     #[arg(long, default_value_t = 0)]
     code: u32,
@@ -134,7 +136,7 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
                 amount: positive("--amount", &create.amount, asset.scale)?,
                 pending: create.pending,
                 expires_at: create.expiry.nanoseconds()?,
-                user_data: create.user_data.as_deref().map(user_number).transpose()?.unwrap_or_default(),
+                user_data: create.user_data.unwrap_or_default(),
                 code: create.code,
             };
             context.execute(create.key, api::command::Body::Transfer(transfer)).await
@@ -157,10 +159,7 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
         }
         Verb::Reverse { transfer, amount, key } => reverse(context, &transfer, amount.as_deref(), key).await,
         Verb::List { account, asset, code, user_data, period, page, fresh } => {
-            let asset_id = match asset {
-                Some(asset) => context.names.asset(&asset).await?.asset_id,
-                None => 0,
-            };
+            let asset_id = context.asset_id(asset.as_deref()).await?;
             let (from_time, until_time) = period.bounds();
             let query = api::ListTransfersRequest {
                 account_id: context.account(&account).await?,
@@ -170,17 +169,13 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
                 from_time,
                 until_time,
                 code,
-                user_data: user_data.as_deref().map(user_number).transpose()?.unwrap_or_default(),
+                user_data: user_data.unwrap_or_default(),
             };
-            let client = context.client.clone();
-            let fetch = async |page| {
-                client.list_transfers(api::ListTransfersRequest { page: Some(page), ..query.clone() }).await
-            };
-            context.print_pages(&page, fetch, async |context, response| print_transfers(context, response).await).await
+            context.list_pages(query, &page, print_transfers).await
         }
         Verb::Get { transfer, fresh } => {
-            let response = get(context, &transfer, fresh.consistency()).await?;
-            if context.printed_json(&response)? { Ok(()) } else { print_transfer(context, &response).await }
+            let request = api::GetTransferRequest { transfer_id: transfer.id(), consistency: fresh.consistency() };
+            context.show(request, print_transfer).await
         }
     }
 }
@@ -205,68 +200,44 @@ async fn get(
 }
 
 async fn print_transfers(context: &mut Context, response: &api::ListTransfersResponse) -> Result<(), CliError> {
-    let mut rows = Vec::new();
-    for (entry, transfer) in response.transfers.iter().filter_map(|entry| Some((entry, entry.transfer.as_ref()?))) {
-        let asset = context.names.asset_by_id(transfer.asset_id).await?;
-        rows.push(vec![
-            time(entry.time),
-            context.id_cell(&entry.transfer_key, &entry.transfer_id),
-            words::transfer_state(entry.state),
-            transfer.debit_account_id.to_string(),
-            transfer.credit_account_id.to_string(),
-            amount(transfer.amount, asset.scale),
-            asset.code.clone(),
-            if transfer.code == 0 { String::new() } else { transfer.code.to_string() },
-            id_to_hex(&transfer.user_data),
-            entry.transfer_key.clone(),
-        ]);
-    }
-    let mut columns = vec![
-        Column::Text("time"),
-        Column::Text("transfer"),
-        Column::Text("state"),
-        Column::Number("debit"),
-        Column::Number("credit"),
-        Column::Number("amount"),
-        Column::Text("asset"),
-        Column::Number("code"),
-        Column::Text("user data"),
-    ];
-    columns.extend(context.is_for_spreadsheet().then_some(Column::Text("key")));
-    context.print_with_names(&columns, rows, &[("debit", "debit name"), ("credit", "credit name")]).await
+    let entries = response.transfers.iter().filter_map(|entry| Some((entry, entry.transfer.as_ref()?)));
+    let rows = context.with_assets(entries, |(_, transfer)| transfer.asset_id).await?;
+    let table = Table::of(&rows)
+        .text("time", |((entry, _), _)| time(entry.time))
+        .text("transfer", |((entry, _), _)| context.id_cell(&entry.transfer_key, &entry.transfer_id))
+        .text("state", |((entry, _), _)| words::transfer_state(entry.state))
+        .number("debit", |((_, transfer), _)| transfer.debit_account_id)
+        .number("credit", |((_, transfer), _)| transfer.credit_account_id)
+        .amount("amount", |(_, transfer)| transfer.amount)
+        .text("asset", |(_, asset)| &asset.code)
+        .number("code", |((_, transfer), _)| nonzero(transfer.code))
+        .text("user data", |((_, transfer), _)| id_to_hex(&transfer.user_data))
+        .export("key", |((entry, _), _)| &entry.transfer_key)
+        .names_of("debit", "debit name")
+        .names_of("credit", "credit name");
+    context.print(table).await
 }
 
 async fn print_transfer(context: &mut Context, response: &api::GetTransferResponse) -> Result<(), CliError> {
-    let mut rows = vec![
-        ("transfer", id_to_hex(&response.transfer_id)),
-        ("state", words::transfer_state(response.state)),
-        ("sequence", response.sequence.to_string()),
-        ("time", time(response.time)),
-    ];
-    if !response.transfer_key.is_empty() {
-        rows.insert(1, ("key", one_line(&response.transfer_key)));
-    }
-    if response.rejection != 0 {
-        rows.push(("rejection", words::rejection(response.rejection)));
-    }
+    let mut facts = Facts::default();
+    facts.add("transfer", id_to_hex(&response.transfer_id));
+    facts.add("key", nonzero(one_line(&response.transfer_key)));
+    facts.add("state", words::transfer_state(response.state));
+    facts.add("sequence", response.sequence);
+    facts.add("time", time(response.time));
+    facts.add("rejection", nonzero(response.rejection).map(words::rejection));
     if let Some(transfer) = &response.transfer {
         let asset = context.names.asset_by_id(transfer.asset_id).await?;
-        rows.push(("debit", context.account_label(transfer.debit_account_id).await));
-        rows.push(("credit", context.account_label(transfer.credit_account_id).await));
-        rows.push(("amount", format!("{} {}", amount(transfer.amount, asset.scale), asset.code)));
-        if transfer.pending {
-            rows.push(("expires", time(transfer.expires_at)));
-            rows.push(("posted", format!("{} {}", amount(response.posted_amount, asset.scale), asset.code)));
-        }
-        if !response.original_id.is_empty() {
-            rows.push(("reverses", id_to_hex(&response.original_id)));
-        }
-        if response.reversed_amount != 0 {
-            rows.push(("reversed", format!("{} {}", amount(response.reversed_amount, asset.scale), asset.code)));
-        }
-        if response.ended_sequence != 0 {
-            rows.push(("ended", format!("{}, sequence {}", time(response.ended_at), response.ended_sequence)));
-        }
+        let money = |number: u64| format!("{} {}", amount(number, asset.scale), asset.code);
+        facts.add("debit", context.account_label(transfer.debit_account_id).await);
+        facts.add("credit", context.account_label(transfer.credit_account_id).await);
+        facts.add("amount", money(transfer.amount));
+        facts.add_if(transfer.pending, "expires", time(transfer.expires_at));
+        facts.add_if(transfer.pending, "posted", money(response.posted_amount));
+        facts.add("reverses", nonzero(id_to_hex(&response.original_id)));
+        facts.add("reversed", nonzero(response.reversed_amount).map(money));
+        let ended = format!("{}, sequence {}", time(response.ended_at), response.ended_sequence);
+        facts.add_if(response.ended_sequence != 0, "ended", ended);
     }
-    print(&list(rows))
+    facts.print()
 }

@@ -20,7 +20,7 @@ impl From<LookupError> for CliError {
 fn amount_error(option: &'static str, text: &str, error: AmountError) -> CliError {
     match error {
         AmountError::Decimal(source) => CliError::Decimal { option, text: text.to_owned(), source },
-        error => CliError::Usage { option, reason: error.to_string() },
+        error => CliError::usage(option, error),
     }
 }
 
@@ -44,13 +44,13 @@ pub fn optional(option: &'static str, text: Option<&str>, scale: u32) -> Result<
 pub fn signed(option: &'static str, text: &str, scale: u32) -> Result<i64, CliError> {
     let (sign, digits) = text.trim().strip_prefix('-').map_or((1, text), |digits| (-1, digits));
     let number = i64::try_from(parse(option, digits, scale)?);
-    number.map(|number| sign * number).map_err(|_| CliError::Usage { option, reason: "is too large".to_owned() })
+    number.map(|number| sign * number).map_err(|_| CliError::usage(option, "is too large"))
 }
 
 /// Returns `number`, or a usage error if it is 0.
 pub fn above_zero(option: &'static str, number: u64) -> Result<u64, CliError> {
     match number {
-        0 => Err(CliError::Usage { option, reason: "must be above 0".to_owned() }),
+        0 => Err(CliError::usage(option, "must be above 0")),
         number => Ok(number),
     }
 }
@@ -71,7 +71,7 @@ pub fn price(
     prices::parse(text, item, units, currency).map_err(|error| match error {
         PriceError::Amount(error) => amount_error(option, text, error),
         PriceError::Per(error) => quantity_error(option, text, error),
-        error => CliError::Usage { option, reason: format!("{text:?}: {error}") },
+        error => CliError::usage(option, format!("{text:?}: {error}")),
     })
 }
 
@@ -80,9 +80,9 @@ fn quantity_error(option: &'static str, text: &str, error: QuantityError) -> Cli
         QuantityError::Amount(error) => amount_error(option, text, error),
         QuantityError::Client(error) => CliError::Client(error),
         error @ QuantityError::UnknownUnit { .. } => {
-            CliError::Usage { option, reason: format!("{error}; add units with `production item describe`") }
+            CliError::usage(option, format!("{error}; add units with `production item describe`"))
         }
-        error => CliError::Usage { option, reason: error.to_string() },
+        error => CliError::usage(option, error),
     }
 }
 

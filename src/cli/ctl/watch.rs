@@ -119,7 +119,7 @@ async fn print_record(context: &mut Context, labels: &Labels, record: &api::Reco
         _ => "",
     };
     let command = if record.command_id.is_empty() { "time".to_owned() } else { key_or_id(key, &record.command_id) };
-    let command = if record.command_id_hidden { super::hidden::HIDDEN.to_owned() } else { command };
+    let command = if record.command_id_hidden { crate::cli::table::HIDDEN.to_owned() } else { command };
     let by = context.names.principal_name(record.principal_id).await;
     let by = if by.is_empty() { by } else { format!("  by {by}") };
     let mut text = format!("{}  {command}{by}", time(record.time));

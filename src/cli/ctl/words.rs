@@ -166,6 +166,16 @@ words! {
         TrailRead => TrailRead,
     }
 
+    /// The kind of a backup.
+    BackupKind {
+        /// All data
+        Full => Full,
+        /// Changes since the last full backup
+        Differential => Differential,
+        /// Changes since the last backup of any kind
+        Incremental => Incremental,
+    }
+
     /// How an item is procured.
     Source {
         /// Made by work orders
@@ -191,83 +201,39 @@ words! {
     }
 }
 
-/// Returns the display name of a side. Like the functions below, it falls back to the number for an unknown value.
-pub fn side(number: i32) -> String {
-    api::Side::try_from(number).map_or_else(|_| number.to_string(), |side| word(side.as_str_name(), "SIDE"))
+macro_rules! display_names {
+    ($($function:ident($name:ident, $prefix:literal);)*) => {$(
+        /// Returns the display name of an enum value, or its number if the value is unknown.
+        pub fn $function(number: i32) -> String {
+            api::$name::try_from(number).map_or_else(|_| number.to_string(), |it| word(it.as_str_name(), $prefix))
+        }
+    )*};
 }
 
-/// Returns the display name of an order status.
-pub fn status(number: i32) -> String {
-    api::OrderStatus::try_from(number)
-        .map_or_else(|_| number.to_string(), |status| word(status.as_str_name(), "ORDER_STATUS"))
+display_names! {
+    side(Side, "SIDE");
+    status(OrderStatus, "ORDER_STATUS");
+    asset_kind(AssetKind, "ASSET_KIND");
+    account_state(AccountState, "ACCOUNT_STATE");
+    phase(Phase, "PHASE");
+    report_state(ReportState, "REPORT_STATE");
+    transfer_state(TransferState, "TRANSFER_STATE");
+    node_role(NodeRole, "NODE_ROLE");
+    source(Source, "SOURCE");
+    stock_move(StockMoveKind, "STOCK_MOVE_KIND");
+    cancel_reason(CancelReason, "CANCEL_REASON");
 }
 
 /// Formats an order's status with its cancel reason, if any: `cancelled, self-trade`.
 pub fn ended(status: i32, reason: i32) -> String {
     let status = self::status(status);
-    match api::CancelReason::try_from(reason) {
-        Ok(api::CancelReason::Unspecified) => status,
-        Ok(reason) => format!("{status}, {}", word(reason.as_str_name(), "CANCEL_REASON")),
-        Err(_) => format!("{status}, {reason}"),
-    }
+    if reason == 0 { status } else { format!("{status}, {}", cancel_reason(reason)) }
 }
 
 /// Returns the abbreviation of a time in force.
 pub fn time_in_force(number: i32) -> String {
-    use api::TimeInForce;
-    match TimeInForce::try_from(number) {
-        Ok(TimeInForce::GoodTillCancel) => "gtc".to_owned(),
-        Ok(TimeInForce::GoodTillDate) => "gtd".to_owned(),
-        Ok(TimeInForce::ImmediateOrCancel) => "ioc".to_owned(),
-        Ok(TimeInForce::FillOrKill) => "fok".to_owned(),
-        Ok(TimeInForce::Day) => "day".to_owned(),
-        Ok(TimeInForce::GoodForAuction) => "gfa".to_owned(),
-        _ => number.to_string(),
-    }
-}
-
-/// Returns the display name of an asset kind.
-pub fn asset_kind(number: i32) -> String {
-    api::AssetKind::try_from(number).map_or_else(|_| number.to_string(), |kind| word(kind.as_str_name(), "ASSET_KIND"))
-}
-
-/// Returns the display name of an account state.
-pub fn account_state(number: i32) -> String {
-    api::AccountState::try_from(number)
-        .map_or_else(|_| number.to_string(), |state| word(state.as_str_name(), "ACCOUNT_STATE"))
-}
-
-/// Returns the display name of a trading phase.
-pub fn phase(number: i32) -> String {
-    api::Phase::try_from(number).map_or_else(|_| number.to_string(), |phase| word(phase.as_str_name(), "PHASE"))
-}
-
-/// Returns the display name of a trade report's state.
-pub fn report_state(number: i32) -> String {
-    api::ReportState::try_from(number)
-        .map_or_else(|_| number.to_string(), |state| word(state.as_str_name(), "REPORT_STATE"))
-}
-
-/// Returns the display name of a transfer state.
-pub fn transfer_state(number: i32) -> String {
-    api::TransferState::try_from(number)
-        .map_or_else(|_| number.to_string(), |state| word(state.as_str_name(), "TRANSFER_STATE"))
-}
-
-/// Returns the display name of a node's Raft role.
-pub fn node_role(number: i32) -> String {
-    api::NodeRole::try_from(number).map_or_else(|_| number.to_string(), |role| word(role.as_str_name(), "NODE_ROLE"))
-}
-
-/// Returns the display name of an item's source.
-pub fn source(number: i32) -> String {
-    api::Source::try_from(number).map_or_else(|_| number.to_string(), |source| word(source.as_str_name(), "SOURCE"))
-}
-
-/// Returns the display name of a kind of stock movement.
-pub fn stock_move(number: i32) -> String {
-    api::StockMoveKind::try_from(number)
-        .map_or_else(|_| number.to_string(), |kind| word(kind.as_str_name(), "STOCK_MOVE_KIND"))
+    let known = TimeInForce::value_variants().iter().find(|it| i32::from(**it) == number);
+    known.and_then(ValueEnum::to_possible_value).map_or_else(|| number.to_string(), |it| it.get_name().to_owned())
 }
 
 /// Formats a work order's state, noting whether it is on hold.
@@ -282,7 +248,7 @@ pub fn plan_state(plan: &api::ProductionPlan) -> String {
     if plan.firming_computed_at != 0 { format!("{state}, in part") } else { state }
 }
 
-/// Returns "yes" or an empty string, for a column that is rarely true.
-pub fn yes(flag: bool) -> String {
-    if flag { "yes".to_owned() } else { String::new() }
+/// Returns the text, or "none" if it is empty.
+pub fn or_none(text: &str) -> &str {
+    if text.is_empty() { "none" } else { text }
 }

@@ -5,20 +5,17 @@ mod postgres;
 mod webhook;
 
 use std::net::SocketAddr;
-use std::time::Duration;
 
 use clap::Subcommand;
 use counterfoil_export::{ForkPoint, Metrics, Options, Sink, export};
-use indicatif::{ProgressBar, ProgressFinish, ProgressStyle};
+use indicatif::ProgressFinish;
 
 use super::CliError;
 use super::args::Connection;
 use super::process::ShutdownSignal;
+use crate::cli::terminal::{REFRESH_INTERVAL, progress_bar};
 use crate::config::TelemetryConfig;
 use crate::telemetry;
-
-/// The refresh interval of the progress bar.
-const REFRESH_INTERVAL: Duration = Duration::from_millis(250);
 
 /// The help heading of the options that all sinks share.
 const EXPORT: &str = "Export";
@@ -59,7 +56,7 @@ enum Destination {
 }
 
 pub fn run(args: &Args) -> Result<(), CliError> {
-    telemetry::start(&TelemetryConfig::default()).map_err(|error| CliError::Check(error.to_string()))?;
+    telemetry::start(&TelemetryConfig::default()).map_err(CliError::failed)?;
     let runtime = tokio::runtime::Builder::new_multi_thread().enable_all().build().map_err(CliError::Start)?;
     let result = runtime.block_on(async {
         match &args.destination {
@@ -95,10 +92,8 @@ async fn run_with(args: &Args, sink: impl Sink) -> Result<(), CliError> {
 
 /// Shows a progress bar until the export has caught up, if standard error is a terminal.
 async fn show_progress(metrics: &Metrics) -> std::convert::Infallible {
-    let bar = ProgressBar::no_length().with_finish(ProgressFinish::AndClear);
-    if let Ok(style) = ProgressStyle::with_template("{wide_bar} {human_pos} of {human_len} events, {eta} left") {
-        bar.set_style(style);
-    }
+    let bar =
+        progress_bar("{wide_bar} {human_pos} of {human_len} events, {eta} left").with_finish(ProgressFinish::AndClear);
     // The ledger keeps growing, so the export counts as caught up when it reaches the sequence that was the ledger's
     // last one interval earlier.
     let mut end = 0;

@@ -6,6 +6,7 @@ use std::time::Duration;
 use counterfoil_export::parquet::{FileLimits, ParquetSink};
 
 use crate::cli::CliError;
+use crate::client::notation::{self, TimeUnit};
 use crate::machine;
 use crate::store::backup::objects::open_object_store;
 
@@ -17,8 +18,9 @@ pub struct Options {
     /// Object store setting, such as region=eu-central-1, as in `backup.options` (repeatable)
     #[arg(long = "option", value_name = "NAME=VALUE", value_parser = setting)]
     options: Vec<(String, String)>,
-    /// Write out the buffered files when their oldest row has waited for this many seconds
-    #[arg(long, value_name = "SECONDS", default_value_t = 300, value_parser = clap::value_parser!(u64).range(1..=86_400))]
+    /// Write out the buffered files when their oldest row has waited this long, such as 5m; a bare number is in seconds
+    #[arg(long, default_value_t = 300, value_name = "DURATION")]
+    #[arg(value_parser = notation::within(TimeUnit::Seconds, 1..=86_400_u64))]
     max_file_age: u64,
     /// Write out the buffered files when together they reach this many MiB; they are held in memory until then
     #[arg(long, value_name = "MIB", default_value_t = 128, value_parser = clap::value_parser!(u16).range(1..=1_024))]
@@ -34,7 +36,7 @@ impl Options {
         let limits =
             FileLimits { bytes: usize::from(self.max_file_mb) << 20, age: Duration::from_secs(self.max_file_age) };
         let store = open_object_store(&self.to, &self.options.iter().cloned().collect(), machine::environment());
-        match store.map_err(|error| CliError::Usage { option: "--to", reason: error.to_string() })? {
+        match store.map_err(|error| CliError::usage("--to", error))? {
             Some((store, root)) => Ok(ParquetSink::in_store(store.into(), root, self.to.clone(), limits)),
             None => {
                 let directory = Path::new(self.to.strip_prefix("file://").unwrap_or(&self.to));

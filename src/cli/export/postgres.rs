@@ -6,6 +6,7 @@ use std::time::Duration;
 use counterfoil_export::postgres::{PostgresSink, Server};
 
 use crate::cli::error::CliError;
+use crate::client::notation::{self, TimeUnit};
 
 /// The variable that PostgreSQL's own tools read the password from.
 const PASSWORD_VARIABLE: &str = "PGPASSWORD";
@@ -22,8 +23,10 @@ pub struct Options {
     /// Schema for the tables; it is created if it does not exist
     #[arg(long, value_name = "NAME", default_value = "counterfoil")]
     schema: String,
-    /// Timeout for connecting to each PostgreSQL host, and for each transaction, in seconds
-    #[arg(long, value_name = "SECONDS", default_value_t = 60, value_parser = clap::value_parser!(u64).range(1..=3_600))]
+    /// Timeout for connecting to each PostgreSQL host, and for each transaction, such as 2m; a bare number is in
+    /// seconds
+    #[arg(long, default_value_t = 60, value_name = "DURATION")]
+    #[arg(value_parser = notation::within(TimeUnit::Seconds, 1..=3_600_u64))]
     database_timeout: u64,
 }
 
@@ -38,9 +41,8 @@ impl Options {
             }
             None => std::env::var(PASSWORD_VARIABLE).ok(),
         };
-        let server =
-            Server::new(&self.to, password.as_deref()).map_err(|reason| CliError::Usage { option: "--to", reason })?;
+        let server = Server::new(&self.to, password.as_deref()).map_err(|reason| CliError::usage("--to", reason))?;
         PostgresSink::new(server, &self.schema, Duration::from_secs(self.database_timeout))
-            .map_err(|reason| CliError::Usage { option: "--schema", reason })
+            .map_err(|reason| CliError::usage("--schema", reason))
     }
 }

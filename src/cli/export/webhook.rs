@@ -6,6 +6,7 @@ use std::time::Duration;
 use counterfoil_export::webhook::{Endpoint, Filter, Secrets, WebhookSink};
 
 use crate::cli::error::CliError;
+use crate::client::notation::{self, TimeUnit};
 
 /// The receiver of webhooks, and the events that it receives.
 #[derive(Debug, clap::Args)]
@@ -33,8 +34,9 @@ pub struct Options {
     /// CA certificates (PEM) used to verify the receiver [default: the system's]
     #[arg(long, value_name = "FILE")]
     receiver_ca_file: Option<PathBuf>,
-    /// Timeout for each request to the receiver, in seconds
-    #[arg(long, value_name = "SECONDS", default_value_t = 30, value_parser = clap::value_parser!(u64).range(1..=3_600))]
+    /// Timeout for each request to the receiver, such as 2m; a bare number is in seconds
+    #[arg(long, default_value_t = 30, value_name = "DURATION")]
+    #[arg(value_parser = notation::within(TimeUnit::Seconds, 1..=3_600_u64))]
     receiver_timeout: u64,
 }
 
@@ -43,10 +45,10 @@ impl Options {
     pub fn sink(&self) -> Result<WebhookSink, CliError> {
         let path = &self.secret_file;
         let text = std::fs::read_to_string(path).map_err(|source| CliError::File { path: path.clone(), source })?;
-        let secrets = Secrets::parse(&text).map_err(|reason| CliError::Usage { option: "--secret-file", reason })?;
+        let secrets = Secrets::parse(&text).map_err(|reason| CliError::usage("--secret-file", reason))?;
         let timeout = Duration::from_secs(self.receiver_timeout);
         let endpoint = Endpoint::new(&self.to, secrets, self.receiver_ca_file.as_deref(), timeout)
-            .map_err(|reason| CliError::Usage { option: "--to", reason })?;
+            .map_err(|reason| CliError::usage("--to", reason))?;
         let filter =
             Filter { from_sequence: self.from_sequence, types: self.events.clone(), accounts: self.accounts.clone() };
         Ok(WebhookSink::new(endpoint, filter, self.cursor_file.clone()))

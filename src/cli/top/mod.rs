@@ -19,6 +19,7 @@ use self::picture::Picture;
 use super::args::Connection;
 use super::process::ShutdownSignal;
 use super::{CliError, block_on};
+use crate::client::notation::{self, TimeUnit};
 
 /// The capacity of the queue of key presses.
 const WAITING_MAX: usize = 16;
@@ -36,21 +37,22 @@ const KEYS: &str = "q quit   ↑ ↓ markets";
 pub struct Args {
     #[command(flatten)]
     connection: Connection,
-    /// Refresh interval in seconds
-    #[arg(long, default_value_t = 1.0, value_name = "SECONDS", value_parser = seconds)]
-    every: f64,
+    /// Refresh interval, such as 500ms; a bare number is in seconds
+    #[arg(long, default_value = "1", value_name = "DURATION", value_parser = refresh_interval)]
+    every: Duration,
     /// Show only this market (repeatable)
     #[arg(long, value_name = "SYMBOL")]
     market: Vec<String>,
 }
 
-fn seconds(text: &str) -> Result<f64, String> {
-    let seconds = text.parse().ok().filter(|seconds| (0.2..=3_600.0).contains(seconds));
-    seconds.ok_or_else(|| "must be between 0.2 and 3600 seconds".to_owned())
+fn refresh_interval(text: &str) -> Result<Duration, String> {
+    let interval = notation::duration(text, TimeUnit::Seconds).map_err(|error| error.to_string())?;
+    let is_valid = (Duration::from_millis(200)..=Duration::from_secs(3_600)).contains(&interval);
+    if is_valid { Ok(interval) } else { Err("must be between 0.2 and 3600 seconds".to_owned()) }
 }
 
 pub fn run(args: Args) -> Result<(), CliError> {
-    let every = Duration::from_secs_f64(args.every);
+    let every = args.every;
     block_on(async {
         let mut poller = Poller::new(args.connection, args.market, every)?;
         poller.check_symbols().await?;

@@ -8,7 +8,7 @@ use super::super::words::{self, AccountType};
 use super::super::{ConsistencyArgs, Context, Key};
 use super::{metadata_entry, metadata_filter};
 use crate::cli::CliError;
-use crate::cli::table::{Column, amount};
+use crate::cli::table::{Table, amount};
 use crate::client::{accounting, api};
 use api::command::Body;
 
@@ -70,18 +70,6 @@ pub struct Filter {
     metadata: Option<api::MetadataEntry>,
 }
 
-const COLUMNS: [Column; 9] = [
-    Column::Number("id"),
-    Column::Text("name"),
-    Column::Text("type"),
-    Column::Text("state"),
-    Column::Text("asset"),
-    Column::Number("balance"),
-    Column::Text("side"),
-    Column::Number("reserved"),
-    Column::Text("metadata"),
-];
-
 pub async fn open(context: &mut Context, args: Open) -> Result<(), CliError> {
     let open = api::OpenAccount {
         name: args.name,
@@ -111,7 +99,8 @@ pub async fn list(
     page: &PageArgs,
     fresh: ConsistencyArgs,
 ) -> Result<(), CliError> {
-    let (client, consistency) = (context.client.clone(), fresh.consistency());
+    let client = context.client.clone();
+    let consistency = fresh.consistency();
     let metadata = filter.metadata.unwrap_or_default();
     let query = api::ListNamedAccountsRequest {
         name_prefix: filter.prefix.unwrap_or_default(),
@@ -121,44 +110,39 @@ pub async fn list(
         page: None,
         consistency,
     };
-    let fetch = async |page| {
-        let request = api::ListNamedAccountsRequest { page: Some(page), ..query.clone() };
-        let mut response = client.list_named_accounts(request).await?;
+    let complete = async |mut response: api::ListNamedAccountsResponse| {
         for entry in response.accounts.iter_mut().filter(|entry| entry.balances_truncated) {
             let account_id = entry.account.as_ref().map_or(0, |account| account.account_id);
             let request = api::ListBalancesRequest { account_id, consistency, ..Default::default() };
-            (entry.balances, entry.balances_truncated) = (client.list_balances(request).await?.balances, false);
+            entry.balances = client.call(&request).await?.balances;
+            entry.balances_truncated = false;
         }
         Ok(response)
     };
-    context.print_pages(page, fetch, async |context, response| print(context, &response.accounts).await).await
+    context.list_as::<api::ListNamedAccountsRequest, _>(query, page, complete, print).await
 }
 
 /// Prints one row for each account and asset. Balances are on the account's normal side.
-async fn print(context: &mut Context, entries: &[api::AccountBalances]) -> Result<(), CliError> {
+async fn print(context: &mut Context, page: &api::ListNamedAccountsResponse) -> Result<(), CliError> {
     let mut rows = Vec::new();
-    for (entry, account) in entries.iter().filter_map(|entry| Some((entry, entry.account.as_ref()?))) {
-        let row = |asset, balance, reserved| {
-            vec![
-                account.account_id.to_string(),
-                account.name.clone(),
-                accounting::account_type(account.r#type),
-                words::account_state(account.state),
-                asset,
-                balance,
-                accounting::entry_side(account.normal_side),
-                reserved,
-                accounting::metadata(&account.metadata),
-            ]
-        };
+    for (entry, account) in page.accounts.iter().filter_map(|entry| Some((entry, entry.account.as_ref()?))) {
         if entry.balances.is_empty() {
-            rows.push(row(String::new(), String::new(), String::new()));
+            rows.push((account, Default::default()));
         }
-        for balance in &entry.balances {
-            let asset = context.names.asset_by_id(balance.asset_id).await?;
+        for (balance, asset) in context.with_assets(&entry.balances, |balance| balance.asset_id).await? {
             let posted = amount(accounting::on_normal_side(balance.posted, account.normal_side()), asset.scale);
-            rows.push(row(asset.code, posted, amount(balance.reserved, asset.scale)));
+            rows.push((account, [asset.code, posted, amount(balance.reserved, asset.scale)]));
         }
     }
-    context.print_table(&COLUMNS, rows)
+    let table = Table::of(&rows)
+        .number("id", |(account, _)| account.account_id)
+        .text("name", |(account, _)| &account.name)
+        .text("type", |(account, _)| accounting::account_type(account.r#type))
+        .text("state", |(account, _)| words::account_state(account.state))
+        .text("asset", |(_, [asset, _, _])| asset)
+        .number("balance", |(_, [_, posted, _])| posted)
+        .text("side", |(account, _)| accounting::entry_side(account.normal_side))
+        .number("reserved", |(_, [_, _, reserved])| reserved)
+        .text("metadata", |(account, _)| accounting::metadata(&account.metadata));
+    context.print(table).await
 }

@@ -66,7 +66,7 @@ impl Legs {
             let account = |text: &str| match text.parse() {
                 Ok(Account::Number(number)) => Ok((String::new(), number)),
                 Ok(Account::Name(name)) => Ok((name, 0)),
-                Err(reason) => Err(CliError::Usage { option, reason: format!("{text:?}: {reason}") }),
+                Err(reason) => Err(CliError::usage(option, format!("{text:?}: {reason}"))),
             };
             let ((debit_account, debit_account_id), (credit_account, credit_account_id)) =
                 (account(from)?, account(to)?);
@@ -93,7 +93,7 @@ pub async fn read_amounts(
     texts: &[String],
 ) -> Result<Vec<u64>, CliError> {
     const OPTION: &str = "AMOUNT";
-    let usage = |reason| Err(CliError::Usage { option: OPTION, reason });
+    let usage = |reason| Err(CliError::usage(OPTION, reason));
     if transaction.state() == api::TransactionState::Rejected {
         return usage("the transaction was rejected, so it has no legs".to_owned());
     }

@@ -9,23 +9,9 @@ mod transaction_output;
 
 use crate::client::{api, dates};
 
-/// The units of a duration, with their lengths in seconds.
-const DURATION_UNITS: [(char, u32); 4] = [('s', 1), ('m', 60), ('h', 3_600), ('d', 86_400)];
-
 /// Validates a `YYYY-MM-DD` date.
 fn date(text: &str) -> Result<String, dates::DateError> {
     dates::parse(text).map(dates::format)
-}
-
-/// Parses a duration such as `15m` into seconds. A number without a unit is in seconds.
-pub(super) fn seconds(text: &str) -> Result<u32, &'static str> {
-    let text = text.trim();
-    let with_unit = DURATION_UNITS.iter().find_map(|(unit, length)| Some((text.strip_suffix(*unit)?, *length)));
-    let (number, length) = with_unit.unwrap_or((text, 1));
-    let seconds = number.parse::<u32>().ok().and_then(|number| number.checked_mul(length));
-    seconds
-        .filter(|seconds| *seconds > 0)
-        .ok_or("expected a duration from 1 second to 136 years, such as 90s, 15m, 2h or 7d")
 }
 
 /// Parses `KEY=VALUE`.
@@ -45,14 +31,6 @@ fn metadata_filter(text: &str) -> Result<api::MetadataEntry, &'static str> {
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn a_duration_has_an_optional_unit() {
-        assert_eq!(["90", "90s", "15m", "2h", "7d"].map(seconds), [90, 90, 900, 7_200, 604_800].map(Ok));
-        for bad in ["", "d", "0", "-1h", "1.5h", "1w", "50000d"] {
-            assert!(seconds(bad).is_err(), "{bad}");
-        }
-    }
 
     #[test]
     fn a_metadata_value_may_contain_an_equals_sign() {

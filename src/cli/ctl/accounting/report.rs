@@ -13,6 +13,9 @@ use crate::cli::{CliError, warn};
 use crate::client::accounting::{self, STATEMENT_COLUMNS, TRIAL_BALANCE_COLUMNS};
 use crate::client::api;
 
+/// The number of rows per page of a trial balance, for which the API allows more than for other lists.
+const TRIAL_BALANCE_PAGE_SIZE: u32 = 10_000;
+
 #[derive(Debug, clap::Subcommand)]
 pub enum Verb {
     /// Show the debit or credit balance of every account, name prefix or account type
@@ -73,13 +76,6 @@ struct Selection {
 }
 
 impl Selection {
-    async fn asset_id(&self, context: &mut Context) -> Result<u32, CliError> {
-        match &self.asset {
-            Some(asset) => Ok(context.names.asset(asset).await?.asset_id),
-            None => Ok(0),
-        }
-    }
-
     /// Prints what a report covers. CSV and XLSX output holds only the table, so their title goes to standard error.
     fn print_title(&self, context: &Context, subject: &str, position: Option<api::Position>) -> Result<(), CliError> {
         let through = self.through.as_ref().map(|date| format!(" through {date}")).unwrap_or_default();
@@ -104,7 +100,7 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
 async fn trial_balance(context: &mut Context, args: TrialBalance) -> Result<(), CliError> {
     let grouping = args.by.unwrap_or(if args.depth.is_some() { Grouping::Prefix } else { Grouping::Account });
     if args.depth.is_some() && grouping != Grouping::Prefix {
-        return Err(CliError::Usage { option: "--depth", reason: "requires --by prefix".to_owned() });
+        return Err(CliError::usage("--depth", "requires --by prefix"));
     }
     let query = api::GetTrialBalanceRequest {
         through_date: args.selection.through.clone().unwrap_or_default(),
@@ -112,16 +108,15 @@ async fn trial_balance(context: &mut Context, args: TrialBalance) -> Result<(), 
         grouping: grouping.into(),
         name_prefix: args.prefix.clone().unwrap_or_default(),
         depth: args.depth.unwrap_or(0),
-        asset_id: args.selection.asset_id(context).await?,
+        asset_id: context.asset_id(args.selection.asset.as_deref()).await?,
         at_sequence: args.at_sequence,
         include_zero: args.include_zero,
-        page: None,
+        page: Some(api::Page { size: TRIAL_BALANCE_PAGE_SIZE, ..api::Page::default() }),
         consistency: args.fresh.consistency(),
     };
-    let (client, mut totals, mut is_first) = (context.client.clone(), Vec::new(), true);
-    let fetch = async |page| {
-        let request = api::GetTrialBalanceRequest { page: Some(page), ..query.clone() };
-        let mut response = client.get_trial_balance(request).await?;
+    let mut totals = Vec::new();
+    let mut is_first = true;
+    let move_totals = async |mut response: api::GetTrialBalanceResponse| {
         totals.append(&mut response.totals);
         if response.next_page_token.is_empty() {
             response.totals = std::mem::take(&mut totals);
@@ -135,7 +130,7 @@ async fn trial_balance(context: &mut Context, args: TrialBalance) -> Result<(), 
         }
         print_trial_balance(context, response, grouping).await
     };
-    context.print_pages(&PageArgs::ALL, fetch, show).await
+    context.list_as::<api::GetTrialBalanceRequest, _>(query, &PageArgs::ALL, move_totals, show).await
 }
 
 /// Prints a page of a trial balance. CSV output has no totals, so that a program can sum its columns.
@@ -173,16 +168,16 @@ async fn print_trial_balance(
 async fn statement(context: &mut Context, args: Statement) -> Result<(), CliError> {
     let query = api::GetStatementRequest {
         account_id: context.account(&args.account).await?,
-        asset_id: args.selection.asset_id(context).await?,
+        asset_id: context.asset_id(args.selection.asset.as_deref()).await?,
         from_date: args.from.clone().unwrap_or_default(),
         through_date: args.selection.through.clone().unwrap_or_default(),
         basis: args.selection.basis.into(),
         page: None,
         consistency: args.fresh.consistency(),
     };
-    let (client, mut balances, mut is_first) = (context.client.clone(), None, true);
-    let fetch = async |page| {
-        let mut response = client.get_statement(api::GetStatementRequest { page: Some(page), ..query.clone() }).await?;
+    let mut balances = None;
+    let mut is_first = true;
+    let copy_balances = async |mut response: api::GetStatementResponse| {
         response.balances = balances.get_or_insert(std::mem::take(&mut response.balances)).clone();
         Ok(response)
     };
@@ -195,7 +190,7 @@ async fn statement(context: &mut Context, args: Statement) -> Result<(), CliErro
         }
         print_statement(context, &query, response, is_first).await
     };
-    context.print_pages(&PageArgs::ALL, fetch, show).await
+    context.list_as::<api::GetStatementRequest, _>(query.clone(), &PageArgs::ALL, copy_balances, show).await
 }
 
 /// Prints a page of a statement, with the opening balances before the first line and the closing ones after the last.

@@ -9,9 +9,10 @@ use super::super::words::EntrySide;
 use super::super::{ConsistencyArgs, Context, Key};
 use super::legs::{Legs, read_amounts};
 use super::transaction_output::{print_changes, print_holds, print_leg_amounts, print_list, print_transaction};
-use super::{date, metadata_entry, metadata_filter, seconds};
+use super::{date, metadata_entry, metadata_filter};
 use crate::cli::CliError;
-use crate::client::{ClientError, api, id_to_bytes, key_to_bytes, rejections};
+use crate::client::notation::TimeUnit;
+use crate::client::{ClientError, api, id_to_bytes, key_to_bytes, notation, rejections};
 use api::command::Body;
 
 /// The number of hexadecimal digits in a printed id.
@@ -44,8 +45,8 @@ pub enum Verb {
         /// Amount to add to each leg, in order [default: add nothing]
         #[arg(value_name = "AMOUNT", required_unless_present = "expires_after")]
         amounts: Vec<String>,
-        /// New lifetime, counted from now, such as 15m, 2h or 7d [default: unchanged]
-        #[arg(long, value_name = "DURATION", value_parser = seconds)]
+        /// New lifetime, counted from now, such as 2h; a bare number is in seconds [default: unchanged]
+        #[arg(long, visible_alias = "expires-in", value_name = "DURATION", value_parser = lifetime)]
         expires_after: Option<u32>,
         /// Description of the change
         #[arg(long, default_value = "", hide_default_value = true)]
@@ -76,7 +77,6 @@ pub enum Verb {
         key: Key,
     },
     /// Show a transaction with its legs, captures and reversals
-    #[command(visible_alias = "get")]
     Show {
         #[command(flatten)]
         transaction: Reference,
@@ -98,8 +98,8 @@ pub struct Create {
     /// Hold the amounts until the transaction is posted, is voided or expires
     #[arg(long, conflicts_with = "date")]
     pending: bool,
-    /// Lifetime of the hold, such as 15m, 2h or 7d [default: no expiry]
-    #[arg(long, requires = "pending", value_name = "DURATION", value_parser = seconds)]
+    /// Lifetime of the hold, such as 2h; a bare number is in seconds [default: no expiry]
+    #[arg(long, requires = "pending", visible_alias = "expires-in", value_name = "DURATION", value_parser = lifetime)]
     expires_after: Option<u32>,
     #[command(flatten)]
     key: Key,
@@ -164,6 +164,10 @@ pub struct Holds {
     fresh: ConsistencyArgs,
 }
 
+fn lifetime(text: &str) -> Result<u32, notation::NotationError> {
+    notation::within(TimeUnit::Seconds, 1..=u32::MAX)(text)
+}
+
 impl Reference {
     /// Returns whether KEY is read as a text key, but has the form of a printed id or a UUID.
     fn may_be_id(&self) -> bool {
@@ -174,7 +178,7 @@ impl Reference {
         if !self.by_id {
             return Ok(key_to_bytes(&self.transaction));
         }
-        command_id(&self.transaction).map(id_to_bytes).map_err(|reason| CliError::Usage { option: "KEY", reason })
+        command_id(&self.transaction).map(id_to_bytes).map_err(|reason| CliError::usage("KEY", reason))
     }
 
     /// Parses one amount for each of the transaction's legs. Without amounts, no lookup is necessary.
@@ -298,11 +302,7 @@ async fn details(context: &Context, transaction_id: Bytes) -> Result<api::Transa
 
 async fn show(context: &mut Context, id: Bytes, fresh: ConsistencyArgs) -> Result<(), CliError> {
     context.require_non_spreadsheet()?;
-    let (client, consistency) = (context.client.clone(), fresh.consistency());
-    let fetch = async |page| {
-        let request = api::GetTransactionRequest { transaction_id: id.clone(), page: Some(page), consistency };
-        client.get_transaction(request).await
-    };
+    let request = api::GetTransactionRequest { transaction_id: id, page: None, consistency: fresh.consistency() };
     let mut is_first = true;
     let print = async |context: &mut Context, response: &api::GetTransactionResponse| {
         let Some(transaction) = &response.transaction else { return Ok(()) };
@@ -311,11 +311,11 @@ async fn show(context: &mut Context, id: Bytes, fresh: ConsistencyArgs) -> Resul
         }
         print_changes(context, &transaction.legs, &response.changes).await
     };
-    context.print_pages(&PageArgs::ALL, fetch, print).await
+    context.list_pages(request, &PageArgs::ALL, print).await
 }
 
 async fn list(context: &mut Context, args: List) -> Result<(), CliError> {
-    let (client, metadata) = (context.client.clone(), args.metadata.unwrap_or_default());
+    let metadata = args.metadata.unwrap_or_default();
     let query = api::ListTransactionsRequest {
         reference: args.reference.unwrap_or_default(),
         metadata_value: metadata.value,
@@ -324,15 +324,12 @@ async fn list(context: &mut Context, args: List) -> Result<(), CliError> {
         page: None,
         consistency: args.fresh.consistency(),
     };
-    let fetch =
-        async |page| client.list_transactions(api::ListTransactionsRequest { page: Some(page), ..query.clone() }).await;
-    context.print_pages(&args.page, fetch, async |context, it| print_list(context, &it.transactions).await).await
+    context.list(query, &args.page, print_list).await
 }
 
 async fn holds(context: &mut Context, args: Holds) -> Result<(), CliError> {
-    let (account_id, side) = (context.account(&args.account).await?, args.side.map_or(0, Into::into));
-    let (client, consistency) = (context.client.clone(), args.fresh.consistency());
-    let fetch =
-        async |page| client.list_holds(api::ListHoldsRequest { account_id, side, page: Some(page), consistency }).await;
-    context.print_pages(&args.page, fetch, async |context, response| print_holds(context, &response.holds).await).await
+    let account_id = context.account(&args.account).await?;
+    let side = args.side.map_or(0, Into::into);
+    let request = api::ListHoldsRequest { account_id, side, page: None, consistency: args.fresh.consistency() };
+    context.list(request, &args.page, print_holds).await
 }
