@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use counterfoil_core::command::{OrderTerm, Scope};
 use counterfoil_core::event::{EventBody, LegChange, Outcome, Record, ReportState};
+use counterfoil_core::figures::Rejected;
 use counterfoil_core::types::{CancelReason, StockMoveKind, WorkOrderChange};
 
 /// The number of occurrences of each kind of event or outcome.
@@ -18,7 +19,7 @@ impl Coverage {
         for event in &record.events {
             match &event.body {
                 EventBody::PurchaseReceived(_) if trades => self.see("PurchaseReceived by a trade"),
-                EventBody::Rejected(reason) => self.see(&format!("Rejected {reason}")),
+                EventBody::Rejected(Rejected { reason, .. }) => self.see(&format!("Rejected {reason}")),
                 EventBody::OrderCancelled(event) => self.see(&format!("OrderCancelled {:?}", event.reason)),
                 EventBody::OrderReplaced(event) if event.priority_kept => self.see("OrderReplaced kept"),
                 EventBody::OrderReplaced(_) => self.see("OrderReplaced requeued"),

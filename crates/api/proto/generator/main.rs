@@ -43,6 +43,7 @@ fn main() -> Result<(), Box<dyn std::error::Error>> {
         .boxed(".counterfoil.v1.Command.body.update_item")
         .boxed(".counterfoil.v1.Event.body.item_updated")
         .boxed(".counterfoil.v1.CommandResult.report")
+        .boxed(".counterfoil.v1.CommandResult.figures")
         .service_generator(Box::new(services::Services::new(pool.clone())))
         .compile_fds(selected_fields(compiler.file_descriptor_set(), &pool))?;
     Ok(())

@@ -30,6 +30,7 @@ use crate::command::{
     SetMarketPhase, SetMarketSchedule, SetPlanLines, SetPriceBands, SetReferencePrice, SetStockPolicy, SetTradingHours,
     SetTradingLimits, SetWorkCentre, SuspendMarket, Transfer, UpdateItem,
 };
+use crate::figures::Rejected;
 use crate::rejection::Rejection;
 use crate::types::{
     AccountId, Amount, AssetId, CancelReason, Code, CommandId, MarketId, OrderId, Price, Quantity, Side, Timestamp,
@@ -92,7 +93,7 @@ tagged! {
     /// boxed to keep trading fast.
     pub enum EventBody {
         /// The command was rejected, and nothing else changed.
-        1 => Rejected(Rejection),
+        1 => Rejected(Rejected),
         /// An asset was created.
         2 => AssetCreated(CreateAsset),
         /// An account was created. If it has a description, `AccountDescribed` follows.
@@ -534,6 +535,14 @@ record! {
         pub side: Option<Side>,
         /// The number of orders cancelled.
         pub count: u32,
+    }
+}
+
+impl EventBody {
+    /// Returns the reason, if this event is a rejection.
+    #[must_use]
+    pub const fn rejection(&self) -> Option<Rejection> {
+        if let Self::Rejected(rejected) = self { Some(rejected.reason) } else { None }
     }
 }
 

@@ -164,7 +164,7 @@ impl Exchange {
         let events = self.send(body).events;
         assert_eq!(self.content(), before, "a rejected command must not change the state");
         match &events[0].body {
-            EventBody::Rejected(reason) => *reason,
+            EventBody::Rejected(rejected) => rejected.reason,
             accepted => panic!("expected a rejection, got {accepted:?}"),
         }
     }

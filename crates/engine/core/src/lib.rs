@@ -13,6 +13,7 @@ pub mod command;
 pub mod decimal;
 pub mod digest;
 pub mod event;
+pub mod figures;
 pub mod history;
 pub mod injected_bugs;
 pub mod ledger;

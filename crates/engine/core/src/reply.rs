@@ -8,6 +8,7 @@ use crate::event::{
     BlockedStock, EventBody, ExecType, Execution, LotSet, MissingMaterial, Posting, RecordView, ReportState, Right,
     TradeReport,
 };
+use crate::figures::{Figure, Rejected};
 use crate::production::Shortage;
 use crate::production::records::WorkOrder;
 use crate::rejection::Rejection;
@@ -22,6 +23,8 @@ pub struct Summary {
     pub stamp: Stamp,
     /// The reason for the rejection, if the command was rejected.
     pub rejection: Option<Rejection>,
+    /// The values that explain the rejection.
+    pub figures: Box<[Figure]>,
     /// The order that the command entered, replaced or cancelled.
     pub order: Option<OrderSummary>,
     /// The number of orders that a mass cancel, or a market's amendment or delisting, cancelled.
@@ -129,6 +132,7 @@ impl Summary {
             sequence: record.sequence,
             stamp: record.stamp,
             rejection: None,
+            figures: Box::default(),
             order: None,
             cancelled_count: is_bulk_cancellation.then(|| cancelled_orders(record)),
             work_order: None,
@@ -144,7 +148,7 @@ impl Summary {
         let mut own = None;
         for (sequence, body, _) in record.events() {
             match body {
-                EventBody::Rejected(reason) => summary.rejection = Some(*reason),
+                EventBody::Rejected(rejected) => summary.set_rejected(rejected),
                 // Firming can create any number of work orders, so the result reports none of them.
                 EventBody::PlanFirmed(_) => summary.work_order = None,
                 EventBody::RightMissing(right) => summary.right_missing = Some(*right),
@@ -183,6 +187,12 @@ impl Summary {
             summary.order = own.map(|own: OwnOrder| own.summary);
         }
         summary
+    }
+
+    #[cold]
+    fn set_rejected(&mut self, rejected: &Rejected) {
+        self.rejection = Some(rejected.reason);
+        self.figures = rejected.figures.as_slice().into();
     }
 
     #[cold]

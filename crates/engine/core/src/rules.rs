@@ -87,6 +87,8 @@ pub(crate) enum Rule {
     IssueAfterCompletion,
     /// Proposals can add volumes to the archive and move the horizons.
     Archive,
+    /// The record of a rejection has the figures that the ledger compared.
+    RejectionFigures,
     /// Proposals can mark volumes as lost.
     AcceptedLoss,
 }
@@ -118,7 +120,7 @@ impl Rule {
             | Self::TransfersFillOrders
             | Self::IssueAfterCompletion
             | Self::Archive => 3,
-            Self::AcceptedLoss => 4,
+            Self::RejectionFigures | Self::AcceptedLoss => 4,
         }
     }
 }

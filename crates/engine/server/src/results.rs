@@ -5,12 +5,14 @@
 //! order ended does not show the order's final state. That state is taken from the order's last event, which never
 //! changes. It is omitted if that event is archived and cannot be read in time, so that the result of a new command
 //! never depends on the archive.
+//!
+//! Below feature level 4, a record cannot hold the figures of a rejection, so only the first response has them.
 
 use std::collections::HashMap;
 use std::sync::Arc;
 
 use crate::auth::authenticate::Caller;
-use crate::auth::redact::redact_report;
+use crate::auth::redact::redact_result;
 use crate::batch::{CommandMeta, NamedOrder, RequestMeta};
 use crate::endings::EndedOrders;
 use crate::errors::ApiError;
@@ -21,9 +23,9 @@ use crate::query::ending;
 use crate::reads::Reads;
 use crate::sequencer::Part;
 use counterfoil_core::command::OrderRef;
-use counterfoil_core::event::{EventBody, Origin, Outcome};
+use counterfoil_core::event::{Origin, Outcome};
 use counterfoil_core::reply::{OrderSummary, Summary};
-use counterfoil_core::types::{AccountId, Sequence};
+use counterfoil_core::types::{AccountId, PlantId, Sequence};
 use counterfoil_core::{Effects, Ledger, Rejection};
 use counterfoil_proto::convert::request::Consistency;
 use counterfoil_proto::convert::result::{ResultWriter, WithResults, result};
@@ -74,6 +76,11 @@ impl ResponseBuilder {
                 let (command_index, CommandMeta { id, kind }) = commands.next().unwrap_or_default();
                 let order = ended.next_if(|(late, _)| *late == command_index).and_then(|(_, order)| order);
                 let mut add = |mut summary: Summary, duplicate| {
+                    if summary.rejection.is_some()
+                        && let Some(figures) = effects.unrecorded_figures(summary.sequence)
+                    {
+                        summary.figures = figures.into();
+                    }
                     let refused = summary.rejection.map_or(CommandOutcome::Accepted, CommandOutcome::Rejected);
                     run.add(kind, if duplicate { CommandOutcome::Duplicate } else { refused });
                     cost += summary.leg_amounts.len().saturating_sub(1);
@@ -84,7 +91,7 @@ impl ResponseBuilder {
                     if summary.order.is_none() {
                         summary.order = order;
                     }
-                    if needs_redaction && summary.capture.is_some() {
+                    if needs_redaction && (summary.capture.is_some() || !summary.figures.is_empty()) {
                         results.message(&redacted_result(&id, &summary, duplicate, caller));
                     } else {
                         results.result(&id, &summary, duplicate);
@@ -217,13 +224,11 @@ impl ResponseBuilder {
     }
 }
 
-/// Builds the result of a command on a trade report, without what the caller may not read of the report.
+/// Builds a result with a trade report or figures, without what the caller may not read of them.
 #[cold]
 fn redacted_result(given: &[u8], summary: &Summary, duplicate: bool, caller: &Caller) -> pb::CommandResult {
     let mut result = result(given, summary, duplicate);
-    if let Some(report) = &mut result.report {
-        redact_report(report, |account| caller.reads(AccountId(account)));
-    }
+    redact_result(&mut result, |account| caller.reads(AccountId(account)), |plant| caller.reads_plant(PlantId(plant)));
     result
 }
 
@@ -250,7 +255,7 @@ fn too_late(parts: &[Part], past: &HashMap<Sequence, Summary>, named: &[NamedOrd
             Outcome::IdReused { .. } => None,
         };
         let (sequence, body, _) = record?.events().next()?;
-        matches!(body, EventBody::Rejected(Rejection::OrderNotOpen)).then_some(sequence)
+        (body.rejection() == Some(Rejection::OrderNotOpen)).then_some(sequence)
     };
     let (mut late, mut named, mut first) = (Vec::new(), named.iter().peekable(), 0);
     for part in parts {

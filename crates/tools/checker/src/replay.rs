@@ -169,6 +169,10 @@ impl Replay {
     fn compare_result(&self, operation: &Operation, record: RecordView<'_>, report: &mut Report) {
         let Some(received) = operation.received() else { return };
         let mut summary = Summary::of(record);
+        let omits_recorded_figures = !summary.figures.is_empty() && received.figures.is_none();
+        if let Some(figures) = self.effects.unrecorded_figures(record.sequence) {
+            summary.figures = figures.into();
+        }
         if summary.rejection == Some(Rejection::OrderNotOpen) {
             // The rejection's record does not identify the order, so take the order id from the received result.
             summary.order = received.order.and_then(|order| self.books.ending(OrderId(order.order_id)));
@@ -186,7 +190,7 @@ impl Replay {
         if self.ledger.feature_level() < LEVEL_ACCOUNTING && received.account_id == 0 && received.key.is_empty() {
             (is.account_id, is.key) = Default::default();
         }
-        if !matches_result(&received, &is) {
+        if omits_recorded_figures || !matches_result(&received, &is) {
             let id = operation.id();
             report.add(Violation::WrongResult { id, received: format!("{received:?}"), is: format!("{is:?}") });
         }

@@ -10,6 +10,7 @@ pub mod accounting;
 pub mod command;
 pub mod event;
 mod fields;
+mod figures;
 mod hours;
 mod inventory;
 pub mod keys;

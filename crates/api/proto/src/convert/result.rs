@@ -8,6 +8,7 @@ use prost::Message;
 use prost::encoding::{self, WireType, message, uint64};
 
 use super::event::{position, unsigned};
+use super::figures::figures;
 use super::{ToWire, id_bytes, keys};
 use crate::{Encoded, v1 as pb};
 use counterfoil_core::Rejection;
@@ -38,6 +39,7 @@ pub fn result(given: &[u8], summary: &Summary, duplicate: bool) -> pb::CommandRe
         report: summary.capture.as_deref().and_then(report).map(Box::new),
         trade_id: summary.capture.as_deref().map_or(0, trade_id),
         quarantined: summary.quarantined.to_wire(),
+        figures: figures(&summary.figures),
     }
 }
 
@@ -142,6 +144,9 @@ impl<M: WithResults> ResultWriter<M> {
 
     /// Appends the result of the command with this binary id or text key.
     pub fn result(&mut self, given: &[u8], summary: &Summary, duplicate: bool) {
+        if !summary.figures.is_empty() {
+            return self.message(&result(given, summary, duplicate));
+        }
         let parts = summary.balances.len() + summary.lacking.len() + summary.leg_amounts.len();
         let enough =
             RESULT_BYTES_MAX + given.len() + parts * PART_BYTES_MAX + summary.quarantined.len() * LOT_BYTES_MAX;
@@ -173,7 +178,7 @@ impl<M: WithResults> ResultWriter<M> {
     }
 }
 
-/// Writes the encoding of [`result`], in field number order.
+/// Writes the encoding of a [`result`] without figures, in field number order.
 fn write_result(given: &[u8], summary: &Summary, duplicate: bool, out: &mut impl BufMut) {
     write_bytes(1, &keys::id_of(given).0.to_be_bytes(), out);
     write_number(2, summary.rejection.map_or(0, |rejection| u64::from(rejection.number())), out);
@@ -281,6 +286,7 @@ mod tests {
             sequence: Sequence(next()),
             stamp: Stamp { term: Term(next()), index: LogIndex(next()), time: Timestamp(next()) },
             rejection: Rejection::from_number(next() as u8),
+            figures: Box::default(),
             order: None,
             cancelled_count: (next() % 2 == 0).then(|| next() as u32),
             work_order: None,

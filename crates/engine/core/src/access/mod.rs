@@ -316,7 +316,7 @@ mod tests {
     }
 
     fn denied(role: Role, over: Over) -> Vec<EventBody> {
-        vec![EventBody::Rejected(Rejection::NotAllowed), EventBody::RightMissing(Right { role, over })]
+        vec![EventBody::Rejected(Rejection::NotAllowed.into()), EventBody::RightMissing(Right { role, over })]
     }
 
     #[test]

@@ -6,6 +6,7 @@
 use super::transactions::check_amounts;
 use crate::command::{CommandKey, IncreaseTransaction, PostTransaction, VoidTransaction};
 use crate::event::{Effects, EventBody, LegChange, LegChanged};
+use crate::figures::Figure;
 use crate::history::HistoryView;
 use crate::ledger::Ledger;
 use crate::ledger::records::Pending;
@@ -22,13 +23,18 @@ impl Ledger {
         effects: &mut Effects,
     ) -> Result<(), Rejection> {
         let mut legs = self.find_legs(post.transaction, history)?;
-        check_amounts(&post.amounts, legs.len())?;
+        check_amounts(self, &post.amounts, legs.len())?;
         let change = if post.keep_pending { LegChange::Captured } else { LegChange::Settled };
         self.apply_legs(legs.len(), effects, |ledger, index, effects| {
             let leg = &mut legs[index].1;
             let amount = post.amounts.get(index).copied().unwrap_or(leg.amount);
             if amount > leg.amount {
-                return Err(Rejection::AmountExceedsPending);
+                let figures = [
+                    Figure::Counterparty(leg.credit),
+                    Figure::Requested(amount.0.into()),
+                    Figure::Maximum(leg.amount.0.into()),
+                ];
+                return Err(ledger.explain_for(Rejection::AmountExceedsPending, leg.debit, leg.asset, figures));
             }
             let released = if post.keep_pending { amount } else { leg.amount };
             if amount > Amount(0) {
@@ -60,7 +66,7 @@ impl Ledger {
         effects: &mut Effects,
     ) -> Result<(), Rejection> {
         let mut legs = self.find_legs(increase.transaction, history)?;
-        check_amounts(&increase.amounts, legs.len())?;
+        check_amounts(self, &increase.amounts, legs.len())?;
         self.apply_legs(legs.len(), effects, |ledger, index, effects| {
             let leg = &mut legs[index].1;
             let amount = increase.amounts.get(index).copied().unwrap_or_default();

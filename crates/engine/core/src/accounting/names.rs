@@ -8,6 +8,7 @@ use std::ops::Bound;
 use crate::codec::record;
 use crate::command::{AccountDescription, AccountRef, DescribeAccount};
 use crate::event::{AccountDescribed, Effects, EventBody};
+use crate::figures::Figure;
 use crate::ledger::Ledger;
 use crate::ledger::pieces::PieceKey;
 use crate::ledger::records::Account;
@@ -62,8 +63,12 @@ impl Ledger {
         let empty = AccountDescription::default();
         let current = current.unwrap_or(&empty);
         match (&current.name, &changes.name) {
-            (Some(name), Some(new)) if name != new => return Err(Rejection::AccountAlreadyNamed),
-            (None, Some(new)) if self.slot_by_name(new).is_some() => return Err(Rejection::AccountNameTaken),
+            (Some(name), Some(new)) if name != new => {
+                return Err(self.explain_name(Rejection::AccountAlreadyNamed, name));
+            }
+            (None, Some(new)) if self.slot_by_name(new).is_some() => {
+                return Err(self.explain_name(Rejection::AccountNameTaken, new));
+            }
             _ => {}
         }
         if !is_issuer && changes.kind.is_some_and(|kind| kind.is_debit_normal()) {
@@ -119,7 +124,19 @@ impl Ledger {
     pub(crate) fn resolve(&self, account: &AccountRef) -> Result<AccountId, Rejection> {
         match account {
             AccountRef::Id(id) => Ok(*id),
-            AccountRef::Name(name) => self.account_by_name(name).map(|it| it.id).ok_or(Rejection::UnknownAccount),
+            AccountRef::Name(name) => match self.account_by_name(name) {
+                Some(account) => Ok(account.id),
+                None => Err(self.explain_name(Rejection::UnknownAccount, name)),
+            },
+        }
+    }
+
+    /// Explains a rejection with the account that has a name, or with the name if no account has it.
+    #[cold]
+    fn explain_name(&self, reason: Rejection, name: &AccountName) -> Rejection {
+        match self.account_by_name(name) {
+            Some(account) => self.explain(reason, [Figure::Account(account.id)]),
+            None => self.explain(reason, [Figure::UnknownName(name.clone())]),
         }
     }
 

@@ -5,6 +5,7 @@
 
 use crate::command::{ClosePeriod, Command};
 use crate::event::{Effects, EventBody, PeriodClosed};
+use crate::figures::Figure;
 use crate::ledger::Ledger;
 use crate::rejection::Rejection;
 use crate::types::Day;
@@ -15,7 +16,7 @@ impl Ledger {
             return Err(Rejection::PeriodNotEnded);
         }
         if close.through < self.header.closed_through && !close.reopen {
-            return Err(Rejection::PeriodClosed);
+            return Err(self.period_closed());
         }
         self.header.closed_through = close.through;
         self.emit(EventBody::PeriodClosed(PeriodClosed { through: close.through }), effects);
@@ -26,9 +27,14 @@ impl Ledger {
     #[inline]
     pub(crate) fn check_effective_date(&self, command: &Command) -> Result<(), Rejection> {
         match command.annotations.as_ref().and_then(|annotations| annotations.effective_date) {
-            Some(day) if Some(day) <= self.header.closed_through => Err(Rejection::PeriodClosed),
+            Some(day) if Some(day) <= self.header.closed_through => Err(self.period_closed()),
             _ => Ok(()),
         }
+    }
+
+    #[cold]
+    fn period_closed(&self) -> Rejection {
+        self.explain(Rejection::PeriodClosed, self.header.closed_through.map(Figure::ClosedThrough))
     }
 
     /// Returns the last day of the closed periods, if any period is closed.

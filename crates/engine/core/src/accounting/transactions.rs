@@ -3,6 +3,7 @@
 use super::totals::LegTotals;
 use crate::command::{Leg, ReverseTransaction, Transaction};
 use crate::event::{Effects, EventBody, LegChange, LegChanged, LegReversed};
+use crate::figures::Figure;
 use crate::history::HistoryView;
 use crate::ledger::records::Pending;
 use crate::ledger::{Ledger, PartFailure};
@@ -83,14 +84,19 @@ impl Ledger {
         if legs.is_empty() {
             return Err(Rejection::UnknownTransaction);
         }
-        check_amounts(&reverse.amounts, legs.len())?;
+        check_amounts(self, &reverse.amounts, legs.len())?;
         if legs.iter().all(|leg| leg.reversible() == Amount(0)) {
             return Err(Rejection::ReversalAboveTransfer);
         }
         let reversed = self.atomically(legs.len(), STEPS_MAX, effects, |ledger, index, effects| {
             let (LegChanged { leg, debit, credit, asset, .. }, amount) = (legs[index].latest, reverse.of(legs[index]));
             if amount > legs[index].reversible() {
-                return Err(Rejection::ReversalAboveTransfer);
+                let figures = [
+                    Figure::Counterparty(debit),
+                    Figure::Requested(amount.0.into()),
+                    Figure::Maximum(legs[index].reversible().0.into()),
+                ];
+                return Err(ledger.explain_for(Rejection::ReversalAboveTransfer, credit, asset, figures));
             }
             let event = immediate(id, leg, [credit, debit], asset, amount);
             // A leg that returns nothing must not block the others, even if one of its accounts has been closed.
@@ -202,9 +208,9 @@ impl ReverseTransaction {
 }
 
 /// Checks that a list has either no amounts or a non-negative amount for each leg.
-pub(super) fn check_amounts(amounts: &[Amount], legs: usize) -> Result<(), Rejection> {
+pub(super) fn check_amounts(ledger: &Ledger, amounts: &[Amount], legs: usize) -> Result<(), Rejection> {
     if !amounts.is_empty() && amounts.len() != legs {
-        return Err(Rejection::LegCountDiffers);
+        return Err(ledger.explain(Rejection::LegCountDiffers, [Figure::LegCount(legs as u64)]));
     }
     if amounts.iter().any(|amount| *amount < Amount(0)) { Err(Rejection::Overflow) } else { Ok(()) }
 }

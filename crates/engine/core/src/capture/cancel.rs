@@ -7,6 +7,7 @@ use super::postings::{Movement, Movements, notional, scaled};
 use super::{BalanceKey, CaptureKey};
 use crate::command::{CancelTrade, Correction, TradeFees};
 use crate::event::{Effects, EventBody, SettledTrade, TradeCancelled, TradeTerms};
+use crate::figures::Figure;
 use crate::history::{HistoryView, RecordArchived};
 use crate::ledger::Ledger;
 use crate::ledger::pieces::PieceKey;
@@ -26,8 +27,9 @@ impl Ledger {
         effects: &mut Effects,
     ) -> Result<(), Rejection> {
         let trade = history.trade(cancel.trade, effects)?.ok_or(Rejection::UnknownTrade)?;
-        if self.trade_cancellation(trade.id).is_some() {
-            return Err(Rejection::TradeCancelled);
+        if let Some((at, correction)) = self.trade_cancellation(trade.id) {
+            let figures = [Figure::CancelledAt(at)].into_iter().chain(correction.map(Figure::ReplacedBy));
+            return Err(self.explain(Rejection::TradeCancelled, figures));
         }
         let is_closed = |id| self.account(id).is_some_and(|account| account.state == AccountState::Closed);
         if is_closed(trade.terms.buyer) || is_closed(trade.terms.seller) {
@@ -75,7 +77,7 @@ impl Ledger {
         // A corrected price must be a multiple of the tick size, because it may become the market's last price, from
         // which auction and stop prices are derived.
         if trade.is_from_book() && new.price.is_some_and(|price| !price.0.is_multiple_of(market.market.tick.0)) {
-            return Err(Rejection::PriceNotOnTick);
+            return Err(self.price_not_on_tick(&market.market, price));
         }
         // Scale each fee with the notional, but keep it unchanged if the old notional is zero. That happens if the buy
         // order's earlier fills were rounded up by enough to pay for this fill.
@@ -128,7 +130,9 @@ impl Ledger {
                     overdrawn
                         .push(BalanceKey { account: self.accounts[owner].account.id, asset: self.assets[asset].id });
                 }
-                Err(Rejection::InsufficientAvailable) => return Err(Rejection::ProceedsSpent),
+                Err(Rejection::InsufficientAvailable) => {
+                    return Err(self.explanation.restate(Rejection::ProceedsSpent));
+                }
                 other => other?,
             }
         }

@@ -6,6 +6,7 @@
 use super::postings::{notional, scaled};
 use crate::command::{ConfirmTrade, ReportTrade, TradeFees, WithdrawTrade};
 use crate::event::{Effects, EventBody, ReportState, SettledTrade, TradeReport, TradeTerms};
+use crate::figures::Figure;
 use crate::ledger::Ledger;
 use crate::rejection::Rejection;
 use crate::trading::MarketEntry;
@@ -53,7 +54,8 @@ impl Ledger {
     pub(crate) fn confirm_trade(&mut self, confirm: &ConfirmTrade, effects: &mut Effects) -> Result<(), Rejection> {
         let (report, side) = self.own_unconfirmed_report(confirm.report, confirm.account)?;
         if report.reporter == Some(side) {
-            return Err(Rejection::ReportNotUnconfirmed);
+            let other = if side == Side::Buy { report.terms.seller } else { report.terms.buyer };
+            return Err(self.explain(Rejection::ReportNotUnconfirmed, [Figure::WaitingFor(other)]));
         }
         let terms = &report.terms;
         self.market_for_reports(terms.market)?;
@@ -144,7 +146,7 @@ impl Ledger {
     fn check_agreement(&self, terms: &TradeTerms, side: Side) -> Result<(), Rejection> {
         let part = self.part(terms, side);
         if self.capture.reports.agreed_count(part.account) >= REPORTS_MAX {
-            return Err(Rejection::ReportsAboveMax);
+            return Err(self.explain(Rejection::ReportsAboveMax, [Figure::MaximumCount(REPORTS_MAX as u64)]));
         }
         let owner = self.known_account(part.account)?;
         self.check_allowed(owner, part.received)?;

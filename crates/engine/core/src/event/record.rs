@@ -393,7 +393,7 @@ mod tests {
 
     #[test]
     fn decoding_allocates_exactly_the_event_count() {
-        let rejected = Event { body: EventBody::Rejected(Rejection::UnknownAccount), postings_end: 0 };
+        let rejected = Event { body: EventBody::Rejected(Rejection::UnknownAccount.into()), postings_end: 0 };
         for count in [1, 2_000] {
             let record = Record { events: vec![rejected.clone(); count], postings: Vec::new(), ..transfer() };
             let decoded = Record::from_bytes(&record.view().to_bytes()).expect("the record decodes");

@@ -8,6 +8,7 @@ use super::slots::{Keyed, List};
 use crate::accounting::Profile;
 use crate::command::{CreateAccount, CreateAsset, SetAccountAsset, SetAccountState};
 use crate::event::{Effects, EventBody};
+use crate::figures::Figure;
 use crate::rejection::Rejection;
 use crate::state::Table;
 use crate::table::Slot;
@@ -162,7 +163,8 @@ impl Ledger {
         }
         let available = self.balance(set.account, set.asset).map_or(0, |balance| balance.available().0);
         if !issuer && available < -set.credit_limit.0 {
-            return Err(Rejection::InsufficientAvailable);
+            let figures = [Figure::Available(available.into()), Figure::CreditLimit(set.credit_limit.0.into())];
+            return Err(self.explain_for(Rejection::InsufficientAvailable, set.account, set.asset, figures));
         }
         let slot = self.balance_slot(owner, asset);
         self.touch(Table::Balance, slot);
@@ -212,9 +214,10 @@ impl Ledger {
     pub(crate) fn check_spend(&self, owner: Slot, asset: Slot, amount: i64) -> Result<(), Rejection> {
         let account = &self.accounts[owner].account;
         let balance = self.find_balance_slot((account.id, self.assets[asset].id));
-        self.balances.check_spend(balance, asset, amount, account.issuer)?;
+        let explain = |reason| self.explain_spend(reason, account.id, self.assets[asset].id, amount, false);
+        self.balances.check_spend(balance, asset, amount, account.issuer).map_err(explain)?;
         match balance {
-            Some(slot) if self.balances.entries[slot].tracks_lots => self.check_usable(slot, amount),
+            Some(slot) if self.balances.entries[slot].tracks_lots => self.check_usable(slot, amount).map_err(explain),
             _ => Ok(()),
         }
     }

@@ -142,6 +142,7 @@ impl Ledger {
             let (command, origin) = (&chain[index], origins[index]);
             ledger.begin_record(stamp, Some(origin), effects);
             ledger.caller = origin.by;
+            ledger.explanation.clear();
             // Request validation rejects other kinds of command in a chain, because they cannot be rolled back.
             if !command.body.is_linkable() {
                 return Err(Rejection::LinkedChainFailed);
@@ -256,7 +257,7 @@ mod tests {
     fn reasons(exchange: &mut Exchange, bodies: Vec<Body>) -> Vec<Option<Rejection>> {
         let records = exchange.propose(true, bodies);
         let reason = |body: &EventBody| match body {
-            EventBody::Rejected(reason) => Some(*reason),
+            EventBody::Rejected(rejected) => Some(rejected.reason),
             _ => None,
         };
         records.iter().map(|record| reason(&record.events[0].body)).collect()

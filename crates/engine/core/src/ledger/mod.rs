@@ -9,6 +9,7 @@ mod balances;
 mod chain;
 mod changes;
 mod deadlines;
+mod explain;
 mod frozen;
 mod invariants;
 mod pendings;
@@ -29,6 +30,7 @@ use accounts::AccountEntry;
 use balances::Balances;
 use chain::Undo;
 use changes::Changes;
+use explain::Explanation;
 use pendings::Pendings;
 use pieces::Pieces;
 use prefetch::PrefetchPipeline;
@@ -81,6 +83,7 @@ pub struct Ledger {
     pub(crate) caller: PrincipalId,
     /// The number of the leg that caused the current command to be rejected.
     pub(crate) rejected_leg: Option<u16>,
+    pub(crate) explanation: Explanation,
     pub(crate) deadlines: BTreeSet<Deadline>,
     /// Orders whose stop price was reached but that have not been triggered yet.
     pub(crate) reached: BTreeSet<ReachedStop>,
@@ -137,6 +140,7 @@ impl Ledger {
             access: Access::new(seed),
             caller: PrincipalId(0),
             rejected_leg: None,
+            explanation: Explanation::default(),
             deadlines: BTreeSet::new(),
             reached: BTreeSet::new(),
             uncrossing: BTreeSet::new(),
@@ -278,6 +282,7 @@ impl Ledger {
         }
         let record = self.begin_record(stamp, Some(origin), effects);
         self.caller = origin.by;
+        self.explanation.clear();
         // If stop orders that an earlier command reached are still waiting to be triggered, trigger none here, because
         // their events do not belong in this command's record.
         let is_busy = self.has_reached_stops();
@@ -360,10 +365,6 @@ impl Ledger {
         if self.production.lots.have_moved() {
             self.emit_lot_moves(effects);
         }
-    }
-
-    pub(crate) fn reject(&mut self, reason: Rejection, effects: &mut Effects) {
-        self.emit(EventBody::Rejected(reason), effects);
     }
 
     pub(crate) fn begin_record(&self, stamp: Stamp, origin: Option<Origin>, effects: &mut Effects) -> u32 {

@@ -7,6 +7,7 @@ use crate::command::{CommandKey, PostPending, ReverseTransfer, Transfer, Transfe
 use crate::event::{
     Effects, EventBody, LegChange, PendingEnded, PendingPosted, Reversible, TransferReversed, Transferred,
 };
+use crate::figures::Figure;
 use crate::history::HistoryView;
 use crate::rejection::Rejection;
 use crate::state::History;
@@ -85,7 +86,12 @@ impl Ledger {
         let found = found.filter(|it| (it.credit, it.debit, it.asset) == (back.debit, back.credit, back.asset));
         let found = found.ok_or(Rejection::UnknownTransfer)?;
         if back.amount > found.amount {
-            return Err(Rejection::ReversalAboveTransfer);
+            let figures = [
+                Figure::Counterparty(back.credit),
+                Figure::Requested(back.amount.0.into()),
+                Figure::Maximum(found.amount.0.into()),
+            ];
+            return Err(self.explain_for(Rejection::ReversalAboveTransfer, back.debit, back.asset, figures));
         }
         self.apply_transfer(id, back, true, effects)?;
         let left = Reversible { amount: Amount(found.amount.0 - back.amount.0), ..found };
@@ -105,7 +111,12 @@ impl Ledger {
         let pending = self.pendings.entries[slot].pending;
         let amount = post.amount.unwrap_or(pending.amount);
         if amount > pending.amount {
-            return Err(Rejection::AmountExceedsPending);
+            let figures = [
+                Figure::Counterparty(pending.credit),
+                Figure::Requested(amount.0.into()),
+                Figure::Maximum(pending.amount.0.into()),
+            ];
+            return Err(self.explain_for(Rejection::AmountExceedsPending, pending.debit, pending.asset, figures));
         }
         if amount < Amount(1) {
             return Err(Rejection::Overflow);

@@ -18,6 +18,7 @@ use super::release::sum_of;
 use super::work_orders::ACTIVE_STATES;
 use crate::command::{ByProduct, CompleteWorkOrder, CreateWorkOrder, ReportOperation};
 use crate::event::{Effects, EventBody, OperationReported, WorkOrderCompleted};
+use crate::figures::Figure;
 use crate::ledger::Ledger;
 use crate::rejection::Rejection;
 use crate::rules::Rule;
@@ -141,8 +142,10 @@ impl Ledger {
         let CompleteWorkOrder { good, scrap, loss, .. } = *complete;
         let units = good.0.checked_add(scrap.0).and_then(|sum| sum.checked_add(loss.0));
         let units = units.filter(|&units| units > 0).ok_or(Rejection::Overflow)?;
-        if units > self.units_max(order) - order.done() {
-            return Err(Rejection::QuantityAboveOrder);
+        let maximum = self.units_max(order) - order.done();
+        if units > maximum {
+            let figures = [Figure::Requested(units.into()), Figure::Maximum(maximum.into())];
+            return Err(self.explain_for(Rejection::QuantityAboveOrder, order.location, order.product, figures));
         }
         let orders = &self.production.work_orders;
         let operations = &orders.entries[slot].operations;

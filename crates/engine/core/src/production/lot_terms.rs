@@ -128,7 +128,7 @@ impl Ledger {
                 || production.origins.is_undone(asset, number)
         };
         let differs = production.lots.terms.of(asset, number).expires.map_or_else(is_held, |known| known != day);
-        if differs { Err(Rejection::LotExpiryDiffers) } else { Ok(()) }
+        if differs { Err(self.explain_lot(Rejection::LotExpiryDiffers, asset, Some(number))) } else { Ok(()) }
     }
 
     /// Sets the expiry date of a received lot. [`Self::check_receipt_expiry`] must have accepted it.
@@ -250,7 +250,7 @@ impl Ledger {
     /// Returns whether blocked lots prevent a balance from using its credit limit. From feature level 3, any blocked
     /// lot of the asset suspends a location's credit. Below that level, only a blocked lot in the balance itself
     /// suspends it.
-    pub(super) fn is_credit_suspended(&self, slot: Slot) -> bool {
+    pub(crate) fn is_credit_suspended(&self, slot: Slot) -> bool {
         let balance = &self.balances.entries[slot].balance;
         self.has_blocked_lots(balance.asset) && self.is_location(balance.account) || self.blocked(slot) > 0
     }

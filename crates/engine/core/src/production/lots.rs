@@ -18,6 +18,7 @@ use super::lot_terms::Terms;
 use super::materials::Issue;
 use super::records::{Lot, LotTerms, WorkOrder};
 use crate::event::{Effects, EventBody, LotMove, LotsMoved, Posting};
+use crate::figures::Figure;
 use crate::injected_bugs::{self, Bug};
 use crate::ledger::Ledger;
 use crate::ledger::slots::Slab;
@@ -383,7 +384,11 @@ impl Ledger {
         let balance = self.balances.entries.slot((account, asset));
         let lot = balance.and_then(|balance| self.production.lots.find(balance, number));
         let in_stock = lot.map_or(0, |slot| self.production.lots.entries[slot].quantity.0);
-        if in_stock < quantity { Err(Rejection::LotTooSmall) } else { Ok(()) }
+        if in_stock < quantity {
+            let figures = [Figure::Lot(number), Figure::Required(quantity.into()), Figure::Available(in_stock.into())];
+            return Err(self.explain_for(Rejection::LotTooSmall, account, asset, figures));
+        }
+        Ok(())
     }
 
     /// Rejects issues that span more lots than one event can list, or than the order can record.

@@ -8,6 +8,7 @@ use super::records::{Item, Requirement, WorkOrder, cost_rounded};
 use super::work_orders::ACTIVE_STATES;
 use crate::command::{IssueMaterials, Material, ReturnMaterials};
 use crate::event::{Effects, EventBody, MaterialMoved, MaterialsIssued, MaterialsReturned};
+use crate::figures::Figure;
 use crate::ledger::Ledger;
 use crate::rejection::Rejection;
 use crate::rules::Rule;
@@ -91,7 +92,8 @@ impl Ledger {
         }
         let over = quantity.saturating_sub(line.outstanding());
         if over > 0 && order.over_issue == OverIssue::Refuse {
-            return Err(Rejection::OverIssue);
+            let figures = [Figure::Requested(quantity.into()), Figure::Maximum(line.outstanding().into())];
+            return Err(self.explain_for(Rejection::OverIssue, order.location, line.component, figures));
         }
         let component = line.component;
         let sender = self.active_account(order.location)?;
@@ -102,7 +104,7 @@ impl Ledger {
         self.check_spend(sender, asset, (quantity - held) as i64)?;
         self.check_lot(order.location, component, lot, quantity)?;
         if self.is_blocked(order.location, component, lot) {
-            return Err(Rejection::LotBlocked);
+            return Err(self.explain_lot(Rejection::LotBlocked, component, lot));
         }
         let cost = self.standard_cost(component, quantity).ok_or(Rejection::Overflow)?;
         let moved = MaterialMoved { component, quantity: Quantity(quantity), over: Quantity(over), lot, cost };
@@ -156,7 +158,8 @@ impl Ledger {
             return Err(Rejection::Overflow);
         }
         if quantity > line.issued {
-            return Err(Rejection::ReturnAboveIssued);
+            let figures = [Figure::Requested(quantity.0.into()), Figure::Maximum(line.issued.0.into())];
+            return Err(self.explain_for(Rejection::ReturnAboveIssued, order.location, component, figures));
         }
         let production = self.active_account(self.production_of(&order))?;
         let receiver = self.active_account(order.location)?;

@@ -15,6 +15,7 @@ use crate::command::{
 use crate::event::{
     Effects, EventBody, PurchaseConfirmed, PurchaseOrdered, PurchasePriced, PurchaseReturned, StockMoved,
 };
+use crate::figures::Figure;
 use crate::ledger::Ledger;
 use crate::ledger::pieces::PieceKey;
 use crate::rejection::Rejection;
@@ -189,7 +190,9 @@ impl Ledger {
     ) -> Result<(), Rejection> {
         let (slot, mut purchase, mut terms) = self.ordered_purchase(return_command.purchase)?;
         if return_command.quantity > purchase.received {
-            return Err(Rejection::ReturnAboveReceived);
+            let figures =
+                [Figure::Requested(return_command.quantity.0.into()), Figure::Maximum(purchase.received.0.into())];
+            return Err(self.explain_for(Rejection::ReturnAboveReceived, purchase.location, purchase.item, figures));
         }
         let returned = terms.returned.0.checked_add(return_command.quantity.0).map(Quantity);
         terms.returned = returned.filter(|&sum| fits(sum)).ok_or(Rejection::Overflow)?;

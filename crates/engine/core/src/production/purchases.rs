@@ -10,6 +10,7 @@ use super::items::fits;
 use super::records::{Purchase, PurchaseTerms};
 use crate::command::{BuyPurchase, ClosePurchase, LinkPurchase, NewOrder, OrderRef, ReceivePurchase, ReceiveStock};
 use crate::event::{Effects, EventBody, PurchaseClosed, PurchaseLinked, PurchasePlanned, PurchaseReceived};
+use crate::figures::Figure;
 use crate::history::HistoryView;
 use crate::ledger::Ledger;
 use crate::ledger::pieces::PieceKey;
@@ -93,7 +94,8 @@ impl Ledger {
         purchase.received = received.ok_or(Rejection::Overflow)?;
         let limit = u128::from(purchase.quantity.0) * u128::from(100 + Purchase::EXCESS_PERCENT_MAX) / 100;
         if !allow_excess && u128::from(purchase.received.0) > limit {
-            return Err(Rejection::ReceiptAboveOrder);
+            let figures = [Figure::Requested(purchase.received.0.into()), Figure::Maximum(limit.cast_signed())];
+            return Err(self.explain_for(Rejection::ReceiptAboveOrder, purchase.location, purchase.item, figures));
         }
         if let Some(receipt) = receive.receipt {
             let (location, asset, quantity) = (purchase.location, purchase.item, receive.quantity);

@@ -6,6 +6,7 @@ use super::release::OrderParts;
 use super::work_orders::can_be_ordered;
 use crate::command::{ByProduct, ReplanWorkOrder, UndoCompletion};
 use crate::event::{CompletionUndone, Effects, EventBody, WorkOrderReplanned};
+use crate::figures::Figure;
 use crate::ledger::Ledger;
 use crate::rejection::Rejection;
 use crate::state::Table;
@@ -46,8 +47,10 @@ impl Ledger {
         }
         let operations = self.operations_of(slot);
         let begun = operations.first().map_or(0, |first| first.good.0 + first.scrap.0);
-        if order.quantity.0 < order.done().max(begun) {
-            return Err(Rejection::QuantityBelowDone);
+        let minimum = order.done().max(begun);
+        if order.quantity.0 < minimum {
+            let figures = [Figure::Requested(order.quantity.0.into()), Figure::Minimum(minimum.into())];
+            return Err(self.explain_for(Rejection::QuantityBelowDone, order.location, order.product, figures));
         }
         let lines = replanned_lines(&self.lines_of(slot), &planned.lines);
         let is_over = lines.iter().any(|line| line.issued > line.required);

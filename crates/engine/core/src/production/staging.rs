@@ -97,7 +97,7 @@ mod tests {
 
     fn missing(shop: &mut Shop, work_order: WorkOrderId) -> Vec<(AssetId, u64)> {
         let events = shop.send(release(work_order)).events;
-        assert_eq!(events[0].body, EventBody::Rejected(Rejection::InsufficientAvailable));
+        assert_eq!(events[0].body.rejection(), Some(Rejection::InsufficientAvailable));
         match events.get(1).map(|event| &event.body) {
             Some(EventBody::MaterialsMissing(it)) => {
                 it.materials.iter().map(|it| (it.component, it.quantity.0)).collect()

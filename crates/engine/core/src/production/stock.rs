@@ -130,7 +130,8 @@ impl Ledger {
         let (owner, of) = (self.known_account(from)?, self.known_asset(asset)?);
         if blocked {
             let balance = self.balances.entries.slot((from, asset));
-            return self.balances.check_spend(balance, of, amount, false);
+            let checked = self.balances.check_spend(balance, of, amount, false);
+            return checked.map_err(|reason| self.explain_spend(reason, from, asset, amount, true));
         }
         self.check_spend(owner, of, amount)
     }
@@ -163,7 +164,7 @@ impl Ledger {
         self.check_allowed(receiver, id)?;
         let is_blocked = self.is_blocked(from, id, lot);
         if is_blocked && !kind.is_for_blocked() {
-            return Err(Rejection::LotBlocked);
+            return Err(self.explain_lot(Rejection::LotBlocked, id, lot));
         }
         let held = if kind.is_write_off() {
             self.reserved_to_write_off(sender, asset, amount, is_blocked)?

@@ -11,6 +11,7 @@ use std::cmp::Reverse;
 
 use super::records::Requirement;
 use crate::event::{Effects, EventBody, ReservationLost};
+use crate::figures::Figure;
 use crate::ledger::Ledger;
 use crate::rejection::Rejection;
 use crate::rules::Rule;
@@ -44,7 +45,8 @@ impl Ledger {
         let Some(balance) = balance.filter(|_| !account.issuer && self.has(Rule::WriteOffReserved)) else {
             let spent = if blocked {
                 let slot = self.balances.entries.slot((account.id, self.assets[asset].id));
-                self.balances.check_spend(slot, asset, amount, account.issuer)
+                let checked = self.balances.check_spend(slot, asset, amount, account.issuer);
+                checked.map_err(|reason| self.explain_spend(reason, account.id, self.assets[asset].id, amount, true))
             } else {
                 self.check_spend(owner, asset, amount)
             };
@@ -53,7 +55,9 @@ impl Ledger {
         let is_suspended = self.has_blocked_lots(balance.asset) && self.is_location(account.id);
         let credit = if is_suspended { 0 } else { i128::from(balance.credit_limit.0) };
         if i128::from(amount) > i128::from(balance.posted.0) + credit {
-            return Err(Rejection::InsufficientAvailable);
+            let figures = [Figure::Required(amount.into()), Figure::Available(balance.posted.0.into())];
+            let figures = figures.into_iter().chain((credit > 0).then_some(Figure::CreditLimit(credit)));
+            return Err(self.explain_for(Rejection::InsufficientAvailable, account.id, balance.asset, figures));
         }
         let kept = if blocked { 0 } else { i128::from(self.blocked_stock(account.id, balance.asset)) };
         let usable = i128::from(balance.posted.0) + credit - kept;

@@ -221,7 +221,7 @@ mod tests {
     }
 
     fn is_rejected(record: &Record, reason: Rejection) -> bool {
-        record.events[0].body == EventBody::Rejected(reason)
+        record.events[0].body.rejection() == Some(reason)
     }
 
     fn state(exchange: &Exchange) -> (Price, usize, bool) {

@@ -90,7 +90,7 @@ impl Ledger {
     ) -> Result<(), Rejection> {
         let slot = self.controlled_market(set.market)?;
         if set.price == Price(0) || !set.price.0.is_multiple_of(self.markets[slot].market.tick.0) {
-            return Err(Rejection::PriceNotOnTick);
+            return Err(self.price_not_on_tick(&self.markets[slot].market, set.price));
         }
         let at = self.next_sequence();
         self.update_control(slot, |state| (state.last_reference, state.reference_set_at) = (Some(set.price), at));

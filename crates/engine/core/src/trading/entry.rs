@@ -11,6 +11,7 @@ use super::orders::OrderEntry;
 use super::reservation::reservation;
 use crate::command::{EnterOrder, NewOrder, OrderTerms, Pricing};
 use crate::event::{Effects, EventBody, OrderAccepted, OrderTermsSet};
+use crate::figures::Figure;
 use crate::ledger::Ledger;
 use crate::ledger::records::{Order, Stop};
 use crate::rejection::Rejection;
@@ -36,7 +37,7 @@ impl Ledger {
         if taker.order.time_in_force == TimeInForce::FillOrKill
             && !self.can_fill(entry, &taker.order, purchase.is_some())
         {
-            return Err(Rejection::NotFillable);
+            return Err(self.explain_bands(Rejection::NotFillable, &entry.market));
         }
         self.accept(id, new, &mut taker, effects);
         if let Some(purchase) = purchase {
@@ -56,11 +57,11 @@ impl Ledger {
         let terms = OrderTerms::of(&enter.terms);
         let (market, mut taker) = self.admit(id, &enter.order, &terms)?;
         let entry = &self.markets[market];
-        check_stop(entry, &taker.order, &terms, self.stop_value(market, &Stop::of(taker.order.id, &terms)))?;
-        check_display(&taker.order, entry.market.lot)?;
+        check_stop(self, entry, &taker.order, &terms, self.stop_value(market, &Stop::of(taker.order.id, &terms)))?;
+        check_display(self, &taker.order, &entry.market)?;
         let is_now = taker.order.time_in_force == TimeInForce::FillOrKill && !terms.has_stop();
         if is_now && !self.can_fill(entry, &taker.order, false) {
-            return Err(Rejection::NotFillable);
+            return Err(self.explain_bands(Rejection::NotFillable, &entry.market));
         }
         self.accept(id, &enter.order, &mut taker, effects);
         let Order { id: order, account, market: market_id, .. } = taker.order;
@@ -120,15 +121,15 @@ impl Ledger {
         // Prefetch the index bucket for the order id, in case the order rests in the book. The prefetch pipeline could
         // not do this, because the id was not assigned yet.
         self.orders.prefetch(order.id);
-        entry.check_phase(&order, waits)?;
+        entry.check_phase(&order, waits).map_err(|reason| self.explain_bands(reason, &entry.market))?;
         let stop_value = if waits { self.stop_value(market, &Stop::of(order.id, terms)) } else { Price(0) };
-        check_terms(entry, &order, stop_value, None)?;
+        check_terms(self, entry, &order, stop_value, None)?;
         if let Some(at) = order.expires_at {
             self.check_future(at)?;
         }
         self.check_allowed(owner, entry.received_asset(order.side))?;
         if (waits || order.rests()) && self.accounts[owner].orders.len() >= OPEN_ORDERS_MAX {
-            return Err(Rejection::OpenOrdersAboveMax);
+            return Err(self.explain(Rejection::OpenOrdersAboveMax, [Figure::MaximumCount(OPEN_ORDERS_MAX.into())]));
         }
         // A market order cannot be post-only, even during an auction, because its purpose is to take liquidity.
         if order.post_only && !matches!(order.pricing, Pricing::Limit(_)) && self.has(Rule::AuctionTakerByPriority) {
@@ -159,7 +160,13 @@ impl Ledger {
 }
 
 /// Rejects a stop price, trailing distance, activation price or stop leg that is not valid in this market.
-fn check_stop(entry: &MarketEntry, order: &Order, terms: &OrderTerms, stop_value: Price) -> Result<(), Rejection> {
+fn check_stop(
+    ledger: &Ledger,
+    entry: &MarketEntry,
+    order: &Order,
+    terms: &OrderTerms,
+    stop_value: Price,
+) -> Result<(), Rejection> {
     // Request validation has already checked everything except the tick size.
     let is_valid = match (terms.stop, terms.trail, terms.trail_rate) {
         (None, None, None) => terms.stop_leg.is_none() && terms.activation.is_none(),
@@ -173,9 +180,13 @@ fn check_stop(entry: &MarketEntry, order: &Order, terms: &OrderTerms, stop_value
     match terms.stop_leg {
         None if is_valid => Ok(()),
         Some(pricing) if is_valid && order.rests() && order.has_stop_leg() => {
-            check_terms(entry, &Order { pricing, ..*order }, stop_value, None)
+            check_terms(ledger, entry, &Order { pricing, ..*order }, stop_value, None)
         }
-        _ => Err(Rejection::PriceNotOnTick),
+        _ => {
+            let mut prices = [terms.stop, terms.trail, terms.activation].into_iter().flatten();
+            let off_tick = prices.find(|price| !price.0.is_multiple_of(entry.market.tick.0));
+            Err(off_tick.map_or(Rejection::PriceNotOnTick, |price| ledger.price_not_on_tick(&entry.market, price)))
+        }
     }
 }
 
@@ -184,6 +195,7 @@ fn check_stop(entry: &MarketEntry, order: &Order, terms: &OrderTerms, stop_value
 /// For a replace, `before` is the existing order. The market's size limits may have been lowered since its entry, so
 /// they apply only to an order that grows.
 pub(super) fn check_terms(
+    ledger: &Ledger,
     entry: &MarketEntry,
     order: &Order,
     stop_value: Price,
@@ -194,15 +206,20 @@ pub(super) fn check_terms(
         return Err(Rejection::Overflow);
     }
     if order.quantity == Quantity(0) || !order.quantity.0.is_multiple_of(market.lot.0) {
-        return Err(Rejection::QuantityNotInLots);
+        return Err(ledger.quantity_not_in_lots(market, order.quantity));
     }
     if order.quantity > market.quantity_max && before.is_none_or(|before| order.quantity > before.quantity) {
-        return Err(Rejection::QuantityAboveMax);
+        let figures = [
+            Figure::Asset(market.base),
+            Figure::Requested(order.quantity.0.into()),
+            Figure::Maximum(market.quantity_max.0.into()),
+        ];
+        return Err(ledger.explain(Rejection::QuantityAboveMax, figures));
     }
     let notional = match (order.pricing, order.side) {
         (Pricing::Limit(price) | Pricing::MarketToPrice(price), _) => {
             if price.0 == 0 || !price.0.is_multiple_of(market.tick.0) {
-                return Err(Rejection::PriceNotOnTick);
+                return Err(ledger.price_not_on_tick(market, price));
             }
             if !entry.is_worth_a_unit(order, price, stop_value) {
                 return Err(Rejection::NotionalBelowUnit);
@@ -215,7 +232,12 @@ pub(super) fn check_terms(
     };
     let notional_before = || before.and_then(|before| entry.notional(before.limit()?, before.quantity));
     if notional > market.notional_max.0 && Some(notional) > notional_before() {
-        return Err(Rejection::NotionalAboveMax);
+        let figures = [
+            Figure::Asset(market.quote),
+            Figure::Requested(notional.into()),
+            Figure::Maximum(market.notional_max.0.into()),
+        ];
+        return Err(ledger.explain(Rejection::NotionalAboveMax, figures));
     }
     Ok(())
 }

@@ -6,8 +6,9 @@
 
 use super::orders::OrderEntry;
 use crate::event::{Effects, EventBody, OrderDisplayed};
+use crate::figures::Figure;
 use crate::ledger::Ledger;
-use crate::ledger::records::Order;
+use crate::ledger::records::{Market, Order};
 use crate::rejection::Rejection;
 use crate::table::Slot;
 use crate::types::Quantity;
@@ -17,16 +18,21 @@ use crate::types::Quantity;
 const SLICES_MAX: u64 = 100;
 
 /// Rejects a display quantity that is not a multiple of the lot size, or that would give too many slices.
-pub(super) fn check_display(order: &Order, lot: Quantity) -> Result<(), Rejection> {
+pub(super) fn check_display(ledger: &Ledger, order: &Order, market: &Market) -> Result<(), Rejection> {
     let Order { display, quantity, .. } = *order;
     if display == Quantity(0) {
         return Ok(());
     }
-    if !display.0.is_multiple_of(lot.0) {
-        return Err(Rejection::QuantityNotInLots);
+    if !display.0.is_multiple_of(market.lot.0) {
+        return Err(ledger.quantity_not_in_lots(market, display));
     }
-    let is_enough = display >= quantity || display.0.saturating_mul(SLICES_MAX) >= quantity.0;
-    if is_enough { Ok(()) } else { Err(Rejection::DisplayTooSmall) }
+    let minimum = quantity.0.div_ceil(SLICES_MAX);
+    if display.0 < minimum {
+        let figures =
+            [Figure::Asset(market.base), Figure::Requested(display.0.into()), Figure::Minimum(minimum.into())];
+        return Err(ledger.explain(Rejection::DisplayTooSmall, figures));
+    }
+    Ok(())
 }
 
 impl Ledger {

@@ -13,6 +13,7 @@ use std::collections::BTreeMap;
 use super::markets::MarketEntry;
 use crate::command::{SetTradingLimits, TradingLimits};
 use crate::event::{Effects, EventBody};
+use crate::figures::Figure;
 use crate::ledger::Ledger;
 use crate::ledger::records::Order;
 use crate::ledger::slots::Slab;
@@ -110,8 +111,13 @@ impl Ledger {
         let more = held - before.map_or(0, |before| i128::from(before.reserved.0));
         if let Some(limits) = self.limits.of(order.account, given).filter(|_| more > 0 || !follows_exposure) {
             let all = self.balance(order.account, given).map_or(0, |balance| i128::from(balance.reserved.0)) + more;
-            if TradingLimits::is_exceeded(limits.order_max, held) || TradingLimits::is_exceeded(limits.open_max, all) {
-                return Err(Rejection::AboveTradingLimit);
+            if TradingLimits::is_exceeded(limits.order_max, held) {
+                let figures = [Figure::Requested(held), Figure::OrderLimit(limits.order_max.0.into())];
+                return Err(self.explain_for(Rejection::AboveTradingLimit, order.account, given, figures));
+            }
+            if TradingLimits::is_exceeded(limits.open_max, all) {
+                let figures = [Figure::Requested(all), Figure::OpenLimit(limits.open_max.0.into())];
+                return Err(self.explain_for(Rejection::AboveTradingLimit, order.account, given, figures));
             }
         }
         let bid = market.book.side(Side::Buy).best_price().filter(|_| !waits && !market.collects());
@@ -136,10 +142,14 @@ impl Ledger {
     fn check_exposure(&self, account: AccountId, asset: AssetId, increase: i128) -> Result<(), Rejection> {
         let Some(limit) = self.position_limit(account, asset) else { return Ok(()) };
         if self.order_count(account) > LIMITED_ORDERS_MAX {
-            return Err(Rejection::OpenOrdersAboveMax);
+            return Err(self.explain(Rejection::OpenOrdersAboveMax, [Figure::MaximumCount(LIMITED_ORDERS_MAX as u64)]));
         }
         let position = self.position(account, asset, self.orders(account)) + increase;
-        if position > limit { Err(Rejection::AboveTradingLimit) } else { Ok(()) }
+        if position > limit {
+            let figures = [Figure::Requested(position), Figure::PositionLimit(limit)];
+            return Err(self.explain_for(Rejection::AboveTradingLimit, account, asset, figures));
+        }
+        Ok(())
     }
 
     fn position_limit(&self, account: AccountId, asset: AssetId) -> Option<i128> {

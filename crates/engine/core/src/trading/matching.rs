@@ -240,7 +240,7 @@ mod tests {
         let (_, record) = sweep(TimeInForce::FillOrKill);
         assert_eq!(
             record.events.last().map(|event| event.body.clone()),
-            Some(EventBody::Rejected(Rejection::NotFillable))
+            Some(EventBody::Rejected(Rejection::NotFillable.into()))
         );
     }
 

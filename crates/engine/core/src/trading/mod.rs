@@ -13,6 +13,7 @@ mod cancel;
 mod clearing;
 mod control;
 mod entry;
+mod explain;
 mod fee_classes;
 mod fees;
 mod fill_or_kill;

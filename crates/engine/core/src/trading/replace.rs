@@ -6,6 +6,7 @@ use super::iceberg::{check_display, displayed};
 use super::orders::OrderEntry;
 use crate::command::{AmendOrder, ReplaceOrder};
 use crate::event::{Effects, EventBody, OrderReplaced};
+use crate::figures::Figure;
 use crate::history::HistoryView;
 use crate::ledger::Ledger;
 use crate::ledger::records::Order;
@@ -83,20 +84,22 @@ impl Ledger {
         let (entry, old) = (&self.markets[market], &self.orders.entries[slot].order);
         let mut current = (old.waits() || old.has_stop_leg()).then(|| self.orders.stops[&slot]);
         if let Some(price) = stop {
+            let state = current
+                .map(|stop| [Figure::TrailingStop(stop.trails()), Figure::StopReached(stop.reached > Sequence(0))]);
             let fixed = current.as_mut().filter(|stop| !stop.trails() && stop.reached == Sequence(0));
-            let fixed = fixed.ok_or(Rejection::NoStopPrice)?;
+            let fixed = fixed.ok_or_else(|| self.explain(Rejection::NoStopPrice, state.into_iter().flatten()))?;
             fixed.price = price;
             if !fixed.is_valid(entry.market.tick) {
-                return Err(Rejection::PriceNotOnTick);
+                return Err(self.price_not_on_tick(&entry.market, price));
             }
         }
         let stop_value = current.map_or(Price(0), |stop| self.stop_value(market, &stop));
         entry.check_phase(new, old.waits())?;
-        check_terms(entry, new, stop_value, Some(old))?;
+        check_terms(self, entry, new, stop_value, Some(old))?;
         if let Some(pricing) = current.and_then(|stop| stop.leg) {
-            check_terms(entry, &Order { pricing, ..*new }, stop_value, Some(&Order { pricing, ..*old }))?;
+            check_terms(self, entry, &Order { pricing, ..*new }, stop_value, Some(&Order { pricing, ..*old }))?;
         }
-        check_display(new, entry.market.lot)
+        check_display(self, new, &entry.market)
     }
 
     /// Decides how to apply a replace. Unless the order only shrinks, sets the current fee rates and the new

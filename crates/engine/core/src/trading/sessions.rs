@@ -9,6 +9,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::terms::{TermsKey, TimerKey};
 use crate::command::CancelSessionAfter;
 use crate::event::{Effects, EventBody, MassCancelled, SessionTimerSet};
+use crate::figures::Figure;
 use crate::ledger::records::Order;
 use crate::ledger::{Deadline, Due, Ledger};
 use crate::rejection::Rejection;
@@ -60,7 +61,7 @@ impl Ledger {
         let at = self.time_after(seconds);
         let is_new = at.is_some() && !self.terms.sessions.timers.contains_key(&TimerKey { account, session });
         if is_new && self.session_timers(account).count() >= TIMERS_MAX {
-            return Err(Rejection::SessionTimersAboveMax);
+            return Err(self.explain(Rejection::SessionTimersAboveMax, [Figure::MaximumCount(TIMERS_MAX as u64)]));
         }
         self.set_session_timer(account, session, at);
         self.emit(EventBody::SessionTimerSet(SessionTimerSet { account, session, at }), effects);

@@ -105,7 +105,9 @@ impl Pair {
             (Expected::Rejected(..) | Expected::Applied(_), Outcome::Applied { .. }) => {
                 let record = records.next().expect("an applied command has a record");
                 match (expected, &record.events[0].body) {
-                    (Expected::Rejected(reasons, missing), EventBody::Rejected(reason)) => {
+                    (Expected::Rejected(reasons, missing), EventBody::Rejected(rejected)) => {
+                        let reason = &rejected.reason;
+                        crate::figures::check(rejected, command, self.model.level, &self.fold);
                         assert!(reasons.contains(reason), "{reason} is not one of {reasons:?} for {command:?}");
                         assert_eq!(record.events.get(1).map(|event| &event.body), missing.as_ref(), "{command:?}");
                     }

@@ -4,7 +4,7 @@ use super::Queries;
 use super::paging::{Cursor, PageQuery};
 use super::postings::PostingPage;
 use crate::auth::authenticate::Caller;
-use crate::auth::redact::{Viewer, redact_report};
+use crate::auth::redact::{Viewer, redact_result};
 use crate::errors::ApiError;
 use crate::history::{EventReader, HistoryReader, ReadFault};
 use crate::limits::PAGE_SIZE_MAX;
@@ -97,10 +97,7 @@ impl Queries {
         let record = record.ok_or_else(|| not_found("command", &req.id))?;
         let mut result = result::result(&req.id, &Summary::of(record.view()), false);
         result.key = key_or_given(keys::key_of(record.view()), &req.id);
-        result.balances.retain(|balance| viewer.reads_account(balance.account_id));
-        if let Some(report) = &mut result.report {
-            redact_report(report, |account| viewer.reads_account(account));
-        }
+        redact_result(&mut result, |account| viewer.reads_account(account), |plant| viewer.reads_plant(plant));
         let principal_id = sender(&record).0;
         // Only a command in the transfer scope reports a transfer id. A write-off reports none, even if it voided
         // pending transfers.
@@ -216,9 +213,9 @@ fn transfer(
                 TransferMode::Pending { .. } => with_end(reading, id, response, last)?,
             }
         }
-        EventBody::Rejected(rejection) => pb::GetTransferResponse {
+        EventBody::Rejected(rejected) => pb::GetTransferResponse {
             state: State::Rejected.into(),
-            rejection: i32::from(rejection.number()),
+            rejection: i32::from(rejected.reason.number()),
             ..response
         },
         _ => return Ok(None),

@@ -34,7 +34,7 @@ impl Node {
         while journal.reader().full_segments() < 3 {
             let sequence = journal.last_sequence().plus(1);
             let stamp = Stamp { term: Term(1), index: LogIndex(sequence.0), time: Timestamp(sequence.0 * 10) };
-            let events = vec![Event { body: EventBody::Rejected(Rejection::UnknownTransfer), postings_end: 0 }];
+            let events = vec![Event { body: EventBody::Rejected(Rejection::UnknownTransfer.into()), postings_end: 0 }];
             journal.append(Record { sequence, stamp, origin: None, events, postings: Vec::new() }.view());
             journal.flusher().write_out().expect("written");
         }

@@ -66,7 +66,7 @@ pub(super) fn fill_gap(journal: &mut Journal, plan: &Plan<'_>, error: BackupErro
         sequence: gap.first,
         stamp: previous.map_or(Stamp { term: Term(0), index: LogIndex(0), time: Timestamp(0) }, |record| record.stamp),
         origin: None,
-        events: vec![Event { body: EventBody::Rejected(Rejection::HistoryArchived), postings_end: 0 }],
+        events: vec![Event { body: EventBody::Rejected(Rejection::HistoryArchived.into()), postings_end: 0 }],
         postings: Vec::new(),
     };
     while placeholder.sequence <= gap.last {

@@ -203,7 +203,7 @@ mod tests {
             sequence: Sequence(5),
             stamp: Stamp { term: Term(1), index: LogIndex(1), time: Timestamp(1) },
             origin: None,
-            events: vec![Event { body: EventBody::Rejected(Rejection::UnknownAccount), postings_end: 30 }],
+            events: vec![Event { body: EventBody::Rejected(Rejection::UnknownAccount.into()), postings_end: 30 }],
             postings: (1..=30).map(posting).collect(),
         };
         let mut noted = Vec::new();

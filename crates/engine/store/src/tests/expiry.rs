@@ -41,7 +41,11 @@ fn a_mass_expiry_is_processed_in_batches() {
     assert!(effects.record_count() < 10_000, "{} records are in memory at once", effects.record_count());
     let [Outcome::Applied { record }] = effects.outcomes[..] else { panic!("{:?}", effects.outcomes) };
     let response = &effects.record(record as usize).to_record().events[0].body;
-    assert_eq!(*response, EventBody::Rejected(Rejection::AlreadyExpired), "the command must run after all expirations");
+    assert_eq!(
+        *response,
+        EventBody::Rejected(Rejection::AlreadyExpired.into()),
+        "the command must run after all expirations"
+    );
     let ledger = running.engine.ledger();
     assert_eq!(ledger.next_deadline(), None);
     assert_eq!(ledger.balance(AccountId(1), AssetId(1)).map(|balance| balance.reserved), Some(Amount(0)));

@@ -12,6 +12,7 @@ use std::collections::BTreeSet;
 
 use counterfoil_core::command::Command;
 use counterfoil_core::event::{EventBody, Record};
+use counterfoil_core::figures::Rejected;
 use counterfoil_core::types::{Day, Timestamp};
 use counterfoil_rng::Rng;
 use counterfoil_testkit::bench::Bench;
@@ -107,7 +108,7 @@ impl Drop for History {
 }
 
 fn count_rejection(coverage: &mut Coverage, record: &Record) {
-    if let EventBody::Rejected(reason) = &record.events[0].body {
+    if let EventBody::Rejected(Rejected { reason, .. }) = &record.events[0].body {
         coverage.see(&reason.to_string());
     }
 }

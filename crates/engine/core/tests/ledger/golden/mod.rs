@@ -5,6 +5,7 @@
 mod access;
 mod accounting;
 mod capture;
+mod figures;
 mod inventory;
 pub mod names;
 pub mod parse;
@@ -245,6 +246,7 @@ impl Transcript {
             Some(("rates", subject)) => venue::fee_rates(&self.bench.ledger, subject, &self.names, &mut self.out),
             Some(("reports", account)) => capture::reports(&self.bench.ledger, account, &self.names, &mut self.out),
             Some((what, name)) => return self.question_of_production(what, name),
+            None if line == "figures" => figures::print(&self.bench.records, &self.names, &mut self.out),
             None => return Err(format!("the query needs an argument: {line}")),
         }
         Ok(())

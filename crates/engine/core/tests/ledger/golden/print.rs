@@ -7,6 +7,7 @@ use counterfoil_core::Table;
 use counterfoil_core::command::{OrderTerm, Pricing, TransferMode};
 use counterfoil_core::decimal::format as decimal;
 use counterfoil_core::event::{AuctionEnded, EventBody, Posting, Record};
+use counterfoil_core::figures::Rejected;
 use counterfoil_core::ledger::records;
 use counterfoil_core::types::{AccountId, CommandId, MarketId, OrderId, Quantity, Side};
 
@@ -74,7 +75,7 @@ impl Printer<'_> {
     fn event(&self, sequence: u64, body: &EventBody) -> String {
         let name = |account| self.names.account_name(account);
         match body {
-            EventBody::Rejected(reason) => format!("rejected {reason}"),
+            EventBody::Rejected(Rejected { reason, .. }) => format!("rejected {reason}"),
             EventBody::AssetCreated(asset) => format!("asset {}", asset.code),
             EventBody::AccountCreated(account) => format!("account {}", name(account.account)),
             EventBody::AccountStateSet(set) => format!("{} is {}", name(set.account), word(&set.state)),

@@ -7,6 +7,7 @@ pub mod venue;
 use std::collections::BTreeSet;
 
 use counterfoil_core::event::EventBody;
+use counterfoil_core::figures::Rejected;
 use counterfoil_core::types::{CancelReason, Phase, Sequence};
 
 use columns::{COLUMNS, Scenario};
@@ -25,7 +26,7 @@ fn table<'a>(page: &'a str, first: &str) -> Vec<Vec<&'a str>> {
 fn outcome(case: &Case, priority_before: Option<Sequence>) -> (&'static str, Option<String>) {
     let id = case.order;
     let first = case.venue.events.iter().find_map(|event| match event {
-        EventBody::Rejected(reason) => Some(("reject", Some(format!("{reason:?}")))),
+        EventBody::Rejected(Rejected { reason, .. }) => Some(("reject", Some(format!("{reason:?}")))),
         EventBody::Trade(trade) if trade.taker == id => Some(("take", None)),
         EventBody::Trade(trade) if trade.maker == id => Some(("make", None)),
         EventBody::AuctionCalled(_) => Some(("auction", None)),

@@ -117,7 +117,7 @@ impl Before {
             );
             counters.see_if(after - exempt > before, "position increased under a limit");
         }
-        let is_rejected = bodies(records).any(|body| *body == EventBody::Rejected(Rejection::AboveTradingLimit));
+        let is_rejected = bodies(records).any(|body| body.rejection() == Some(Rejection::AboveTradingLimit));
         assert!(!is_rejected || self.reduction.is_none(), "a limit rejected a reduction: {records:?}");
         let is_replaced = bodies(records).any(|body| matches!(body, EventBody::OrderReplaced(_)));
         counters.see_if(is_replaced && self.reduction == Some(true), "reduction above a limit");

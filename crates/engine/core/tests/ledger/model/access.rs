@@ -131,8 +131,8 @@ impl Model {
             _ => {}
         }
         let mut events = match missing {
-            Some(right) => vec![EventBody::Rejected(Rejection::NotAllowed), EventBody::RightMissing(right)],
-            None => vec![EventBody::Rejected(Rejection::LinkedChainFailed)],
+            Some(right) => vec![EventBody::Rejected(Rejection::NotAllowed.into()), EventBody::RightMissing(right)],
+            None => vec![EventBody::Rejected(Rejection::LinkedChainFailed.into())],
         };
         if is_private {
             let mut body = command.body.clone();

@@ -16,7 +16,9 @@ impl Model {
                 EventBody::BlockedStock(_) | EventBody::StockValued(_) => {
                     self.previewed.insert(sequence.0, body.clone());
                 }
-                EventBody::Rejected(Rejection::UnknownDelivery) => self.unknown_deliveries.push(sequence.0),
+                EventBody::Rejected(it) if it.reason == Rejection::UnknownDelivery => {
+                    self.unknown_deliveries.push(sequence.0)
+                }
                 _ => {}
             }
         }

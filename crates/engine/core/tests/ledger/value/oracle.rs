@@ -174,7 +174,7 @@ impl Oracle {
         // Goods that come from a plant's location count as a stock transfer, never as the return of a delivery.
         let is_known = key_of(fold, it.from, it.asset).is_none() && delivered >= it.quantity.0;
         match record.events[0].body {
-            EventBody::Rejected(Rejection::UnknownDelivery) => {
+            EventBody::Rejected(ref it) if it.reason == Rejection::UnknownDelivery => {
                 assert!(!is_known, "{receive:?}");
                 self.coverage.see("unknown delivery");
             }

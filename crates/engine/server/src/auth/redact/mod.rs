@@ -13,13 +13,16 @@
 
 mod owners;
 mod records;
+mod results;
 mod trades;
 mod viewer;
 
 pub use records::RedactedRecord;
-pub use trades::redact_report;
+pub use results::redact_result;
+
 pub use viewer::Viewer;
 
+use self::trades::redact_report;
 use self::viewer::Owner;
 use crate::auth::authenticate::Caller;
 use crate::errors::ApiError;

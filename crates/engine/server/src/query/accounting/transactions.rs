@@ -105,8 +105,8 @@ pub(super) fn details(
         EventBody::LegChanged(leg) if leg.change.is_first() && leg_changes(record).any(|it| reads_leg(viewer, it)) => {
             leg.change.leaves_pending()
         }
-        EventBody::Rejected(rejection) if viewer.reads_event(record, first, postings) => {
-            let (state, rejection) = (pb::TransactionState::Rejected.into(), rejection.number().into());
+        EventBody::Rejected(rejected) if viewer.reads_event(record, first, postings) => {
+            let (state, rejection) = (pb::TransactionState::Rejected.into(), rejected.reason.number().into());
             return Ok(Some(pb::TransactionDetails { state, rejection, ..heading(id, record) }));
         }
         _ => return Ok(None),

@@ -29,13 +29,15 @@ struct Script {
     trades: BTreeMap<Sequence, SettledTrade>,
 }
 
-impl LogSource for Script {
+struct Log(Vec<Entry>);
+
+impl LogSource for Log {
     fn purged(&self) -> Option<Position> {
         None
     }
 
     fn read(&self, from: LogIndex, to_exclusive: LogIndex, _bytes_max: usize) -> Result<Vec<Entry>, StoreError> {
-        Ok(self.entries[from.0 as usize..to_exclusive.0 as usize].to_vec())
+        Ok(self.0[from.0 as usize..to_exclusive.0 as usize].to_vec())
     }
 }
 
@@ -51,7 +53,7 @@ impl Script {
             (0..random.below(40)).for_each(|_| script.cancel(&mut random));
             for unknown in [0, 1, script.ledger.sequence().0 + 1, u64::MAX] {
                 let events = script.send(cancellation(Sequence(unknown), None));
-                assert_eq!(events, [EventBody::Rejected(Rejection::UnknownTrade)]);
+                assert_eq!(events, [EventBody::Rejected(Rejection::UnknownTrade.into())]);
             }
             let proposal = Some(proposal(index, std::mem::take(&mut script.commands)).to_bytes().into());
             script.entries.push(Entry { position: Position { term: Term(1), index: LogIndex(index) }, proposal });
@@ -112,7 +114,8 @@ impl Script {
             matches!(&events[0], EventBody::TradeCancelled(it) if (it.trade, it.last_price) == expected),
             "{events:?}"
         );
-        assert_eq!(self.send(cancellation(trade.id, None)), [EventBody::Rejected(Rejection::TradeCancelled)]);
+        let events = self.send(cancellation(trade.id, None));
+        assert_eq!(Vec::from_iter(events.iter().map(EventBody::rejection)), [Some(Rejection::TradeCancelled)]);
     }
 
     /// Adds a command to the current entry, and returns its events.
@@ -159,7 +162,7 @@ fn cancellations_give_the_same_results_after_a_restart_a_snapshot_transfer_and_a
     script.apply(&mut node.running, 10);
     node.snapshot();
     script.apply(&mut node.running, 20);
-    let backup = node.back_up_from(&script, &vault, Kind::Full).expect("backed up");
+    let backup = node.back_up_from(&Log(script.entries.clone()), &vault, Kind::Full).expect("backed up");
 
     let dir = tempfile::tempdir().expect("temp dir");
     let mut lagging = Running::open(dir.path()).expect("opens");

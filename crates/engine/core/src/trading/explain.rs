@@ -1,0 +1,35 @@
+//! The figures of rejections that a market's terms cause.
+
+use crate::figures::Figure;
+use crate::ledger::Ledger;
+use crate::ledger::records::Market;
+use crate::rejection::Rejection;
+use crate::types::{Price, Quantity};
+
+impl Ledger {
+    #[cold]
+    pub(crate) fn price_not_on_tick(&self, market: &Market, price: Price) -> Rejection {
+        let figures = [Figure::Market(market.id), Figure::Price(price), Figure::TickSize(market.tick)];
+        self.explain(Rejection::PriceNotOnTick, figures)
+    }
+
+    #[cold]
+    pub(super) fn quantity_not_in_lots(&self, market: &Market, quantity: Quantity) -> Rejection {
+        let figures =
+            [Figure::Asset(market.base), Figure::Requested(quantity.0.into()), Figure::LotSize(market.lot.0.into())];
+        self.explain(Rejection::QuantityNotInLots, figures)
+    }
+
+    /// Explains a rejection with the market's price bands, and with the end of an auction that they have started.
+    #[cold]
+    pub(super) fn explain_bands(&self, reason: Rejection, market: &Market) -> Rejection {
+        let range = self.band_range(market.id);
+        if range.is_none() && market.reopens_at.is_none() {
+            return reason;
+        }
+        let bands =
+            range.into_iter().flat_map(|range| [Figure::BandLow(*range.start()), Figure::BandHigh(*range.end())]);
+        let figures = [Figure::Market(market.id)].into_iter().chain(bands);
+        self.explain(reason, figures.chain(market.reopens_at.map(Figure::ReopensAt)))
+    }
+}
