@@ -2,6 +2,7 @@
 //! compares the result with the table in docs/operations/security.md.
 
 mod denials;
+mod figures;
 mod lagging;
 mod limits;
 mod operations;

@@ -83,8 +83,8 @@ fn accounts_are_named_described_and_found() {
     let books = Books::open();
     let number = books.twice("account open club:bob --key open-bob")["account_id"].as_u64().expect("a number");
     assert!(number > 1_000_000_000_000);
-    books.fails(3, "account open club:ann", &["ACCOUNT_NAME_TAKEN", "Account 71 is named club:ann."]);
-    books.fails(3, "account describe 71 --name other", &["ACCOUNT_ALREADY_NAMED", "Account 71 is named club:ann."]);
+    books.fails(3, "account open club:ann", &["ACCOUNT_NAME_TAKEN", "Account 71 (club:ann)."]);
+    books.fails(3, "account describe 71 --name other", &["ACCOUNT_ALREADY_NAMED", "Account 71 (club:ann)."]);
     books.fails(1, "account show club:unknown", &["no such account: club:unknown"]);
     books.fails(2, "account show 1.5", &["expected an account number or name"]);
 
@@ -173,9 +173,9 @@ fn a_transaction_is_held_captured_and_reversed() {
         assert_shows(&books.text(&format!("transaction list {filter}")), &["split posted 2 club:Corner Shop takings"]);
     }
     let overdraft = "transaction create --leg club:ann takings 1 SEK --leg club:ann 72 500 SEK";
-    let explanation = "Leg 2 moves 500.00 SEK from club:ann to 72. Account club:ann currently has 89.50 SEK available.";
-    books.fails(3, overdraft, &["INSUFFICIENT_AVAILABLE", explanation]);
-    books.fails(3, "transaction create --leg club:ann club:typo 1 SEK", &["There is no such account: club:typo."]);
+    let explanation = "Account 71 (club:ann), asset SEK, required 500.00 SEK, available 88.50 SEK.";
+    books.fails(3, overdraft, &["INSUFFICIENT_AVAILABLE", "Leg 2: debit account club:ann", explanation]);
+    books.fails(3, "transaction create --leg club:ann club:typo 1 SEK", &["Unknown name club:typo."]);
 
     books.twice(
         "transaction create --key card --leg club:ann 72 30 SEK --leg 71 takings 1 SEK --pending --expires-after 7d",
@@ -184,7 +184,7 @@ fn a_transaction_is_held_captured_and_reversed() {
     let holds = books.text("transaction holds 'club:Corner Shop' --side credit");
     assert_shows(&holds, &["transaction card 1 club:ann club:Corner Shop SEK 0.00 40.00"]);
     books.fails(2, "transaction post card 5", &["expected 2, but got 1"]);
-    books.fails(3, "transaction post card 41 0", &["Leg 1", "40.00 SEK held", "The command specifies 41.00 SEK."]);
+    books.fails(3, "transaction post card 41 0", &["Leg 1", "requested 41.00 SEK, maximum 40.00 SEK."]);
     books.twice("transaction post card 12.50 1 --keep-pending --key first --memo 'First parcel'");
     assert_eq!(books.twice("transaction post card 7.50 0 --key second")["leg_amounts"], json!([750, 0]));
     books.fails(3, "transaction void card", &["TRANSACTION_NOT_PENDING", "Its state is posted."]);
@@ -239,7 +239,7 @@ fn reports_follow_dates_and_keep_text_inert() {
 
     assert_eq!(books.text("period show"), "no period is closed\n");
     books.text("period close 2024-02-29");
-    books.fails(3, sale, &["PERIOD_CLOSED", "The books are currently closed through 2024-02-29."]);
+    books.fails(3, sale, &["PERIOD_CLOSED", "Closed through 2024-02-29."]);
     books.text("period reopen 2024-01-31");
     assert_eq!(books.json("period show")["through_date"], "2024-01-31");
     books.text(sale);

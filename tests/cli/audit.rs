@@ -139,10 +139,11 @@ fn permitted_commands_leave_no_denials() {
     cluster.succeed(Some(&trader), &watch);
     cluster.succeed(Some(&planner), "ctl access whoami");
     assert!(cluster.succeed(Some(&planner), &watch).contains("plant WORKS"), "an inherited role permits the lookup");
-    // `ctl` would explain this rejection with the location's balance. It must not request the balance if the caller may
-    // not read the location.
+    // A planner sees the stock of a location without permission to read its account.
     let scrap = "ctl inventory scrap --location 20 --asset GOLD --quantity 1 --reason LOST";
-    assert_eq!(cluster.run(Some(&planner), scrap).status.code(), Some(3));
+    let rejected = cluster.run(Some(&planner), scrap);
+    assert_eq!(rejected.status.code(), Some(3));
+    assert!(String::from_utf8_lossy(&rejected.stderr).contains("available 0 GOLD"), "{rejected:?}");
 
     // Cause one denial as a marker. Once the marker is in the audit trail, so is any denial that the commands above
     // caused.

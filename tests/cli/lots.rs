@@ -150,7 +150,7 @@ async fn a_receipt_never_changes_a_lots_date() {
         );
         shop.receive("GLUE", 1, "--lot G-1 --expires 2024-01-31");
         shop.json("inventory expiry --asset GLUE --lot G-2 --day 2098-05-06");
-        shop.expect(&format!("{RECEIVE_GLUE} 1 --lot G-2 --expires 2099-01-31"), 3, &["expires on 2098-05-06"]);
+        shop.expect(&format!("{RECEIVE_GLUE} 1 --lot G-2 --expires 2099-01-31"), 3, &["expires", "2098-05-06"]);
         assert_eq!(shop.stock(), ["GLUE,G-1,11,2024-01-31"]);
     }
 }
@@ -170,8 +170,8 @@ async fn every_output_excludes_blocked_lots_from_available() {
         &["state,account name,item", "2024-01-31,,GLUE"],
     );
     let issue = "inventory issue --location 20 --asset GLUE --to 40 --quantity";
-    shop.expect(&format!("{issue} 6"), 3, &["5 GLUE available and 8 GLUE in expired or quarantined lots"]);
-    shop.expect(&format!("{issue} 1 --lot OLD"), 3, &["Lot OLD expired on 2024-01-31."]);
+    shop.expect(&format!("{issue} 6"), 3, &["required 6 GLUE, available 5 GLUE, blocked 8 GLUE"]);
+    shop.expect(&format!("{issue} 1 --lot OLD"), 3, &["lot OLD, expires 2024-01-31, expired."]);
 
     shop.expect("inventory release --asset GLUE --lot OLD --reason OK", 0, &["stays blocked"]);
     shop.expect("inventory expiry --asset GLUE --lot OLD --day 2099-01-31", 0, &["stays in quarantine"]);

@@ -19,6 +19,7 @@ mod production;
 mod purchasing;
 mod recording;
 mod redaction;
+mod rejection_figures;
 mod replay;
 mod replenishment;
 mod returns;

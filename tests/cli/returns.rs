@@ -116,10 +116,8 @@ fn a_return_takes_the_purchases_lot(admin: User, user: User, id: u32) {
     admin.json(&format!("production purchase receive {purchase} --quantity 3 --from 33 --lot SECOND"));
     user.expect(2, &format!("{give} 1"), "MINE (4), SECOND (3)");
     admin.json(&format!("inventory move --location 20 --to 21 --asset {item} --quantity 2 --lot SECOND"));
-    let expected = format!(
-        "3 {item} at the purchase's location 20, which currently has 1 {item} of lot SECOND. If the goods were moved, \
-         move them back"
-    );
+    let expected =
+        format!("lot SECOND, required 3 {item}, available 1 {item}. If the goods were moved, move them back");
     user.expect(3, &format!("{give} 3 --lot SECOND"), &expected);
 
     let all = format!("{give} 4 --lot MINE --key all-{id}");
@@ -158,7 +156,7 @@ fn an_undo_takes_the_orders_lot(admin: User, user: User, id: u32) {
     user.json(&format!("{undo} 1"));
     assert_eq!(admin.lots(&item), "OLD=5 A=2");
     admin.json(&format!("inventory move --location 20 --to 21 --asset {item} --quantity 2 --lot A"));
-    user.expect(3, &format!("{undo} 1"), &format!("output location 20, which currently has 0 {item} of lot A"));
+    user.expect(3, &format!("{undo} 1"), &format!("required 1 {item}, available 0 {item}"));
 }
 
 fn a_receipt_without_goods_allows_any_lot(admin: User) {

@@ -66,12 +66,12 @@ fn a_market_is_amended_suspended_and_delisted() {
     venue.check(0, &format!("order get {order}"), &["1001 (customers:ann)", "cancelled, market-amended"]);
 
     venue.check(0, "fee-tier set MM --maker-fee -50 --taker-fee 150", &[]);
-    venue.check(3, "fee-tier assign VIP --account 1001", &["UNKNOWN_FEE_TIER", "The fee tiers are currently: MM."]);
+    venue.check(3, "fee-tier assign VIP --account 1001", &["UNKNOWN_FEE_TIER", "fee-tier list"]);
     venue.check(0, "fee-tier assign MM --account 1001", &[]);
     venue.check(0, "fee-tier rates --account 1001 --market AAPL/USD", &["tier MM maker fee -50 (-0.005%)"]);
 
     venue.check(0, "market bands AAPL/USD --static 10%", &[]);
-    venue.check(3, "market reference AAPL/USD 100.01", &["The price is 100.01; the tick size is 0.05."]);
+    venue.check(3, "market reference AAPL/USD 100.01", &["price 100.01 USD, tick size 0.05 USD."]);
     venue.check(0, "market reference AAPL/USD 100", &[]);
     venue.check(2, "market auction-rules AAPL/USD --random-end 30 --key rules", &["--seed: is required"]);
     venue.check(
@@ -185,9 +185,9 @@ fn trades_are_reported_corrected_and_cancelled() {
     let report = "trade report --market AAPL/USD --buyer 7 --seller 1001 --price 120 --quantity 4";
     let id = venue.number(&format!("{report} --as seller --buyer-fee 0 --seller-fee 1.50"), "/report/report_id");
     venue.check(0, "account get 1001", &[&format!("trade report {id}")]);
-    venue.check(3, &format!("trade confirm {id} --account 1001"), &["currently waiting for account 7"]);
+    venue.check(3, &format!("trade confirm {id} --account 1001"), &["Waiting for account 7"]);
     let confirm = format!("trade confirm {id} --account 7");
-    venue.check(3, &confirm, &["The buyer pays 480.00 USD", "Account 7 currently has 0.00 USD"]);
+    venue.check(3, &confirm, &["Account 7, asset USD, required 480.00 USD, available 0.00 USD"]);
     venue.check(0, "transfer create --debit 1 --credit 7 --asset USD --amount 480", &[]);
     let block = venue.number(&confirm, "/trade_id");
     venue.check(0, "--output csv trade fills --account 1001", &[",AAPL/USD,sell,120.00,4,480.00,1.50,reported,"]);
@@ -198,7 +198,7 @@ fn trades_are_reported_corrected_and_cancelled() {
     );
 
     venue.check(0, "transfer create --debit 7 --credit 1002 --asset AAPL --amount 3", &[]);
-    let spent = ["PROCEEDS_SPENT", "received 4 AAPL and the seller 478.50 USD", "Account 7 currently has 1 AAPL"];
+    let spent = ["PROCEEDS_SPENT", "Account 7, asset AAPL, required 4 AAPL, available 1 AAPL"];
     venue.check(3, &format!("trade cancel {block}"), &spent);
     venue.check(0, &format!("trade cancel {block} --allow-overdraft"), &[]);
     venue.check_events(&["trade reported", "seller fee 1.50", "trade cancelled", "last price 110.00 USD"]);
@@ -232,6 +232,6 @@ fn stops_are_amended_and_trail_by_a_percentage() {
     venue.place("--account 1002 --side sell --quantity 1 --limit 90");
     venue.check(0, "market phase AAPL/USD closed", &[]);
     venue.check(0, "market phase AAPL/USD auction", &[]);
-    let reached = "has reached its stop price, and triggers in continuous trading";
+    let reached = "Stop reached.";
     venue.check(3, &format!("order replace {stop} --account 1001 --stop 85"), &[reached]);
 }

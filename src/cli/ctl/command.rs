@@ -3,9 +3,9 @@
 use super::account_names::Account;
 use super::keys::{command_id, id_or_key, text_key};
 use super::words::CommandScope;
-use super::{ConsistencyArgs, Context};
+use super::{ConsistencyArgs, Context, print};
 use crate::cli::CliError;
-use crate::client::api;
+use crate::client::{api, rejections};
 use crate::core::types::CommandId;
 
 #[derive(Debug, clap::Subcommand)]
@@ -38,8 +38,10 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
         consistency: fresh.consistency(),
     };
     let response = context.client.get_command_result(request).await?;
-    match response.result {
-        Some(result) => context.print_result(&result).await,
+    let Some(result) = response.result else { return Ok(()) };
+    context.print_result(&result).await?;
+    match result.figures.filter(|_| !context.prints_json()) {
+        Some(figures) => print(&rejections::describe(&context.client, &figures).await),
         None => Ok(()),
     }
 }

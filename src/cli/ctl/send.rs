@@ -5,7 +5,7 @@ use super::{Context, Key, lots, print, rejection, words};
 use crate::cli::table::{Table, amount, list, time};
 use crate::cli::{CliError, warn};
 use crate::client::names::Market;
-use crate::client::{api, id_to_hex, rejections};
+use crate::client::{api, id_to_hex};
 
 /// The maximum number of missing materials named in an error. A work order can be short of hundreds.
 const SHORTAGES_SHOWN: usize = 5;
@@ -96,10 +96,7 @@ impl Context {
                     let item = self.names.asset_by_id(item).await.map_or_else(|_| item.to_string(), |asset| asset.code);
                     summary = format!("{summary} ({item})");
                 }
-                let numbers = match body {
-                    Some(body) => rejections::details(&self.client, &mut self.names, body, result).await,
-                    None => None,
-                };
+                let numbers = rejection::details(&self.client, &mut self.names, body, result).await;
                 Err(rejection::error(&summary, result.rejection, numbers))
             }
             printed => printed,

@@ -12,6 +12,7 @@ use crate::error::ClientError;
 use crate::feed::{Feed, Subscription};
 use crate::id::id_to_bytes;
 use crate::metadata::RequestMetadata;
+use crate::recent_rejections::RecentRejections;
 use crate::session::{Session, SessionOptions};
 use crate::watch::Watch;
 use counterfoil_core::types::CommandId;
@@ -24,6 +25,7 @@ pub struct Client {
     pub(crate) nodes: Arc<Nodes>,
     pub(crate) options: ClientOptions,
     pub(crate) metadata: RequestMetadata,
+    pub(crate) rejected: Arc<RecentRejections>,
 }
 
 macro_rules! calls {
@@ -81,7 +83,7 @@ impl Client {
         connection: ConnectionOptions,
     ) -> Result<Self, ClientError> {
         let nodes = Nodes::new(endpoints, with_options(dial, connection))?;
-        Ok(Self { nodes: Arc::new(nodes), options, metadata: RequestMetadata::default() })
+        Ok(Self { nodes: Arc::new(nodes), options, metadata: RequestMetadata::default(), rejected: Arc::default() })
     }
 
     /// Returns a client that authenticates with a bearer token. Nodes accept tokens only over TLS.
@@ -90,7 +92,7 @@ impl Client {
     /// Returns [`ClientError::BadToken`] if the token contains characters that are not allowed.
     pub fn with_token(self, token: &str) -> Result<Self, ClientError> {
         let metadata = self.metadata.with_token(token).ok_or(ClientError::BadToken)?;
-        Ok(Self { metadata, ..self })
+        Ok(Self { metadata, rejected: Arc::default(), ..self })
     }
 
     /// Executes one command exactly once and returns its result. A rejection by the ledger is a result, not an error.
@@ -99,7 +101,9 @@ impl Client {
     /// Returns an error if a node returns a non-retryable error, such as for a malformed command, or the deadline
     /// expires.
     pub async fn execute(&self, command: api::Command) -> Result<api::CommandResult, ClientError> {
-        let result = self.call(&api::ExecuteRequest { command: Some(command) }).await?.result;
+        let request = api::ExecuteRequest { command: Some(command) };
+        let result = self.call(&request).await?.result;
+        self.rejected.add(request.command.as_slice(), result.as_slice());
         result.ok_or_else(|| ClientError::Protocol("the response has no result".to_owned()))
     }
 
@@ -108,7 +112,9 @@ impl Client {
     /// # Errors
     /// Returns an error if a node returns a non-retryable error or the deadline expires.
     pub async fn submit(&self, request: api::SubmitRequest) -> Result<api::SubmitResponse, ClientError> {
-        self.call(&request).await
+        let response = self.call(&request).await?;
+        self.rejected.add(&request.commands, &response.results);
+        Ok(response)
     }
 
     /// Returns the stored result of the command with this id, or `None` if the id is unused in `scope`. `account_id`

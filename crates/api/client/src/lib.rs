@@ -79,6 +79,7 @@ pub mod notation;
 mod pager;
 pub mod polling;
 pub mod prices;
+mod recent_rejections;
 pub mod rejections;
 mod session;
 pub mod stock;
