@@ -265,8 +265,10 @@ async fn health_and_reflection_are_served() {
         host: String::new(),
         message_request: Some(MessageRequest::ListServices(String::new())),
     };
+    let symbol = MessageRequest::FileContainingSymbol("counterfoil.v1.CommandService.Execute".to_owned());
+    let file_query = ServerReflectionRequest { host: String::new(), message_request: Some(symbol) };
     let mut responses = ServerReflectionClient::new(channel)
-        .server_reflection_info(futures::stream::iter([query]))
+        .server_reflection_info(futures::stream::iter([query, file_query]))
         .await
         .expect("a response")
         .into_inner();
@@ -277,5 +279,8 @@ async fn health_and_reflection_are_served() {
     let names: Vec<String> = list.service.into_iter().map(|service| service.name).collect();
     assert!(names.contains(&"counterfoil.v1.CommandService".to_owned()), "{names:?}");
     assert!(!names.iter().any(|name| name.contains("raft")), "{names:?}");
+    let response = responses.message().await.expect("no error").expect("a response");
+    let Some(MessageResponse::FileDescriptorResponse(files)) = response.message_response else { panic!("no file") };
+    assert!(String::from_utf8_lossy(&files.file_descriptor_proto[0]).contains("market_id.base"), "options are lost");
     cluster.stop().await;
 }

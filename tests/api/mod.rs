@@ -43,6 +43,7 @@ mod console_import;
 mod console_navigation;
 mod console_trading;
 mod end_reasons;
+mod fields;
 mod http;
 mod hung_node;
 mod input;

@@ -3,6 +3,8 @@
 use clap::CommandFactory as _;
 use counterfoil::cli::Cli;
 use counterfoil::config::Config;
+use counterfoil::core::rules::LEVEL_NEWEST;
+use counterfoil::proto::schema;
 use prost_reflect::{DescriptorPool, FieldDescriptor, MethodDescriptor};
 
 use super::{Names, assert_none_removed, json_keys, pinned};
@@ -46,7 +48,33 @@ fn messages_and_rpcs_keep_their_names_and_numbers() {
         names.extend(kind.values().map(|value| format!("{}.{} = {}", kind.full_name(), value.name(), value.number())));
     }
     names.extend(pool.services().flat_map(|service| service.methods().collect::<Vec<_>>()).map(|method| call(&method)));
+    names.retain(|name| name.starts_with("counterfoil."));
     assert_none_removed("api.txt", &names);
+}
+
+/// Clients rely on these levels to refuse what an older node would skip.
+#[test]
+fn additions_to_released_messages_and_enums_state_their_level() {
+    let releases = [include_str!("9098fec/api.txt"), include_str!("3854503/api.txt"), include_str!("86b1b5a/api.txt")];
+    assert_eq!(releases.len() as u32, LEVEL_NEWEST - 1);
+    let level_of =
+        |text: String| (1..).zip(releases).find(|(_, it)| it.contains(&text)).map_or(LEVEL_NEWEST, |it| it.0);
+    let mut wrong = Vec::new();
+    let mut check = |parent: &str, name: &str, stated: u32| {
+        let level = level_of(format!("{parent}.{name} "));
+        // An empty message appears only in its RPC.
+        let parent_level = ['.', ')', '\n'].map(|end| level_of(format!("{parent}{end}"))).into_iter().min();
+        if stated > level || (Some(level) > parent_level && stated != level) {
+            wrong.push(format!("{parent}.{name} is of level {level}, not {stated}"));
+        }
+    };
+    for message in schema::pool().all_messages().filter(|it| it.package_name() == schema::PACKAGE) {
+        message.fields().for_each(|field| check(message.full_name(), field.name(), schema::since(&field)));
+    }
+    for kind in schema::pool().all_enums().filter(|it| it.package_name() == schema::PACKAGE) {
+        kind.values().for_each(|value| check(kind.full_name(), value.name(), schema::value_since(&value)));
+    }
+    assert!(wrong.is_empty(), "{wrong:#?}");
 }
 
 /// Collects a command, its options with their values, and its subcommands under every name that they accept.

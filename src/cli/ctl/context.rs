@@ -1,6 +1,6 @@
 //! The state that all subcommands share, and the way in which they make a call and print its response.
 
-use prost::Message;
+use prost::Name;
 
 use super::output::Output;
 use crate::cli::table::Sheet;
@@ -27,7 +27,7 @@ impl Context {
     }
 
     /// Makes a call, and prints the response as JSON or with `print`. CSV and XLSX are refused before the call.
-    pub async fn show<R: ApiRequest + UnaryRequest<Response: Message>>(
+    pub async fn show<R: ApiRequest + UnaryRequest<Response: Name>>(
         &mut self,
         request: R,
         print: impl AsyncFnOnce(&mut Self, &R::Response) -> Result<(), CliError>,
@@ -37,7 +37,7 @@ impl Context {
     }
 
     /// Like [`Self::show`], for a response that is printed as one table and so also supports CSV and XLSX.
-    pub async fn show_table<R: ApiRequest + UnaryRequest<Response: Message>>(
+    pub async fn show_table<R: ApiRequest + UnaryRequest<Response: Name>>(
         &mut self,
         request: R,
         print: impl AsyncFnOnce(&mut Self, &R::Response) -> Result<(), CliError>,
@@ -93,7 +93,7 @@ impl Context {
     }
 
     /// Like [`Self::printed_json`], for a response that is a single table and so also supports CSV and XLSX.
-    pub fn printed_list_json<M: Message>(&self, message: &M) -> Result<bool, CliError> {
+    pub fn printed_list_json<M: Name>(&self, message: &M) -> Result<bool, CliError> {
         if self.is_for_spreadsheet() { Ok(false) } else { self.printed_json(message) }
     }
 
@@ -115,7 +115,7 @@ impl Context {
     }
 
     /// Prints a message as JSON if that format is selected. Returns false if the caller must print a table instead.
-    pub fn printed_json<M: Message>(&self, message: &M) -> Result<bool, CliError> {
+    pub fn printed_json<M: Name>(&self, message: &M) -> Result<bool, CliError> {
         self.require_non_spreadsheet()?;
         if self.prints_json() {
             print(&format!("{:#}", self.output.to_json(message)))?;

@@ -3,7 +3,7 @@
 
 use std::io;
 
-use prost::Message;
+use prost::Name;
 use serde::Serialize;
 use tokio::task::{JoinHandle, spawn_blocking};
 
@@ -28,7 +28,7 @@ impl JsonPages {
     }
 
     /// Starts printing `count` entries. [`Self::flush`] must have completed since the previous page.
-    pub fn start(&mut self, page: impl Message + 'static, count: usize, is_last: bool) {
+    pub fn start(&mut self, page: impl Name + 'static, count: usize, is_last: bool) {
         let Self { output, field, .. } = *self;
         let is_first = self.pages == 0;
         let needs_comma = self.entries > 0 && count > 0;

@@ -1,7 +1,7 @@
 //! The output formats of `ctl`.
 
 use clap::ValueEnum;
-use prost::Message;
+use prost::Name;
 use serde_json::Value;
 
 use crate::cli::json::to_json;
@@ -24,7 +24,7 @@ pub enum Output {
 
 impl Output {
     /// Converts a message to this JSON format.
-    pub fn to_json<M: Message>(self, message: &M) -> Value {
+    pub fn to_json<M: Name>(self, message: &M) -> Value {
         match self {
             Self::Protojson => crate::http::json::to_json(message),
             Self::Table | Self::Json | Self::Csv | Self::Xlsx => to_json(message),

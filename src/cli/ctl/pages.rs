@@ -2,7 +2,7 @@
 
 use std::io::IsTerminal as _;
 
-use prost::Message;
+use prost::Name;
 
 use super::json_pages::JsonPages;
 use super::{Context, Output, print};
@@ -32,7 +32,7 @@ pub struct PageArgs {
 }
 
 /// A response that contains one page of a list.
-pub trait Paged: Message + 'static {
+pub trait Paged: Name + 'static {
     /// The name of the field that holds the entries.
     const ENTRIES: &'static str;
     /// The number of entries to request per page.
@@ -104,9 +104,9 @@ impl PageArgs {
 }
 
 /// The request of a list that can be printed.
-pub trait ListRequest: PagedRequest<Response: Message + Default + 'static> {}
+pub trait ListRequest: PagedRequest<Response: Name + Default + 'static> {}
 
-impl<R: PagedRequest<Response: Message + Default + 'static>> ListRequest for R {}
+impl<R: PagedRequest<Response: Name + Default + 'static>> ListRequest for R {}
 
 impl Context {
     /// Prints a list until the limit or the end is reached. `print` prints one page's entries in the non-JSON formats.
@@ -260,7 +260,7 @@ impl Context {
     }
 
     /// Prints a market data stream until interrupted, as one continuous table or as one line of JSON per message.
-    pub async fn print_feed<S: Subscription<Message: Message>>(
+    pub async fn print_feed<S: Subscription<Message: Name>>(
         &mut self,
         request: S,
         mut show: impl AsyncFnMut(&mut Self, S::Message) -> Result<(), CliError>,

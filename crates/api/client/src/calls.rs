@@ -180,13 +180,14 @@ impl Client {
     fn call_encoded(&self, method: Rpc, message: Bytes) -> BoxFuture<'_, Result<Bytes, ClientError>> {
         let attempt = if method.is_long_running { self.options.deadline } else { self.options.attempt };
         let options = ClientOptions { attempt, ..self.options };
-        let send = move |channel, timeout| {
-            let mut request = self.metadata.attach(Request::new(message.clone()));
-            // The node then abandons work that the client no longer awaits.
-            request.set_timeout(timeout);
-            rpc::call(channel, method.path, request, MESSAGE_BYTES_MAX)
-        };
         Box::pin(async move {
+            self.check_level(method, &message).await?;
+            let send = move |channel, timeout| {
+                let mut request = self.metadata.attach(Request::new(message.clone()));
+                // The node then abandons work that the client no longer awaits.
+                request.set_timeout(timeout);
+                rpc::call(channel, method.path, request, MESSAGE_BYTES_MAX)
+            };
             let response = if method.has_commands {
                 retry_commands(&self.nodes, &options, send).await?
             } else {
@@ -204,7 +205,7 @@ impl Client {
     /// Opens a pipelined session.
     #[must_use]
     pub fn session(&self, options: SessionOptions) -> Session {
-        Session::open(Arc::clone(&self.nodes), self.metadata.clone(), options)
+        Session::open(self, options)
     }
 
     /// Streams every record from a sequence number onward, in order, and resumes after node failures.

@@ -12,6 +12,7 @@ use tonic::{Code, Status};
 
 use crate::error::{ClientError, Refusal};
 use crate::failover::{FailoverDetector, NewLeader};
+use counterfoil_core::rules::LEVEL_FIRST;
 use counterfoil_machine::Instant;
 use counterfoil_net::Dial;
 
@@ -85,6 +86,8 @@ pub(crate) struct Nodes {
     given: usize,
     dial: Dial,
     pub(crate) failover: FailoverDetector,
+    /// The highest feature level that the cluster has reported.
+    pub(crate) level: AtomicU32,
 }
 
 impl std::fmt::Debug for Nodes {
@@ -111,6 +114,7 @@ impl Nodes {
             given,
             dial,
             failover: FailoverDetector::default(),
+            level: AtomicU32::new(LEVEL_FIRST),
         })
     }
 

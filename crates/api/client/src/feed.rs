@@ -1,5 +1,7 @@
 //! Market data streams that resume after node failures.
 
+use bytes::Bytes;
+use counterfoil_proto::rpc::{ApiRequest as _, Payload as _, Rpc};
 use tonic::transport::Channel;
 use tonic::{Request, Response, Status, Streaming};
 
@@ -28,6 +30,11 @@ pub trait Subscription: Clone {
     fn start_sequence(&mut self) -> Option<&mut u64> {
         None
     }
+
+    /// Returns the RPC and the encoded request, so that the client can check that the node supports its fields.
+    fn encoded(&self) -> Option<(Rpc, Bytes)> {
+        None
+    }
 }
 
 macro_rules! subscriptions {
@@ -40,6 +47,10 @@ macro_rules! subscriptions {
                 request: Request<Self>,
             ) -> Result<Response<Streaming<Self::Message>>, Status> {
                 node.$call(request).await
+            }
+
+            fn encoded(&self) -> Option<(Rpc, Bytes)> {
+                Some((Self::RPC, self.to_bytes()))
             }
 
             fn resume_after(&mut self, message: &Self::Message) {
@@ -129,6 +140,9 @@ impl<S: Subscription> Feed<S> {
     }
 
     async fn open(&self) -> Result<(String, Response<Streaming<S::Message>>), ClientError> {
+        if let Some((rpc, request)) = self.request.encoded() {
+            self.client.check_level(rpc, &request).await?;
+        }
         retry_at(&self.client.nodes, &self.client.options, None, |channel, _| {
             let node = MarketDataServiceClient::new(channel).max_decoding_message_size(MESSAGE_BYTES_MAX);
             let request = self.timeline.request(self.request.clone()).map(|it| self.client.metadata.attach(it));

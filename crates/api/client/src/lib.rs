@@ -71,6 +71,7 @@ pub mod format;
 pub mod health;
 mod id;
 pub mod items;
+mod levels;
 pub mod load;
 pub mod membership;
 mod metadata;

@@ -7,25 +7,29 @@
 
 use std::collections::{BTreeMap, VecDeque};
 use std::pin::pin;
-use std::sync::Arc;
 use std::time::Duration;
 
+use bytes::Bytes;
 use futures::FutureExt as _;
 use futures::future::{Fuse, FusedFuture as _};
 use tokio::sync::mpsc;
 use tokio::task::JoinHandle;
 use tokio_stream::wrappers::ReceiverStream;
+use tonic::client::Grpc;
+use tonic::codegen::http::uri::PathAndQuery;
+use tonic::transport::Channel;
 use tonic::{Request, Status, Streaming};
 
 use crate::api;
 use crate::api::command::Body;
-use crate::api::command_service_client::CommandServiceClient;
-use crate::connect::{Backoff, MESSAGE_BYTES_MAX, Nodes};
+use crate::calls::Client;
+use crate::connect::{Backoff, ClientOptions, MESSAGE_BYTES_MAX};
 use crate::error::{ClientError, Refusal};
 use crate::failover::{NewLeader, OVERDUE_MIN};
 use crate::id::{id_to_bytes, random_id};
-use crate::metadata::RequestMetadata;
 use counterfoil_machine::Instant;
+use counterfoil_proto::PassThroughCodec;
+use counterfoil_proto::rpc::{ApiRequest as _, Payload as _};
 
 /// The request number of the session's internal requests. The user's requests start at 1.
 const INTERNAL_REQUEST: u64 = 0;
@@ -84,13 +88,15 @@ pub struct SessionReceiver {
 }
 
 impl Session {
-    pub(crate) fn open(nodes: Arc<Nodes>, metadata: RequestMetadata, options: SessionOptions) -> Self {
+    pub(crate) fn open(client: &Client, options: SessionOptions) -> Self {
         let in_flight = options.in_flight.max(1);
         let (requests, from_user) = mpsc::channel(in_flight);
         let (to_user, responses) = mpsc::channel(in_flight);
         let driver = Driver {
-            nodes,
-            metadata,
+            client: Client {
+                options: ClientOptions { deadline: options.deadline, attempt: options.stall },
+                ..client.clone()
+            },
             options: SessionOptions { in_flight, ..options },
             from_user,
             to_user,
@@ -136,12 +142,11 @@ impl Drop for SessionReceiver {
 }
 
 struct Driver {
-    nodes: Arc<Nodes>,
-    metadata: RequestMetadata,
+    client: Client,
     options: SessionOptions,
     from_user: mpsc::Receiver<Vec<api::Command>>,
     to_user: mpsc::Sender<Result<Answer, ClientError>>,
-    pending: VecDeque<api::SessionRequest>,
+    pending: VecDeque<Pending>,
     /// The active cancel-on-disconnect registrations.
     registrations: BTreeMap<TimerKey, Body>,
     /// The number of requests accepted from the user.
@@ -152,6 +157,21 @@ struct Driver {
     progress: Instant,
     /// The number of streams opened since the last response.
     reopened: u32,
+}
+
+/// A request that awaits its response.
+struct Pending {
+    request: api::SessionRequest,
+    encoded: Bytes,
+    /// The client's own refusal. The request is then sent without its commands, so that responses stay in order.
+    refusal: Option<Refusal>,
+}
+
+impl Pending {
+    fn new(request_number: u64, commands: Vec<api::Command>) -> Self {
+        let request = api::SessionRequest { request_number, commands };
+        Self { encoded: request.to_bytes(), request, refusal: None }
+    }
 }
 
 /// The reason why a stream ended.
@@ -175,8 +195,8 @@ impl Driver {
     async fn run(mut self) {
         let mut backoff = Backoff::new();
         loop {
-            let (endpoint, channel) = self.nodes.current();
-            let node = CommandServiceClient::new(channel)
+            let (endpoint, channel) = self.client.nodes.current();
+            let node = Grpc::new(channel)
                 .max_decoding_message_size(MESSAGE_BYTES_MAX)
                 .max_encoding_message_size(MESSAGE_BYTES_MAX);
             self.restore_cancel_on_disconnect();
@@ -189,7 +209,7 @@ impl Driver {
                 StreamEnd::Done => return,
                 StreamEnd::Fatal(error) => error,
                 StreamEnd::Retry(refusal) if self.progress.elapsed() < self.options.deadline => {
-                    let knows_leader = self.nodes.learn(&endpoint, &refusal);
+                    let knows_leader = self.client.nodes.learn(&endpoint, &refusal);
                     self.reopened += 1;
                     if self.reopened == 1 {
                         backoff = Backoff::new();
@@ -211,26 +231,29 @@ impl Driver {
 
     /// Queues the cancel-on-disconnect registrations ahead of the pending requests for a new stream.
     fn restore_cancel_on_disconnect(&mut self) {
-        self.pending.retain(|request| request.request_number != INTERNAL_REQUEST);
+        self.pending.retain(|pending| pending.request.request_number != INTERNAL_REQUEST);
         let mut registrations = self.registrations.clone();
         // Do not register a timer again if a pending command sets it. That command may already have been applied. Its
         // retry would then have no effect, and the older registration would stay in force instead of it.
-        for (key, _) in self.pending.iter().flat_map(|request| &request.commands).filter_map(timer) {
+        for (key, _) in self.pending.iter().flat_map(|pending| &pending.request.commands).filter_map(timer) {
             registrations.remove(&key);
         }
         let command = |body| api::Command { id: id_to_bytes(random_id()), linked: false, body: Some(body) };
         let commands: Vec<_> = registrations.into_values().map(command).collect();
         for commands in commands.chunks(INTERNAL_COMMANDS_MAX) {
-            self.pending
-                .push_front(api::SessionRequest { request_number: INTERNAL_REQUEST, commands: commands.to_vec() });
+            self.pending.push_front(Pending::new(INTERNAL_REQUEST, commands.to_vec()));
         }
     }
 
     /// Runs one stream until it ends.
-    async fn stream(&mut self, endpoint: &str, mut node: CommandServiceClient<tonic::transport::Channel>) -> StreamEnd {
+    async fn stream(&mut self, endpoint: &str, mut node: Grpc<Channel>) -> StreamEnd {
         let (to_node, requests) = mpsc::channel(self.options.in_flight);
-        let mut opening = pin!(node.session(self.metadata.attach(Request::new(ReceiverStream::new(requests)))));
-        let mut responses: Option<Streaming<api::SessionResponse>> = None;
+        let requests = self.client.metadata.attach(Request::new(ReceiverStream::new(requests)));
+        let mut opening = pin!(async {
+            node.ready().await.map_err(|error| Status::unknown(format!("the connection is not ready: {error}")))?;
+            node.streaming(requests, PathAndQuery::from_static(api::SessionRequest::RPC.path), PassThroughCodec).await
+        });
+        let mut responses: Option<Streaming<Bytes>> = None;
         // The number of pending requests already sent on this stream.
         let mut sent = 0;
         let mut last_response = Instant::now();
@@ -247,7 +270,7 @@ impl Driver {
                 biased;
                 permit = to_node.reserve(), if sent < self.pending.len() => match permit {
                     Ok(permit) => {
-                        permit.send(self.pending[sent].clone());
+                        permit.send(self.pending[sent].encoded.clone());
                         sent += 1;
                         continue;
                     }
@@ -257,12 +280,14 @@ impl Driver {
                     if self.pending.is_empty() {
                         (self.progress, last_response) = (Instant::now(), Instant::now());
                     }
-                    self.take(request);
-                    continue;
+                    match self.take(request).await {
+                        Ok(()) => continue,
+                        Err(error) => Err(StreamEnd::Fatal(error)),
+                    }
                 }
                 opened = &mut opening, if responses.is_none() => match opened {
                     Ok(opened) => {
-                        responses = Some(self.metadata.receive(opened));
+                        responses = Some(self.client.metadata.receive(opened));
                         continue;
                     }
                     Err(status) => Err(status.into()),
@@ -279,9 +304,9 @@ impl Driver {
                 () = &mut stall_timer, if !self.pending.is_empty() => {
                     let (waited, stall) = (last_response.elapsed(), self.options.stall);
                     if waited < stall {
-                        let overdue = self.nodes.failover.overdue_after().unwrap_or(stall);
+                        let overdue = self.client.nodes.failover.overdue_after().unwrap_or(stall);
                         if waited >= overdue && new_leader.is_terminated() {
-                            new_leader = self.nodes.new_leader(endpoint).fuse();
+                            new_leader = self.client.nodes.new_leader(endpoint).fuse();
                         }
                         // Fire at least once per `OVERDUE_MIN`, because a quick response lowers `overdue`.
                         let limit = if waited < overdue { overdue.min(stall) } else { stall };
@@ -293,7 +318,7 @@ impl Driver {
             };
             let done = match step {
                 Ok(reply) => {
-                    self.nodes.failover.record_latency(last_response.elapsed());
+                    self.client.nodes.failover.record_latency(last_response.elapsed());
                     new_leader = Fuse::terminated();
                     self.deliver(reply).await
                 }
@@ -307,21 +332,29 @@ impl Driver {
         }
     }
 
-    fn take(&mut self, request: Option<Vec<api::Command>>) {
-        match request {
-            Some(commands) => {
-                self.accepted += 1;
-                self.pending.push_back(api::SessionRequest { request_number: self.accepted, commands });
+    async fn take(&mut self, request: Option<Vec<api::Command>>) -> Result<(), ClientError> {
+        let Some(commands) = request else {
+            self.ended = true;
+            return Ok(());
+        };
+        self.accepted += 1;
+        let pending = Pending::new(self.accepted, commands);
+        let pending = match self.client.check_level(api::SessionRequest::RPC, &pending.encoded).await {
+            Ok(()) => pending,
+            Err(ClientError::Refused(refusal)) => {
+                Pending { refusal: Some(refusal), ..Pending::new(self.accepted, Vec::new()) }
             }
-            None => self.ended = true,
-        }
+            Err(error) => return Err(error),
+        };
+        self.pending.push_back(pending);
+        Ok(())
     }
 
     /// Delivers a response to the user, and waits if the user is slow. Buffering is bounded by the flow control window
     /// on the node, and by `in_flight` here.
     async fn deliver(&mut self, response: api::SessionResponse) -> Result<(), StreamEnd> {
         let broken = |what: String| Err(StreamEnd::Fatal(ClientError::Protocol(what)));
-        let Some(request) = self.pending.front() else {
+        let Some(Pending { request, refusal: own_refusal, .. }) = self.pending.front() else {
             return broken(format!("received a response to request {}, which was not sent", response.request_number));
         };
         if response.request_number != request.request_number {
@@ -333,7 +366,7 @@ impl Driver {
         let results = match response.error.map(Refusal::from) {
             // Later requests must not overtake this one, so retry all of them on a new stream.
             Some(refusal) if refusal.is_retryable() => return Err(StreamEnd::Retry(refusal)),
-            Some(refusal) => Err(refusal),
+            Some(refusal) => Err(own_refusal.clone().unwrap_or(refusal)),
             None if response.results.len() == request.commands.len() => Ok(response.results),
             None => {
                 return broken(format!(
@@ -375,9 +408,9 @@ fn timer(command: &api::Command) -> Option<(TimerKey, bool)> {
 }
 
 /// Returns the next response, or waits indefinitely if the stream is not open yet.
-async fn next(responses: &mut Option<Streaming<api::SessionResponse>>) -> Result<Option<api::SessionResponse>, Status> {
+async fn next(responses: &mut Option<Streaming<Bytes>>) -> Result<Option<api::SessionResponse>, Status> {
     match responses {
-        Some(responses) => responses.message().await,
+        Some(responses) => responses.message().await?.map(api::SessionResponse::from_bytes).transpose(),
         None => std::future::pending().await,
     }
 }

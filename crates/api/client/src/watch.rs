@@ -1,6 +1,6 @@
 //! Streams the ledger's records from any sequence number, and resumes after node failures.
 
-use futures::FutureExt as _;
+use counterfoil_proto::rpc::{ApiRequest as _, Payload as _};
 use futures::future::BoxFuture;
 use tonic::{Response, Streaming};
 
@@ -80,14 +80,17 @@ impl Watch {
     }
 
     fn open(&self) -> BoxFuture<'_, Result<(String, WatchCall), ClientError>> {
-        retry_at(&self.client.nodes, &self.client.options, None, |channel, _| {
-            let mut node = EventServiceClient::new(channel).max_decoding_message_size(MESSAGE_BYTES_MAX);
+        Box::pin(async {
             // The request has no timeout, because the stream is open-ended.
             let request = api::WatchRequest { from_sequence: self.from_sequence, filter: self.filter.clone() };
-            let request = self.timeline.request(request).map(|request| self.client.metadata.attach(request));
-            async move { node.watch(request?).await }
+            self.client.check_level(api::WatchRequest::RPC, &request.to_bytes()).await?;
+            retry_at(&self.client.nodes, &self.client.options, None, |channel, _| {
+                let mut node = EventServiceClient::new(channel).max_decoding_message_size(MESSAGE_BYTES_MAX);
+                let request = self.timeline.request(request.clone()).map(|it| self.client.metadata.attach(it));
+                async move { node.watch(request?).await }
+            })
+            .await
         })
-        .boxed()
     }
 }
 

@@ -6,7 +6,7 @@ use protox::prost_reflect::{DescriptorPool, MethodDescriptor};
 use crate::options::{PACKAGE, option};
 
 /// Generates the clients and servers. All use the message types directly, except the command service's server, whose
-/// responses are pre-encoded (see `encoded.rs`).
+/// requests report unknown fields, and whose responses are pre-encoded (see `encoded.rs`).
 pub struct Services {
     pool: DescriptorPool,
     clients: Box<dyn ServiceGenerator>,
@@ -45,6 +45,7 @@ impl ServiceGenerator for Services {
             return self.servers.generate(service, code);
         }
         for method in &mut service.methods {
+            method.input_type = format!("crate::rpc::Incoming<super::{}>", method.input_type);
             method.output_type = format!("crate::Encoded<super::{}>", method.output_type);
         }
         self.command_server.generate(service, code);
@@ -89,7 +90,7 @@ fn api_request(method: &MethodDescriptor) -> String {
     let request = input.name();
     let path = format!("/{}/{}", method.parent_service().full_name(), method.name());
     let is_long_running = option(&method.options(), "long_running").is_some();
-    let has_commands = method.parent_service().name() == "CommandService";
+    let has_commands = matches!(method.parent_service().name(), "CommandService" | "OperationService");
     format!(
         "impl crate::rpc::ApiRequest for {request} {{
             const RPC: crate::rpc::Rpc = crate::rpc::Rpc {{

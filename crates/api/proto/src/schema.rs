@@ -170,3 +170,6 @@ fn comments() -> HashMap<(String, Vec<i32>), String> {
     }
     comments
 }
+
+#[cfg(test)]
+mod tests;

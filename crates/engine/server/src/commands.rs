@@ -14,9 +14,9 @@ use crate::batch::{RequestMeta, batch, level_error, single};
 use crate::cancel_on_disconnect::{SilenceDetector, requesting_field};
 use crate::connection::{Activity, Link};
 use crate::errors::ApiError;
+use crate::field_check::{SessionFieldCheck, check_fields, known};
 use crate::forward::{Client, Forwarder};
 use crate::limits::ServerConfig;
-use crate::older_leader::{SessionFieldCheck, check_fields};
 use crate::results::ResponseBuilder;
 use crate::sequencer::{Batch, Sequencer};
 use crate::session::Session;
@@ -24,6 +24,7 @@ use crate::stream::ResponseStream;
 use crate::trace::Tracer;
 use counterfoil_proto::convert::Invalid;
 use counterfoil_proto::convert::result::WithResults;
+use counterfoil_proto::rpc::Incoming;
 use counterfoil_proto::{Encoded, v1 as pb};
 
 /// The command service of one node. Cheap to clone.
@@ -158,16 +159,17 @@ fn check_no_cancel_on_disconnect(commands: &[pb::Command]) -> Result<(), ApiErro
 impl pb::command_service_server::CommandService for Commands {
     type SessionStream = ResponseStream<Encoded<pb::SessionResponse>>;
 
-    async fn execute(&self, request: Request<pb::ExecuteRequest>) -> RpcResult<pb::ExecuteResponse> {
+    async fn execute(&self, request: Request<Incoming<pb::ExecuteRequest>>) -> RpcResult<pb::ExecuteResponse> {
         let (caller, forwarded) = (Caller::of(&request)?, Forwarder::is_forwarded(&request));
         let time = self.time_left(&request);
-        self.execute_on_leader(request.into_inner(), &caller, forwarded, time).await
+        let message = known(request.into_inner(), &caller, &self.freshness).await?;
+        self.execute_on_leader(message, &caller, forwarded, time).await
     }
 
-    async fn submit(&self, request: Request<pb::SubmitRequest>) -> RpcResult<pb::SubmitResponse> {
+    async fn submit(&self, request: Request<Incoming<pb::SubmitRequest>>) -> RpcResult<pb::SubmitResponse> {
         let caller = Caller::of(&request)?;
         let (forwards, mut retries) = (self.forwards(&request), self.forwarder.retries(self.time_left(&request)));
-        let message = request.into_inner();
+        let message = known(request.into_inner(), &caller, &self.freshness).await?;
         if !forwards {
             // No retry here: it would require a copy of a possibly large batch, and a leadership transfer during the
             // call is rare.
@@ -195,7 +197,7 @@ impl pb::command_service_server::CommandService for Commands {
 
     async fn session(
         &self,
-        request: Request<Streaming<pb::SessionRequest>>,
+        request: Request<Streaming<Incoming<pb::SessionRequest>>>,
     ) -> Result<Response<Self::SessionStream>, Status> {
         let caller = Caller::of(&request)?;
         let permit = StreamPermit::of(&request);
@@ -216,7 +218,7 @@ impl Commands {
     /// has used cancel on disconnect ends when its client falls silent.
     async fn pass_on(
         &self,
-        requests: Streaming<pb::SessionRequest>,
+        requests: Streaming<Incoming<pb::SessionRequest>>,
         caller: &Caller,
         permit: Option<StreamPermit>,
         activity: Activity,
@@ -226,7 +228,7 @@ impl Commands {
         // A request that cannot be decoded ends the session on both sides.
         let requests =
             requests.take_while(|request| std::future::ready(request.is_ok())).filter_map(async |it| it.ok());
-        let requests = requests.take_until(silence.clone()).inspect(move |request| {
+        let requests = requests.take_until(silence.clone()).inspect(move |Incoming { request, .. }| {
             if request.commands.iter().any(|command| requesting_field(command).is_some()) {
                 registered.notify_one();
             }

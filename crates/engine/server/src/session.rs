@@ -24,10 +24,12 @@ use crate::cancel_on_disconnect::{CancelTimers, TimerCommand};
 use crate::commands::Commands;
 use crate::connection::Activity;
 use crate::errors::{ApiError, of_transport};
+use crate::field_check::refuse_unknown;
 use crate::limits::{QUOTA_PAUSE, QUOTA_PAUSE_MAX, ServerConfig};
 use crate::sequencer::{Batch, Lane, Part, PendingOutcome, RequestOutcome};
 use crate::trace::OpenSpan;
 use counterfoil_machine::Instant;
+use counterfoil_proto::rpc::Incoming;
 use counterfoil_proto::{Encoded, v1 as pb};
 
 /// The number of commands at which coalesced requests are queued without reading further. At this size the queueing
@@ -47,7 +49,7 @@ const LARGE_COMMANDS: usize = 8;
 /// One session of one client.
 #[derive(Debug)]
 pub struct Session {
-    requests: Streaming<pb::SessionRequest>,
+    requests: Streaming<Incoming<pb::SessionRequest>>,
     commands: Commands,
     caller: Caller,
     lane: Lane,
@@ -60,7 +62,7 @@ pub struct Session {
     /// Batches submitted to the sequencer, oldest first.
     queued: VecDeque<QueuedBatch>,
     /// A request that is waiting for room, or for [delayed requests](Self::must_wait).
-    held: Option<pb::SessionRequest>,
+    held: Option<Incoming<pb::SessionRequest>>,
     /// The number of `entries` that were refused because of a limit.
     refused: usize,
     /// Set once a request was refused because of a limit, after which no later request is executed. This is separate
@@ -107,7 +109,7 @@ impl Session {
     /// Creates a session that reads from `requests`, on the connection that has this `activity`.
     #[must_use]
     pub fn new(
-        requests: Streaming<pb::SessionRequest>,
+        requests: Streaming<Incoming<pb::SessionRequest>>,
         commands: Commands,
         caller: Caller,
         activity: Activity,
@@ -166,11 +168,9 @@ impl Session {
                 }
                 return Some(Ok(response));
             }
-            if self
-                .held
-                .as_ref()
-                .is_some_and(|held| self.admission(held.commands.len()) != Admission::Held && !self.must_wait(held))
-            {
+            if self.held.as_ref().is_some_and(|Incoming { request: held, .. }| {
+                self.admission(held.commands.len()) != Admission::Held && !self.must_wait(held)
+            }) {
                 let request = self.held.take();
                 self.take(Ok(request));
                 self.queue();
@@ -227,21 +227,21 @@ impl Session {
     }
 
     /// Handles the next request, or the end of the request stream.
-    fn take(&mut self, request: Result<Option<pb::SessionRequest>, Status>) {
+    fn take(&mut self, request: Result<Option<Incoming<pb::SessionRequest>>, Status>) {
         match request {
             // The session is ending, so further requests are read and discarded.
             Ok(Some(_)) if self.ended.is_some() => {}
-            Ok(Some(request)) => match self.admission(request.commands.len()) {
+            Ok(Some(incoming)) => match self.admission(incoming.request.commands.len()) {
                 Admission::Accepted => {
-                    if self.timers.may_be_stopped_by(&request.commands) {
+                    if self.timers.may_be_stopped_by(&incoming.request.commands) {
                         // Queue the coalesced requests first. Only then is it known whether they must wait for the
                         // archive, which `must_wait` checks.
                         self.queue();
                     }
-                    if self.must_wait(&request) { self.held = Some(request) } else { self.accept(request) }
+                    if self.must_wait(&incoming.request) { self.held = Some(incoming) } else { self.accept(incoming) }
                 }
-                Admission::Held => self.held = Some(request),
-                Admission::Refused => self.refuse(request.request_number, ApiError::Overloaded(IN_FLIGHT)),
+                Admission::Held => self.held = Some(incoming),
+                Admission::Refused => self.refuse(incoming.request.request_number, ApiError::Overloaded(IN_FLIGHT)),
                 Admission::Last => self.ended = Some(Err(ApiError::Overloaded(IN_FLIGHT).into())),
             },
             Ok(None) => {
@@ -265,7 +265,7 @@ impl Session {
         self.entries.push_back(Entry { number, meta, timers: Vec::new(), answer, refused: true, span: None });
     }
 
-    fn accept(&mut self, mut request: pb::SessionRequest) {
+    fn accept(&mut self, Incoming { mut request, unknown_field }: Incoming<pb::SessionRequest>) {
         let number = request.request_number;
         let span = self.commands.tracer.request(REQUEST, Some(Code::Cancelled));
         let span = span.map(|span| span.with_commands(request.commands.len()));
@@ -273,6 +273,9 @@ impl Session {
         // session uses.
         let commands_max = self.commands.config.batch_commands_max;
         let validated = self.caller.check_token().and_then(|()| {
+            if let Some(field) = unknown_field {
+                refuse_unknown(field, self.caller.access_policy().level)?;
+            }
             let timers = self.timers.prepare(&mut request.commands, || self.caller.access_policy().level)?;
             Ok((batch(request.commands, commands_max, &self.caller)?, timers))
         });

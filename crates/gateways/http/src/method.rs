@@ -6,13 +6,10 @@ use std::sync::LazyLock;
 use prost_reflect::{Kind, MessageDescriptor, MethodDescriptor};
 use tonic::codegen::http::uri::PathAndQuery;
 
-use crate::json::{PACKAGE, pool};
+use counterfoil_proto::schema;
 
 /// The prefix of every API path.
 pub const ROOT: &str = "/v1/";
-
-/// The name prefixes of read-only RPCs, by the API's convention. These RPCs accept GET. Every RPC accepts POST.
-const READ_ONLY_PREFIXES: [&str; 8] = ["Explode", "Find", "Get", "List", "RollUp", "Stream", "Trace", "Watch"];
 
 /// An RPC.
 #[derive(Debug, Clone)]
@@ -34,17 +31,15 @@ impl Method {
         format!("{}/{}", self.descriptor.parent_service().name(), self.descriptor.name())
     }
 
-    /// Returns whether the RPC is read-only.
+    /// Returns whether the RPC is read-only, and therefore accepts GET. Every RPC accepts POST.
     pub fn reads(&self) -> bool {
-        READ_ONLY_PREFIXES.iter().any(|verb| self.descriptor.name().starts_with(verb))
+        schema::reads(&self.descriptor)
     }
 }
 
 /// Returns every RPC of the client API.
 pub fn methods() -> impl Iterator<Item = Method> {
-    let services = pool().services().filter(|service| service.package_name() == PACKAGE);
-    let methods = services.flat_map(|service| service.methods().collect::<Vec<_>>());
-    methods.filter_map(Method::of)
+    schema::methods().filter_map(Method::of)
 }
 
 /// Returns every message that can occur in a request.
@@ -102,7 +97,7 @@ mod tests {
             "OperationService/RepriceOrder",
             "OperationService/RefundTransfer",
         ];
-        assert_eq!(changes, expected, "a new read-only RPC needs a prefix in `READ_ONLY_PREFIXES` to accept GET");
+        assert_eq!(changes, expected);
         assert!(
             find("QueryService/GetAccount")
                 .is_some_and(|method| method.grpc == "/counterfoil.v1.QueryService/GetAccount")

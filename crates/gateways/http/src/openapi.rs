@@ -1,10 +1,10 @@
 //! Generates the OpenAPI document from the protobuf descriptors. Their comments become its descriptions.
 
-use std::collections::HashMap;
 use std::sync::LazyLock;
 
 use bytes::Bytes;
-use prost_reflect::{EnumDescriptor, FieldDescriptor, FileDescriptor, Kind, MessageDescriptor};
+use counterfoil_proto::schema::comment;
+use prost_reflect::{DynamicMessage, EnumDescriptor, FieldDescriptor, Kind, MessageDescriptor};
 use serde_json::{Map, Value, json};
 
 use crate::decode::{Notation, key_name};
@@ -28,19 +28,18 @@ pub fn document() -> Bytes {
 }
 
 fn describe() -> Value {
-    let comments = Comments::new();
     let mut paths = Map::new();
     for method in methods().filter(|method| !method.descriptor.is_client_streaming()) {
-        paths.insert(format!("{ROOT}{}", method.path()), operations(&method, &comments));
+        paths.insert(format!("{ROOT}{}", method.path()), operations(&method));
     }
     paths.insert(format!("{ROOT}{}", ticket::PATH), ticket_operations());
     let requests = request_messages();
     let mut schemas = Map::from_iter([("Refusal".to_owned(), refusal())]);
     for message in pool().all_messages().filter(|message| message.package_name() == PACKAGE) {
-        schemas.insert(message.name().to_owned(), message_schema(&message, requests.contains(&message), &comments));
+        schemas.insert(message.name().to_owned(), message_schema(&message, requests.contains(&message)));
     }
     for kind in pool().all_enums().filter(|kind| kind.package_name() == PACKAGE) {
-        schemas.insert(kind.name().to_owned(), enum_schema(&kind, &comments));
+        schemas.insert(kind.name().to_owned(), enum_schema(&kind));
     }
     json!({
         "openapi": "3.1.0",
@@ -58,7 +57,7 @@ fn describe() -> Value {
     })
 }
 
-fn operations(method: &Method, comments: &Comments) -> Value {
+fn operations(method: &Method) -> Value {
     let descriptor = &method.descriptor;
     let media = if descriptor.is_server_streaming() { "text/event-stream" } else { "application/json" };
     let response = json!({ "schema": reference(descriptor.output().name()) });
@@ -71,7 +70,10 @@ fn operations(method: &Method, comments: &Comments) -> Value {
                 "default": error_response(),
             },
         });
-        described(operation, &comments.of(&descriptor.parent_service().parent_file(), descriptor.path()))
+        described(
+            with_options(operation, &descriptor.options()),
+            comment(&descriptor.parent_service().parent_file(), descriptor.path()),
+        )
     };
     let mut post = operation("");
     let body = json!({ "application/json": { "schema": reference(descriptor.input().name()) } });
@@ -80,7 +82,7 @@ fn operations(method: &Method, comments: &Comments) -> Value {
     if method.reads() {
         let mut get = operation("get");
         let mut parameters = Vec::new();
-        add_parameters(&descriptor.input(), "", comments, &mut parameters);
+        add_parameters(&descriptor.input(), "", &mut parameters);
         get["parameters"] = parameters.into();
         if descriptor.is_server_streaming() {
             get["security"] = json!([{}, { "token": [] }, { "ticket": [] }]);
@@ -115,9 +117,9 @@ fn error_response() -> Value {
 }
 
 /// Returns a field's comment, followed by a description of any text that a request may give instead of a numeric value.
-fn field_description(field: &FieldDescriptor, is_in_requests: bool, comments: &Comments) -> String {
+fn field_description(field: &FieldDescriptor, is_in_requests: bool) -> String {
     let notation = Notation::of(field).filter(|_| is_in_requests).map_or("", Notation::description);
-    format!("{}\n{notation}", comments.of(&field.parent_file(), field.path())).trim().to_owned()
+    format!("{}\n{notation}", comment(&field.parent_file(), field.path())).trim().to_owned()
 }
 
 /// Returns the name and the description of a request field's text sibling, if it has one.
@@ -127,19 +129,19 @@ fn text_key(field: &FieldDescriptor) -> Option<(String, String)> {
 }
 
 /// Adds a query parameter for every field that a query string can set, at any depth. Lists of messages are excluded.
-fn add_parameters(message: &MessageDescriptor, before: &str, comments: &Comments, parameters: &mut Vec<Value>) {
+fn add_parameters(message: &MessageDescriptor, before: &str, parameters: &mut Vec<Value>) {
     for field in message.fields() {
         let name = format!("{before}{}", field.json_name());
         match field.kind() {
             Kind::Message(_) if field.is_list() => {}
-            Kind::Message(inner) => add_parameters(&inner, &format!("{name}."), comments, parameters),
+            Kind::Message(inner) => add_parameters(&inner, &format!("{name}."), parameters),
             _ => {
                 let schema = match Notation::of(&field) {
                     Some(_) => list_if_repeated(&field, json!({ "type": ["integer", "string"] })),
                     None => field_schema(&field),
                 };
                 let parameter = json!({ "name": name, "in": "query", "schema": schema });
-                parameters.push(described(parameter, &field_description(&field, true, comments)));
+                parameters.push(described(parameter, &field_description(&field, true)));
                 if let Some((key, description)) = text_key(&field) {
                     let parameter =
                         json!({ "name": format!("{before}{key}"), "in": "query", "schema": { "type": "string" } });
@@ -158,25 +160,35 @@ fn described(mut object: Value, description: &str) -> Value {
     object
 }
 
+/// Adds the API's options to a JSON object, as specification extensions such as `x-amount-of`.
+fn with_options(mut object: Value, options: &DynamicMessage) -> Value {
+    let values = serde_json::to_value(options).expect("options have a JSON form");
+    for (option, _) in options.extensions() {
+        object[format!("x-{}", option.name().replace('_', "-"))] = values[option.json_name()].clone();
+    }
+    object
+}
+
 fn reference(name: &str) -> Value {
     json!({ "$ref": format!("#/components/schemas/{name}") })
 }
 
-fn message_schema(message: &MessageDescriptor, is_in_requests: bool, comments: &Comments) -> Value {
+fn message_schema(message: &MessageDescriptor, is_in_requests: bool) -> Value {
     let file = message.parent_file();
-    let mut description = comments.of(&file, message.path());
+    let mut description = comment(&file, message.path()).to_owned();
     for choice in message.oneofs().filter(|choice| !choice.is_synthetic()) {
         let names: Vec<_> = choice.fields().map(|field| field.json_name().to_owned()).collect();
         description = format!("{description}\nAt most one of {}.", names.join(", ")).trim().to_owned();
     }
     let properties = message.fields().map(|field| {
-        let schema = described(field_schema(&field), &field_description(&field, is_in_requests, comments));
+        let schema =
+            described(with_options(field_schema(&field), &field.options()), &field_description(&field, is_in_requests));
         (field.json_name().to_owned(), schema)
     });
     let keys = message.fields().filter(|_| is_in_requests).filter_map(|field| text_key(&field));
     let keys = keys.map(|(key, description)| (key, described(json!({ "type": "string" }), &description)));
     let schema = json!({ "type": "object", "properties": properties.chain(keys).collect::<Map<_, _>>() });
-    described(schema, &description)
+    described(with_options(schema, &message.options()), &description)
 }
 
 fn field_schema(field: &FieldDescriptor) -> Value {
@@ -199,11 +211,11 @@ fn list_if_repeated(field: &FieldDescriptor, schema: Value) -> Value {
     if field.is_list() { json!({ "type": "array", "items": schema }) } else { schema }
 }
 
-fn enum_schema(kind: &EnumDescriptor, comments: &Comments) -> Value {
+fn enum_schema(kind: &EnumDescriptor) -> Value {
     let file = kind.parent_file();
-    let mut description = comments.of(&file, kind.path());
+    let mut description = comment(&file, kind.path()).to_owned();
     for value in kind.values() {
-        let comment = comments.of(&file, value.path());
+        let comment = comment(&file, value.path());
         if !comment.is_empty() {
             description = format!("{description}\n- `{}`: {comment}", value.name());
         }
@@ -229,27 +241,6 @@ fn refusal() -> Value {
     })
 }
 
-/// The leading comments in the .proto files, by file name and descriptor path.
-pub struct Comments(HashMap<(String, Vec<i32>), String>);
-
-impl Comments {
-    pub fn new() -> Self {
-        let mut comments = HashMap::new();
-        for file in pool().files().filter(|file| file.package_name() == PACKAGE) {
-            let info = file.file_descriptor_proto().source_code_info.as_ref();
-            for location in info.into_iter().flat_map(|info| &info.location) {
-                let lines: Vec<_> = location.leading_comments().lines().map(str::trim).collect();
-                comments.insert((file.name().to_owned(), location.path.clone()), lines.join("\n"));
-            }
-        }
-        Self(comments)
-    }
-
-    pub fn of(&self, file: &FileDescriptor, path: &[i32]) -> String {
-        self.0.get(&(file.name().to_owned(), path.to_vec())).cloned().unwrap_or_default()
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -269,6 +260,10 @@ mod tests {
             order["description"].as_str().is_some_and(|text| text.ends_with("limitPrice, worstPrice, quoteBudget."))
         );
         assert_eq!(order["properties"]["quantity"]["type"], "string");
+        assert_eq!(order["properties"]["quantity"]["x-amount-of"], "market_id.base");
+        assert_eq!(order["properties"]["trailRate"]["x-unit"], "MILLIONTHS");
+        assert_eq!(order["properties"]["trailRate"]["x-since"], 3);
+        assert_eq!(execute["post"]["x-effect"], "WRITES");
         assert_eq!(schemas["Side"]["enum"][1], "SIDE_BUY");
         assert!(schemas["Phase"]["description"].as_str().is_some_and(|text| text.contains("FIX tag 340")));
         assert_eq!(order["properties"]["marketId"]["description"], Notation::MarketSymbol.description());

@@ -8,7 +8,7 @@ use prost_reflect::{EnumDescriptor, FieldDescriptor, Kind, MessageDescriptor};
 use crate::decode::{Notation, key_name};
 use crate::json::{PACKAGE, pool};
 use crate::method::{methods, request_messages};
-use crate::openapi::Comments;
+use counterfoil_proto::schema::comment as comment_of;
 
 const HEADER: &str = "// Generated from proto/ by crates/gateways/http/src/typescript.rs. Do not edit.\n";
 
@@ -18,28 +18,28 @@ fn messages() -> impl Iterator<Item = MessageDescriptor> {
 
 /// Returns the declarations of every enum, message and method.
 fn types() -> String {
-    let (comments, requests, mut text) = (Comments::new(), request_messages(), HEADER.to_owned());
+    let (requests, mut text) = (request_messages(), HEADER.to_owned());
     text += "\n/** An enum value, with or without its prefix. */\n\
         type Short<Name, Prefix extends string> = Name extends `${Prefix}${infer Rest}` ? Name | Rest : Name;\n";
     for kind in pool().all_enums().filter(|kind| kind.package_name() == PACKAGE) {
         let values = kind.values().filter(|value| value.number() != 0 || prefix(&kind).is_none());
         let values: Vec<_> = values.map(|value| format!("\n  | {:?}", value.name())).collect();
-        let comment = doc("", &comments.of(&kind.parent_file(), kind.path()));
+        let comment = doc("", comment_of(&kind.parent_file(), kind.path()));
         text += &format!("\n{comment}export type {} ={};\n", kind.name(), values.concat());
     }
     for message in messages() {
         if !methods().any(|method| method.descriptor.input() == message) {
-            text += &interface(&message, "", output_member, &comments);
+            text += &interface(&message, "", output_member);
         }
         if requests.contains(&message) {
-            text += &interface(&message, "Input", input_member, &comments);
+            text += &interface(&message, "Input", input_member);
         }
     }
     for (name, is_stream) in [("Calls", false), ("Streams", true)] {
         text += &format!("\n/** The request and the response of each method. */\nexport interface {name} {{\n");
         for it in methods().map(|method| method.descriptor).filter(|it| !it.is_client_streaming()) {
             if it.is_server_streaming() == is_stream {
-                text += &doc("  ", &comments.of(&it.parent_file(), it.path()));
+                text += &doc("  ", comment_of(&it.parent_file(), it.path()));
                 let (input, output) = (it.input(), it.output());
                 text +=
                     &format!("  {}: {{ request: {}Input; response: {} }};\n", it.name(), input.name(), output.name());
@@ -50,13 +50,8 @@ fn types() -> String {
     text
 }
 
-fn interface(
-    message: &MessageDescriptor,
-    suffix: &str,
-    member: fn(&FieldDescriptor) -> String,
-    comments: &Comments,
-) -> String {
-    let comment = |indent, path: &[i32]| doc(indent, &comments.of(&message.parent_file(), path));
+fn interface(message: &MessageDescriptor, suffix: &str, member: fn(&FieldDescriptor) -> String) -> String {
+    let comment = |indent, path: &[i32]| doc(indent, comment_of(&message.parent_file(), path));
     let members: String = message.fields().map(|field| comment("  ", field.path()) + &member(&field)).collect();
     format!("\n{}export interface {}{suffix} {{\n{members}}}\n", comment("", message.path()), message.name())
 }

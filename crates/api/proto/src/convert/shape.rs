@@ -11,6 +11,8 @@ pub enum Reason {
     WrongLength,
     /// The enum value is unknown.
     UnknownValue,
+    /// This version does not know the field.
+    UnknownField,
     /// The field conflicts with another field.
     NotAllowed,
     /// The list has too many elements.
@@ -28,6 +30,7 @@ impl Reason {
             Self::OutOfRange => "OUT_OF_RANGE",
             Self::WrongLength => "WRONG_LENGTH",
             Self::UnknownValue => "UNKNOWN_VALUE",
+            Self::UnknownField => "UNKNOWN_FIELD",
             Self::NotAllowed => "NOT_ALLOWED_HERE",
             Self::TooMany => "TOO_MANY",
             Self::Malformed => "MALFORMED",

@@ -80,9 +80,13 @@ pub trait PagedRequest: ApiRequest + UnaryRequest {
 pub struct Incoming<R> {
     /// The fields that this version knows.
     pub request: R,
-    /// The path of the first field that this version does not know, ending with its number.
-    pub unknown_field: Option<String>,
+    /// The first field that this version does not know.
+    pub unknown_field: Option<UnknownField>,
 }
+
+/// The path of a field that this version does not know. It ends with the field's number.
+#[derive(Debug, Clone)]
+pub struct UnknownField(pub String);
 
 impl<R: ApiRequest> Payload for Incoming<R> {
     fn to_bytes(&self) -> Bytes {
@@ -92,7 +96,7 @@ impl<R: ApiRequest> Payload for Incoming<R> {
     fn from_bytes(bytes: Bytes) -> Result<Self, Status> {
         let (request, has_skipped) = unknown_fields::detect(|| R::from_bytes(bytes.clone()));
         let unknown = if has_skipped { R::RPC.request.first_unsupported(&bytes, u32::MAX) } else { None };
-        Ok(Self { request: request?, unknown_field: unknown.map(|field| field.path) })
+        Ok(Self { request: request?, unknown_field: unknown.map(|field| UnknownField(field.path)) })
     }
 }
 

@@ -15,7 +15,7 @@ use tonic::service::Routes;
 use tonic::{Request, Response, Status};
 use tower::service_fn;
 
-use super::Payload;
+use super::{ApiRequest, Incoming, Payload};
 use crate::PassThroughCodec;
 
 type ResponseFuture<'a, R> = BoxFuture<'a, Result<Response<R>, Status>>;
@@ -42,7 +42,7 @@ impl Method {
     pub fn unary<Q, R, S>(path: &'static str, service: &Arc<S>, method: ServiceMethod<S, Q, R>) -> Self
     where
         S: Send + Sync + 'static,
-        Q: Payload,
+        Q: ApiRequest,
         R: Payload,
     {
         Self { path, handler: Handler::Unary(handler(service, method, |response| response.to_bytes())) }
@@ -52,7 +52,7 @@ impl Method {
     pub fn server_streaming<Q, M, R, S>(path: &'static str, service: &Arc<S>, method: ServiceMethod<S, Q, R>) -> Self
     where
         S: Send + Sync + 'static,
-        Q: Payload,
+        Q: ApiRequest,
         R: Stream<Item = Result<M, Status>> + Send + 'static,
         M: Payload,
     {
@@ -61,11 +61,12 @@ impl Method {
     }
 }
 
-/// Returns a handler that decodes the request, calls `method`, and encodes its response.
+/// Returns a handler that decodes the request, calls `method`, and encodes its response. An unknown field is reported
+/// in the request's extensions.
 fn handler<S, Q, R, E>(service: &Arc<S>, method: ServiceMethod<S, Q, R>, encode: fn(R) -> E) -> HandlerFn<E>
 where
     S: Send + Sync + 'static,
-    Q: Payload,
+    Q: ApiRequest,
     R: 'static,
     E: 'static,
 {
@@ -73,8 +74,12 @@ where
     Arc::new(move |request| {
         let service = Arc::clone(&service);
         Box::pin(async move {
-            let (metadata, extensions, bytes) = request.into_parts();
-            let request = Request::from_parts(metadata, extensions, Q::from_bytes(bytes)?);
+            let (metadata, mut extensions, bytes) = request.into_parts();
+            let Incoming { request, unknown_field } = Incoming::from_bytes(bytes)?;
+            if let Some(field) = unknown_field {
+                extensions.insert(field);
+            }
+            let request = Request::from_parts(metadata, extensions, request);
             Ok(method(&service, request).await?.map(encode))
         })
     })

@@ -8,6 +8,7 @@ use tonic::{Request, Response, Status};
 use super::operation::{Backend, Operation};
 use crate::auth::authenticate::Caller;
 use crate::commands::Commands;
+use crate::field_check::refuse_unknown_in;
 use crate::forward::Forwarder;
 use crate::history::History;
 use crate::query::{Queries, QueryRpcs};
@@ -29,6 +30,7 @@ impl Operations {
 
     /// Starts an operation on this node. Use it if the ledger rejects the commands when their inputs are outdated.
     pub(super) fn begin<Q>(&self, request: &Request<Q>) -> Result<Operation, Status> {
+        refuse_unknown_in(request)?;
         let caller = Caller::of(request)?;
         caller.take_read()?;
         Ok(Operation::new(self.backend.clone(), caller, self.backend.commands.time_left(request)))
@@ -41,6 +43,7 @@ impl Operations {
         F: Future<Output = Result<Q::Response, Status>>,
     {
         let commands = &self.backend.commands;
+        refuse_unknown_in(&request)?;
         let is_forwarded = Forwarder::is_forwarded(&request);
         let mut retries = commands.forwarder.retries(commands.time_left(&request));
         loop {

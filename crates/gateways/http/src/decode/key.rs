@@ -4,6 +4,7 @@
 //! either, so each such field has a sibling for text: `key` for `id`, `transferKey` for `transferId`, and so on.
 
 use counterfoil_proto::convert::keys::command_id;
+use counterfoil_proto::schema::Meaning;
 use prost_reflect::{FieldDescriptor, Kind, MessageDescriptor};
 
 use crate::error::HttpError;
@@ -11,8 +12,10 @@ use crate::json;
 
 /// Returns the JSON name of a field's text sibling, or `None` if the field does not hold a command id.
 pub fn key_name(field: &FieldDescriptor) -> Option<String> {
-    let stem = field.json_name().strip_suffix("Id").map(|stem| format!("{stem}Key"));
-    stem.or_else(|| (field.name() == "id").then(|| "key".to_owned())).filter(|_| field.kind() == Kind::Bytes)
+    if field.kind() != Kind::Bytes || !matches!(Meaning::of(field)?, Meaning::Reference(_) | Meaning::NewId(_)) {
+        return None;
+    }
+    Some(field.json_name().strip_suffix("Id").map_or_else(|| "key".to_owned(), |stem| format!("{stem}Key")))
 }
 
 /// A member of a request's JSON object, or a query parameter: a field or its text sibling.

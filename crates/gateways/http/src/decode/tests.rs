@@ -15,7 +15,7 @@ use super::{Notation, Symbols, key_name, message};
 use crate::error::HttpError;
 use crate::json::{PACKAGE, pool};
 use crate::method::request_messages;
-use crate::openapi::Comments;
+use counterfoil_proto::schema::comment;
 
 const MARKET: u32 = 7;
 const ASSET: u32 = 9;
@@ -198,16 +198,14 @@ fn quoted_negative_zero_is_refused() {
     assert_eq!(["-5", "5", "+5", "-0"].map(read), [Some(-5), Some(5), Some(5), None]);
 }
 
-/// The gateway infers from a field's name whether it accepts a time, a market symbol or an asset code. Checks those
-/// inferences against the comments in the .proto files, and that no 32-bit id field was overlooked.
+/// Checks the options of times, markets and assets against the names and comments in the .proto files.
 #[test]
 fn every_time_market_and_asset_field_has_a_notation() {
-    let comments = Comments::new();
     for field in request_fields() {
         let (name, notation) = (field.full_name(), Notation::of(&field));
-        let comment = comments.of(&field.parent_file(), field.path());
+        let comment = comment(&field.parent_file(), field.path());
         if comment.contains("nanoseconds") {
-            assert_eq!(notation, Some(Notation::Time), "{name}: end the name with _time or _at");
+            assert_eq!(notation, Some(Notation::Time), "{name}: set its unit");
         }
         if notation == Some(Notation::Time) {
             assert!(comment.contains("nanoseconds") || comment.contains("time"), "{name} may not be a time");
