@@ -14,6 +14,7 @@ use crate::id::id_to_bytes;
 use crate::metadata::RequestMetadata;
 use crate::recent_rejections::RecentRejections;
 use crate::session::{Session, SessionOptions};
+use crate::transport::Transport;
 use crate::watch::Watch;
 use counterfoil_core::types::CommandId;
 use counterfoil_net::{Dial, dial_tcp};
@@ -25,6 +26,8 @@ pub struct Client {
     pub(crate) nodes: Arc<Nodes>,
     pub(crate) options: ClientOptions,
     pub(crate) metadata: RequestMetadata,
+    /// The replacement for `nodes` in a client that runs inside a node.
+    pub(crate) transport: Option<Arc<dyn Transport>>,
     pub(crate) rejected: Arc<RecentRejections>,
 }
 
@@ -83,7 +86,26 @@ impl Client {
         connection: ConnectionOptions,
     ) -> Result<Self, ClientError> {
         let nodes = Nodes::new(endpoints, with_options(dial, connection))?;
-        Ok(Self { nodes: Arc::new(nodes), options, metadata: RequestMetadata::default(), rejected: Arc::default() })
+        Ok(Self {
+            nodes: Arc::new(nodes),
+            options,
+            metadata: RequestMetadata::default(),
+            rejected: Arc::default(),
+            transport: None,
+        })
+    }
+
+    /// Creates a client for code that runs inside a node, such as the web console. It makes each unary call once, without
+    /// retries. It has no endpoints, so its streams fail with [`ClientError::BadEndpoint`].
+    #[must_use]
+    pub fn in_process(transport: Arc<dyn Transport>) -> Self {
+        Self {
+            nodes: Arc::new(Nodes::with_channels(Vec::new(), dial_tcp())),
+            options: ClientOptions::default(),
+            metadata: RequestMetadata::default(),
+            rejected: Arc::default(),
+            transport: Some(transport),
+        }
     }
 
     /// Returns a client that authenticates with a bearer token. Nodes accept tokens only over TLS.
@@ -178,6 +200,10 @@ impl Client {
 
     /// Makes a call, with retries. The future is boxed so that it is compiled once, instead of in every calling crate.
     fn call_encoded(&self, method: Rpc, message: Bytes) -> BoxFuture<'_, Result<Bytes, ClientError>> {
+        if let Some(transport) = &self.transport {
+            let response = transport.call(method, self.metadata.attach(Request::new(message)));
+            return Box::pin(async { response.await.map_err(|status| ClientError::Refused(status.into())) });
+        }
         let attempt = if method.is_long_running { self.options.deadline } else { self.options.attempt };
         let options = ClientOptions { attempt, ..self.options };
         Box::pin(async move {
@@ -218,5 +244,29 @@ impl Client {
     #[must_use]
     pub fn feed<S: Subscription>(&self, request: S) -> Feed<S> {
         Feed::new(self.clone(), request)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use tonic::Status;
+
+    use super::*;
+
+    #[derive(Debug)]
+    struct Leaderless;
+
+    impl Transport for Leaderless {
+        fn call(&self, _: Rpc, _: Request<Bytes>) -> BoxFuture<'_, Result<Bytes, Status>> {
+            Box::pin(async { Err(Status::unavailable("no leader")) })
+        }
+    }
+
+    #[tokio::test]
+    async fn an_in_process_client_does_not_retry_and_refuses_streams() {
+        let client = Client::in_process(Arc::new(Leaderless));
+        let error = client.execute(api::Command::default()).await.expect_err("there is no leader");
+        assert_eq!(Status::from(error).code(), Code::Unavailable);
+        assert!(matches!(client.watch(1, None).next().await, Err(ClientError::BadEndpoint(_))));
     }
 }

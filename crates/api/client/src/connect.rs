@@ -105,17 +105,25 @@ struct NodesState {
 impl Nodes {
     pub(crate) fn new<S: AsRef<str>>(endpoints: &[S], dial: Dial) -> Result<Self, ClientError> {
         let nodes = endpoints.iter().map(|endpoint| node(endpoint.as_ref(), &dial)).collect::<Result<Vec<_>, _>>()?;
-        if nodes.is_empty() {
-            return Err(ClientError::BadEndpoint(String::new()));
-        }
+        let nodes = Self::with_channels(nodes, dial);
+        nodes.require_endpoint()?;
+        Ok(nodes)
+    }
+
+    pub(crate) fn with_channels(nodes: Vec<(String, Channel)>, dial: Dial) -> Self {
         let given = nodes.len();
-        Ok(Self {
+        Self {
             inner: Mutex::new(NodesState { nodes, current: 0 }),
             given,
             dial,
             failover: FailoverDetector::default(),
             level: AtomicU32::new(LEVEL_FIRST),
-        })
+        }
+    }
+
+    /// Fails if there is no node to connect to.
+    pub(crate) fn require_endpoint(&self) -> Result<(), ClientError> {
+        if self.given == 0 { Err(ClientError::BadEndpoint(String::new())) } else { Ok(()) }
     }
 
     fn lock(&self) -> MutexGuard<'_, NodesState> {
@@ -376,6 +384,7 @@ pub(crate) async fn retry_at<T, F>(
 where
     F: Future<Output = Result<T, Status>>,
 {
+    nodes.require_endpoint()?;
     let started = Instant::now();
     let mut backoff = Backoff::new();
     let mut last = LastFailure { text: "no request was sent".to_owned(), is_reason: false };

@@ -163,6 +163,16 @@ pub(crate) fn required(result: Option<api::CommandResult>) -> Result<api::Comman
     result.ok_or_else(|| ClientError::Protocol("the response has no result".to_owned()))
 }
 
+impl From<ClientError> for Status {
+    fn from(error: ClientError) -> Self {
+        match error {
+            ClientError::Refused(refusal) => Self::new(refusal.code, refusal.message),
+            ClientError::Deadline { .. } => Self::deadline_exceeded(error.to_string()),
+            _ => Self::internal(error.to_string()),
+        }
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

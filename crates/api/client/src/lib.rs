@@ -86,6 +86,7 @@ mod session;
 pub mod stock;
 pub mod time_zones;
 pub mod tokens;
+mod transport;
 pub mod units;
 mod watch;
 
@@ -98,4 +99,5 @@ pub use feed::{Feed, Subscription};
 pub use id::{DerivedIds, derived_id, id_from_hex, id_of_key, id_to_bytes, id_to_hex, key_to_bytes, random_id};
 pub use pager::Pager;
 pub use session::{Answer, Session, SessionOptions, SessionReceiver, SessionSender};
+pub use transport::Transport;
 pub use watch::Watch;

@@ -193,6 +193,10 @@ impl From<Status> for StreamEnd {
 
 impl Driver {
     async fn run(mut self) {
+        if let Err(error) = self.client.nodes.require_endpoint() {
+            let _ = self.to_user.send(Err(error)).await;
+            return;
+        }
         let mut backoff = Backoff::new();
         loop {
             let (endpoint, channel) = self.client.nodes.current();

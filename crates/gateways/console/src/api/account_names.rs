@@ -26,7 +26,7 @@ impl ApiClient {
             return Ok(pb::AccountLabel { account_id, name });
         }
         let (names, consistency) = (vec![text.to_owned()], self.read_consistency());
-        let found = match self.of(pb::GetAccountNamesRequest { names, consistency, ..Default::default() }).await {
+        let found = match self.call(pb::GetAccountNamesRequest { names, consistency, ..Default::default() }).await {
             Err(status) if status.code() == Code::InvalidArgument => None,
             response => response?.accounts.pop().filter(|label| label.account_id != 0),
         };

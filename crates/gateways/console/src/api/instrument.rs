@@ -34,7 +34,7 @@ impl Instrument {
     /// Returns the API's error if a call fails. An unknown asset is an error, because amounts need its scale.
     pub async fn fetch(client: &ApiClient, key: pb::get_market_request::Key) -> Result<Self, Status> {
         let request = pb::GetMarketRequest { key: Some(key), consistency: client.read_consistency() };
-        let market = client.of(request).await?.market.unwrap_or_default();
+        let market = client.call(request).await?.market.unwrap_or_default();
         let ids = [market.base_asset_id, market.quote_asset_id];
         let assets = client.assets(ids).await?;
         if !ids.iter().all(|id| assets.contains(*id)) {

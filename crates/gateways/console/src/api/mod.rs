@@ -7,4 +7,5 @@ pub mod instrument;
 pub mod orders;
 pub mod principals;
 pub mod survey;
+pub mod transport;
 pub mod viewer;

@@ -197,8 +197,11 @@ fn role_command(form: &Query) -> Result<(Command, Markup), PageError> {
 /// Builds a transfer or a stock movement.
 async fn movement_command(client: &ApiClient, kind: &str, form: &Query) -> Result<(Command, Markup), PageError> {
     let key = Some(pb::get_asset_request::Key::Code(form.get("asset").to_owned()));
-    let asset =
-        client.of(pb::GetAssetRequest { key, consistency: client.read_consistency() }).await?.asset.unwrap_or_default();
+    let asset = client
+        .call(pb::GetAssetRequest { key, consistency: client.read_consistency() })
+        .await?
+        .asset
+        .unwrap_or_default();
     let (payer, payee) = (account(client, form, "from").await?, account(client, form, "to").await?);
     let (from, to) = (payer.account_id, payee.account_id);
     let (payer, payee) = (named_link(from, &payer.name), named_link(to, &payee.name));
@@ -350,7 +353,7 @@ async fn try_submit(client: &ApiClient, viewer: &Viewer, kind: &str, form: &Quer
         Entry::Other(command, _) => command.as_ref().clone(),
     };
     let command = pb::Command { id: id.clone(), linked: false, body: Some(body) };
-    let result = client.of(pb::ExecuteRequest { command: Some(command) }).await?.result.unwrap_or_default();
+    let result = client.call(pb::ExecuteRequest { command: Some(command) }).await?.result.unwrap_or_default();
     if result.rejection != 0 {
         let reason = describe!(pb::Rejection, "REJECTION", result.rejection);
         return Ok(Outcome::Rejected { reason, back_url: entry.back_url(form) });

@@ -99,7 +99,7 @@ pub async fn place(client: &ApiClient, form: &Query) -> Result<OrderCommand, Pag
 /// Fetches the order in a form's `order` field, and its market.
 async fn existing(client: &ApiClient, form: &Query) -> Result<(pb::Order, Instrument), PageError> {
     let id = form.number("order").ok_or_else(|| Status::invalid_argument("The order ID is missing or invalid."))?;
-    let order = client.of(orders::request(client, id)).await?.order.unwrap_or_default();
+    let order = client.call(orders::request(client, id)).await?.order.unwrap_or_default();
     let instrument = Instrument::fetch(client, pb::get_market_request::Key::MarketId(order.market_id)).await?;
     Ok((order, instrument))
 }

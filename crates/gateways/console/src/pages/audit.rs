@@ -1,9 +1,8 @@
 //! The audit trail page, available when access control is enabled.
 
-use counterfoil_client::audit::{Entry, Labels, Reference, entries, kind_name};
+use counterfoil_client::audit::{Entry, Labels, entries, kind_name};
 use counterfoil_proto::v1 as pb;
 use maud::{Markup, html};
-use tonic::Status;
 
 use crate::api::client::ApiClient;
 use crate::format::{INVALID_TIME_MESSAGE, NANOS_PER_MS, TIME_EXAMPLE, parse_time, time};
@@ -13,8 +12,6 @@ use crate::view::table::head;
 
 /// Records per page.
 const RECORDS_SHOWN: u32 = 50;
-/// The maximum number of plant names fetched.
-const PLANTS_MAX: u32 = 1_000;
 
 /// The kinds that the filter offers, with their labels.
 const KINDS: [(pb::AuditKind, &str); 5] = [
@@ -32,8 +29,10 @@ pub async fn page(client: &ApiClient, query: &Query) -> Result<Page, PageError> 
         Ok(request) => request,
         Err(message) => return Ok(page.part("trail", html! { p.alert { (message) } })),
     };
-    let response = client.of(request).await?;
-    let labels = labels(client, &response).await?;
+    let response = client.call(request).await?;
+    let mut labels = Labels::default();
+    labels.add_principals(&response);
+    let rows = labels.load(client, |labels| rows(&response.records, labels)).await;
     let next = &response.next_page_token;
     let body = html! {
         @if response.records.is_empty() {
@@ -42,11 +41,7 @@ pub async fn page(client: &ApiClient, query: &Query) -> Result<Page, PageError> 
             div.table {
                 table {
                     (head("Time (UTC) | Principal | Action"))
-                    tbody {
-                        @for record in &response.records {
-                            @for entry in entries(record, &labels) { (row(record.time, &entry)) }
-                        }
-                    }
+                    tbody { (rows) }
                 }
             }
         }
@@ -79,40 +74,6 @@ fn request(query: &Query) -> Result<pb::ListAuditTrailRequest, &'static str> {
     })
 }
 
-/// Looks up the names that the records refer to.
-async fn labels(client: &ApiClient, response: &pb::ListAuditTrailResponse) -> Result<Labels, Status> {
-    let (mut labels, consistency) = (Labels::default(), client.read_consistency());
-    labels.add_principals(response);
-    loop {
-        let missing = labels.missing(&response.records);
-        if missing.is_empty() {
-            return Ok(labels);
-        }
-        for reference in missing {
-            match reference {
-                Reference::Asset(id) => {
-                    let key = Some(pb::get_asset_request::Key::AssetId(id));
-                    let found = client.call_optional(pb::GetAssetRequest { key, consistency }).await?;
-                    labels.assets.extend(found.and_then(|it| it.asset).map(|asset| (id, asset)));
-                }
-                Reference::Market(id) => {
-                    let key = Some(pb::get_market_request::Key::MarketId(id));
-                    let found = client.call_optional(pb::GetMarketRequest { key, consistency }).await?;
-                    labels.markets.extend(found.and_then(|it| it.market).map(|market| (id, market)));
-                }
-                Reference::Plant(_) if labels.plants.is_empty() => {
-                    let page = Some(pb::Page { size: PLANTS_MAX, ..pb::Page::default() });
-                    let found = client.call_optional(pb::ListPlantsRequest { page, consistency }).await?;
-                    labels.plants.extend(found.unwrap_or_default().plants.into_iter().map(|it| (it.plant_id, it.name)));
-                }
-                // Nothing to fetch: the plants were loaded above, and the audit trail response already contains the
-                // principals' names.
-                Reference::Plant(_) | Reference::Principal(_) => {}
-            }
-        }
-    }
-}
-
 fn filter_form(query: &Query) -> Markup {
     html! {
         p {
@@ -134,6 +95,14 @@ fn filter_form(query: &Query) -> Markup {
                 }
             }
             button { "Filter" }
+        }
+    }
+}
+
+fn rows(records: &[pb::Record], labels: &Labels) -> Markup {
+    html! {
+        @for record in records {
+            @for entry in entries(record, labels) { (row(record.time, &entry)) }
         }
     }
 }

@@ -125,7 +125,7 @@ pub fn list(orders: &[pb::Order], markets: &Markets, may_trade: bool) -> Markup 
 
 /// Renders an order's page, including its history.
 pub async fn order(client: &ApiClient, viewer: &Viewer, order_id: u64) -> Result<Page, PageError> {
-    let answer = client.of(request(client, order_id)).await?;
+    let answer = client.call(request(client, order_id)).await?;
     let order = answer.order.unwrap_or_default();
     let markets = markets(client, std::slice::from_ref(&order)).await?;
     let history = history(client, &order, answer.position.unwrap_or_default().sequence).await?;
@@ -296,7 +296,8 @@ struct Step {
 /// or after [`SEARCH_TIMEOUT`], whichever comes first.
 async fn history(client: &ApiClient, order: &pb::Order, last: u64) -> Result<OrderHistory, Status> {
     let filter = pb::EventFilter { account_ids: vec![order.account_id], ..pb::EventFilter::default() };
-    let mut records = client.watch(pb::WatchRequest { from_sequence: order.order_id, filter: Some(filter) }).await?;
+    let mut records =
+        client.transport.watch(pb::WatchRequest { from_sequence: order.order_id, filter: Some(filter) }).await?;
     let mut history = OrderHistory::default();
     let read = async {
         while let Some(message) = records.message().await? {

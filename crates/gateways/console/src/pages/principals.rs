@@ -33,8 +33,8 @@ impl ScopeNames {
     async fn fetch(client: &ApiClient, viewer: &Viewer) -> Result<Self, Status> {
         let (page, consistency) =
             (Some(pb::Page { size: NAMES_MAX, ..pb::Page::default() }), client.read_consistency());
-        let markets = client.of(pb::ListMarketsRequest { page: page.clone(), consistency }).await?.markets;
-        let plants = client.of(pb::ListPlantsRequest { page, consistency }).await?.plants;
+        let markets = client.call(pb::ListMarketsRequest { page: page.clone(), consistency }).await?.markets;
+        let plants = client.call(pb::ListPlantsRequest { page, consistency }).await?.plants;
         Ok(Self {
             principals: Principals::visible_to(client, viewer).await?,
             markets: markets.into_iter().map(|market| (market.market_id, market.symbol)).collect(),
@@ -74,7 +74,7 @@ impl ScopeNames {
 /// Renders the list of principals. It has no live updates, because each read requires the leader.
 pub async fn page(client: &ApiClient, query: &Query, viewer: &Viewer) -> Result<Page, PageError> {
     let page = Some(pb::Page { size: PRINCIPALS_SHOWN, token: query.get("page").to_owned(), descending: false });
-    let response = client.of(pb::ListPrincipalsRequest { page }).await?;
+    let response = client.call(pb::ListPrincipalsRequest { page }).await?;
     let names = ScopeNames::fetch(client, viewer).await?;
     let next = &response.next_page_token;
     let body = html! {

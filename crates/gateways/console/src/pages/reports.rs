@@ -53,7 +53,7 @@ pub async fn page(client: &ApiClient, query: &Query) -> Result<Page, PageError> 
     let page = Page::new(Section::Reports, "Trial balance").at(Refresh::Never).part("filter", filter_form(query));
     let fetch = async {
         let request = request(client, query).await?;
-        Ok::<_, Status>((request.grouping(), client.clone().for_reports().of(request).await?))
+        Ok::<_, Status>((request.grouping(), client.call(request).await?))
     };
     let (grouping, report) = match fetch.await {
         Ok(fetched) => fetched,
@@ -157,17 +157,13 @@ fn row(row: &pb::TrialBalanceRow, assets: &Assets, grouping: Grouping) -> Markup
 pub async fn export(client: &ApiClient, query: &Query) -> Result<CsvFile, Status> {
     let request = request(client, query).await?;
     let mut file = CsvFile::new(&["trial-balance", &request.through_date], TRIAL_BALANCE_COLUMNS)?;
-    let mut token = String::new();
-    loop {
-        let page = Some(pb::Page { size: ROWS_EXPORTED, token, descending: false });
-        let report = client.of(pb::GetTrialBalanceRequest { page, ..request.clone() }).await?;
+    let page = Some(pb::Page { size: ROWS_EXPORTED, ..pb::Page::default() });
+    let mut pages = client.node.pages(pb::GetTrialBalanceRequest { page, ..request });
+    while let Some(report) = pages.next().await? {
         let assets = assets(client, &report).await?;
         for row in &report.rows {
             file.push(&trial_balance_row(row, &assets.get(row.asset_id)))?;
         }
-        token = report.next_page_token;
-        if token.is_empty() {
-            return Ok(file);
-        }
     }
+    Ok(file)
 }

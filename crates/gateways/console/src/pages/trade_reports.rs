@@ -13,7 +13,7 @@ use crate::view::page::{Page, PageError, Section};
 /// Renders a trade report's page.
 pub async fn page(client: &ApiClient, report_id: u64) -> Result<Page, PageError> {
     let consistency = client.read_consistency();
-    let report = client.of(pb::GetTradeReportRequest { report_id, consistency }).await?.report.unwrap_or_default();
+    let report = client.call(pb::GetTradeReportRequest { report_id, consistency }).await?.report.unwrap_or_default();
     let terms = report.terms.unwrap_or_default();
     let instrument = Instrument::fetch(client, pb::get_market_request::Key::MarketId(terms.market_id)).await?;
     let trade = match report.trade_id {

@@ -23,7 +23,7 @@ pub async fn page(client: &ApiClient, query: &Query, id: &str) -> Result<Page, P
     })?;
     let (path, page) = (transaction_path(&id), query.page("page", CHANGES_SHOWN));
     let request = pb::GetTransactionRequest { transaction_id: id.into(), consistency: client.read_consistency(), page };
-    let response = client.of(request).await?;
+    let response = client.call(request).await?;
     let transaction = response.transaction.unwrap_or_default();
     let assets = client.assets(transaction.legs.iter().map(|leg| leg.asset_id)).await?;
     let changes = html! {

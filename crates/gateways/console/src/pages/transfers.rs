@@ -14,8 +14,9 @@ pub async fn page(client: &ApiClient, id: &str) -> Result<Page, PageError> {
     let bytes = parse_hex(id).ok_or_else(|| {
         PageError::Missing(format!("{id:?} is not a valid transfer ID. Use up to 32 hexadecimal digits or a UUID."))
     })?;
-    let answer =
-        client.of(pb::GetTransferRequest { transfer_id: bytes.into(), consistency: client.read_consistency() }).await?;
+    let answer = client
+        .call(pb::GetTransferRequest { transfer_id: bytes.into(), consistency: client.read_consistency() })
+        .await?;
     let transfer = answer.transfer.unwrap_or_default();
     let assets = client.assets([transfer.asset_id]).await?;
     let state = describe!(pb::TransferState, "TRANSFER_STATE", answer.state);

@@ -15,6 +15,7 @@ use super::route::Export;
 use super::{live, sign_in};
 use crate::api::client::{ApiClient, AssetCache};
 use crate::api::survey::Surveys;
+use crate::api::transport::UserTransport;
 use crate::api::viewer::Viewer;
 use crate::forms;
 use crate::http::query::Query;
@@ -156,8 +157,8 @@ impl Console {
     fn address(&self, request: &Request<Incoming>) -> PageRequest {
         let uri = request.uri();
         let query = Query::read(uri.query().unwrap_or_default().as_bytes());
-        let client = ApiClient::new(self.api.clone(), request.extensions().clone(), self.names.clone());
-        let client = client.after(query.number("after").unwrap_or(0));
+        let transport = UserTransport::new(self.api.clone(), request.extensions().clone());
+        let client = ApiClient::new(transport, query.number("after").unwrap_or(0), self.names.clone());
         let token = request.headers().get(COOKIE).filter(|_| self.is_secure).and_then(sign_in::token);
         let has_token = token.is_some();
         let client = match token {

@@ -24,12 +24,12 @@ impl PageRequest {
     /// # Errors
     /// Returns `UNAUTHENTICATED` if the user must sign in, or the API's error if a call fails.
     pub async fn viewer(&self) -> Result<Viewer, Status> {
-        let caller = self.client.of(pb::GetCallerRequest {}).await?;
+        let caller = self.client.call(pb::GetCallerRequest {}).await?;
         if caller.enabled && caller.principal.is_empty() {
             // The API would return the same error, but would also add an entry to the audit trail.
             return Err(Status::unauthenticated("Sign in to view this page."));
         }
-        let status = self.client.of(pb::GetStatusRequest {}).await?;
+        let status = self.client.call(pb::GetStatusRequest {}).await?;
         Ok(Viewer { status, caller, has_token: self.has_token, demo_accounts: self.demo_accounts.clone() })
     }
 }

@@ -82,10 +82,10 @@ impl Export {
     /// # Errors
     /// Returns an error if the filter is invalid, the file is too large, or an API call fails.
     pub async fn write(&self, address: &PageRequest) -> Result<CsvFile, Status> {
-        let client = address.client.clone().for_reports();
+        let client = &address.client;
         match self {
-            Self::Statement(account) => accounts::statement::export(&client, &address.query, account).await,
-            Self::TrialBalance => reports::export(&client, &address.query).await,
+            Self::Statement(account) => accounts::statement::export(client, &address.query, account).await,
+            Self::TrialBalance => reports::export(client, &address.query).await,
         }
     }
 }

@@ -73,7 +73,7 @@ pub fn page(viewer: &Viewer, to: &str, error: Option<&str>) -> Markup {
 pub async fn sign_in(address: &PageRequest) -> Response<Body> {
     let given = address.query.get("token");
     let result = if is_token(given) && given.starts_with(TOKEN_PREFIX) {
-        address.client.clone().with_token(given).of(pb::GetCallerRequest {}).await
+        address.client.clone().with_token(given).call(pb::GetCallerRequest {}).await
     } else {
         Err(tonic::Status::unauthenticated("Invalid token format."))
     };

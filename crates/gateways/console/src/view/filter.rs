@@ -82,7 +82,7 @@ pub async fn asset(client: &ApiClient, query: &Query) -> Result<u32, Status> {
         "" => return Ok(0),
         code => Some(pb::get_asset_request::Key::Code(code.to_owned())),
     };
-    let response = client.of(pb::GetAssetRequest { key, consistency: client.read_consistency() }).await?;
+    let response = client.call(pb::GetAssetRequest { key, consistency: client.read_consistency() }).await?;
     Ok(response.asset.unwrap_or_default().asset_id)
 }
 

@@ -27,7 +27,7 @@ const POSTINGS_SHOWN: u32 = 50;
 /// Renders the page of the account with this name or number.
 pub async fn page(client: &ApiClient, query: &Query, viewer: &Viewer, account: &str) -> Result<Page, PageError> {
     let (account_id, consistency) = (client.account(account).await?.account_id, client.read_consistency());
-    let answer = client.of(pb::GetAccountRequest { account_id, consistency }).await?;
+    let answer = client.call(pb::GetAccountRequest { account_id, consistency }).await?;
     let account = answer.account.clone().unwrap_or_default();
     let request = pb::ListOrdersRequest {
         account_id,
@@ -36,7 +36,7 @@ pub async fn page(client: &ApiClient, query: &Query, viewer: &Viewer, account: &
         consistency,
         ..pb::ListOrdersRequest::default()
     };
-    let listed = client.of(request).await?;
+    let listed = client.call(request).await?;
     let asset_id = query.number("asset").unwrap_or(0);
     let request = pb::ListPostingsRequest {
         account_id,
@@ -45,7 +45,7 @@ pub async fn page(client: &ApiClient, query: &Query, viewer: &Viewer, account: &
         consistency,
         ..pb::ListPostingsRequest::default()
     };
-    let postings = client.of(request).await?;
+    let postings = client.call(request).await?;
     let past = past(client, query, account_id).await?;
     let ids = answer.balances.iter().map(|balance| balance.asset_id);
     let moved = postings.postings.iter().filter_map(|entry| Some(entry.posting.as_ref()?.asset_id));
@@ -133,7 +133,7 @@ async fn past(
         consistency: client.read_consistency(),
         ..pb::ListBalancesRequest::default()
     };
-    Ok(Some((at, client.of(request).await?.balances)))
+    Ok(Some((at, client.call(request).await?.balances)))
 }
 
 fn past_form(query: &Query, past: Option<&(u64, Vec<pb::Balance>)>, assets: &Assets, account: &pb::Account) -> Markup {

@@ -56,7 +56,7 @@ pub fn reservations(response: &pb::GetAccountResponse, assets: &Assets) -> Marku
 /// Renders the pending transactions and transfers that an account pays or receives, or nothing if there are none.
 pub async fn pending(client: &ApiClient, query: &Query, account_id: u64) -> Result<Markup, Status> {
     let (page, consistency) = (query.page(PAGE_FIELD, HOLDS_SHOWN), client.read_consistency());
-    let list = client.of(pb::ListHoldsRequest { account_id, page, consistency, ..Default::default() }).await?;
+    let list = client.call(pb::ListHoldsRequest { account_id, page, consistency, ..Default::default() }).await?;
     let assets = client.assets(list.holds.iter().filter_map(|hold| Some(hold.leg.as_ref()?.asset_id))).await?;
     let path = format!("/accounts/{account_id}");
     Ok(html! {

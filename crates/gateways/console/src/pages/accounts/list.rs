@@ -61,7 +61,7 @@ pub async fn list(
         consistency: client.read_consistency(),
         ..Default::default()
     };
-    let named = client.of(request).await?;
+    let named = client.call(request).await?;
     let continues =
         Continues { before: !query.get(TREE_PAGE_FIELD).is_empty(), after: !named.next_page_token.is_empty() };
     if prefix.is_empty() && named.accounts.is_empty() && !continues.before && !continues.after {
@@ -123,7 +123,7 @@ async fn flat_page(client: &ApiClient, query: &Query, view: View) -> Result<Page
     for account in accounts {
         let page = Some(pb::Page { size: BALANCES_MAX, ..pb::Page::default() });
         let (account_id, consistency) = (account.account_id, client.read_consistency());
-        let list = client.of(pb::ListBalancesRequest { account_id, page, consistency, ..Default::default() }).await?;
+        let list = client.call(pb::ListBalancesRequest { account_id, page, consistency, ..Default::default() }).await?;
         let balances_truncated = !list.next_page_token.is_empty();
         entries.push(pb::AccountBalances { account: Some(account), balances: list.balances, balances_truncated });
     }
@@ -140,7 +140,7 @@ async fn flat_page(client: &ApiClient, query: &Query, view: View) -> Result<Page
 /// Returns a page of all accounts, and the next page's token.
 async fn fetch(client: &ApiClient, token: String, size: u32) -> Result<(Vec<pb::Account>, String), Status> {
     let page = Some(pb::Page { size, token, descending: false });
-    let list = client.of(pb::ListAccountsRequest { page, consistency: client.read_consistency() }).await?;
+    let list = client.call(pb::ListAccountsRequest { page, consistency: client.read_consistency() }).await?;
     Ok((list.accounts, list.next_page_token))
 }
 

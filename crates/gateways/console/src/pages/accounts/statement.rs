@@ -20,8 +20,6 @@ use crate::view::transactions::{transaction_path, transfer_path};
 
 /// Lines per page.
 const LINES_SHOWN: u32 = 100;
-/// Lines per request of an export: the API's maximum.
-const LINES_EXPORTED: u32 = 1_000;
 
 async fn request(client: &ApiClient, query: &Query, account_id: u64) -> Result<pb::GetStatementRequest, Status> {
     let (from_date, through_date) = (filter::date(query, "from")?, filter::date(query, "through")?);
@@ -61,7 +59,7 @@ pub async fn page(client: &ApiClient, query: &Query, account: &str) -> Result<Pa
         Err(status) => return Ok(page.part("lines", filter::problem(status)?)),
     };
     let basis = request.basis();
-    let statement = client.clone().for_reports().of(request).await?;
+    let statement = client.call(request).await?;
     let assets = assets(client, &statement).await?;
     let side = normal_side(&statement);
     let lines = html! {
@@ -161,12 +159,9 @@ pub async fn export(client: &ApiClient, query: &Query, account: &str) -> Result<
     let account_id = client.account(account).await?.account_id;
     let request = request(client, query, account_id).await?;
     let (from, through) = (request.from_date.as_str(), request.through_date.as_str());
-    let fetch = |token| {
-        let page = Some(pb::Page { size: LINES_EXPORTED, token, descending: false });
-        client.of(pb::GetStatementRequest { page, ..request.clone() })
-    };
+    let mut pages = client.node.pages(pb::GetStatementRequest { page: None, ..request.clone() });
     let mut file = CsvFile::new(&["statement", &account_id.to_string(), from, through], STATEMENT_COLUMNS)?;
-    let mut statement = fetch(String::new()).await?;
+    let mut statement = pages.next().await?.expect("every list has a first page");
     let (side, balance_assets) = (normal_side(&statement), assets(client, &statement).await?);
     let balances = std::mem::take(&mut statement.balances);
     for it in &balances {
@@ -177,10 +172,8 @@ pub async fn export(client: &ApiClient, query: &Query, account: &str) -> Result<
         for line in &statement.lines {
             file.push(&statement_row(line, &assets.get(line.asset_id), side))?;
         }
-        if statement.next_page_token.is_empty() {
-            break;
-        }
-        statement = fetch(statement.next_page_token).await?;
+        let Some(next) = pages.next().await? else { break };
+        statement = next;
     }
     for it in &balances {
         file.push(&statement_balance_row("closing", through, it.closing, &balance_assets.get(it.asset_id), side))?;

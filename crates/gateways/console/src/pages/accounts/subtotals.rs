@@ -113,7 +113,7 @@ impl SubtotalCache {
             && let Ok(in_progress) = entry.in_progress.clone().try_lock_owned()
             && let Ok(permit) = self.permits.clone().try_acquire_owned()
         {
-            let (client, prefix) = (client.clone().for_reports(), prefix.to_owned());
+            let (client, prefix) = (client.clone(), prefix.to_owned());
             tokio::spawn(async move {
                 entry.latest.send_replace(Some(calculate(&client, prefix).await));
                 drop((in_progress, permit));
@@ -144,7 +144,7 @@ async fn calculate(client: &ApiClient, name_prefix: String) -> Calculation {
         ..Default::default()
     };
     let started = Instant::now();
-    let report = client.of(request).await.map(Arc::new);
+    let report = client.call(request).await.map(Arc::new);
     let reuse = if report.is_ok() { (started.elapsed() * REUSE_FACTOR).max(REUSE_MIN) } else { REUSE_MIN };
     Calculation { report, reuse_until: Instant::now() + reuse }
 }

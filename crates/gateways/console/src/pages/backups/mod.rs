@@ -92,7 +92,7 @@ impl From<&pb::RestorableRange> for Range {
 
 /// Reads the time of the ledger's first event. Returns the range's end time if the record cannot be read.
 async fn start_time(client: &ApiClient, range: &Range) -> Result<u64, PageError> {
-    let mut records = client.watch(pb::WatchRequest { from_sequence: 1, filter: None }).await?;
+    let mut records = client.transport.watch(pb::WatchRequest { from_sequence: 1, filter: None }).await?;
     let first = async {
         loop {
             match records.message().await {

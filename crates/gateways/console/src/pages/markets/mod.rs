@@ -2,10 +2,11 @@
 
 mod candles;
 
+use counterfoil_client::PagedRequest as _;
 use counterfoil_proto::v1 as pb;
 use maud::{Markup, html};
 
-use crate::api::client::ApiClient;
+use crate::api::client::{ApiClient, optional};
 use crate::api::instrument::Instrument;
 use crate::api::viewer::Viewer;
 use crate::format::{self, NANOS_PER_MS, time_short};
@@ -36,29 +37,31 @@ const INTERVALS: [(u32, &str); 6] =
 async fn tickers_of(
     client: &ApiClient,
     list: &pb::ListMarketsResponse,
-    mut page: pb::Page,
+    page: Option<pb::Page>,
 ) -> Result<Vec<pb::MarketStatistics>, PageError> {
     let mut tickers = Vec::new();
-    loop {
-        let request = pb::ListTickersRequest { page: Some(page.clone()), consistency: client.read_consistency() };
-        let response = client.call_optional(request).await?.unwrap_or_default();
+    let mut pages = client.node.pages(pb::ListTickersRequest { page, consistency: client.read_consistency() });
+    while let Some(response) = optional(pages.next().await)?.flatten() {
         let last = response.tickers.last().map(|ticker| ticker.market_id);
         let left = list.markets.iter().rev().position(|market| Some(market.market_id) == last).unwrap_or(0);
         tickers.extend(response.tickers);
-        page = pb::Page { size: left as u32, token: response.next_page_token, ..page };
-        if left == 0 || page.token.is_empty() || page.token == list.next_page_token {
-            return Ok(tickers);
+        match pages.request_mut() {
+            Some(next) if left > 0 && response.next_page_token != list.next_page_token => {
+                next.page_mut().size = left as u32
+            }
+            _ => break,
         }
     }
+    Ok(tickers)
 }
 
 /// Renders the market list.
 pub async fn list(client: &ApiClient, query: &Query, viewer: &Viewer) -> Result<Page, PageError> {
     let (page, consistency) = (query.page("page", MARKETS_SHOWN), client.read_consistency());
-    let list = client.of(pb::ListMarketsRequest { page: page.clone(), consistency }).await?;
+    let list = client.call(pb::ListMarketsRequest { page: page.clone(), consistency }).await?;
     let mut tickers = Vec::new();
     if list.markets.iter().any(|market| viewer.reads_market(market.market_id)) {
-        tickers = tickers_of(client, &list, page.unwrap_or_default()).await?;
+        tickers = tickers_of(client, &list, page).await?;
     }
     let assets = client.assets(list.markets.iter().flat_map(|it| [it.base_asset_id, it.quote_asset_id])).await?;
     let table = html! {
@@ -109,7 +112,7 @@ fn row(instrument: &Instrument, ticker: &pb::MarketStatistics, query: &Query) ->
 pub async fn page(client: &ApiClient, query: &Query, viewer: &Viewer, market_id: u32) -> Result<Page, PageError> {
     let consistency = client.read_consistency();
     let instrument = Instrument::fetch(client, pb::get_market_request::Key::MarketId(market_id)).await?;
-    let day = client.of(pb::GetStatisticsRequest { market_id, consistency }).await?.statistics.unwrap_or_default();
+    let day = client.call(pb::GetStatisticsRequest { market_id, consistency }).await?.statistics.unwrap_or_default();
     let seconds = query.number("interval").filter(|seconds| *seconds != 0).unwrap_or(INTERVALS[0].0);
     let newest = |size| Some(pb::Page { size, token: String::new(), descending: true });
     let request = pb::ListCandlesRequest {
@@ -119,11 +122,11 @@ pub async fn page(client: &ApiClient, query: &Query, viewer: &Viewer, market_id:
         consistency,
         ..pb::ListCandlesRequest::default()
     };
-    let mut candles = client.of(request).await?.candles;
+    let mut candles = client.call(request).await?.candles;
     candles.reverse();
-    let book = client.of(pb::GetBookRequest { market_id, depth: LEVELS, consistency }).await?;
+    let book = client.call(pb::GetBookRequest { market_id, depth: LEVELS, consistency }).await?;
     let request = pb::ListTradesRequest { market_id, account_id: 0, page: newest(TRADES_SHOWN), consistency };
-    let trades = client.of(request).await?.trades;
+    let trades = client.call(request).await?.trades;
     let path = format!("/markets/{market_id}");
     let chart = html! {
         nav.choices aria-label="Interval" {

@@ -9,7 +9,7 @@ use std::time::Duration;
 
 use counterfoil_client::{ClientError, derived_id};
 use counterfoil_http::Body;
-use counterfoil_import::{Action, Cluster, Counts, Entry, ImportError, PreparedImport, Report};
+use counterfoil_import::{Action, Counts, Entry, ImportError, PreparedImport, Report};
 use counterfoil_machine as machine;
 use counterfoil_proto::v1 as pb;
 use http_body_util::{BodyExt as _, LengthLimitError, Limited};
@@ -23,7 +23,7 @@ use tokio::time::timeout;
 use tonic::Status;
 
 use super::import_form::{BODY_BYTES_MAX, PATH, Upload, too_large};
-use crate::api::client::{ApiClient, UnaryRequest};
+use crate::api::client::ApiClient;
 use crate::api::viewer::Viewer;
 use crate::http::query::Query;
 use crate::http::respond;
@@ -66,7 +66,7 @@ pub fn with_link(page: Page, viewer: &Viewer) -> Page {
 pub async fn page(client: &ApiClient, viewer: &Viewer) -> Result<Page, PageError> {
     authorize(viewer)?;
     let page = Some(pb::Page { size: 2, ..Default::default() });
-    let plants = client.of(pb::ListPlantsRequest { page, consistency: client.read_consistency() }).await?.plants;
+    let plants = client.call(pb::ListPlantsRequest { page, consistency: client.read_consistency() }).await?.plants;
     let plant = if let [only] = &plants[..] { only.name.as_str() } else { "" };
     let upload = Upload { fields: Query::of(&[("plant", plant)]), file: None };
     Ok(titled("Import").part("form", upload.form("", None)))
@@ -92,56 +92,22 @@ pub async fn submit(
         Ok(Err(error)) if error.is::<LengthLimitError>() => return Err(Status::invalid_argument(too_large())),
         _ => return Err(Status::invalid_argument("The upload is incomplete or took too long.")),
     };
-    let node = Node { client: client.for_reports(), runtime: Handle::current() };
+    let runtime = Handle::current();
+    let client = client.for_import(runtime.clone());
     // Reading a file and comparing it with the ledger can take seconds, so it must not run on the runtime's threads.
     let respond = move || {
         let _permit = permit;
         let upload = Upload::parse(&body, &boundary).map_err(Status::invalid_argument)?;
-        let (status, page) = node.runtime.block_on(outcome(&node, &viewer, &upload));
+        let (status, page) = runtime.block_on(outcome(&client, &viewer, &upload));
         Ok(respond::page(status, page::document(&page, &viewer)))
     };
     machine::blocking(respond).await.map_err(|error| Status::internal(format!("The import failed: {error}")))?
 }
 
-/// The API as the importer calls it from a blocking thread.
-struct Node {
-    client: ApiClient,
-    runtime: Handle,
-}
-
-impl Node {
-    /// Runs a call on the runtime, so that it fails cleanly if the node shuts down.
-    async fn spawn<T: Send + 'static>(
-        &self,
-        call: impl Future<Output = Result<T, Status>> + Send + 'static,
-    ) -> Result<T, ClientError> {
-        let response =
-            self.runtime.spawn(call).await.unwrap_or_else(|_| Err(Status::unavailable("the node is stopping")));
-        response.map_err(|status| ClientError::Refused(status.into()))
-    }
-
-    async fn call<T: UnaryRequest + 'static>(&self, request: T) -> Result<T::Response, ClientError> {
-        let client = self.client.clone();
-        self.spawn(async move { client.of(request).await }).await
-    }
-}
-
-macro_rules! forward {
-    ($($name:ident($request:ident) -> $response:ident;)*) => {
-        impl Cluster for Node {$(
-            async fn $name(&self, request: pb::$request) -> Result<pb::$response, ClientError> {
-                self.call(request).await
-            }
-        )*}
-    };
-}
-
-counterfoil_import::cluster_calls!(forward);
-
 /// Returns the page for a submitted form.
-async fn outcome(node: &Node, viewer: &Viewer, upload: &Upload) -> (StatusCode, Page) {
+async fn outcome(client: &ApiClient, viewer: &Viewer, upload: &Upload) -> (StatusCode, Page) {
     let mut report = Report::default();
-    let (status, page) = match run(node, viewer, upload, &mut report).await {
+    let (status, page) = match run(client, viewer, upload, &mut report).await {
         Ok(page) => (StatusCode::OK, page),
         Err(error) => {
             let status = match &error {
@@ -165,19 +131,20 @@ async fn outcome(node: &Node, viewer: &Viewer, upload: &Upload) -> (StatusCode, 
     (status, page)
 }
 
-async fn run(node: &Node, viewer: &Viewer, upload: &Upload, report: &mut Report) -> Result<Page, ImportError> {
+async fn run(client: &ApiClient, viewer: &Viewer, upload: &Upload, report: &mut Report) -> Result<Page, ImportError> {
     let mut options = upload.options()?;
-    let (client, location) = (node.client.clone(), upload.fields.get("location").to_owned());
+    let location = upload.fields.get("location");
     if !location.is_empty() {
-        options.location = Some(node.spawn(async move { client.account(&location).await }).await?.account_id);
+        let account = client.account(location).await.map_err(|status| ClientError::Refused(status.into()))?;
+        options.location = Some(account.account_id);
     }
-    let import = PreparedImport::new(node, &options, report).await?;
-    let (counts, entries) = import.dry_run(node).await?;
+    let import = PreparedImport::new(&client.node, &options, report).await?;
+    let (counts, entries) = import.dry_run(&client.node).await?;
     let (digest, confirmed) = (digest(upload, &entries), upload.fields.get("confirm"));
     let has_changes = entries.iter().any(|entry| entry.change != Action::Keep);
     let may_confirm = has_changes && viewer.caller.enabled;
     if may_confirm && confirmed == digest {
-        return Ok(done(&import.execute(node).await?));
+        return Ok(done(&import.execute(&client.node).await?));
     }
     let message = if !has_changes {
         "The ledger already matches this file. There is nothing to import."

@@ -30,7 +30,7 @@ const LOTS_SHOWN: u32 = 50;
 pub async fn item(client: &ApiClient, viewer: &Viewer, asset_id: u32) -> Result<Page, PageError> {
     let consistency = client.read_consistency();
     let key = Some(pb::get_asset_request::Key::AssetId(asset_id));
-    let asset = client.of(pb::GetAssetRequest { key, consistency }).await?.asset.unwrap_or_default();
+    let asset = client.call(pb::GetAssetRequest { key, consistency }).await?.asset.unwrap_or_default();
     let page = Page::new(Section::Production, asset.code.clone()).at(Refresh::Throttled);
     let kind = describe!(pb::AssetKind, "ASSET_KIND", asset.kind);
     let request = pb::GetItemRequest { asset_id, consistency };
@@ -50,8 +50,8 @@ pub async fn item(client: &ApiClient, viewer: &Viewer, asset_id: u32) -> Result<
     let boms = boms(client, asset_id).await?;
     let list = Some(pb::Page { size: 100, ..pb::Page::default() });
     let uses =
-        client.of(pb::ListWhereUsedRequest { component_id: asset_id, page: list.clone(), consistency }).await?.uses;
-    let plants = client.of(pb::ListPlantsRequest { page: list, consistency }).await?.plants;
+        client.call(pb::ListWhereUsedRequest { component_id: asset_id, page: list.clone(), consistency }).await?.uses;
+    let plants = client.call(pb::ListPlantsRequest { page: list, consistency }).await?.plants;
     let mut stock = Vec::new();
     for plant in plants {
         let request = pb::ListStockRequest { plant_id: plant.plant_id, asset_id, consistency, ..Default::default() };

@@ -24,12 +24,12 @@ pub async fn lot(client: &ApiClient, asset_id: u32, lot: &str) -> Result<Page, P
             direction: direction.into(),
             consistency: client.read_consistency(),
         };
-        client.of(request).await
+        client.call(request).await
     };
     let from = trace(pb::TraceDirection::Backward).await?;
     let to = trace(pb::TraceDirection::Forward).await?;
     let request = pb::GetRecallRequest { asset_id, lot: lot.to_owned(), consistency: client.read_consistency() };
-    let recall = client.of(request).await?;
+    let recall = client.call(request).await?;
     let traced_items = from.lots.iter().chain(&to.lots).map(|lot| lot.asset_id);
     let issued_items = recall.issued_lots.iter().flat_map(|lot| [lot.product_id, lot.asset_id]);
     let ids: Vec<u32> = traced_items.chain(issued_items).chain(recall.untracked.iter().map(|it| it.asset_id)).collect();

@@ -2,6 +2,7 @@
 
 use counterfoil_proto::v1 as pb;
 use maud::{Markup, html};
+use tonic::Status;
 
 use super::work_orders;
 use crate::api::assets::Assets;
@@ -24,12 +25,12 @@ const LINES_SHOWN: usize = 200;
 /// Renders a plan's page.
 pub async fn plan(client: &ApiClient, plan_id: u64) -> Result<Page, PageError> {
     let consistency = client.read_consistency();
-    let response = client.of(pb::GetPlanRequest { plan_id, consistency }).await?;
+    let response = client.call(pb::GetPlanRequest { plan_id, consistency }).await?;
     let plan = response.plan.unwrap_or_default();
     let (orders, is_complete) = work_orders_of(client, &plan).await?;
     let page = Some(pb::Page { size: ORDERS_MAX, ..pb::Page::default() });
     let request = pb::ListPurchasesRequest { plant_id: plan.plant_id, plan_id, item_id: 0, page, consistency };
-    let purchases = client.of(request).await?.purchases;
+    let purchases = client.call(request).await?.purchases;
     let ids = response.lines.iter().map(|line| line.product_id);
     let ids = ids.chain(orders.iter().map(|order| order.product_id)).chain(purchases.iter().map(|it| it.item_id));
     let assets = client.assets(ids).await?;
@@ -54,18 +55,19 @@ async fn work_orders_of(
     client: &ApiClient,
     plan: &pb::ProductionPlan,
 ) -> Result<(Vec<pb::WorkOrder>, bool), PageError> {
-    let (mut orders, mut token, mut is_complete) = (Vec::new(), String::new(), false);
+    let mut pages = client.node.pages(pb::ListWorkOrdersRequest {
+        plant_id: plan.plant_id,
+        page: Some(pb::Page { size: ORDERS_MAX, descending: true, ..pb::Page::default() }),
+        include_ended: true,
+        consistency: client.read_consistency(),
+        ..pb::ListWorkOrdersRequest::default()
+    });
+    let mut orders = Vec::new();
+    let mut is_complete = false;
     for _ in 0..PAGES_MAX {
-        let request = pb::ListWorkOrdersRequest {
-            plant_id: plan.plant_id,
-            page: Some(pb::Page { size: ORDERS_MAX, token, descending: true }),
-            include_ended: true,
-            consistency: client.read_consistency(),
-            ..pb::ListWorkOrdersRequest::default()
-        };
-        let list = client.of(request).await?;
-        token = list.next_page_token;
-        is_complete = token.is_empty() || list.work_orders.last().is_some_and(|it| it.work_order_id < plan.plan_id);
+        let Some(list) = pages.next().await.map_err(Status::from)? else { break };
+        is_complete = list.next_page_token.is_empty()
+            || list.work_orders.last().is_some_and(|it| it.work_order_id < plan.plan_id);
         orders.extend(list.work_orders.into_iter().filter(|order| order.plan_id == plan.plan_id));
         if is_complete {
             break;

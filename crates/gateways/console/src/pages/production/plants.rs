@@ -29,7 +29,7 @@ const BLOCKED_SHOWN: usize = 5;
 /// Renders the plant list, or the plant's page if there is only one plant.
 pub async fn plants(client: &ApiClient, query: &Query, viewer: &Viewer) -> Result<Page, PageError> {
     let page = Some(pb::Page { size: PLANTS_SHOWN, token: query.get("page").to_owned(), descending: false });
-    let response = client.of(pb::ListPlantsRequest { page, consistency: client.read_consistency() }).await?;
+    let response = client.call(pb::ListPlantsRequest { page, consistency: client.read_consistency() }).await?;
     if let ([only], "") = (&response.plants[..], query.get("page")) {
         return plant(client, viewer, only.plant_id).await;
     }
@@ -60,7 +60,7 @@ pub async fn plants(client: &ApiClient, query: &Query, viewer: &Viewer) -> Resul
 
 /// Renders a plant's page.
 pub async fn plant(client: &ApiClient, viewer: &Viewer, plant_id: u32) -> Result<Page, PageError> {
-    let state = client.of(pb::GetProductionStateRequest { plant_id, consistency: client.read_consistency() }).await?;
+    let state = client.call(pb::GetProductionStateRequest { plant_id, consistency: client.read_consistency() }).await?;
     let plant = state.plant.clone().unwrap_or_default();
     let orders = state.work_orders.iter().filter_map(|detail| Some(detail.work_order.as_ref()?.product_id));
     let short_parts = state.shortages.iter().map(|shortage| shortage.component_id);

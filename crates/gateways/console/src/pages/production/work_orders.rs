@@ -67,7 +67,7 @@ pub fn state(order: &pb::WorkOrder) -> Markup {
 /// Renders a work order's page.
 pub async fn work_order(client: &ApiClient, work_order_id: u64) -> Result<Page, PageError> {
     let get = |with_standard| {
-        client.of(pb::GetWorkOrderRequest { work_order_id, consistency: client.read_consistency(), with_standard })
+        client.call(pb::GetWorkOrderRequest { work_order_id, consistency: client.read_consistency(), with_standard })
     };
     let response = match get(true).await {
         // The order is still shown if its cost cannot be calculated.

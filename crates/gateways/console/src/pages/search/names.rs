@@ -8,15 +8,13 @@ use maud::{Markup, html};
 use pb::list_lots_request::Of;
 use tonic::Status;
 
-use super::look_up::look_up;
-use crate::api::client::{ApiClient, UnaryRequest};
+use super::look_up::{list, look_up};
+use crate::api::client::ApiClient;
 use crate::api::viewer::Viewer;
 use crate::http::query::in_path;
 
 /// The API's maximum page size.
 const PAGE_SIZE: u32 = 1_000;
-/// The maximum number of pages read from each list.
-const PAGES_MAX: usize = 10;
 /// The maximum number of results of one kind. Plans and lots can share a name.
 const RESULTS_MAX: usize = 20;
 /// The request limit of a lot search. It applies separately to requests for the plants' stock and to requests for the
@@ -71,14 +69,11 @@ impl Results {
 pub async fn find(client: &ApiClient, viewer: &Viewer, term: &str, results: &mut Results) -> Result<(), Status> {
     let consistency = client.read_consistency();
 
-    // An exact name is also looked up directly, because a list is read only up to `PAGES_MAX` pages.
+    // An exact name is also looked up directly, because a list is read only up to a limit.
     let key = Some(pb::get_market_request::Key::Symbol(term.to_owned()));
     let markets = match look_up(client, pb::GetMarketRequest { key, consistency }).await?.and_then(|it| it.market) {
         Some(market) => vec![market],
-        None => {
-            let request = |page| pb::ListMarketsRequest { page, consistency };
-            list(client, request, |it| (it.markets, it.next_page_token)).await?
-        }
+        None => list(client, pb::ListMarketsRequest { page: None, consistency }, usize::MAX).await?,
     };
     let markets = markets.into_iter().map(|it| Candidate { name: it.symbol, id: it.market_id.into() });
     results.add(term, "Market", "/markets", markets.collect());
@@ -86,10 +81,7 @@ pub async fn find(client: &ApiClient, viewer: &Viewer, term: &str, results: &mut
     let key = Some(pb::get_asset_request::Key::Code(term.to_owned()));
     let assets = match look_up(client, pb::GetAssetRequest { key, consistency }).await?.and_then(|it| it.asset) {
         Some(asset) => vec![asset],
-        None => {
-            let request = |page| pb::ListAssetsRequest { page, consistency };
-            list(client, request, |it| (it.assets, it.next_page_token)).await?
-        }
+        None => list(client, pb::ListAssetsRequest { page: None, consistency }, usize::MAX).await?,
     };
     let assets = assets.into_iter().map(|it| Candidate { name: it.code, id: it.asset_id.into() });
     let assets = select(term, assets);
@@ -100,13 +92,11 @@ pub async fn find(client: &ApiClient, viewer: &Viewer, term: &str, results: &mut
         return Ok(());
     }
     items(client, term, &listed, results).await?;
-    let request = |page| pb::ListPlantsRequest { page, consistency };
-    let plants = list(client, request, |it| (it.plants, it.next_page_token)).await?;
+    let plants = list(client, pb::ListPlantsRequest { page: None, consistency }, usize::MAX).await?;
     let names = plants.iter().map(|it| Candidate { name: it.name.clone(), id: it.plant_id.into() });
     results.add(term, "Plant", "/plants", names.collect());
 
-    let request = |page| pb::ListPlansRequest { plant_id: 0, page, consistency };
-    let plans = list(client, request, |it| (it.plans, it.next_page_token)).await?;
+    let plans = list(client, pb::ListPlansRequest { plant_id: 0, page: None, consistency }, usize::MAX).await?;
     let plans = plans.into_iter().map(|it| Candidate { name: it.name, id: it.plan_id });
     results.add(term, "Plan", "/plans", plans.collect());
 
@@ -128,19 +118,10 @@ pub async fn find(client: &ApiClient, viewer: &Viewer, term: &str, results: &mut
 /// one of these contains `term`. The assets in `listed` are already among the results.
 async fn items(client: &ApiClient, term: &str, listed: &[u64], results: &mut Results) -> Result<(), Status> {
     for partial in [false, true] {
-        let (mut items, mut token) = (Vec::new(), String::new());
-        for _ in 0..PAGES_MAX {
-            let page = Some(pb::Page { size: RESULTS_MAX as u32, token, descending: false });
-            let request =
-                pb::FindItemsRequest { text: term.to_owned(), partial, page, consistency: client.read_consistency() };
-            let mut response = look_up(client, request).await?.unwrap_or_default();
-            items.append(&mut response.items);
-            token = response.next_page_token;
-            if token.is_empty() || items.len() >= RESULTS_MAX {
-                break;
-            }
-        }
-        items.truncate(RESULTS_MAX);
+        let page = Some(pb::Page { size: RESULTS_MAX as u32, ..pb::Page::default() });
+        let request =
+            pb::FindItemsRequest { text: term.to_owned(), partial, page, consistency: client.read_consistency() };
+        let items = list(client, request, RESULTS_MAX).await?;
         let assets = client.assets(items.iter().map(|item| item.asset_id).collect::<Vec<_>>()).await?;
         for item in items.iter().filter(|item| !listed.contains(&item.asset_id.into())) {
             let result = html! {
@@ -199,24 +180,4 @@ async fn lots(
         candidates.extend(lots.into_iter().map(|lot| Candidate { name: lot.lot, id: asset_id }));
     }
     Ok(candidates)
-}
-
-/// Reads up to `PAGES_MAX` pages of a list. `split` returns a response's entries and the next page's token.
-async fn list<R: UnaryRequest, T>(
-    client: &ApiClient,
-    request: impl Fn(Option<pb::Page>) -> R,
-    split: impl Fn(R::Response) -> (Vec<T>, String),
-) -> Result<Vec<T>, Status> {
-    let (mut all, mut token) = (Vec::new(), String::new());
-    for _ in 0..PAGES_MAX {
-        let page = Some(pb::Page { size: PAGE_SIZE, token, descending: false });
-        let Some(response) = look_up(client, request(page)).await? else { break };
-        let (mut entries, next) = split(response);
-        all.append(&mut entries);
-        if next.is_empty() {
-            break;
-        }
-        token = next;
-    }
-    Ok(all)
 }

@@ -62,7 +62,7 @@ impl Screen<'_> {
             consistency: self.client.read_consistency(),
             ..pb::ListOrdersRequest::default()
         };
-        let list = self.client.of(request).await?;
+        let list = self.client.call(request).await?;
         let may_trade = self.viewer.trades_for(account_id, &account.name);
         Ok(html! {
             h2 { "Open orders" }

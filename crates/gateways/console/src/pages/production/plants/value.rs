@@ -28,27 +28,24 @@ impl PlantValue {
     pub async fn fetch(client: &ApiClient, plant_id: u32) -> Option<Self> {
         // Request a period that begins in the future. The response then has only the current values, which the node has
         // in memory.
-        let request = |moving_average, size, token| pb::ListStockValueRequest {
+        let request = |moving_average, size| pb::ListStockValueRequest {
             plant_id,
             from_time: u64::MAX,
             moving_average,
-            page: Some(pb::Page { size, token, descending: false }),
+            page: Some(pb::Page { size, ..pb::Page::default() }),
             consistency: client.read_consistency(),
             ..pb::ListStockValueRequest::default()
         };
-        if client.of(request(false, 1, String::new())).await.ok()?.recomputed {
+        if client.call(request(false, 1)).await.ok()?.recomputed {
             return None;
         }
-        let (mut items, mut token) = (BTreeMap::new(), String::new());
+        let mut pages = client.node.pages(request(true, PAGE_SIZE));
+        let mut items = BTreeMap::new();
         for _ in 0..PAGES_MAX {
-            let response = client.of(request(true, PAGE_SIZE, token)).await.ok()?;
-            items.extend(response.values.into_iter().map(|value| (value.item_id, value)));
-            token = response.next_page_token;
-            if token.is_empty() {
-                break;
-            }
+            let Some(page) = pages.next().await.ok()? else { break };
+            items.extend(page.values.into_iter().map(|value| (value.item_id, value)));
         }
-        Some(Self { items, truncated: !token.is_empty() })
+        Some(Self { items, truncated: pages.request_mut().is_some() })
     }
 
     /// Returns the currency of each item.
