@@ -19,12 +19,12 @@ use super::node::{
 };
 use super::rights::{grant, grant_all_roles};
 
-const PLANT: u32 = 1;
-const SHELF: u64 = 20;
-const WHEEL: u32 = 3;
+pub const PLANT: u32 = 1;
+pub const SHELF: u64 = 20;
+pub const WHEEL: u32 = 3;
 
 /// Creates an exchange with one trade, and a plant with a plan. Lot `Mix-7b` is in stock, and Bob holds lot `SOLD-1`.
-async fn set_up_with_plant(node: &TestNode) {
+pub async fn set_up_with_plant(node: &TestNode) {
     set_up(node).await;
     for command in [sell(ANN, 5, 100), buy(BOB, 2, 100), account(SHELF, false)] {
         node.accept(command).await;

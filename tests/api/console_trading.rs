@@ -31,7 +31,7 @@ fn text_of(html: &str) -> String {
 }
 
 /// Asserts that a page has each of `expected` in its text or its HTML, and returns the HTML.
-async fn shows(web: &HttpClient, path: &str, expected: &[&str]) -> String {
+pub async fn shows(web: &HttpClient, path: &str, expected: &[&str]) -> String {
     let (status, _, html) = web.read(0, page(path, "")).await;
     let text = text_of(&html);
     assert_eq!(status, StatusCode::OK, "{path}: {text}");
@@ -42,7 +42,7 @@ async fn shows(web: &HttpClient, path: &str, expected: &[&str]) -> String {
 }
 
 /// Submits a form twice with one command id, and returns the URL that both responses redirect to.
-async fn enter(web: &HttpClient, kind: &str, fields: &str, id: &str) -> String {
+pub async fn enter(web: &HttpClient, kind: &str, fields: &str, id: &str) -> String {
     let mut urls = Vec::new();
     for _ in 0..2 {
         let request = form(&format!("/enter/{kind}"), "", "same-origin", &format!("{fields}&id={id}"));

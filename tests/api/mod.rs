@@ -39,6 +39,7 @@ mod cluster;
 mod commands;
 mod console;
 mod console_accounting;
+mod console_forms;
 mod console_import;
 mod console_navigation;
 mod console_trading;

@@ -8,7 +8,7 @@ pub use counterfoil_client::dates::format as day;
 pub use counterfoil_client::format::{bytes, grouped};
 use counterfoil_client::format::{duration, enum_name};
 pub use counterfoil_client::id_to_hex as hex;
-use counterfoil_client::{amounts, dates, id_from_hex, id_to_bytes};
+use counterfoil_client::{amounts, dates, id_from_hex, id_to_bytes, notation};
 use counterfoil_machine as machine;
 use counterfoil_proto::v1 as pb;
 use maud::{Markup, html};
@@ -54,9 +54,9 @@ pub const TIME_EXAMPLE: &str = "2026-11-28 17:00";
 pub const INVALID_TIME_MESSAGE: &str =
     "Invalid time. Use 2026-11-28 17:00, yesterday 17:00, or 17:00 for today. Times are in UTC.";
 
-/// Parses a UTC time entered in a form into milliseconds since the Unix epoch.
+/// Parses the UTC or RFC 3339 time of a filter into milliseconds since the Unix epoch.
 pub fn parse_time(text: &str) -> Option<u64> {
-    parse_time_on(text, today())
+    parse_time_on(text, today()).or_else(|| Some(notation::time(text).ok()? / NANOS_PER_MS))
 }
 
 fn parse_time_on(text: &str, today: i32) -> Option<u64> {
@@ -140,6 +140,7 @@ mod tests {
     fn times_round_trip() {
         assert_eq!(time(1_798_001_779_448_143_020), "2026-12-23 04:56:19.448");
         assert_eq!(parse_time("2026-12-23 04:56:19.448"), Some(1_798_001_779_448));
+        assert_eq!(parse_time("2026-12-23T05:56:19.448+01:00"), Some(1_798_001_779_448));
         assert_eq!(parse_time("2026-12-23T04:56"), parse_time("2026-12-23 04:56:00 UTC"));
         assert_eq!(parse_time("2026-12-23").map(|time| time % DAY_MS), Some(0));
         assert_eq!((parse_time("soon"), time(0).as_str()), (None, PLACEHOLDER));

@@ -19,6 +19,15 @@ const CACHE_ENTRIES_MAX: usize = 100_000;
 pub struct Assets(HashMap<u32, pb::Asset>);
 
 impl ApiClient {
+    /// Fetches an asset.
+    ///
+    /// # Errors
+    /// Returns the API's error if there is no such asset or the call fails.
+    pub async fn asset(&self, key: pb::get_asset_request::Key) -> Result<pb::Asset, Status> {
+        let request = pb::GetAssetRequest { key: Some(key), consistency: self.read_consistency() };
+        self.call(request).await?.asset.ok_or_else(|| Status::internal("The response has no asset."))
+    }
+
     /// Returns the assets with these ids, omitting any that do not exist or cannot be read.
     ///
     /// # Errors

@@ -16,6 +16,17 @@ pub struct Instrument {
     pub quote: pb::Asset,
 }
 
+impl ApiClient {
+    /// Fetches a market.
+    ///
+    /// # Errors
+    /// Returns the API's error if there is no such market or the call fails.
+    pub async fn market(&self, key: pb::get_market_request::Key) -> Result<pb::Market, Status> {
+        let request = pb::GetMarketRequest { key: Some(key), consistency: self.read_consistency() };
+        self.call(request).await?.market.ok_or_else(|| Status::internal("The response has no market."))
+    }
+}
+
 impl Instrument {
     pub fn new(market: pb::Market, assets: &Assets) -> Self {
         Self { base: assets.get(market.base_asset_id), quote: assets.get(market.quote_asset_id), market }
@@ -33,8 +44,7 @@ impl Instrument {
     /// # Errors
     /// Returns the API's error if a call fails. An unknown asset is an error, because amounts need its scale.
     pub async fn fetch(client: &ApiClient, key: pb::get_market_request::Key) -> Result<Self, Status> {
-        let request = pb::GetMarketRequest { key: Some(key), consistency: client.read_consistency() };
-        let market = client.call(request).await?.market.unwrap_or_default();
+        let market = client.market(key).await?;
         let ids = [market.base_asset_id, market.quote_asset_id];
         let assets = client.assets(ids).await?;
         if !ids.iter().all(|id| assets.contains(*id)) {

@@ -8,14 +8,15 @@ use maud::{Markup, html};
 use pb::command::Body as Command;
 use tonic::Status;
 
-use super::fields::{account, amount};
+use super::field::Field;
+use super::parse::fill_typed;
 use crate::api::client::ApiClient;
 use crate::api::instrument::Instrument;
 use crate::api::orders;
 use crate::format::{describe, percent};
 use crate::http::query::Query;
-use crate::view::accounts::{link, named_link};
-use crate::view::filter::{Choices, choice};
+use crate::view::accounts::link;
+use crate::view::filter::Choices;
 use crate::view::markets::notices;
 use crate::view::orders::{screen_url, status};
 use crate::view::page::PageError;
@@ -24,18 +25,42 @@ use crate::view::page::PageError;
 const RATE_UNIT: i128 = 1_000_000;
 
 /// The times in force that the order form offers.
-pub const TIMES_IN_FORCE: &Choices<pb::TimeInForce> = &[
-    (pb::TimeInForce::Unspecified, "gtc", "Good till cancelled"),
-    (pb::TimeInForce::Day, "day", "Day"),
-    (pb::TimeInForce::ImmediateOrCancel, "ioc", "Immediate or cancel"),
-    (pb::TimeInForce::FillOrKill, "fok", "Fill or kill"),
+pub const TIMES_IN_FORCE: &Choices<i32> = &[
+    (pb::TimeInForce::Unspecified as i32, "gtc", "Good till cancelled"),
+    (pb::TimeInForce::Day as i32, "day", "Day"),
+    (pb::TimeInForce::ImmediateOrCancel as i32, "ioc", "Immediate or cancel"),
+    (pb::TimeInForce::FillOrKill as i32, "fok", "Fill or kill"),
 ];
 
-/// A command on an order, as a form specifies it.
+const SIDES: &Choices<i32> = &[(pb::Side::Buy as i32, "buy", "Buy"), (pb::Side::Sell as i32, "sell", "Sell")];
+
+/// The fields of `NewOrder`.
+pub const PLACE: &[Field] = &[
+    Field::required("market", "market_id", "Market"),
+    Field::required("side", "side", "Side").one_of(SIDES),
+    Field::required("account", "account_id", "Account"),
+    Field::required("quantity", "quantity", "Quantity"),
+    Field::required("price", "limit_price", "Limit price"),
+    Field::optional("stop", "stop_price", "Stop price"),
+    Field::required("tif", "time_in_force", "Time in force").one_of(TIMES_IN_FORCE),
+];
+
+/// The fields of `AmendOrder`.
+pub const AMEND: &[Field] = &[
+    Field::required("quantity", "quantity", "Total quantity"),
+    Field::optional("price", "limit_price", "Limit price"),
+    Field::optional("stop", "stop_price", "Stop price"),
+];
+
+/// The stop price that the amendment form showed.
+pub const OLD_STOP: &[Field] = &[Field::optional("old_stop", "stop_price", "Previous stop price")];
+
+/// A command, its description and its order.
+type OrderCommand = (Command, Markup, OrderContext);
+
+/// The order that a command places or changes.
 #[derive(Debug)]
-pub struct OrderCommand {
-    pub command: Command,
-    pub description: Markup,
+pub struct OrderContext {
     pub account_id: u64,
     instrument: Instrument,
     /// What the order can still trade after the command; `None` for a cancellation.
@@ -50,50 +75,28 @@ struct Exposure {
     price: u64,
 }
 
-/// Parses an optional price. An empty field is 0, which the API reads as absent, so an entered 0 is an error.
-fn optional_price(form: &Query, name: &str, instrument: &Instrument) -> Result<u64, PageError> {
-    if form.get(name).is_empty() {
-        return Ok(0);
-    }
-    match amount(form, name, &instrument.quote)? {
-        0 => Err(Status::invalid_argument("A price must be greater than 0.").into()),
-        price => Ok(price),
-    }
-}
-
 /// Builds the command that places an order.
 ///
 /// # Errors
 /// Returns an error if a field is invalid or an API call fails.
 pub async fn place(client: &ApiClient, form: &Query) -> Result<OrderCommand, PageError> {
-    let instrument =
-        Instrument::fetch(client, pb::get_market_request::Key::Symbol(form.get("market").to_owned())).await?;
-    let side = choice(form, "side", &[(pb::Side::Buy, "buy", ""), (pb::Side::Sell, "sell", "")])?;
-    let pb::AccountLabel { account_id, name } = account(client, form, "account").await?;
-    let (quantity, price) = (amount(form, "quantity", &instrument.base)?, amount(form, "price", &instrument.quote)?);
-    let time_in_force = choice(form, "tif", TIMES_IN_FORCE)?;
-    let order = pb::NewOrder {
-        account_id,
-        market_id: instrument.market.market_id,
-        side: side.into(),
-        quantity,
-        pricing: Some(pb::new_order::Pricing::LimitPrice(price)),
-        time_in_force: time_in_force.into(),
-        stop_price: optional_price(form, "stop", &instrument)?,
-        ..pb::NewOrder::default()
-    };
-    let validity = TIMES_IN_FORCE.iter().find(|it| it.0 == time_in_force).map(|it| it.2.to_lowercase());
+    let mut order = pb::NewOrder::default();
+    let values = fill_typed(client, &mut order, PLACE, form).await?;
     let description = html! {
-        "Account " (named_link(account_id, &name)) " will " (describe!(pb::Side, "SIDE", order.side)) " "
-        (instrument.quantity(quantity)) " " (instrument.base.code) " at " (instrument.money(price)) " or better"
+        "Account " (values["account"]) " will " (values["side"]) " " (values["quantity"])
+        " at " (values["price"]) " or better"
         @if order.stop_price != 0 {
-            " after a trade at or " @if side == pb::Side::Buy { "above " } @else { "below " }
-            (instrument.money(order.stop_price))
+            " after a trade at or " @if order.side() == pb::Side::Buy { "above " } @else { "below " } (values["stop"])
         }
-        " (" (validity.unwrap_or_default()) ")."
+        " (" (values["tif"]) ")."
     };
-    let exposure = Some(Exposure { side, quantity, price });
-    Ok(OrderCommand { command: Command::NewOrder(order), description, account_id, instrument, exposure })
+    let Some(pb::new_order::Pricing::LimitPrice(price)) = order.pricing else { unreachable!("the price is required") };
+    let context = OrderContext {
+        account_id: order.account_id,
+        instrument: Instrument::fetch(client, pb::get_market_request::Key::MarketId(order.market_id)).await?,
+        exposure: Some(Exposure { side: order.side(), quantity: order.quantity, price }),
+    };
+    Ok((Command::NewOrder(order), description, context))
 }
 
 /// Fetches the order in a form's `order` field, and its market.
@@ -117,25 +120,24 @@ fn order_name(order: &pb::Order) -> Markup {
 /// Returns an error if a field is invalid or an API call fails.
 pub async fn amend(client: &ApiClient, form: &Query) -> Result<OrderCommand, PageError> {
     let (old, instrument) = existing(client, form).await?;
-    let (account_id, order) = (old.account_id, Some(orders::reference(old.order_id)));
-    let (quantity, limit_price) =
-        (amount(form, "quantity", &instrument.base)?, optional_price(form, "price", &instrument)?);
-    if quantity == 0 {
-        return Err(Status::invalid_argument("The quantity must be greater than 0. Cancel the order instead.").into());
-    }
-    let stop_price = optional_price(form, "stop", &instrument)?;
-    let moves_stop = stop_price != 0 && stop_price != optional_price(form, "old_stop", &instrument)?;
+    let order = Some(orders::reference(old.order_id));
+    let mut amendment = pb::AmendOrder { account_id: old.account_id, order, ..Default::default() };
+    let mut previous = amendment.clone();
+    let values = fill_typed(client, &mut amendment, AMEND, form).await?;
+    fill_typed(client, &mut previous, OLD_STOP, form).await?;
+    let pb::AmendOrder { account_id, quantity, limit_price, stop_price, .. } = amendment;
+    let moves_stop = stop_price != 0 && stop_price != previous.stop_price;
     // Use `AmendOrder` only if the stop price changes. Otherwise use `ReplaceOrder`, which also works below feature
     // level 3 and after the stop has triggered.
     let command = if moves_stop {
-        Command::AmendOrder(pb::AmendOrder { account_id, order, quantity, limit_price, stop_price })
+        Command::AmendOrder(amendment)
     } else {
-        Command::ReplaceOrder(pb::ReplaceOrder { account_id, order, quantity, limit_price })
+        Command::ReplaceOrder(pb::ReplaceOrder { account_id, order: amendment.order, quantity, limit_price })
     };
     let description = html! {
-        (order_name(&old)) " will be amended to " (instrument.quantity(quantity)) " " (instrument.base.code)
-        @if limit_price != 0 { " at " (instrument.money(limit_price)) }
-        @if moves_stop { ", with the stop price " (instrument.money(stop_price)) }
+        (order_name(&old)) " will be amended to " (values["quantity"])
+        @if limit_price != 0 { " at " (values["price"]) }
+        @if moves_stop { ", with the stop price " (values["stop"]) }
         "."
         @if old.filled != 0 { " This includes the " (instrument.quantity(old.filled)) " already filled." }
     };
@@ -146,7 +148,7 @@ pub async fn amend(client: &ApiClient, form: &Query) -> Result<OrderCommand, Pag
     };
     let exposure =
         price.map(|price| Exposure { side: old.side(), quantity: quantity.saturating_sub(old.filled), price });
-    Ok(OrderCommand { command, description, account_id, instrument, exposure })
+    Ok((command, description, OrderContext { account_id, instrument, exposure }))
 }
 
 /// Builds the command that cancels an order.
@@ -155,7 +157,8 @@ pub async fn amend(client: &ApiClient, form: &Query) -> Result<OrderCommand, Pag
 /// Returns an error if the order does not exist or an API call fails.
 pub async fn cancel(client: &ApiClient, form: &Query) -> Result<OrderCommand, PageError> {
     let (old, instrument) = existing(client, form).await?;
-    let (account_id, order) = (old.account_id, Some(orders::reference(old.order_id)));
+    let account_id = old.account_id;
+    let order = Some(orders::reference(old.order_id));
     let description = html! {
         (order_name(&old))
         @if old.open == 0 {
@@ -167,10 +170,10 @@ pub async fn cancel(client: &ApiClient, form: &Query) -> Result<OrderCommand, Pa
         }
     };
     let command = Command::CancelOrder(pb::CancelOrder { account_id, order });
-    Ok(OrderCommand { command, description, account_id, instrument, exposure: None })
+    Ok((command, description, OrderContext { account_id, instrument, exposure: None }))
 }
 
-impl OrderCommand {
+impl OrderContext {
     /// Renders the order's value, fee and total, and the market's notices.
     ///
     /// # Errors
@@ -214,8 +217,8 @@ impl OrderCommand {
     }
 
     /// Returns the URL of the page that shows an order after this command.
-    pub fn result_url(&self, form: &Query, order_id: u64, after: u64) -> String {
-        if matches!(self.command, Command::NewOrder(_)) && form.get("screen").is_empty() {
+    pub fn result_url(&self, command: &Command, form: &Query, order_id: u64, after: u64) -> String {
+        if matches!(command, Command::NewOrder(_)) && form.get("screen").is_empty() {
             return format!("/orders/{order_id}?after={after}");
         }
         let screen =
@@ -224,9 +227,9 @@ impl OrderCommand {
     }
 
     /// Returns the URL of the trading screen with the form that led to this command.
-    pub fn back_url(&self, form: &Query) -> String {
+    pub fn back_url(&self, command: &Command, form: &Query) -> String {
         let market_id = self.instrument.market.market_id;
-        match self.command {
+        match command {
             Command::NewOrder(_) => {
                 let fields = ["account", "interval", "side", "quantity", "price", "stop"].map(|it| (it, form.get(it)));
                 Query::of(&fields).with(&format!("/markets/{market_id}"), "tif", form.get("tif"))

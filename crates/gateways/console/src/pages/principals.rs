@@ -106,7 +106,7 @@ pub async fn page(client: &ApiClient, query: &Query, viewer: &Viewer) -> Result<
         }
     };
     let page = Page::new(Section::Principals, "Principals").at(Refresh::Never).part("principals", body);
-    Ok(page.part("enter", forms::prefix_role(viewer).unwrap_or_default()))
+    Ok(page.part("enter", forms::roles::form(viewer).unwrap_or_default()))
 }
 
 fn row(principal: &pb::Principal, names: &ScopeNames, now_ms: u64) -> Markup {

@@ -78,12 +78,10 @@ pub fn date_input(query: &Query, name: &str, label: &str) -> Markup {
 /// # Errors
 /// Returns the API's error if there is no such asset or the call fails.
 pub async fn asset(client: &ApiClient, query: &Query) -> Result<u32, Status> {
-    let key = match query.get("asset") {
-        "" => return Ok(0),
-        code => Some(pb::get_asset_request::Key::Code(code.to_owned())),
-    };
-    let response = client.call(pb::GetAssetRequest { key, consistency: client.read_consistency() }).await?;
-    Ok(response.asset.unwrap_or_default().asset_id)
+    match query.get("asset") {
+        "" => Ok(0),
+        code => Ok(client.asset(pb::get_asset_request::Key::Code(code.to_owned())).await?.asset_id),
+    }
 }
 
 /// Renders the field for [`asset`].

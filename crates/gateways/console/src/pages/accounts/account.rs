@@ -65,7 +65,7 @@ pub async fn page(client: &ApiClient, query: &Query, viewer: &Viewer, account: &
         .part("pending", holds::pending(client, query, account_id).await?)
         .part("orders", order_list(&listed, &markets, query, account_id, may_trade))
         .part("postings", postings::history(&postings, &assets, query, &account));
-    Ok(match forms::transfer(viewer, &account) {
+    Ok(match forms::movements::transfer(viewer, &account) {
         Some(form) => page.part("enter", form),
         None => page,
     })

@@ -10,12 +10,13 @@ use crate::api::client::{ApiClient, optional};
 use crate::api::instrument::Instrument;
 use crate::api::viewer::Viewer;
 use crate::format::{self, NANOS_PER_MS, time_short};
+use crate::forms::market_actions;
 use crate::http::query::Query;
 use crate::pages::trading;
 use crate::view::chart;
 use crate::view::markets::{change, phase, schedule_warning, summary};
 use crate::view::orders::trade_tags;
-use crate::view::page::{Page, PageError, Section};
+use crate::view::page::{Page, PageError, Part, Section};
 use crate::view::table::{head, next_page};
 
 /// Markets per page.
@@ -148,7 +149,9 @@ pub async fn page(client: &ApiClient, query: &Query, viewer: &Viewer, market_id:
         .part("chart", chart)
         .part("book", ladder(&instrument, &book));
     page.parts.extend(trading::parts(client, query, viewer, &instrument).await?);
-    Ok(page.part("trades", tape(&instrument, &trades)))
+    page = page.part("trades", tape(&instrument, &trades));
+    page.parts.extend(market_actions::forms(viewer, &instrument.market).map(|body| Part { id: "actions", body }));
+    Ok(page)
 }
 
 fn ladder(instrument: &Instrument, book: &pb::GetBookResponse) -> Markup {

@@ -88,7 +88,7 @@ pub async fn plant(client: &ApiClient, viewer: &Viewer, plant_id: u32) -> Result
         .part("purchases", purchases(&state, &assets))
         .part("value", html! { @if let Some(value) = &value { (value.totals(&assets)) } })
         .part("stock", stock_table(&state, value.as_ref(), &assets));
-    Ok(match forms::stock(viewer, &plant) {
+    Ok(match forms::movements::stock(viewer, &plant) {
         Some(form) => page.part("enter", form),
         None => page,
     })
