@@ -2,7 +2,7 @@
 
 use std::io::IsTerminal as _;
 
-use prost::Name;
+use prost::{Message as _, Name};
 
 use super::json_pages::JsonPages;
 use super::{Context, Output, print};
