@@ -97,6 +97,14 @@ impl Context {
         if self.is_for_spreadsheet() { Ok(false) } else { self.printed_json(message) }
     }
 
+    /// Resolves an optional plant to its id. Returns 0, meaning all plants, for `None`.
+    pub async fn plant_id(&mut self, plant: Option<&str>) -> Result<u32, CliError> {
+        match plant {
+            Some(plant) => Ok(self.names.plant(plant).await?.plant_id),
+            None => Ok(0),
+        }
+    }
+
     /// Resolves an optional market to its id. Returns 0, meaning all markets, for `None`.
     pub async fn market_id(&mut self, market: Option<&str>) -> Result<u32, CliError> {
         match market {

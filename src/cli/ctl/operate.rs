@@ -62,5 +62,5 @@ fn attributed(refusal: Refusal, options: Options<'_>) -> CliError {
         return ClientError::Refused(refusal).into();
     };
     let reason = refusal.message.strip_prefix(&refusal.field).unwrap_or(&refusal.message);
-    CliError::Usage { option, reason: reason.trim_start().to_owned() }
+    CliError::usage(option, reason.trim_start())
 }

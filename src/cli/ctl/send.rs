@@ -205,8 +205,8 @@ impl Context {
         if result.balances.is_empty() { Ok(()) } else { self.print_balances_after(&result.balances).await }
     }
 
-    /// Prints the material shortages reported in a command's result.
-    async fn print_shortages(&mut self, lacking: &[api::MaterialShortage]) -> Result<(), CliError> {
+    /// Prints material shortages, if there are any.
+    pub async fn print_shortages(&mut self, lacking: &[api::MaterialShortage]) -> Result<(), CliError> {
         let rows = self.with_assets(lacking, |shortage| shortage.component_id).await?;
         Table::of(&rows)
             .number("work order", |(shortage, _)| shortage.work_order_id)

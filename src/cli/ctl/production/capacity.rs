@@ -1,15 +1,15 @@
 //! `ctl production plant work-centre`, `plan load` and `plan schedule`: work centre capacity and the load that plans
 //! put on it.
 
-use super::super::values::parse;
 use super::super::{Context, Key};
 use super::requirements::{self, RequirementsArgs};
 use crate::cli::CliError;
-use crate::cli::table::{Column, amount};
+use crate::cli::table::{Column, Table, amount, nonzero};
+use crate::client::notation::{self, NotationError, TimeUnit};
 use crate::client::{api, dates};
 use api::RequirementsPart as Part;
 
-/// Hours are entered and displayed with two decimal places. A hundredth of an hour is `SECONDS` seconds.
+/// Hours are displayed with two decimal places. A hundredth of an hour is `SECONDS` seconds.
 const HOUR_PLACES: u32 = 2;
 const SECONDS: u64 = 36;
 
@@ -19,12 +19,13 @@ pub struct WorkCentre {
     plant: String,
     /// Work centre name, as used in operations
     name: String,
-    /// Capacity in hours per working day, summed over the work centre's machines: two machines at 8 hours give 16
-    #[arg(long, required_unless_present = "remove")]
-    hours: Option<String>,
-    /// Capacity in hours on one date, such as 2027-01-09=4; the date may be a non-working day (repeatable)
-    #[arg(long = "on", value_name = "DATE=HOURS")]
-    days: Vec<String>,
+    /// Capacity per working day, summed over the work centre's machines: two machines at 8h give 16h. A bare number is in
+    /// hours
+    #[arg(long, required_unless_present = "remove", value_name = "DURATION", value_parser = working_seconds)]
+    hours: Option<u32>,
+    /// Capacity on one date, such as 2027-01-09=4h; the date may be a non-working day (repeatable)
+    #[arg(long = "on", value_name = "DATE=HOURS", value_parser = day_capacity)]
+    days: Vec<api::DayCapacity>,
     /// Remove the capacity setting, so that the plant's working hours apply
     #[arg(long, conflicts_with_all = ["hours", "days"])]
     remove: bool,
@@ -37,13 +38,21 @@ pub struct ScheduleArgs {
     #[command(flatten)]
     query: RequirementsArgs,
     /// Allow orders to start up to this many working days early if capacity and materials are available
-    #[arg(long, default_value_t = 0, value_name = "DAYS")]
+    #[arg(long, default_value_t = 0, value_name = "DURATION", value_parser = notation::working_days::<u32>)]
     ahead: u32,
 }
 
-fn seconds(option: &'static str, text: &str) -> Result<u32, CliError> {
-    let seconds = parse(option, text, HOUR_PLACES)?.checked_mul(SECONDS).and_then(|it| u32::try_from(it).ok());
-    seconds.ok_or_else(|| CliError::Usage { option, reason: "the number of hours is out of range".to_owned() })
+fn working_seconds(text: &str) -> Result<u32, NotationError> {
+    let duration = notation::duration(text, TimeUnit::Hours)?;
+    if duration.subsec_nanos() != 0 {
+        return Err(NotationError::NotWhole(TimeUnit::Seconds));
+    }
+    u32::try_from(duration.as_secs()).map_err(|_| NotationError::TooLarge)
+}
+
+fn day_capacity(text: &str) -> Result<api::DayCapacity, Box<dyn std::error::Error + Send + Sync>> {
+    let (day, hours) = text.split_once('=').ok_or("expected DATE=HOURS")?;
+    Ok(api::DayCapacity { on_day: dates::parse(day)?, working_seconds: working_seconds(hours)? })
 }
 
 /// Formats seconds as hours, rounding up so that a small load is not shown as zero.
@@ -53,19 +62,9 @@ fn hours(seconds: impl Into<u64>) -> String {
 
 pub async fn set(context: &mut Context, centre: WorkCentre) -> Result<(), CliError> {
     let plant_id = context.names.plant(&centre.plant).await?.plant_id;
-    let day = |text: &String| {
-        let usage = |reason| CliError::Usage { option: "--on", reason };
-        let (day, hours) =
-            text.split_once('=').ok_or_else(|| usage(format!("{text:?} is not in the form DATE=HOURS")))?;
-        Ok(api::DayCapacity {
-            on_day: dates::parse(day).map_err(|error| usage(error.to_string()))?,
-            working_seconds: seconds("--on", hours)?,
-        })
-    };
-    let mut days = centre.days.iter().map(day).collect::<Result<Vec<_>, CliError>>()?;
+    let mut days = centre.days;
     days.sort_by_key(|day| day.on_day);
-    let seconds_per_day = centre.hours.map(|text| seconds("--hours", &text)).transpose()?;
-    let capacity = seconds_per_day.map(|seconds_per_day| api::Capacity { seconds_per_day, days });
+    let capacity = centre.hours.map(|seconds_per_day| api::Capacity { seconds_per_day, days });
     let set = api::SetWorkCentre { plant_id, work_centre: centre.name, capacity };
     context.execute(centre.key, api::command::Body::SetWorkCentre(set)).await
 }
@@ -79,27 +78,29 @@ pub fn described(centre: &api::WorkCentre) -> String {
 }
 
 pub async fn show_load(context: &mut Context, args: ScheduleArgs) -> Result<(), CliError> {
-    let response = requirements::calculate(context, args.query, &[Part::Load], args.ahead).await?;
-    if context.printed_list_json(&response)? {
-        return Ok(());
-    }
-    let rows = response.load.iter().map(|it| {
-        let over = it.planned_seconds.saturating_sub(it.capacity_seconds);
-        let over = if over == 0 { String::new() } else { hours(over) };
-        let [capacity, planned, scheduled] = [it.capacity_seconds, it.planned_seconds, it.scheduled_seconds].map(hours);
-        vec![it.work_centre.clone(), dates::format(it.start_day), capacity, planned, over, scheduled]
-    });
-    let numbers = ["hours", "planned", "too many", "scheduled"].map(Column::Number);
-    context.print_table(&[&[Column::Text("work centre"), Column::Text("from")][..], &numbers].concat(), rows)?;
+    let request = args.query.request(context, &[Part::Load]).await?;
+    context.show_table(api::GetRequirementsRequest { ahead_days: args.ahead, ..request }, print_load).await
+}
+
+pub async fn show_schedule(context: &mut Context, args: ScheduleArgs) -> Result<(), CliError> {
+    let request = args.query.request(context, &[Part::Schedule]).await?;
+    context.show_table(api::GetRequirementsRequest { ahead_days: args.ahead, ..request }, print_schedule).await
+}
+
+async fn print_load(context: &mut Context, response: &api::GetRequirementsResponse) -> Result<(), CliError> {
+    let table = Table::of(&response.load)
+        .text("work centre", |load| &load.work_centre)
+        .text("from", |load| dates::format(load.start_day))
+        .number("hours", |load| hours(load.capacity_seconds))
+        .number("planned", |load| hours(load.planned_seconds))
+        .number("too many", |load| nonzero(load.planned_seconds.saturating_sub(load.capacity_seconds)).map(hours))
+        .number("scheduled", |load| hours(load.scheduled_seconds));
+    context.print(table).await?;
     requirements::warn_if_cut(response.load_truncated);
     Ok(())
 }
 
-pub async fn show_schedule(context: &mut Context, args: ScheduleArgs) -> Result<(), CliError> {
-    let response = requirements::calculate(context, args.query, &[Part::Schedule], args.ahead).await?;
-    if context.printed_list_json(&response)? {
-        return Ok(());
-    }
+async fn print_schedule(context: &mut Context, response: &api::GetRequirementsResponse) -> Result<(), CliError> {
     let mut rows = Vec::new();
     for order in &response.schedule {
         let item = context.names.asset_by_id(order.item_id).await?;
@@ -122,5 +123,5 @@ pub async fn show_schedule(context: &mut Context, args: ScheduleArgs) -> Result<
     let [quantity, late, hours] = ["quantity", "days late", "hours"].map(Column::Number);
     context.print_table(&[order, item, quantity, due, ready, late, centre, hours, first, last], rows)?;
     requirements::warn_if_cut(response.schedule_truncated);
-    requirements::warn_of_expired_materials(context, &response).await
+    requirements::warn_of_expired_materials(context, response).await
 }

@@ -6,7 +6,7 @@ use super::super::{ConsistencyArgs, Context, Key, print};
 use super::day;
 use super::demand::{demand_lines, number_lines};
 use crate::cli::CliError;
-use crate::cli::table::{Column, amount, table};
+use crate::cli::table::{Table, amount};
 use crate::client::{api, dates};
 use api::command::Body;
 
@@ -52,8 +52,8 @@ pub async fn place(context: &mut Context, order: CustomerOrder) -> Result<(), Cl
     let plant_id = context.names.plant(&order.plant).await?.plant_id;
     let mut lines = demand_lines(context, "--line", &order.lines).await?;
     number_lines("--line", &mut lines)?;
-    let (customer_account_id, number) = (context.account(&order.customer).await?, order.number);
-    let place = api::PlaceCustomerOrder { plant_id, customer_account_id, number, lines };
+    let customer_account_id = context.account(&order.customer).await?;
+    let place = api::PlaceCustomerOrder { plant_id, customer_account_id, number: order.number, lines };
     context.execute(order.key, Body::PlaceCustomerOrder(place)).await
 }
 
@@ -61,17 +61,19 @@ pub async fn promise(context: &mut Context, query: Promise) -> Result<(), CliErr
     let plant_id = context.names.plant(&query.plant).await?.plant_id;
     let item = context.names.item_asset(&query.item).await?;
     let wanted = query.quantity.map(|text| positive("--quantity", &text, item.scale)).transpose()?;
-    let (item_id, planning_day, consistency) = (item.asset_id, query.on, query.fresh.consistency());
-    let request = api::GetPromiseRequest { plant_id, item_id, planning_day, consistency };
-    let response = context.client.get_promise(request).await?;
-    if context.printed_json(&response)? {
-        return Ok(());
-    }
-    let rows = response.promised.iter().map(|it| vec![dates::format(it.from_day), amount(it.quantity, item.scale)]);
-    print(&table(&[Column::Text("from"), Column::Number(PROMISED)], rows))?;
+    let consistency = query.fresh.consistency();
+    let request = api::GetPromiseRequest { plant_id, item_id: item.asset_id, planning_day: query.on, consistency };
+    context.show(request, async |_, response| print_promise(&response.promised, &item, wanted)).await
+}
+
+fn print_promise(promised: &[api::Promised], item: &api::Asset, wanted: Option<u64>) -> Result<(), CliError> {
+    Table::of(promised)
+        .text("from", |it| dates::format(it.from_day))
+        .number("can be promised", |it| amount(it.quantity, item.scale))
+        .print()?;
     let Some(wanted) = wanted else { return Ok(()) };
     let what = format!("{} {}", amount(wanted, item.scale), item.code);
-    let mut rest = response.promised.iter();
+    let mut rest = promised.iter();
     let Some(first) = rest.find(|it| it.quantity >= wanted) else {
         return print(&format!("{what} must be made or bought first: see `plan requirements --what-if`"));
     };
@@ -79,6 +81,3 @@ pub async fn promise(context: &mut Context, query: Promise) -> Result<(), CliErr
     let until = last.map(|day| format!(", until stock expires after {day}")).unwrap_or_default();
     print(&format!("{what} can be promised for {}{until}", dates::format(first.from_day)))
 }
-
-/// The heading of the quantity column.
-const PROMISED: &str = "can be promised";

@@ -16,7 +16,7 @@ pub async fn demand_lines(
         let (product, quantity, settings) = split(option, text)?;
         let (mut due_day, mut line_id) = (None, 0);
         for (name, value) in settings {
-            let usage = |reason| CliError::Usage { option, reason };
+            let usage = |reason| CliError::usage(option, reason);
             match name {
                 "due" => due_day = Some(dates::parse(value).map_err(|error| usage(error.to_string()))?),
                 "line" => match number(option, value)? {
@@ -26,7 +26,7 @@ pub async fn demand_lines(
                 _ => return Err(unknown(option, name)),
             }
         }
-        let missing = || CliError::Usage { option, reason: format!("{text:?} has no due date: add due=DATE") };
+        let missing = || CliError::usage(option, format!("{text:?} has no due date: add due=DATE"));
         let due_day = due_day.ok_or_else(missing)?;
         let product = context.names.item_asset(product).await?;
         let quantity = context.quantity(option, quantity, &product).await?;
@@ -40,7 +40,7 @@ pub fn number_lines(option: &'static str, lines: &mut [api::DemandLine]) -> Resu
     let mut last = lines.iter().map(|line| line.line_id).max().unwrap_or_default();
     for line in lines.iter_mut().filter(|line| line.line_id == 0) {
         let reason = || format!("there is no line number after {last}: add line=NUMBER");
-        line.line_id = last.checked_add(1).ok_or_else(|| CliError::Usage { option, reason: reason() })?;
+        line.line_id = last.checked_add(1).ok_or_else(|| CliError::usage(option, reason()))?;
         last = line.line_id;
     }
     Ok(())

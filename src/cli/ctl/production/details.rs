@@ -6,7 +6,7 @@ use super::super::{Context, Key, print};
 use super::settings::{split, unknown};
 use super::suppliers::SupplierParser;
 use crate::cli::CliError;
-use crate::cli::table::{Column, amount, list};
+use crate::cli::table::{Table, amount, list, nonzero};
 use crate::client::{api, prices};
 use crate::proto::convert::FromWire;
 
@@ -131,7 +131,7 @@ fn conversion(
     units: &api::Units,
 ) -> Result<api::UnitConversion, CliError> {
     let Some((unit, quantity)) = text.split_once('=').filter(|(unit, _)| unit.starts_with(char::is_alphabetic)) else {
-        return Err(CliError::Usage { option, reason: format!("{text:?} is not in the form UNIT=QUANTITY") });
+        return Err(CliError::usage(option, format!("{text:?} is not in the form UNIT=QUANTITY")));
     };
     let quantity = above_zero(option, in_units(option, quantity, item, units)?)?;
     Ok(api::UnitConversion { unit: unit.trim().to_owned(), quantity })
@@ -139,9 +139,7 @@ fn conversion(
 
 /// Validates units as a node would. This is done locally because the other options are parsed with these units.
 fn check(option: &'static str, units: &api::Units) -> Result<(), CliError> {
-    counterfoil_core::command::Units::from_wire(units, "")
-        .map(drop)
-        .map_err(|invalid| CliError::Usage { option, reason: invalid.to_string() })
+    counterfoil_core::command::Units::from_wire(units, "").map(drop).map_err(|invalid| CliError::usage(option, invalid))
 }
 
 async fn substitute(
@@ -193,19 +191,21 @@ pub async fn print_details(context: &mut Context, item: &api::Item) -> Result<()
     if details.suppliers.is_empty() {
         return Ok(());
     }
-    let some = |number: u64| if number == 0 { String::new() } else { quantity(number) };
     let price = |(from, price): (u64, api::ExactPrice)| {
         let from = if from == 0 { String::new() } else { format!(" from {}", quantity(from)) };
         let text = prices::format(price, &asset, &units, &currency);
         let (amount, per) = text.split_at(text.find('/').unwrap_or(text.len()));
         format!("{amount} {}{per}{from}", currency.code)
     };
-    let rows = details.suppliers.iter().map(|it| {
-        let lead_days = it.lead_days.unwrap_or(item.lead_days).to_string();
-        let prices = prices::breaks(details, it, &asset).into_iter().map(price).collect::<Vec<_>>().join(", ");
-        vec![it.account_id.to_string(), it.code.clone(), lead_days, some(it.minimum), some(it.multiple), prices]
-    });
-    let [account, lead_days, minimum, multiple] = ["supplier", "lead days", "minimum", "multiple"].map(Column::Number);
-    let columns = [account, Column::Text("supplier code"), lead_days, minimum, multiple, Column::Text("unit price")];
-    context.print_with_names(&columns, rows.collect(), &[("supplier", "supplier name")]).await
+    let table = Table::of(&details.suppliers)
+        .number("supplier", |it| it.account_id)
+        .text("supplier code", |it| &it.code)
+        .number("lead days", |it| it.lead_days.unwrap_or(item.lead_days))
+        .number("minimum", |it| nonzero(it.minimum).map(quantity))
+        .number("multiple", |it| nonzero(it.multiple).map(quantity))
+        .text("unit price", |it| {
+            prices::breaks(details, it, &asset).into_iter().map(price).collect::<Vec<_>>().join(", ")
+        })
+        .names_of("supplier", "supplier name");
+    context.print(table).await
 }

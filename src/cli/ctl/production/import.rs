@@ -14,9 +14,10 @@ use super::super::{Context, print};
 use super::day;
 use crate::cli::ctl::rejection;
 use crate::cli::json::to_json;
-use crate::cli::table::{Column, list, table};
+use crate::cli::table::{Facts, Table};
 use crate::cli::{CliError, profiles};
 use crate::client::api::command::Body;
+use crate::client::notation;
 
 /// The file in the user's configuration directory that stores named column mappings.
 const MAPPINGS_FILE: &str = "columns.toml";
@@ -117,7 +118,7 @@ pub struct Import {
     #[arg(long, value_enum, value_name = "CHOICE")]
     unlisted_lots: Option<UnlistedLotsChoice>,
     /// Lead time of new purchased items, in working days
-    #[arg(long, default_value_t = 0)]
+    #[arg(long, default_value_t = 0, value_name = "DURATION", value_parser = notation::working_days::<u32>)]
     lead_days: u32,
     /// Enable lot tracking for new items
     #[arg(long)]
@@ -201,7 +202,7 @@ pub async fn run(context: &mut Context, import: Import) -> Result<(), CliError> 
     context.require_non_spreadsheet()?;
     if [&import.boms, &import.stocks, &import.suppliers, &import.items].iter().all(|paths| paths.is_empty()) {
         let reason = "specify at least one file with --bom, --stock, --suppliers or --items".to_owned();
-        return Err(CliError::Usage { option: "--bom", reason });
+        return Err(CliError::usage("--bom", reason));
     }
     let reading = read_settings(&import)?;
     let files = |paths: &[PathBuf]| paths.iter().map(|path| InputFile::read(path)).collect::<Result<Vec<_>, _>>();
@@ -272,7 +273,7 @@ fn read_settings(import: &Import) -> Result<ReadSettings, CliError> {
 fn column_mapping(import: &Import) -> Result<ColumnMapping, CliError> {
     let path = || {
         let reason = format!("cannot locate {MAPPINGS_FILE}: set HOME or XDG_CONFIG_HOME");
-        profiles::configuration(MAPPINGS_FILE).ok_or(CliError::Usage { option: "--columns", reason })
+        profiles::configuration(MAPPINGS_FILE).ok_or(CliError::usage("--columns", reason))
     };
     let mut mapping = ColumnMapping::default();
     for text in &import.columns {
@@ -333,11 +334,6 @@ fn entry_json(entry: &Entry<'_>) -> Value {
     object
 }
 
-fn entry_row(entry: &Entry<'_>) -> Vec<String> {
-    let cells: [&str; 5] = [entry.change.as_str(), entry.what, &entry.code, &entry.name, &entry.details];
-    cells.map(str::to_owned).to_vec()
-}
-
 fn report(context: &Context, counts: &Counts, preview: Option<&[Entry<'_>]>) -> Result<(), CliError> {
     let Counts { plant_id, location_id, .. } = *counts;
     if context.prints_json() {
@@ -360,19 +356,23 @@ fn report(context: &Context, counts: &Counts, preview: Option<&[Entry<'_>]>) -> 
         return Ok(());
     }
     if let Some(entries) = preview {
-        let columns = ["", "what", "code", "name", "details"].map(Column::Text);
-        print(&table(&columns, entries.iter().map(entry_row)))?;
+        Table::of(entries)
+            .text("", |entry| entry.change.as_str())
+            .text("what", |entry| entry.what)
+            .text("code", |entry| &*entry.code)
+            .text("name", |entry| &*entry.name)
+            .text("details", |entry| &*entry.details)
+            .print()?;
         print("Nothing was changed. The import would report:")?;
     }
-    let suppliers = (counts.suppliers > 0).then(|| ("suppliers", format!("{} set", counts.suppliers)));
-    let rows = [
-        ("plant", plant_id.to_string()),
-        ("location", location_id.to_string()),
-        ("assets", format!("{} created", counts.assets)),
-        ("items", format!("{} defined", counts.items)),
-        ("bills of materials", format!("{} defined", counts.boms)),
-        ("stock", format!("{} counted", counts.counted)),
-        ("unchanged", counts.unchanged.to_string()),
-    ];
-    print(&list(rows.into_iter().chain(suppliers)))
+    let mut facts = Facts::default();
+    facts.add("plant", plant_id);
+    facts.add("location", location_id);
+    facts.add("assets", format!("{} created", counts.assets));
+    facts.add("items", format!("{} defined", counts.items));
+    facts.add("bills of materials", format!("{} defined", counts.boms));
+    facts.add("stock", format!("{} counted", counts.counted));
+    facts.add("unchanged", counts.unchanged);
+    facts.add_if(counts.suppliers > 0, "suppliers", format!("{} set", counts.suppliers));
+    facts.print()
 }

@@ -1,11 +1,12 @@
 //! `ctl production item`: finds and shows items and their costs.
 
 use super::super::pages::PageArgs;
-use super::super::{ConsistencyArgs, Context, print, words};
+use super::super::{ConsistencyArgs, Context, words};
+use super::output::money;
 use super::suppliers::print_suppliers;
 use super::{day, details, item_define};
 use crate::cli::CliError;
-use crate::cli::table::{Column, FINE_PLACES, amount, fine_amount, table};
+use crate::cli::table::{FINE_PLACES, Table, amount, fine_amount};
 use crate::client::api;
 use api::lot_rule::Rule;
 
@@ -65,152 +66,103 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
         Verb::Get { asset, fresh } => {
             let asset_id = context.names.item_asset(&asset).await?.asset_id;
             let request = api::GetItemRequest { asset_id, consistency: fresh.consistency() };
-            let response = context.client.get_item(request).await?;
-            if context.printed_json(&response)? {
-                return Ok(());
-            }
-            print_items(context, response.item.as_slice()).await?;
-            details::print_details(context, &response.item.unwrap_or_default()).await
+            context.show(request, print_item).await
         }
         Verb::Cost { asset, on: on_day, fresh } => {
             let product_id = context.names.item_asset(&asset).await?.asset_id;
             let request = api::RollUpCostRequest { product_id, on_day, consistency: fresh.consistency() };
-            let response = context.client.roll_up_cost(request).await?;
-            if context.printed_json(&response)? { Ok(()) } else { print_costs(context, &response).await }
+            context.show(request, print_costs).await
         }
         Verb::Find { text, page, fresh } => {
-            let (client, consistency) = (context.client.clone(), fresh.consistency());
-            let fetch = async |page| {
-                let request =
-                    api::FindItemsRequest { text: text.clone(), partial: true, page: Some(page), consistency };
-                client.find_items(request).await
-            };
-            context
-                .print_pages(&page, fetch, async |context, response| print_items(context, &response.items).await)
-                .await
+            let request = api::FindItemsRequest { text, partial: true, page: None, consistency: fresh.consistency() };
+            context.list(request, &page, print_items).await
         }
         Verb::Suppliers { asset: Some(asset), fresh } => {
             let asset_id = context.names.item_asset(&asset).await?.asset_id;
-            let response =
-                context.client.get_item(api::GetItemRequest { asset_id, consistency: fresh.consistency() }).await?;
-            if context.printed_list_json(&response)? {
-                Ok(())
-            } else {
-                print_suppliers(context, response.item.as_slice()).await
-            }
+            let request = api::GetItemRequest { asset_id, consistency: fresh.consistency() };
+            context.show_table(request, async |context, it| print_suppliers(context, it.item.as_slice()).await).await
         }
         Verb::Suppliers { asset: None, fresh } => {
-            let (client, consistency) = (context.client.clone(), fresh.consistency());
-            let fetch = async |page| client.list_items(api::ListItemsRequest { page: Some(page), consistency }).await;
-            context
-                .print_pages(&PageArgs::ALL, fetch, async |context, response| {
-                    print_suppliers(context, &response.items).await
-                })
-                .await
+            let request = api::ListItemsRequest { page: None, consistency: fresh.consistency() };
+            context.list(request, &PageArgs::ALL, print_suppliers).await
         }
         Verb::List { page, fresh } => {
-            let (client, consistency) = (context.client.clone(), fresh.consistency());
-            let fetch = async |page| client.list_items(api::ListItemsRequest { page: Some(page), consistency }).await;
-            context
-                .print_pages(&page, fetch, async |context, response| print_items(context, &response.items).await)
-                .await
+            let request = api::ListItemsRequest { page: None, consistency: fresh.consistency() };
+            context.list(request, &page, print_items).await
         }
     }
+}
+
+async fn print_item(context: &mut Context, response: &api::GetItemResponse) -> Result<(), CliError> {
+    print_items(context, response.item.as_slice()).await?;
+    let Some(item) = &response.item else { return Ok(()) };
+    details::print_details(context, item).await
 }
 
 async fn print_costs(context: &mut Context, response: &api::RollUpCostResponse) -> Result<(), CliError> {
     let currency = context.names.asset_by_id(response.currency_asset_id).await?;
     let mut rows = Vec::new();
-    for cost in &response.costs {
-        let asset = context.names.asset_by_id(cost.asset_id).await?;
-        let mut lot = amount(cost.lot, asset.scale);
-        let [mut materials, operations, mut total] =
-            [cost.materials, cost.operations, cost.total].map(|it| amount(it, currency.scale));
+    for (cost, asset) in context.with_assets(&response.costs, |cost| cost.asset_id).await? {
         // If an item's cost has more decimal places than its currency, the response gives the cost of one million
         // units, calculated from a rounded unit cost. For a purchased item, print the exact cost of one unit instead.
-        let whole = 10_u64.pow(asset.scale);
-        if cost.lot == whole * 10_u64.pow(FINE_PLACES) {
+        let mut exact = None;
+        if cost.lot == 10_u64.pow(asset.scale + FINE_PLACES) {
             let item = context.names.item(cost.asset_id).await?;
-            if item.fine_cost > 0 && item.source() == api::Source::Buy {
-                (lot, materials) = (amount(whole, asset.scale), fine_amount(item.fine_cost, currency.scale));
-                total.clone_from(&materials);
-            }
+            exact = (item.fine_cost > 0 && item.source() == api::Source::Buy).then_some(item.fine_cost);
         }
-        rows.push(vec![
-            asset.code,
-            cost.level.to_string(),
-            lot,
-            materials,
-            operations,
-            format!("{total} {}", currency.code),
-        ]);
+        rows.push(((cost, exact), asset));
     }
-    let columns = [
-        Column::Text("item"),
-        Column::Number("level"),
-        Column::Number("lot size"),
-        Column::Number("materials"),
-        Column::Number("operations"),
-        Column::Number("unit cost"),
-    ];
-    print(&table(&columns, rows))
+    let text = |rounded: i64, exact: Option<u64>| match exact {
+        Some(exact) => fine_amount(exact, currency.scale),
+        None => amount(rounded, currency.scale),
+    };
+    Table::of(&rows)
+        .text("item", |(_, asset)| &asset.code)
+        .number("level", |((cost, _), _)| cost.level)
+        .amount("lot size", |(cost, exact)| if exact.is_some() { cost.lot / 10_u64.pow(FINE_PLACES) } else { cost.lot })
+        .number("materials", |((cost, exact), _)| text(cost.materials, *exact))
+        .number("operations", |((cost, _), _)| text(cost.operations, None))
+        .number("unit cost", |((cost, exact), _)| format!("{} {}", text(cost.total, *exact), currency.code))
+        .print()
 }
 
 async fn print_items(context: &mut Context, items: &[api::Item]) -> Result<(), CliError> {
-    let mut rows = Vec::new();
-    for item in items {
-        let asset = context.names.asset_by_id(item.asset_id).await?;
-        let currency = context.names.asset_by_id(item.currency_asset_id).await?;
-        let number = |number: u64| if number == 0 { String::new() } else { amount(number, asset.scale) };
-        let lots = match item.lot_rule.as_ref().and_then(|rule| rule.rule) {
-            None => "as needed".to_owned(),
-            Some(Rule::Fixed(fixed)) => format!("of {}", number(fixed)),
-            Some(Rule::Multiple(rule)) => {
-                format!("from {} by {}", amount(rule.minimum, asset.scale), amount(rule.multiple, asset.scale))
-            }
-        };
-        let traits = [(item.lot_tracked, "lots"), (item.phantom, "phantom")];
-        let traits: Vec<&str> = traits.into_iter().filter(|(has, _)| *has).map(|(_, name)| name).collect();
-        let cost = if item.fine_cost == 0 {
-            amount(item.standard_cost, currency.scale)
-        } else {
-            fine_amount(item.fine_cost, currency.scale)
-        };
-        let details = item.details.clone().unwrap_or_default();
-        rows.push(vec![
-            item.asset_id.to_string(),
-            asset.code,
-            words::source(item.source),
-            item.lead_days.to_string(),
-            lots,
-            number(item.safety_stock),
-            number(item.reorder_point),
-            format!("{cost} {}", currency.code),
-            traits.join(", "),
-            details.units.unwrap_or_default().stock_unit,
-            details.name,
-            details.part_number,
-            details.description,
-            asset.scale.to_string(),
-        ]);
+    let costed = context.with_assets(items, |item| item.currency_asset_id).await?;
+    let rows = context.with_assets(costed, |(item, _)| item.asset_id).await?;
+    let table = Table::of(&rows)
+        .number("id", |(_, asset)| asset.asset_id)
+        .text("item", |(_, asset)| &asset.code)
+        .text("source", |((item, _), _)| words::source(item.source))
+        .number("lead days", |((item, _), _)| item.lead_days)
+        .text("ordered", |((item, _), asset)| lot_rule(item, asset.scale))
+        .amount_or_blank("safety stock", |(item, _)| item.safety_stock)
+        .amount_or_blank("reorder at", |(item, _)| item.reorder_point)
+        .number("standard cost", |((item, currency), _)| match item.fine_cost {
+            0 => money(item.standard_cost, currency),
+            exact => format!("{} {}", fine_amount(exact, currency.scale), currency.code),
+        })
+        .text("traits", |((item, _), _)| traits(item))
+        .text("unit", |((item, _), _)| Some(&item.details.as_ref()?.units.as_ref()?.stock_unit))
+        .text("name", |((item, _), _)| Some(&item.details.as_ref()?.name))
+        .text("part number", |((item, _), _)| Some(&item.details.as_ref()?.part_number))
+        // Only an import needs the last two columns.
+        .export("description", |((item, _), _)| Some(&item.details.as_ref()?.description))
+        .number("decimal places", |(_, asset)| asset.scale)
+        .only_if(context.is_for_spreadsheet());
+    context.print(table).await
+}
+
+fn lot_rule(item: &api::Item, scale: u32) -> String {
+    match item.lot_rule.and_then(|rule| rule.rule) {
+        None => "as needed".to_owned(),
+        Some(Rule::Fixed(fixed)) => format!("of {}", amount(fixed, scale)),
+        Some(Rule::Multiple(rule)) => {
+            format!("from {} by {}", amount(rule.minimum, scale), amount(rule.multiple, scale))
+        }
     }
-    let columns = [
-        Column::Number("id"),
-        Column::Text("item"),
-        Column::Text("source"),
-        Column::Number("lead days"),
-        Column::Text("ordered"),
-        Column::Number("safety stock"),
-        Column::Number("reorder at"),
-        Column::Number("standard cost"),
-        Column::Text("traits"),
-        Column::Text("unit"),
-        Column::Text("name"),
-        Column::Text("part number"),
-        Column::Text("description"),
-        Column::Number("decimal places"),
-    ];
-    // Only an import needs the last two columns.
-    let shown = if context.is_for_spreadsheet() { columns.len() } else { columns.len() - 2 };
-    context.print_table(&columns[..shown], rows)
+}
+
+fn traits(item: &api::Item) -> String {
+    let traits = [item.lot_tracked.then_some("lots"), item.phantom.then_some("phantom")];
+    traits.into_iter().flatten().collect::<Vec<_>>().join(", ")
 }

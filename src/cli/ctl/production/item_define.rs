@@ -5,7 +5,7 @@ use super::super::words::Source;
 use super::super::{Context, Key};
 use crate::cli::CliError;
 use crate::cli::table::FINE_PLACES;
-use crate::client::{api, items};
+use crate::client::{api, items, notation};
 
 #[derive(Debug, clap::Args)]
 pub struct Define {
@@ -17,7 +17,7 @@ pub struct Define {
     source: Option<Source>,
     /// Lead time in working days. For a manufactured item, planning uses this value or the duration of the item's
     /// operations, whichever is longer [default: unchanged; 0 for a new item]
-    #[arg(long)]
+    #[arg(long, value_name = "DURATION", value_parser = notation::working_days::<u32>)]
     lead_days: Option<u32>,
     /// Standard cost of one unit in the item's currency, such as 2.50; it may have up to six more decimal places than
     /// the currency [default: unchanged; 0 for a new item]
@@ -85,7 +85,7 @@ pub async fn define(context: &mut Context, args: Define) -> Result<(), CliError>
     if let Some(text) = &args.cost {
         if currency_asset_id == 0 {
             let reason = format!("is required, because {} is not an item yet", asset.code);
-            return Err(CliError::Usage { option: "--currency", reason });
+            return Err(CliError::usage("--currency", reason));
         }
         let scale = context.names.asset_by_id(currency_asset_id).await?.scale;
         request.standard_cost = parse("--cost", text, scale).ok();

@@ -10,6 +10,7 @@ mod import;
 mod item;
 mod item_define;
 mod materials;
+mod output;
 mod own_lots;
 mod plan;
 mod plant;

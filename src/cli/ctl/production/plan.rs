@@ -5,10 +5,11 @@ use super::super::words;
 use super::super::{ConsistencyArgs, Context, Key, print};
 use super::demand::demand_lines;
 use super::firm::{self, Firm};
+use super::output::print_demand;
 use super::requirements::{self, RequirementsArgs};
 use crate::cli::CliError;
-use crate::cli::table::{Column, amount, table};
-use crate::client::{api, dates};
+use crate::cli::table::{Table, nonzero};
+use crate::client::api;
 use api::command::Body;
 
 #[derive(Debug, clap::Subcommand)]
@@ -108,24 +109,25 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
         Verb::Show { plan, fresh } => {
             let plan_id = context.names.plan(&plan).await?.plan_id;
             let request = api::GetPlanRequest { plan_id, consistency: fresh.consistency() };
-            let response = context.client.get_plan(request).await?;
-            if context.printed_json(&response)? { Ok(()) } else { print_plan(context, &response).await }
+            context.show(request, print_plan).await
         }
         Verb::List { plant, page, fresh } => {
-            let plant_id = match plant {
-                Some(plant) => context.names.plant(&plant).await?.plant_id,
-                None => 0,
-            };
-            let (client, consistency) = (context.client.clone(), fresh.consistency());
-            let fetch =
-                async |page| client.list_plans(api::ListPlansRequest { plant_id, page: Some(page), consistency }).await;
-            context
-                .print_pages(&page, fetch, async |context, response| print_plans(context, &response.plans).await)
-                .await
+            let plant_id = context.plant_id(plant.as_deref()).await?;
+            let request = api::ListPlansRequest { plant_id, page: None, consistency: fresh.consistency() };
+            context.list_merged(request, &page, async |context, all| print_plans(context, &all.plans).await).await
         }
-        Verb::Requirements(query) => requirements::show(context, query).await,
-        Verb::Shortages(query) => requirements::show_shortages(context, query).await,
-        Verb::Orders(query) => requirements::show_orders(context, query).await,
+        Verb::Requirements(query) => {
+            let request = query.request(context, &[]).await?;
+            context.show(request, requirements::print_all).await
+        }
+        Verb::Shortages(query) => {
+            let request = query.request(context, &[api::RequirementsPart::Shortages]).await?;
+            context.show(request, requirements::print_only_shortages).await
+        }
+        Verb::Orders(query) => {
+            let request = query.request(context, &[api::RequirementsPart::Orders]).await?;
+            context.show_table(request, requirements::print_order_list).await
+        }
         Verb::Load(args) => super::capacity::show_load(context, args).await,
         Verb::Schedule(args) => super::capacity::show_schedule(context, args).await,
         Verb::Firm(firm) => firm::run(context, firm).await,
@@ -138,46 +140,24 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
 
 async fn print_plan(context: &mut Context, response: &api::GetPlanResponse) -> Result<(), CliError> {
     print_plans(context, response.plan.as_slice()).await?;
-    if response.lines.is_empty() {
-        return Ok(());
-    }
-    let mut rows = Vec::new();
-    for line in &response.lines {
-        let product = context.names.asset_by_id(line.product_id).await?;
-        let [quantity, delivered] = [line.quantity, line.delivered].map(|number| amount(number, product.scale));
-        rows.push(vec![line.line_id.to_string(), product.code, quantity, delivered, dates::format(line.due_day)]);
-    }
-    let columns = [
-        Column::Number("line"),
-        Column::Text("product"),
-        Column::Number("quantity"),
-        Column::Number("delivered"),
-        Column::Text("due"),
-    ];
-    print(&table(&columns, rows))
+    print_demand(context, response.lines.iter().map(|line| (None, line)).collect()).await
 }
 
 async fn print_plans(context: &mut Context, plans: &[api::ProductionPlan]) -> Result<(), CliError> {
     let of_customers = plans.iter().any(|plan| plan.customer_account_id != 0);
     let mut rows = Vec::new();
     for plan in plans {
-        let plant = context.names.plant_by_id(plan.plant_id).await?.name;
-        let state = words::plan_state(plan);
-        let mut row = vec![plan.plan_id.to_string(), plan.name.clone(), plant, state, plan.line_count.to_string()];
-        if of_customers {
-            row.push(Some(plan.customer_account_id).filter(|id| *id != 0).map(|id| id.to_string()).unwrap_or_default());
-        }
-        rows.push(row);
+        rows.push((plan, context.names.plant_by_id(plan.plant_id).await?));
     }
-    let mut columns = vec![
-        Column::Number("plan"),
-        Column::Text("name"),
-        Column::Text("plant"),
-        Column::Text("state"),
-        Column::Number("lines"),
-    ];
-    if of_customers {
-        columns.push(Column::Number("customer"));
-    }
-    context.print_with_names(&columns, rows, &[("customer", "customer name")]).await
+    let table = Table::of(&rows)
+        .number("plan", |(plan, _)| plan.plan_id)
+        .text("name", |(plan, _)| &plan.name)
+        .text("plant", |(_, plant)| &plant.name)
+        .text("state", |(plan, _)| words::plan_state(plan))
+        .number("lines", |(plan, _)| plan.line_count)
+        .number("customer", |(plan, _)| nonzero(plan.customer_account_id))
+        .only_if(of_customers)
+        .names_of("customer", "customer name")
+        .only_if(of_customers);
+    context.print(table).await
 }

@@ -2,11 +2,11 @@
 
 use super::super::account_names::{Account, label};
 use super::super::pages::PageArgs;
-use super::super::{ConsistencyArgs, Context, Key, print};
+use super::super::{ConsistencyArgs, Context, Key};
 use super::{capacity, day};
 use crate::cli::CliError;
-use crate::cli::table::{Column, list};
-use crate::client::{api, dates};
+use crate::cli::table::{Facts, Table};
+use crate::client::{api, dates, notation};
 use api::command::Body;
 
 /// The names of the weekdays, indexed by their bit in a calendar's mask.
@@ -16,9 +16,9 @@ const WEEKDAYS: [&str; 7] = ["mon", "tue", "wed", "thu", "fri", "sat", "sun"];
 pub enum Verb {
     /// Define or redefine a plant; a redefinition cannot remove a location
     Define {
-        /// Plant id: any number above 0
-        #[arg(long)]
-        plant_id: u32,
+        /// Plant id, above 0; required to redefine a plant [default: assigned by the ledger]
+        #[arg(long, value_parser = clap::value_parser!(u32).range(1..))]
+        plant_id: Option<u32>,
         /// Plant name: 1 to 24 ASCII characters, no spaces
         #[arg(long)]
         name: String,
@@ -48,10 +48,10 @@ pub enum Verb {
         #[arg(long, value_delimiter = ',', value_parser = weekday, required = true, value_name = "mon,tue,…")]
         weekdays: Vec<u32>,
         /// Dates (YYYY-MM-DD) on which the plant is closed, comma-separated
-        #[arg(long, value_delimiter = ',', value_parser = day)]
+        #[arg(long, value_delimiter = ',', value_parser = day, value_name = "DATE")]
         holidays: Vec<i32>,
-        /// Working time per day, in seconds
-        #[arg(long, default_value_t = 28_800)]
+        /// Working time per day, such as 7.5h; a bare number is in seconds
+        #[arg(long, default_value_t = 28_800, value_name = "DURATION", value_parser = notation::seconds::<u32>)]
         seconds_per_day: u32,
         #[command(flatten)]
         key: Key,
@@ -84,7 +84,7 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
     match verb {
         Verb::Define { plant_id, name, production, scrap, adjustment, location_ids, key } => {
             let plant = api::DefinePlant {
-                plant_id,
+                plant_id: plant_id.unwrap_or(0),
                 name,
                 production_account_id: context.account(&production).await?,
                 scrap_account_id: context.account(&scrap).await?,
@@ -105,70 +105,48 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
         Verb::Get { plant, fresh } => {
             let plant_id = context.names.plant(&plant).await?.plant_id;
             let request = api::GetPlantRequest { plant_id, consistency: fresh.consistency() };
-            let response = context.client.get_plant(request).await?;
-            if context.printed_json(&response)? {
-                return Ok(());
-            }
-            let Some(plant) = response.plant else { return Ok(()) };
-            print(&list(described(context, &plant).await))
+            context.show(request, print_plant).await
         }
         Verb::List { page, fresh } => {
-            let (client, consistency) = (context.client.clone(), fresh.consistency());
-            let fetch = async |page| client.list_plants(api::ListPlantsRequest { page: Some(page), consistency }).await;
-            context
-                .print_pages(&page, fetch, async |context, response| print_plants(context, &response.plants).await)
-                .await
+            let request = api::ListPlantsRequest { page: None, consistency: fresh.consistency() };
+            context.list(request, &page, print_plants).await
         }
     }
 }
 
-fn locations(plant: &api::Plant) -> String {
-    plant.location_ids.iter().map(u64::to_string).collect::<Vec<_>>().join(", ")
-}
-
 /// Formats the weekdays whose bits are set.
-pub fn weekdays(bits: u32) -> String {
+fn weekdays(bits: u32) -> String {
     let days = WEEKDAYS.iter().enumerate().filter(|(index, _)| bits >> index & 1 == 1);
     days.map(|(_, day)| *day).collect::<Vec<_>>().join(" ")
 }
 
-/// Formats a plant as key/value pairs.
-async fn described(context: &mut Context, plant: &api::Plant) -> Vec<(&'static str, String)> {
+async fn print_plant(context: &mut Context, response: &api::GetPlantResponse) -> Result<(), CliError> {
+    let Some(plant) = &response.plant else { return Ok(()) };
     context.names.load_account_names(plant.location_ids.iter().copied()).await;
     let locations = plant.location_ids.iter().map(|id| label(*id, context.names.cached_account_name(*id)));
-    let locations = locations.collect::<Vec<_>>().join(", ");
-    let holidays: Vec<String> = plant.holidays.iter().map(|day| dates::format(*day)).collect();
-    let mut rows = vec![
-        ("plant", format!("{} ({})", plant.name, plant.plant_id)),
-        ("locations", locations),
-        ("production", context.account_label(plant.production_account_id).await),
-        ("scrap", context.account_label(plant.scrap_account_id).await),
-        ("adjustment", context.account_label(plant.adjustment_account_id).await),
-        ("working days", weekdays(plant.weekdays)),
-        ("holidays", holidays.join(" ")),
-        ("time per day", format!("{} s", plant.seconds_per_day)),
-    ];
-    rows.extend(plant.work_centres.iter().map(|centre| ("work centre", capacity::described(centre))));
-    rows
+    let mut facts = Facts::default();
+    facts.add("plant", format!("{} ({})", plant.name, plant.plant_id));
+    facts.add("locations", locations.collect::<Vec<_>>().join(", "));
+    facts.add("production", context.account_label(plant.production_account_id).await);
+    facts.add("scrap", context.account_label(plant.scrap_account_id).await);
+    facts.add("adjustment", context.account_label(plant.adjustment_account_id).await);
+    facts.add("working days", weekdays(plant.weekdays));
+    facts.add("holidays", plant.holidays.iter().map(|day| dates::format(*day)).collect::<Vec<_>>().join(" "));
+    facts.add("time per day", format!("{} s", plant.seconds_per_day));
+    for centre in &plant.work_centres {
+        facts.add("work centre", capacity::described(centre));
+    }
+    facts.print()
 }
 
 async fn print_plants(context: &mut Context, plants: &[api::Plant]) -> Result<(), CliError> {
-    let rows = plants.iter().map(|plant| {
-        vec![
-            plant.plant_id.to_string(),
-            plant.name.clone(),
-            locations(plant),
-            plant.production_account_id.to_string(),
-            weekdays(plant.weekdays),
-        ]
-    });
-    let columns = [
-        Column::Number("id"),
-        Column::Text("name"),
-        Column::Text("locations"),
-        Column::Number("production"),
-        Column::Text("works on"),
-    ];
-    let accounts = [("locations", "location names"), ("production", "production name")];
-    context.print_with_names(&columns, rows.collect(), &accounts).await
+    let table = Table::of(plants)
+        .number("id", |plant| plant.plant_id)
+        .text("name", |plant| &plant.name)
+        .text("locations", |plant| plant.location_ids.iter().map(u64::to_string).collect::<Vec<_>>().join(", "))
+        .number("production", |plant| plant.production_account_id)
+        .text("works on", |plant| weekdays(plant.weekdays))
+        .names_of("locations", "location names")
+        .names_of("production", "production name");
+    context.print(table).await
 }

@@ -10,9 +10,6 @@ use crate::cli::CliError;
 use crate::cli::table::{Column, amount, list, table};
 use crate::client::{api, dates, prices};
 
-/// The API's maximum page size.
-const PAGE_SIZE: u32 = 1_000;
-
 const STYLE: &str = "body{font:11pt sans-serif;margin:2em}dl{display:grid;grid-template-columns:max-content auto;gap:.3em 2em}\
     dt{font-weight:bold}dd{margin:0}table{border-collapse:collapse;width:100%;margin:2em 0}tr{break-inside:avoid}\
     th,td{border-bottom:1px solid #999;padding:.4em;text-align:left}.number{text-align:right;white-space:nowrap}";
@@ -54,10 +51,7 @@ struct Document {
 
 pub async fn run(context: &mut Context, args: Print) -> Result<(), CliError> {
     context.require_non_spreadsheet()?;
-    let plant_id = match &args.plant {
-        Some(plant) => context.names.plant(plant).await?.plant_id,
-        None => 0,
-    };
+    let plant_id = context.plant_id(args.plant.as_deref()).await?;
     let supplier = context.optional_account(args.supplier.as_ref()).await?;
     let purchases = lines(context, plant_id, supplier, &args.number).await?;
     let parties = purchases.iter().filter_map(|it| Some((it.plant_id, it.terms.as_ref()?.supplier_account_id)));
@@ -67,10 +61,7 @@ pub async fn run(context: &mut Context, args: Print) -> Result<(), CliError> {
     };
     if let Some((other_plant, _)) = parties.next_back() {
         let option = if other_plant == plant_id { "--supplier" } else { "--plant" };
-        return Err(CliError::Usage {
-            option,
-            reason: format!("is required: several orders have the number {}", args.number),
-        });
+        return Err(CliError::usage(option, format!("is required: several orders have the number {}", args.number)));
     }
     if context.prints_json() {
         return context.printed_json(&api::ListPurchasesResponse { purchases, ..Default::default() }).map(drop);
@@ -115,14 +106,8 @@ async fn lines(
     };
     let mut lines = Vec::new();
     for plant_id in plants {
-        let mut next = Some(String::new());
-        while let Some(token) = next {
-            let page = Some(api::Page { size: PAGE_SIZE, token, descending: false });
-            let request = api::ListPurchasesRequest { plant_id, page, ..Default::default() };
-            let response = context.client.list_purchases(request).await?;
-            lines.extend(response.purchases.into_iter().filter(|it| it.terms.as_ref().is_some_and(is_line)));
-            next = Some(response.next_page_token).filter(|token| !token.is_empty());
-        }
+        let purchases = context.client.list(api::ListPurchasesRequest { plant_id, ..Default::default() }).await?;
+        lines.extend(purchases.into_iter().filter(|it| it.terms.as_ref().is_some_and(is_line)));
     }
     Ok(lines)
 }

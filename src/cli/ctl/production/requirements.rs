@@ -1,15 +1,15 @@
 //! `ctl production plan requirements`, `shortages` and `orders`: runs the MRP calculation and prints its results.
 
-use std::collections::BTreeMap;
-use std::collections::btree_map::Entry;
+use std::collections::{BTreeMap, BTreeSet};
 
 use super::super::{ConsistencyArgs, Context, print};
 use super::day;
 use super::demand::{demand_lines, number_lines};
-use super::settings::{number, split};
+use super::output::more;
+use super::settings::{number, pair};
 use crate::cli::CliError;
-use crate::cli::table::{Column, amount, table};
-use crate::client::{api, dates, prices};
+use crate::cli::table::{Column, Table, amount, nonzero, table};
+use crate::client::{api, dates, notation, prices};
 use api::RequirementsPart as Part;
 
 /// The options of a requirements calculation.
@@ -35,18 +35,51 @@ pub struct RequirementsArgs {
     items: Vec<String>,
     /// Length of each reporting period (time bucket), in calendar days, from 1 to 366. The first period starts on the
     /// planning date
-    #[arg(long, default_value_t = 7)]
+    #[arg(long, default_value_t = 7, value_name = "DURATION", value_parser = notation::days::<u32>)]
     bucket_days: u32,
     /// Number of reporting periods (time buckets), from 1 to 366. Later requirements are added to the last period;
     /// later work centre load is omitted
-    #[arg(long, default_value_t = 26)]
+    #[arg(long, default_value_t = 26, value_name = "COUNT")]
     buckets: u32,
     /// Maximum number of demand sources (pegs), such as plan lines, listed per order or period, up to 1000; the rest
     /// are summed as "others". 0 means the default
-    #[arg(long, default_value_t = 10)]
+    #[arg(long, default_value_t = 10, value_name = "COUNT")]
     pegs: u32,
     #[command(flatten)]
     fresh: ConsistencyArgs,
+}
+
+impl RequirementsArgs {
+    /// Returns the request for the given parts of the result, or for the default parts if `parts` is empty.
+    pub async fn request(self, context: &mut Context, parts: &[Part]) -> Result<api::GetRequirementsRequest, CliError> {
+        let plan_id = match self.plan {
+            Some(plan) => context.names.plan(&plan).await?.plan_id,
+            None => 0,
+        };
+        let plant_id = context.plant_id(self.plant.as_deref()).await?;
+        let mut what_if = demand_lines(context, "--what-if", &self.what_if).await?;
+        number_lines("--what-if", &mut what_if)?;
+        let mut item_ids = Vec::new();
+        for item in &self.items {
+            item_ids.push(context.names.item_asset(item).await?.asset_id);
+        }
+        Ok(api::GetRequirementsRequest {
+            plant_id,
+            plan_id,
+            what_if,
+            versions: self.assumptions.read(context).await?,
+            planning_day: self.on,
+            bucket_days: self.bucket_days,
+            bucket_count: self.buckets,
+            item_ids,
+            pegs_max: self.pegs,
+            parts: parts.iter().map(|part| (*part).into()).collect(),
+            consistency: self.fresh.consistency(),
+            expedited: self.assumptions.expedited,
+            substituted: self.assumptions.substituted,
+            ahead_days: 0,
+        })
+    }
 }
 
 /// The what-if assumptions of a calculation.
@@ -70,10 +103,7 @@ impl WhatIfArgs {
         const OPTION: &str = "--by-version";
         let mut versions = Vec::new();
         for text in &self.versions {
-            let (product, version, settings) = split(OPTION, text)?;
-            if let Some((name, _)) = settings.first() {
-                return Err(super::settings::unknown(OPTION, name));
-            }
+            let (product, version) = pair(OPTION, text)?;
             let product_id = context.names.item_asset(product).await?.asset_id;
             versions.push(api::ChosenVersion { product_id, version: number(OPTION, version)? });
         }
@@ -81,14 +111,11 @@ impl WhatIfArgs {
     }
 }
 
-pub async fn show(context: &mut Context, query: RequirementsArgs) -> Result<(), CliError> {
-    let response = calculate(context, query, &[], 0).await?;
-    if context.printed_json(&response)? {
-        return Ok(());
-    }
+/// Prints the default parts of a calculation.
+pub async fn print_all(context: &mut Context, response: &api::GetRequirementsResponse) -> Result<(), CliError> {
     let plans = Plans::of(context, response.plant_id).await?;
-    print_heading(context, &response).await?;
-    print_orders(context, &plans, &response).await?;
+    print_heading(context, response).await?;
+    print_orders(context, &plans, response).await?;
     more(response.orders_truncated)?;
     print_shortages(context, &plans, &response.shortages).await?;
     more(response.shortages_truncated)?;
@@ -98,16 +125,15 @@ pub async fn show(context: &mut Context, query: RequirementsArgs) -> Result<(), 
     more(response.substitutes_truncated)?;
     print_items(context, &plans, &response.items).await?;
     more(response.items_truncated)?;
-    warn_of_expired_materials(context, &response).await
+    warn_of_expired_materials(context, response).await
 }
 
-pub async fn show_shortages(context: &mut Context, query: RequirementsArgs) -> Result<(), CliError> {
-    let response = calculate(context, query, &[Part::Shortages], 0).await?;
-    if context.printed_json(&response)? {
-        return Ok(());
-    }
+pub async fn print_only_shortages(
+    context: &mut Context,
+    response: &api::GetRequirementsResponse,
+) -> Result<(), CliError> {
     let plans = Plans::of(context, response.plant_id).await?;
-    print_heading(context, &response).await?;
+    print_heading(context, response).await?;
     if response.shortages.is_empty() {
         return print("no shortages: all demand can be met on time");
     }
@@ -116,34 +142,29 @@ pub async fn show_shortages(context: &mut Context, query: RequirementsArgs) -> R
 }
 
 /// Prints all proposed work orders, purchases and transfers as one table.
-pub async fn show_orders(context: &mut Context, query: RequirementsArgs) -> Result<(), CliError> {
-    let response = calculate(context, query, &[Part::Orders], 0).await?;
-    if context.printed_list_json(&response)? {
-        return Ok(());
+pub async fn print_order_list(context: &mut Context, response: &api::GetRequirementsResponse) -> Result<(), CliError> {
+    let mut currencies = BTreeMap::new();
+    let is_priced = |order: &api::PlannedOrder| order.unit_price > 0 || order.exact_price.is_some();
+    for item_id in
+        response.orders.iter().filter(|order| is_priced(order)).map(|order| order.item_id).collect::<BTreeSet<_>>()
+    {
+        currencies.insert(item_id, context.names.currency_of(item_id).await?);
     }
-    let (mut rows, mut currencies) = (Vec::new(), BTreeMap::new());
-    for order in &response.orders {
-        let item = context.names.asset_by_id(order.item_id).await?;
-        let from = Some(order.supplier_account_id.max(order.from_location_id)).filter(|id| *id != 0);
-        let mut row = vec![action(order).to_owned(), item.code.clone(), amount(order.quantity, item.scale)];
-        row.extend([order.release_day, order.due_day].map(dates::format));
-        row.push(from.map(|id| id.to_string()).unwrap_or_default());
-        if order.unit_price > 0 || order.exact_price.is_some() {
-            let currency = match currencies.entry(order.item_id) {
-                Entry::Occupied(known) => known.into_mut(),
-                Entry::Vacant(new) => new.insert(context.names.currency_of(order.item_id).await?),
-            };
-            row.extend([unit_price(order, &item, currency), currency.code.clone()]);
-        }
-        row.resize(8, String::new());
-        rows.push(row);
-    }
-    let [what, item, begin, due, currency] = ["what", "item", "begin", "due", "currency"].map(Column::Text);
-    let [quantity, from, price] = ["quantity", "from", "one costs"].map(Column::Number);
-    let columns = [what, item, quantity, begin, due, from, price, currency];
-    context.print_with_names(&columns, rows, &[("from", "from name")]).await?;
+    let currency = |order: &api::PlannedOrder| currencies.get(&order.item_id).filter(|_| is_priced(order));
+    let rows = context.with_assets(&response.orders, |order| order.item_id).await?;
+    let table = Table::of(&rows)
+        .text("what", |(order, _)| action(order))
+        .text("item", |(_, item)| &item.code)
+        .amount("quantity", |order| order.quantity)
+        .text("begin", |(order, _)| dates::format(order.release_day))
+        .text("due", |(order, _)| dates::format(order.due_day))
+        .number("from", |(order, _)| nonzero(order.supplier_account_id.max(order.from_location_id)))
+        .number("one costs", |(order, item)| currency(order).map(|currency| unit_price(order, item, currency)))
+        .text("currency", |(order, _)| currency(order).map(|currency| &currency.code))
+        .names_of("from", "from name");
+    context.print(table).await?;
     warn_if_cut(response.orders_truncated);
-    warn_of_expired_materials(context, &response).await
+    warn_of_expired_materials(context, response).await
 }
 
 /// Formats the price of one whole unit, to a millionth of the currency's smallest unit.
@@ -191,46 +212,6 @@ pub fn warn_if_cut(truncated: bool) {
     if truncated {
         eprintln!("counterfoil: the result is truncated because it does not fit in one response");
     }
-}
-
-/// Runs the calculation and returns the given parts of the result, or the default parts if `parts` is empty.
-pub async fn calculate(
-    context: &mut Context,
-    query: RequirementsArgs,
-    parts: &[Part],
-    ahead_days: u32,
-) -> Result<api::GetRequirementsResponse, CliError> {
-    let plan_id = match query.plan {
-        Some(plan) => context.names.plan(&plan).await?.plan_id,
-        None => 0,
-    };
-    let plant_id = match query.plant {
-        Some(plant) => context.names.plant(&plant).await?.plant_id,
-        None => 0,
-    };
-    let mut what_if = demand_lines(context, "--what-if", &query.what_if).await?;
-    number_lines("--what-if", &mut what_if)?;
-    let mut item_ids = Vec::new();
-    for item in &query.items {
-        item_ids.push(context.names.item_asset(item).await?.asset_id);
-    }
-    let request = api::GetRequirementsRequest {
-        plant_id,
-        plan_id,
-        what_if,
-        versions: query.assumptions.read(context).await?,
-        planning_day: query.on,
-        bucket_days: query.bucket_days,
-        bucket_count: query.buckets,
-        item_ids,
-        pegs_max: query.pegs,
-        parts: parts.iter().map(|part| (*part).into()).collect(),
-        consistency: query.fresh.consistency(),
-        expedited: query.assumptions.expedited,
-        substituted: query.assumptions.substituted,
-        ahead_days,
-    };
-    Ok(context.client.get_requirements(request).await?)
 }
 
 /// The names of a plant's plans by id. Ambiguous names are omitted.
@@ -286,10 +267,6 @@ impl Plans {
     }
 }
 
-fn more(truncated: bool) -> Result<(), CliError> {
-    if truncated { print("… and more") } else { Ok(()) }
-}
-
 async fn print_heading(context: &mut Context, response: &api::GetRequirementsResponse) -> Result<(), CliError> {
     let plant = context.names.plant_by_id(response.plant_id).await?.name;
     print(&format!(
@@ -306,26 +283,22 @@ async fn print_orders(
     response: &api::GetRequirementsResponse,
 ) -> Result<(), CliError> {
     for what in ["make", "buy", "transfer"] {
-        let made = what == "make";
         let mut rows = Vec::new();
         for order in response.orders.iter().filter(|order| action(order) == what) {
             let item = context.names.asset_by_id(order.item_id).await?;
-            let mut row = vec![item.code, amount(order.quantity, item.scale)];
-            row.extend(order.version.map(|version| version.to_string()));
-            row.extend([order.release_day, order.due_day].map(dates::format));
-            let is_late = order.ready_day > order.due_day;
-            row.push(if is_late { dates::format(order.ready_day) } else { String::new() });
-            row.push(plans.causes(context, &order.pegs, order.unpegged, item.scale).await?);
-            rows.push(row);
+            let causes = plans.causes(context, &order.pegs, order.unpegged, item.scale).await?;
+            rows.push((order, item, causes));
         }
-        if rows.is_empty() {
-            continue;
-        }
-        let mut columns = vec![Column::Text(what), Column::Number("quantity")];
-        columns.extend(made.then_some(Column::Number("version")));
-        columns.push(Column::Text(if made { "start" } else { "order on" }));
-        columns.extend([Column::Text("due"), Column::Text("not before"), Column::Text("for")]);
-        print(&table(&columns, rows))?;
+        Table::of(&rows)
+            .text(what, |(_, item, _)| &item.code)
+            .number("quantity", |(order, item, _)| amount(order.quantity, item.scale))
+            .number("version", |(order, ..)| order.version)
+            .only_if(what == "make")
+            .text(if what == "make" { "start" } else { "order on" }, |(order, ..)| dates::format(order.release_day))
+            .text("due", |(order, ..)| dates::format(order.due_day))
+            .text("not before", |(order, ..)| (order.ready_day > order.due_day).then(|| dates::format(order.ready_day)))
+            .text("for", |(.., causes)| causes)
+            .print_unless_empty()?;
     }
     if response.orders.is_empty() { print("nothing has to be made or bought") } else { Ok(()) }
 }
@@ -337,85 +310,52 @@ async fn print_shortages(
 ) -> Result<(), CliError> {
     let mut rows = Vec::new();
     for shortage in shortages {
-        let item = context.names.asset_by_id(shortage.item_id).await?;
-        let demand_peg = shortage.demand.unwrap_or_default();
         let mut waits_for = Vec::new();
         for id in &shortage.waits_for_item_ids {
             waits_for.push(context.names.asset_by_id(*id).await?.code);
         }
-        rows.push(vec![
-            plans.cause(context, &demand_peg).await?,
-            item.code,
-            amount(demand_peg.quantity, item.scale),
-            dates::format(shortage.due_day),
-            amount(shortage.short, item.scale),
-            dates::format(shortage.feasible_day),
-            waits_for.join(" ← "),
-        ]);
+        rows.push((shortage, plans.cause(context, &shortage.demand.unwrap_or_default()).await?, waits_for));
     }
-    if rows.is_empty() {
-        return Ok(());
-    }
-    let columns = [
-        Column::Text("late demand"),
-        Column::Text("item"),
-        Column::Number("quantity"),
-        Column::Text("due"),
-        Column::Number("short"),
-        Column::Text("feasible"),
-        Column::Text("waits for"),
-    ];
-    print(&table(&columns, rows))
+    Table::of(&context.with_assets(rows, |(shortage, ..)| shortage.item_id).await?)
+        .text("late demand", |((_, cause, _), _)| cause)
+        .text("item", |(_, item)| &item.code)
+        .amount("quantity", |(shortage, ..)| shortage.demand.unwrap_or_default().quantity)
+        .text("due", |((shortage, ..), _)| dates::format(shortage.due_day))
+        .amount("short", |(shortage, ..)| shortage.short)
+        .text("feasible", |((shortage, ..), _)| dates::format(shortage.feasible_day))
+        .text("waits for", |((.., waits_for), _)| waits_for.join(" ← "))
+        .print_unless_empty()
 }
 
 /// Prints rescheduling advice for open orders.
 async fn print_advice(context: &mut Context, advice: &[api::OrderAdvice]) -> Result<(), CliError> {
     use api::order_advice::{Advice, Order};
-    let mut rows = Vec::new();
-    for it in advice {
-        let item = context.names.asset_by_id(it.item_id).await?;
-        let order = match it.order {
-            Some(Order::WorkOrderId(id)) => format!("work order {id}"),
-            Some(Order::PurchaseId(id)) => format!("purchase {id}"),
-            None => String::new(),
-        };
-        let action_text = match it.advice {
-            Some(Advice::ExpediteToDay(day)) => format!("expedite to {}", dates::format(day)),
-            Some(Advice::PostponeToDay(day)) => format!("postpone to {}", dates::format(day)),
-            Some(Advice::ReduceTo(quantity)) => format!("reduce to {}", amount(quantity, item.scale)),
-            Some(Advice::Cancel(_)) => "cancel".to_owned(),
-            None => String::new(),
-        };
-        rows.push(vec![order, item.code, amount(it.quantity, item.scale), dates::format(it.due_day), action_text]);
-    }
-    if rows.is_empty() {
-        return Ok(());
-    }
-    let columns = [
-        Column::Text("open order"),
-        Column::Text("item"),
-        Column::Number("outstanding"),
-        Column::Text("due"),
-        Column::Text("advice"),
-    ];
-    print(&table(&columns, rows))
+    Table::of(&context.with_assets(advice, |it| it.item_id).await?)
+        .text("open order", |(it, _)| match it.order? {
+            Order::WorkOrderId(id) => Some(format!("work order {id}")),
+            Order::PurchaseId(id) => Some(format!("purchase {id}")),
+        })
+        .text("item", |(_, item)| &item.code)
+        .amount("outstanding", |it| it.quantity)
+        .text("due", |(it, _)| dates::format(it.due_day))
+        .text("advice", |(it, item)| match it.advice? {
+            Advice::ExpediteToDay(day) => Some(format!("expedite to {}", dates::format(day))),
+            Advice::PostponeToDay(day) => Some(format!("postpone to {}", dates::format(day))),
+            Advice::ReduceTo(quantity) => Some(format!("reduce to {}", amount(quantity, item.scale))),
+            Advice::Cancel(_) => Some("cancel".to_owned()),
+        })
+        .print_unless_empty()
 }
 
 /// Prints the substitutes in stock that could be used instead of buying.
 async fn print_substitutes(context: &mut Context, proposed: &[api::ProposedSubstitute]) -> Result<(), CliError> {
-    let mut rows = Vec::new();
-    for it in proposed {
-        let item = context.names.asset_by_id(it.item_id).await?;
-        let by = context.names.asset_by_id(it.substitute_id).await?;
-        rows.push(vec![by.code, amount(it.substitute_quantity, by.scale), item.code, amount(it.quantity, item.scale)]);
-    }
-    let columns = [
-        Column::Text("substitute"),
-        Column::Number("available"),
-        Column::Text("instead of"),
-        Column::Number("quantity"),
-    ];
-    if rows.is_empty() { Ok(()) } else { print(&table(&columns, rows)) }
+    let rows = context.with_assets(proposed, |it| it.item_id).await?;
+    Table::of(&context.with_assets(rows, |(it, _)| it.substitute_id).await?)
+        .text("substitute", |(_, substitute)| &substitute.code)
+        .amount("available", |(it, _)| it.substitute_quantity)
+        .text("instead of", |((_, item), _)| &item.code)
+        .number("quantity", |((it, item), _)| amount(it.quantity, item.scale))
+        .print_unless_empty()
 }
 
 /// Prints each item's time-phased record: one row for the available stock and one for each non-empty bucket.

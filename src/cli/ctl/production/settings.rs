@@ -36,8 +36,23 @@ pub fn split<'a>(option: &'static str, text: &'a str) -> Result<(&'a str, &'a st
             && rest.is_none_or(|rest| rest.split(',').all(follows))
     };
     let (name, quantity, rest) = (readings.clone().find(is_plausible).or_else(|| readings.next()))
-        .ok_or_else(|| CliError::Usage { option, reason: format!("{text:?} is not in the form ITEM=QUANTITY") })?;
+        .ok_or_else(|| CliError::usage(option, format!("{text:?} is not in the form ITEM=QUANTITY")))?;
     Ok((name, quantity, settings(option, rest)?))
+}
+
+/// Like [`split`], for a value that has no settings.
+pub fn pair<'a>(option: &'static str, text: &'a str) -> Result<(&'a str, &'a str), CliError> {
+    let (name, quantity, settings) = split(option, text)?;
+    settings.first().map_or(Ok((name, quantity)), |(setting, _)| Err(unknown(option, setting)))
+}
+
+/// Parses a part of an option's value with a value parser.
+pub fn parsed<T, E: std::fmt::Display>(
+    option: &'static str,
+    text: &str,
+    parse: fn(&str) -> Result<T, E>,
+) -> Result<T, CliError> {
+    parse(text).map_err(|error| CliError::usage(option, format!("{text:?}: {error}")))
 }
 
 /// Splits `name,key=value,flag` into the name and the settings.
@@ -47,7 +62,7 @@ pub fn named<'a>(option: &'static str, text: &'a str) -> Result<(&'a str, Settin
 }
 
 /// Splits `key=value,flag` into settings. A repeated setting is an error, because one of its values would be ignored.
-pub fn settings<'a>(option: &'static str, mut rest: Option<&'a str>) -> Result<Settings<'a>, CliError> {
+fn settings<'a>(option: &'static str, mut rest: Option<&'a str>) -> Result<Settings<'a>, CliError> {
     let mut settings = Settings::new();
     while let Some(text) = rest {
         // A supplier's code may contain commas: it extends to the next `name=`.
@@ -60,7 +75,7 @@ pub fn settings<'a>(option: &'static str, mut rest: Option<&'a str>) -> Result<S
         // A supplier has a price for each of several quantities.
         let is_repeatable = option.ends_with("-supplier") && name == "price";
         if !is_repeatable && settings.iter().any(|(other, _)| *other == name) {
-            return Err(CliError::Usage { option, reason: format!("the setting {name:?} is given more than once") });
+            return Err(CliError::usage(option, format!("the setting {name:?} is given more than once")));
         }
         settings.push((name, value));
     }
@@ -72,13 +87,13 @@ pub fn unknown(option: &'static str, name: &str) -> CliError {
     // A name that starts with a digit is probably the rest of a number with a comma in it.
     let hint =
         if name.starts_with(|letter: char| letter.is_ascii_digit()) { "; write numbers without commas" } else { "" };
-    CliError::Usage { option, reason: format!("unknown setting {name:?}{hint}") }
+    CliError::usage(option, format!("unknown setting {name:?}{hint}"))
 }
 
 /// Parses an unsigned integer.
 pub fn number(option: &'static str, text: &str) -> Result<u32, CliError> {
     let reason = || format!("{text:?} is not a whole number from 0 to 4294967295");
-    text.trim().parse().map_err(|_| CliError::Usage { option, reason: reason() })
+    text.trim().parse().map_err(|_| CliError::usage(option, reason()))
 }
 
 #[cfg(test)]

@@ -2,19 +2,20 @@
 
 use super::super::inventory::print_stock;
 use super::super::{ConsistencyArgs, Context, print, words};
+use super::output::{money, more, print_demand};
 use super::purchase::print_purchases;
 use super::work_order::print_orders;
 use crate::cli::CliError;
-use crate::cli::table::{Column, amount, table};
-use crate::client::{api, dates};
+use crate::cli::table::Table;
+use crate::client::api;
 
 pub async fn run(context: &mut Context, plant: &str, fresh: ConsistencyArgs) -> Result<(), CliError> {
     let plant_id = context.names.plant(plant).await?.plant_id;
     let request = api::GetProductionStateRequest { plant_id, consistency: fresh.consistency() };
-    let state = context.client.get_production_state(request).await?;
-    if context.printed_json(&state)? {
-        return Ok(());
-    }
+    context.show(request, print_state).await
+}
+
+async fn print_state(context: &mut Context, state: &api::GetProductionStateResponse) -> Result<(), CliError> {
     let name = state.plant.as_ref().map(|plant| plant.name.as_str()).unwrap_or_default();
     let sequence = state.position.map_or(0, |position| position.sequence);
     print(&format!(
@@ -30,7 +31,7 @@ pub async fn run(context: &mut Context, plant: &str, fresh: ConsistencyArgs) -> 
         print_purchases(context, &state.purchases).await?;
     }
     more(state.purchases_truncated)?;
-    print_shortages(context, &state.shortages).await?;
+    context.print_shortages(&state.shortages).await?;
     more(state.shortages_truncated)?;
     print_work_in_progress(context, &state.work_in_progress).await?;
     more(state.work_in_progress_truncated)?;
@@ -38,113 +39,44 @@ pub async fn run(context: &mut Context, plant: &str, fresh: ConsistencyArgs) -> 
     more(state.stock_truncated)
 }
 
-fn more(truncated: bool) -> Result<(), CliError> {
-    if truncated { print("… and more") } else { Ok(()) }
-}
-
-async fn print_plans(context: &mut Context, plans: &[api::OpenPlan]) -> Result<(), CliError> {
-    let (mut rows, mut lines) = (Vec::new(), Vec::new());
-    let mut truncated = false;
-    for open in plans {
-        let plan = open.plan.clone().unwrap_or_default();
-        let mut row = vec![plan.plan_id.to_string(), plan.name.clone(), words::plan_state(&plan)];
-        let counts = [u64::from(plan.line_count), open.work_order_count, open.purchase_count];
-        row.extend(counts.map(|count| count.to_string()));
-        rows.push(row);
-        for line in &open.lines {
-            let product = context.names.asset_by_id(line.product_id).await?;
-            let [quantity, delivered] = [line.quantity, line.delivered].map(|number| amount(number, product.scale));
-            let of = vec![plan.name.clone(), line.line_id.to_string(), product.code];
-            lines.push([of, vec![quantity, delivered, dates::format(line.due_day)]].concat());
-        }
-        truncated |= open.lines_truncated;
-    }
-    if rows.is_empty() {
-        return Ok(());
-    }
-    let columns = [
-        Column::Number("plan"),
-        Column::Text("name"),
-        Column::Text("state"),
-        Column::Number("lines"),
-        Column::Number("work orders"),
-        Column::Number("purchases"),
-    ];
-    print(&table(&columns, rows))?;
-    if lines.is_empty() {
-        return Ok(());
-    }
-    let columns = [
-        Column::Text("for plan"),
-        Column::Number("line"),
-        Column::Text("product"),
-        Column::Number("quantity"),
-        Column::Number("delivered"),
-        Column::Text("due"),
-    ];
-    print(&table(&columns, lines))?;
-    more(truncated)
+async fn print_plans(context: &mut Context, open_plans: &[api::OpenPlan]) -> Result<(), CliError> {
+    let plans: Vec<_> = open_plans.iter().filter_map(|open| Some((open.plan.as_ref()?, open))).collect();
+    Table::of(&plans)
+        .number("plan", |(plan, _)| plan.plan_id)
+        .text("name", |(plan, _)| &plan.name)
+        .text("state", |(plan, _)| words::plan_state(plan))
+        .number("lines", |(plan, _)| plan.line_count)
+        .number("work orders", |(_, open)| open.work_order_count)
+        .number("purchases", |(_, open)| open.purchase_count)
+        .print_unless_empty()?;
+    let lines = plans.iter().flat_map(|(plan, open)| open.lines.iter().map(|line| (Some(plan.name.as_str()), line)));
+    print_demand(context, lines.collect()).await?;
+    more(open_plans.iter().any(|open| open.lines_truncated))
 }
 
 /// Prints the progress of the work orders' operations.
 async fn print_operations(context: &mut Context, orders: &[api::WorkOrderDetail]) -> Result<(), CliError> {
     let mut rows = Vec::new();
     for detail in orders {
-        let order = detail.work_order.clone().unwrap_or_default();
-        for (index, operation) in detail.operations.iter().enumerate() {
-            let scale = context.names.asset_by_id(order.product_id).await?.scale;
-            let mut row = vec![order.work_order_id.to_string(), index.to_string(), operation.work_centre.clone()];
-            row.extend([operation.good, operation.scrap, operation.waiting].map(|units| amount(units, scale)));
-            rows.push(row);
-        }
+        let Some(order) = &detail.work_order else { continue };
+        rows.extend(detail.operations.iter().enumerate().map(|(index, operation)| (order, index, operation)));
     }
-    if rows.is_empty() {
-        return Ok(());
-    }
-    let columns = [
-        Column::Number("work order"),
-        Column::Number("operation"),
-        Column::Text("work centre"),
-        Column::Number("good"),
-        Column::Number("scrap"),
-        Column::Number("waiting"),
-    ];
-    print(&table(&columns, rows))
+    Table::of(&context.with_assets(rows, |(order, ..)| order.product_id).await?)
+        .number("work order", |((order, ..), _)| order.work_order_id)
+        .number("operation", |((_, index, _), _)| *index)
+        .text("work centre", |((.., operation), _)| &operation.work_centre)
+        .amount("good", |(.., operation)| operation.good)
+        .amount("scrap", |(.., operation)| operation.scrap)
+        .amount("waiting", |(.., operation)| operation.waiting)
+        .print_unless_empty()
 }
 
-async fn print_shortages(context: &mut Context, shortages: &[api::MaterialShortage]) -> Result<(), CliError> {
-    let mut rows = Vec::new();
-    for shortage in shortages {
-        let component = context.names.asset_by_id(shortage.component_id).await?;
-        let short = amount(shortage.short, component.scale);
-        rows.push(vec![shortage.work_order_id.to_string(), component.code, short]);
-    }
-    if rows.is_empty() {
-        return Ok(());
-    }
-    print(&table(&[Column::Number("work order"), Column::Text("missing"), Column::Number("quantity")], rows))
-}
-
-async fn print_work_in_progress(context: &mut Context, making: &[api::WorkInProgress]) -> Result<(), CliError> {
-    let mut rows = Vec::new();
-    for made in making {
-        let product = context.names.asset_by_id(made.product_id).await?;
-        let currency = context.names.asset_by_id(made.currency_asset_id).await?;
-        rows.push(vec![
-            product.code,
-            amount(made.quantity, product.scale),
-            made.work_order_count.to_string(),
-            format!("{} {}", amount(made.cost, currency.scale), currency.code),
-        ]);
-    }
-    if rows.is_empty() {
-        return Ok(());
-    }
-    let columns = [
-        Column::Text("in progress"),
-        Column::Number("quantity"),
-        Column::Number("work orders"),
-        Column::Number("material cost"),
-    ];
-    print(&table(&columns, rows))
+async fn print_work_in_progress(context: &mut Context, work: &[api::WorkInProgress]) -> Result<(), CliError> {
+    let costed = context.with_assets(work, |work| work.currency_asset_id).await?;
+    Table::of(&context.with_assets(costed, |(work, _)| work.product_id).await?)
+        .text("in progress", |(_, product)| &product.code)
+        .amount("quantity", |(work, _)| work.quantity)
+        .number("work orders", |((work, _), _)| work.work_order_count)
+        .number("material cost", |((work, currency), _)| money(work.cost, currency))
+        .print_unless_empty()
 }

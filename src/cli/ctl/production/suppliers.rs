@@ -3,10 +3,10 @@
 use super::super::Context;
 use super::super::account_names::Account;
 use super::super::values::{in_units, price};
-use super::settings::{Settings, named, number, unknown};
+use super::settings::{Settings, named, parsed, unknown};
 use crate::cli::CliError;
-use crate::cli::table::{Column, amount};
-use crate::client::{api, prices};
+use crate::cli::table::{Table, amount};
+use crate::client::{api, notation, prices};
 
 /// Parses the terms of an item's suppliers.
 pub struct SupplierParser<'a> {
@@ -25,9 +25,8 @@ impl SupplierParser<'_> {
         let mut edits = Vec::new();
         for text in texts {
             let (account, settings) = named(option, text)?;
-            let account: Account = account
-                .parse()
-                .map_err(|reason| CliError::Usage { option, reason: format!("{account:?}: {reason}") })?;
+            let account: Account =
+                account.parse().map_err(|reason| CliError::usage(option, format!("{account:?}: {reason}")))?;
             edits.push(self.terms(option, context.account(&account).await?, settings)?);
         }
         Ok(edits)
@@ -43,7 +42,7 @@ impl SupplierParser<'_> {
         for (name, value) in settings {
             match name {
                 "code" => edit.code = Some(value.to_owned()),
-                "lead-days" => edit.lead_days = Some(number(option, value)?),
+                "lead-days" => edit.lead_days = Some(parsed(option, value, notation::working_days)?),
                 "minimum" => edit.minimum = Some(in_units(option, value, self.item, self.units)?),
                 "multiple" => edit.multiple = Some(in_units(option, value, self.item, self.units)?),
                 "price" => self.add_price(option, value, &mut edit)?,
@@ -58,13 +57,13 @@ impl SupplierParser<'_> {
         let price = price(option, text, self.item, self.units, self.currency)?;
         let quantity = in_units(option, from, self.item, self.units)?;
         if (price.amount, price.millionths) == (0, 0) {
-            return Err(CliError::Usage { option, reason: "a price must be above 0".to_owned() });
+            return Err(CliError::usage(option, "a price must be above 0"));
         }
         if edit.prices.iter().any(|it| it.quantity == quantity)
             || edit.exact_prices.iter().any(|it| it.quantity == quantity)
         {
             let reason = format!("two prices apply from the same quantity, {}", amount(quantity, self.item.scale));
-            return Err(CliError::Usage { option, reason });
+            return Err(CliError::usage(option, reason));
         }
         let supplier_account_id = edit.account_id;
         match prices::plain(price, self.item) {
@@ -75,6 +74,13 @@ impl SupplierParser<'_> {
     }
 }
 
+struct PriceRow<'a> {
+    supplier: &'a api::Supplier,
+    from: u64,
+    price: Option<api::ExactPrice>,
+    currency: api::Asset,
+}
+
 /// Prints the terms of the items' suppliers, with one row per price break. `production import` reads this table.
 pub async fn print_suppliers(context: &mut Context, items: &[api::Item]) -> Result<(), CliError> {
     let mut rows = Vec::new();
@@ -82,26 +88,29 @@ pub async fn print_suppliers(context: &mut Context, items: &[api::Item]) -> Resu
         let Some(details) = item.details.as_ref().filter(|it| !it.suppliers.is_empty()) else { continue };
         let asset = context.names.asset_by_id(item.asset_id).await?;
         let currency = context.names.asset_by_id(item.currency_asset_id).await?;
-        let some = |number: u64| if number == 0 { String::new() } else { amount(number, asset.scale) };
         for supplier in &details.suppliers {
-            let terms = [
-                asset.code.clone(),
-                supplier.account_id.to_string(),
-                supplier.code.clone(),
-                supplier.lead_days.map(|days| days.to_string()).unwrap_or_default(),
-                some(supplier.minimum),
-                some(supplier.multiple),
-            ];
             let breaks = prices::breaks(details, supplier, &asset);
-            rows.extend(breaks.is_empty().then(|| terms.to_vec()));
-            for (from, price) in breaks {
-                let (amount, per) = (prices::format_amount(price, &currency), prices::format_per(price, &asset));
-                rows.push([&terms[..], &[some(from), amount, per, currency.code.clone()]].concat());
+            // A supplier without prices still has a row.
+            for index in 0..breaks.len().max(1) {
+                let (from, price) = breaks.get(index).copied().unzip();
+                rows.push((
+                    PriceRow { supplier, from: from.unwrap_or(0), price, currency: currency.clone() },
+                    asset.clone(),
+                ));
             }
         }
     }
-    let head = [Column::Text("item"), Column::Number("supplier"), Column::Text("supplier code")];
-    let numbers = ["lead days", "minimum", "multiple", "from quantity", "price", "per"].map(Column::Number);
-    let columns = [&head[..], &numbers, &[Column::Text("currency")]].concat();
-    context.print_with_names(&columns, rows, &[("supplier", "supplier name")]).await
+    let table = Table::of(&rows)
+        .text("item", |(_, item)| &item.code)
+        .number("supplier", |(row, _)| row.supplier.account_id)
+        .text("supplier code", |(row, _)| &row.supplier.code)
+        .number("lead days", |(row, _)| row.supplier.lead_days)
+        .amount_or_blank("minimum", |row| row.supplier.minimum)
+        .amount_or_blank("multiple", |row| row.supplier.multiple)
+        .amount_or_blank("from quantity", |row| row.from)
+        .number("price", |(row, _)| row.price.map(|price| prices::format_amount(price, &row.currency)))
+        .number("per", |(row, item)| row.price.map(|price| prices::format_per(price, item)))
+        .text("currency", |(row, _)| row.price.map(|_| &row.currency.code))
+        .names_of("supplier", "supplier name");
+    context.print(table).await
 }
