@@ -156,7 +156,7 @@ fn only_the_store_touches_files() {
         "crates/data/export/src/",
         "crates/gateways/fix/src/",
         "crates/data/import/src/",
-        "crates/api/client/src/time_zones.rs",
+        "crates/api/proto/src/time_zones.rs",
         "crates/engine/node/src/config",
         "crates/platform/net/src/tls",
         "src/main.rs",

@@ -55,6 +55,7 @@ fn end_on_panic() {
 
 async fn serve(config: Config) -> Result<(), CliError> {
     let mut shutdown_signal = ShutdownSignal::listen()?;
+    crate::client::time_zones::preload();
     let node = Node::start(config).await.map_err(|error| CliError::Node(error.to_string()))?;
     // Report readiness without waiting for a leader. An election requires other nodes, and their startup may be waiting
     // for this node to become ready.

@@ -5,6 +5,7 @@ use std::process::Command;
 use counterfoil::client::{Client, ClientOptions};
 use counterfoil::config::{Config, MemberConfig};
 use counterfoil::node::Node;
+use counterfoil::proto::v1::{self as pb, command::Body, command_service_client::CommandServiceClient};
 use jiff::{Timestamp, ToSpan as _, tz::TimeZone};
 
 use crate::support::dev::{Dev, free_ports};
@@ -40,6 +41,19 @@ impl Venue {
     fn number(&self, line: &str, pointer: &str) -> u64 {
         let result = self.dev.ctl(&line.split(' ').collect::<Vec<_>>());
         result.pointer(pointer).and_then(serde_json::Value::as_u64).unwrap_or_else(|| panic!("{line}: {result}"))
+    }
+
+    /// Executes a command through tonic's generated stub.
+    async fn execute(&self, key: &str, body: Body) -> pb::CommandResult {
+        let endpoint = format!("http://{}", self.dev.endpoints().next().expect("a node"));
+        let channel = tonic::transport::Endpoint::new(endpoint).expect("an endpoint").connect_lazy();
+        let command = Some(pb::Command { id: key.to_owned().into(), linked: false, body: Some(body) });
+        let response = CommandServiceClient::new(channel).execute(pb::ExecuteRequest { command }).await;
+        response.expect("a response").into_inner().result.expect("a result")
+    }
+
+    fn market(&self, symbol: &str) -> serde_json::Value {
+        self.dev.ctl(&["market", "get", symbol])["market"].clone()
     }
 
     fn place(&self, terms: &str) -> u64 {
@@ -133,6 +147,49 @@ fn hours_take_effect_at_once_and_the_stored_calendar_is_edited() {
         venue.check(0, "market list", &["continuous"]);
         venue.place("--account 1001 --side buy --quantity 1 --limit 1 --tif day");
     }
+}
+
+#[tokio::test]
+async fn generated_stubs_set_and_edit_a_calendar_like_ctl() {
+    let venue = Venue::start();
+    let market_id = venue.number("market get AMZN/USD", "/market/market_id") as u32;
+    // The markets stay closed during the test, so their schedules do not advance.
+    let holidays = vec![day(0), day(1), day(2)];
+    let last_date = day(400);
+    let options = format!("--open 09:00 --close 17:30 --closing-auction 5 --zone Europe/Berlin {EVERY_DAY}");
+    venue.check(0, &format!("market hours AAPL/USD {options} --holiday {}", holidays.join(",")), &[]);
+    let calendar = Some(pb::TradingCalendar {
+        zone: "Europe/Berlin".to_owned(),
+        weekdays: (1..=7).collect(),
+        periods: vec![pb::TradingPeriod { open_minute: 540, close_minute: 1_050 }],
+        closing_auction_minutes: 5,
+        holidays,
+        ..Default::default()
+    });
+    let set = Body::SetTradingHours(Box::new(pb::SetTradingHours { market_id, changes: Vec::new(), calendar }));
+    assert_eq!(venue.execute("set", set.clone()).await.rejection, 0);
+    let assert_equal = |phase: &str| {
+        let [by_ctl, by_stub] = ["AAPL/USD", "AMZN/USD"].map(|symbol| venue.market(symbol));
+        assert_eq!(by_ctl["calendar"], by_stub["calendar"]);
+        assert_eq!([&by_ctl["phase"], &by_stub["phase"]], [phase; 2]);
+        let year = |market: &serde_json::Value| market["schedule"].as_array().expect("a list")[..3 * 360].to_vec();
+        assert_eq!(year(&by_ctl), year(&by_stub));
+    };
+    assert_equal("PHASE_CLOSED");
+
+    for symbol in ["AAPL/USD", "AMZN/USD"] {
+        venue.check(0, &format!("market phase {symbol} auction"), &[]);
+    }
+    let days: Vec<String> = (10..20).map(day).collect();
+    venue.check(0, &format!("market hours AAPL/USD --add-holiday {} --until {last_date}", days.join(",")), &[]);
+    let edit = pb::EditTradingCalendar { market_id, last_date, ..Default::default() };
+    let concurrent = days.iter().map(|day| {
+        let edit = pb::EditTradingCalendar { add_holidays: vec![day.clone()], ..edit.clone() };
+        venue.execute(day, Body::EditTradingCalendar(Box::new(edit)))
+    });
+    assert!(futures::future::join_all(concurrent).await.iter().all(|result| result.rejection == 0));
+    assert!(venue.execute("set", set).await.duplicate);
+    assert_equal("PHASE_AUCTION");
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 1)]

@@ -1,5 +1,4 @@
-//! `ctl market hours`: converts a market's local trading hours into the schedule of phase changes that the ledger
-//! stores.
+//! `ctl market hours`: sets, edits and shows a market's calendar.
 
 use jiff::civil::{Date, Time, Weekday};
 use jiff::tz::TimeZone;
@@ -10,7 +9,8 @@ use crate::cli::{CliError, warn};
 use crate::client::api::{self, command::Body};
 use crate::client::calendar::{self, CalendarEdit, CalendarError, HoursBasis, TradingHours};
 use crate::client::dates::{self, DateError};
-use crate::client::{ClientError, time_zones};
+use crate::client::time_zones;
+use crate::core::rules::RUNNING_CALENDARS_SINCE;
 use crate::machine;
 
 #[derive(Debug, clap::Args)]
@@ -64,11 +64,11 @@ pub struct Args {
     /// Remove the early close on this date (YYYY-MM-DD) from the stored calendar (repeatable)
     #[arg(long, value_name = "DATE", value_parser = date, value_delimiter = ',', conflicts_with_all = ["open", "none"])]
     remove_early_close: Vec<Date>,
-    /// Extend the market's schedule to one year from now, using its stored calendar
+    /// Remove the stored calendar's last date, and reload its time zone's rules
     #[arg(long, conflicts_with_all = ["open", "none", "until"])]
     renew: bool,
-    /// Last day for which phase changes are scheduled (YYYY-MM-DD) [default: one year from now for new hours or an
-    /// expired schedule, otherwise unchanged]
+    /// Last trading date (YYYY-MM-DD), after which the market stays closed [default: none for new hours or a
+    /// calendar that has run out, otherwise unchanged]
     #[arg(long, value_name = "DATE", value_parser = date)]
     until: Option<Date>,
     /// Remove the schedule and the calendar. The phase then changes only manually or through a price band auction
@@ -121,26 +121,29 @@ pub async fn run(context: &mut Context, args: Args) -> Result<(), CliError> {
     }
     let market = context.names.get_market(&args.market, None).await?.market.unwrap_or_default();
     let basis = HoursBasis::load(&context.client, &market, args.key.id()).await?;
-    let set = match args.none {
-        true => api::SetTradingHours { market_id: market.market_id, ..api::SetTradingHours::default() },
-        false => command(&args, &basis)?,
+    let level = context.client.get_status(api::GetStatusRequest::default()).await?.feature_level;
+    let body = match args.none {
+        true => {
+            Body::SetTradingHours(Box::new(api::SetTradingHours { market_id: market.market_id, ..Default::default() }))
+        }
+        false => command(&args, &basis, level).map_err(usage_error)?,
     };
-    match context.execute(args.key.clone(), Body::SetTradingHours(Box::new(set.clone()))).await {
-        // Below feature level 3, fall back to `SetMarketSchedule`, but only for hours without breaks. At that level, a
-        // schedule would start a break but never end it.
-        Err(CliError::Client(ClientError::Refused(error)))
-            if error.is_unsupported_command() && args.breaks.is_empty() =>
-        {
-            let schedule = calendar::as_schedule(set.clone(), basis.now());
+    match body {
+        // Level 2 has only plain schedules, which would start a break but never end it.
+        Body::SetTradingHours(set) if level < 3 && args.breaks.is_empty() => {
+            let schedule = calendar::as_schedule(*set, basis.now());
             let first = schedule.changes.first().map(|change| time(change.time));
             context.execute(args.key, Body::SetMarketSchedule(schedule)).await?;
             if let Some(first) = first {
                 warn(&format!("{} is {} until {first}", market.symbol, words::phase(market.phase)));
             }
         }
-        result => result?,
+        body => context.execute(args.key, body).await?,
     }
-    warn_of_expiry(&api::Market { schedule: set.changes, schedule_ends_at: 0, calendar: set.calendar, ..market });
+    // The command has succeeded, so a failure of this read is not an error.
+    if let Ok(response) = context.names.get_market(&args.market, None).await {
+        response.market.iter().for_each(warn_of_expiry);
+    }
     Ok(())
 }
 
@@ -152,7 +155,7 @@ pub fn warn_of_expiry(market: &api::Market) {
 }
 
 /// Returns the command that sets the new hours, or that changes the stored calendar if no hours are given.
-fn command(args: &Args, basis: &HoursBasis) -> Result<api::SetTradingHours, CliError> {
+fn command(args: &Args, basis: &HoursBasis, level: u32) -> Result<Body, CalendarError> {
     let hours = args.open.zip(args.close).map(|(open, close)| TradingHours {
         open,
         close,
@@ -164,25 +167,33 @@ fn command(args: &Args, basis: &HoursBasis) -> Result<api::SetTradingHours, CliE
         last_day: args.until,
     });
     let mut edit = CalendarEdit::default();
-    (edit.add_holidays, edit.remove_holidays) = (args.add_holiday.clone(), args.remove_holiday.clone());
-    (edit.early_closes, edit.remove_early_closes) = (args.early_close.clone(), args.remove_early_close.clone());
-    (edit.last_day, edit.renew) = (args.until, args.renew);
-    let new = hours.map(|hours| hours.calendar(&args.breaks)).transpose();
-    new.and_then(|new| basis.command(new, &edit)).map_err(|error| {
-        let option = match error {
-            CalendarError::NoCalendar => "--open",
-            CalendarError::ClosesTooEarly => "--close",
-            CalendarError::SkippedTime(_) | CalendarError::UnknownZone(_) => "--zone",
-            CalendarError::AuctionOverlaps => "--opening-auction",
-            CalendarError::InvalidBreak | CalendarError::TooManyBreaks => "--break",
-            CalendarError::InvalidEarlyClose(_) | CalendarError::NotATradingDay(_) => "--early-close",
-            CalendarError::TooManyDates => "--holiday",
-            CalendarError::NotAHoliday(_) => "--remove-holiday",
-            CalendarError::NotAnEarlyClose(_) => "--remove-early-close",
-            _ => "--until",
-        };
-        CliError::Usage { option, reason: error.to_string() }
-    })
+    edit.add_holidays.clone_from(&args.add_holiday);
+    edit.remove_holidays.clone_from(&args.remove_holiday);
+    edit.early_closes.clone_from(&args.early_close);
+    edit.remove_early_closes.clone_from(&args.remove_early_close);
+    edit.last_day = args.until;
+    edit.renew = args.renew;
+    let new = hours.map(|hours| hours.calendar(&args.breaks)).transpose()?;
+    if level < RUNNING_CALENDARS_SINCE || basis.retries_fixed_schedule() {
+        return Ok(Body::SetTradingHours(Box::new(basis.command(new, &edit)?)));
+    }
+    basis.running_command(new, &edit)
+}
+
+fn usage_error(error: CalendarError) -> CliError {
+    let option = match error {
+        CalendarError::NoCalendar => "--open",
+        CalendarError::ClosesTooEarly => "--close",
+        CalendarError::SkippedTime(_) | CalendarError::UnknownZone(_) => "--zone",
+        CalendarError::AuctionOverlaps => "--opening-auction",
+        CalendarError::InvalidBreak | CalendarError::TooManyBreaks => "--break",
+        CalendarError::InvalidEarlyClose(_) | CalendarError::NotATradingDay(_) => "--early-close",
+        CalendarError::TooManyDates => "--holiday",
+        CalendarError::NotAHoliday(_) => "--remove-holiday",
+        CalendarError::NotAnEarlyClose(_) => "--remove-early-close",
+        _ => "--until",
+    };
+    CliError::Usage { option, reason: error.to_string() }
 }
 
 async fn show(context: &mut Context, market: &str, fresh: ConsistencyArgs) -> Result<(), CliError> {
@@ -233,8 +244,10 @@ mod tests {
         let words = ["hours", "AAPL/USD"].into_iter().chain(line.split_whitespace());
         let Line { args } = Line::try_parse_from(words).map_err(|error| error.to_string())?;
         let now = "2027-03-26T10:00:00Z".parse().expect("a time");
-        let set = command(&args, &HoursBasis::new(&api::Market::default(), now)).map_err(|error| error.to_string())?;
-        let changes = calendar::as_schedule(set, now).changes;
+        let basis = HoursBasis::new(&api::Market::default(), now);
+        let body = command(&args, &basis, 3).map_err(|error| usage_error(error).to_string())?;
+        let Body::SetTradingHours(set) = body else { panic!("level 3 has no {body:?}") };
+        let changes = calendar::as_schedule(*set, now).changes;
         Ok(changes.iter().map(|change| (time(change.time)[..16].to_owned(), words::phase(change.phase))).collect())
     }
 

@@ -202,7 +202,7 @@ async fn get(context: &mut Context, market: &str, fresh: ConsistencyArgs) -> Res
         );
         rows.extend(market.calendar.as_ref().map(|it| ("hours", calendar::describe(it))));
         let end = calendar::schedule_end(market);
-        rows.extend((end != 0).then(|| ("schedule ends", time(end))));
+        rows.extend((end != 0).then(|| ("scheduled through", time(end))));
         print(&list(rows))?;
     }
     hours::warn_of_expiry(market);

@@ -33,8 +33,13 @@ async fn schedule_daily_close(client: &Client) -> Result<(), CliError> {
         periods: vec![api::TradingPeriod { open_minute: 0, close_minute: 24 * 60 }],
         ..Default::default()
     };
-    let changes =
-        calendar::changes(&hours, jiff::Timestamp::now(), None).map_err(|error| CliError::Failed(Box::new(error)))?;
+    let mut changes = Vec::new();
+    if client.get_status(api::GetStatusRequest::default()).await?.feature_level
+        < crate::core::rules::RUNNING_CALENDARS_SINCE
+    {
+        changes = calendar::changes(&hours, jiff::Timestamp::now(), None)
+            .map_err(|error| CliError::Failed(Box::new(error)))?;
+    }
     for market_id in demo::MARKETS {
         let key = Some(api::get_market_request::Key::MarketId(market_id));
         let market = client.get_market(api::GetMarketRequest { key, consistency: None }).await?.market;

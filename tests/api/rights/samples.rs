@@ -174,6 +174,7 @@ fn venue_commands(objects: &Objects) -> Vec<Body> {
         Body::SuspendMarket(pb::SuspendMarket { market_id, suspended: false }),
         Body::SetReferencePrice(pb::SetReferencePrice { market_id, price: 2 }),
         Body::SetAuctionRules(pb::SetAuctionRules { market_id, ..Default::default() }),
+        Body::EditTradingCalendar(Box::new(pb::EditTradingCalendar { market_id, ..Default::default() })),
         Body::SetTradingHours(Box::new(pb::SetTradingHours { market_id, ..Default::default() })),
         Body::AmendOrder(pb::AmendOrder { account_id, order, quantity: 2, ..Default::default() }),
         Body::CancelSessionAfter(pb::CancelSessionAfter { account_id, ..Default::default() }),

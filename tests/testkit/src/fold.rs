@@ -19,8 +19,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use counterfoil_core::archive::Horizons;
 use counterfoil_core::command::{
-    Body, Command, CreateAsset, CreateMarket, FeeRates, OrderTerms, PhaseChange, Pricing, SetMarketPhase,
-    TradingLimits, TransferMode,
+    Body, Command, CreateAsset, CreateMarket, FeeRates, OrderTerms, Pricing, SetMarketPhase, TradingLimits,
+    TransferMode,
 };
 use counterfoil_core::event::{Event, EventBody, Posting, Record};
 use counterfoil_core::types::{
@@ -202,9 +202,7 @@ impl Fold {
             (None, Some(EventBody::MarketPhaseSet(set))) if self.level < 3 => self.pass(set, self.time),
             // From feature level 3, suspensions and delayed auction ends mean that a record does not show which
             // scheduled change caused it. The comparison with the reference model checks that instead.
-            (None, Some(EventBody::MarketPhaseSet(_) | EventBody::AuctionExtended(_))) => {
-                self.schedule.retain(|(_, at), _| *at > self.time);
-            }
+            (None, Some(EventBody::MarketPhaseSet(_) | EventBody::AuctionExtended(_))) => self.advance_schedules(),
             (Some(Body::AmendOrder(amend)), Some(EventBody::StopAmended(it))) => {
                 self.orders.get_mut(&it.order).expect("known").terms.stop = amend.stop;
                 if let (_, Phase::Continuous, last) = self.markets[&it.market] {
@@ -281,12 +279,6 @@ impl Fold {
             }
             (_, reopening) => assert!(reopening.is_some() && set.phase == Phase::Continuous, "{set:?}"),
         }
-    }
-
-    fn set_schedule(&mut self, market: MarketId, changes: &[PhaseChange]) {
-        self.schedule.retain(|(of, _), _| *of != market);
-        let future = changes.iter().filter(|change| change.at > self.time);
-        self.schedule.extend(future.map(|change| ((market, change.at), change.phase)));
     }
 
     fn post(&mut self, postings: &[Posting], is_cancellation: bool) {

@@ -2,6 +2,7 @@
 
 mod access;
 mod accounting;
+mod calendar;
 mod inventory;
 mod master_data;
 mod planning;

@@ -6,6 +6,7 @@
 
 mod archive;
 pub mod bench;
+pub mod calendar;
 pub mod cases;
 pub mod coverage;
 pub mod firming;

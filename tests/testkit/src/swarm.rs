@@ -83,6 +83,7 @@ pub enum VenueKind {
     Reference,
     AuctionRules,
     Hours,
+    Calendar,
     AmendOrder,
     SessionTimer,
     Report,
@@ -94,7 +95,7 @@ pub enum VenueKind {
 }
 
 impl VenueKind {
-    const ALL: [(Self, u64); 14] = [
+    const ALL: [(Self, u64); 15] = [
         (Self::AmendMarket, 4),
         (Self::Delist, 1),
         (Self::FeeTier, 7),
@@ -102,6 +103,7 @@ impl VenueKind {
         (Self::Reference, 4),
         (Self::AuctionRules, 4),
         (Self::Hours, 4),
+        (Self::Calendar, 4),
         (Self::AmendOrder, 8),
         (Self::SessionTimer, 4),
         (Self::Report, 5),

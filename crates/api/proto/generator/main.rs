@@ -39,6 +39,7 @@ fn main() -> Result<(), Box<dyn std::error::Error>> {
         .boxed(".counterfoil.v1.Command.body.post_transaction")
         .boxed(".counterfoil.v1.Command.body.reverse_transaction")
         .boxed(".counterfoil.v1.Command.body.set_trading_hours")
+        .boxed(".counterfoil.v1.Command.body.edit_trading_calendar")
         .boxed(".counterfoil.v1.Command.body.receive_goods")
         .boxed(".counterfoil.v1.Command.body.update_item")
         .boxed(".counterfoil.v1.Event.body.item_updated")

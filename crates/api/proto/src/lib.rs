@@ -15,6 +15,7 @@ pub mod rpc;
 pub mod schema;
 pub mod shape;
 pub mod text;
+pub mod time_zones;
 mod unknown_fields;
 mod weight;
 

@@ -7,6 +7,7 @@
 mod access;
 mod accounting;
 mod archive;
+mod calendar;
 mod capture;
 mod key;
 mod levels;
@@ -35,6 +36,7 @@ use crate::types::{
 pub use access::*;
 pub use accounting::*;
 pub use archive::*;
+pub use calendar::*;
 pub use capture::*;
 pub use key::{CommandKey, Scope};
 pub use lots::*;
@@ -314,9 +316,41 @@ impl Command {
         if self.annotations.is_some() { level.max(3) } else { level }
     }
 
-    /// Returns a hash of the whole command. It distinguishes a retry from a different command with the same id.
+    /// Returns a hash of what the client requested. It distinguishes a retry from a different command with the same id.
     #[must_use]
     pub fn fingerprint(&self) -> u64 {
-        hash64(&self.to_bytes())
+        self.fingerprint_of(&self.to_bytes())
+    }
+
+    /// Like [`Self::fingerprint`], given the command's encoding.
+    #[inline]
+    #[must_use]
+    pub fn fingerprint_of(&self, encoded: &[u8]) -> u64 {
+        match self.body {
+            Body::SetTradingHours(_) | Body::EditTradingCalendar(_) => self.fingerprint_without_offsets(),
+            _ => hash64(encoded),
+        }
+    }
+
+    /// The offsets do not count, because a retry may reach a leader that has another time zone database.
+    #[cold]
+    fn fingerprint_without_offsets(&self) -> u64 {
+        let mut request = self.clone();
+        if let Some(offsets) = request.body.utc_offsets_mut() {
+            offsets.clear();
+        }
+        hash64(&request.to_bytes())
+    }
+}
+
+impl Body {
+    /// Returns the time zone offsets that the leader adds to this kind of command.
+    #[inline]
+    pub fn utc_offsets_mut(&mut self) -> Option<&mut Vec<UtcOffset>> {
+        match self {
+            Self::SetTradingHours(set) => set.calendar.as_mut().map(|calendar| &mut calendar.offsets),
+            Self::EditTradingCalendar(edit) => Some(&mut edit.offsets),
+            _ => None,
+        }
     }
 }

@@ -283,6 +283,14 @@ numbered! {
         /// The trade is archived, or the records of the reversed transfer or transaction are archived and were not
         /// attached to the proposal.
         HistoryArchived = 170,
+        /// The market has no calendar, or the edit does not specify the calendar's time zone.
+        NoCalendar = 171,
+        /// The calendar's hours are inconsistent, it never opens, or it has too many dates.
+        InvalidCalendar = 172,
+        /// An early close is not within a session, or leaves no time for the closing auction.
+        InvalidEarlyClose = 173,
+        /// The holiday or early close to remove is not in the calendar.
+        DateNotInCalendar = 174,
     }
 }
 

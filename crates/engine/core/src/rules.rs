@@ -27,6 +27,9 @@ pub const ARCHIVE_SINCE: u32 = Rule::Archive.since();
 /// The first level at which the loss of archived history can be accepted.
 pub const ACCEPTED_LOSS_SINCE: u32 = Rule::AcceptedLoss.since();
 
+/// The first level at which commands may have time zone offsets.
+pub const RUNNING_CALENDARS_SINCE: u32 = Rule::RunningCalendars.since();
+
 /// The first level whose programs can read timelines, and backups that have command ids.
 pub const TIMELINES_SINCE: u32 = 4;
 
@@ -91,6 +94,8 @@ pub(crate) enum Rule {
     RejectionFigures,
     /// Proposals can mark volumes as lost.
     AcceptedLoss,
+    /// The ledger computes the schedule of a calendar that is set without one. Previously nothing was scheduled.
+    RunningCalendars,
 }
 
 impl Rule {
@@ -120,7 +125,7 @@ impl Rule {
             | Self::TransfersFillOrders
             | Self::IssueAfterCompletion
             | Self::Archive => 3,
-            Self::RejectionFigures | Self::AcceptedLoss => 4,
+            Self::RejectionFigures | Self::AcceptedLoss | Self::RunningCalendars => 4,
         }
     }
 }

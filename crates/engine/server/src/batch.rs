@@ -4,13 +4,13 @@ use bytes::Bytes;
 
 use crate::auth::authenticate::{Caller, Permission};
 use crate::errors::ApiError;
-use crate::limits::LEG_AMOUNTS_MAX;
+use crate::limits::{LEG_AMOUNTS_MAX, UTC_OFFSETS_MAX};
 use crate::sequencer::Batch;
 use counterfoil_core::Command;
 use counterfoil_core::command::{Body, OrderRef, SetAccess, Transaction};
-use counterfoil_core::digest::hash64;
 use counterfoil_core::event::Right;
 use counterfoil_core::history::Original;
+use counterfoil_core::rules::RUNNING_CALENDARS_SINCE;
 use counterfoil_core::types::{AccountId, Over, PrincipalId, Role};
 use counterfoil_proto::convert::command::command;
 use counterfoil_proto::convert::{Invalid, Reason};
@@ -61,7 +61,7 @@ impl RequestMeta {
             batch.request_records(original);
         }
         if self.by != PrincipalId::default() {
-            self.fingerprints.push(hash64(&batch.bytes()[start..]));
+            self.fingerprints.push(command.fingerprint_of(&batch.bytes()[start..]));
         }
         let named = match &command.body {
             Body::ReplaceOrder(replace) => Some((replace.account, replace.order)),
@@ -113,9 +113,11 @@ pub fn batch(wire: Vec<pb::Command>, commands_max: usize, caller: &Caller) -> Re
     let mut batch = Batch::of(meta.by, wire.len());
     let last = wire.len() - 1;
     let mut chained = false;
+    let mut offsets = 0;
     for (command_index, item) in wire.into_iter().enumerate() {
         let in_list = |invalid: Invalid| invalid.within_item("commands", command_index);
-        let command = command(&item).map_err(in_list)?;
+        let mut command = command(&item).map_err(in_list)?;
+        admit_offsets(&mut command, level, &mut offsets)?;
         check_new_name(&command, caller).map_err(in_list)?;
         if chained && !command.body.is_linkable() {
             let message = "cannot be part of a linked chain: only transfers and their posts, voids and reversals can";
@@ -138,7 +140,8 @@ pub fn batch(wire: Vec<pb::Command>, commands_max: usize, caller: &Caller) -> Re
 /// Same as [`batch`].
 pub fn single(wire: Option<pb::Command>, caller: &Caller) -> Result<(Batch, RequestMeta), ApiError> {
     let wire = wire.ok_or_else(|| Invalid::missing("command"))?;
-    let command = command(&wire).map_err(|invalid| invalid.within("command"))?;
+    let mut command = command(&wire).map_err(|invalid| invalid.within("command"))?;
+    admit_offsets(&mut command, caller.access_policy().level, &mut 0)?;
     check_new_name(&command, caller).map_err(|invalid| invalid.within("command"))?;
     if command.linked {
         return Err(Invalid::not_allowed("command.linked", "must not be set: there is no next command").into());
@@ -150,6 +153,25 @@ pub fn single(wire: Option<pb::Command>, caller: &Caller) -> Result<(Batch, Requ
     let mut batch = Batch::of(meta.by, 1);
     meta.push(wire.id, &command, &mut batch, caller);
     Ok((batch, meta))
+}
+
+/// Removes the time zone offsets that the conversion added to a command if older nodes could not read them, and limits
+/// their total in a request.
+#[inline]
+fn admit_offsets(command: &mut Command, level: u32, total: &mut usize) -> Result<(), Invalid> {
+    let Some(offsets) = command.body.utc_offsets_mut() else { return Ok(()) };
+    if level < RUNNING_CALENDARS_SINCE {
+        offsets.clear();
+    }
+    *total += offsets.len();
+    if *total > UTC_OFFSETS_MAX {
+        return Err(Invalid::new(
+            "commands",
+            Reason::TooMany,
+            "has too many trading calendars: send at most 500 at once",
+        ));
+    }
+    Ok(())
 }
 
 /// Returns the number of per-leg amounts in a command.
@@ -218,6 +240,28 @@ fn check(command: &Command, level: u32, caller: &Caller) -> Result<(), ApiError>
 mod tests {
     use super::*;
     use counterfoil_proto::v1::command::Body;
+
+    #[test]
+    fn offsets_enter_the_log_only_from_level_4_and_are_limited() {
+        let periods = vec![pb::TradingPeriod { open_minute: 0, close_minute: 60 }];
+        let calendar = pb::TradingCalendar {
+            zone: "America/Chicago".to_owned(),
+            weekdays: vec![1],
+            periods,
+            ..Default::default()
+        };
+        let set = pb::SetTradingHours { market_id: 1, changes: Vec::new(), calendar: Some(calendar) };
+        let wire = pb::Command { id: "hours".into(), linked: false, body: Some(Body::SetTradingHours(Box::new(set))) };
+        let mut command = command(&wire).expect("a valid command");
+        let mut total = 0;
+        let admitted = (0..1_000).take_while(|_| admit_offsets(&mut command, 4, &mut total).is_ok()).count();
+        assert!((500..700).contains(&admitted), "{admitted}");
+
+        let fingerprint = command.fingerprint();
+        admit_offsets(&mut command, 3, &mut 0).expect("level 3 accepts the command");
+        assert_eq!(command.body.utc_offsets_mut(), Some(&mut Vec::new()));
+        assert_eq!(command.fingerprint(), fingerprint, "a retry after the upgrade is recognised");
+    }
 
     #[test]
     fn batch_errors_name_the_offending_field() {

@@ -173,6 +173,8 @@ impl Default for ForwardConfig {
 pub const SILENCE_MAX: Duration = Duration::from_secs(2);
 /// The maximum number of cancel-on-disconnect timers that one session renews.
 pub const SESSION_TIMERS_MAX: usize = 65_536;
+/// The maximum number of time zone offsets that are added to one request: 4 MiB, enough for 500 calendars in any zone.
+pub const UTC_OFFSETS_MAX: usize = (4 << 20) / 12;
 /// The maximum size of a stream message in bytes, below the default 4 MiB limit of gRPC clients.
 pub const STREAM_MESSAGE_BYTES_MAX: usize = 3 << 20;
 /// The maximum number of book levels or orders in one stream message, at up to 64 bytes each.

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use counterfoil_core::command::{Body, Command, FeeRates};
+use counterfoil_core::command::{Body, Command, FeeRates, PhaseChange, TradingCalendar};
 use counterfoil_core::event::{EventBody, Posting, Record, ReportState, SettledTrade, TradeReport, TradeTerms};
 use counterfoil_core::types::{AccountId, AssetId, Code, MarketId, Phase, Sequence, SessionId, Side, Timestamp};
 
@@ -18,6 +18,8 @@ pub struct Venue {
     pub tiers: BTreeMap<(Code, Option<MarketId>), FeeRates>,
     /// The fee tier of each account that has one.
     pub assigned_tiers: BTreeMap<AccountId, Code>,
+    /// The calendars from which the ledger computes schedules.
+    pub calendars: BTreeMap<MarketId, TradingCalendar>,
     /// The suspended markets.
     pub suspended: BTreeSet<MarketId>,
     /// The delisted markets.
@@ -59,6 +61,28 @@ fn negated(changes: Vec<Change>) -> impl Iterator<Item = Change> {
 }
 
 impl Fold {
+    pub(super) fn set_schedule(&mut self, market: MarketId, changes: &[PhaseChange]) {
+        self.venue.calendars.remove(&market);
+        self.schedule.retain(|(of, _), _| *of != market);
+        let future = changes.iter().filter(|change| change.at > self.time);
+        self.schedule.extend(future.map(|change| ((market, change.at), change.phase)));
+    }
+
+    fn run_calendar(&mut self, market: MarketId, calendar: TradingCalendar) {
+        self.set_schedule(market, &crate::calendar::outlook(&calendar, self.time).1);
+        self.venue.calendars.insert(market, calendar);
+    }
+
+    /// Drops the phase changes that are due, and schedules the next session of each calendar whose session has ended.
+    pub(super) fn advance_schedules(&mut self) {
+        self.schedule.retain(|(_, at), _| *at > self.time);
+        for (market, calendar) in self.venue.calendars.clone() {
+            if self.schedule.keys().all(|(of, _)| *of != market) {
+                self.run_calendar(market, calendar);
+            }
+        }
+    }
+
     /// Returns the fee rates that a new order gets.
     pub fn rates(&self, account: AccountId, market: MarketId) -> FeeRates {
         let of_tier = |market| self.venue.tiers.get(&(*self.venue.assigned_tiers.get(&account)?, market)).copied();
@@ -123,7 +147,10 @@ impl Fold {
                 venue.random_ends.remove(&it.market);
                 venue.random_ends.extend(it.price.is_none().then_some(it.market));
             }
-            EventBody::TradingHoursSet(set) => self.set_schedule(set.market, &set.changes),
+            EventBody::TradingHoursSet(set) => match set.calendar.clone().filter(|it| !it.offsets.is_empty()) {
+                Some(calendar) => self.run_calendar(set.market, calendar),
+                None => self.set_schedule(set.market, &set.changes),
+            },
             EventBody::SessionTimerSet(set) => {
                 venue.timers.remove(&(set.account, set.session));
                 venue.timers.extend(set.at.map(|at| ((set.account, set.session), at)));

@@ -55,7 +55,8 @@ impl Generator {
                 };
                 Body::SetAuctionRules(SetAuctionRules { market, rules, seed: rng.next() | 1 })
             }
-            VenueKind::Hours => self.hours(rng, market),
+            VenueKind::Calendar if fold.level >= 4 => self.calendar(rng, fold, market),
+            VenueKind::Hours | VenueKind::Calendar => self.hours(rng, market),
             VenueKind::AmendOrder => self.amend_order(rng, fold),
             VenueKind::SessionTimer => Body::CancelSessionAfter(CancelSessionAfter {
                 account: self.account(rng),
@@ -160,7 +161,7 @@ impl Generator {
         }
         changes.push(PhaseChange { at, phase: Continuous });
         let calendar = rng.chance(50).then(|| TradingCalendar {
-            zone: Text::new("Europe/Berlin").expect("a text"),
+            zone: Text::new("UTC").expect("a text"),
             weekdays: 0b1_1111,
             periods: vec![TradingPeriod { open: 9 * 60, close: 17 * 60 }],
             ..TradingCalendar::default()

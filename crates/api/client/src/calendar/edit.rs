@@ -1,11 +1,12 @@
-//! Builds a `SetTradingHours` command from new hours or from a market's stored calendar, so that a retry is identical.
+//! Builds the command that sets or edits a market's calendar, so that a retry is identical.
 
-use counterfoil_core::command::TradingCalendar;
-use counterfoil_core::types::CommandId;
+use counterfoil_core::command::{EarlyClose, EditTradingCalendar, TradingCalendar};
+use counterfoil_core::types::{self, CommandId, Day};
+use jiff::Timestamp;
 use jiff::civil::{Date, Time};
-use jiff::{Timestamp, ToSpan as _};
 
-use super::{CalendarError, changes, find_zone, is_trading_day, schedule_end, since};
+use super::error::CalendarError;
+use super::schedule::{date, day, find_zone, fixed_schedule, ledger_time, minutes, schedule_end, to_core};
 use crate::{Client, ClientError, api};
 
 /// Changes to a calendar's dates, and to the length of its schedule.
@@ -20,11 +21,27 @@ pub struct CalendarEdit {
     pub early_closes: Vec<(Date, Time)>,
     /// The dates that close at the usual time again.
     pub remove_early_closes: Vec<Date>,
-    /// The last day to schedule. By default, new hours and an expired calendar cover a year from now, and any other
-    /// calendar keeps its last day.
+    /// The last trading date. By default, a calendar that has not run out keeps its last date. A fixed schedule
+    /// without a last date covers a year.
     pub last_day: Option<Date>,
-    /// Whether to schedule a stored calendar for a year from now, unless `last_day` is set.
+    /// Whether to remove a stored calendar's last date, unless `last_day` is set.
     pub renew: bool,
+}
+
+impl CalendarEdit {
+    fn to_core(&self) -> EditTradingCalendar {
+        let days = |dates: &[Date]| dates.iter().copied().map(day).collect();
+        let early_close = |&(date, time): &(Date, Time)| EarlyClose { day: day(date), close: minutes(time) };
+        EditTradingCalendar {
+            add_holidays: days(&self.add_holidays),
+            remove_holidays: days(&self.remove_holidays),
+            early_closes: self.early_closes.iter().map(early_close).collect(),
+            remove_early_closes: days(&self.remove_early_closes),
+            last_day: self.last_day.map(day),
+            remove_last_day: self.renew,
+            ..EditTradingCalendar::default()
+        }
+    }
 }
 
 /// The state from which a market's new schedule is computed.
@@ -35,14 +52,21 @@ pub struct HoursBasis {
     schedule_end: u64,
     now: Timestamp,
     is_retry: bool,
+    retries_fixed_schedule: bool,
 }
 
 impl HoursBasis {
     /// Returns the basis for a first attempt at the time `now`. `market` must come from `GetMarket`.
     #[must_use]
     pub fn new(market: &api::Market, now: Timestamp) -> Self {
-        let (market_id, calendar) = (market.market_id, market.calendar.clone());
-        Self { market_id, calendar, schedule_end: schedule_end(market), now, is_retry: false }
+        Self {
+            market_id: market.market_id,
+            calendar: market.calendar.clone(),
+            schedule_end: schedule_end(market),
+            now,
+            is_retry: false,
+            retries_fixed_schedule: false,
+        }
     }
 
     /// Like [`Self::new`] for the current time. If a command with this `id` has already run, uses that command's time
@@ -65,6 +89,7 @@ impl HoursBasis {
         for event in client.record_events(position.sequence).await? {
             if let Some(api::event::Body::TradingHoursSet(set)) = event.body {
                 basis.schedule_end = set.changes.last().map_or(0, |change| change.time);
+                basis.retries_fixed_schedule = !set.changes.is_empty();
                 basis.calendar = set.calendar;
             }
         }
@@ -77,8 +102,14 @@ impl HoursBasis {
         self.now
     }
 
-    /// Returns the command that applies `edit` to `new`, or to the stored calendar if `new` is `None`. Past dates are
-    /// dropped, so that a calendar that is renewed every year does not fill up.
+    /// Returns whether the first attempt sent a fixed schedule, which only [`Self::command`] reproduces.
+    #[must_use]
+    pub const fn retries_fixed_schedule(&self) -> bool {
+        self.retries_fixed_schedule
+    }
+
+    /// Returns the command that applies `edit` to `new`, or to the stored calendar if `new` is `None`, and sets a fixed
+    /// schedule. It overwrites concurrent edits, so prefer `running_command` from feature level 4.
     ///
     /// # Errors
     /// Returns a [`CalendarError`] if there is no calendar, or the result is inconsistent.
@@ -87,59 +118,83 @@ impl HoursBasis {
         new: Option<api::TradingCalendar>,
         edit: &CalendarEdit,
     ) -> Result<api::SetTradingHours, CalendarError> {
-        let keeps_end = new.is_none() && !edit.renew && i128::from(self.schedule_end) > self.now.as_nanosecond();
-        let mut calendar = new.or_else(|| self.calendar.clone()).ok_or(CalendarError::NoCalendar)?;
-        // Skip the check on a retry, because the first attempt has already removed these dates from the calendar.
+        let (calendar, mut edited) = self.edited(new, edit)?;
+        edited.drop_past_dates(ledger_time(self.now)?)?;
+        let changes = fixed_schedule(&edited, &find_zone(&calendar)?, self.now)?;
+        Ok(api::SetTradingHours { market_id: self.market_id, changes, calendar: Some(with_dates(calendar, &edited)) })
+    }
+
+    /// Like [`Self::command`], but the ledger computes the schedule and edits the stored calendar. Requires feature
+    /// level 4.
+    ///
+    /// # Errors
+    /// Returns the [`CalendarError`] for which the ledger would reject the command.
+    #[cfg(feature = "api-4")]
+    pub fn running_command(
+        &self,
+        new: Option<api::TradingCalendar>,
+        edit: &CalendarEdit,
+    ) -> Result<api::command::Body, CalendarError> {
+        let is_new = new.is_some();
+        let (calendar, edited) = self.edited(new, edit)?;
+        let mut stored = edited.clone();
+        stored.drop_past_dates(ledger_time(self.now)?)?;
+        stored.check(ledger_time(self.now)?)?;
+        let last_date = edit.last_day.map(|date| date.to_string());
+        if is_new {
+            let mut calendar = with_dates(calendar, &edited);
+            calendar.last_date = last_date.unwrap_or(calendar.last_date);
+            let set = api::SetTradingHours { market_id: self.market_id, changes: Vec::new(), calendar: Some(calendar) };
+            return Ok(api::command::Body::SetTradingHours(Box::new(set)));
+        }
+        let edit = edit.to_core();
+        Ok(api::command::Body::EditTradingCalendar(Box::new(api::EditTradingCalendar {
+            market_id: self.market_id,
+            add_holidays: date_texts(&edit.add_holidays),
+            remove_holidays: date_texts(&edit.remove_holidays),
+            early_closes: early_closes(&edit.early_closes),
+            remove_early_closes: date_texts(&edit.remove_early_closes),
+            last_date: last_date.unwrap_or_default(),
+            remove_last_date: edit.remove_last_day,
+            zone: calendar.zone,
+        })))
+    }
+
+    /// Returns the calendar before and after the edit.
+    fn edited(
+        &self,
+        new: Option<api::TradingCalendar>,
+        edit: &CalendarEdit,
+    ) -> Result<(api::TradingCalendar, TradingCalendar), CalendarError> {
+        let keeps_end = new.is_none() && i128::from(self.schedule_end) > self.now.as_nanosecond();
+        let calendar = new.or_else(|| self.calendar.clone()).ok_or(CalendarError::NoCalendar)?;
+        let mut core = to_core(&calendar, &find_zone(&calendar)?, None);
+        core.end_with_schedule(keeps_end.then_some(types::Timestamp(self.schedule_end)));
+        let edit = edit.to_core();
+        // The first attempt has already removed the dates from the calendar.
         if !self.is_retry {
-            check_removals(&calendar, edit)?;
+            core.check_removals(&edit)?;
         }
-        let zone = find_zone(&calendar)?;
-        apply(&mut calendar, edit, zone.to_datetime(self.now).date().saturating_sub(1.day()))?;
-        // A close at midnight belongs to the day that it ends.
-        let end = Timestamp::from_nanosecond(i128::from(self.schedule_end) - 1).ok().filter(|_| keeps_end);
-        let last_day = edit.last_day.or(end.map(|end| zone.to_datetime(end).date()));
-        let changes = changes(&calendar, self.now, last_day)?;
-        Ok(api::SetTradingHours { market_id: self.market_id, changes, calendar: Some(calendar) })
+        Ok((calendar, core.edited(&edit)?))
     }
 }
 
-/// Checks that each date to remove is in the calendar. Otherwise a typing mistake would appear to succeed.
-fn check_removals(calendar: &api::TradingCalendar, edit: &CalendarEdit) -> Result<(), CalendarError> {
-    if let Some(day) = edit.remove_holidays.iter().find(|day| !calendar.holidays.contains(&day.to_string())) {
-        return Err(CalendarError::NotAHoliday(*day));
-    }
-    let closes_early = |day: &Date| calendar.early_closes.iter().any(|early| early.date == day.to_string());
-    let unknown = edit.remove_early_closes.iter().find(|day| !closes_early(day));
-    unknown.map_or(Ok(()), |day| Err(CalendarError::NotAnEarlyClose(*day)))
+fn date_texts(days: &[Day]) -> Vec<String> {
+    days.iter().map(|day| date(*day).to_string()).collect()
 }
 
-/// Applies the edit, and drops the dates before `first`. Dates of the form `YYYY-MM-DD` sort correctly as text.
-fn apply(calendar: &mut api::TradingCalendar, edit: &CalendarEdit, first: Date) -> Result<(), CalendarError> {
-    let is_kept = |date: &str, removed: &[Date]| {
-        date >= first.to_string().as_str() && removed.iter().all(|day| day.to_string() != date)
-    };
-    calendar.holidays.extend(edit.add_holidays.iter().map(ToString::to_string));
-    calendar.holidays.retain(|date| is_kept(date, &edit.remove_holidays));
-    calendar.holidays.sort_unstable();
-    calendar.holidays.dedup();
+fn early_closes(closes: &[EarlyClose]) -> Vec<api::EarlyClose> {
+    closes
+        .iter()
+        .map(|early| api::EarlyClose { date: date(early.day).to_string(), close_minute: early.close })
+        .collect()
+}
 
-    let open = calendar.periods.first().map_or(0, |period| period.open_minute);
-    let close = calendar.periods.last().map_or(0, |period| period.close_minute);
-    for &(day, time) in &edit.early_closes {
-        if !is_trading_day(calendar, day) {
-            return Err(CalendarError::NotATradingDay(day));
-        }
-        let early = api::EarlyClose { date: day.to_string(), close_minute: since(open, time) };
-        if early.close_minute == open || early.close_minute >= close {
-            return Err(CalendarError::InvalidEarlyClose(day));
-        }
-        calendar.early_closes.retain(|other| other.date != early.date);
-        calendar.early_closes.push(early);
-    }
-    calendar.early_closes.retain(|early| is_kept(&early.date, &edit.remove_early_closes));
-    calendar.early_closes.sort_unstable_by(|one, other| one.date.cmp(&other.date));
-    if calendar.holidays.len().max(calendar.early_closes.len()) > TradingCalendar::DATES_MAX {
-        return Err(CalendarError::TooManyDates);
-    }
-    Ok(())
+/// Replaces a calendar's dates with those of `edited`. Malformed dates stay, so that the server refuses them.
+fn with_dates(mut calendar: api::TradingCalendar, edited: &TradingCalendar) -> api::TradingCalendar {
+    calendar.holidays.retain(|text| text.parse::<Date>().is_err());
+    calendar.holidays.extend(date_texts(&edited.holidays));
+    calendar.early_closes.retain(|early| early.date.parse::<Date>().is_err());
+    calendar.early_closes.extend(early_closes(&edited.early_closes));
+    calendar
 }

@@ -3,8 +3,9 @@
 use jiff::civil::{date, time};
 
 use super::*;
-use crate::dates;
+use crate::api::Phase;
 use crate::format::enum_name;
+use crate::{dates, time_zones};
 
 /// A Friday. Daylight saving time starts in Berlin two days later, and started in Chicago on 2027-03-14.
 const NOW: &str = "2027-03-26T10:00:00Z";
@@ -153,7 +154,7 @@ fn one_holiday_is_added_and_removed_without_changing_the_rest() {
 
 #[test]
 fn a_schedule_is_reported_in_its_last_30_days_until_it_is_renewed() {
-    let now = nanoseconds(at(NOW)).expect("a time");
+    let now = schedule::ledger_time(at(NOW)).expect("a time").0;
     let warning = |market: &api::Market| expiry_warning(market, now).unwrap_or_default();
     assert_eq!(warning(&stored(&set_until(date(2027, 4, 25)))), "");
     let set = set_until(date(2027, 4, 24));
@@ -190,5 +191,28 @@ fn an_early_close_requires_a_trading_day() {
         let edit = CalendarEdit { early_closes: vec![(day, hour(13))], ..CalendarEdit::default() };
         let result = HoursBasis::new(&api::Market::default(), at(NOW)).command(Some(calendar.clone()), &edit);
         assert_eq!(result, Err(CalendarError::NotATradingDay(day)));
+    }
+}
+
+/// jiff is the oracle for the ledger's conversion of local times, which uses only a list of offsets.
+#[test]
+fn the_ledger_opens_at_the_local_time_in_every_year() {
+    for name in ["Europe/Berlin", "America/Havana", "Australia/Lord_Howe", "Africa/Casablanca", "Asia/Kathmandu"] {
+        for open in [time(0, 30, 0, 0), time(1, 45, 0, 0), time(2, 15, 0, 0)] {
+            let hours = hours(name, open, hour(12));
+            let calendar = to_core(&hours.calendar(&[]).expect("valid hours"), &hours.zone, None);
+            let years =
+                [2027, 2038, 2100, 2261].map(|year| date(year, 1, 1).series(jiff::Span::new().days(1)).take(365));
+            for local in years.into_iter().flatten().map(|date| date.to_datetime(open)) {
+                let mut expected = hours.zone.to_ambiguous_timestamp(local).earlier().expect("a time");
+                if hours.zone.to_datetime(expected) != local {
+                    expected = hours.zone.following(expected).next().expect("clocks skip the time").timestamp();
+                }
+                let day = schedule::day(local.date());
+                let opens = calendar.changes(day, day).next().expect("a session").at;
+                assert_eq!(i128::from(opens.0), expected.as_nanosecond(), "{local} in {name}");
+                assert_eq!(calendar.date_at(opens), day);
+            }
+        }
     }
 }

@@ -179,4 +179,5 @@ bodies! {
     SetAccess,
     SetKeyWindow,
     AddAuditEntry,
+    EditTradingCalendar,
 }

@@ -1,26 +1,31 @@
 //! The mappings of market schedules and trading calendars.
 
-use jiff::tz::TimeZoneDatabase;
-
 use super::prelude::*;
+use crate::time_zones;
 
 const MINUTES_PER_DAY: u16 = 24 * 60;
 
 two_way! {
     |wire, it|
     SetMarketSchedule { market_id: market, changes = phase_changes };
-    SetTradingHours { market_id: market, changes = phase_changes, calendar };
+    SetTradingHours { market_id: market, changes = phase_changes }
+    incoming { calendar: calendar(wire)? }
+    outgoing { calendar: it.calendar.as_ref().map(ToWire::to_wire) };
+
+    EditTradingCalendar {
+        market_id: market, add_holidays = dates, remove_holidays = dates, early_closes = early_closes,
+        remove_early_closes = dates, last_date: last_day, remove_last_date: remove_last_day, zone,
+    }
+    incoming { offsets: if wire.zone.is_empty() { Vec::new() } else { offsets(&wire.zone, "zone")? } };
+
     PhaseChange { time: at, phase };
 
     TradingCalendar {
-        zone = zone,
-        periods = periods,
-        opening_auction_minutes: opening_auction = at_most(MINUTES_PER_DAY),
-        closing_auction_minutes: closing_auction = at_most(MINUTES_PER_DAY),
-        holidays = holidays,
-        early_closes = early_closes,
+        zone = zone, periods = periods, opening_auction_minutes: opening_auction = at_most(MINUTES_PER_DAY),
+        closing_auction_minutes: closing_auction = at_most(MINUTES_PER_DAY), holidays = dates,
+        early_closes = early_closes, last_date: last_day,
     }
-    incoming { weekdays: weekdays(&wire.weekdays)? }
+    incoming { weekdays: weekdays(&wire.weekdays)?, offsets: Vec::new() }
     outgoing { weekdays: (1..=u8::BITS).filter(|weekday| it.weekdays & 1 << (weekday - 1) != 0).collect() };
 
     TradingPeriod { open_minute: open = minute, close_minute: close = minute } check closes_after_opening;
@@ -36,10 +41,26 @@ fn phase_changes(wire: &[pb::PhaseChange], field: &str) -> Validated<Vec<PhaseCh
 
 fn zone(name: &str, field: &str) -> Validated<Text> {
     let zone = non_empty_line(name, field)?;
-    // Only the bundled database is consulted, so that every node of a release accepts the same names.
-    let is_known = TimeZoneDatabase::bundled().get(name).is_ok_and(|zone| !zone.is_unknown());
-    ensure(is_known, field, Reason::UnknownValue, "must be an IANA time zone, such as Europe/Berlin")?;
-    Ok(zone)
+    find_zone(name, field).map(|_| zone)
+}
+
+fn find_zone(name: &str, field: &str) -> Validated<jiff::tz::TimeZone> {
+    let message = "must be an IANA time zone, such as Europe/Berlin";
+    time_zones::find_preloaded(name).ok_or_else(|| Invalid::new(field, Reason::UnknownValue, message))
+}
+
+fn offsets(zone: &str, field: &str) -> Validated<Vec<UtcOffset>> {
+    Ok(time_zones::offsets(&find_zone(zone, field)?))
+}
+
+/// Converts a command's calendar, and adds its zone's offsets if the ledger is to compute the schedule.
+fn calendar(wire: &pb::SetTradingHours) -> Validated<Option<TradingCalendar>> {
+    let Some(given) = &wire.calendar else { return Ok(None) };
+    let mut calendar = TradingCalendar::from_wire(given, "calendar")?;
+    if wire.changes.is_empty() {
+        calendar.offsets = offsets(&given.zone, "calendar.zone")?;
+    }
+    Ok(Some(calendar))
 }
 
 fn weekdays(wire: &[u32]) -> Validated<u8> {
@@ -60,11 +81,11 @@ fn periods(wire: &[pb::TradingPeriod], field: &str) -> Validated<Vec<TradingPeri
     Ok(periods)
 }
 
-fn holidays(wire: &[String], field: &str) -> Validated<Vec<Day>> {
-    let mut holidays = counted_list(wire, field, TradingCalendar::DATES_MAX)?;
-    holidays.sort_unstable();
-    holidays.dedup();
-    Ok(holidays)
+fn dates(wire: &[String], field: &str) -> Validated<Vec<Day>> {
+    let mut dates = counted_list(wire, field, TradingCalendar::DATES_MAX)?;
+    dates.sort_unstable();
+    dates.dedup();
+    Ok(dates)
 }
 
 fn early_closes(wire: &[pb::EarlyClose], field: &str) -> Validated<Vec<EarlyClose>> {

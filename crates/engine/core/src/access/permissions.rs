@@ -123,6 +123,7 @@ impl Ledger {
             Body::SuspendMarket(it) => operator(Over::Market(it.market)),
             Body::SetReferencePrice(it) => operator(Over::Market(it.market)),
             Body::SetAuctionRules(it) => operator(Over::Market(it.market)),
+            Body::EditTradingCalendar(it) => operator(Over::Market(it.market)),
             Body::SetTradingHours(it) => operator(Over::Market(it.market)),
             Body::SetFeeTier(it) => operator(it.market.map_or(Over::Everything, Over::Market)),
             Body::AssignFeeTier(it) => operator(Over::Account(it.account)),

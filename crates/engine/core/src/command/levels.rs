@@ -1,11 +1,18 @@
 //! The feature levels of commands that gained a field or a value after their introduction.
 
-use super::{CreateAccount, EnterOrder, NewOrder, OrderTerm, SetRole};
+use super::{CreateAccount, EnterOrder, NewOrder, OrderTerm, SetRole, SetTradingHours};
 use crate::types::{Over, Phase, TimeInForce};
 
 impl CreateAccount {
     pub(super) const fn since(&self) -> u32 {
         if self.description.is_some() { 3 } else { 1 }
+    }
+}
+
+impl SetTradingHours {
+    /// The offsets do not count: below level 4 the leader omits them, and the command has its released meaning.
+    pub(super) fn since(&self) -> u32 {
+        if self.calendar.as_ref().is_some_and(|calendar| calendar.last_day.is_some()) { 4 } else { 3 }
     }
 }
 

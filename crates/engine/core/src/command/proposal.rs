@@ -3,7 +3,6 @@
 use super::{CallerRun, Command};
 use crate::archive::ArchiveStep;
 use crate::codec::{Decode, DecodeError, Encode, Input, Output, Reader, record};
-use crate::digest::hash64;
 use crate::event::Record;
 use crate::types::{PrincipalId, Term, Timestamp};
 
@@ -115,11 +114,11 @@ impl Proposal {
         let count = u32::decode(&mut input)? as usize;
         let mut commands = Vec::with_capacity(count.min(input.room_for(Command::BYTES_MIN)));
         let mut fingerprints = Vec::with_capacity(commands.capacity());
-        for _ in 0..count {
+        for index in 0..count {
             let before = input.remaining();
             commands.push(Command::decode(&mut input)?);
             let len = before.len() - input.remaining().len();
-            fingerprints.push(hash64(&before[..len]));
+            fingerprints.push(commands[index].fingerprint_of(&before[..len]));
         }
         let proposal = Self { commands, ..head }.decode_tail(has, &mut input)?;
         input.finish()?;
@@ -133,7 +132,7 @@ impl Proposal {
         let fingerprint = |command: &Command| {
             bytes.clear();
             command.encode(&mut bytes);
-            hash64(&bytes)
+            command.fingerprint_of(&bytes)
         };
         self.commands.iter().map(fingerprint).collect()
     }

@@ -219,7 +219,7 @@ commands! {
     /// Sets how a market's auctions end.
     106 => SetAuctionRules(SetAuctionRules), 3, ADMIN, set_auction_rules(it);
     /// Sets a market's calendar and schedule, with immediate effect.
-    107 => SetTradingHours(Box<SetTradingHours>), 3, ADMIN, set_trading_hours(it);
+    107 => SetTradingHours(Box<SetTradingHours>), it.since(), ADMIN, set_trading_hours(it);
     /// Changes the price, quantity or stop price of an open order.
     108 => AmendOrder(Box<AmendOrder>), 3, trading(it.account), amend_order(it, history);
     /// Cancels a session's orders after a timeout, unless the timer is reset first.
@@ -234,4 +234,6 @@ commands! {
     113 => CancelTrade(Box<CancelTrade>), 3, ADMIN, cancel_trade(it, history);
     /// Sets the time for which ids stay in use.
     115 => SetKeyWindow(SetKeyWindow), 3, ADMIN, set_key_window(*it);
+    /// Changes the dates of a market's calendar.
+    116 => EditTradingCalendar(Box<EditTradingCalendar>), 4, ADMIN, edit_trading_calendar(it);
 }

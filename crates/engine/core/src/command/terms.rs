@@ -1,6 +1,5 @@
 //! Operator commands for markets and traders: schedules, price bands and trading limits.
 
-use super::TradingCalendar;
 use crate::codec::record;
 use crate::types::{AccountId, Amount, AssetId, MarketId, Phase, Timestamp};
 
@@ -17,19 +16,6 @@ record! {
 impl SetMarketSchedule {
     /// The maximum number of scheduled changes: four per trading day for four years.
     pub const CHANGES_MAX: usize = 1 << 12;
-}
-
-record! {
-    /// Replaces a market's calendar and schedule, with immediate effect.
-    pub struct SetTradingHours {
-        /// The market.
-        pub market: MarketId,
-        /// The changes, as in [`SetMarketSchedule`]. They may include past changes: the latest change that is not in
-        /// the future sets the current phase.
-        pub changes: Vec<PhaseChange>,
-        /// The hours from which the changes were computed.
-        pub calendar: Option<TradingCalendar>,
-    }
 }
 
 record! {

@@ -1,7 +1,7 @@
-//! Operator commands that administer a market: its terms, fee tiers, auction rules, calendar, suspension and delisting.
+//! Operator commands that administer a market: its terms, fee tiers, auction rules, suspension and delisting.
 
 use crate::codec::record;
-use crate::types::{AccountId, Amount, Code, Day, FeeRate, MarketId, Price, Quantity, Text};
+use crate::types::{AccountId, Amount, Code, FeeRate, MarketId, Price, Quantity};
 
 record! {
     /// The fee rates of an order.
@@ -124,57 +124,5 @@ impl AuctionRules {
 impl Default for AuctionRules {
     fn default() -> Self {
         Self { extension_seconds: 0, extensions_max: 3, random_end_seconds: 0, nearest_limit: false }
-    }
-}
-
-record! {
-    /// The local trading hours from which a schedule was computed. The ledger stores them for clients and for market
-    /// data, and does not interpret them.
-    #[derive(Default)]
-    pub struct TradingCalendar {
-        /// The IANA name of the time zone.
-        pub zone: Text,
-        /// The trading weekdays: bit 0 is Monday and bit 6 is Sunday.
-        pub weekdays: u8,
-        /// The periods of trading on each trading day, in time order. At most [`Self::PERIODS_MAX`].
-        pub periods: Vec<TradingPeriod>,
-        /// The duration of the opening auction, in minutes.
-        pub opening_auction: u16,
-        /// The duration of the closing auction, in minutes.
-        pub closing_auction: u16,
-        /// The days without trading, in date order. At most [`Self::DATES_MAX`].
-        pub holidays: Vec<Day>,
-        /// The days that close early, in date order. At most [`Self::DATES_MAX`].
-        pub early_closes: Vec<EarlyClose>,
-    }
-}
-
-impl TradingCalendar {
-    /// The maximum number of trading periods per day.
-    pub const PERIODS_MAX: usize = 8;
-    /// The maximum number of holidays, and of early closes.
-    pub const DATES_MAX: usize = 512;
-}
-
-record! {
-    /// A period of trading, in minutes of local time after the midnight that starts the trading date. An overnight
-    /// session opens at a negative time, on the previous evening.
-    #[derive(Copy)]
-    pub struct TradingPeriod {
-        /// The start.
-        pub open: i32,
-        /// The end.
-        pub close: i32,
-    }
-}
-
-record! {
-    /// A trading day that ends before the usual time.
-    #[derive(Copy)]
-    pub struct EarlyClose {
-        /// The trading date.
-        pub day: Day,
-        /// The closing time, as in [`TradingPeriod`].
-        pub close: i32,
     }
 }

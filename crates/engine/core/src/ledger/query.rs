@@ -4,7 +4,7 @@ use std::ops::RangeInclusive;
 
 use super::Ledger;
 use super::records::{Account, Asset, Balance, Market, Order, Pending};
-use crate::command::{PhaseChange, SetTradingLimits};
+use crate::command::SetTradingLimits;
 use crate::event::TradeReport;
 use crate::production::records::WorkOrder;
 use crate::trading::BookView;
@@ -139,11 +139,6 @@ impl Ledger {
     /// Returns an account's trading limits, in asset order.
     pub fn trading_limits(&self, account: AccountId) -> impl Iterator<Item = &SetTradingLimits> {
         self.limits.of_account(account)
-    }
-
-    /// Returns a market's scheduled phase changes.
-    pub fn schedule(&self, market: MarketId) -> impl Iterator<Item = PhaseChange> + '_ {
-        self.schedule.of(market)
     }
 
     /// Returns a market's order book.

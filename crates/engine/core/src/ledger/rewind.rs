@@ -13,7 +13,7 @@ impl Ledger {
     /// Cancel-all and session timers, timed auctions and unconfirmed trade reports keep their remaining duration, and
     /// a lot whose last day has not ended by `to` is usable again. Deadlines that clients specified stay as they are.
     /// Orders and pending transfers that have expired stay expired. Closed days that have not ended by `to` are
-    /// reopened.
+    /// reopened. A running calendar continues with its first change after `to`.
     pub fn rewind_time(&mut self, to: Timestamp) {
         let Some(by) = self.header.time.0.checked_sub(to.0) else { return };
         self.touch(Table::Header, HEADER_SLOT);
@@ -38,6 +38,9 @@ impl Ledger {
         // The expiry time of a day order that was waiting for a delayed close may be in the future again.
         let orders = self.orders.entries.iter().filter_map(|(_, entry)| entry.deadline());
         self.deadlines.extend(orders.filter(|deadline| deadline.at > to));
+        for market in 0..self.markets.len() {
+            self.schedule_session(market, to);
+        }
         self.unexpire_lots();
     }
 }

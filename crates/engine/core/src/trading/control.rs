@@ -101,7 +101,7 @@ impl Ledger {
         self.markets.find(market).map(|entry| entry.control.state.rules).unwrap_or_default()
     }
 
-    /// Returns the trading hours from which a market's schedule was computed.
+    /// Returns a market's trading hours.
     #[must_use]
     pub fn calendar_of(&self, market: MarketId) -> Option<&TradingCalendar> {
         self.markets.find(market)?.control.calendar.as_ref()

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use super::auction_end::Cause;
 use super::control::ControlState;
 use super::markets::MarketEntry;
-use crate::command::{PhaseChange, SetMarketPhase, SetMarketSchedule, SetTradingHours, TradingCalendar};
+use crate::command::{PhaseChange, SetMarketPhase, SetMarketSchedule};
 use crate::event::{Effects, EventBody};
 use crate::ledger::records::ScheduledPhase;
 use crate::ledger::slots::Slab;
@@ -59,12 +59,6 @@ impl MarketEntry {
 }
 
 impl Ledger {
-    /// Returns the time of a market's last scheduled change.
-    #[must_use]
-    pub fn schedule_ends_at(&self, market: MarketId) -> Option<Timestamp> {
-        self.schedule.of(market).next_back().map(|change| change.at)
-    }
-
     pub(crate) fn set_market_schedule(
         &mut self,
         set: &SetMarketSchedule,
@@ -74,28 +68,21 @@ impl Ledger {
         if let Some(first) = set.changes.first() {
             self.check_future(first.at)?;
         }
-        self.replace_schedule(market, &set.changes, None);
+        self.replace_schedule(market, &set.changes);
+        self.set_trading_calendar(market, None);
         self.emit(EventBody::MarketScheduleSet(Box::new(set.clone())), effects);
         Ok(())
     }
 
-    pub(crate) fn set_trading_hours(&mut self, set: &SetTradingHours, effects: &mut Effects) -> Result<(), Rejection> {
-        let market = self.controlled_market(set.market)?;
-        let now = self.time();
-        let (past, future) = set.changes.split_at(set.changes.partition_point(|change| change.at <= now));
-        self.replace_schedule(market, future, set.calendar.as_ref());
-        self.emit(EventBody::TradingHoursSet(Box::new(set.clone())), effects);
+    /// Moves a market to the phase that its new hours give for now, unless an operator has halted it.
+    pub(super) fn enter_scheduled_phase(&mut self, market: Slot, phase: Phase, effects: &mut Effects) {
         let entry = &self.markets[market];
-        if let Some(current) = past.last()
-            && current.phase != entry.underlying_phase()
-            && !entry.is_halted_by_operator()
-        {
-            self.follow_schedule(market, PhaseChange { at: now, ..*current }, effects);
+        if phase != entry.underlying_phase() && !entry.is_halted_by_operator() {
+            self.follow_schedule(market, PhaseChange { at: self.time(), phase }, effects);
         }
-        Ok(())
     }
 
-    fn replace_schedule(&mut self, market: Slot, changes: &[PhaseChange], calendar: Option<&TradingCalendar>) {
+    pub(super) fn replace_schedule(&mut self, market: Slot, changes: &[PhaseChange]) {
         let id = self.markets[market].market.id;
         let before: Vec<PhaseChange> = self.schedule.of(id).collect();
         for change in before {
@@ -110,7 +97,6 @@ impl Ledger {
         }
         self.touch(Table::Market, market);
         self.markets[market].market.scheduled = u16::try_from(changes.len()).expect("the schedule length is bounded");
-        self.set_trading_calendar(market, calendar);
     }
 
     fn take_scheduled(&mut self, market: MarketId, at: Timestamp) -> PhaseChange {
@@ -132,6 +118,9 @@ impl Ledger {
         let change = self.take_scheduled(id, at);
         self.touch(Table::Market, market);
         self.markets[market].market.scheduled -= 1;
+        if change.phase == Phase::Closed {
+            self.schedule_session(market, at);
+        }
         self.follow_schedule(market, change, effects);
     }
 
@@ -168,7 +157,8 @@ impl Ledger {
 
     /// Closes a market without trading, and removes everything that could open it again. The caller cancels its orders.
     pub(crate) fn close_permanently(&mut self, market: Slot, effects: &mut Effects) {
-        self.replace_schedule(market, &[], None);
+        self.replace_schedule(market, &[]);
+        self.set_trading_calendar(market, None);
         self.stop_uncrossing(market);
         self.update_control(market, |state| *state = ControlState { rules: state.rules, ..ControlState::default() });
         self.set_phase(market, Phase::Closed, effects);

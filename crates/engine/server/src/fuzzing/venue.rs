@@ -19,6 +19,7 @@ pub(super) fn commands() -> Vec<Body> {
         closing_auction_minutes: 5,
         holidays: vec!["2027-12-24".to_owned()],
         early_closes: vec![pb::EarlyClose { date: "2027-11-26".to_owned(), close_minute: 735 }],
+        last_date: "2030-12-31".to_owned(),
     });
     let changes = vec![pb::PhaseChange { time: 5, phase: pb::Phase::Auction.into() }];
     let order = Some(pb::OrderReference { reference: Some(pb::order_reference::Reference::OrderId(9)) });
@@ -31,6 +32,12 @@ pub(super) fn commands() -> Vec<Body> {
         Body::SetReferencePrice(pb::SetReferencePrice { market_id, price: 100 }),
         Body::SetAuctionRules(pb::SetAuctionRules { market_id, rules, seed: 5 }),
         Body::SetTradingHours(Box::new(pb::SetTradingHours { market_id, changes, calendar })),
+        Body::EditTradingCalendar(Box::new(pb::EditTradingCalendar {
+            market_id,
+            add_holidays: vec!["2027-12-31".to_owned()],
+            zone: "America/Chicago".to_owned(),
+            ..Default::default()
+        })),
         Body::NewOrder(pb::NewOrder {
             account_id,
             market_id,

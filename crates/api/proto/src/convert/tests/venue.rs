@@ -76,11 +76,26 @@ fn calendar() -> pb::TradingCalendar {
         closing_auction_minutes: 5,
         holidays: vec!["2027-01-01".to_owned(), "2027-05-03".to_owned()],
         early_closes: vec![early("2027-01-04"), early("2027-12-30")],
+        last_date: "2030-12-31".to_owned(),
     }
 }
 
 fn hours(calendar: pb::TradingCalendar) -> Wire {
     Wire::SetTradingHours(Box::new(pb::SetTradingHours { market_id: 1, changes: vec![], calendar: Some(calendar) }))
+}
+
+#[test]
+fn calendar_edits_are_validated() {
+    let cases: &[Case<Box<pb::EditTradingCalendar>>] = &[
+        (|it| it.market_id = 0, "market_id", Missing),
+        (|it| it.zone = "Europe/Atlantis".to_owned(), "zone", UnknownValue),
+        (|it| it.last_date = "2027-02-30".to_owned(), "last_date", Malformed),
+        (|it| it.add_holidays = vec![String::new(); 513], "add_holidays", TooMany),
+    ];
+    let pb::TradingCalendar { zone, holidays, early_closes, .. } = calendar();
+    let valid =
+        pb::EditTradingCalendar { market_id: 1, zone, add_holidays: holidays, early_closes, ..Default::default() };
+    check(&Box::new(valid), (Wire::EditTradingCalendar, "edit_trading_calendar"), cases);
 }
 
 #[test]

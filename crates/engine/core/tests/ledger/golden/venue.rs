@@ -4,12 +4,13 @@ use std::fmt::Write;
 
 use counterfoil_core::Ledger;
 use counterfoil_core::command::{
-    AmendMarket, AmendOrder, AssignFeeTier, AuctionRules, Body, CancelSessionAfter, DelistMarket, FeeRates,
-    SetAuctionRules, SetFeeTier, SetReferencePrice, SetTradingHours, SuspendMarket, TradingCalendar, TradingPeriod,
+    AmendMarket, AmendOrder, AssignFeeTier, AuctionRules, Body, CancelSessionAfter, DelistMarket, EarlyClose,
+    EditTradingCalendar, FeeRates, SetAuctionRules, SetFeeTier, SetReferencePrice, SetTradingHours, SuspendMarket,
+    TradingCalendar, TradingPeriod, UtcOffset,
 };
 use counterfoil_core::decimal::format as decimal;
 use counterfoil_core::event::EventBody;
-use counterfoil_core::types::{Amount, Code, MarketId, Price, Quantity, SessionId, Text, Timestamp};
+use counterfoil_core::types::{Amount, Code, Day, MarketId, Price, Quantity, SessionId, Text, Timestamp};
 
 use crate::golden::START;
 use crate::golden::names::{Market, Names};
@@ -30,6 +31,7 @@ impl Parser<'_, '_> {
             "reference" => self.reference_price(),
             "auction-rules" => self.auction_rules(),
             "hours" => self.trading_hours(),
+            "edit-hours" => self.edit_hours(),
             "amend" => self.amend_order(),
             "cancel-session-after" => self.session_timer(),
             _ => return None,
@@ -96,13 +98,51 @@ impl Parser<'_, '_> {
 
     fn trading_hours(&mut self) -> Result<Body> {
         let market = self.known_market()?.id;
-        let calendar = self.eat("zone").then(|| self.next("a time zone")).transpose()?.map(|zone| TradingCalendar {
-            zone: Text::cut(zone),
+        let zone = self.zone()?;
+        let offsets = self.offsets();
+        let changes = self.phase_changes()?;
+        let calendar = zone.map(|zone| TradingCalendar {
+            zone,
             weekdays: 0b1_1111,
             periods: vec![TradingPeriod { open: 9 * 60, close: 17 * 60 }],
+            offsets: if changes.is_empty() { offsets } else { Vec::new() },
             ..TradingCalendar::default()
         });
-        Ok(Body::SetTradingHours(Box::new(SetTradingHours { market, changes: self.phase_changes()?, calendar })))
+        Ok(Body::SetTradingHours(Box::new(SetTradingHours { market, changes, calendar })))
+    }
+
+    fn zone(&mut self) -> Result<Option<Text>> {
+        self.eat("zone").then(|| self.next("a time zone").map(Text::cut)).transpose()
+    }
+
+    /// Returns Berlin's offsets of 2012. `outdated` stands for a database without the end of daylight saving time.
+    fn offsets(&mut self) -> Vec<UtcOffset> {
+        let summer = UtcOffset { from: 0, seconds: 7_200 };
+        let winter = UtcOffset { from: 1_351_386_000, seconds: 3_600 };
+        if self.eat("outdated") { vec![summer] } else { vec![summer, winter] }
+    }
+
+    fn edit_hours(&mut self) -> Result<Body> {
+        let mut edit =
+            EditTradingCalendar { market: self.known_market()?.id, zone: self.zone()?, ..Default::default() };
+        if edit.zone.is_some() {
+            edit.offsets = self.offsets();
+        }
+        while self.peek().is_some_and(|word| word != "as") {
+            match self.next("a change")? {
+                "holiday" => edit.add_holidays.push(self.day()?),
+                "holidays" => edit.add_holidays.extend((self.day()?.0..=self.day()?.0).map(Day)),
+                "no-holiday" => edit.remove_holidays.push(self.day()?),
+                "early" => {
+                    let day = self.day()?;
+                    edit.early_closes.push(EarlyClose { day, close: 60 * self.decimal("an hour", 0)? as i32 });
+                }
+                "until" => edit.last_day = Some(self.day()?),
+                "renew" => edit.remove_last_day = true,
+                other => return Err(format!("{other:?} is not understood")),
+            }
+        }
+        Ok(Body::EditTradingCalendar(Box::new(edit)))
     }
 
     fn amend_order(&mut self) -> Result<Body> {
@@ -164,7 +204,15 @@ pub fn event(body: &EventBody, names: &Names) -> Option<String> {
             let (until, next) = (time(it.until), word(&it.next_phase));
             format!("auction of {} is extended until {until}, {cause}, then {next}", symbol(it.market))
         }
-        EventBody::TradingHoursSet(it) => format!("{} has hours, changes: {}", symbol(it.market), it.changes.len()),
+        EventBody::TradingHoursSet(it) => match it.calendar.as_ref().filter(|calendar| !calendar.offsets.is_empty()) {
+            Some(calendar) => {
+                let until = calendar.last_day.map_or(String::new(), |day| format!(" until {}", day.0));
+                let dates =
+                    format!("holidays: {}, early closes: {}", calendar.holidays.len(), calendar.early_closes.len());
+                format!("{} follows its calendar{until}, {dates}", symbol(it.market))
+            }
+            None => format!("{} has hours, changes: {}", symbol(it.market), it.changes.len()),
+        },
         EventBody::SessionTimerSet(it) => {
             let state = it.at.map_or("is off".to_owned(), |at| format!("fires at {}", time(at)));
             format!("timer of {} session {} {state}", names.account_name(it.account), it.session)

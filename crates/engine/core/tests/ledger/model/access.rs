@@ -202,6 +202,7 @@ impl Model {
             Body::SuspendMarket(it) => operator(Market(it.market)),
             Body::SetReferencePrice(it) => operator(Market(it.market)),
             Body::SetAuctionRules(it) => operator(Market(it.market)),
+            Body::EditTradingCalendar(it) => operator(Market(it.market)),
             Body::SetTradingHours(it) => operator(Market(it.market)),
             Body::SetFeeTier(it) => operator(it.market.map_or(Everything, Market)),
             Body::AssignFeeTier(it) => operator(Account(it.account)),

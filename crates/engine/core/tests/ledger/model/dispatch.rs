@@ -29,6 +29,7 @@ impl Model {
             Body::SetMarketPhase(_)
             | Body::SetMarketSchedule(_)
             | Body::SetTradingHours(_)
+            | Body::EditTradingCalendar(_)
             | Body::SetPriceBands(_)
             | Body::SetReferencePrice(_)
             | Body::SetAuctionRules(_)

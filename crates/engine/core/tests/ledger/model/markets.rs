@@ -84,6 +84,7 @@ impl Model {
                 amend.market
             }
             Body::SetTradingHours(set) => set.market,
+            Body::EditTradingCalendar(edit) => edit.market,
             Body::SetPriceBands(set) => set.market,
             Body::SetAuctionRules(set) => set.market,
             Body::SuspendMarket(suspend) => suspend.market,
@@ -96,6 +97,7 @@ impl Model {
             }
             other => unreachable!("{other:?} is not a market command"),
         };
+        rejections.extend(self.requested_calendar(body).and_then(|(_, calendar)| calendar.err()).unwrap_or_default());
         self.check_listed(market, rejections);
     }
 
@@ -114,6 +116,9 @@ impl Model {
     }
 
     pub(super) fn apply_market_command(&mut self, body: &Body) -> Vec<EventBody> {
+        if let Some((market, calendar)) = self.requested_calendar(body) {
+            return self.run_calendar(market, calendar.expect("checked"));
+        }
         match body {
             Body::SetMarketPhase(set) => self.set_phase_manually(set),
             Body::SetMarketSchedule(set) => {

@@ -8,6 +8,7 @@ mod access;
 mod accounts;
 mod admin;
 mod auctions;
+mod calendars;
 mod capture;
 mod changes;
 mod disassembly;
@@ -119,6 +120,7 @@ pub struct Model {
     pub cancelled_trades: BTreeSet<Sequence>,
     /// Scheduled phase changes, by market and time.
     pub schedule: BTreeMap<(MarketId, Timestamp), Phase>,
+    pub trading_calendars: BTreeMap<MarketId, counterfoil_core::command::TradingCalendar>,
     /// The expiry time of each account's cancel-all timer.
     pub cancel_timers: BTreeMap<AccountId, Timestamp>,
     pub ever_pending: BTreeSet<CommandId>,

@@ -106,15 +106,27 @@ impl Model {
     }
 
     pub(super) fn set_schedule(&mut self, market: MarketId, changes: &[PhaseChange]) {
+        self.trading_calendars.remove(&market);
         self.schedule.retain(|(of, _), _| *of != market);
         let future = changes.iter().filter(|change| change.at > self.time);
         self.schedule.extend(future.map(|change| ((market, change.at), change.phase)));
     }
 
     pub(super) fn set_hours(&mut self, set: &SetTradingHours) -> Vec<EventBody> {
-        let (market, mut events) = (set.market, vec![EventBody::TradingHoursSet(Box::new(set.clone()))]);
-        self.set_schedule(market, &set.changes);
         let current = set.changes.iter().rfind(|change| change.at <= self.time).map(|change| change.phase);
+        self.apply_hours(set, &set.changes, current)
+    }
+
+    pub(super) fn apply_hours(
+        &mut self,
+        set: &SetTradingHours,
+        changes: &[PhaseChange],
+        current: Option<Phase>,
+    ) -> Vec<EventBody> {
+        let market = set.market;
+        let mut events = vec![EventBody::TradingHoursSet(Box::new(set.clone()))];
+        self.set_schedule(market, changes);
+        self.trading_calendars.extend(set.calendar.clone().map(|calendar| (market, calendar)));
         if let Some(phase) =
             current.filter(|it| *it != self.intended_phase(market) && !self.is_halted_by_operator(market))
         {
@@ -160,6 +172,7 @@ impl Model {
             return self.change_phase(market, Phase::Closed, events);
         }
         let phase = self.schedule.remove(&(market, at)).expect("the phase change is scheduled");
+        self.extend_schedule(market, at);
         self.follow_schedule(market, phase, at, events);
     }
 

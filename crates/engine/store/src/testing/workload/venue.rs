@@ -3,9 +3,9 @@
 use super::{ISSUER, MONEY, SHARE, code, plain};
 use counterfoil_core::command::{
     AmendMarket, AmendOrder, AssignFeeTier, AuctionRules, Body, CancelSessionAfter, CancelTrade, Command, ConfirmTrade,
-    Correction, CreateMarket, DelistMarket, EnterOrder, FeeRates, NewOrder, OrderRef, OrderTerm, PhaseChange,
-    PriceBands, ReportTrade, SetAuctionRules, SetFeeTier, SetMarketPhase, SetPriceBands, SetReferencePrice,
-    SetTradingHours, SuspendMarket, TradingCalendar, TradingPeriod, WithdrawTrade,
+    Correction, CreateMarket, DelistMarket, EditTradingCalendar, EnterOrder, FeeRates, NewOrder, OrderRef, OrderTerm,
+    PhaseChange, PriceBands, ReportTrade, SetAuctionRules, SetFeeTier, SetMarketPhase, SetPriceBands,
+    SetReferencePrice, SetTradingHours, SuspendMarket, TradingCalendar, TradingPeriod, WithdrawTrade,
 };
 use counterfoil_core::types::{
     AccountId, Amount, CommandId, FeeRate, MarketId, Phase, Price, Quantity, Sequence, SessionId, Side, Text, Timestamp,
@@ -104,5 +104,6 @@ fn auction() -> Vec<Body> {
         Body::NewOrder(NewOrder::limit(SELLER, market, Side::Sell, Quantity(1), Price(150))),
         Body::SetMarketPhase(SetMarketPhase { market, phase: Phase::Continuous }),
         Body::DelistMarket(DelistMarket { market }),
+        Body::EditTradingCalendar(Box::new(EditTradingCalendar { market, ..EditTradingCalendar::default() })),
     ]
 }

@@ -1,0 +1,278 @@
+//! Converts a trading calendar into phase changes, and edits its dates. `hours.rs` applies the result to a market.
+
+use crate::command::{EarlyClose, EditTradingCalendar, PhaseChange, TradingCalendar};
+use crate::rejection::Rejection;
+use crate::types::{Day, Phase, Timestamp};
+
+const DAY_MINUTES: i64 = 24 * 60;
+const DAY_SECONDS: i64 = DAY_MINUTES * 60;
+const NANOS_PER_SECOND: u64 = 1_000_000_000;
+
+/// The reason why a calendar or an edit is invalid.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum InvalidCalendar {
+    /// The closing auction leaves no time for continuous trading.
+    ClosesTooEarly,
+    /// Clocks skip this minute of this trading date.
+    SkippedTime(Day, i32),
+    /// An opening auction overlaps the previous session.
+    AuctionOverlaps,
+    /// No session ends in the future.
+    NeverOpens,
+    /// An early close is outside the hours, or leaves no time for the closing auction.
+    EarlyClose(Day),
+    /// A new early close is on a date without a session.
+    NotATradingDay(Day),
+    /// There are more than [`TradingCalendar::DATES_MAX`] holidays or early closes.
+    TooManyDates,
+    /// The date to remove is not a holiday.
+    NotAHoliday(Day),
+    /// The date to remove has no early close.
+    NotAnEarlyClose(Day),
+}
+
+impl From<InvalidCalendar> for Rejection {
+    fn from(invalid: InvalidCalendar) -> Self {
+        match invalid {
+            InvalidCalendar::EarlyClose(_) | InvalidCalendar::NotATradingDay(_) => Self::InvalidEarlyClose,
+            InvalidCalendar::NotAHoliday(_) | InvalidCalendar::NotAnEarlyClose(_) => Self::DateNotInCalendar,
+            InvalidCalendar::ClosesTooEarly
+            | InvalidCalendar::SkippedTime(..)
+            | InvalidCalendar::AuctionOverlaps
+            | InvalidCalendar::NeverOpens
+            | InvalidCalendar::TooManyDates => Self::InvalidCalendar,
+        }
+    }
+}
+
+/// The phase changes of one trading date.
+#[derive(Debug, Default)]
+struct Session {
+    /// Each change, with its time in seconds since the Unix epoch.
+    changes: Vec<(i64, Phase)>,
+    /// The first opening or closing minute that clocks skip.
+    skipped: Option<i32>,
+}
+
+impl TradingCalendar {
+    /// The number of days ahead for which a calendar is validated, and for which its schedule is listed.
+    pub const HORIZON_DAYS: i32 = 366;
+    /// 2262-04-09, the last date whose times fit in 63 bits in every zone.
+    pub const DAY_MAX: Day = Day(106_749);
+
+    /// Returns the index of the offset that applies at a time in seconds.
+    fn offset_index(&self, seconds: i64) -> usize {
+        self.offsets.partition_point(|offset| offset.from <= seconds).saturating_sub(1)
+    }
+
+    /// Returns the local date at a time.
+    ///
+    /// # Panics
+    /// Like every method that converts times, panics if the calendar has no offsets.
+    #[must_use]
+    pub fn date_at(&self, time: Timestamp) -> Day {
+        let seconds = (time.0 / NANOS_PER_SECOND).cast_signed();
+        let local = seconds + i64::from(self.offsets[self.offset_index(seconds)].seconds);
+        Day(i32::try_from(local.div_euclid(DAY_SECONDS)).expect("2^64 nanoseconds are 213,503 days"))
+    }
+
+    /// Returns the first time, in seconds, at which clocks have reached a minute of a date, and whether they skip it.
+    fn first_occurrence(&self, day: Day, minute: i32) -> (i64, bool) {
+        let local = i64::from(day.0) * DAY_SECONDS + i64::from(minute) * 60;
+        let time_with = |index: usize| local - i64::from(self.offsets[index].seconds);
+        let mut index = self.offset_index(local - DAY_SECONDS);
+        while let Some(next) = self.offsets.get(index + 1).filter(|next| next.from <= time_with(index)) {
+            index += 1;
+            if time_with(index) < next.from {
+                return (next.from, true);
+            }
+        }
+        (time_with(index), false)
+    }
+
+    fn is_trading_day(&self, day: Day) -> bool {
+        self.weekdays & (1 << day.weekday()) != 0 && self.holidays.binary_search(&day).is_err()
+    }
+
+    fn trading_days(&self, first: Day, last: Day) -> impl DoubleEndedIterator<Item = Day> {
+        let last = last.min(self.last_day.unwrap_or(last)).min(Self::DAY_MAX);
+        (first.0..=last.0).map(Day).filter(|day| self.is_trading_day(*day))
+    }
+
+    fn early_close_index(&self, day: Day) -> Result<usize, usize> {
+        self.early_closes.binary_search_by_key(&day, |early| early.day)
+    }
+
+    /// Returns the session of a trading date. Periods follow the local clock; auctions last their real duration.
+    fn session(&self, day: Day) -> Session {
+        let close = self.early_close_index(day).map_or(i32::MAX, |index| self.early_closes[index].close);
+        let mut session = Session::default();
+        for period in self.periods.iter().filter(|period| period.open < close) {
+            for (minute, phase) in [(period.open, Phase::Continuous), (period.close.min(close), Phase::Halted)] {
+                let (at, is_skipped) = self.first_occurrence(day, minute);
+                session.changes.push((at, phase));
+                session.skipped = session.skipped.or(is_skipped.then_some(minute));
+            }
+        }
+        let Some((closes, _)) = session.changes.pop() else { return session };
+        if self.opening_auction > 0 {
+            let (opens, _) = session.changes[0];
+            session.changes.insert(0, (opens - i64::from(self.opening_auction) * 60, Phase::Auction));
+        }
+        if self.closing_auction > 0 {
+            session.changes.push((closes - i64::from(self.closing_auction) * 60, Phase::Auction));
+        }
+        session.changes.push((closes, Phase::Closed));
+        session
+    }
+
+    /// Returns the phase changes of these trading dates, in time order. Times before 1970 are reported as 0.
+    ///
+    /// A change that would not be later than its predecessor follows it by 1 ns. A 24-hour market therefore closes,
+    /// which expires its day orders, and a change of the clocks cannot reorder a session.
+    pub fn changes(&self, first: Day, last: Day) -> impl Iterator<Item = PhaseChange> {
+        let mut time = i128::MIN;
+        self.trading_days(first, last).flat_map(|day| self.session(day).changes).map(move |(seconds, phase)| {
+            time = (i128::from(seconds) * i128::from(NANOS_PER_SECOND)).max(time + 1);
+            PhaseChange { at: Timestamp(time.clamp(0, u64::MAX.into()) as u64), phase }
+        })
+    }
+
+    /// Returns all phase changes, starting with a session that ended before `time`, if there is a recent one.
+    fn changes_around(&self, time: Timestamp) -> impl Iterator<Item = PhaseChange> {
+        self.changes(Day(self.date_at(time).0 - 2), Self::DAY_MAX)
+    }
+
+    /// Returns all phase changes after a time.
+    pub(crate) fn changes_after(&self, time: Timestamp) -> impl Iterator<Item = PhaseChange> {
+        self.changes_around(time).skip_while(move |change| change.at <= time)
+    }
+
+    /// Returns the scheduled phase at a time.
+    pub(crate) fn phase_at(&self, time: Timestamp) -> Phase {
+        let latest = self.changes_around(time).take_while(|change| change.at <= time).last();
+        latest.map_or(Phase::Closed, |change| change.phase)
+    }
+
+    /// Returns the time of the last close or, without a last date, of the last close within the horizon.
+    pub(crate) fn last_listed_close(&self, now: Timestamp) -> Option<Timestamp> {
+        let today = self.date_at(now);
+        let last = self.last_day.unwrap_or(Day(today.0 + Self::HORIZON_DAYS));
+        let day = self.trading_days(today, last).next_back()?;
+        self.changes(day, day).last().map(|change| change.at)
+    }
+
+    /// Returns whether two calendars differ only in their dates.
+    pub(crate) fn has_hours_of(&self, other: &Self) -> bool {
+        self.zone == other.zone
+            && self.weekdays == other.weekdays
+            && self.periods == other.periods
+            && self.opening_auction == other.opening_auction
+            && self.closing_auction == other.closing_auction
+    }
+
+    /// Checks the sessions of these dates.
+    ///
+    /// # Errors
+    /// Returns the first inconsistency.
+    pub fn check_sessions(&self, first: Day, last: Day) -> Result<(), InvalidCalendar> {
+        let mut previous_close = i64::MIN;
+        for day in self.trading_days(first, last) {
+            let Session { changes, skipped } = self.session(day);
+            if let Some(minute) = skipped {
+                return Err(InvalidCalendar::SkippedTime(day, minute));
+            }
+            if changes.is_empty() || !changes.is_sorted_by(|one, next| one.0 < next.0) {
+                let is_early = self.early_close_index(day).is_ok();
+                return Err(if is_early { InvalidCalendar::EarlyClose(day) } else { InvalidCalendar::ClosesTooEarly });
+            }
+            if changes[0].0 < previous_close {
+                return Err(InvalidCalendar::AuctionOverlaps);
+            }
+            previous_close = changes[changes.len() - 1].0;
+        }
+        Ok(())
+    }
+
+    /// Checks that a market can follow the calendar from `now`.
+    ///
+    /// # Errors
+    /// Returns the first inconsistency within the horizon, or on a date that closes early.
+    pub fn check(&self, now: Timestamp) -> Result<(), InvalidCalendar> {
+        let today = self.date_at(now);
+        self.check_sessions(today, Day(today.0 + Self::HORIZON_DAYS))?;
+        for early in &self.early_closes {
+            self.check_early_close(*early)?;
+            self.check_sessions(early.day, early.day)?;
+        }
+        if self.changes_after(now).next().is_some() { Ok(()) } else { Err(InvalidCalendar::NeverOpens) }
+    }
+
+    fn check_early_close(&self, early: EarlyClose) -> Result<(), InvalidCalendar> {
+        let is_after_open = self.periods.first().is_some_and(|period| period.open < early.close);
+        let is_before_close = self.periods.last().is_some_and(|period| early.close < period.close);
+        if is_after_open && is_before_close { Ok(()) } else { Err(InvalidCalendar::EarlyClose(early.day)) }
+    }
+
+    /// Drops the dates before yesterday, so that the calendar does not fill up over the years.
+    ///
+    /// # Errors
+    /// Returns an error if too many dates remain.
+    pub fn drop_past_dates(&mut self, now: Timestamp) -> Result<(), InvalidCalendar> {
+        let yesterday = Day(self.date_at(now).0 - 1);
+        self.holidays.retain(|day| *day >= yesterday);
+        self.early_closes.retain(|early| early.day >= yesterday);
+        let fits = self.holidays.len().max(self.early_closes.len()) <= Self::DATES_MAX;
+        if fits { Ok(()) } else { Err(InvalidCalendar::TooManyDates) }
+    }
+
+    /// Makes the date of a schedule's last change the last trading date. A schedule that has run out sets no limit.
+    pub fn end_with_schedule(&mut self, last_change: Option<Timestamp>) {
+        // A close at midnight belongs to the day that it ends.
+        self.last_day = last_change.map(|at| self.date_at(Timestamp(at.0.saturating_sub(1))));
+    }
+
+    /// Checks that each date to remove is in the calendar. Otherwise a typing mistake would appear to succeed.
+    ///
+    /// # Errors
+    /// Returns the first date that is missing.
+    pub fn check_removals(&self, edit: &EditTradingCalendar) -> Result<(), InvalidCalendar> {
+        if let Some(day) = edit.remove_holidays.iter().find(|day| !self.holidays.contains(day)) {
+            return Err(InvalidCalendar::NotAHoliday(*day));
+        }
+        let missing = edit.remove_early_closes.iter().find(|day| self.early_close_index(**day).is_err());
+        missing.map_or(Ok(()), |day| Err(InvalidCalendar::NotAnEarlyClose(*day)))
+    }
+
+    /// Returns the calendar with the dates of an edit.
+    ///
+    /// # Errors
+    /// Returns an error if a new early close is not within a session.
+    pub fn edited(mut self, edit: &EditTradingCalendar) -> Result<Self, InvalidCalendar> {
+        self.holidays.extend(&edit.add_holidays);
+        self.holidays.retain(|day| !edit.remove_holidays.contains(day));
+        self.holidays.sort_unstable();
+        self.holidays.dedup();
+        for early in &edit.early_closes {
+            self.add_early_close(*early)?;
+        }
+        self.early_closes.retain(|early| !edit.remove_early_closes.contains(&early.day));
+        if edit.remove_last_day || edit.last_day.is_some() {
+            self.last_day = edit.last_day;
+        }
+        Ok(self)
+    }
+
+    fn add_early_close(&mut self, mut early: EarlyClose) -> Result<(), InvalidCalendar> {
+        let first = self.periods.first().filter(|_| self.is_trading_day(early.day));
+        let open = first.ok_or(InvalidCalendar::NotATradingDay(early.day))?.open;
+        let minutes_open = (i64::from(early.close) - i64::from(open)).rem_euclid(DAY_MINUTES);
+        early.close = open.saturating_add(minutes_open as i32);
+        self.check_early_close(early)?;
+        match self.early_close_index(early.day) {
+            Ok(index) => self.early_closes[index] = early,
+            Err(index) => self.early_closes.insert(index, early),
+        }
+        Ok(())
+    }
+}

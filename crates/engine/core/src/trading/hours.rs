@@ -1,0 +1,134 @@
+//! Sets and edits a market's trading hours.
+//!
+//! A market has either a fixed schedule, which a client computed, or a *running* calendar. With a running calendar, the
+//! stored schedule holds only the changes up to the next close, and that close schedules the next session.
+
+use crate::command::{EditTradingCalendar, PhaseChange, SetMarketSchedule, SetTradingHours, TradingCalendar};
+use crate::event::{Effects, EventBody};
+use crate::ledger::Ledger;
+use crate::rejection::Rejection;
+use crate::rules::Rule;
+use crate::table::Slot;
+use crate::types::{MarketId, Phase, Timestamp};
+
+impl Ledger {
+    fn running_calendar(&self, market: MarketId) -> Option<&TradingCalendar> {
+        self.calendar_of(market).filter(|calendar| !calendar.offsets.is_empty())
+    }
+
+    fn last_stored_change(&self, market: MarketId) -> Option<Timestamp> {
+        self.schedule.of(market).next_back().map(|change| change.at)
+    }
+
+    /// Returns the time of a market's last scheduled change. A calendar without a last date is always scheduled
+    /// [`TradingCalendar::HORIZON_DAYS`] ahead.
+    #[must_use]
+    pub fn schedule_ends_at(&self, market: MarketId) -> Option<Timestamp> {
+        let stored = self.last_stored_change(market)?;
+        let computed = self.running_calendar(market).and_then(|calendar| calendar.last_listed_close(self.time()));
+        computed.max(Some(stored))
+    }
+
+    /// Returns up to [`SetMarketSchedule::CHANGES_MAX`] scheduled changes of a market, in time order.
+    pub fn schedule(&self, market: MarketId) -> impl Iterator<Item = PhaseChange> + '_ {
+        let end = self.schedule_ends_at(market);
+        let running = self.running_calendar(market).zip(self.last_stored_change(market));
+        let computed = running.into_iter().flat_map(|(calendar, stored)| calendar.changes_after(stored));
+        let all = self.schedule.of(market).chain(computed);
+        all.take_while(move |change| Some(change.at) <= end).take(SetMarketSchedule::CHANGES_MAX)
+    }
+
+    #[cold]
+    pub(crate) fn set_trading_hours(&mut self, set: &SetTradingHours, effects: &mut Effects) -> Result<(), Rejection> {
+        let market = self.controlled_market(set.market)?;
+        if let Some(calendar) = &set.calendar
+            && set.changes.is_empty()
+            && self.has(Rule::RunningCalendars)
+        {
+            return self.run_calendar(market, calendar.clone(), effects);
+        }
+        let (past, future) = set.changes.split_at(set.changes.partition_point(|change| change.at <= self.time()));
+        let calendar = set.calendar.clone().map(|calendar| TradingCalendar { offsets: Vec::new(), ..calendar });
+        self.replace_schedule(market, future);
+        self.set_trading_calendar(market, calendar.as_ref());
+        self.emit(EventBody::TradingHoursSet(Box::new(SetTradingHours { calendar, ..set.clone() })), effects);
+        if let Some(current) = past.last() {
+            self.enter_scheduled_phase(market, current.phase, effects);
+        }
+        Ok(())
+    }
+
+    #[cold]
+    pub(crate) fn edit_trading_calendar(
+        &mut self,
+        edit: &EditTradingCalendar,
+        effects: &mut Effects,
+    ) -> Result<(), Rejection> {
+        let market = self.controlled_market(edit.market)?;
+        let mut calendar = self.calendar_of(edit.market).ok_or(Rejection::NoCalendar)?.clone();
+        let is_fixed = calendar.offsets.is_empty();
+        match &edit.zone {
+            Some(zone) if *zone == calendar.zone && !edit.offsets.is_empty() => {
+                calendar.offsets.clone_from(&edit.offsets)
+            }
+            None if !is_fixed => {}
+            _ => return Err(Rejection::NoCalendar),
+        }
+        let last_change = self.last_stored_change(edit.market);
+        if is_fixed || last_change.is_none() {
+            calendar.end_with_schedule(last_change);
+        }
+        calendar.check_removals(edit)?;
+        self.run_calendar(market, calendar.edited(edit)?, effects)
+    }
+
+    /// Makes a market follow a calendar.
+    fn run_calendar(
+        &mut self,
+        market: Slot,
+        mut calendar: TradingCalendar,
+        effects: &mut Effects,
+    ) -> Result<(), Rejection> {
+        // The leader omits the offsets if it admits the command just before the feature level is raised.
+        if calendar.offsets.is_empty() {
+            return Err(Rejection::InvalidCalendar);
+        }
+        let id = self.markets[market].market.id;
+        let now = self.time();
+        calendar.drop_past_dates(now)?;
+        calendar.check(now)?;
+        let new_phase = self.changes_the_present(id, &calendar).then(|| calendar.phase_at(now));
+        self.set_trading_calendar(market, Some(&calendar));
+        self.schedule_session(market, now);
+        let set = SetTradingHours { market: id, changes: Vec::new(), calendar: Some(calendar) };
+        self.emit(EventBody::TradingHoursSet(Box::new(set)), effects);
+        if let Some(phase) = new_phase {
+            self.enter_scheduled_phase(market, phase, effects);
+        }
+        Ok(())
+    }
+
+    /// Returns whether a new calendar changes the market's regular hours or its scheduled phase now. Any other change
+    /// must not override a phase that an operator set.
+    fn changes_the_present(&self, market: MarketId, new: &TradingCalendar) -> bool {
+        let in_force = self.calendar_of(market).filter(|_| self.last_stored_change(market).is_some());
+        let Some(mut old) = in_force.filter(|old| old.has_hours_of(new)).cloned() else { return true };
+        if old.offsets.is_empty() {
+            old.offsets.clone_from(&new.offsets);
+        }
+        old.phase_at(self.time()) != new.phase_at(self.time())
+    }
+
+    /// If the market has a running calendar, replaces its schedule with the changes from `after` to the next close.
+    pub(crate) fn schedule_session(&mut self, market: Slot, after: Timestamp) {
+        let Some(calendar) = self.running_calendar(self.markets[market].market.id) else { return };
+        let mut session = Vec::new();
+        for change in calendar.changes_after(after) {
+            session.push(change);
+            if change.phase == Phase::Closed {
+                break;
+            }
+        }
+        self.replace_schedule(market, &session);
+    }
+}

@@ -1,0 +1,98 @@
+//! Models the trading calendars from which the ledger computes schedules. Their zone is UTC.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use counterfoil_core::Rejection;
+use counterfoil_core::command::{Body, EarlyClose, EditTradingCalendar, SetTradingHours, TradingCalendar};
+use counterfoil_core::event::EventBody;
+use counterfoil_core::types::{Day, MarketId, Timestamp};
+use counterfoil_testkit::calendar::{outlook, trades_on};
+
+use super::Model;
+
+type CalendarResult = Result<TradingCalendar, Vec<Rejection>>;
+
+impl Model {
+    /// Returns the calendar that a command gives a market to follow, or the reasons for its rejection.
+    pub(super) fn requested_calendar(&self, body: &Body) -> Option<(MarketId, CalendarResult)> {
+        match body {
+            Body::SetTradingHours(set) if set.changes.is_empty() && self.level >= 4 => {
+                Some((set.market, self.validated_calendar(set.calendar.clone()?)))
+            }
+            Body::EditTradingCalendar(edit) => Some((edit.market, self.edited_calendar(edit))),
+            _ => None,
+        }
+    }
+
+    fn last_change(&self, market: MarketId) -> Option<Timestamp> {
+        self.schedule.keys().filter(|(of, _)| *of == market).map(|(_, at)| *at).max()
+    }
+
+    fn edited_calendar(&self, edit: &EditTradingCalendar) -> CalendarResult {
+        let stored =
+            self.trading_calendars.get(&edit.market).filter(|it| edit.zone.is_some() || !it.offsets.is_empty());
+        let mut calendar = stored.ok_or(vec![Rejection::NoCalendar])?.clone();
+        let mut closes: BTreeMap<Day, i32> = calendar.early_closes.iter().map(|it| (it.day, it.close)).collect();
+        if edit.remove_holidays.iter().any(|day| !calendar.holidays.contains(day))
+            || edit.remove_early_closes.iter().any(|day| !closes.contains_key(day))
+        {
+            return Err(vec![Rejection::DateNotInCalendar]);
+        }
+        calendar.last_day = edit.last_day.or(match self.last_change(edit.market).filter(|_| !edit.remove_last_day) {
+            Some(at) if calendar.offsets.is_empty() => Some(Day::of(Timestamp(at.0 - 1))),
+            Some(_) => calendar.last_day,
+            None => None,
+        });
+        calendar.offsets = vec![Default::default()];
+        let holidays: BTreeSet<Day> = calendar.holidays.iter().chain(&edit.add_holidays).copied().collect();
+        calendar.holidays = holidays.into_iter().filter(|day| !edit.remove_holidays.contains(day)).collect();
+        let hours = calendar.periods[0].open + 1..calendar.periods[calendar.periods.len() - 1].close;
+        for early in &edit.early_closes {
+            let close = [early.close, early.close - 1_440].into_iter().find(|minute| hours.contains(minute));
+            let close = close.filter(|_| trades_on(&calendar, early.day)).ok_or(vec![Rejection::InvalidEarlyClose])?;
+            closes.insert(early.day, close);
+        }
+        closes.retain(|day, _| !edit.remove_early_closes.contains(day));
+        calendar.early_closes = closes.into_iter().map(|(day, close)| EarlyClose { day, close }).collect();
+        self.validated_calendar(calendar)
+    }
+
+    fn validated_calendar(&self, mut calendar: TradingCalendar) -> CalendarResult {
+        let today = Day::of(self.time).0;
+        calendar.holidays.retain(|day| day.0 >= today - 1);
+        calendar.early_closes.retain(|early| early.day.0 >= today - 1);
+        let is_open = |day: i32| trades_on(&calendar, Day(day)) && calendar.last_day.is_none_or(|last| day <= last.0);
+        let mut rejections = Vec::new();
+        for early in calendar.early_closes.iter().filter(|early| is_open(early.day.0)) {
+            let period = calendar.periods.iter().rfind(|period| period.open < early.close).expect("within the hours");
+            let is_short = early.close.min(period.close) - period.open <= calendar.closing_auction.into();
+            rejections.extend(is_short.then_some(Rejection::InvalidEarlyClose));
+        }
+        let next_start = 1_440 + calendar.periods[0].open - i32::from(calendar.opening_auction);
+        let usual = calendar.periods[calendar.periods.len() - 1].close;
+        let close = |day| calendar.early_closes.iter().find(|it| it.day == Day(day)).map_or(usual, |it| it.close);
+        let overlaps = (today..today + 30).any(|day| is_open(day) && is_open(day + 1) && close(day) > next_start);
+        if overlaps || outlook(&calendar, self.time).1.is_empty() {
+            rejections.push(Rejection::InvalidCalendar);
+        }
+        if rejections.is_empty() { Ok(calendar) } else { Err(rejections) }
+    }
+
+    pub(super) fn run_calendar(&mut self, market: MarketId, calendar: TradingCalendar) -> Vec<EventBody> {
+        let (phase, changes) = outlook(&calendar, self.time);
+        let present = |it: &TradingCalendar| {
+            let (phase, _) = outlook(&TradingCalendar { offsets: calendar.offsets.clone(), ..it.clone() }, self.time);
+            (phase, it.weekdays, it.periods.clone(), it.opening_auction, it.closing_auction)
+        };
+        let before = self.last_change(market).and(self.trading_calendars.get(&market)).map(present);
+        let current = (before != Some(present(&calendar))).then_some(phase);
+        self.apply_hours(&SetTradingHours { market, changes: Vec::new(), calendar: Some(calendar) }, &changes, current)
+    }
+
+    /// Schedules the changes that a market's calendar gives from a time to the next close.
+    pub(super) fn extend_schedule(&mut self, market: MarketId, after: Timestamp) {
+        if let Some(calendar) = self.trading_calendars.get(&market).filter(|it| !it.offsets.is_empty()) {
+            self.schedule.extend(outlook(calendar, after).1.iter().map(|it| ((market, it.at), it.phase)));
+        }
+    }
+}
