@@ -73,6 +73,25 @@ fn day(offset: i32) -> String {
 }
 
 #[test]
+fn the_ledger_assigns_omitted_ids_and_a_retry_reports_the_same() {
+    let venue = Venue::start();
+    let market = "--symbol AAPL/EUR --base AAPL --quote EUR --tick 0.01 --lot 1 --fee-account 2 --quantity-max 9 --notional-max 9";
+    for (kind, name, options) in
+        [("asset", "EUR", "--code EUR --scale 2 --kind currency"), ("market", "AAPL/EUR", market)]
+    {
+        let create = format!("{kind} create {options} --key new-{kind}");
+        let id = venue.number(&create, &format!("/{kind}_id"));
+        assert_eq!(venue.number(&format!("{kind} get {name}"), &format!("/{kind}/{kind}_id")), id);
+        venue.check(0, &create, &["duplicate request", &format!("{kind} {id}")]);
+    }
+    let account = venue.number("account create", "/account_id");
+    let define =
+        format!("production plant define --name WORKS --production 1 --scrap 1 --adjustment 1 --locations {account}");
+    let plant = venue.number(&define, "/plant_id");
+    venue.check(0, "production plant list", &[&format!("{plant} WORKS")]);
+}
+
+#[test]
 fn a_market_is_amended_suspended_and_delisted() {
     let venue = Venue::start();
     let order = venue.place("--account id:1001 --side buy --quantity 1 --limit 100.01");

@@ -12,8 +12,8 @@ use crate::client::api;
 pub enum Verb {
     /// Create an asset
     Create {
-        /// Id of the new asset: any unused number above 0
-        #[arg(long)]
+        /// Id of the new asset: any unused number [default: assigned by the ledger]
+        #[arg(long, default_value_t = 0, hide_default_value = true)]
         asset_id: u32,
         /// Unique asset code, such as USD or BOLT-M6: 1 to 24 ASCII characters without spaces
         #[arg(long)]

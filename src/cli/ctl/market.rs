@@ -94,8 +94,8 @@ pub enum Verb {
 
 #[derive(Debug, clap::Args)]
 pub struct Create {
-    /// Id of the new market: any unused number above 0
-    #[arg(long)]
+    /// Id of the new market: any unused number [default: assigned by the ledger]
+    #[arg(long, default_value_t = 0, hide_default_value = true)]
     market_id: u32,
     /// Unique market symbol, such as AAPL/USD
     #[arg(long)]

@@ -166,6 +166,9 @@ impl Context {
         }
         rows.extend((result.rejected_leg != 0).then(|| ("leg", result.rejected_leg.to_string())));
         rows.extend((result.account_id != 0).then(|| ("account", result.account_id.to_string())));
+        rows.extend((result.asset_id != 0).then(|| ("asset", result.asset_id.to_string())));
+        rows.extend((result.market_id != 0).then(|| ("market", result.market_id.to_string())));
+        rows.extend((result.plant_id != 0).then(|| ("plant", result.plant_id.to_string())));
         if result.cancelled_count > 0 {
             rows.push(("cancelled", format!("{} order(s)", result.cancelled_count)));
         }

@@ -125,8 +125,8 @@ impl Generator {
             Kind::Schedule => self.schedule(rng),
             Kind::Bands => self.bands(rng),
             Kind::Limits => self.limits(rng),
-            Kind::Create => self.create(rng),
-            Kind::Define => self.define(rng),
+            Kind::Create => sometimes_without_id(self.create(rng), rng, fold),
+            Kind::Define => sometimes_without_id(self.define(rng), rng, fold),
             Kind::MasterData => self.vary_inventory(self.master_data(rng, fold), rng, fold),
             Kind::Stock => self.vary_inventory(self.stock(rng, fold), rng, fold),
             Kind::NewWorkOrder => self.new_work_order(rng),
@@ -526,4 +526,18 @@ impl Generator {
             }
         }
     }
+}
+
+/// Sometimes lets the ledger assign the id of what a command creates.
+fn sometimes_without_id(mut body: Body, rng: &mut Rng, fold: &Fold) -> Body {
+    if fold.level >= 4 && rng.chance(15) {
+        match &mut body {
+            Body::CreateAsset(new) => new.asset.0 = 0,
+            Body::CreateAccount(new) => new.account.0 = 0,
+            Body::CreateMarket(new) => new.market.0 = 0,
+            Body::DefinePlant(new) => new.plant.0 = 0,
+            _ => {}
+        }
+    }
+    body
 }

@@ -101,7 +101,7 @@ impl Decode for Command {
 record! {
     /// Creates an asset.
     pub struct CreateAsset {
-        /// The new asset's id.
+        /// The new asset's id. Zero lets the ledger assign the id.
         pub asset: AssetId,
         /// The asset's unique code.
         pub code: Code,
@@ -120,7 +120,7 @@ impl CreateAsset {
 record! {
     /// Creates an account.
     pub struct CreateAccount {
-        /// The new account's id. For an account with a description, zero lets the ledger assign the id.
+        /// The new account's id. Zero lets the ledger assign the id.
         pub account: AccountId,
         /// Whether the account is an issuer, which may have a negative balance in any asset. Value enters the ledger
         /// through issuers.
@@ -163,7 +163,7 @@ record! {
 record! {
     /// Creates a market, which opens in the given phase.
     pub struct CreateMarket {
-        /// The new market's id.
+        /// The new market's id. Zero lets the ledger assign the id.
         pub market: MarketId,
         /// The market's unique symbol.
         pub symbol: Code,

@@ -12,7 +12,9 @@ use crate::figures::{Figure, Rejected};
 use crate::production::Shortage;
 use crate::production::records::WorkOrder;
 use crate::rejection::Rejection;
-use crate::types::{AccountId, Amount, AssetId, CancelReason, OrderId, OrderStatus, Quantity, Sequence, Stamp};
+use crate::types::{
+    AccountId, Amount, AssetId, CancelReason, MarketId, OrderId, OrderStatus, PlantId, Quantity, Sequence, Stamp,
+};
 
 /// The result of one command.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -40,8 +42,8 @@ pub struct Summary {
     /// The resulting values of the balances that the command changed. For an order, only the trading account is
     /// included. For a transfer, a stock movement or a work order, all accounts are included.
     pub balances: Vec<BalanceLeft>,
-    /// The account that the command created.
-    pub account: Option<AccountId>,
+    /// The id of what the command created.
+    pub created: Option<NewId>,
     /// For a command on a transaction: the amount that it moved, reserved or released for each leg, in leg order.
     pub leg_amounts: Vec<Amount>,
     /// The number of the leg that caused the rejection.
@@ -59,6 +61,19 @@ pub struct CaptureSummary {
     pub report: Option<TradeReport>,
     /// The reported trade or correction that the command settled.
     pub trade: Option<Sequence>,
+}
+
+/// An id that a command chose, or that the ledger assigned.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum NewId {
+    /// A new account.
+    Account(AccountId),
+    /// A new asset.
+    Asset(AssetId),
+    /// A new market.
+    Market(MarketId),
+    /// A new or redefined plant.
+    Plant(PlantId),
 }
 
 /// The result for the order that the command entered, replaced or cancelled.
@@ -139,7 +154,7 @@ impl Summary {
             lacking: Vec::new(),
             right_missing: None,
             balances: if is_bulk_cancellation { Vec::new() } else { balances_after(record.postings(), trader) },
-            account: None,
+            created: None,
             leg_amounts: Vec::new(),
             rejected_leg: None,
             capture: None,
@@ -152,7 +167,10 @@ impl Summary {
                 // Firming can create any number of work orders, so the result reports none of them.
                 EventBody::PlanFirmed(_) => summary.work_order = None,
                 EventBody::RightMissing(right) => summary.right_missing = Some(*right),
-                EventBody::AccountCreated(new) => summary.account = Some(new.account),
+                EventBody::AccountCreated(new) => summary.created = Some(NewId::Account(new.account)),
+                EventBody::AssetCreated(new) => summary.created = Some(NewId::Asset(new.asset)),
+                EventBody::MarketCreated(new) => summary.created = Some(NewId::Market(new.market)),
+                EventBody::PlantDefined(new) => summary.created = Some(NewId::Plant(new.plant)),
                 EventBody::LegRejected(leg) => summary.rejected_leg = Some(*leg),
                 // A write-off can void transactions too, but its result does not report them.
                 EventBody::LegChanged(leg) if record.origin.is_some_and(|it| it.key.scope == Scope::Transfer) => {

@@ -5,8 +5,14 @@ use counterfoil_core::ledger::records::Asset;
 
 two_way! {
     |wire, it|
-    CreateAsset { asset_id: asset, code, scale = scale, kind };
-    CreateAccount { account_id: account, issuer, restricted, user_data } incoming { description: None };
+    CreateAsset {
+        asset_id: asset = or(AssetId(0)),
+        code, scale = scale, kind,
+    };
+    CreateAccount {
+        account_id: account = or(AccountId(0)),
+        issuer, restricted, user_data,
+    } incoming { description: None };
     SetAccountState { account_id: account, state };
     SetAccountAsset { account_id: account, asset_id: asset, allowed, credit_limit = or_zero };
     SetKeyWindow { seconds = key_window };

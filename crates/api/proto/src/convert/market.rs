@@ -5,7 +5,7 @@ use super::prelude::*;
 two_way! {
     |wire, it|
     CreateMarket {
-        market_id: market,
+        market_id: market = or(MarketId(0)),
         symbol,
         base_asset_id: base,
         quote_asset_id: quote,

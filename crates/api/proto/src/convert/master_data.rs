@@ -10,7 +10,7 @@ const ASCENDING: &str = "must be in ascending order, without duplicates";
 two_way! {
     |wire, it|
     DefinePlant {
-        plant_id: plant,
+        plant_id: plant = or(PlantId(0)),
         name,
         production_account_id: production,
         scrap_account_id: scrap,

@@ -13,7 +13,7 @@ use super::{ToWire, id_bytes, keys};
 use crate::{Encoded, v1 as pb};
 use counterfoil_core::Rejection;
 use counterfoil_core::event::LotSet;
-use counterfoil_core::reply::{BalanceLeft, CaptureSummary, OrderSummary, Summary};
+use counterfoil_core::reply::{BalanceLeft, CaptureSummary, NewId, OrderSummary, Summary};
 use counterfoil_core::types::Sequence;
 
 /// Builds the result of the command with this binary id or text key.
@@ -33,7 +33,10 @@ pub fn result(given: &[u8], summary: &Summary, duplicate: bool) -> pb::CommandRe
         lacking: summary.lacking.to_wire(),
         right_missing: summary.right_missing.to_wire(),
         key: keys::as_text(given).unwrap_or_default().to_owned(),
-        account_id: summary.account.unwrap_or_default().0,
+        account_id: if let Some(NewId::Account(id)) = summary.created { id.0 } else { 0 },
+        asset_id: if let Some(NewId::Asset(id)) = summary.created { id.0 } else { 0 },
+        market_id: if let Some(NewId::Market(id)) = summary.created { id.0 } else { 0 },
+        plant_id: if let Some(NewId::Plant(id)) = summary.created { id.0 } else { 0 },
         leg_amounts: summary.leg_amounts.to_wire(),
         rejected_leg: summary.rejected_leg.unwrap_or_default().into(),
         report: summary.capture.as_deref().and_then(report).map(Box::new),
@@ -204,7 +207,9 @@ fn write_result(given: &[u8], summary: &Summary, duplicate: bool, out: &mut impl
     if let Some(key) = keys::as_text(given).filter(|key| !key.is_empty()) {
         write_bytes(13, key.as_bytes(), out);
     }
-    write_number(14, summary.account.unwrap_or_default().0, out);
+    if let Some(NewId::Account(id)) = summary.created {
+        write_number(14, id.0, out);
+    }
     if !summary.leg_amounts.is_empty() {
         uint64::encode_packed(15, &ToWire::<Vec<u64>>::to_wire(&summary.leg_amounts), out);
     }
@@ -214,6 +219,12 @@ fn write_result(given: &[u8], summary: &Summary, duplicate: bool, out: &mut impl
     }
     if !summary.quarantined.is_empty() {
         write_quarantined(&summary.quarantined, out);
+    }
+    match summary.created {
+        Some(NewId::Asset(id)) => write_number(20, id.0.into(), out),
+        Some(NewId::Market(id)) => write_number(21, id.0.into(), out),
+        Some(NewId::Plant(id)) => write_number(22, id.0.into(), out),
+        Some(NewId::Account(_)) | None => {}
     }
 }
 
@@ -293,7 +304,13 @@ mod tests {
             lacking: Vec::new(),
             right_missing: None,
             balances: Vec::new(),
-            account: (next() % 2 == 0).then(|| AccountId(next())),
+            created: match next() % 5 {
+                0 => None,
+                1 => Some(NewId::Asset(AssetId(next() as u32))),
+                2 => Some(NewId::Market(MarketId(next() as u32))),
+                3 => Some(NewId::Plant(PlantId(next() as u32))),
+                _ => Some(NewId::Account(AccountId(next()))),
+            },
             leg_amounts: (0..next() % 3).map(|_| Amount((next() >> 1).cast_signed())).collect(),
             rejected_leg: (next() % 2 == 0).then(|| next() as u16),
             capture: None,

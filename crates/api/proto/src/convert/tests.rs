@@ -99,7 +99,6 @@ fn invalid_fields_are_reported_with_path_and_reason() {
         (pb::Command { id: id(0), ..of(Wire::Transfer(transfer())) }, "id", OutOfRange),
         (pb::Command { body: None, ..of(Wire::Transfer(transfer())) }, "body", Missing),
         (pb::Command { linked: true, ..of(Wire::NewOrder(order())) }, "linked", NotAllowed),
-        (added(|it| it.asset_id = 0), "create_asset.asset_id", Missing),
         (added(|it| it.code.clear()), "create_asset.code", Missing),
         (added(|it| it.code = "has space".to_owned()), "create_asset.code", Malformed),
         (added(|it| it.code = "x".repeat(25)), "create_asset.code", Malformed),
@@ -108,7 +107,6 @@ fn invalid_fields_are_reported_with_path_and_reason() {
         (added(|it| it.kind = 0), "create_asset.kind", Missing),
         (added(|it| it.kind = 99), "create_asset.kind", UnknownValue),
         (added(|it| it.kind = -1), "create_asset.kind", UnknownValue),
-        (of(Wire::CreateAccount(pb::CreateAccount::default())), "create_account.account_id", Missing),
         (
             of(Wire::CreateAccount(pb::CreateAccount {
                 account_id: 1,

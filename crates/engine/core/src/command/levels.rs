@@ -1,11 +1,38 @@
 //! The feature levels of commands that gained a field or a value after their introduction.
 
-use super::{CreateAccount, EnterOrder, NewOrder, OrderTerm, SetRole, SetTradingHours};
+use super::{
+    CreateAccount, CreateAsset, CreateMarket, DefinePlant, EnterOrder, NewOrder, OrderTerm, SetRole, SetTradingHours,
+};
 use crate::types::{Over, Phase, TimeInForce};
+
+/// The level from which the ledger assigns any id that is zero, and not only that of a named account.
+const ASSIGNED_IDS_SINCE: u32 = 4;
+
+impl CreateAsset {
+    pub(super) const fn since(&self) -> u32 {
+        if self.asset.0 == 0 { ASSIGNED_IDS_SINCE } else { 1 }
+    }
+}
+
+impl CreateMarket {
+    pub(super) const fn since(&self) -> u32 {
+        if self.market.0 == 0 { ASSIGNED_IDS_SINCE } else { self.phase.since() }
+    }
+}
+
+impl DefinePlant {
+    pub(super) const fn since(&self) -> u32 {
+        if self.plant.0 == 0 { ASSIGNED_IDS_SINCE } else { 1 }
+    }
+}
 
 impl CreateAccount {
     pub(super) const fn since(&self) -> u32 {
-        if self.description.is_some() { 3 } else { 1 }
+        match self.description {
+            Some(_) => 3,
+            None if self.account.0 == 0 => ASSIGNED_IDS_SINCE,
+            None => 1,
+        }
     }
 }
 

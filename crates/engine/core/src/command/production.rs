@@ -10,7 +10,7 @@ record! {
     /// Defines or redefines a plant: the accounts that hold its stock, and the accounts that value passes through
     /// during production.
     pub struct DefinePlant {
-        /// The plant's id.
+        /// The plant's id. Zero creates a plant with an id that the ledger assigns.
         pub plant: PlantId,
         /// A short, unique name.
         pub name: Code,

@@ -53,7 +53,7 @@ macro_rules! commands {
 commands! {
     |it, id, history|
     /// Creates an asset.
-    1 => CreateAsset(CreateAsset), 1, ADMIN, create_asset(it);
+    1 => CreateAsset(CreateAsset), it.since(), ADMIN, create_asset(it);
     /// Creates an account.
     2 => CreateAccount(CreateAccount), it.since(), ADMIN, create_account(it);
     /// Freezes, unfreezes or closes an account.
@@ -61,7 +61,7 @@ commands! {
     /// Sets whether an account may receive an asset, and its credit limit in that asset.
     4 => SetAccountAsset(SetAccountAsset), 1, ADMIN, set_account_asset(it);
     /// Creates a market.
-    5 => CreateMarket(CreateMarket), it.phase.since(), ADMIN, create_market(it);
+    5 => CreateMarket(CreateMarket), it.since(), ADMIN, create_market(it);
     /// Moves a market to another trading phase.
     6 => SetMarketPhase(SetMarketPhase), it.phase.since(), ADMIN, set_market_phase(it);
     /// Transfers an amount between two accounts, either immediately or as a pending transfer.
@@ -93,7 +93,7 @@ commands! {
     /// Sets an account's trading limits for an asset.
     29 => SetTradingLimits(SetTradingLimits), 2, ADMIN, set_trading_limits(it);
     /// Defines a plant.
-    30 => DefinePlant(DefinePlant), 1, PRODUCTION, define_plant(it);
+    30 => DefinePlant(DefinePlant), it.since(), PRODUCTION, define_plant(it);
     /// Sets a plant's working days.
     31 => SetCalendar(SetCalendar), 1, PRODUCTION, set_calendar(it);
     /// Defines how an asset is planned.

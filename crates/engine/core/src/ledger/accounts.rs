@@ -55,10 +55,11 @@ impl Keyed for Asset {
 
 impl Ledger {
     pub(super) fn create_asset(&mut self, new: &CreateAsset, effects: &mut Effects) -> Result<(), Rejection> {
+        let new = CreateAsset { asset: self.assets.id_or_unused(new.asset.0, AssetId), ..*new };
         let asset = Asset { id: new.asset, code: new.code, scale: new.scale, kind: new.kind };
         let slot = self.add_asset(asset)?;
         self.touch(Table::Asset, slot);
-        self.emit(EventBody::AssetCreated(new.clone()), effects);
+        self.emit(EventBody::AssetCreated(new), effects);
         Ok(())
     }
 
@@ -83,8 +84,7 @@ impl Ledger {
         }
         let describe = |description| self.changed_description(None, new.issuer, description);
         let description = new.description.as_deref().map(describe).transpose()?;
-        let id =
-            if new.account == AccountId(0) && description.is_some() { self.unused_account_id() } else { new.account };
+        let id = if new.account == AccountId(0) { self.unused_account_id() } else { new.account };
         let slot = self.accounts.push(AccountEntry::new(Account {
             id,
             state: AccountState::Active,

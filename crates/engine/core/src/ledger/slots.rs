@@ -77,6 +77,17 @@ impl<T: Keyed> KeyedTable<T> {
         self.slot(key).map(|slot| &self[slot])
     }
 
+    /// Returns the requested id of a new row or, if that is 0, an unused one. Assigned ids are far above those that
+    /// people choose, and fit in a signed 32-bit column.
+    pub fn id_or_unused(&self, requested: u32, key: fn(u32) -> T::Key) -> T::Key {
+        const ASSIGNED_FROM: u32 = 1_000_000_001;
+        if requested != 0 {
+            return key(requested);
+        }
+        let unused = (ASSIGNED_FROM + self.len()..).find(|id| self.slot(key(*id)).is_none());
+        key(unused.expect("a table has fewer rows than there are ids"))
+    }
+
     /// Returns the record in this slot.
     pub fn get(&self, slot: Slot) -> Option<&T> {
         self.rows.get(slot as usize)

@@ -49,6 +49,7 @@ impl Ledger {
     /// Creates or redefines a plant. A redefinition can change the name and accounts and add locations, but cannot
     /// remove a location. Names must be unique, because users refer to plants by name.
     pub(crate) fn define_plant(&mut self, new: &DefinePlant, effects: &mut Effects) -> Result<(), Rejection> {
+        let new = DefinePlant { plant: self.production.plants.id_or_unused(new.plant.0, PlantId), ..new.clone() };
         for account in [new.production, new.scrap, new.adjustment] {
             let slot = self.active_account(account)?;
             if !self.accounts[slot].account.issuer {
@@ -87,7 +88,7 @@ impl Ledger {
         };
         self.touch(Table::Plant, slot);
         self.touch(Table::Calendar, slot);
-        self.emit(EventBody::PlantDefined(new.clone()), effects);
+        self.emit(EventBody::PlantDefined(new), effects);
         for location in added {
             self.block_stock_in(location, effects);
         }

@@ -120,6 +120,7 @@ impl MarketEntry {
 
 impl Ledger {
     pub(crate) fn create_market(&mut self, new: &CreateMarket, effects: &mut Effects) -> Result<(), Rejection> {
+        let new = CreateMarket { market: self.markets.id_or_unused(new.market.0, MarketId), ..*new };
         let slot = self.add_market(Market {
             id: new.market,
             symbol: new.symbol,
@@ -141,7 +142,7 @@ impl Ledger {
             scheduled: 0,
         })?;
         self.touch(Table::Market, slot);
-        self.emit(EventBody::MarketCreated(new.clone()), effects);
+        self.emit(EventBody::MarketCreated(new), effects);
         Ok(())
     }
 

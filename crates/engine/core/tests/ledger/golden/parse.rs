@@ -111,6 +111,7 @@ impl<'a, 'n> Parser<'a, 'n> {
 
     fn body(&mut self, verb: &str) -> Result<Body> {
         match verb {
+            "with-id" => self.with_id(),
             "asset" => self.asset(),
             "account" => self.account(),
             "freeze" => self.account_state(AccountState::Frozen),
@@ -153,6 +154,21 @@ impl<'a, 'n> Parser<'a, 'n> {
                 body.unwrap_or_else(|| Err(format!("{other:?} is not a command")))
             }
         }
+    }
+
+    /// Parses the arguments of `with-id 0 asset EUR 2`, which overrides the id that the transcript would choose.
+    fn with_id(&mut self) -> Result<Body> {
+        let id = self.decimal("an id", 0)? as u32;
+        let verb = self.next("a command")?;
+        let mut body = self.body(verb)?;
+        match &mut body {
+            Body::CreateAsset(new) => new.asset.0 = id,
+            Body::CreateAccount(new) => new.account.0 = id.into(),
+            Body::CreateMarket(new) => new.market.0 = id,
+            Body::DefinePlant(new) => new.plant.0 = id,
+            _ => return Err(format!("{verb:?} creates nothing")),
+        }
+        Ok(body)
     }
 
     fn asset(&mut self) -> Result<Body> {

@@ -76,6 +76,12 @@ impl Printer<'_> {
         let name = |account| self.names.account_name(account);
         match body {
             EventBody::Rejected(Rejected { reason, .. }) => format!("rejected {reason}"),
+            EventBody::AssetCreated(it) if it.asset != self.names.asset(it.code.as_str()).id => {
+                format!("asset {} with id {}", it.code, it.asset)
+            }
+            EventBody::MarketCreated(it) if it.market != self.names.market(it.symbol.as_str()).id => {
+                format!("market {} with id {}", it.symbol, it.market)
+            }
             EventBody::AssetCreated(asset) => format!("asset {}", asset.code),
             EventBody::AccountCreated(account) => format!("account {}", name(account.account)),
             EventBody::AccountStateSet(set) => format!("{} is {}", name(set.account), word(&set.state)),

@@ -18,6 +18,9 @@ use counterfoil_testkit::bench::Bench;
 /// Formats a production event as one line.
 pub fn event(body: &EventBody, names: &Names) -> String {
     match body {
+        EventBody::PlantDefined(it) if it.plant != names.plant(it.name.as_str()) => {
+            format!("plant {} with id {}", it.name, it.plant)
+        }
         EventBody::PlantDefined(plant) => format!("plant {}", plant.name),
         EventBody::CalendarSet(set) => format!("calendar of {}", names.plant_name(set.plant)),
         EventBody::ItemDefined(item) => format!("item {}", names.asset_code(item.asset).0),

@@ -8,6 +8,13 @@ use counterfoil_core::types::{AccountState, CancelReason};
 use super::Model;
 use super::markets::check_rates;
 
+/// Replaces an id of 0, given the number of existing entities. The generator chooses no ids in the assigned range.
+pub(super) fn assign_id(id: &mut u32, existing: usize) {
+    if *id == 0 {
+        *id = 1_000_000_001 + existing as u32;
+    }
+}
+
 impl Model {
     pub(super) fn check_asset(&self, new: &CreateAsset, rejections: &mut Vec<Rejection>) {
         if self.assets.iter().any(|asset| asset.asset == new.asset || asset.code == new.code) {
@@ -85,8 +92,10 @@ impl Model {
     pub(super) fn apply_admin(&mut self, command: &Command) -> Vec<EventBody> {
         match &command.body {
             Body::CreateAsset(new) => {
+                let mut new = new.clone();
+                assign_id(&mut new.asset.0, self.assets.len());
                 self.assets.push(new.clone());
-                vec![EventBody::AssetCreated(new.clone())]
+                vec![EventBody::AssetCreated(new)]
             }
             Body::CreateAccount(new) => self.create_account(new),
             Body::DescribeAccount(set) => vec![self.describe_account(set.account, &set.description)],
@@ -107,8 +116,10 @@ impl Model {
                 vec![EventBody::AccountAssetSet(set.clone())]
             }
             Body::CreateMarket(new) => {
+                let mut new = new.clone();
+                assign_id(&mut new.market.0, self.markets.len());
                 self.markets.push((new.clone(), new.phase));
-                vec![EventBody::MarketCreated(new.clone())]
+                vec![EventBody::MarketCreated(new)]
             }
             Body::SetTradingLimits(set) => {
                 self.limits.insert((set.account, set.asset), set.limits);

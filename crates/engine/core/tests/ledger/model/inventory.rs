@@ -130,9 +130,11 @@ impl Model {
         }
         match body {
             Body::DefinePlant(new) => {
+                let mut new = new.clone();
+                super::admin::assign_id(&mut new.plant.0, self.plants.len());
                 self.plants.retain(|plant| plant.plant != new.plant);
                 self.plants.push(new.clone());
-                EventBody::PlantDefined(new.clone())
+                EventBody::PlantDefined(new)
             }
             Body::SetCalendar(set) => {
                 self.planning_changed = self.sequence + 1;
