@@ -98,18 +98,19 @@ fn a_market_is_amended_suspended_and_delisted() {
     venue.check(0, "market amend AAPL/USD --tick 0.05 --maker-fee 0", &[]);
     venue.check(0, &format!("order get {order}"), &["1001 (customers:ann)", "cancelled, market-amended"]);
 
-    venue.check(0, "fee-tier set MM --maker-fee -50 --taker-fee 150", &[]);
+    venue.check(0, "fee-tier set MM --maker-fee -0.5bp --taker-fee 0.015%", &[]);
     venue.check(3, "fee-tier assign VIP --account 1001", &["UNKNOWN_FEE_TIER", "fee-tier list"]);
     venue.check(0, "fee-tier assign MM --account 1001", &[]);
     venue.check(0, "fee-tier rates --account 1001 --market AAPL/USD", &["tier MM maker fee -50 (-0.005%)"]);
 
-    venue.check(0, "market bands AAPL/USD --static 10%", &[]);
+    venue.check(0, "market bands AAPL/USD --dynamic 200bp", &[]);
+    venue.check(0, "market bands AAPL/USD --static 10%", &["--dynamic was omitted"]);
     venue.check(3, "market reference AAPL/USD 100.01", &["price 100.01 USD, tick size 0.05 USD."]);
     venue.check(0, "market reference AAPL/USD 100", &[]);
     venue.check(2, "market auction-rules AAPL/USD --random-end 30 --key rules", &["--seed: is required"]);
     venue.check(
         0,
-        "market auction-rules AAPL/USD --extension 60 --random-end 30 --nearest-limit --seed 987654321",
+        "market auction-rules AAPL/USD --extension 1m --random-end 30 --nearest-limit --seed 987654321",
         &[],
     );
     venue.check(0, "market suspend AAPL/USD", &[]);
@@ -175,7 +176,7 @@ async fn generated_stubs_set_and_edit_a_calendar_like_ctl() {
     // The markets stay closed during the test, so their schedules do not advance.
     let holidays = vec![day(0), day(1), day(2)];
     let last_date = day(400);
-    let options = format!("--open 09:00 --close 17:30 --closing-auction 5 --zone Europe/Berlin {EVERY_DAY}");
+    let options = format!("--open 09:00 --close 17:30 --closing-auction 300s --zone Europe/Berlin {EVERY_DAY}");
     venue.check(0, &format!("market hours AAPL/USD {options} --holiday {}", holidays.join(",")), &[]);
     let calendar = Some(pb::TradingCalendar {
         zone: "Europe/Berlin".to_owned(),

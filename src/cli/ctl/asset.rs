@@ -5,7 +5,7 @@ use super::pages::PageArgs;
 use super::words::{self, AssetKind};
 use super::{ConsistencyArgs, Context, Key};
 use crate::cli::CliError;
-use crate::cli::table::Column;
+use crate::cli::table::Table;
 use crate::client::api;
 
 #[derive(Debug, clap::Subcommand)]
@@ -19,7 +19,7 @@ pub enum Verb {
         #[arg(long)]
         code: String,
         /// Number of decimal places (0 to 12), such as 2 for a currency with cents; cannot be changed later
-        #[arg(long, default_value_t = 0)]
+        #[arg(long, value_name = "COUNT", default_value_t = 0)]
         scale: u32,
         /// Kind of asset
         #[arg(long, ignore_case = true, value_enum)]
@@ -59,20 +59,25 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
         }
         Verb::Get { asset, fresh } => {
             let response = context.names.get_asset(&asset, fresh.consistency()).await?;
-            if context.printed_json(&response)? { Ok(()) } else { print_assets(context, response.asset.as_slice()) }
+            if context.printed_json(&response)? {
+                Ok(())
+            } else {
+                print_assets(context, response.asset.as_slice()).await
+            }
         }
         Verb::List { page, fresh } => {
-            let (client, consistency) = (context.client.clone(), fresh.consistency());
-            let fetch = async |page| client.list_assets(api::ListAssetsRequest { page: Some(page), consistency }).await;
-            context.print_pages(&page, fetch, async |context, response| print_assets(context, &response.assets)).await
+            context
+                .list(api::ListAssetsRequest { page: None, consistency: fresh.consistency() }, &page, print_assets)
+                .await
         }
     }
 }
 
-fn print_assets(context: &mut Context, assets: &[api::Asset]) -> Result<(), CliError> {
-    let rows = assets.iter().map(|asset| {
-        vec![asset.asset_id.to_string(), asset.code.clone(), asset.scale.to_string(), words::asset_kind(asset.kind)]
-    });
-    context
-        .print_table(&[Column::Number("id"), Column::Text("code"), Column::Number("scale"), Column::Text("kind")], rows)
+async fn print_assets(context: &mut Context, assets: &[api::Asset]) -> Result<(), CliError> {
+    let table = Table::of(assets)
+        .number("id", |asset| asset.asset_id)
+        .text("code", |asset| &asset.code)
+        .number("scale", |asset| asset.scale)
+        .text("kind", |asset| words::asset_kind(asset.kind));
+    context.print(table).await
 }

@@ -1,11 +1,12 @@
 //! `ctl fee-tier`: manages fee tiers and the accounts that are assigned to them.
 
 use super::account_names::Account;
-use super::{ConsistencyArgs, Context, Key, print};
+use super::{ConsistencyArgs, Context, Key};
 use crate::cli::CliError;
-use crate::cli::table::{Column, list};
+use crate::cli::table::{Facts, Table};
 use crate::client::amounts::format_percent;
 use crate::client::api::{self, command::Body};
+use crate::client::notation::{self, NotationError};
 
 #[derive(Debug, clap::Subcommand)]
 pub enum Verb {
@@ -13,12 +14,12 @@ pub enum Verb {
     Set {
         #[command(flatten)]
         entry: Entry,
-        /// Fee rate for the resting order, in millionths of the trade's value (100 is 0.01%); a negative rate is a
-        /// rebate
-        #[arg(long, allow_negative_numbers = true)]
+        /// Fee rate for the resting order, such as 0.1% or 10bp; a bare number is in millionths. A negative rate
+        /// is a rebate
+        #[arg(long, value_name = "RATE", value_parser = fee_rate, allow_hyphen_values = true)]
         maker_fee: i32,
-        /// Fee rate for the incoming order, in millionths of the trade's value (100 is 0.01%)
-        #[arg(long, allow_negative_numbers = true)]
+        /// Fee rate for the incoming order, such as 0.1% or 10bp; a bare number is in millionths
+        #[arg(long, value_name = "RATE", value_parser = fee_rate, allow_hyphen_values = true)]
         taker_fee: i32,
         #[command(flatten)]
         key: Key,
@@ -73,29 +74,30 @@ pub struct Entry {
     market: Option<String>,
 }
 
+/// Parses a fee rate into millionths.
+pub fn fee_rate(text: &str) -> Result<i32, NotationError> {
+    notation::rate_or_millionths(text)
+}
+
 pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
     match verb {
         Verb::Set { entry, maker_fee, taker_fee, key } => {
             set(context, key, entry, Some(api::FeeRates { maker_fee, taker_fee })).await
         }
         Verb::Remove { entry, key } => set(context, key, entry, None).await,
-        Verb::List { fresh } => list_tiers(context, fresh).await,
+        Verb::List { fresh } => {
+            context.show_table(api::ListFeeTiersRequest { consistency: fresh.consistency() }, print_tiers).await
+        }
         Verb::Assign { tier, account, none: _, key } => {
             let account_id = context.account(&account).await?;
             let assign = api::AssignFeeTier { account_id, tier: tier.unwrap_or_default() };
             context.execute(key, Body::AssignFeeTier(assign)).await
         }
         Verb::Rates { account, market, fresh } => {
-            let (account_id, market_id) = (context.account(&account).await?, context.market_id(Some(&market)).await?);
+            let account_id = context.account(&account).await?;
+            let market_id = context.market_id(Some(&market)).await?;
             let request = api::GetFeeRatesRequest { account_id, market_id, consistency: fresh.consistency() };
-            let response = context.client.get_fee_rates(request).await?;
-            if context.printed_json(&response)? {
-                return Ok(());
-            }
-            let (rates, rate) =
-                (response.rates.unwrap_or_default(), |rate| format!("{rate} ({})", format_percent(rate)));
-            let tier = if response.tier.is_empty() { "none".to_owned() } else { response.tier };
-            print(&list([("tier", tier), ("maker fee", rate(rates.maker_fee)), ("taker fee", rate(rates.taker_fee))]))
+            context.show(request, async |_, response| print_rates(response)).await
         }
     }
 }
@@ -105,22 +107,30 @@ async fn set(context: &mut Context, key: Key, entry: Entry, rates: Option<api::F
     context.execute(key, Body::SetFeeTier(api::SetFeeTier { tier: entry.tier, market_id, rates })).await
 }
 
-async fn list_tiers(context: &mut Context, fresh: ConsistencyArgs) -> Result<(), CliError> {
-    let response = context.client.list_fee_tiers(api::ListFeeTiersRequest { consistency: fresh.consistency() }).await?;
-    if context.printed_list_json(&response)? {
-        return Ok(());
+fn print_rates(response: &api::GetFeeRatesResponse) -> Result<(), CliError> {
+    let rates = response.rates.unwrap_or_default();
+    let mut facts = Facts::default();
+    facts.add("tier", if response.tier.is_empty() { "none" } else { response.tier.as_str() });
+    for (name, rate) in [("maker fee", rates.maker_fee), ("taker fee", rates.taker_fee)] {
+        facts.add(name, format!("{rate} ({})", format_percent(rate)));
     }
+    facts.print()
+}
+
+async fn print_tiers(context: &mut Context, response: &api::ListFeeTiersResponse) -> Result<(), CliError> {
     let mut rows = Vec::new();
-    for entry in response.tiers {
+    for entry in &response.tiers {
         let market = match entry.market_id {
             0 if context.is_for_spreadsheet() => String::new(),
             0 => "(all)".to_owned(),
             id => context.names.market_by_id(id).await?.market.symbol,
         };
-        let rates = entry.rates.unwrap_or_default();
-        rows.push(vec![entry.tier, market, rates.maker_fee.to_string(), rates.taker_fee.to_string()]);
+        rows.push((entry, market));
     }
-    let columns =
-        [Column::Text("tier"), Column::Text("market"), Column::Number("maker fee"), Column::Number("taker fee")];
-    context.print_table(&columns, rows)
+    let table = Table::of(&rows)
+        .text("tier", |(entry, _)| &entry.tier)
+        .text("market", |(_, market)| market)
+        .number("maker fee", |(entry, _)| entry.rates.map(|rates| rates.maker_fee))
+        .number("taker fee", |(entry, _)| entry.rates.map(|rates| rates.taker_fee));
+    context.print(table).await
 }

@@ -3,15 +3,15 @@
 use jiff::civil::{Date, Time, Weekday};
 use jiff::tz::TimeZone;
 
-use super::{ConsistencyArgs, Context, Key, print, words};
-use crate::cli::table::{Column, list, time};
+use super::market_display::{print_hours, show, warn_of_expiry};
+use super::{ConsistencyArgs, Context, Key, words};
+use crate::cli::table::time;
 use crate::cli::{CliError, warn};
 use crate::client::api::{self, command::Body};
 use crate::client::calendar::{self, CalendarEdit, CalendarError, HoursBasis, TradingHours};
 use crate::client::dates::{self, DateError};
-use crate::client::time_zones;
+use crate::client::{notation, time_zones};
 use crate::core::rules::RUNNING_CALENDARS_SINCE;
-use crate::machine;
 
 #[derive(Debug, clap::Args)]
 // clap does not enforce `requires = "open"` if an option that conflicts with --open is present.
@@ -39,11 +39,13 @@ pub struct Args {
     /// Time zone of all times and dates, such as Europe/Berlin
     #[arg(long, default_value = "UTC", value_parser = zone, requires = "open")]
     zone: TimeZone,
-    /// Duration of the auction before the opening time, in minutes; 0, the default, means no auction
-    #[arg(long, value_name = "MINUTES", default_value_t = 0, hide_default_value = true, requires = "open")]
+    /// Duration of the auction before the opening time, such as 5m; a bare number is in minutes [default: none]
+    #[arg(long, value_name = "DURATION", value_parser = notation::minutes::<u16>)]
+    #[arg(default_value_t = 0, hide_default_value = true, requires = "open")]
     opening_auction: u16,
-    /// Duration of the auction before the closing time, in minutes; 0, the default, means no auction
-    #[arg(long, value_name = "MINUTES", default_value_t = 0, hide_default_value = true, requires = "open")]
+    /// Duration of the auction before the closing time, such as 5m; a bare number is in minutes [default: none]
+    #[arg(long, value_name = "DURATION", value_parser = notation::minutes::<u16>)]
+    #[arg(default_value_t = 0, hide_default_value = true, requires = "open")]
     closing_auction: u16,
     /// Trading days of the week, comma-separated. An overnight session belongs to the day on which it closes
     #[arg(long, value_delimiter = ',', value_parser = weekday, default_value = "mon,tue,wed,thu,fri", requires = "open")]
@@ -117,7 +119,7 @@ pub async fn run(context: &mut Context, args: Args) -> Result<(), CliError> {
     let dates = [&args.add_holiday, &args.remove_holiday, &args.remove_early_close];
     let has_dates = dates.iter().any(|dates| !dates.is_empty()) || !args.early_close.is_empty();
     if !(has_dates || args.open.is_some() || args.until.is_some() || args.renew || args.none) {
-        return show(context, &args.market, args.fresh).await;
+        return show(context, &args.market, args.fresh.consistency(), print_hours).await;
     }
     let market = context.names.get_market(&args.market, None).await?.market.unwrap_or_default();
     let basis = HoursBasis::load(&context.client, &market, args.key.id()).await?;
@@ -145,13 +147,6 @@ pub async fn run(context: &mut Context, args: Args) -> Result<(), CliError> {
         response.market.iter().for_each(warn_of_expiry);
     }
     Ok(())
-}
-
-/// Prints a warning if the market's schedule runs out soon.
-pub fn warn_of_expiry(market: &api::Market) {
-    if let Some(warning) = calendar::expiry_warning(market, machine::unix_ms() * 1_000_000) {
-        warn(&warning);
-    }
 }
 
 /// Returns the command that sets the new hours, or that changes the stored calendar if no hours are given.
@@ -193,39 +188,7 @@ fn usage_error(error: CalendarError) -> CliError {
         CalendarError::NotAnEarlyClose(_) => "--remove-early-close",
         _ => "--until",
     };
-    CliError::Usage { option, reason: error.to_string() }
-}
-
-async fn show(context: &mut Context, market: &str, fresh: ConsistencyArgs) -> Result<(), CliError> {
-    let response = context.names.get_market(market, fresh.consistency()).await?;
-    let is_printed = context.printed_json(&response)?;
-    let market = response.market.unwrap_or_default();
-    if !is_printed {
-        print_hours(context, &market)?;
-    }
-    warn_of_expiry(&market);
-    Ok(())
-}
-
-/// Prints the schedule, and then the calendar, which would otherwise scroll out of view.
-fn print_hours(context: &mut Context, market: &api::Market) -> Result<(), CliError> {
-    if market.schedule.is_empty() {
-        print("the market has no schedule: its phase changes only manually or through a price band auction")?;
-    } else {
-        let rows = market.schedule.iter().map(|change| vec![time(change.time), words::phase(change.phase)]);
-        context.print_table(&[Column::Text("from"), Column::Text("phase")], rows)?;
-    }
-    let Some(stored) = &market.calendar else { return Ok(()) };
-    let minutes = |minutes: u32| if minutes == 0 { String::new() } else { format!("{minutes} min") };
-    let early_closes: Vec<_> = stored.early_closes.iter().map(calendar::describe_early_close).collect();
-    let rows = [
-        ("hours", calendar::describe(stored)),
-        ("opening auction", minutes(stored.opening_auction_minutes)),
-        ("closing auction", minutes(stored.closing_auction_minutes)),
-        ("holidays", stored.holidays.join(", ")),
-        ("early closes", early_closes.join(", ")),
-    ];
-    print(&list(rows.into_iter().filter(|(_, value)| !value.is_empty())))
+    CliError::usage(option, error)
 }
 
 #[cfg(test)]

@@ -1,15 +1,14 @@
 //! `ctl market`: amends, suspends and delists markets, and sets their auction safeguards.
 
+use super::fee_tier::fee_rate;
+use super::market_display::{EMPTY_RANGE, print_auction_rules, show};
+use super::options::is_typed;
 use super::values::{optional, positive};
-use super::{Context, Key, print};
-use crate::cli::CliError;
-use crate::cli::table::list;
+use super::{Context, Key};
+use crate::cli::{CliError, warn};
 use crate::client::api::{self, command::Body};
-use crate::client::random_id;
+use crate::client::{notation, random_id};
 use crate::core::command::AuctionRules;
-
-/// The description of a band range without a price.
-pub const EMPTY_RANGE: &str = "empty, so nothing can trade: set a reference price with `market reference`, or widen the bands with `market bands`";
 
 #[derive(Debug, clap::Subcommand)]
 pub enum Verb {
@@ -64,12 +63,12 @@ pub struct Amend {
     /// New maximum notional value (price × quantity) of one order, in the quote asset
     #[arg(long, group = "terms")]
     notional_max: Option<String>,
-    /// New fee rate for the resting order, in millionths of the trade's value (100 is 0.01%); a negative rate is a
-    /// rebate
-    #[arg(long, group = "terms", allow_negative_numbers = true)]
+    /// New fee rate for the resting order, such as 0.1% or 10bp; a bare number is in millionths. A negative rate
+    /// is a rebate
+    #[arg(long, group = "terms", value_name = "RATE", value_parser = fee_rate, allow_hyphen_values = true)]
     maker_fee: Option<i32>,
-    /// New fee rate for the incoming order, in millionths of the trade's value (100 is 0.01%)
-    #[arg(long, group = "terms", allow_negative_numbers = true)]
+    /// New fee rate for the incoming order, such as 0.1% or 10bp; a bare number is in millionths
+    #[arg(long, group = "terms", value_name = "RATE", value_parser = fee_rate, allow_hyphen_values = true)]
     taker_fee: Option<i32>,
     #[command(flatten)]
     target: Target,
@@ -77,15 +76,16 @@ pub struct Amend {
 
 #[derive(Debug, clap::Args)]
 pub struct Rules {
-    /// Seconds by which an auction is extended if its price is outside the price bands; 0, the default, uses the
-    /// --auction duration of `market bands`
-    #[arg(long, value_name = "SECONDS")]
+    /// Duration by which an auction is extended if its price is outside the price bands, such as 2m; a bare number is
+    /// in seconds [default: the --auction duration of `market bands`]
+    #[arg(long, value_name = "DURATION", value_parser = notation::seconds::<u32>)]
     extension: Option<u32>,
     /// Maximum number of extensions of one auction, up to 20; 0 disables extensions [default: 3]
     #[arg(long, value_name = "COUNT")]
     extensions: Option<u32>,
-    /// Delay each timed end of an auction by a random time of up to this many seconds [default: 0]
-    #[arg(long, value_name = "SECONDS")]
+    /// Delay each timed end of an auction by a random time of up to this duration, such as 30s; a bare number is in
+    /// seconds [default: 0]
+    #[arg(long, value_name = "DURATION", value_parser = notation::seconds::<u32>)]
     random_end: Option<u32>,
     /// Secret number from which the delays of --random-end are derived; required if --random-end is used with --id or
     /// --key [default: random]
@@ -122,21 +122,7 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
             let set = api::SetReferencePrice { market_id: market.market.market_id, price };
             context.execute(target.key, Body::SetReferencePrice(set)).await
         }
-        Verb::AuctionRules(Rules {
-            extension: None,
-            extensions: None,
-            random_end: None,
-            nearest_limit: false,
-            target,
-            ..
-        }) => {
-            let response = context.names.get_market(&target.market, None).await?;
-            if context.printed_json(&response)? {
-                return Ok(());
-            }
-            print(&list(auction_rules(&response.market.unwrap_or_default())))
-        }
-        Verb::AuctionRules(args) => set_auction_rules(context, args).await,
+        Verb::AuctionRules(args) => auction_rules(context, args).await,
     }
 }
 
@@ -155,7 +141,7 @@ async fn amend(context: &mut Context, args: Amend) -> Result<(), CliError> {
     // The amendment has succeeded, so a failure of this read is not an error.
     let response = context.names.get_market(&args.target.market, None).await.ok();
     if let Some(market) = response.and_then(|it| it.market).filter(|it| it.band_low > it.band_high) {
-        eprintln!("counterfoil: the band range of {} is {EMPTY_RANGE}", market.symbol);
+        warn(&format!("the band range of {} is {EMPTY_RANGE}", market.symbol));
     }
     Ok(())
 }
@@ -165,7 +151,10 @@ async fn suspend(context: &mut Context, target: Target, suspended: bool) -> Resu
     context.execute(target.key, Body::SuspendMarket(api::SuspendMarket { market_id, suspended })).await
 }
 
-async fn set_auction_rules(context: &mut Context, args: Rules) -> Result<(), CliError> {
+async fn auction_rules(context: &mut Context, args: Rules) -> Result<(), CliError> {
+    if args.extension.or(args.extensions).or(args.random_end).is_none() && !args.nearest_limit {
+        return show(context, &args.target.market, None, async |_, market| print_auction_rules(market)).await;
+    }
     let rules = api::AuctionRules {
         extension_seconds: args.extension.unwrap_or(0),
         extensions_max: args.extensions.unwrap_or(AuctionRules::default().extensions_max.into()),
@@ -182,26 +171,20 @@ async fn set_auction_rules(context: &mut Context, args: Rules) -> Result<(), Cli
         }
         None => u64::try_from(random_id().0 >> u64::BITS).unwrap_or(u64::MAX).max(1),
     };
-    let market_id = context.market_id(Some(&args.target.market)).await?;
-    let set = api::SetAuctionRules { market_id, rules: Some(rules), seed };
-    context.execute(args.target.key, Body::SetAuctionRules(set)).await
+    let market = context.names.market(&args.target.market).await?.market;
+    let set = api::SetAuctionRules { market_id: market.market_id, rules: Some(rules), seed };
+    context.execute(args.target.key, Body::SetAuctionRules(set)).await?;
+    let old = market.auction_rules.unwrap_or(rules);
+    warn_of_reset("--extension", old.extension_seconds != rules.extension_seconds);
+    warn_of_reset("--extensions", old.extensions_max != rules.extensions_max);
+    warn_of_reset("--random-end", old.random_end_seconds != rules.random_end_seconds);
+    warn_of_reset("--nearest-limit", old.nearest_limit);
+    Ok(())
 }
 
-/// Formats a market's auction rules as rows of a list.
-pub fn auction_rules(market: &api::Market) -> [(&'static str, String); 3] {
-    let rules = market.auction_rules.unwrap_or_default();
-    let seconds = match rules.extension_seconds {
-        0 => market.bands.unwrap_or_default().auction_seconds,
-        seconds => seconds,
-    };
-    let extensions = match (rules.extensions_max, seconds) {
-        (0, _) | (_, 0) => "none".to_owned(),
-        (count, seconds) => format!("up to {count} of {seconds} s"),
-    };
-    let random_end = match rules.random_end_seconds {
-        0 => "none".to_owned(),
-        seconds => format!("up to {seconds} s"),
-    };
-    let tie_break = if rules.nearest_limit { "nearest limit price" } else { "reference price" };
-    [("auction extensions", extensions), ("random end", random_end), ("auction tie-break", tie_break.to_owned())]
+/// Warns if the command line omits an option whose setting was not the default.
+pub fn warn_of_reset(option: &str, was_set: bool) {
+    if was_set && !is_typed(option) {
+        warn(&format!("{option} was omitted, so its setting was reset to the default"));
+    }
 }

@@ -28,6 +28,7 @@ mod keys;
 mod lots;
 mod market;
 mod market_admin;
+mod market_display;
 mod on_hand;
 mod operate;
 mod option_groups;
