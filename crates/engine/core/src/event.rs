@@ -546,5 +546,14 @@ impl EventBody {
     }
 }
 
+impl EventBody {
+    /// Returns whether this is the first event of an operator's command that can cancel orders of every account.
+    #[inline]
+    #[must_use]
+    pub const fn starts_bulk_cancellation(&self) -> bool {
+        matches!(self, Self::MarketAmended(_) | Self::MarketDelisted(_))
+    }
+}
+
 // Trading produces millions of events, so any variant larger than a trade must be boxed.
 const _: () = assert!(size_of::<EventBody>() <= size_of::<Trade>(), "an event must not be larger than a trade");

@@ -142,7 +142,7 @@ impl Summary {
         let trader = trader.map(|origin| origin.key.account);
         let first = record.bodies().next();
         // These commands can release the reservations of many thousands of accounts, which the result does not list.
-        let is_bulk_cancellation = matches!(first, Some(EventBody::MarketAmended(_) | EventBody::MarketDelisted(_)));
+        let is_bulk_cancellation = first.is_some_and(EventBody::starts_bulk_cancellation);
         let mut summary = Self {
             sequence: record.sequence,
             stamp: record.stamp,

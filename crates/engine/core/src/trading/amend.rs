@@ -25,10 +25,19 @@ const CANCELLATIONS_MAX: usize = 1 << 16;
 pub enum Listing {
     /// The market follows its phase.
     Listed,
-    /// The orders that do not fit this new tick and lot size are being cancelled.
-    Amending(Steps),
+    /// The market pauses while orders are cancelled.
+    Cancelling(BulkCancellation),
     /// The market is closed permanently.
     Delisted,
+}
+
+record! {
+    /// A bulk cancellation after which the market trades again.
+    #[derive(Copy)]
+    pub struct BulkCancellation {
+        /// The tick and lot size afterwards. The orders that do not fit are cancelled.
+        pub steps: Steps,
+    }
 }
 
 record! {
@@ -72,11 +81,11 @@ impl Steps {
 }
 
 impl MarketEntry {
-    /// Rejects a command on a market that is delisted, or whose amendment still has orders to cancel.
+    /// Rejects a command on a market that is delisted, or whose bulk cancellation is unfinished.
     pub(crate) const fn check_listed(&self) -> Result<(), Rejection> {
         match self.listing {
             Listing::Listed => Ok(()),
-            Listing::Amending(_) => Err(Rejection::MarketHalted),
+            Listing::Cancelling(_) => Err(Rejection::MarketHalted),
             Listing::Delisted => Err(Rejection::MarketDelisted),
         }
     }
@@ -113,7 +122,7 @@ impl Ledger {
         self.store_original_rates(slot);
         self.emit(EventBody::MarketAmended(Box::new(amend.clone())), effects);
         if (steps.tick, steps.lot) != (old.tick, old.lot) {
-            self.markets[slot].listing = Listing::Amending(steps);
+            self.markets[slot].listing = Listing::Cancelling(BulkCancellation { steps });
             self.cancel_in_bulk(slot, &self.orders_to_cancel(slot), effects);
         }
         Ok(())
@@ -133,7 +142,7 @@ impl Ledger {
         Ok(())
     }
 
-    /// Returns whether an amendment or delisting still has orders to cancel.
+    /// Returns whether a bulk cancellation is unfinished.
     #[inline]
     pub(crate) fn has_bulk_cancellation(&self) -> bool {
         !self.terms.bulk_cancellations.is_empty()
@@ -157,12 +166,12 @@ impl Ledger {
         }
     }
 
-    /// Returns the orders that a market's amendment or delisting ends, oldest first.
+    /// Returns the orders that a market's bulk cancellation ends, oldest first.
     fn orders_to_cancel(&self, market: Slot) -> Vec<OrderId> {
         let entry = &self.markets[market];
         let stays = |order: &Order| {
             let stop = (order.waits() || order.has_stop_leg()).then(|| self.stop_of(order.id)).flatten();
-            matches!(entry.listing, Listing::Amending(steps) if steps.fits(entry, order, stop))
+            matches!(entry.listing, Listing::Cancelling(bulk) if bulk.steps.fits(entry, order, stop))
         };
         let ending = self.market_open_orders(entry.market.id).filter(|order| !stays(order));
         let mut orders: Vec<OrderId> = ending.map(|order| order.id).collect();
@@ -182,17 +191,17 @@ impl Ledger {
         let continues = orders.len() > CANCELLATIONS_MAX;
         self.terms.bulk_cancellations.remove(&id);
         self.terms.bulk_cancellations.extend(continues.then_some(id));
-        self.delete_term(TermsKey::Amendment(id));
+        self.delete_term(TermsKey::BulkCancellation(id));
         match listing {
-            Listing::Amending(steps) if continues => self.store_term(TermsKey::Amendment(id), Some(steps)),
-            Listing::Amending(steps) => {
+            Listing::Cancelling(bulk) if continues => self.store_term(TermsKey::BulkCancellation(id), Some(bulk)),
+            Listing::Cancelling(BulkCancellation { steps, .. }) => {
                 self.touch(Table::Market, market);
                 let entry = &mut self.markets[market];
                 (entry.market.tick, entry.market.lot) = (steps.tick, steps.lot);
                 (entry.fractions, entry.listing) = (steps.give_fractions(entry.base_unit), Listing::Listed);
             }
             Listing::Delisted => self.store_term(TermsKey::Delisted(id), Some(continues)),
-            Listing::Listed => unreachable!("only an amendment or a delisting starts a bulk cancellation"),
+            Listing::Listed => unreachable!("a bulk cancellation pauses or delists its market"),
         }
     }
 }

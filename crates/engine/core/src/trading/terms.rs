@@ -18,7 +18,7 @@ use crate::types::{AccountId, Code, MarketId, OrderId, SessionId};
 pub struct TradingTerms {
     pub(super) tiers: FeeTiers,
     pub(super) sessions: Sessions,
-    /// The markets whose amendment or delisting still has orders to cancel.
+    /// The markets whose bulk cancellation still has orders to cancel.
     pub(super) bulk_cancellations: BTreeSet<MarketId>,
 }
 
@@ -34,8 +34,8 @@ tagged! {
         3 => TierOf(AccountId),
         /// The rates of a fee class.
         4 => FeeClass(FeeClassKey),
-        /// The tick and lot size that a market gets once the orders that do not fit are cancelled.
-        5 => Amendment(MarketId),
+        /// The unfinished bulk cancellation of a listed market.
+        5 => BulkCancellation(MarketId),
         /// Marks a delisted market. The value is whether orders remain to be cancelled.
         6 => Delisted(MarketId),
         /// The session of an open order.
@@ -110,9 +110,9 @@ impl Ledger {
             TermsKey::FeeClass(FeeClassKey { market, class }) => {
                 self.restore_fee_class(market_slot(market)?, class, read(bytes)?)?;
             }
-            TermsKey::Amendment(market) => {
+            TermsKey::BulkCancellation(market) => {
                 let slot = market_slot(market)?;
-                self.markets[slot].listing = Listing::Amending(read(bytes)?);
+                self.markets[slot].listing = Listing::Cancelling(read(bytes)?);
                 self.terms.bulk_cancellations.insert(market);
             }
             TermsKey::Delisted(market) => {
@@ -144,10 +144,10 @@ impl Ledger {
             );
             let is_consistent = match (entry.listing, self.terms.bulk_cancellations.contains(&id)) {
                 (Listing::Listed, is_swept) => !is_swept,
-                (Listing::Amending(steps), is_swept) => is_swept && steps.are_positive(),
+                (Listing::Cancelling(bulk), is_swept) => is_swept && bulk.steps.are_positive(),
                 (Listing::Delisted, is_swept) => is_swept || self.market_order_count(id) == 0,
             };
-            ensure!(is_consistent, Market, slot, "the amendment or delisting is neither finished nor in progress");
+            ensure!(is_consistent, Market, slot, "the bulk cancellation is neither finished nor in progress");
         }
         Ok(())
     }

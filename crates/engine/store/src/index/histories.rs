@@ -31,8 +31,6 @@ fn is_audited(body: &EventBody, by: PrincipalId) -> bool {
         | EventBody::MarketScheduleSet(_)
         | EventBody::PriceBandsSet(_)
         | EventBody::TradingLimitsSet(_)
-        | EventBody::MarketAmended(_)
-        | EventBody::MarketDelisted(_)
         | EventBody::MarketSuspended(_)
         | EventBody::FeeTierSet(_)
         | EventBody::FeeTierAssigned(_)
@@ -50,7 +48,7 @@ fn is_audited(body: &EventBody, by: PrincipalId) -> bool {
         | EventBody::StockPolicySet(_)
         | EventBody::WorkCentreSet(_)
         | EventBody::BomDefined(_) => by != PrincipalId(0),
-        _ => false,
+        _ => by != PrincipalId(0) && body.starts_bulk_cancellation(),
     }
 }
 
