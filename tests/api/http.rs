@@ -325,3 +325,14 @@ async fn malformed_authorization_header_does_not_fall_back_to_the_certificate() 
     }
     cluster.stop().await;
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_markets_orders_are_cancelled_by_its_symbol() {
+    let (cluster, web) = HttpClient::start(1).await;
+    set_up(cluster.only()).await;
+    cluster.only().accept(sell(ANN, 5, 100)).await;
+    let request = json!({ "command": { "key": "clear", "cancelMarketOrders": { "marketId": "AAPL/USD" } } });
+    let (_, response) = web.post(0, "/v1/CommandService/Execute", &request.to_string()).await;
+    assert_eq!(response["result"]["cancelledCount"], 1, "{response}");
+    cluster.stop().await;
+}

@@ -91,6 +91,31 @@ fn the_ledger_assigns_omitted_ids_and_a_retry_reports_the_same() {
     venue.check(0, "production plant list", &[&format!("{plant} WORKS")]);
 }
 
+#[tokio::test]
+async fn a_markets_orders_are_cancelled_through_ctl_grpc_and_the_client() {
+    let venue = Venue::start();
+    let market_id = venue.number("market get AAPL/USD", "/market/market_id") as u32;
+    let cancel = Body::CancelMarketOrders(pb::CancelMarketOrders { market_id });
+    let place_two = || {
+        venue.place("--account 1001 --side buy --quantity 1 --limit 100");
+        venue.place("--account 1002 --side sell --quantity 1 --stop 90 --limit 80")
+    };
+    let stop = place_two();
+    venue.check(0, "market cancel-orders AAPL/USD", &["cancelled 2 order"]);
+    venue.check(0, &format!("order get {stop}"), &["cancelled, mass-cancel"]);
+
+    place_two();
+    let result = venue.execute("by-stub", cancel.clone()).await;
+    assert_eq!((result.cancelled_count, result.balances.len()), (2, 0));
+
+    place_two();
+    assert!(venue.execute("by-stub", cancel.clone()).await.duplicate);
+    let client =
+        Client::new(&venue.dev.endpoints().collect::<Vec<_>>(), ClientOptions::default()).expect("an endpoint");
+    let result = client.execute(pb::Command { id: "by-client".into(), linked: false, body: Some(cancel) }).await;
+    assert_eq!(result.expect("a result").cancelled_count, 2);
+}
+
 #[test]
 fn a_market_is_amended_suspended_and_delisted() {
     let venue = Venue::start();

@@ -19,6 +19,8 @@ pub enum Verb {
     Suspend(Target),
     /// Lift a market's suspension
     Resume(Target),
+    /// Cancel every account's open orders in a market, including waiting stops. The market keeps its phase
+    CancelOrders(Target),
     /// Close a market permanently and cancel its open orders
     Delist {
         /// Confirm the delisting, which cannot be undone
@@ -104,6 +106,10 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
         Verb::Amend(args) => amend(context, *args).await,
         Verb::Suspend(target) => suspend(context, target, true).await,
         Verb::Resume(target) => suspend(context, target, false).await,
+        Verb::CancelOrders(target) => {
+            let market_id = context.market_id(Some(&target.market)).await?;
+            context.execute(target.key, Body::CancelMarketOrders(api::CancelMarketOrders { market_id })).await
+        }
         Verb::Delist { yes, target } => {
             let market = context.names.market(&target.market).await?.market;
             if !yes {

@@ -168,6 +168,7 @@ fn venue_commands(objects: &Objects) -> Vec<Body> {
     let order = by_order_id(objects.order);
     vec![
         Body::AmendMarket(pb::AmendMarket { market_id, lot: Some(1), ..Default::default() }),
+        Body::CancelMarketOrders(pb::CancelMarketOrders { market_id: DELISTED_MARKET }),
         Body::DelistMarket(pb::DelistMarket { market_id: DELISTED_MARKET }),
         Body::SetFeeTier(pb::SetFeeTier { tier: "GOLD".to_owned(), market_id, rates: None }),
         Body::AssignFeeTier(pb::AssignFeeTier { account_id, tier: String::new() }),

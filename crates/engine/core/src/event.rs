@@ -527,7 +527,7 @@ record! {
 record! {
     /// A mass cancel completed.
     pub struct MassCancelled {
-        /// The account whose orders were cancelled.
+        /// The account whose orders were cancelled. Zero means all accounts; the cancellations then follow this event.
         pub account: AccountId,
         /// The market, or `None` for all markets.
         pub market: Option<MarketId>,
@@ -551,7 +551,12 @@ impl EventBody {
     #[inline]
     #[must_use]
     pub const fn starts_bulk_cancellation(&self) -> bool {
-        matches!(self, Self::MarketAmended(_) | Self::MarketDelisted(_))
+        matches!(
+            self,
+            Self::MarketAmended(_)
+                | Self::MarketDelisted(_)
+                | Self::MassCancelled(MassCancelled { account: AccountId(0), .. })
+        )
     }
 }
 

@@ -2,10 +2,10 @@
 //! sessions, trailing rates and activation prices.
 
 use counterfoil_core::command::{
-    AmendMarket, AmendOrder, AssignFeeTier, AuctionRules, Body, CancelSessionAfter, CancelTrade, ConfirmTrade,
-    Correction, CreateMarket, DelistMarket, EnterOrder, FeeRates, OrderRef, OrderTerm, PhaseChange, ReportTrade,
-    SetAuctionRules, SetFeeTier, SetReferencePrice, SetTradingHours, SuspendMarket, TradeFees, TradingCalendar,
-    TradingPeriod, WithdrawTrade,
+    AmendMarket, AmendOrder, AssignFeeTier, AuctionRules, Body, CancelMarketOrders, CancelSessionAfter, CancelTrade,
+    ConfirmTrade, Correction, CreateMarket, DelistMarket, EnterOrder, FeeRates, OrderRef, OrderTerm, PhaseChange,
+    ReportTrade, SetAuctionRules, SetFeeTier, SetReferencePrice, SetTradingHours, SuspendMarket, TradeFees,
+    TradingCalendar, TradingPeriod, WithdrawTrade,
 };
 use counterfoil_core::event::{ReportState, TradeReport};
 use counterfoil_core::types::{
@@ -38,6 +38,9 @@ impl Generator {
         let terms = self.market(rng);
         let market = terms.market;
         match kind {
+            VenueKind::AmendMarket if fold.level >= 4 && rng.chance(20) => {
+                Body::CancelMarketOrders(CancelMarketOrders { market })
+            }
             VenueKind::AmendMarket => Self::amend_market(rng, &terms),
             VenueKind::Delist if market.0 <= DELISTED_MAX => Body::DelistMarket(DelistMarket { market }),
             VenueKind::FeeTier => self.fee_tier(rng, fold),

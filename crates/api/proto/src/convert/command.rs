@@ -85,6 +85,11 @@ fn within_variant(error: Invalid, variant: &str) -> Invalid {
     error.within(&field)
 }
 
+two_way! {
+    |wire, it|
+    CancelMarketOrders { market_id: market };
+}
+
 bodies! {
     |it|
     OpenAccount as CreateAccount if it.description.is_some(),
@@ -180,4 +185,5 @@ bodies! {
     SetKeyWindow,
     AddAuditEntry,
     EditTradingCalendar,
+    CancelMarketOrders,
 }

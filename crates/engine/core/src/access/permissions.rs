@@ -119,6 +119,7 @@ impl Ledger {
             Body::SetMarketSchedule(it) => operator(Over::Market(it.market)),
             Body::SetPriceBands(it) => operator(Over::Market(it.market)),
             Body::AmendMarket(it) => operator(Over::Market(it.market)),
+            Body::CancelMarketOrders(it) => operator(Over::Market(it.market)),
             Body::DelistMarket(it) => operator(Over::Market(it.market)),
             Body::SuspendMarket(it) => operator(Over::Market(it.market)),
             Body::SetReferencePrice(it) => operator(Over::Market(it.market)),

@@ -236,4 +236,6 @@ commands! {
     115 => SetKeyWindow(SetKeyWindow), 3, ADMIN, set_key_window(*it);
     /// Changes the dates of a market's calendar.
     116 => EditTradingCalendar(Box<EditTradingCalendar>), 4, ADMIN, edit_trading_calendar(it);
+    /// Cancels all orders of a market.
+    117 => CancelMarketOrders(CancelMarketOrders), 4, ADMIN, cancel_market_orders(it);
 }

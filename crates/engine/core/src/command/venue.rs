@@ -44,6 +44,14 @@ record! {
 }
 
 record! {
+    /// Cancels all orders of a market, including waiting stops.
+    pub struct CancelMarketOrders {
+        /// The market.
+        pub market: MarketId,
+    }
+}
+
+record! {
     /// Sets or removes the rates of a fee tier.
     pub struct SetFeeTier {
         /// The tier's name.

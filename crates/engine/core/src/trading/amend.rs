@@ -1,6 +1,6 @@
-//! Amendment and delisting of a market.
+//! Amendment and delisting of a market, and cancellation of all its orders.
 //!
-//! Both can end more orders than fit in one record. The *bulk cancellation* then continues at the start of the next
+//! Each can end more orders than fit in one record. The *bulk cancellation* then continues at the start of the next
 //! proposal, before any other work, and the market accepts no orders or phase changes in between. A new tick or lot
 //! size takes effect when the bulk cancellation finishes, so every open order always fits its market.
 
@@ -8,14 +8,14 @@ use super::fees::check_rates;
 use super::markets::MarketEntry;
 use super::terms::TermsKey;
 use crate::codec::record;
-use crate::command::{AmendMarket, DelistMarket, FeeRates};
-use crate::event::{Effects, EventBody};
+use crate::command::{AmendMarket, CancelMarketOrders, DelistMarket, FeeRates};
+use crate::event::{Effects, EventBody, MassCancelled};
 use crate::ledger::Ledger;
 use crate::ledger::records::{Order, Stop};
 use crate::rejection::Rejection;
 use crate::state::Table;
 use crate::table::Slot;
-use crate::types::{CancelReason, MarketId, OrderId, Price, Quantity, Stamp};
+use crate::types::{AccountId, CancelReason, MarketId, OrderId, Price, Quantity, Stamp};
 
 /// The maximum number of cancellations in one record, which must stay small enough to store and send.
 const CANCELLATIONS_MAX: usize = 1 << 16;
@@ -37,6 +37,10 @@ record! {
     pub struct BulkCancellation {
         /// The tick and lot size afterwards. The orders that do not fit are cancelled.
         pub steps: Steps,
+    }
+    optional {
+        /// Whether the orders that fit are cancelled too.
+        1 => pub all_orders: bool,
     }
 }
 
@@ -122,7 +126,7 @@ impl Ledger {
         self.store_original_rates(slot);
         self.emit(EventBody::MarketAmended(Box::new(amend.clone())), effects);
         if (steps.tick, steps.lot) != (old.tick, old.lot) {
-            self.markets[slot].listing = Listing::Cancelling(BulkCancellation { steps });
+            self.markets[slot].listing = Listing::Cancelling(BulkCancellation { steps, all_orders: false });
             self.cancel_in_bulk(slot, &self.orders_to_cancel(slot), effects);
         }
         Ok(())
@@ -139,6 +143,28 @@ impl Ledger {
         self.close_permanently(slot, effects);
         self.end_unconfirmed_reports(delist.market, effects);
         self.cancel_in_bulk(slot, &self.orders_to_cancel(slot), effects);
+        Ok(())
+    }
+
+    #[cold]
+    pub(crate) fn cancel_market_orders(
+        &mut self,
+        cancel: &CancelMarketOrders,
+        effects: &mut Effects,
+    ) -> Result<(), Rejection> {
+        let slot = self.controlled_market(cancel.market)?;
+        let market = self.markets[slot].market;
+        // An auction whose price was determined must finish trading.
+        if market.is_uncrossing {
+            return Err(Rejection::MarketHalted);
+        }
+        let steps = Steps { tick: market.tick, lot: market.lot };
+        self.markets[slot].listing = Listing::Cancelling(BulkCancellation { steps, all_orders: true });
+        let orders = self.orders_to_cancel(slot);
+        let count = u32::try_from(orders.len()).expect("each order has a 32-bit slot");
+        let event = MassCancelled { account: AccountId(0), market: Some(market.id), side: None, count };
+        self.emit(EventBody::MassCancelled(event), effects);
+        self.cancel_in_bulk(slot, &orders, effects);
         Ok(())
     }
 
@@ -171,7 +197,8 @@ impl Ledger {
         let entry = &self.markets[market];
         let stays = |order: &Order| {
             let stop = (order.waits() || order.has_stop_leg()).then(|| self.stop_of(order.id)).flatten();
-            matches!(entry.listing, Listing::Cancelling(bulk) if bulk.steps.fits(entry, order, stop))
+            let Listing::Cancelling(bulk) = entry.listing else { return false };
+            !bulk.all_orders && bulk.steps.fits(entry, order, stop)
         };
         let ending = self.market_open_orders(entry.market.id).filter(|order| !stays(order));
         let mut orders: Vec<OrderId> = ending.map(|order| order.id).collect();
@@ -182,8 +209,11 @@ impl Ledger {
     /// Cancels as many of the orders as fit in one record, and stores whether any remain.
     fn cancel_in_bulk(&mut self, market: Slot, orders: &[OrderId], effects: &mut Effects) {
         let (id, listing) = (self.markets[market].market.id, self.markets[market].listing);
-        let is_delisted = listing == Listing::Delisted;
-        let reason = if is_delisted { CancelReason::MarketDelisted } else { CancelReason::MarketAmended };
+        let reason = match listing {
+            Listing::Delisted => CancelReason::MarketDelisted,
+            Listing::Cancelling(bulk) if bulk.all_orders => CancelReason::MassCancel,
+            _ => CancelReason::MarketAmended,
+        };
         for order in orders.iter().take(CANCELLATIONS_MAX) {
             let slot = self.orders.slot(*order).expect("cancelling an order ends no other order");
             self.cancel_resting(slot, reason, effects);
@@ -262,6 +292,21 @@ mod tests {
         exchange.propose(false, vec![double_tick(), cancel]);
         assert_eq!(exchange.wait_until(1), []);
         assert_eq!(state(&exchange), (Price(2), 1, false));
+    }
+
+    #[test]
+    fn cancelling_a_large_market_continues_after_a_restore_and_then_the_market_trades() {
+        let mut exchange = crowded();
+        let buy = Body::NewOrder(limit(ANN, Side::Buy, 1, 10));
+        let cancel = Body::CancelMarketOrders(CancelMarketOrders { market: BOLT_USD });
+        let records = exchange.propose(false, vec![cancel, buy.clone()]);
+        assert_eq!(records[0].events.len(), 1 + CANCELLATIONS_MAX);
+        assert!(is_rejected(&records[1], Rejection::MarketHalted));
+        exchange.restore();
+        assert_eq!(exchange.wait_until(1).len(), 11);
+        exchange.restore();
+        exchange.accept(buy);
+        assert_eq!(state(&exchange), (Price(1), 1, false));
     }
 
     #[test]

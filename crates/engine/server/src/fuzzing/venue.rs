@@ -25,6 +25,7 @@ pub(super) fn commands() -> Vec<Body> {
     let order = Some(pb::OrderReference { reference: Some(pb::order_reference::Reference::OrderId(9)) });
     vec![
         Body::AmendMarket(pb::AmendMarket { market_id, tick: Some(5), maker_fee: Some(0), ..Default::default() }),
+        Body::CancelMarketOrders(pb::CancelMarketOrders { market_id }),
         Body::DelistMarket(pb::DelistMarket { market_id }),
         Body::SetFeeTier(pb::SetFeeTier { tier: "GOLD".to_owned(), market_id, rates }),
         Body::AssignFeeTier(pb::AssignFeeTier { account_id, tier: "GOLD".to_owned() }),

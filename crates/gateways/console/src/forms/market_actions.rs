@@ -12,7 +12,13 @@ use crate::http::query::Query;
 pub const MARKET: Field = Field::required("market", "market_id", "Market");
 
 /// A new action needs only a row here.
-pub const MARKET_ACTIONS: &[Form] = &[];
+pub const MARKET_ACTIONS: &[Form] = &[Form {
+    name: "cancel-market-orders",
+    title: "Cancel all orders",
+    command: "cancel_market_orders",
+    fields: &[MARKET],
+    describe: |values| html! { "All open orders in " (values["market"]) " will be cancelled." },
+}];
 
 /// Renders the actions, if access control is enabled and the user is an operator of the market.
 pub fn forms(viewer: &Viewer, market: &pb::Market) -> Option<Markup> {

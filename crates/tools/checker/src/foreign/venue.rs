@@ -20,6 +20,9 @@ pub(super) fn command_of(record: &api::Record, ledger: &Ledger) -> Option<Body> 
     Some(match (events.next()?.clone(), events.next()) {
         (Event::MarketAmended(it), _) => Body::AmendMarket(it),
         (Event::MarketDelisted(it), _) => Body::DelistMarket(it),
+        (Event::MassCancelled(api::MassCancelled { account_id: 0, market_id, .. }), _) => {
+            Body::CancelMarketOrders(api::CancelMarketOrders { market_id })
+        }
         (Event::FeeTierSet(it), _) => Body::SetFeeTier(it),
         (Event::FeeTierAssigned(it), _) => Body::AssignFeeTier(it),
         (Event::MarketSuspended(it), _) => Body::SuspendMarket(it),

@@ -62,6 +62,7 @@ fn foreign_venue_commands_are_reconstructed_from_records() {
     let fees = Some(api::TradeFees { buyer_fee: 1, seller_fee: 0 });
     let trade_id = report(&mut world, api::Side::Unspecified, fees).trade_id;
     accept(&mut world, Body::CancelTrade(api::CancelTrade { trade_id, allow_overdraft: false }));
+    accept(&mut world, Body::CancelMarketOrders(api::CancelMarketOrders { market_id }));
     accept(&mut world, Body::DelistMarket(api::DelistMarket { market_id }));
 
     world.history = History::new();

@@ -119,6 +119,9 @@ impl Printer<'_> {
             EventBody::OrderAccepted(_) => format!("accepted {}", self.order(OrderId(sequence))),
             EventBody::CancelAllSet(set) if set.at.is_some() => format!("{} has to call again", name(set.account)),
             EventBody::CancelAllSet(set) => format!("{} need not call again", name(set.account)),
+            EventBody::MassCancelled(mass) if mass.account.0 == 0 => {
+                format!("mass-cancelled all accounts, orders: {}", mass.count)
+            }
             EventBody::MassCancelled(mass) => format!("mass-cancelled {}, orders: {}", name(mass.account), mass.count),
             _ => self.book_event(body),
         }

@@ -4,9 +4,9 @@ use std::fmt::Write;
 
 use counterfoil_core::Ledger;
 use counterfoil_core::command::{
-    AmendMarket, AmendOrder, AssignFeeTier, AuctionRules, Body, CancelSessionAfter, DelistMarket, EarlyClose,
-    EditTradingCalendar, FeeRates, SetAuctionRules, SetFeeTier, SetReferencePrice, SetTradingHours, SuspendMarket,
-    TradingCalendar, TradingPeriod, UtcOffset,
+    AmendMarket, AmendOrder, AssignFeeTier, AuctionRules, Body, CancelMarketOrders, CancelSessionAfter, DelistMarket,
+    EarlyClose, EditTradingCalendar, FeeRates, SetAuctionRules, SetFeeTier, SetReferencePrice, SetTradingHours,
+    SuspendMarket, TradingCalendar, TradingPeriod, UtcOffset,
 };
 use counterfoil_core::decimal::format as decimal;
 use counterfoil_core::event::EventBody;
@@ -23,6 +23,9 @@ impl Parser<'_, '_> {
         Some(match verb {
             "amend-market" => self.amend_market(),
             "delist" => self.known_market().map(|it| Body::DelistMarket(DelistMarket { market: it.id })),
+            "cancel-orders" => {
+                self.known_market().map(|it| Body::CancelMarketOrders(CancelMarketOrders { market: it.id }))
+            }
             "fee-tier" => self.fee_tier(),
             "assign-tier" => self.assign_tier(),
             "suspend-market" | "resume-market" => self

@@ -198,6 +198,7 @@ impl Model {
             Body::SetMarketSchedule(it) => operator(Market(it.market)),
             Body::SetPriceBands(it) => operator(Market(it.market)),
             Body::AmendMarket(it) => operator(Market(it.market)),
+            Body::CancelMarketOrders(it) => operator(Market(it.market)),
             Body::DelistMarket(it) => operator(Market(it.market)),
             Body::SuspendMarket(it) => operator(Market(it.market)),
             Body::SetReferencePrice(it) => operator(Market(it.market)),

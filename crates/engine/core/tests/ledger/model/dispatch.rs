@@ -36,6 +36,7 @@ impl Model {
             | Body::SuspendMarket(_)
             | Body::AmendMarket(_)
             | Body::DelistMarket(_)
+            | Body::CancelMarketOrders(_)
             | Body::SetFeeTier(_)
             | Body::AssignFeeTier(_) => self.check_market_command(&command.body, &mut rejections),
             Body::ReportTrade(report) => self.check_trade_report(report, &mut rejections),

@@ -2,7 +2,7 @@
 
 use counterfoil_core::Rejection;
 use counterfoil_core::command::{AmendMarket, Body, CreateMarket, DelistMarket, FeeRates, Pricing, SetFeeTier};
-use counterfoil_core::event::{EventBody, ReportState};
+use counterfoil_core::event::{EventBody, MassCancelled, ReportState};
 
 use super::{AccountId, CancelReason, MarketId, Model, Order};
 
@@ -89,6 +89,7 @@ impl Model {
             Body::SetAuctionRules(set) => set.market,
             Body::SuspendMarket(suspend) => suspend.market,
             Body::DelistMarket(delist) => delist.market,
+            Body::CancelMarketOrders(cancel) => cancel.market,
             Body::SetFeeTier(set) => return self.check_fee_tier(set, rejections),
             Body::AssignFeeTier(assign) => {
                 self.check_known(assign.account, rejections);
@@ -135,6 +136,7 @@ impl Model {
             Body::SuspendMarket(suspend) => self.suspend(suspend),
             Body::AmendMarket(amend) => self.amend_market(amend),
             Body::DelistMarket(delist) => self.delist(delist),
+            Body::CancelMarketOrders(cancel) => self.cancel_market_orders(cancel.market),
             Body::SetFeeTier(set) => {
                 self.tiers.remove(&(set.tier, set.market));
                 self.tiers.extend(set.rates.map(|rates| ((set.tier, set.market), rates)));
@@ -161,6 +163,18 @@ impl Model {
         if (old.tick, old.lot) != (new.tick, new.lot) {
             self.cancel_all(is_unfit, CancelReason::MarketAmended, &mut events);
         }
+        events
+    }
+
+    fn cancel_market_orders(&mut self, market: MarketId) -> Vec<EventBody> {
+        let count = self.orders.iter().filter(|order| order.new.market == market).count() as u32;
+        let mut events = vec![EventBody::MassCancelled(MassCancelled {
+            account: AccountId(0),
+            market: Some(market),
+            side: None,
+            count,
+        })];
+        self.cancel_all(|order| order.new.market == market, CancelReason::MassCancel, &mut events);
         events
     }
 

@@ -2,10 +2,10 @@
 
 use super::{ISSUER, MONEY, SHARE, code, plain};
 use counterfoil_core::command::{
-    AmendMarket, AmendOrder, AssignFeeTier, AuctionRules, Body, CancelSessionAfter, CancelTrade, Command, ConfirmTrade,
-    Correction, CreateMarket, DelistMarket, EditTradingCalendar, EnterOrder, FeeRates, NewOrder, OrderRef, OrderTerm,
-    PhaseChange, PriceBands, ReportTrade, SetAuctionRules, SetFeeTier, SetMarketPhase, SetPriceBands,
-    SetReferencePrice, SetTradingHours, SuspendMarket, TradingCalendar, TradingPeriod, WithdrawTrade,
+    AmendMarket, AmendOrder, AssignFeeTier, AuctionRules, Body, CancelMarketOrders, CancelSessionAfter, CancelTrade,
+    Command, ConfirmTrade, Correction, CreateMarket, DelistMarket, EditTradingCalendar, EnterOrder, FeeRates, NewOrder,
+    OrderRef, OrderTerm, PhaseChange, PriceBands, ReportTrade, SetAuctionRules, SetFeeTier, SetMarketPhase,
+    SetPriceBands, SetReferencePrice, SetTradingHours, SuspendMarket, TradingCalendar, TradingPeriod, WithdrawTrade,
 };
 use counterfoil_core::types::{
     AccountId, Amount, CommandId, FeeRate, MarketId, Phase, Price, Quantity, Sequence, SessionId, Side, Text, Timestamp,
@@ -103,6 +103,7 @@ fn auction() -> Vec<Body> {
         Body::NewOrder(NewOrder::limit(BUYER, market, Side::Buy, Quantity(1), Price(150))),
         Body::NewOrder(NewOrder::limit(SELLER, market, Side::Sell, Quantity(1), Price(150))),
         Body::SetMarketPhase(SetMarketPhase { market, phase: Phase::Continuous }),
+        Body::CancelMarketOrders(CancelMarketOrders { market }),
         Body::DelistMarket(DelistMarket { market }),
         Body::EditTradingCalendar(Box::new(EditTradingCalendar { market, ..EditTradingCalendar::default() })),
     ]
