@@ -242,7 +242,7 @@ fn accounting_permissions_match_reference_model() {
 
 #[test]
 fn venue_matches_reference_model() {
-    let Some(total) = run_all(VENUE_SEQUENCES, Features { venue: true, ..Features::default() }) else { return };
+    let Some(total) = run_all(2 * VENUE_SEQUENCES, Features { venue: true, ..Features::default() }) else { return };
     total.demand(20, interesting_in_venue().iter().map(String::as_str));
     // Short sequences do not reach the limits on tiers, timers and reports, and archive nothing.
     let never = [
