@@ -9,8 +9,8 @@ use super::console::form;
 use super::console_navigation::{PLANT, SHELF, WHEEL, get, set_up_with_plant};
 use super::console_trading::{enter, shows};
 use super::http::client::HttpClient;
-use super::node::{ANN, ISSUER, TestCluster, account, command};
-use super::rights::grant_all_roles;
+use super::node::{ANN, ISSUER, MARKET, TestCluster, account, command};
+use super::rights::{grant, grant_all_roles};
 
 const YARD: u64 = 21;
 
@@ -69,5 +69,26 @@ async fn invalid_fields_and_rejections_are_explained() {
     }
     let (_, _, html) = web.read(0, form("/enter/transfer", "", "same-origin", &format!("{transfer}&id=d1"))).await;
     assert!(html.contains("required 12.50 USD"), "{html}");
+    cluster.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn only_an_operator_cancels_all_orders_of_a_market() {
+    let pki = TestPki::new();
+    let (cluster, operator) = start(&pki).await;
+    grant(cluster.only(), "rex", pb::Role::Reader, pb::right::Over::Everything(true)).await;
+    let reader = operator.as_client(&pki, Some("rex"), None);
+    let screen = format!("/markets/{MARKET}");
+    let action = "/enter/cancel-market-orders";
+    let fields = "market=AAPL%2FUSD";
+
+    let (_, _, html) = reader.read(0, form(action, "", "same-origin", &format!("{fields}&id=e1"))).await;
+    assert!(html.contains("not allowed"), "{html}");
+    assert!(!shows(&reader, &screen, &["one side is empty"]).await.contains(action));
+
+    shows(&operator, &screen, &[action]).await;
+    shows(&operator, &format!("{action}?{fields}"), &["AAPL/USD", "will be cancelled"]).await;
+    let result = enter(&operator, "cancel-market-orders", fields, "e2").await;
+    shows(&operator, &result, &["The order book is empty."]).await;
     cluster.stop().await;
 }
