@@ -6,7 +6,7 @@ use super::posting::Period;
 use super::production::{has_level_3, require_level_3};
 use super::values::signed;
 use super::{ConsistencyArgs, Context, Key, print};
-use crate::cli::table::{Column, amount};
+use crate::cli::table::{Table, amount};
 use crate::cli::{CliError, warn};
 use crate::client::stock::{self, Line};
 use crate::client::{api, dates};
@@ -166,28 +166,31 @@ async fn print_items(
     stage: Stage,
     by_day: bool,
 ) -> Result<(), CliError> {
+    // In CSV and XLSX output, every row repeats its item, and a value is a plain number.
+    let is_export = context.is_for_spreadsheet();
     let mut rows = Vec::new();
-    for it in values {
-        let item = context.names.asset_by_id(it.item_id).await?;
-        let lines = stock::lines(it, by_day).into_iter();
-        let shown =
-            lines.map(|(line, quantity, value)| (line, amount(quantity, item.scale), i128::from(value))).collect();
-        rows.extend(rows_of(context, item.code, it.currency_asset_id, shown).await?);
+    for (it, item) in context.with_assets(values, |it| it.item_id).await? {
+        let currency = currency_of(context, it.currency_asset_id).await?;
+        for (index, (line, quantity, value)) in stock::lines(it, by_day).into_iter().enumerate() {
+            let name = (is_export || index == 0).then(|| item.code.clone());
+            rows.push((name, line, amount(quantity, item.scale), amount(value, currency.scale), currency.code.clone()));
+        }
     }
     for (currency, lines) in stock::totals(values, by_day) {
-        let shown = lines.into_iter().map(|(line, value)| (line, String::new(), value));
-        rows.extend(rows_of(context, "in all".to_owned(), currency, shown.collect()).await?);
+        let currency = currency_of(context, currency).await?;
+        for (index, (line, value)) in lines.into_iter().enumerate() {
+            let name = (is_export || index == 0).then(|| "in all".to_owned());
+            rows.push((name, line, String::new(), amount(value, currency.scale), currency.code.clone()));
+        }
     }
-    let line = Column::Text(if by_day { "day" } else { "why" });
-    let mut columns = vec![Column::Text("item"), line, Column::Number("quantity"), Column::Number("value")];
-    columns.extend(context.is_for_spreadsheet().then_some(Column::Text("currency")));
-    if stage == Stage::InProgress {
-        // Work in progress has no quantity.
-        columns[0] = Column::Text("work in progress");
-        columns.remove(2);
-        rows.iter_mut().for_each(|row| drop(row.remove(2)));
-    }
-    context.print_table(&columns, rows)
+    let table = Table::of(&rows)
+        .text(if stage == Stage::Stock { "item" } else { "work in progress" }, |(name, ..)| name.as_ref())
+        .text(if by_day { "day" } else { "why" }, |(_, line, ..)| label(*line))
+        .number("quantity", |(_, _, quantity, ..)| quantity)
+        .only_if(stage == Stage::Stock)
+        .number("value", |(.., value, currency)| if is_export { value.clone() } else { format!("{value} {currency}") })
+        .export("currency", |(.., currency)| currency);
+    context.print(table).await
 }
 
 /// The rows of the summary, each with whether it is shown even if it is zero.
@@ -236,13 +239,17 @@ async fn print_summary(context: &mut Context, stages: [&[api::StockValue]; 2]) -
         for (name, always) in SUMMARY_ROWS {
             let [stock, in_progress] = sums.get(name).copied().unwrap_or_default();
             if always || (stock, in_progress) != (0, 0) {
-                let values = [stock, in_progress, stock + in_progress].map(|value| amount(value, currency.scale));
-                rows.push([&[name.to_owned()][..], &values, std::slice::from_ref(&currency.code)].concat());
+                rows.push(((name, stock, in_progress), currency.clone()));
             }
         }
     }
-    let values = ["stock", "in progress", "total"].map(Column::Number);
-    context.print_table(&[&[Column::Text("summary")][..], &values, &[Column::Text("currency")]].concat(), rows)
+    let table = Table::of(&rows)
+        .text("summary", |((name, ..), _)| *name)
+        .amount("stock", |(_, stock, _)| *stock)
+        .amount("in progress", |(.., in_progress)| *in_progress)
+        .amount("total", |(_, stock, in_progress)| stock + in_progress)
+        .text("currency", |(_, currency)| &currency.code);
+    context.print(table).await
 }
 
 /// Looks up an item's currency. An item without a cost may have none.
@@ -250,48 +257,13 @@ async fn currency_of(context: &mut Context, id: u32) -> Result<api::Asset, CliEr
     Ok(if id == 0 { api::Asset::default() } else { context.names.asset_by_id(id).await? })
 }
 
-/// Formats the rows of one item. For CSV and XLSX, every row repeats the item name and the value is a plain number.
-async fn rows_of(
-    context: &mut Context,
-    mut name: String,
-    currency: u32,
-    lines: Vec<(Line, String, i128)>,
-) -> Result<Vec<Vec<String>>, CliError> {
-    let currency = currency_of(context, currency).await?;
-    let row = |(line, quantity, value): (Line, String, i128)| {
-        let value = amount(value, currency.scale);
-        if context.is_for_spreadsheet() {
-            vec![name.clone(), label(line), quantity, value, currency.code.clone()]
-        } else {
-            vec![std::mem::take(&mut name), label(line), quantity, format!("{value} {}", currency.code)]
-        }
-    };
-    Ok(lines.into_iter().map(row).collect())
-}
-
 fn label(line: Line) -> String {
-    let word = match line {
-        Line::Day(day) => return dates::format(day),
-        Line::Before => "before",
-        Line::After => "after",
-        Line::Change(cause) => match cause {
-            StockCause::Supplied => "supplied",
-            StockCause::Made => "made",
-            StockCause::Consumed => "consumed",
-            StockCause::Issued => "issued",
-            StockCause::Traded => "traded",
-            StockCause::Transferred => "transferred",
-            StockCause::Moved => "other plants",
-            StockCause::Scrapped => "scrapped",
-            StockCause::Counted => "counted",
-            StockCause::Adjusted => "adjusted",
-            StockCause::Disassembled => "disassembled",
-            StockCause::Work => "work",
-            StockCause::Revalued => "revalued",
-            StockCause::Opened => "opened",
-            StockCause::Corrected => "corrected",
-            StockCause::Unspecified => "other",
-        },
-    };
-    word.to_owned()
+    match line {
+        Line::Day(day) => dates::format(day),
+        Line::Before => "before".to_owned(),
+        Line::After => "after".to_owned(),
+        Line::Change(StockCause::Moved) => "other plants".to_owned(),
+        Line::Change(StockCause::Unspecified) => "other".to_owned(),
+        Line::Change(cause) => cause.as_str_name().trim_start_matches("STOCK_CAUSE_").to_lowercase(),
+    }
 }
