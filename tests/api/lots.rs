@@ -1,5 +1,7 @@
 //! Blocked stock in balances and results, recalls, and the composition of products.
 
+mod rules;
+
 use counterfoil::proto::v1 as pb;
 use pb::command::Body;
 use pb::set_lot::Change;
@@ -213,7 +215,8 @@ async fn a_recall_follows_a_recovered_part_only_from_its_disassembly_on() {
         if lot == "FAULTY" {
             let (product, recovered) =
                 (Some(material(CART, 1, lot)), vec![material(GLUE, 1, "G-1"), material(WHEEL, 3, "")]);
-            act(node, Body::Disassemble(pb::Disassemble { location_id: YARD, product, recovered })).await;
+            act(node, Body::Disassemble(pb::Disassemble { location_id: YARD, product, recovered, options: None }))
+                .await;
         }
     }
     let found = recall(node, CART, "FAULTY").await;

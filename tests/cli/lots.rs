@@ -1,5 +1,7 @@
 //! Expiry, recalls and disassembly through `ctl`. The expected quantities are literals.
 
+mod stubs;
+
 use std::process::Command;
 
 use counterfoil::client::api::command::Body;
@@ -351,7 +353,7 @@ async fn parts_from_good_and_blocked_lots_cannot_all_return_to_the_good_lot() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 1)]
 async fn disassembly_takes_several_lots_that_contain_the_same_parts() {
-    for level in [2, 3] {
+    for level in [2, 3, 4] {
         let shop = Shop::start(level).await;
         shop.receive("PIN", 18, "");
         shop.receive("GLUE", 9, "--lot G-1");
@@ -419,4 +421,27 @@ async fn a_change_to_an_item_can_be_retried_after_later_changes() {
     for other in [lines[0].replace('5', "6"), lines[2].replace("=2", "=3"), lines[3].replace("10", "12")] {
         shop.expect(&other, 3, &["ID_REUSED"]);
     }
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 1)]
+async fn derived_lots_work_at_level_3_and_can_be_retried_after_an_upgrade() {
+    let shop = Shop::start(3).await;
+    shop.receive("PIN", 12, "");
+    shop.receive("BOX", 1, "--lot OLD");
+    shop.receive("GLUE", 6, "--lot G-1");
+    let order = shop.order("--product BOX --quantity 6 --backflush", &["release", "complete --good 4 --lot B-1"]);
+    let lines = [
+        format!("production work-order undo {order} --good 1 --key undo"),
+        format!("{DISASSEMBLE} 3 --lot B-1 --work-order {order} --key apart"),
+        format!("production work-order replan {order} --due 2099-01-08 --key due"),
+        format!("production work-order replan {order} --quantity 5 --key quantity"),
+    ];
+    let duplicates = |shop: &Shop| lines.each_ref().map(|line| shop.json(line)["duplicate"].clone());
+    assert_eq!(duplicates(&shop), [false; 4]);
+    assert_eq!(duplicates(&shop), [true; 4]);
+    let shop = shop.upgrade().await;
+    assert_eq!(duplicates(&shop), [true; 4]);
+    shop.expect(&format!("{} --lot OLD", lines[0]), 3, &["ID_REUSED"]);
+    shop.expect(&format!("{} --recovered PIN=1", lines[1]), 3, &["ID_REUSED"]);
+    assert_eq!(shop.stock(), ["PIN,,10", "GLUE,G-1,5", "BOX,OLD,1"]);
 }

@@ -86,8 +86,7 @@ fn reversals_take_their_own_lots_and_nothing_is_selected_silently() {
     }
     admin.define(50, "PIN", 0, "--source buy");
     let token = admin.run(0, "access token ann").0;
-    // Test as both users, because `ctl` finds the history through the location's postings for the administrator, but
-    // the planner may not read those postings.
+    // The planner may not read the location's postings, in which the node finds a purchase's lots.
     for (id, user) in [(60, admin), (70, User { token: Some(token.trim()), ..admin })] {
         a_return_takes_the_purchases_lot(admin, user, id);
         an_undo_takes_the_orders_lot(admin, user, id + 1);

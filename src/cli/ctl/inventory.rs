@@ -9,7 +9,7 @@ use super::{
     ConsistencyArgs, Context, Key, disassembly, lots, on_hand, policies, print, rejection, stock_value, words,
 };
 use crate::cli::CliError;
-use crate::cli::table::{Column, amount, time};
+use crate::cli::table::{Table, time};
 use crate::client::{api, dates, id_to_hex, stock};
 use api::command::Body;
 use api::receive_goods::Receipt;
@@ -48,11 +48,7 @@ pub enum Verb {
         #[arg(long, allow_hyphen_values = true)]
         by: String,
         #[command(flatten)]
-        lot: Lot,
-        #[command(flatten)]
-        reason: Reason,
-        #[command(flatten)]
-        key: Key,
+        correction: Correction,
     },
     /// Record a physical count and post the difference
     Count {
@@ -62,22 +58,14 @@ pub enum Verb {
         #[arg(long)]
         counted: String,
         #[command(flatten)]
-        lot: Lot,
-        #[command(flatten)]
-        reason: Reason,
-        #[command(flatten)]
-        key: Key,
+        correction: Correction,
     },
     /// Scrap goods
     Scrap {
         #[command(flatten)]
         goods: Goods,
         #[command(flatten)]
-        lot: Lot,
-        #[command(flatten)]
-        reason: Reason,
-        #[command(flatten)]
-        key: Key,
+        correction: Correction,
     },
     /// Move goods to another location
     Move {
@@ -175,24 +163,22 @@ pub struct Lot {
     lot: String,
 }
 
-/// The reason recorded with a stock movement.
+/// The options that adjustments, counts and scrap share.
 #[derive(Debug, clap::Args)]
-pub struct Reason {
+pub struct Correction {
+    #[command(flatten)]
+    lot: Lot,
     /// Reason code of your choice, such as DAMAGED: 1 to 24 ASCII characters without spaces
     #[arg(long)]
     reason: String,
-}
-
-impl ItemLocation {
-    async fn asset(&self, context: &mut Context) -> Result<api::Asset, CliError> {
-        Ok(context.names.item_asset(&self.asset).await?)
-    }
+    #[command(flatten)]
+    key: Key,
 }
 
 impl Goods {
     /// Returns the location id, the item id and the quantity.
     pub async fn read(&self, context: &mut Context) -> Result<(u64, u32, u64), CliError> {
-        let asset = self.place.asset(context).await?;
+        let asset = context.names.item_asset(&self.place.asset).await?;
         let location_id = context.account(&self.place.location).await?;
         Ok((location_id, asset.asset_id, context.quantity("--quantity", &self.quantity, &asset).await?))
     }
@@ -212,21 +198,23 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
             let body = Body::IssueStock(api::IssueStock { location_id, asset_id, quantity, to_account_id, lot });
             context.execute(key, body).await
         }
-        Verb::Adjust { place, by, lot: Lot { lot }, reason: Reason { reason }, key } => {
-            let asset = place.asset(context).await?;
+        Verb::Adjust { place, by, correction: Correction { lot: Lot { lot }, reason, key } } => {
+            let asset = context.names.item_asset(&place.asset).await?;
             let difference = difference(&by, &asset, &context.names.units_for([&*by], &asset).await?)?;
-            let (location_id, asset_id) = (context.account(&place.location).await?, asset.asset_id);
+            let location_id = context.account(&place.location).await?;
+            let asset_id = asset.asset_id;
             let body = Body::AdjustStock(api::AdjustStock { location_id, asset_id, difference, lot, reason });
             context.execute(key, body).await
         }
-        Verb::Count { place, counted, lot: Lot { lot }, reason: Reason { reason }, key } => {
-            let asset = place.asset(context).await?;
+        Verb::Count { place, counted, correction: Correction { lot: Lot { lot }, reason, key } } => {
+            let asset = context.names.item_asset(&place.asset).await?;
             let counted = context.quantity_or_zero("--counted", &counted, &asset).await?;
-            let (location_id, asset_id) = (context.account(&place.location).await?, asset.asset_id);
+            let location_id = context.account(&place.location).await?;
+            let asset_id = asset.asset_id;
             let body = Body::CountStock(api::CountStock { location_id, asset_id, counted, lot, reason });
             context.execute(key, body).await
         }
-        Verb::Scrap { goods, lot: Lot { lot }, reason: Reason { reason }, key } => {
+        Verb::Scrap { goods, correction: Correction { lot: Lot { lot }, reason, key } } => {
             let (location_id, asset_id, quantity) = goods.read(context).await?;
             let body = Body::ScrapStock(api::ScrapStock { location_id, asset_id, quantity, lot, reason });
             context.execute(key, body).await
@@ -240,14 +228,16 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
         Verb::OnHand(args) => on_hand::on_hand(context, args).await,
         Verb::Reorder { plant, page, fresh } => {
             let plant_id = context.names.plant(&plant).await?.plant_id;
-            let (client, consistency) = (context.client.clone(), fresh.consistency());
-            let fetch = async |page| {
-                client.list_reorder(api::ListReorderRequest { plant_id, page: Some(page), consistency }).await
-            };
-            context.print_pages(&page, fetch, async |context, it| on_hand::print_low(context, &it.stock).await).await
+            let request = api::ListReorderRequest { plant_id, page: None, consistency: fresh.consistency() };
+            context.list(request, &page, on_hand::print_low).await
         }
         Verb::Lots(args) => on_hand::list_lots(context, args).await,
-        Verb::Trace { asset, lot, backward, fresh } => trace(context, &asset, lot, backward, fresh).await,
+        Verb::Trace { asset, lot, backward, fresh } => {
+            let asset_id = context.names.item_asset(&asset).await?.asset_id;
+            let direction = if backward { api::TraceDirection::Backward } else { api::TraceDirection::Forward }.into();
+            let request = api::TraceLotRequest { asset_id, lot, direction, consistency: fresh.consistency() };
+            context.show(request, print_trace).await
+        }
     }
 }
 
@@ -336,48 +326,25 @@ fn difference(text: &str, asset: &api::Asset, units: &api::Units) -> Result<i64,
     Ok(sign * i64::try_from(above_zero("--by", in_units("--by", text, asset, units)?)?).map_err(out_of_range)?)
 }
 
-async fn trace(
-    context: &mut Context,
-    asset: &str,
-    lot: String,
-    backward: bool,
-    fresh: ConsistencyArgs,
-) -> Result<(), CliError> {
-    let asset_id = context.names.item_asset(asset).await?.asset_id;
-    let direction = if backward { api::TraceDirection::Backward } else { api::TraceDirection::Forward };
-    let (direction, consistency) = (direction.into(), fresh.consistency());
-    let response = context.client.trace_lot(api::TraceLotRequest { asset_id, lot, direction, consistency }).await?;
-    if context.printed_json(&response)? {
-        return Ok(());
-    }
+/// Prints a row for each movement. Only a lot's first row names the lot.
+async fn print_trace(context: &mut Context, response: &api::TraceLotResponse) -> Result<(), CliError> {
     let mut rows = Vec::new();
-    for lot in &response.lots {
-        let asset = context.names.asset_by_id(lot.asset_id).await?;
-        let found_by =
-            if lot.by_work_order_id == 0 { String::new() } else { format!("order {}", lot.by_work_order_id) };
-        let mut head = vec![asset.code.clone(), format!("{}{}", "· ".repeat(lot.depth as usize), lot.lot), found_by];
-        for moved in &lot.moves {
-            head.extend([
-                amount(moved.quantity, asset.scale),
-                moved.from_account_id.to_string(),
-                moved.to_account_id.to_string(),
-                cause(moved),
-                time(moved.time),
-            ]);
-            rows.push(std::mem::replace(&mut head, vec![String::new(); 3]));
-        }
+    for (lot, item) in context.with_assets(&response.lots, |lot| lot.asset_id).await? {
+        let mut head = Some(lot);
+        rows.extend(lot.moves.iter().map(|moved| ((head.take(), moved), item.clone())));
     }
-    let columns = [
-        Column::Text("item"),
-        Column::Text("lot"),
-        Column::Text("via"),
-        Column::Number("quantity"),
-        Column::Number("from"),
-        Column::Number("to"),
-        Column::Text("cause"),
-        Column::Text("time"),
-    ];
-    context.print_with_names(&columns, rows, &[("from", "from name"), ("to", "to name")]).await?;
+    let table = Table::of(&rows)
+        .text("item", |((head, _), item)| head.map(|_| &item.code))
+        .text("lot", |((head, _), _)| head.map(|lot| lots::indented(&lot.lot, lot.depth)))
+        .text("via", |((head, _), _)| head.map(|lot| lots::via(lot.by_work_order_id)))
+        .amount("quantity", |(_, moved)| moved.quantity)
+        .number("from", |((_, moved), _)| moved.from_account_id)
+        .number("to", |((_, moved), _)| moved.to_account_id)
+        .text("cause", |((_, moved), _)| cause(moved))
+        .text("time", |((_, moved), _)| time(moved.time))
+        .names_of("from", "from name")
+        .names_of("to", "to name");
+    context.print(table).await?;
     if response.truncated { print("… and more") } else { Ok(()) }
 }
 

@@ -3,12 +3,13 @@
 use super::pages::PageArgs;
 use super::production::require_level_3;
 use super::{ConsistencyArgs, Context, Key, words};
-use crate::cli::table::{Column, amount, time};
+use crate::cli::table::{Table, amount, nonzero, time};
 use crate::cli::{CliError, warn};
 use crate::client::stock::{self, LotError};
 use crate::client::{api, dates};
 use api::command::Body;
 use api::set_lot::Change;
+use api::withdraw_goods_request::Withdrawal;
 
 /// The maximum number of lots or items that a note names.
 const NAMED_MAX: usize = 10;
@@ -134,16 +135,17 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
         Verb::Recall { lot, quarantine, fresh } => recall(context, lot, quarantine, fresh).await,
         Verb::Expiring { plant, by: by_day, page, fresh } => {
             let plant_id = context.names.plant(&plant).await?.plant_id;
-            let (client, consistency) = (context.client.clone(), fresh.consistency());
-            let fetch = async |page| {
-                let page = Some(page);
-                client.list_expiring_lots(api::ListExpiringLotsRequest { plant_id, by_day, page, consistency }).await
-            };
-            context
-                .print_pages(&page, fetch, async |context, response| print_expiring(context, &response.lots).await)
-                .await
+            let request =
+                api::ListExpiringLotsRequest { plant_id, by_day, page: None, consistency: fresh.consistency() };
+            context.list(request, &page, print_expiring).await
         }
     }
+}
+
+/// Undoes a completion or returns goods to a supplier.
+pub async fn withdraw(context: &mut Context, key: &Key, withdrawal: Withdrawal) -> Result<(), CliError> {
+    let request = api::WithdrawGoodsRequest { withdrawal: Some(withdrawal), ..Default::default() };
+    context.operate(key, request, &[("lot", "--lot")]).await.map(drop)
 }
 
 impl From<LotError> for CliError {
@@ -205,8 +207,7 @@ async fn note_untracked(context: &mut Context, untracked: &[api::UntrackedGoods]
     let mut named = Vec::new();
     for goods in untracked.iter().take(NAMED_MAX) {
         let asset = context.names.asset_by_id(goods.asset_id).await.unwrap_or_default();
-        let source =
-            if goods.work_order_id == 0 { "disassembly".to_owned() } else { format!("order {}", goods.work_order_id) };
+        let source = via(goods.work_order_id).unwrap_or_else(|| "disassembly".to_owned());
         named.push(format!("{} {} from {source}", amount(goods.quantity, asset.scale), asset.code));
     }
     if !untracked.is_empty() {
@@ -229,21 +230,16 @@ fn state_of(terms: &api::LotTerms) -> String {
 }
 
 async fn print_expiring(context: &mut Context, lots: &[api::StockedLot]) -> Result<(), CliError> {
-    let mut rows = Vec::new();
-    for lot in lots {
-        let terms = lot.terms.clone().unwrap_or_default();
-        let asset = context.names.asset_by_id(terms.asset_id).await?;
-        let quantity = amount(lot.quantity, asset.scale);
-        rows.push(vec![asset.code, terms.lot.clone(), lot.location_id.to_string(), quantity, state_of(&terms)]);
-    }
-    let columns = [
-        Column::Text("item"),
-        Column::Text("lot"),
-        Column::Number("location"),
-        Column::Number("quantity"),
-        Column::Text("state"),
-    ];
-    context.print_with_names(&columns, rows, &[("location", "location name")]).await
+    let lots = lots.iter().filter_map(|lot| Some((lot, lot.terms.as_ref()?)));
+    let rows = context.with_assets(lots, |(_, terms)| terms.asset_id).await?;
+    let table = Table::of(&rows)
+        .text("item", |(_, item)| &item.code)
+        .text("lot", |((_, terms), _)| &terms.lot)
+        .number("location", |((lot, _), _)| lot.location_id)
+        .amount("quantity", |(lot, _)| lot.quantity)
+        .text("state", |((_, terms), _)| state_of(terms))
+        .names_of("location", "location name");
+    context.print(table).await
 }
 
 async fn recall(
@@ -276,47 +272,46 @@ async fn recall(
 
 /// Prints the open work orders that hold recalled lots, if there are any.
 async fn print_issued(context: &mut Context, issued: &[api::IssuedLot]) -> Result<(), CliError> {
-    let mut rows = Vec::new();
-    for lot in issued {
-        let product = context.names.asset_by_id(lot.product_id).await?;
-        let asset = context.names.asset_by_id(lot.asset_id).await?;
-        let quantity = amount(lot.quantity, asset.scale);
-        rows.push(vec![lot.work_order_id.to_string(), product.code, asset.code, lot.lot.clone(), quantity]);
-    }
-    let [product, item, lot] = ["product", "item", "lot"].map(Column::Text);
-    let columns = [Column::Number("open work order"), product, item, lot, Column::Number("issued")];
-    if rows.is_empty() { Ok(()) } else { context.print_table(&columns, rows) }
+    let products = context.with_assets(issued, |lot| lot.product_id).await?;
+    Table::of(&context.with_assets(products, |(lot, _)| lot.asset_id).await?)
+        .number("open work order", |((lot, _), _)| lot.work_order_id)
+        .text("product", |((_, product), _)| &product.code)
+        .text("item", |(_, item)| &item.code)
+        .text("lot", |((lot, _), _)| &lot.lot)
+        .amount("issued", |(lot, _)| lot.quantity)
+        .print_unless_empty()
 }
 
+/// Prints a row for each account that holds a lot. Only a lot's first row names the lot.
 async fn print_recalled(context: &mut Context, lots: &[api::RecalledLot]) -> Result<(), CliError> {
     let mut rows = Vec::new();
-    for lot in lots {
-        let terms = lot.terms.clone().unwrap_or_default();
-        let asset = context.names.asset_by_id(terms.asset_id).await?;
-        let by = if lot.by_work_order_id == 0 { String::new() } else { format!("order {}", lot.by_work_order_id) };
-        let name = format!("{}{}", "· ".repeat(lot.depth as usize), terms.lot);
-        let mut head = vec![asset.code, name, by, state_of(&terms)];
-        if lot.whereabouts.is_empty() {
-            rows.push(head);
-            continue;
-        }
-        for at in &lot.whereabouts {
-            let quantity = amount(at.quantity, asset.scale);
-            head.extend([quantity, place(at.place()).to_owned(), at.account_id.to_string(), time(at.last_time)]);
-            rows.push(std::mem::replace(&mut head, vec![String::new(); 4]));
+    for (lot, terms) in lots.iter().filter_map(|lot| Some((lot, lot.terms.as_ref()?))) {
+        let item = context.names.asset_by_id(terms.asset_id).await?;
+        for index in 0..lot.whereabouts.len().max(1) {
+            rows.push(((index == 0).then_some((lot, terms)), lot.whereabouts.get(index), item.clone()));
         }
     }
-    let columns = [
-        Column::Text("item"),
-        Column::Text("lot"),
-        Column::Text("via"),
-        Column::Text("state"),
-        Column::Number("quantity"),
-        Column::Text("where"),
-        Column::Number("account"),
-        Column::Text("since"),
-    ];
-    context.print_with_names(&columns, rows, &[("account", "account name")]).await
+    let table = Table::of(&rows)
+        .text("item", |(head, _, item)| head.map(|_| &item.code))
+        .text("lot", |(head, ..)| head.map(|(lot, terms)| indented(&terms.lot, lot.depth)))
+        .text("via", |(head, ..)| head.map(|(lot, _)| via(lot.by_work_order_id)))
+        .text("state", |(head, ..)| head.map(|(_, terms)| state_of(terms)))
+        .number("quantity", |(_, at, item)| at.map(|at| amount(at.quantity, item.scale)))
+        .text("where", |(_, at, _)| at.map(|at| place(at.place())))
+        .number("account", |(_, at, _)| at.map(|at| at.account_id))
+        .text("since", |(_, at, _)| at.map(|at| time(at.last_time)))
+        .names_of("account", "account name");
+    context.print(table).await
+}
+
+/// Formats a lot number at its depth in a trace.
+pub fn indented(lot: &str, depth: u32) -> String {
+    format!("{}{lot}", "· ".repeat(depth as usize))
+}
+
+/// Formats the work order through which a trace reached a lot.
+pub fn via(work_order_id: u64) -> Option<String> {
+    nonzero(work_order_id).map(|id| format!("order {id}"))
 }
 
 const fn place(place: api::LotPlace) -> &'static str {

@@ -6,15 +6,22 @@ use super::{Context, Key};
 use crate::cli::CliError;
 use crate::client::{ClientError, Refusal, api};
 use crate::proto::rpc::{ApiRequest, UnaryRequest};
+use api::command::Body;
+use api::withdraw_goods_request::Withdrawal;
 
 /// A request of `OperationService`.
 pub trait Operation: ApiRequest + UnaryRequest {
     fn set_id(&mut self, id: Bytes);
     fn result(response: &Self::Response) -> Option<&api::CommandResult>;
+
+    /// Returns the command that the operation executes, if that helps to explain a rejection.
+    fn command(&self) -> Option<Body> {
+        None
+    }
 }
 
 macro_rules! operations {
-    ($($request:ident)*) => {$(
+    ($($request:ident $(=> $command:ident)?)*) => {$(
         impl Operation for api::$request {
             fn set_id(&mut self, id: Bytes) {
                 self.id = id;
@@ -23,13 +30,30 @@ macro_rules! operations {
             fn result(response: &Self::Response) -> Option<&api::CommandResult> {
                 response.result.as_ref()
             }
+
+            $(fn command(&self) -> Option<Body> {
+                $command(self)
+            })?
         }
     )*};
 }
 
 operations! {
+    AmendWorkOrderRequest DisassembleProductsRequest => disassembly WithdrawGoodsRequest => withdrawal
     AddPlanLinesRequest AmendPurchaseRequest EditItemDetailsRequest FirmPlannedOrdersRequest RefundTransferRequest
     RepriceOrderRequest SaveItemRequest
+}
+
+fn disassembly(request: &api::DisassembleProductsRequest) -> Option<Body> {
+    let api::DisassembleProductsRequest { location_id, product, recovered, options, .. } = request.clone();
+    Some(Body::Disassemble(api::Disassemble { location_id, product, recovered, options }))
+}
+
+fn withdrawal(request: &api::WithdrawGoodsRequest) -> Option<Body> {
+    Some(match request.withdrawal.clone()? {
+        Withdrawal::UndoCompletion(undo) => Body::UndoCompletion(undo),
+        Withdrawal::ReturnPurchase(give) => Body::ReturnPurchase(give),
+    })
 }
 
 /// The options to which errors are attributed. Each follows a field of the request, or the reason of an error.
@@ -51,7 +75,7 @@ impl Context {
             error => key.send_error(error, &id),
         })?;
         let missing = || ClientError::Protocol("the response has no result".to_owned());
-        self.report(R::result(&response).ok_or_else(missing)?, None).await?;
+        self.report(R::result(&response).ok_or_else(missing)?, request.command().as_ref()).await?;
         Ok(response)
     }
 }

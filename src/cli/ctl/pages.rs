@@ -202,23 +202,6 @@ impl Context {
         self.for_each_page(args, fetch, async |context, page, _| show(context, &page).await).await
     }
 
-    /// Like [`Self::print_pages`], for a list whose columns depend on its entries. `show` is called once, with the
-    /// entries of all pages.
-    pub async fn print_merged_pages<R: Paged + Default>(
-        &mut self,
-        args: &PageArgs,
-        fetch: impl AsyncFnMut(api::Page) -> Result<R, ClientError>,
-        mut show: impl AsyncFnMut(&mut Self, &R) -> Result<(), CliError>,
-    ) -> Result<(), CliError> {
-        let mut all = R::default();
-        let collect = async |context: &mut Self, page: R, is_last: bool| {
-            // Merging a protobuf message appends to its repeated fields.
-            all.merge(page.encode_to_vec().as_slice()).map_err(|error| ClientError::Protocol(error.to_string()))?;
-            if is_last { show(context, &all).await } else { Ok(()) }
-        };
-        self.for_each_page(args, fetch, collect).await
-    }
-
     /// Prints each page as JSON, or else passes it to `show`, together with whether it is the last page.
     async fn for_each_page<R: Paged>(
         &mut self,

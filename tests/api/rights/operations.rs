@@ -10,7 +10,7 @@ use crate::api::certificates::TestPki;
 use crate::api::node::{ANN, BOB, MARKET, USD, buy, by_order_id, command, fresh_id, set_up, transfer};
 use crate::api::operations::{firming, purchase};
 use crate::api::planning::{line, plan};
-use crate::api::production::{CART, stock};
+use crate::api::production::{CART, GLUE, SHELF, stock};
 
 #[tokio::test(flavor = "multi_thread")]
 async fn operations_require_the_permissions_of_their_queries_and_commands() {
@@ -53,5 +53,18 @@ async fn operations_require_the_permissions_of_their_queries_and_commands() {
     requires!("trader", refund_transfer, pb::RefundTransferRequest { transfer_id, ..Default::default() });
     let reprice = pb::RepriceOrderRequest { account_id: ANN, order, limit_price: 99, ..Default::default() };
     requires!("trader", reprice_order, reprice);
+
+    let product = Some(pb::Material { component_id: GLUE, quantity: 1, lot: String::new() });
+    let disassemble = pb::DisassembleProductsRequest { location_id: SHELF, product, ..Default::default() };
+    let recall = pb::QuarantineRecallRequest { asset_id: GLUE, lot: "G-1".to_owned(), reason: "CRACKS".to_owned() };
+    let operations = |name| OperationServiceClient::new(channel(&pki, name, node));
+    assert!(!allowed(operations("outsider").quarantine_recall(recall.clone()).await));
+    for (name, expected) in [("reader", pb::Rejection::NotAllowed), ("planner", pb::Rejection::Unspecified)] {
+        let request = pb::DisassembleProductsRequest { id: fresh_id(), ..disassemble.clone() };
+        let response = operations(name).disassemble_products(request).await.expect(name).into_inner();
+        assert_eq!(response.result.expect("a result").rejection(), expected);
+        let response = operations(name).quarantine_recall(recall.clone()).await.expect(name).into_inner();
+        assert_eq!(response.rejection(), expected);
+    }
     cluster.stop().await;
 }

@@ -306,6 +306,7 @@ pub fn every_command(objects: &Objects) -> Vec<Body> {
             location_id,
             product: Some(pb::Material { component_id: CART, quantity: 1, lot: String::new() }),
             recovered: vec![pb::Material { component_id: WHEEL, quantity: 1, lot: String::new() }],
+            options: None,
         }),
         Body::CreateWorkOrder(pb::CreateWorkOrder {
             plant_id: PLANT,
@@ -381,6 +382,7 @@ pub fn every_command(objects: &Objects) -> Vec<Body> {
                 location_id: SHELF,
                 product: Some(pb::Material { component_id: CART, quantity: 1, lot: String::new() }),
                 recovered: Vec::new(),
+                options: None,
             }),
             reason: "tested".to_owned(),
         }),

@@ -4,7 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use counterfoil_core::codec::optional;
-use counterfoil_core::command::{CallerRun, Command, Proposal};
+use counterfoil_core::command::{CallerRun, Command, LotResolution, Proposal, ResolvedCommand};
 use counterfoil_core::digest::RecordDigest;
 use counterfoil_core::event::{Effects, Outcome, Record};
 use counterfoil_core::types::{LogIndex, PrincipalId, Stamp, Term, Timestamp};
@@ -32,6 +32,8 @@ pub struct Bench {
     pub proposals: Vec<(Stamp, Proposal)>,
     /// Whether [`Self::propose_by`] omits the journal records that reversals of archived commands require.
     pub omits_attachments: bool,
+    /// The resolution that the next [`Self::propose_by`] attaches to its first command.
+    pub resolution: Option<LotResolution>,
     effects: Effects,
     changes: Vec<RecordKey>,
 }
@@ -69,7 +71,9 @@ impl Bench {
         let callers = if by == PrincipalId(0) { Vec::new() } else { vec![run] };
         let attaches = !self.ledger.volumes().is_empty() && !self.omits_attachments;
         let attached = if attaches { self.records_to_attach(&commands) } else { Vec::new() };
-        self.apply(self.next_stamp(time), Proposal { callers, attached, ..Proposal::new(time, commands) })
+        let resolve = |resolution| Box::new(ResolvedCommand { fingerprint: commands[0].fingerprint(), resolution });
+        let resolved = self.resolution.take().map(resolve);
+        self.apply(self.next_stamp(time), Proposal { callers, attached, resolved, ..Proposal::new(time, commands) })
     }
 
     pub(crate) fn next_stamp(&self, time: Timestamp) -> Stamp {

@@ -123,6 +123,7 @@ impl Coverage {
                 | EventBody::ItemUpdated(_)
                 | EventBody::IssuedLotReleased(_)
                 | EventBody::PartsReleased(_)
+                | EventBody::LotsResolved(_)
                 | EventBody::BlockedStock(_)
                 | EventBody::ReceiptTermsSet(_)
                 | EventBody::PurchasePriced(_)

@@ -241,6 +241,7 @@ impl Fold {
                             | EventBody::RightMissing(_)
                             | EventBody::CommandDenied(_)
                             | EventBody::LegRejected(_)
+                            | EventBody::LotsResolved(_)
                     )
                 };
                 let alone = record.events[1..].iter().all(more) && record.events.len() <= 3;

@@ -1,13 +1,10 @@
 //! Lot recalls and stock valuation.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 use crate::api::command::Body;
 use crate::api::set_lot::Change;
 use crate::{Client, ClientError, api, dates, id_to_bytes, random_id, rejections};
-
-/// The API's maximum page size.
-const PAGE_SIZE: u32 = 1_000;
 
 /// The reason why a lot could not be changed.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -56,19 +53,8 @@ pub async fn lots_of(
     asset_id: u32,
     consistency: Option<api::Consistency>,
 ) -> Result<Vec<api::Lot>, ClientError> {
-    let (mut lots, mut token) = (Vec::new(), String::new());
-    loop {
-        let (of, page) = (
-            Some(api::list_lots_request::Of::AccountId(account_id)),
-            Some(api::Page { size: PAGE_SIZE, token, descending: false }),
-        );
-        let response = client.list_lots(api::ListLotsRequest { asset_id, of, page, consistency }).await?;
-        lots.extend(response.lots);
-        token = response.next_page_token;
-        if token.is_empty() {
-            return Ok(lots);
-        }
-    }
+    let of = Some(api::list_lots_request::Of::AccountId(account_id));
+    client.list(api::ListLotsRequest { asset_id, of, page: None, consistency }).await
 }
 
 pub(crate) fn terms_of(held: api::Lot) -> api::LotTerms {
@@ -86,9 +72,8 @@ pub fn describe_expiry(terms: &api::LotTerms) -> Option<String> {
     ))
 }
 
-/// Quarantines every lot that a recall finds, starting with the requested lot, with the reason code `reason`. Repeats
-/// the recall until it finds no further lot, because products can be made in the meantime, and returns the last recall
-/// response. If that recall is truncated, some affected lots are not quarantined.
+/// Quarantines every lot that a recall finds, with the reason code `reason`, and returns the final recall. If that
+/// recall is truncated, some affected lots are not quarantined.
 ///
 /// # Errors
 /// Returns the first error. Lots that are already quarantined stay so, and it is safe to retry.
@@ -97,23 +82,12 @@ pub async fn quarantine_recalled(
     request: api::GetRecallRequest,
     reason: &str,
 ) -> Result<api::GetRecallResponse, LotError> {
-    // A stale read could miss both the quarantines and the products that were made before them.
-    let request = api::GetRecallRequest { consistency: None, ..request };
-    let mut done = BTreeSet::new();
+    let request =
+        api::QuarantineRecallRequest { asset_id: request.asset_id, lot: request.lot, reason: reason.to_owned() };
     loop {
-        let recall = client.get_recall(request.clone()).await?;
-        let issued: BTreeSet<_> = recall.issued_lots.iter().map(|it| (it.asset_id, it.lot.as_str())).collect();
-        let before = done.len();
-        for terms in recall.lots.iter().filter_map(|lot| lot.terms.as_ref()) {
-            // A quarantined lot may have been released for a work order to which it was issued. Quarantining the lot
-            // again withdraws that release.
-            let is_due = !terms.quarantined || issued.contains(&(terms.asset_id, terms.lot.as_str()));
-            if is_due && done.insert((terms.asset_id, terms.lot.clone())) {
-                set_lot(client, terms.asset_id, terms.lot.clone(), Change::Quarantine(reason.to_owned())).await?;
-            }
-        }
-        if done.len() == before {
-            return Ok(recall);
+        let response = client.call(&request).await?;
+        if !response.more {
+            return response.recall.ok_or(LotError::Rejected(response.rejection));
         }
     }
 }
@@ -124,15 +98,15 @@ pub async fn quarantine_recalled(
 /// Returns an error if a request fails.
 pub async fn all_values(
     client: &Client,
-    mut request: api::ListStockValueRequest,
+    request: api::ListStockValueRequest,
 ) -> Result<api::ListStockValueResponse, ClientError> {
-    let mut response = client.list_stock_value(request.clone()).await?;
-    while !response.next_page_token.is_empty() {
-        request.page = Some(api::Page { token: response.next_page_token, ..Default::default() });
-        let next = client.list_stock_value(request.clone()).await?;
+    let mut pages = client.pages(request);
+    let mut response = pages.next().await?.expect("a list has a first page");
+    while let Some(next) = pages.next().await? {
         response.values.extend(next.values);
-        (response.next_page_token, response.position) = (next.next_page_token, next.position);
+        response.position = next.position;
     }
+    response.next_page_token.clear();
     Ok(response)
 }
 

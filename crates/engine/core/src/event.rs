@@ -25,7 +25,7 @@ mod venue;
 use crate::codec::{record, tagged};
 use crate::command::{
     AddAuditEntry, AmendMarket, Annotations, AssignFeeTier, CarryOverValue, CreateAccount, CreateAsset, CreateMarket,
-    DefineBom, DefineItem, DefinePlant, DelistMarket, DescribeItem, NewOrder, OrderTerm, ReceiptTerms,
+    DefineBom, DefineItem, DefinePlant, DelistMarket, DescribeItem, LotResolution, NewOrder, OrderTerm, ReceiptTerms,
     ReleaseIssuedLot, RevalueStock, SetAccountAsset, SetAccountState, SetCalendar, SetFeeTier, SetKeyWindow,
     SetMarketPhase, SetMarketSchedule, SetPlanLines, SetPriceBands, SetReferencePrice, SetStockPolicy, SetTradingHours,
     SetTradingLimits, SetWorkCentre, SuspendMarket, Transfer, UpdateItem,
@@ -283,6 +283,8 @@ tagged! {
         /// The parts that this record recovered from a blocked lot were released for use. The payload is the reason
         /// code.
         45 => PartsReleased(Code),
+        /// The leader derived the lots of the record's command from the history.
+        120 => LotsResolved(Box<LotResolution>),
         /// The blocked stock in the balances that this record changed.
         46 => BlockedStock(BlockedStock),
         /// The additional terms of the receipt in this record.

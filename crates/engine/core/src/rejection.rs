@@ -291,6 +291,12 @@ numbered! {
         InvalidEarlyClose = 173,
         /// The holiday or early close to remove is not in the calendar.
         DateNotInCalendar = 174,
+        /// The goods or a recovered part may belong to several lots. Specify the lot.
+        LotRequired = 175,
+        /// The work order did not make these goods, or the purchase did not deliver this quantity of the lot.
+        LotNotFromOrder = 176,
+        /// The history does not determine the parts. Specify the work order, the date of the BOM, or the parts.
+        PartsUnknown = 177,
     }
 }
 

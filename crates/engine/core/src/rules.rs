@@ -30,6 +30,9 @@ pub const ACCEPTED_LOSS_SINCE: u32 = Rule::AcceptedLoss.since();
 /// The first level at which commands may have time zone offsets.
 pub const RUNNING_CALENDARS_SINCE: u32 = Rule::RunningCalendars.since();
 
+/// The first level at which a proposal may carry the resolution of a command's lots.
+pub const LOT_RESOLUTION_SINCE: u32 = Rule::LotsResolved.since();
+
 /// The first level whose programs can read timelines, and backups that have command ids.
 pub const TIMELINES_SINCE: u32 = 4;
 
@@ -92,6 +95,8 @@ pub(crate) enum Rule {
     Archive,
     /// The record of a rejection has the figures that the ledger compared.
     RejectionFigures,
+    /// A disassembly, an undone completion and a return to a supplier use the lots in their goods' history.
+    LotsResolved,
     /// Proposals can mark volumes as lost.
     AcceptedLoss,
     /// The ledger computes the schedule of a calendar that is set without one. Previously nothing was scheduled.
@@ -125,7 +130,7 @@ impl Rule {
             | Self::TransfersFillOrders
             | Self::IssueAfterCompletion
             | Self::Archive => 3,
-            Self::RejectionFigures | Self::AcceptedLoss | Self::RunningCalendars => 4,
+            Self::RejectionFigures | Self::AcceptedLoss | Self::LotsResolved | Self::RunningCalendars => 4,
         }
     }
 }

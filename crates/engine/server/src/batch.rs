@@ -7,7 +7,7 @@ use crate::errors::ApiError;
 use crate::limits::{LEG_AMOUNTS_MAX, UTC_OFFSETS_MAX};
 use crate::sequencer::Batch;
 use counterfoil_core::Command;
-use counterfoil_core::command::{Body, OrderRef, SetAccess, Transaction};
+use counterfoil_core::command::{Body, OrderRef, Scope, SetAccess, Transaction};
 use counterfoil_core::event::Right;
 use counterfoil_core::history::Original;
 use counterfoil_core::rules::RUNNING_CALENDARS_SINCE;
@@ -67,7 +67,13 @@ impl RequestMeta {
             Body::ReplaceOrder(replace) => Some((replace.account, replace.order)),
             Body::AmendOrder(amend) => Some((amend.account, amend.order)),
             Body::CancelOrder(cancel) => Some((cancel.account, cancel.order)),
-            _ => None,
+            Body::NewOrder(_) | Body::Transfer(_) => None,
+            _ => {
+                if command.key().scope == Scope::Production {
+                    batch.note_production(command, caller.access_policy().level);
+                }
+                None
+            }
         };
         let command_index = self.commands.len();
         self.orders.extend(named.map(|(account, order)| NamedOrder { command_index, account, order }));

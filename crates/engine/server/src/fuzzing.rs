@@ -216,6 +216,7 @@ fn work() -> Vec<Body> {
             location_id: 5,
             product: Some(pb::Material { component_id: 3, quantity: 1, lot: "C1".to_owned() }),
             recovered: vec![pb::Material { component_id: 2, quantity: 4, lot: String::new() }],
+            options: None,
         }),
         Body::DescribeItem(Box::new(pb::DescribeItem {
             asset_id: 2,

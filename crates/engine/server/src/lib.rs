@@ -41,6 +41,7 @@ mod history;
 mod ledger_id;
 pub mod limits;
 pub mod load;
+mod lots;
 mod market;
 pub mod metrics;
 mod operations;
@@ -215,9 +216,10 @@ impl Service {
             .with_cold_pool(load.cold_reads.clone())
             .following(replica.published());
         let for_commands = history.clone().with_cold_pool(load.cold_reads.for_commands());
-        let attaching = for_commands.with_own_permits(config.query_reads_max);
-        let (handle, task) = sequencer::sequencer(&replica, &config.sequencer, &load, attaching);
         let reads = Reads::new(&replica, config.read_timeout, config.leader_wait);
+        let resolver =
+            lots::LotResolver { reads: reads.clone(), history: for_commands.with_own_permits(config.query_reads_max) };
+        let (handle, task) = sequencer::sequencer(&replica, &config.sequencer, &load, resolver);
         let freshness = Freshness::new(&replica, reads.clone());
         let commands = Commands {
             responses: ResponseBuilder::new(

@@ -231,6 +231,7 @@ fn from_event(event: &Event) -> Option<Body> {
         | Event::Rejected(_)
         | Event::LotsMoved(_)
         | Event::PartsReleased(_)
+        | Event::LotsResolved(_)
         | Event::BlockedStock(_)
         | Event::ReceiptTermsSet(_)
         | Event::PurchasePriced(_)
@@ -393,7 +394,7 @@ fn disassemble(location_id: u64, record: &api::Record) -> Option<Body> {
         _ => None,
     });
     let product = Some(materials.next()?);
-    Some(Body::Disassemble(api::Disassemble { location_id, product, recovered: materials.collect() }))
+    Some(Body::Disassemble(api::Disassemble { location_id, product, recovered: materials.collect(), options: None }))
 }
 
 /// Reconstructs a purchase order, which has one event per line.

@@ -9,7 +9,7 @@ use crate::history::{History, Operation, matches_result};
 use crate::report::{Report, Violation};
 use counterfoil_client::api;
 use counterfoil_core::archive::{ArchiveStep, Horizons, Volume};
-use counterfoil_core::command::{CallerRun, Command, Proposal};
+use counterfoil_core::command::{CallerRun, Command, LotResolution, Proposal, ResolvedCommand};
 use counterfoil_core::event::{Effects, Record, RecordView};
 use counterfoil_core::history::Original;
 use counterfoil_core::reply::Summary;
@@ -94,12 +94,16 @@ impl Replay {
             foreign::is_rejection(record) && (is_foreign() || (is_archived(record) && history.archive.is_empty()))
         };
         let (mut commands, mut callers, mut attached) = (Vec::new(), Vec::new(), BTreeMap::new());
+        let mut resolved = None;
         for record in group {
             let before = commands.len();
             if is_skipped(record) {
                 commands.extend(record.events.iter().map(|event| foreign::filler(event.sequence)));
             } else {
                 commands.extend(command(record, history, &self.metadata, &self.ledger)?);
+                if let Some((resolution, command)) = resolution(record)?.zip(commands.last()) {
+                    resolved = Some(Box::new(ResolvedCommand { fingerprint: command.fingerprint(), resolution }));
+                }
             }
             if !is_archived(record) && !history.archive.is_empty() {
                 let originals = commands[before..].iter().filter_map(|command| Original::of(&command.body));
@@ -110,8 +114,13 @@ impl Replay {
             callers.extend(std::iter::repeat_n(caller, commands.len() - before));
         }
         let level = group.iter().flat_map(|record| &record.events).find_map(raised_level);
-        let proposal =
-            Proposal { level, callers, attached: attached.into_values().collect(), ..Proposal::new(time, commands) };
+        let proposal = Proposal {
+            level,
+            callers,
+            resolved,
+            attached: attached.into_values().collect(),
+            ..Proposal::new(time, commands)
+        };
         self.effects.clear();
         self.ledger.apply(stamp, &proposal, &mut self.used, &mut self.effects);
         self.commands = proposal.commands;
@@ -236,4 +245,13 @@ fn command(
     let Some(wire) = wire else { return Ok(None) };
     let checked = convert::command::command(&wire);
     checked.map(Some).map_err(|invalid| format!("{wire:?} was applied, but is invalid: {invalid:?}"))
+}
+
+/// Returns the lots that the leader attached to a record's command.
+fn resolution(record: &api::Record) -> Result<Option<LotResolution>, String> {
+    let resolution = record.events.iter().find_map(|event| match event.body.as_ref()? {
+        api::event::Body::LotsResolved(it) => Some(convert::FromWire::from_wire(it, "lots_resolved")),
+        _ => None,
+    });
+    resolution.transpose().map_err(|error| error.to_string())
 }

@@ -286,6 +286,7 @@ fn name(body: &EventBody) -> &'static str {
         EventBody::ItemUpdated(_) => "item_updated",
         EventBody::IssuedLotReleased(_) => "issued_lot_released",
         EventBody::PartsReleased(_) => "parts_released",
+        EventBody::LotsResolved(_) => "lots_resolved",
         EventBody::BlockedStock(_) => "blocked_stock",
         EventBody::ReceiptTermsSet(_) => "receipt_terms_set",
         EventBody::PurchasePriced(_) => "purchase_priced",

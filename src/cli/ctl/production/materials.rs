@@ -70,20 +70,31 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
     context.execute(key, api::command::Body::ChangeMaterials(change)).await
 }
 
+/// Parses each value of a repeatable option with [`material`].
+pub async fn materials(
+    context: &mut Context,
+    option: &'static str,
+    texts: &[String],
+) -> Result<Vec<api::Material>, CliError> {
+    let mut materials = Vec::new();
+    for text in texts {
+        materials.push(material(context, option, text).await?);
+    }
+    Ok(materials)
+}
+
 /// Parses a component with its quantity and optional lot, such as `GLUE=0.5,lot=G-1`.
 pub async fn material(context: &mut Context, option: &'static str, text: &str) -> Result<api::Material, CliError> {
-    let wrong = || CliError::Usage {
-        option,
-        reason: format!("{text:?} is not in the form ITEM=QUANTITY or ITEM=QUANTITY,lot=LOT"),
-    };
-    let (head, lot) = text.split_once(",lot=").map_or((text, None), |(head, lot)| (head, Some(lot)));
+    let wrong =
+        || CliError::usage(option, format!("{text:?} is not in the form ITEM=QUANTITY or ITEM=QUANTITY,lot=LOT"));
+    let (head, lot) = text.split_once(",lot=").unwrap_or((text, ""));
     let (name, quantity, settings) = split(option, head).map_err(|_| wrong())?;
     if !settings.is_empty() {
         return Err(wrong());
     }
     let component = context.names.item_asset(name).await?;
     let quantity = context.quantity(option, quantity, &component).await?;
-    Ok(api::Material { component_id: component.asset_id, quantity, lot: lot.unwrap_or_default().to_owned() })
+    Ok(api::Material { component_id: component.asset_id, quantity, lot: lot.to_owned() })
 }
 
 async fn cost(context: &mut Context, work_order_id: u64, fresh: ConsistencyArgs) -> Result<(), CliError> {

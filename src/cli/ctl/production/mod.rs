@@ -11,7 +11,6 @@ mod item;
 mod item_define;
 mod materials;
 mod output;
-mod own_lots;
 mod plan;
 mod plant;
 mod purchase;
@@ -24,7 +23,7 @@ mod suppliers;
 mod work_order;
 
 pub(super) use self::import::DecimalSeparator;
-pub(super) use self::materials::material;
+pub(super) use self::materials::materials;
 use super::{ConsistencyArgs, Context};
 use crate::cli::CliError;
 use crate::client::{api, dates};

@@ -9,7 +9,7 @@ use super::super::keys::{command_id, id_or_key, text_key};
 use super::super::pages::PageArgs;
 use super::super::{ConsistencyArgs, Context, Key, words};
 use super::{day, has_level_3, purchase_order, require_level_3};
-use crate::cli::table::{Column, amount};
+use crate::cli::table::{Table, amount};
 use crate::cli::{CliError, warn};
 use crate::client::{api, dates, prices};
 use crate::core::types::CommandId;
@@ -100,12 +100,7 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
         Verb::Order(verb) => purchase_order::run(context, verb).await,
         Verb::Get { purchase: purchase_id, fresh } => {
             let request = api::GetPurchaseRequest { purchase_id, consistency: fresh.consistency() };
-            let response = context.client.get_purchase(request).await?;
-            if context.printed_json(&response)? {
-                Ok(())
-            } else {
-                print_purchases(context, response.purchase.as_slice()).await
-            }
+            context.show(request, async |context, it| print_purchases(context, it.purchase.as_slice()).await).await
         }
         Verb::List { plant, plan, item, page, fresh } => {
             let plant_id = context.names.plant(&plant).await?.plant_id;
@@ -117,17 +112,9 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
                 Some(item) => context.names.item_asset(&item).await?.asset_id,
                 None => 0,
             };
-            let (client, consistency) = (context.client.clone(), fresh.consistency());
-            let fetch = async |page| {
-                let page = Some(page);
-                let request = api::ListPurchasesRequest { plant_id, plan_id, item_id, page, consistency };
-                client.list_purchases(request).await
-            };
-            context
-                .print_merged_pages(&page, fetch, async |context, response| {
-                    print_purchases(context, &response.purchases).await
-                })
-                .await
+            let request =
+                api::ListPurchasesRequest { plant_id, plan_id, item_id, page: None, consistency: fresh.consistency() };
+            context.list_merged(request, &page, async |context, it| print_purchases(context, &it.purchases).await).await
         }
         Verb::Receive(args) => receive(context, args).await,
         Verb::Link { purchase: purchase_id, order, order_key, key } => {
@@ -142,7 +129,7 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
 
 async fn receive(context: &mut Context, args: Receive) -> Result<(), CliError> {
     let Receive { purchase: purchase_id, expires: expires_day, allow_excess, lot, key, .. } = args;
-    let (purchase, _) = fetch(context, &key, purchase_id).await?;
+    let purchase = fetch(context, &key, purchase_id).await?;
     let item = context.names.asset_by_id(purchase.item_id).await?;
     let quantity = context.quantity("--quantity", &args.quantity, &item).await?;
     let price = match &args.price {
@@ -185,16 +172,12 @@ async fn receive(context: &mut Context, args: Receive) -> Result<(), CliError> {
     }
 }
 
-/// Fetches the purchase that the command with this key refers to, and the position at which it was read.
-pub async fn fetch(
-    context: &Context,
-    key: &Key,
-    purchase_id: u64,
-) -> Result<(api::Purchase, Option<api::Position>), CliError> {
+/// Fetches the purchase that the command with this key refers to.
+pub async fn fetch(context: &Context, key: &Key, purchase_id: u64) -> Result<api::Purchase, CliError> {
     match context.client.get_purchase(api::GetPurchaseRequest { purchase_id, consistency: None }).await {
-        Ok(response) => Ok((response.purchase.unwrap_or_default(), response.position)),
+        Ok(response) => Ok(response.purchase.unwrap_or_default()),
         // The purchase may have been closed since an earlier attempt of this command. A retry must still get its result.
-        Err(error) => Ok((as_created(context, key, purchase_id).await?.ok_or(error)?, None)),
+        Err(error) => Ok(as_created(context, key, purchase_id).await?.ok_or(error)?),
     }
 }
 
@@ -215,56 +198,36 @@ async fn as_created(context: &Context, key: &Key, purchase_id: u64) -> Result<Op
 
 /// Prints purchases as a table. The columns of purchase orders appear only if a purchase has been ordered.
 pub async fn print_purchases(context: &mut Context, purchases: &[api::Purchase]) -> Result<(), CliError> {
-    let are_ordered = purchases.iter().any(|purchase| purchase.terms.is_some());
-    // In CSV and XLSX output, the name columns precede the price columns, because an earlier release added the names
-    // and existing columns must not move.
-    let has_names = are_ordered && context.is_for_spreadsheet();
-    if has_names {
-        let suppliers = purchases.iter().filter_map(|it| Some(it.terms.as_ref()?.supplier_account_id));
-        context.names.load_account_names(purchases.iter().map(|it| it.location_id).chain(suppliers)).await;
+    let rows = context.with_assets(purchases, |purchase| purchase.item_id).await?;
+    let table = Table::of(&rows)
+        .number("purchase", |(it, _)| it.purchase_id)
+        .number("plan", |(it, _)| it.plan_id)
+        .text("item", |(_, item)| &item.code)
+        .amount("quantity", |it| it.quantity)
+        .amount("received", |it| it.received)
+        .number("into", |(it, _)| it.location_id)
+        .text("order on", |(it, _)| dates::format(it.release_day))
+        .text("due", |(it, _)| dates::format(it.due_day));
+    if purchases.iter().all(|purchase| purchase.terms.is_none()) {
+        return context.print(table.names_of("into", "location name")).await;
     }
-    let (mut rows, mut currencies) = (Vec::new(), HashMap::new());
-    for purchase in purchases {
-        let item = context.names.asset_by_id(purchase.item_id).await?;
-        let mut row = vec![purchase.purchase_id.to_string(), purchase.plan_id.to_string(), item.code.clone()];
-        row.extend([purchase.quantity, purchase.received].map(|number| amount(number, item.scale)));
-        row.push(purchase.location_id.to_string());
-        row.extend([purchase.release_day, purchase.due_day].map(dates::format));
-        let terms = purchase.terms.as_ref();
-        row.extend(terms.map_or_else(<[String; 3]>::default, |terms| {
-            let state = if terms.confirmed { "confirmed" } else { "ordered" };
-            [terms.order_number.clone(), terms.supplier_account_id.to_string(), state.to_owned()]
-        }));
-        if has_names {
-            let accounts = [purchase.location_id, terms.map_or(0, |terms| terms.supplier_account_id)];
-            row.extend(accounts.map(|id| context.names.cached_account_name(id).to_owned()));
+    let price = |(it, item): &(&api::Purchase, api::Asset)| prices::of_purchase(it.terms.as_ref()?, item);
+    let mut currencies = HashMap::new();
+    for (_, item) in rows.iter().filter(|row| price(row).is_some()) {
+        if let Entry::Vacant(entry) = currencies.entry(item.asset_id) {
+            entry.insert(context.names.currency_of(item.asset_id).await?);
         }
-        if let Some(price) = terms.and_then(|terms| prices::of_purchase(terms, &item)) {
-            let currency = match currencies.entry(item.asset_id) {
-                Entry::Occupied(known) => known.into_mut(),
-                Entry::Vacant(new) => new.insert(context.names.currency_of(item.asset_id).await?),
-            };
-            let total = amount(prices::total(price, purchase.quantity), currency.scale);
-            row.extend([
-                prices::format_amount(price, currency),
-                prices::format_per(price, &item),
-                total,
-                currency.code.clone(),
-            ]);
-        }
-        rows.push(row);
     }
-    let mut columns = vec![Column::Number("purchase"), Column::Number("plan"), Column::Text("item")];
-    columns.extend(["quantity", "received", "into"].map(Column::Number));
-    columns.extend(["order on", "due"].map(Column::Text));
-    let mut names = &[("into", "location name"), ("supplier", "supplier name")][..];
-    if are_ordered {
-        columns.extend([Column::Text("number"), Column::Number("supplier"), Column::Text("state")]);
-        if has_names {
-            columns.extend(std::mem::take(&mut names).iter().map(|(_, heading)| Column::Text(heading)));
-        }
-        columns.extend(["price", "per", "total"].map(Column::Number));
-        columns.push(Column::Text("currency"));
-    }
-    context.print_with_names(&columns, rows, names).await
+    let currency = |(_, item): &(&api::Purchase, api::Asset)| &currencies[&item.asset_id];
+    let table = table
+        .text("number", |(it, _)| Some(&it.terms.as_ref()?.order_number))
+        .number("supplier", |(it, _)| Some(it.terms.as_ref()?.supplier_account_id))
+        .text("state", |(it, _)| Some(if it.terms.as_ref()?.confirmed { "confirmed" } else { "ordered" }))
+        .names_of("into", "location name")
+        .names_of("supplier", "supplier name")
+        .number("price", |row| Some(prices::format_amount(price(row)?, currency(row))))
+        .number("per", |row| Some(prices::format_per(price(row)?, &row.1)))
+        .number("total", |row| Some(amount(prices::total(price(row)?, row.0.quantity), currency(row).scale)))
+        .text("currency", |row| price(row).map(|_| &currency(row).code));
+    context.print(table).await
 }

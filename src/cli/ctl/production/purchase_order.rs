@@ -1,14 +1,15 @@
 //! `ctl production purchase order`, `confirm` and `return`: purchase orders, supplier confirmations and returns.
 
 use super::super::account_names::Account;
+use super::super::lots::withdraw;
 use super::super::{Context, Key};
-use super::own_lots::{self, Source};
 use super::settings::{split, unknown};
 use super::{day, purchase_print, require_level_3};
 use crate::cli::table::amount;
 use crate::cli::{CliError, warn};
 use crate::client::{ClientError, api, dates, prices};
 use api::command::Body;
+use api::withdraw_goods_request::Withdrawal;
 
 #[derive(Debug, clap::Subcommand)]
 pub enum Verb {
@@ -120,14 +121,11 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
             context.operate(&key, request, &[]).await.map(drop)
         }
         Verb::Return { purchase, quantity, lot, reason, replace, key } => {
-            let (known, position) = super::purchase::fetch(context, &key, purchase).await?;
+            let known = super::purchase::fetch(context, &key, purchase).await?;
             let item = &context.names.asset_by_id(known.item_id).await?;
             let quantity = context.quantity("--quantity", &quantity, item).await?;
-            let (location_id, total) = (known.location_id, known.received);
-            let source = Source { id: purchase, noun: "purchase", item, location_id, total, position };
-            let lot = own_lots::choose(context, &key, &source, quantity, lot).await?;
             let give = api::ReturnPurchase { purchase_id: purchase, quantity, lot, reason, replace };
-            context.execute(key, Body::ReturnPurchase(give)).await
+            withdraw(context, &key, Withdrawal::ReturnPurchase(give)).await
         }
     }
 }

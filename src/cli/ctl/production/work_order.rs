@@ -1,18 +1,19 @@
 //! `ctl production work-order`: the life cycle of work orders.
 
 use super::super::account_names::Account;
+use super::super::lots::withdraw;
 use super::super::pages::PageArgs;
 use super::super::values::{parse, positive};
 use super::super::words::{self, WorkOrderState};
 use super::super::{ConsistencyArgs, Context, Key, print};
 use super::day;
 use super::materials::{self, material};
-use super::own_lots::{self, Source};
 use crate::cli::CliError;
-use crate::cli::table::{Column, amount, list, table};
+use crate::cli::table::{Table, amount, list};
 use crate::client::{ClientError, api, dates};
 use api::WorkOrderState as State;
 use api::command::Body;
+use api::withdraw_goods_request::Withdrawal;
 
 #[derive(Debug, clap::Subcommand)]
 pub enum Verb {
@@ -226,10 +227,7 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
         Verb::Close(change) => set(context, change, api::WorkOrderChange::Close).await,
         Verb::Cancel(change) => set(context, change, api::WorkOrderChange::Cancel).await,
         Verb::Issue { work_order: work_order_id, materials: named, key } => {
-            let mut materials = Vec::new();
-            for text in &named {
-                materials.push(material(context, "--material", text).await?);
-            }
+            let materials = materials::materials(context, "--material", &named).await?;
             context.execute(key, Body::IssueMaterials(api::IssueMaterials { work_order_id, materials })).await
         }
         Verb::Return { work_order: work_order_id, material: text, key } => {
@@ -237,69 +235,48 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
             context.execute(key, Body::ReturnMaterials(api::ReturnMaterials { work_order_id, material })).await
         }
         Verb::Report { work_order: work_order_id, operation, units, key } => {
-            let (good, scrap) = units.read(product_of(context, work_order_id).await?.scale)?;
+            let (good, scrap) = units.read(scale_of(context, work_order_id).await?)?;
             let report = api::ReportOperation { work_order_id, operation, good, scrap };
             context.execute(key, Body::ReportOperation(report)).await
         }
         Verb::Complete { work_order: work_order_id, units, loss, lot, key } => {
-            let scale = product_of(context, work_order_id).await?.scale;
+            let scale = scale_of(context, work_order_id).await?;
             let (good, scrap) = units.read(scale)?;
             let loss = parse("--loss", &loss, scale)?;
             let complete = api::CompleteWorkOrder { work_order_id, good, scrap, loss, lot };
             context.execute(key, Body::CompleteWorkOrder(complete)).await
         }
-        Verb::Replan { work_order: work_order_id, quantity, start, due, key } => {
-            let (order, _) = order_of(context, work_order_id).await?;
-            let scale = context.names.asset_by_id(order.product_id).await?.scale;
-            let quantity = match quantity {
-                Some(text) => positive("--quantity", &text, scale)?,
-                None => order.quantity,
-            };
-            let (start_day, due_day) = (start.unwrap_or(order.start_day), due.unwrap_or(order.due_day));
-            let replan = api::ReplanWorkOrder { work_order_id, quantity, start_day, due_day };
-            context.execute(key, Body::ReplanWorkOrder(replan)).await
+        Verb::Replan { work_order: work_order_id, quantity, start: start_day, due: due_day, key } => {
+            let scale = scale_of(context, work_order_id).await?;
+            let quantity = quantity.map(|text| positive("--quantity", &text, scale)).transpose()?;
+            let request =
+                api::AmendWorkOrderRequest { work_order_id, quantity, start_day, due_day, ..Default::default() };
+            context.operate(&key, request, &[]).await.map(drop)
         }
         Verb::Undo { work_order: work_order_id, units, loss, lot, key } => {
-            let (order, position) = order_of(context, work_order_id).await?;
-            let item = &context.names.asset_by_id(order.product_id).await?;
-            let (good, scrap) = units.read(item.scale)?;
-            let loss = parse("--loss", &loss, item.scale)?;
-            let (location_id, total) = (order.output_id, order.completed);
-            let source = Source { id: work_order_id, noun: "work order", item, location_id, total, position };
-            let lot = own_lots::choose(context, &key, &source, good, lot).await?;
-            let undo = api::UndoCompletion { work_order_id, good, scrap, loss, lot };
-            context.execute(key, Body::UndoCompletion(undo)).await
+            let scale = scale_of(context, work_order_id).await?;
+            let (good, scrap) = units.read(scale)?;
+            let undo = api::UndoCompletion { work_order_id, good, scrap, loss: parse("--loss", &loss, scale)?, lot };
+            withdraw(context, &key, Withdrawal::UndoCompletion(undo)).await
         }
         Verb::Get { work_order: work_order_id, fresh } => {
             let request =
                 api::GetWorkOrderRequest { work_order_id, consistency: fresh.consistency(), with_standard: false };
-            let response = context.client.get_work_order(request).await?;
-            if context.printed_json(&response)? {
-                return Ok(());
-            }
-            match &response.work_order {
-                Some(detail) => print_detail(context, detail).await,
-                None => Ok(()),
-            }
+            context.show(request, print_detail).await
         }
         Verb::List { plant, state, all, product, page, fresh } => {
-            let plant_id = context.names.plant(&plant).await?.plant_id;
-            let product_id = match product {
-                Some(product) => context.names.item_asset(&product).await?.asset_id,
-                None => 0,
+            let request = api::ListWorkOrdersRequest {
+                plant_id: context.names.plant(&plant).await?.plant_id,
+                product_id: match product {
+                    Some(product) => context.names.item_asset(&product).await?.asset_id,
+                    None => 0,
+                },
+                state: state.map_or(0, i32::from),
+                include_ended: all,
+                consistency: fresh.consistency(),
+                page: None,
             };
-            let state = state.map_or(0, i32::from);
-            let (client, consistency) = (context.client.clone(), fresh.consistency());
-            let fetch = async |page| {
-                let (page, include_ended) = (Some(page), all);
-                let request =
-                    api::ListWorkOrdersRequest { plant_id, state, product_id, page, consistency, include_ended };
-                client.list_work_orders(request).await
-            };
-            let show = async |context: &mut Context, response: &api::ListWorkOrdersResponse| {
-                print_orders(context, response.work_orders.iter()).await
-            };
-            context.print_pages(&page, fetch, show).await
+            context.list(request, &page, async |context, orders| print_orders(context, orders.iter()).await).await
         }
     }
 }
@@ -328,27 +305,22 @@ async fn set(context: &mut Context, change: Change, to: api::WorkOrderChange) ->
     context.execute(change.key, Body::SetWorkOrder(set)).await
 }
 
-/// Fetches a work order's product.
-async fn product_of(context: &mut Context, work_order_id: u64) -> Result<api::Asset, CliError> {
-    let (order, _) = order_of(context, work_order_id).await?;
-    Ok(context.names.asset_by_id(order.product_id).await?)
-}
-
-/// Fetches a work order, and the position at which it was read.
-async fn order_of(context: &Context, work_order_id: u64) -> Result<(api::WorkOrder, Option<api::Position>), CliError> {
-    let request = api::GetWorkOrderRequest { work_order_id, consistency: None, with_standard: false };
-    let response = context.client.get_work_order(request).await?;
+/// Fetches the scale of a work order's product.
+async fn scale_of(context: &mut Context, work_order_id: u64) -> Result<u32, CliError> {
+    let response = context.client.call(&api::GetWorkOrderRequest { work_order_id, ..Default::default() }).await?;
     let missing = || ClientError::Protocol("the response contains no work order".to_owned());
-    Ok((response.work_order.and_then(|detail| detail.work_order).ok_or_else(missing)?, response.position))
+    let order = response.work_order.and_then(|detail| detail.work_order).ok_or_else(missing)?;
+    Ok(context.names.asset_by_id(order.product_id).await?.scale)
 }
 
-async fn print_detail(context: &mut Context, detail: &api::WorkOrderDetail) -> Result<(), CliError> {
+async fn print_detail(context: &mut Context, response: &api::GetWorkOrderResponse) -> Result<(), CliError> {
+    let Some(detail) = &response.work_order else { return Ok(()) };
     let order = detail.work_order.clone().unwrap_or_default();
     let product = context.names.asset_by_id(order.product_id).await?;
     let currency = context.names.currency_of(order.product_id).await?;
     let quantity = |number: u64| amount(number, product.scale);
-    let (location, output) =
-        (context.account_label(order.location_id).await, context.account_label(order.output_id).await);
+    let location = context.account_label(order.location_id).await;
+    let output = context.account_label(order.output_id).await;
     let rows = [
         ("work order", order.work_order_id.to_string()),
         ("product", format!("{} {}, version {}", quantity(order.quantity), product.code, order.version)),
@@ -361,54 +333,28 @@ async fn print_detail(context: &mut Context, detail: &api::WorkOrderDetail) -> R
         ("materials", format!("{} {}", amount(order.cost, currency.scale), currency.code)),
     ];
     print(&list(rows))?;
-    let state = order.state();
-    let ended = [State::Completed, State::Closed, State::Cancelled].contains(&state);
-    let mut rows = Vec::new();
-    for line in &detail.lines {
-        let asset = context.names.asset_by_id(line.component_id).await?;
-        let mut row = vec![asset.code.clone()];
-        // An order that has ended has no shortages, regardless of what was issued to it.
-        let short = if ended { 0 } else { line.required.saturating_sub(line.issued).saturating_sub(line.reserved) };
-        row.extend([line.required, line.reserved, line.issued, short].map(|number| amount(number, asset.scale)));
-        row.push(amount(line.cost, currency.scale));
-        rows.push(row);
-    }
-    if !rows.is_empty() {
-        let columns = [
-            Column::Text("component"),
-            Column::Number("required"),
-            Column::Number("reserved"),
-            Column::Number("issued"),
-            Column::Number("short"),
-            Column::Number("cost"),
-        ];
-        print(&table(&columns, rows))?;
-    }
-    let mut rows = Vec::new();
-    for order_yield in &detail.yields {
-        let asset = context.names.asset_by_id(order_yield.asset_id).await?;
-        let by_product_quantity = amount(order_yield.quantity, asset.scale);
-        rows.push(vec![asset.code, by_product_quantity, quantity(order_yield.per)]);
-    }
-    if !rows.is_empty() {
-        print(&table(&[Column::Text("by-product"), Column::Number("quantity"), Column::Number("per")], rows))?;
-    }
-    if detail.operations.is_empty() {
-        return Ok(());
-    }
-    let rows = detail.operations.iter().enumerate().map(|(index, operation)| {
-        let mut row = vec![index.to_string(), operation.work_centre.clone()];
-        row.extend([operation.good, operation.scrap, operation.waiting].map(quantity));
-        row
-    });
-    let columns = [
-        Column::Number("operation"),
-        Column::Text("work centre"),
-        Column::Number("good"),
-        Column::Number("scrap"),
-        Column::Number("waiting"),
-    ];
-    print(&table(&columns, rows))
+    // An order that has ended has no shortages, regardless of what was issued to it.
+    let ended = [State::Completed, State::Closed, State::Cancelled].contains(&order.state());
+    Table::of(&context.with_assets(&detail.lines, |line| line.component_id).await?)
+        .text("component", |(_, asset)| &asset.code)
+        .amount("required", |line| line.required)
+        .amount("reserved", |line| line.reserved)
+        .amount("issued", |line| line.issued)
+        .amount("short", |line| if ended { 0 } else { line.required.saturating_sub(line.issued + line.reserved) })
+        .number("cost", |(line, _)| amount(line.cost, currency.scale))
+        .print_unless_empty()?;
+    Table::of(&context.with_assets(&detail.yields, |it| it.asset_id).await?)
+        .text("by-product", |(_, asset)| &asset.code)
+        .amount("quantity", |it| it.quantity)
+        .number("per", |(it, _)| quantity(it.per))
+        .print_unless_empty()?;
+    Table::of(&detail.operations.iter().enumerate().collect::<Vec<_>>())
+        .number("operation", |(index, _)| *index)
+        .text("work centre", |(_, it)| &it.work_centre)
+        .number("good", |(_, it)| quantity(it.good))
+        .number("scrap", |(_, it)| quantity(it.scrap))
+        .number("waiting", |(_, it)| quantity(it.waiting))
+        .print_unless_empty()
 }
 
 /// Prints work orders as a table.
@@ -416,25 +362,16 @@ pub async fn print_orders(
     context: &mut Context,
     orders: impl Iterator<Item = &api::WorkOrder>,
 ) -> Result<(), CliError> {
-    let mut rows = Vec::new();
-    for order in orders {
-        let product = context.names.asset_by_id(order.product_id).await?;
-        let mut row = vec![order.work_order_id.to_string(), product.code.clone(), words::work_order_state(order)];
-        let (quantity, done) = (order.quantity, order.completed);
-        row.extend([quantity, done, order.scrapped, order.lost].map(|number| amount(number, product.scale)));
-        row.extend([order.start_day, order.due_day].map(dates::format));
-        rows.push(row);
-    }
-    let columns = [
-        Column::Number("work order"),
-        Column::Text("product"),
-        Column::Text("state"),
-        Column::Number("quantity"),
-        Column::Number("completed"),
-        Column::Number("scrapped"),
-        Column::Number("lost"),
-        Column::Text("start"),
-        Column::Text("due"),
-    ];
-    context.print_table(&columns, rows)
+    let rows = context.with_assets(orders, |order| order.product_id).await?;
+    let table = Table::of(&rows)
+        .number("work order", |(order, _)| order.work_order_id)
+        .text("product", |(_, product)| &product.code)
+        .text("state", |(order, _)| words::work_order_state(order))
+        .amount("quantity", |order| order.quantity)
+        .amount("completed", |order| order.completed)
+        .amount("scrapped", |order| order.scrapped)
+        .amount("lost", |order| order.lost)
+        .text("start", |(order, _)| dates::format(order.start_day))
+        .text("due", |(order, _)| dates::format(order.due_day));
+    context.print(table).await
 }

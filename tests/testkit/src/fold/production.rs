@@ -91,7 +91,10 @@ impl Fold {
                 Vec::new()
             }
             EventBody::StockMoved(moved) => self.stock_moved(moved),
-            EventBody::LotsMoved(_) | EventBody::BlockedStock(_) | EventBody::PartsReleased(_) => Vec::new(),
+            EventBody::LotsMoved(_)
+            | EventBody::BlockedStock(_)
+            | EventBody::PartsReleased(_)
+            | EventBody::LotsResolved(_) => Vec::new(),
             EventBody::IssuedLotReleased(released) => {
                 assert!(self.production.orders.contains_key(&released.work_order) && self.is_tracked(released.asset));
                 Vec::new()

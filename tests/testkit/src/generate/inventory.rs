@@ -118,7 +118,7 @@ impl Generator {
             };
             let (product, parts) = *rng.pick(&[(GADGET, [AAPL, BTC]), (KIT, [BTC, DUST])]);
             let recovered = parts[..rng.below(3) as usize].iter().map(|part| material(*part, rng)).collect();
-            it = Disassemble { location: it.location, product: material(product, rng), recovered };
+            it = Disassemble { location: it.location, product: material(product, rng), recovered, options: None };
         }
         if rng.chance(30) {
             Body::Salvage(Box::new(Salvage { disassemble: it, reason: reason() }))

@@ -87,7 +87,7 @@ impl Generator {
             Material { component, quantity: self.units(rng), lot: self.lot(rng, fold, location, component) }
         };
         let (product, recovered) = (material(rng), (0..rng.below(3)).map(|_| material(rng)).collect());
-        Body::Disassemble(Box::new(Disassemble { location, product, recovered }))
+        Body::Disassemble(Box::new(Disassemble { location, product, recovered, options: None }))
     }
 
     fn change_materials(&self, rng: &mut Rng, fold: &Fold) -> Body {

@@ -169,6 +169,7 @@ bodies! {
     ItemUpdated,
     IssuedLotReleased,
     PartsReleased,
+    LotsResolved,
     BlockedStock,
     ReceiptTermsSet,
     PurchasePriced,

@@ -17,7 +17,13 @@ two_way! {
     ScrapStock { location_id: location, asset_id: asset, quantity, lot, reason };
     MoveStock { from_location_id: from, to_location_id: to, asset_id: asset, quantity, lot };
 
-    Disassemble { location_id: location, product, recovered = list(EXPLOSION_MAX) };
+    Disassemble { location_id: location, product, recovered = list(EXPLOSION_MAX), options } check check_parts;
+    DisassemblyOptions {
+        all_parts, work_order_id: work_order, as_made_on_day: as_made_on, part_lots = list(EXPLOSION_MAX),
+    };
+    // No request has a resolution. The checker reads it from an event.
+    LotResolution { rejection, lot, product_lots = list(usize::MAX), parts = list(usize::MAX) };
+    RecoveredPart { material, expires_day: expires };
     Salvage { disassemble, reason };
 
     RevalueStock { plant_id: plant, item_id: item, change, reason };
@@ -73,4 +79,9 @@ fn terms_suit_receipt(it: &ReceiveGoods) -> Validated<()> {
         }
     };
     forbid(terms.expires.is_some() && lot.is_none(), "terms.expires_day", "requires a receipt with a lot number")
+}
+
+fn check_parts(it: &Disassemble) -> Validated<()> {
+    let all_parts = it.options.as_ref().is_some_and(|options| options.all_parts);
+    forbid(all_parts && !it.recovered.is_empty(), "recovered", "must be empty if options.all_parts is set")
 }

@@ -1,7 +1,8 @@
 //! The feature levels of commands that gained a field or a value after their introduction.
 
 use super::{
-    CreateAccount, CreateAsset, CreateMarket, DefinePlant, EnterOrder, NewOrder, OrderTerm, SetRole, SetTradingHours,
+    CreateAccount, CreateAsset, CreateMarket, DefinePlant, Disassemble, EnterOrder, NewOrder, OrderTerm, SetRole,
+    SetTradingHours,
 };
 use crate::types::{Over, Phase, TimeInForce};
 
@@ -62,6 +63,12 @@ impl EnterOrder {
             [.., OrderTerm::TrailRate(_) | OrderTerm::Activation(_) | OrderTerm::Session(_)] => 3,
             _ => 2,
         }
+    }
+}
+
+impl Disassemble {
+    pub(super) const fn since(&self) -> u32 {
+        if self.options.is_some() { 4 } else { 2 }
     }
 }
 

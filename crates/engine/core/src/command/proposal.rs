@@ -1,6 +1,6 @@
 //! Proposals: the batches of commands that the leader appends to the log, with their timestamp and ordering.
 
-use super::{CallerRun, Command};
+use super::{CallerRun, Command, ResolvedCommand};
 use crate::archive::ArchiveStep;
 use crate::codec::{Decode, DecodeError, Encode, Input, Output, Reader, record};
 use crate::event::Record;
@@ -27,6 +27,8 @@ pub struct Proposal {
     /// oldest first. A reversal uses the copy if the record is at or before the archive horizon, because a node may no
     /// longer have that record. Requires feature level 3.
     pub attached: Vec<Record>,
+    /// The lots that the leader derived for one of the commands. Requires feature level 4.
+    pub resolved: Option<Box<ResolvedCommand>>,
 }
 
 /// The bits of the flags byte. The flags indicate which optional fields are encoded between a proposal's time and its
@@ -36,8 +38,10 @@ const HAS_LEVEL: u8 = 2;
 /// The flag that indicates that a list of callers is encoded after the commands.
 const HAS_CALLERS: u8 = 4;
 const HAS_ARCHIVE: u8 = 8;
-/// The flag that indicates that a list of attached records ends the proposal.
+/// The flag that indicates that a list of attached records follows the callers.
 const HAS_ATTACHED: u8 = 16;
+/// The flag that indicates that a resolved command ends the proposal.
+const HAS_RESOLVED: u8 = 32;
 
 impl Encode for Proposal {
     fn encode<O: Output>(&self, out: &mut O) {
@@ -47,7 +51,8 @@ impl Encode for Proposal {
             | bit(self.level.is_some(), HAS_LEVEL)
             | bit(!self.callers.is_empty(), HAS_CALLERS)
             | bit(self.archive.is_some(), HAS_ARCHIVE)
-            | bit(!self.attached.is_empty(), HAS_ATTACHED)]);
+            | bit(!self.attached.is_empty(), HAS_ATTACHED)
+            | bit(self.resolved.is_some(), HAS_RESOLVED)]);
         self.ticket.iter().for_each(|ticket| ticket.encode(out));
         self.level.iter().for_each(|level| level.encode(out));
         self.archive.iter().for_each(|step| step.encode(out));
@@ -58,6 +63,7 @@ impl Encode for Proposal {
         if !self.attached.is_empty() {
             self.attached.iter().map(|record| record.view().to_bytes()).collect::<Vec<_>>().encode(out);
         }
+        self.resolved.iter().for_each(|resolved| resolved.encode(out));
     }
 }
 
@@ -75,14 +81,23 @@ impl Proposal {
     /// Creates a proposal without a ticket. Such a proposal may follow any other proposal.
     #[must_use]
     pub const fn new(time: Timestamp, commands: Vec<Command>) -> Self {
-        Self { time, ticket: None, level: None, archive: None, commands, callers: Vec::new(), attached: Vec::new() }
+        Self {
+            time,
+            ticket: None,
+            level: None,
+            archive: None,
+            commands,
+            callers: Vec::new(),
+            attached: Vec::new(),
+            resolved: None,
+        }
     }
 
     /// Decodes the fields before the commands. Also returns the flags byte.
     fn decode_head<I: Input>(input: &mut I) -> Result<(Self, u8), DecodeError> {
         let time = Timestamp::decode(input)?;
         let has = u8::decode(input)?;
-        if has & !(HAS_TICKET | HAS_LEVEL | HAS_CALLERS | HAS_ARCHIVE | HAS_ATTACHED) != 0 {
+        if has & !(HAS_TICKET | HAS_LEVEL | HAS_CALLERS | HAS_ARCHIVE | HAS_ATTACHED | HAS_RESOLVED) != 0 {
             return Err(DecodeError::UnknownTag("Proposal", has));
         }
         let ticket = (has & HAS_TICKET != 0).then(|| Ticket::decode(input)).transpose()?;
@@ -100,6 +115,9 @@ impl Proposal {
             for _ in 0..u32::decode(input)? {
                 self.attached.push(Record::from_bytes(&Vec::<u8>::decode(input)?)?);
             }
+        }
+        if has & HAS_RESOLVED != 0 {
+            self.resolved = Some(Box::new(ResolvedCommand::decode(input)?));
         }
         Ok(self)
     }
@@ -160,6 +178,15 @@ pub fn append_attached<'a>(proposal: &mut Vec<u8>, records: impl ExactSizeIterat
         (record.len() as u32).encode(proposal);
         proposal.extend_from_slice(record);
     }
+}
+
+/// Appends a resolved command to an encoded proposal. Call it after [`append_attached`].
+///
+/// # Panics
+/// Panics if `proposal` is too short to be an encoded proposal.
+pub fn append_resolved(proposal: &mut Vec<u8>, resolved: &ResolvedCommand) {
+    proposal[Timestamp::BYTES_MIN] |= HAS_RESOLVED;
+    resolved.encode(proposal);
 }
 
 /// A cursor that yields the caller of each command in a proposal.
@@ -251,8 +278,8 @@ mod tests {
         Vec::<Command>::new().encode(&mut expected);
         assert_eq!(Proposal { ticket: Some(ticket), ..Proposal::new(Timestamp(4), Vec::new()) }.to_bytes(), expected);
         let mut unknown = expected;
-        unknown[size_of::<u64>()] = 32;
-        assert_eq!(Proposal::from_bytes(&unknown), Err(DecodeError::UnknownTag("Proposal", 32)));
+        unknown[size_of::<u64>()] = 64;
+        assert_eq!(Proposal::from_bytes(&unknown), Err(DecodeError::UnknownTag("Proposal", 64)));
     }
 
     #[test]

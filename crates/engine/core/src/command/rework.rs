@@ -32,7 +32,7 @@ record! {
         pub scrap: Quantity,
         /// The units that were reported as lost in a completion. Units spoilt at an operation do not count.
         pub loss: Quantity,
-        /// The lot of the good units. If omitted, lot-tracked goods are taken from the lots that would be issued next.
+        /// The lot of the good units. If omitted, the command's resolution or else the issue order selects it.
         pub lot: Option<Code>,
     }
 }
@@ -82,6 +82,25 @@ record! {
         pub product: Material,
         /// The recovered parts, with each item listed once.
         pub recovered: Vec<Material>,
+    }
+    optional {
+        /// The options for the leader, which [resolves](super::LotResolution) the parts and their lots.
+        1 => pub options: Option<DisassemblyOptions>,
+    }
+}
+
+record! {
+    /// The choices that a disassembly makes among the parts and lots in its products' history.
+    #[derive(Default)]
+    pub struct DisassemblyOptions {
+        /// Whether to recover everything that the products contain.
+        pub all_parts: bool,
+        /// The work order that made the products.
+        pub work_order: Option<WorkOrderId>,
+        /// A day on which the products' bill of materials was in effect.
+        pub as_made_on: Option<Day>,
+        /// The lots to return parts to, if the parts came from several.
+        pub part_lots: Vec<Code>,
     }
 }
 

@@ -74,8 +74,8 @@ record! {
         pub purchase: PurchaseId,
         /// The quantity to return, at most the quantity received.
         pub quantity: Quantity,
-        /// The lot to return, which may be expired or quarantined. If omitted, the lots that would be issued next are
-        /// used.
+        /// The lot to return, which may be expired or quarantined. If omitted, the command's resolution or else the
+        /// issue order selects it.
         pub lot: Option<Code>,
         /// The reason code.
         pub reason: Code,

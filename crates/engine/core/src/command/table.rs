@@ -123,11 +123,11 @@ commands! {
     /// Changes a lot's expiry date or quarantine status.
     46 => SetLot(SetLot), 2, PRODUCTION, set_lot(it);
     /// Disassembles products.
-    47 => Disassemble(Box<Disassemble>), 2, PRODUCTION, disassemble(it);
+    47 => Disassemble(Box<Disassemble>), it.since(), PRODUCTION, disassemble(it);
     /// Receives goods together with their expiry date or price.
     48 => ReceiveGoods(Box<ReceiveGoods>), 3, PRODUCTION, receive_goods(it);
     /// Disassembles products of a blocked lot, and releases the parts.
-    49 => Salvage(Box<Salvage>), 3, PRODUCTION, salvage(it);
+    49 => Salvage(Box<Salvage>), it.disassemble.since().max(3), PRODUCTION, salvage(it);
     /// Creates a work order.
     50 => CreateWorkOrder(CreateWorkOrder), 1, PRODUCTION, create_work_order(id, it);
     /// Reserves a work order's materials.

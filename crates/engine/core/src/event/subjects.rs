@@ -155,6 +155,7 @@ impl EventBody {
             | Self::WorkCentreSet(_)
             | Self::LotsMoved(_)
             | Self::PartsReleased(_)
+            | Self::LotsResolved(_)
             | Self::BlockedStock(_)
             | Self::ReceiptTermsSet(_)
             | Self::PurchasePriced(_)

@@ -223,6 +223,7 @@ impl Ledger {
         effects: &mut Effects,
     ) {
         let view = &mut HistoryView::new(history, self.horizons(), &proposal.attached);
+        self.production.resolved.clone_from(&proposal.resolved);
         let mut index = 0;
         let mut callers = Callers::new(&proposal.callers);
         while let Some(first) = proposal.commands.get(index) {
@@ -299,6 +300,7 @@ impl Ledger {
                     self.emit(EventBody::LegRejected(leg), effects);
                 }
                 self.emit_missing_materials(&command.body, reason, effects);
+                self.emit_resolution(effects);
             }
         }
         self.remember(origin, record, history, effects);

@@ -1,8 +1,9 @@
 //! Disassembly: taking products apart and recovering their parts.
 //!
-//! Only the shop floor knows which parts survived, so the command lists them. The state does not store the composition
-//! of each lot, and therefore checks an upper bound: the parts must fit one version of the product's BOM, or what a
-//! work order consumed beyond its BOM. A substitute shares the allowance of the item that it replaces.
+//! The command lists the parts that survived, and its [resolution](super::resolution) has their lots. The state does
+//! not store the composition of each lot, and therefore checks an upper bound: the parts must fit one version of the
+//! product's BOM, or what a work order consumed beyond its BOM. A substitute shares the allowance of the item that it
+//! replaces.
 
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
@@ -10,13 +11,13 @@ use std::collections::BTreeMap;
 use super::blocking::Provenance;
 use super::origins::{Content, OrderItem};
 use super::release::EXPLOSION_MAX;
-use crate::command::{Disassemble, Material, MaterialChange, Salvage};
+use crate::command::{Disassemble, LotResolution, Material, MaterialChange, RecoveredPart, Salvage};
 use crate::event::{Effects, EventBody, StockMoved};
 use crate::ledger::Ledger;
 use crate::rejection::Rejection;
 use crate::rules::Rule;
 use crate::table::Slot;
-use crate::types::{AssetId, Quantity, StockMoveKind};
+use crate::types::{AssetId, Code, Day, Quantity, StockMoveKind};
 
 /// A quantity of each item.
 type Parts = BTreeMap<AssetId, u64>;
@@ -44,26 +45,78 @@ fn raise(parts: &mut Parts, item: AssetId, quantity: u64) {
 impl Ledger {
     /// Moves the product into production and the recovered parts out of it. Parts of a blocked lot are quarantined.
     pub(crate) fn disassemble(&mut self, disassemble: &Disassemble, effects: &mut Effects) -> Result<(), Rejection> {
-        let moves = self.check_disassembly(disassemble)?;
-        let Disassemble { location, product, ref recovered } = *disassemble;
-        let is_blocked = self.has(Rule::BlocksPropagate) && self.is_blocked(location, product.component, product.lot);
-        if is_blocked && !recovered.iter().all(|part| self.can_be_quarantined(part)) {
-            return Err(Rejection::SourceBlocked);
-        }
-        self.take_apart(moves, if is_blocked { Provenance::Blocked } else { Provenance::Unknown }, effects);
-        Ok(())
+        let Disassemble { location, product, .. } = *disassemble;
+        let lot = self.resolution(effects).and_then(|resolution| resolution.lot).or(product.lot);
+        let is_blocked = self.has(Rule::BlocksPropagate) && self.is_blocked(location, product.component, lot);
+        self.take_apart(disassemble, if is_blocked { Provenance::Blocked } else { Provenance::Unknown }, effects)
     }
 
     /// Like [`Self::disassemble`], but quarantines nothing.
     pub(crate) fn salvage(&mut self, salvage: &Salvage, effects: &mut Effects) -> Result<(), Rejection> {
-        let moves = self.check_disassembly(&salvage.disassemble)?;
-        self.take_apart(moves, Provenance::Clean, effects);
+        self.take_apart(&salvage.disassemble, Provenance::Clean, effects)?;
         self.emit(EventBody::PartsReleased(salvage.reason), effects);
         Ok(())
     }
 
-    fn take_apart(&mut self, moves: Vec<StockMoved>, provenance: Provenance, effects: &mut Effects) {
-        self.with_provenance(provenance, |ledger| moves.into_iter().for_each(|moved| ledger.put_goods(moved, effects)));
+    fn take_apart(
+        &mut self,
+        sent: &Disassemble,
+        provenance: Provenance,
+        effects: &mut Effects,
+    ) -> Result<(), Rejection> {
+        let resolution = self.resolution(effects);
+        let disassemble = resolution.map_or_else(|| sent.clone(), |resolution| sent.resolved(resolution));
+        let moves = self.check_disassembly(&disassemble)?;
+        let expiries = match resolution {
+            Some(resolution) => self.check_resolution(&disassemble, resolution)?,
+            None => BTreeMap::new(),
+        };
+        if provenance == Provenance::Blocked && !disassemble.recovered.iter().all(|part| self.can_be_quarantined(part))
+        {
+            return Err(Rejection::SourceBlocked);
+        }
+
+        for moved in moves {
+            let asset = moved.asset;
+            let lot = moved.lot.unwrap_or_else(|| Code::numbered(self.next_sequence()));
+            self.with_provenance(provenance, |ledger| ledger.put_goods(moved, effects));
+            if let Some(&day) = expiries.get(&asset) {
+                self.set_receipt_expiry(asset, lot, day, effects);
+            }
+        }
+        self.emit_resolution(effects);
+        Ok(())
+    }
+
+    /// Validates a disassembly against its resolution. Returns the expiry dates to set, by part.
+    fn check_resolution(
+        &self,
+        disassemble: &Disassemble,
+        resolution: &LotResolution,
+    ) -> Result<BTreeMap<AssetId, Day>, Rejection> {
+        if let Some(reason) = resolution.rejection {
+            return Err(reason);
+        }
+        // A trade, a transfer or an expiry may have changed the location's lots since the resolution.
+        let Disassemble { location, product, .. } = *disassemble;
+        if product.lot.is_none() && !resolution.parts.is_empty() {
+            let taken = self.next_lots(location, product.component, product.quantity);
+            if !taken.iter().map(|lot| &lot.number).eq(&resolution.product_lots) {
+                return Err(Rejection::LotRequired);
+            }
+        }
+        let mut expiries = BTreeMap::new();
+        for &RecoveredPart { material, expires } in &resolution.parts {
+            let Some(day) = expires else { continue };
+            if let Some(lot) = material.lot {
+                if self.lot_terms(material.component, lot).expires.is_some_and(|own| own <= day) {
+                    continue;
+                }
+                self.check_receipt_expiry(material.component, lot, day)?;
+            }
+            expiries.insert(material.component, day);
+        }
+        Ok(expiries)
     }
 
     /// Returns whether a part can be quarantined without blocking other stock.
@@ -77,7 +130,7 @@ impl Ledger {
 
     /// Validates a disassembly and returns its movements.
     fn check_disassembly(&self, disassemble: &Disassemble) -> Result<Vec<StockMoved>, Rejection> {
-        let Disassemble { location, product, ref recovered } = *disassemble;
+        let Disassemble { location, product, ref recovered, .. } = *disassemble;
         let production = self.plant_of(location)?.production;
         if recovered.len() > EXPLOSION_MAX {
             return Err(Rejection::BomTooLarge);

@@ -39,6 +39,7 @@ pub mod records;
 mod release;
 mod replan;
 mod requirements;
+mod resolution;
 mod staging;
 mod stock;
 mod substitution;
@@ -52,7 +53,7 @@ mod write_off;
 
 use std::collections::BTreeMap;
 
-use crate::command::{Capacity, PolicyKey, StockPolicy, WorkCentreKey};
+use crate::command::{Capacity, PolicyKey, ResolvedCommand, StockPolicy, WorkCentreKey};
 use crate::ledger::slots::KeyedTable;
 use crate::table::{HashSeed, Slot};
 use crate::types::{AccountId, AssetId, Code, ExactPrice, PurchaseId, WorkOrderId};
@@ -102,6 +103,8 @@ pub(crate) struct Production {
     plans: Plans,
     pub(crate) purchases: Purchases,
     on_order: OnOrder,
+    /// The resolved command of the proposal that is being applied. It is not stored.
+    pub(crate) resolved: Option<Box<ResolvedCommand>>,
     // These are stored as pieces (`ledger/pieces.rs`).
     pub(crate) details: BTreeMap<AssetId, ItemDetails>,
     pub(crate) policies: BTreeMap<PolicyKey, StockPolicy>,
@@ -127,6 +130,7 @@ impl Production {
             plans: Plans::default(),
             purchases: Purchases::default(),
             on_order: OnOrder::default(),
+            resolved: None,
             details: BTreeMap::new(),
             policies: BTreeMap::new(),
             capacities: BTreeMap::new(),

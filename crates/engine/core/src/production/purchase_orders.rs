@@ -205,7 +205,7 @@ impl Ledger {
                 asset: purchase.item,
                 quantity: return_command.quantity,
                 counted: None,
-                lot: return_command.lot,
+                lot: self.resolved_lot(return_command.lot, effects)?,
                 reason: Some(return_command.reason),
             },
             effects,
@@ -220,6 +220,7 @@ impl Ledger {
         let ReturnPurchase { quantity, replace, .. } = *return_command;
         let returned = PurchaseReturned { purchase, terms, quantity, replace };
         self.emit(EventBody::PurchaseReturned(Box::new(returned)), effects);
+        self.emit_resolution(effects);
         Ok(())
     }
 }

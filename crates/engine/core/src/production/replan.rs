@@ -114,7 +114,7 @@ impl Ledger {
     pub(crate) fn undo_completion(&mut self, undo: &UndoCompletion, effects: &mut Effects) -> Result<(), Rejection> {
         let slot = self.find_work_order(undo.work_order)?;
         let mut order = self.workable(slot, &[WorkOrderState::InProgress, WorkOrderState::Completed])?;
-        let UndoCompletion { good, scrap, loss, lot, .. } = *undo;
+        let UndoCompletion { good, scrap, loss, .. } = *undo;
         let spoilt: u64 = self.operations_of(slot).iter().map(|operation| operation.scrap.0).sum();
         if good > order.completed || scrap > order.scrapped || loss.0 > order.lost.0 - spoilt {
             return Err(Rejection::UndoneAboveDone);
@@ -125,7 +125,8 @@ impl Ledger {
             return Err(Rejection::Overflow);
         }
         let by_products = self.yielded_by_last(slot, units)?;
-        self.check_undo_stock(&order, undo, &by_products)?;
+        let lot = self.resolved_lot(undo.lot, effects)?;
+        self.check_undo_stock(&order, &UndoCompletion { lot, ..*undo }, &by_products)?;
         if self.production.origins.undone_lots(order.id).count() >= LOTS_MAX as usize {
             return Err(Rejection::LotsAboveMax);
         }
@@ -153,6 +154,7 @@ impl Ledger {
         self.finish(slot, &mut order, effects);
         let undone = CompletionUndone { order, good, scrap, loss, lot, by_products };
         self.emit(EventBody::CompletionUndone(Box::new(undone)), effects);
+        self.emit_resolution(effects);
         Ok(())
     }
 

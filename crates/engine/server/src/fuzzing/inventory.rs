@@ -19,7 +19,7 @@ pub(super) fn commands() -> Vec<Body> {
             terms: Some(pb::ReceiptTerms { expires_day: Some(9), price: Some(price), ..Default::default() }),
         })),
         Body::Salvage(pb::Salvage {
-            disassemble: Some(pb::Disassemble { location_id: 5, product, recovered: Vec::new() }),
+            disassemble: Some(pb::Disassemble { location_id: 5, product, recovered: Vec::new(), options: None }),
             reason: reason(),
         }),
         Body::UpdateItem(Box::new(pb::UpdateItem {

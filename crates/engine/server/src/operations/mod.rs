@@ -7,11 +7,14 @@
 mod firming;
 mod item;
 mod item_details;
+mod lots;
 mod operation;
 mod order;
 mod plan_lines;
 mod purchase;
+mod recall;
 mod service;
 mod transfer;
+mod work_order;
 
 pub(crate) use service::Operations;

@@ -13,6 +13,7 @@ use crate::auth::authenticate::Caller;
 use crate::commands::Commands;
 use crate::errors::ApiError;
 use crate::history::{EventReader, History};
+use crate::lots::{Failure, LotCommand, Selection};
 use crate::query::QueryRpcs;
 use counterfoil_core::types::{CommandId, Sequence};
 use counterfoil_proto::convert::{Invalid, Reason, event, id_bytes, keys};
@@ -61,8 +62,10 @@ reads! {
     get_order(GetOrderRequest) -> GetOrderResponse;
     get_plan(GetPlanRequest) -> GetPlanResponse;
     get_purchase(GetPurchaseRequest) -> GetPurchaseResponse;
+    get_recall(GetRecallRequest) -> GetRecallResponse;
     get_requirements(GetRequirementsRequest) -> GetRequirementsResponse;
     get_transfer(GetTransferRequest) -> GetTransferResponse;
+    get_work_order(GetWorkOrderRequest) -> GetWorkOrderResponse;
 }
 
 impl Operation {
@@ -78,6 +81,11 @@ impl Operation {
     /// Returns the cluster's feature level, which is current after any query.
     pub fn level(&self) -> u32 {
         self.caller.access_policy().level
+    }
+
+    /// Selects a command's lots. The state is current after any query.
+    pub async fn select_lots(&self, command: LotCommand) -> Result<Selection, Failure> {
+        self.backend.commands.sequencer.resolver().select(command, self.caller.id()).await
     }
 
     /// Executes a command as the caller.

@@ -26,6 +26,8 @@ mod walk;
 pub use audit::{AuditQuery, principal_labels};
 pub use ending::ending;
 pub use paging::{Cursor, PageQuery};
+pub(crate) use production::{OrderHistory, ProductFilter, components, find_orders, name_of};
+pub(crate) use trail::PostingChain;
 
 use std::sync::Arc;
 

@@ -8,7 +8,6 @@ use std::time::Duration;
 
 use bytes::Bytes;
 
-use super::Batch;
 use crate::errors::ApiError;
 use crate::history::{EventReader, History, HistoryReader, ReadFault};
 use counterfoil_core::history::Original;
@@ -46,15 +45,11 @@ pub(super) struct Attachment {
     pub bytes: Bytes,
 }
 
-/// Attaches to a batch the records that its reversals need, as far as the size limits allow.
-pub(super) async fn attach(history: &History, batch: &mut Batch) -> Result<(), ApiError> {
-    let (reversals, archived) = (std::mem::take(&mut batch.reversals), history.archived_through());
-    if !reversals.is_empty() {
-        let read = history.read(move |reading| read_records(reading, &reversals, archived));
-        batch.attachments =
-            tokio::time::timeout(READ_TIMEOUT, read).await.map_err(|_| ApiError::ArchiveUnavailable)??;
-    }
-    Ok(())
+/// Reads the records that a batch's reversals need, as far as the size limits allow.
+pub(super) async fn attachments(history: &History, reversals: Vec<Reversal>) -> Result<Vec<Attachment>, ApiError> {
+    let archived = history.archived_through();
+    let read = history.read(move |reading| read_records(reading, &reversals, archived));
+    tokio::time::timeout(READ_TIMEOUT, read).await.map_err(|_| ApiError::ArchiveUnavailable)?
 }
 
 fn read_records(

@@ -1,7 +1,12 @@
 //! A client's commands in canonical encoding, ready to be copied into proposals.
 
+use std::ops::Range;
+
 use super::attach::{Attachment, Reversal};
+use crate::lots::LotCommand;
+use counterfoil_core::command::{CommandKey, ResolvedCommand};
 use counterfoil_core::history::Original;
+use counterfoil_core::rules::LOT_RESOLUTION_SINCE;
 use counterfoil_core::types::PrincipalId;
 use counterfoil_core::{Command, Encode};
 
@@ -12,6 +17,16 @@ pub(super) struct Unit {
     pub end: usize,
     /// The number of commands in the unit.
     pub commands: usize,
+}
+
+/// A command whose lots must be resolved before it is proposed.
+#[derive(Debug, Clone)]
+pub(super) struct UnresolvedCommand {
+    /// The index of its unit. Such a command is never linked.
+    pub unit: usize,
+    pub key: CommandKey,
+    pub fingerprint: u64,
+    pub command: LotCommand,
 }
 
 /// The commands of one request, or of several requests of one session. The client's task encodes them, so the sequencer
@@ -27,6 +42,11 @@ pub struct Batch {
     pub(super) reversals: Vec<Reversal>,
     /// The records that were read for the reversals, in the order of their units.
     pub(super) attachments: Vec<Attachment>,
+    /// Whether any command can change the inputs of a lot resolution.
+    pub(super) has_production: bool,
+    pub(super) unresolved: Vec<UnresolvedCommand>,
+    /// The resolution of the batch's only command.
+    pub(super) resolved: Option<Box<ResolvedCommand>>,
 }
 
 /// The typical size of an encoded command, in bytes.
@@ -61,6 +81,37 @@ impl Batch {
         self.reversals.push(Reversal { unit: self.units.len().saturating_sub(1), original });
     }
 
+    /// Marks the command that was added last as a production command, at this feature level.
+    pub fn note_production(&mut self, command: &Command, level: u32) {
+        self.has_production = true;
+        if level >= LOT_RESOLUTION_SINCE
+            && let Some(lot_command) = LotCommand::of(&command.body)
+        {
+            self.unresolved.push(UnresolvedCommand {
+                unit: self.units.len() - 1,
+                key: command.key(),
+                fingerprint: command.fingerprint(),
+                command: lot_command,
+            });
+        }
+    }
+
+    /// Copies a range of units, with their attached records.
+    pub(super) fn slice(&self, range: Range<usize>) -> Self {
+        let offset_of = |unit: usize| self.units[..unit].last().map_or(0, |previous| previous.end);
+        let start = offset_of(range.start);
+        let units = &self.units[range.clone()];
+        let attachments = self.attachments.iter().filter(|it| range.contains(&it.unit));
+        Self {
+            by: self.by,
+            bytes: self.bytes[start..offset_of(range.end)].to_vec(),
+            units: units.iter().map(|unit| Unit { end: unit.end - start, ..*unit }).collect(),
+            commands: units.iter().map(|unit| unit.commands).sum(),
+            attachments: attachments.map(|it| Attachment { unit: it.unit - range.start, ..it.clone() }).collect(),
+            ..Self::default()
+        }
+    }
+
     /// Appends the commands of another request.
     pub fn append(&mut self, other: Self) {
         if self.is_empty() {
@@ -75,6 +126,11 @@ impl Batch {
         let first = self.units.len();
         self.reversals.extend(other.reversals.iter().map(|it| Reversal { unit: first + it.unit, ..*it }));
         self.units.extend(other.units.iter().map(|unit| Unit { end: start + unit.end, ..*unit }));
+        if other.has_production {
+            self.has_production = true;
+            self.unresolved
+                .extend(other.unresolved.into_iter().map(|it| UnresolvedCommand { unit: first + it.unit, ..it }));
+        }
         self.commands += other.commands;
         self.chain_open = other.chain_open;
     }

@@ -10,17 +10,34 @@ use std::collections::{BTreeMap, VecDeque};
 use bytes::Bytes;
 use tokio::sync::{OwnedSemaphorePermit, oneshot};
 
-use super::{Batch, Lane, Part, RequestOutcome};
+use super::batch::Batch;
+use super::lane::Lane;
 use crate::errors::ApiError;
 use crate::limits::SequencerConfig;
 use counterfoil_core::Encode;
-use counterfoil_core::command::{CallerRun, Ticket, append_attached, append_callers};
+use counterfoil_core::command::{CallerRun, Ticket, append_attached, append_callers, append_resolved};
 use counterfoil_core::types::{PrincipalId, Sequence, Term, Timestamp};
 use counterfoil_machine::Instant;
 use counterfoil_replication::Applied;
 
 /// Space reserved for the header of a proposal.
 const HEAD_BYTES: usize = 64;
+
+/// The outcomes of part of a request: `count` commands from index `first` of an applied proposal.
+#[derive(Debug, Clone)]
+pub struct Part {
+    /// The effects of the whole proposal.
+    pub applied: Applied,
+    /// The index of the first command in the proposal.
+    pub first: usize,
+    /// The number of commands.
+    pub count: usize,
+    /// When the proposal was submitted to Raft.
+    pub proposed: Instant,
+}
+
+/// The result of a request: the outcomes of its commands, in order.
+pub type RequestOutcome = Result<Vec<Part>, ApiError>;
 
 /// A request from a client's task to the sequencer.
 #[derive(Debug)]
@@ -167,6 +184,7 @@ impl Batcher {
         0_u32.encode(&mut bytes);
         let (mut shares, mut callers) = (Vec::new(), Vec::new());
         let (mut commands, mut attached) = (0, AttachedRecords::default());
+        let mut resolved = None;
         while self.has_commands() {
             let open = &mut self.open[(self.next - self.first) as usize];
             if open.lane.as_ref().is_some_and(|lane| !lane.is_open(term)) {
@@ -176,10 +194,14 @@ impl Batcher {
                 continue;
             }
             let (taken, finished) = self.take_units(&mut bytes, &mut attached, commands);
-            if taken > 0 {
+            let batch = &mut self.open[(self.next - self.first) as usize].batch;
+            // An empty request completes with this proposal, and therefore after all earlier requests.
+            if taken > 0 || batch.is_empty() {
+                if let Some(command) = batch.resolved.take() {
+                    assert!(resolved.replace(command).is_none(), "a resolution waits for the previous one");
+                }
                 shares.push(Share { request: self.next, first: commands, count: taken });
-                let by = self.open[(self.next - self.first) as usize].batch.by();
-                callers.push(CallerRun { by, commands: taken as u32 });
+                callers.push(CallerRun { by: batch.by(), commands: taken as u32 });
                 commands += taken;
             }
             if !finished {
@@ -194,6 +216,9 @@ impl Batcher {
         }
         if !attached.by_sequence.is_empty() {
             append_attached(&mut bytes, attached.by_sequence.values().map(Bytes::as_ref));
+        }
+        if let Some(resolved) = resolved {
+            append_resolved(&mut bytes, &resolved);
         }
         (bytes, Shares { shares, proposed: Instant::now() })
     }

@@ -5,7 +5,7 @@
 //! valid for one term of one leader, and the first such error closes it. The tickets of proposals (see [`super`])
 //! preserve the order of commands that are already proposed.
 //!
-//! A request that waits for attached records is *delayed*, and so are the lane's later requests until it is queued.
+//! A request that waits for a history read is *delayed*, and so are the lane's later requests until it is queued.
 
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex};

@@ -5,36 +5,39 @@
 //! Proposals carry tickets: a proposal is void if Raft refused its predecessor, so commands are never reordered.
 //!
 //! The node runs the single [`SequencerTask`], and [`Sequencer`] is its handle. `batch` holds a request's encoded
-//! commands, `attach` reads the records that its reversals need, `batching` builds proposals, and `lane` keeps a
-//! session's requests in order.
+//! commands, `delayed` queues the requests that wait for a read of the history, `batching` builds proposals, and `lane`
+//! keeps a session's requests in order.
 
 mod attach;
 mod batch;
 mod batching;
+mod delayed;
 mod lane;
 
 pub use batch::Batch;
+pub use batching::{Part, RequestOutcome};
 pub use lane::Lane;
 
 use std::collections::VecDeque;
 use std::future::Future;
 use std::pin::Pin;
+use std::sync::Arc;
 use std::task::{Context, Poll, ready};
 use std::time::Duration;
 
 use tokio::sync::{mpsc, oneshot, watch};
 
 use self::batching::{Batcher, Request, Shares};
-use self::lane::Turn;
+use self::delayed::Intake;
 use crate::endings::EndedOrders;
 use crate::errors::{ApiError, not_serving};
-use crate::history::History;
 use crate::limits::SequencerConfig;
 use crate::load::{Load, Pool};
+use crate::lots::LotResolver;
 use crate::metrics::counters::RequestCounters;
 use counterfoil_core::command::Ticket;
 use counterfoil_core::rules::CALLERS_SINCE;
-use counterfoil_core::types::{Sequence, Term, Timestamp};
+use counterfoil_core::types::{Term, Timestamp};
 use counterfoil_machine::Instant;
 use counterfoil_replication::{Applied, AppliedPosition, Leadership, NodeId, Pending, Principals, Replica};
 
@@ -51,24 +54,8 @@ const PROPOSAL_RETRY: Duration = Duration::from_millis(1);
 /// Within a data centre, completion usually comes first. Over longer distances, proposals are pipelined at this interval.
 const PARTIAL_INTERVAL: Duration = Duration::from_millis(3);
 
-/// The outcomes of part of a request: `count` commands from index `first` of an applied proposal.
-#[derive(Debug, Clone)]
-pub struct Part {
-    /// The effects of the whole proposal.
-    pub applied: Applied,
-    /// The index of the first command in the proposal.
-    pub first: usize,
-    /// The number of commands.
-    pub count: usize,
-    /// When the proposal was submitted to Raft.
-    pub proposed: Instant,
-}
-
-/// The result of a request: the outcomes of its commands, in order.
-pub type RequestOutcome = Result<Vec<Part>, ApiError>;
-
-/// A future for the result of a request. Dropping it cancels the request only if the journal records for the request's
-/// reversals are still being read.
+/// A future for the result of a request. Dropping it cancels the request only if the request is still waiting for a
+/// read of the history.
 #[derive(Debug)]
 pub struct PendingOutcome {
     answer: oneshot::Receiver<RequestOutcome>,
@@ -105,7 +92,7 @@ impl Future for PendingOutcome {
 /// A handle for submitting requests to the sequencer. Cheap to clone.
 #[derive(Debug, Clone)]
 pub struct Sequencer {
-    queue: mpsc::Sender<Request>,
+    intake: Intake,
     commands: Pool,
     /// The part of the queue's capacity (`commands`) available to delayed requests, which wait for journal records to
     /// be read. The limit keeps a slow archive from filling the queue.
@@ -114,7 +101,6 @@ pub struct Sequencer {
     me: NodeId,
     leadership: watch::Receiver<Leadership>,
     endings: EndedOrders,
-    history: History,
 }
 
 /// The number of command bytes that one queue permit covers. Most commands are smaller.
@@ -128,6 +114,11 @@ impl Sequencer {
     #[must_use]
     pub fn endings(&self) -> EndedOrders {
         self.endings.clone()
+    }
+
+    /// Returns the resolver of commands' lots.
+    pub(crate) const fn resolver(&self) -> &LotResolver {
+        &self.intake.resolver
     }
 
     /// Creates a lane in the current term, which keeps a session's requests in order.
@@ -171,52 +162,27 @@ impl Sequencer {
         let permit = self.commands.take(permits).ok_or(ApiError::Overloaded("queued commands"))?;
         let counted = Some((self.request_counters.clone(), Instant::now(), batch.len()));
         let (reply, answer) = oneshot::channel();
-        let needs_records = !batch.reversals.is_empty() && self.history.archived_through() > Sequence(0);
+        let shared = batch.has_production.then(|| self.intake.production.try_read());
+        let must_wait =
+            matches!(shared, Some(Err(_))) || !batch.unresolved.is_empty() || self.intake.needs_records(&batch);
         let request = Request { batch, reply, lane: lane.cloned(), permit: Some(permit) };
-        if needs_records || lane.is_some_and(Lane::is_delayed) {
+        if must_wait || lane.is_some_and(Lane::is_delayed) {
             // The permits also bound the number of these tasks.
             let delayed = self.delayed.take(permits.min(self.delayed.size()));
-            let delayed =
-                delayed.ok_or(ApiError::Overloaded("commands waiting while reversals look up their originals"))?;
-            let queued = queue_with_records(request, lane.map(Lane::delay), self.history.clone(), self.queue.clone());
+            let delayed = delayed.ok_or(ApiError::Overloaded("commands waiting for a read of the history"))?;
+            let term = self.leadership.borrow().term;
+            let queued = self.intake.clone().queue_delayed(request, lane.map(Lane::delay), term);
             tokio::spawn(async move {
                 queued.await;
                 drop(delayed);
             });
         } else {
-            self.queue.try_send(request).map_err(|error| match error {
+            self.intake.queue.try_send(request).map_err(|error| match error {
                 mpsc::error::TrySendError::Full(_) => ApiError::Overloaded("queued requests"),
                 mpsc::error::TrySendError::Closed(_) => ApiError::ShuttingDown,
             })?;
         }
         Ok(PendingOutcome { answer, counted })
-    }
-}
-
-/// Attaches the records that a request needs, and queues it after the earlier requests of its lane. Other clients'
-/// requests do not wait for it. If the records cannot be read, none of the request's commands is executed.
-async fn queue_with_records(
-    mut request: Request,
-    mut turn: Option<Turn>,
-    history: History,
-    queue: mpsc::Sender<Request>,
-) {
-    let attached = tokio::select! {
-        biased;
-        attached = attach::attach(&history, &mut request.batch) => attached,
-        () = request.reply.closed() => Err(ApiError::DeadlineExceeded),
-    };
-    if let Some(turn) = &mut turn {
-        turn.wait().await;
-    }
-    match attached {
-        // If the sequencer has stopped, dropping the request reports the shutdown.
-        Ok(()) => drop(queue.send(request).await),
-        Err(api_error) => {
-            request.lane.iter().for_each(Lane::close);
-            // The receiver is dropped if the client has disconnected.
-            let _ = request.reply.send(Err(api_error));
-        }
     }
 }
 
@@ -251,14 +217,14 @@ pub struct SequencerTask {
     principals: Principals,
 }
 
-/// Creates a sequencer for this replica, with the queue capacity and counters of `load`. It reads attached records
-/// from `history`. Returns the handle and the task for the node to run.
+/// Creates a sequencer for this replica, with the queue capacity and counters of `load`. It reads the history
+/// through `resolver`. Returns the handle and the task for the node to run.
 #[must_use]
 pub(crate) fn sequencer(
     replica: &Replica,
     config: &SequencerConfig,
     load: &Load,
-    history: History,
+    resolver: LotResolver,
 ) -> (Sequencer, SequencerTask) {
     // Each request has at least one command, so the command permits also bound the queue.
     let (sender, queue) = mpsc::channel(load.commands.size());
@@ -266,14 +232,13 @@ pub(crate) fn sequencer(
     let me = replica.status().node;
     let endings = EndedOrders::default();
     let handle = Sequencer {
-        queue: sender,
+        intake: Intake { queue: sender, resolver, production: Arc::default() },
         commands: load.commands.clone(),
         delayed: Pool::new(load.commands.size().div_ceil(DELAYED_DIVISOR)),
         request_counters: load.request_counters.clone(),
         me,
         leadership: leadership.clone(),
         endings: endings.clone(),
-        history,
     };
     let task = SequencerTask {
         me,

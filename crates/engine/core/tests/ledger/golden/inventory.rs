@@ -3,14 +3,14 @@
 
 use std::fmt::Write;
 
-use counterfoil_core::Ledger;
 use counterfoil_core::command::{
-    Body, CarryOverValue, Receipt, ReceiptTerms, ReceiveGoods, ReleaseIssuedLot, Revaluation, RevalueStock, Salvage,
-    SupplierPrice, UpdateItem,
+    Body, CarryOverValue, LotResolution, Receipt, ReceiptTerms, ReceiveGoods, RecoveredPart, ReleaseIssuedLot,
+    Revaluation, RevalueStock, Salvage, SupplierPrice, UpdateItem,
 };
 use counterfoil_core::decimal::format as decimal;
 use counterfoil_core::event::{EventBody, Valuation, ValueChange};
 use counterfoil_core::types::{AssetId, ExactPrice, Price, Quantity, Source, Text, ValueStage};
+use counterfoil_core::{Ledger, Rejection};
 
 use crate::golden::names::Names;
 use crate::golden::parse::{Parser, Result};
@@ -55,6 +55,29 @@ impl Parser<'_, '_> {
             _ => return Err(format!("{verb:?} is not a receipt")),
         };
         Ok(Body::ReceiveGoods(Box::new(ReceiveGoods { receipt, terms })))
+    }
+
+    /// Parses the leader's resolution of a command's lots.
+    pub fn resolution(&mut self) -> Result<LotResolution> {
+        let mut resolution = LotResolution::default();
+        while let Ok(word) = self.next("a keyword") {
+            match word {
+                "reject" => {
+                    let code = self.next("a rejection")?;
+                    let reason = Rejection::ALL.iter().find(|reason| reason.code() == code);
+                    resolution.rejection = Some(*reason.ok_or("unknown rejection")?);
+                }
+                "lot" => resolution.lot = Some(self.code("a lot")?),
+                "from" => resolution.product_lots.push(self.code("a lot")?),
+                "part" => {
+                    let material = self.material()?;
+                    let expires = self.eat("expires").then(|| self.day()).transpose()?;
+                    resolution.parts.push(RecoveredPart { material, expires });
+                }
+                _ => return Err(format!("{word:?} is not understood")),
+            }
+        }
+        Ok(resolution)
     }
 
     fn salvage(&mut self) -> Result<Body> {
@@ -136,6 +159,7 @@ pub fn event(body: &EventBody, names: &Names) -> Option<String> {
             )
         }
         EventBody::PartsReleased(reason) => format!("parts released, {reason}"),
+        EventBody::LotsResolved(_) => "lots resolved".to_owned(),
         EventBody::BlockedStock(it) => {
             let balances = it.balances.iter();
             let balances = balances

@@ -97,6 +97,9 @@ impl Transcript {
         let unattached = line.strip_prefix("unattached ");
         self.bench.omits_attachments = unattached.is_some();
         let line = unattached.unwrap_or(line);
+        let (line, resolution) = line.split_once(" | ").map_or((line, None), |(line, rest)| (line, Some(rest)));
+        self.bench.resolution =
+            resolution.map(|text| parse::Parser::new(text, &mut self.names).resolution()).transpose()?;
         if line == "restore" {
             self.fork();
             return Ok(());

@@ -93,8 +93,12 @@ impl Parser<'_, '_> {
     }
 
     pub fn disassemble(&mut self) -> Result<Disassemble> {
-        let mut disassemble =
-            Disassemble { location: self.known_account()?, product: self.material()?, recovered: Vec::new() };
+        let mut disassemble = Disassemble {
+            location: self.known_account()?,
+            product: self.material()?,
+            recovered: Vec::new(),
+            options: None,
+        };
         self.eat("into");
         while self.peek().is_some_and(|word| word != "as") {
             disassemble.recovered.push(self.material()?);

@@ -14,7 +14,7 @@ use super::work_orders::OpenOrder;
 type Parts = BTreeMap<AssetId, u64>;
 
 impl Model {
-    fn disassembled(&self, Disassemble { location, product, recovered }: &Disassemble) -> Option<Vec<StockMoved>> {
+    fn disassembled(&self, Disassemble { location, product, recovered, .. }: &Disassemble) -> Option<Vec<StockMoved>> {
         let (location, works) = (*location, self.plant_of(*location)?.production);
         let ways = [(product, location, works)].into_iter().chain(recovered.iter().map(|part| (part, works, location)));
         let (kind, counted, reason) = (StockMoveKind::Disassembly, None, None);

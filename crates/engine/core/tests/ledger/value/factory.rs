@@ -258,7 +258,12 @@ fn stock_command(rng: &mut Rng, oracle: &Oracle) -> Option<Body> {
             let material = |component, quantity| Material { component, quantity: Quantity(quantity), lot };
             let (product, parts) = *rng.pick(&[(FRAME, [(TUBE, 4), (BOLT, 1)]), (BIKE, [(BOLT, 1), (FRAME, 2)])]);
             let recovered = parts.iter().filter(|_| rng.chance(70)).map(|it| material(it.0, it.1)).collect();
-            Body::Disassemble(Box::new(Disassemble { location: STORE, product: material(product, 2), recovered }))
+            Body::Disassemble(Box::new(Disassemble {
+                location: STORE,
+                product: material(product, 2),
+                recovered,
+                options: None,
+            }))
         }
         16 => Body::CarryOverValue(CarryOverValue {
             plant: plant_id,

@@ -94,6 +94,7 @@ fn is_supplement(body: &EventBody) -> bool {
         Event::Annotated(_)
             | Event::ReceiptTermsSet(_)
             | Event::PartsReleased(_)
+            | Event::LotsResolved(_)
             | Event::PurchasePriced(_)
             | Event::StockValued(_)
     )
@@ -200,7 +201,7 @@ pub(super) fn owners(record: &Record, body: &EventBody, postings: &[Posting]) ->
         Event::PurchaseReceived(it) => vec![Plant(it.purchase.plant)],
         Event::PurchaseReturned(it) => vec![Plant(it.purchase.plant)],
         Event::PurchaseClosed(it) => vec![Plant(it.purchase.plant)],
-        Event::PurchasePriced(_) | Event::ReceiptTermsSet(_) | Event::PartsReleased(_) => {
+        Event::PurchasePriced(_) | Event::ReceiptTermsSet(_) | Event::PartsReleased(_) | Event::LotsResolved(_) => {
             acted_for(record).into_iter().collect()
         }
         // Each of these two events concerns a single location or plant.

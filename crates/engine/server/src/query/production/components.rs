@@ -24,7 +24,7 @@ impl Queries {
 }
 
 /// Expands a product by one level, and through any phantom items. Quantities are rounded down.
-fn components(ledger: &Ledger, product: AssetId, quantity: u64, day: Day) -> Result<Vec<pb::Material>, ApiError> {
+pub fn components(ledger: &Ledger, product: AssetId, quantity: u64, day: Day) -> Result<Vec<pb::Material>, ApiError> {
     let mut parts: BTreeMap<AssetId, u64> = BTreeMap::new();
     // Breadth first, so that a phantom used by several lines of a level is expanded only once.
     let mut level = BTreeMap::from([(product, quantity)]);

@@ -32,10 +32,10 @@ type Quantities = BTreeMap<AssetId, u64>;
 
 /// The products whose composition is requested.
 #[derive(Debug, Clone, Copy)]
-struct Products {
-    plant: PlantId,
-    item: AssetId,
-    lot: Option<Code>,
+pub struct ProductFilter {
+    pub plant: PlantId,
+    pub item: AssetId,
+    pub lot: Option<Code>,
 }
 
 impl Queries {
@@ -58,7 +58,9 @@ impl Queries {
         let state_read = self.reads.inspect(consistency, check).await?;
         state_read.value?;
         let (last, position) = (state_read.sequence, Some(state_read.position));
-        let read = move |reading: &HistoryReader| find_orders(reading, Products { plant, item, lot }, only, last);
+        let read = move |reading: &HistoryReader| {
+            find_orders(&mut EventReader::new(reading), ProductFilter { plant, item, lot }, only, last)
+        };
         let (orders, truncated) = self.history.read(read).await?;
         // A version of a bill of materials is immutable, so any later state can supply it.
         let compose = move |ledger: &Ledger| orders.iter().map(|order| order.composition(ledger)).collect::<Vec<_>>();
@@ -68,28 +70,27 @@ impl Queries {
 }
 
 /// Returns the work orders that made the products, newest first, and whether the search reached a limit.
-fn find_orders(
-    reading: &HistoryReader,
-    products: Products,
+pub fn find_orders(
+    events: &mut EventReader<'_>,
+    products: ProductFilter,
     only: Option<WorkOrderId>,
     last: Sequence,
 ) -> Result<(Vec<OrderHistory>, bool), ReadFault> {
-    let mut events = EventReader::new(reading);
     if let Some(id) = only {
-        let history = OrderHistory::read(&mut events, id, products, last)?;
-        return Ok((history.into_iter().collect(), is_exhausted(&events)));
+        let history = OrderHistory::read(events, id, products, last)?;
+        return Ok((history.into_iter().collect(), is_exhausted(events)));
     }
     let of_lot = |lot: Code| HistoryKey::Lot(products.item, lot.into());
     let key = products.lot.map_or(HistoryKey::WorkOrdersOf(products.plant), of_lot);
     let (mut found, mut visited, mut lots) = (Vec::new(), BTreeSet::new(), 0);
-    for sequence in Scan::backward(reading, key, Sequence(1)..=last) {
+    for sequence in Scan::backward(events.reading(), key, Sequence(1)..=last) {
         let sequence = sequence?;
         // A lot's history lists its movements, each of which follows the event that caused it.
         let cause = Sequence(sequence.0 - u64::from(products.lot.is_some()));
         let body = events.record(sequence)?.view().event(cause).map(|(body, _)| body);
         let order = body.and_then(EventBody::work_order).filter(|order| order.product == products.item);
         if let Some(id) = order.map(|order| order.id).filter(|id| visited.insert(*id))
-            && let Some(history) = OrderHistory::read(&mut events, id, products, last)?
+            && let Some(history) = OrderHistory::read(events, id, products, last)?
         {
             lots += history.lots.values().map(BTreeMap::len).sum::<usize>();
             if found.len() == ORDERS_MAX || (lots > TRACE_MOVES_MAX && !found.is_empty()) {
@@ -97,7 +98,7 @@ fn find_orders(
             }
             found.push(history);
         }
-        if is_exhausted(&events) {
+        if is_exhausted(events) {
             return Ok((found, true));
         }
     }
@@ -141,7 +142,7 @@ struct LotUse {
 
 /// The materials and products of one work order.
 #[derive(Debug)]
-struct OrderHistory {
+pub struct OrderHistory {
     earlier_runs: Vec<Run>,
     run: Run,
     substitutions: Vec<Replacement>,
@@ -158,7 +159,7 @@ impl OrderHistory {
     fn read(
         events: &mut EventReader<'_>,
         id: WorkOrderId,
-        products: Products,
+        products: ProductFilter,
         last: Sequence,
     ) -> Result<Option<Self>, ReadFault> {
         let mut history = None;
@@ -187,6 +188,11 @@ impl OrderHistory {
             lots: BTreeMap::new(),
             shared: BTreeSet::new(),
         }
+    }
+
+    /// Returns the order as of its last event.
+    pub const fn order(&self) -> &WorkOrder {
+        &self.run.order
     }
 
     fn runs(&self) -> impl Iterator<Item = &Run> {
@@ -273,7 +279,7 @@ impl OrderHistory {
     }
 
     /// Returns the parts that the requested products contain.
-    fn composition(&self, ledger: &Ledger) -> pb::Composition {
+    pub fn composition(&self, ledger: &Ledger) -> pb::Composition {
         let (mut built, mut parts, mut done_before) = (Quantities::new(), Quantities::new(), 0);
         for run in self.runs() {
             let (ordered, done) = (run.order.quantity.0, run.order.done());

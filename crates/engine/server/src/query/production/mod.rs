@@ -18,6 +18,8 @@ mod units;
 mod value;
 mod work_orders;
 
+pub use components::components;
+pub use composition::{OrderHistory, ProductFilter, find_orders};
 pub(super) use value::ReplayCache;
 
 use crate::errors::ApiError;
@@ -32,7 +34,7 @@ fn known_plant(ledger: &Ledger, id: PlantId) -> Result<&Plant, ApiError> {
 }
 
 /// Returns an asset's display name: its code, or its id if the asset does not exist.
-fn name_of(ledger: &Ledger, asset: AssetId) -> String {
+pub fn name_of(ledger: &Ledger, asset: AssetId) -> String {
     ledger.asset(asset).map_or_else(|| asset.to_string(), |asset| asset.code.to_string())
 }
 

@@ -55,6 +55,7 @@ pub fn supply(last: Sequence) -> Vec<Command> {
             location: SHELF,
             product: Material { component: WHEEL, quantity: one, lot: None },
             recovered: Vec::new(),
+            options: None,
         })),
         Body::DescribeItem(Box::new(DescribeItem {
             asset: WHEEL,
@@ -84,7 +85,7 @@ fn costs_and_releases(work_order: WorkOrderId) -> Vec<Body> {
     let lines = vec![PurchaseOrderLine { planned: None, item: WHEEL, quantity: one, due: Day(11), price: Price(0) }];
     let order = PlacePurchaseOrder { plant: PLANT, location: SHELF, supplier: ISSUER, number: code("P-2"), lines };
     let describe = DescribeItem { asset: WHEEL, ..DescribeItem::default() };
-    let disassemble = Disassemble { location: SHELF, product: glue, recovered: Vec::new() };
+    let disassemble = Disassemble { location: SHELF, product: glue, recovered: Vec::new(), options: None };
     vec![
         Body::ReceiveGoods(Box::new(ReceiveGoods { receipt: Receipt::Stock(receipt), terms })),
         Body::IssueMaterials(IssueMaterials { work_order, materials: vec![glue] }),

@@ -2,18 +2,18 @@
 
 use std::collections::BTreeMap;
 
-use crate::client::api;
+use counterfoil_proto::v1 as pb;
 
 /// A part to recover.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Part {
-    /// The item and its quantity, with the lot that the user specified.
-    pub material: api::Material,
+    /// The item and its quantity, with the lot that the caller specified.
+    pub material: pb::Material,
     /// The lots of this part that went into the products, without duplicates. Empty if the part is not lot-tracked.
-    pub sources: Vec<api::BuiltInPart>,
+    pub sources: Vec<pb::BuiltInPart>,
 }
 
-/// The reason why the user must choose a part's lot.
+/// The reason why the caller must choose a part's lot.
 #[derive(Debug, PartialEq, Eq)]
 pub enum Unclear {
     /// The part came from several lots, and a new lot would lose their expiry date or quarantine.
@@ -22,23 +22,23 @@ pub enum Unclear {
     FromBlocked(String),
 }
 
-fn is_blocked(source: &api::BuiltInPart) -> bool {
+fn is_blocked(source: &pb::BuiltInPart) -> bool {
     source.terms.as_ref().is_some_and(|terms| terms.expired || terms.quarantined)
 }
 
 impl Part {
-    fn new(material: api::Material, compositions: &[&api::Composition]) -> Self {
-        let mut sources = BTreeMap::<&str, api::BuiltInPart>::new();
+    fn new(material: pb::Material, compositions: &[&pb::Composition]) -> Self {
+        let mut sources = BTreeMap::<&str, pb::BuiltInPart>::new();
         let parts = compositions.iter().flat_map(|composition| &composition.parts);
         for part in parts.filter(|part| part.item_id == material.component_id && !part.lot.is_empty()) {
-            let add = |sum: &mut api::BuiltInPart| sum.quantity = sum.quantity.saturating_add(part.quantity);
+            let add = |sum: &mut pb::BuiltInPart| sum.quantity = sum.quantity.saturating_add(part.quantity);
             sources.entry(&part.lot).and_modify(add).or_insert_with(|| part.clone());
         }
         Self { material, sources: sources.into_values().collect() }
     }
 
     /// Returns the source with this lot number.
-    pub fn source(&self, lot: &str) -> Option<&api::BuiltInPart> {
+    pub fn source(&self, lot: &str) -> Option<&pb::BuiltInPart> {
         self.sources.iter().find(|source| source.lot == lot)
     }
 
@@ -59,36 +59,33 @@ impl Part {
             };
         }
         let has_terms =
-            |it: &api::BuiltInPart| is_blocked(it) || it.terms.as_ref().is_some_and(|it| it.expires_day.is_some());
+            |it: &pb::BuiltInPart| is_blocked(it) || it.terms.as_ref().is_some_and(|it| it.expires_day.is_some());
         match &self.sources[..] {
             [only] if is_blocked(only) || !is_quarantined => Ok(only.lot.clone()),
             several if !is_quarantined && several.iter().any(has_terms) => Err(Unclear::SeveralLots),
             _ => Ok(String::new()),
         }
     }
-}
 
-/// Returns the lots that the ledger would take `quantity` from, or `None` if the unblocked lots hold less than that.
-pub fn lots_taken(mut held: Vec<api::Lot>, mut quantity: u64) -> Option<Vec<String>> {
-    held.retain(|lot| !lot.expired && !lot.quarantined);
-    // `held` is ordered oldest first and the sort is stable, so the older of two lots with the same expiry date comes
-    // first.
-    held.sort_by_key(|lot| lot.expires_day.unwrap_or(i32::MAX));
-    let last = held.iter().position(|lot| {
-        quantity = quantity.saturating_sub(lot.quantity);
-        quantity == 0
-    })?;
-    Some(held.into_iter().take(last + 1).map(|lot| lot.lot).collect())
+    /// Returns the earliest expiry day of the part's sources, unless the part returns to one of them. A release
+    /// overrides a day that has passed.
+    pub fn inherited_expiry(&self, is_released: bool) -> Option<i32> {
+        if self.source(&self.material.lot).is_some() {
+            return None;
+        }
+        let terms = self.sources.iter().filter_map(|source| source.terms.as_ref());
+        terms.filter(|terms| !(terms.expired && is_released)).filter_map(|terms| terms.expires_day).min()
+    }
 }
 
 /// Combines the compositions of all `units` of a lot.
-pub fn sum(compositions: &[api::Composition], units: u64) -> api::Composition {
+pub fn sum(compositions: &[pb::Composition], units: u64) -> pb::Composition {
     let parts = compositions.iter().flat_map(|composition| composition.parts.iter().cloned()).collect();
-    api::Composition { units, parts, ..Default::default() }
+    pb::Composition { units, parts, ..Default::default() }
 }
 
 /// Returns the quantity of each item in `quantity` products, using `divide` to round.
-fn contents(composition: &api::Composition, quantity: u64, divide: fn(u128, u128) -> u128) -> BTreeMap<u32, u64> {
+fn contents(composition: &pb::Composition, quantity: u64, divide: fn(u128, u128) -> u128) -> BTreeMap<u32, u64> {
     let mut totals = BTreeMap::<u32, u64>::new();
     for part in &composition.parts {
         let total = totals.entry(part.item_id).or_default();
@@ -102,11 +99,11 @@ fn contents(composition: &api::Composition, quantity: u64, divide: fn(u128, u128
 }
 
 /// Returns all parts of `quantity` products, rounded down, or `None` if the candidates differ in their parts or lots.
-pub fn all(candidates: &[api::Composition], quantity: u64) -> Option<Vec<Part>> {
+pub fn all(candidates: &[pb::Composition], quantity: u64) -> Option<Vec<Part>> {
     let parts_of = |composition| -> Vec<Part> {
         let contents = contents(composition, quantity, |total, units| total / units).into_iter();
         let materials =
-            contents.map(|(component_id, quantity)| api::Material { component_id, quantity, lot: String::new() });
+            contents.map(|(component_id, quantity)| pb::Material { component_id, quantity, lot: String::new() });
         materials.filter(|it| it.quantity > 0).map(|material| Part::new(material, &[composition])).collect()
     };
     let is_same = |one: &Part, other: &Part| {
@@ -125,15 +122,14 @@ pub fn all(candidates: &[api::Composition], quantity: u64) -> Option<Vec<Part>> 
 /// Returns an item of which no candidate contains enough, with the largest quantity that one contains. Returns `None`
 /// if only the combination of the parts is impossible.
 pub fn listed(
-    candidates: &[api::Composition],
+    candidates: &[pb::Composition],
     quantity: u64,
-    listed: &[api::Material],
+    listed: &[pb::Material],
 ) -> Result<Vec<Part>, Option<(u32, u64)>> {
     let limits: Vec<_> = candidates.iter().map(|it| (it, contents(it, quantity, u128::div_ceil))).collect();
-    let limit =
-        |limits: &BTreeMap<u32, u64>, part: &api::Material| limits.get(&part.component_id).copied().unwrap_or(0);
+    let limit = |limits: &BTreeMap<u32, u64>, part: &pb::Material| limits.get(&part.component_id).copied().unwrap_or(0);
     let matching = limits.iter().filter(|(_, limits)| listed.iter().all(|part| part.quantity <= limit(limits, part)));
-    let matching: Vec<&api::Composition> = matching.map(|(composition, _)| *composition).collect();
+    let matching: Vec<&pb::Composition> = matching.map(|(composition, _)| *composition).collect();
     if matching.is_empty() {
         return Err(listed.iter().find_map(|part| {
             let most = limits.iter().map(|(_, limits)| limit(limits, part)).max()?;
@@ -148,17 +144,17 @@ mod tests {
     use super::*;
 
     /// Builds a composition. Lots that start with `BAD` are quarantined, and those that start with `DATED` expire.
-    fn made(units: u64, parts: &[(u32, &str, u64)]) -> api::Composition {
+    fn made(units: u64, parts: &[(u32, &str, u64)]) -> pb::Composition {
         let part = |&(item_id, lot, quantity): &(u32, &str, u64)| {
             let (quarantined, expires_day) = (lot.starts_with("BAD"), lot.starts_with("DATED").then_some(30_000));
-            let terms = Some(api::LotTerms { quarantined, expires_day, ..Default::default() });
-            api::BuiltInPart { item_id, lot: lot.to_owned(), quantity, terms }
+            let terms = Some(pb::LotTerms { quarantined, expires_day, ..Default::default() });
+            pb::BuiltInPart { item_id, lot: lot.to_owned(), quantity, terms }
         };
-        api::Composition { units, parts: parts.iter().map(part).collect(), ..Default::default() }
+        pb::Composition { units, parts: parts.iter().map(part).collect(), ..Default::default() }
     }
 
-    fn material(component_id: u32, quantity: u64, lot: &str) -> api::Material {
-        api::Material { component_id, quantity, lot: lot.to_owned() }
+    fn material(component_id: u32, quantity: u64, lot: &str) -> pb::Material {
+        pb::Material { component_id, quantity, lot: lot.to_owned() }
     }
 
     #[test]
@@ -174,7 +170,7 @@ mod tests {
     #[test]
     fn listed_parts_must_all_come_from_one_order() {
         let orders = [made(10, &[(1, "", 25)]), made(10, &[(2, "", 20)])];
-        let check = |parts: &[api::Material]| listed(&orders, 1, parts).map(|parts| parts.len());
+        let check = |parts: &[pb::Material]| listed(&orders, 1, parts).map(|parts| parts.len());
         assert_eq!(check(&[material(1, 3, "")]), Ok(1));
         assert_eq!(check(&[material(1, 4, "")]), Err(Some((1, 3))));
         assert_eq!(check(&[material(9, 1, "")]), Err(Some((9, 0))));
@@ -203,17 +199,9 @@ mod tests {
     }
 
     #[test]
-    fn lots_are_taken_by_expiry_and_then_by_age() {
-        let lot = |lot: &str, expires_day, quarantined| api::Lot {
-            lot: lot.to_owned(),
-            quantity: 2,
-            expires_day,
-            quarantined,
-            ..Default::default()
-        };
-        let held =
-            vec![lot("BAD", None, true), lot("OLD", None, false), lot("NEW", None, false), lot("SOON", Some(9), false)];
-        assert_eq!(lots_taken(held.clone(), 3), Some(vec!["SOON".to_owned(), "OLD".to_owned()]));
-        assert_eq!(lots_taken(held, 7), None);
+    fn a_part_in_another_lot_keeps_its_date() {
+        let expiry =
+            |lot| Part::new(material(1, 2, lot), &[&made(1, &[(1, "A", 1), (1, "DATED", 1)])]).inherited_expiry(false);
+        assert_eq!(["", "NEW", "A", "DATED"].map(expiry), [Some(30_000), Some(30_000), None, None]);
     }
 }

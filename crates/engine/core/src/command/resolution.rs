@@ -1,0 +1,60 @@
+//! The lots and parts that the leader derives from the history for a command.
+
+use super::production::Material;
+use super::rework::Disassemble;
+use crate::codec::record;
+use crate::rejection::Rejection;
+use crate::types::{Code, Day};
+
+record! {
+    /// The lots of a disassembly, an undone completion or a return to a supplier.
+    #[derive(Default)]
+    pub struct LotResolution {
+        /// The reason why the history does not allow the command. The other fields are then empty.
+        pub rejection: Option<Rejection>,
+        /// The lot that the goods are taken from.
+        pub lot: Option<Code>,
+        /// For a disassembly without `lot`: the product lots that `parts` is valid for.
+        pub product_lots: Vec<Code>,
+        /// The parts that a disassembly recovers.
+        pub parts: Vec<RecoveredPart>,
+    }
+}
+
+record! {
+    /// A part that a disassembly recovers.
+    #[derive(Copy)]
+    pub struct RecoveredPart {
+        /// The item, its quantity and its lot.
+        pub material: Material,
+        /// The expiry date that the part keeps, if it does not return to a lot that it came from.
+        pub expires: Option<Day>,
+    }
+}
+
+record! {
+    /// The resolution of one command of a proposal. It is not part of the command, so a retry is still recognised after
+    /// the history has changed.
+    pub struct ResolvedCommand {
+        /// The command's fingerprint.
+        pub fingerprint: u64,
+        /// The command's lots.
+        pub resolution: LotResolution,
+    }
+}
+
+impl Disassemble {
+    /// Returns the equivalent command that specifies all its parts and lots. A rejecting resolution changes nothing.
+    #[must_use]
+    pub fn resolved(&self, resolution: &LotResolution) -> Self {
+        if resolution.rejection.is_some() {
+            return self.clone();
+        }
+        Self {
+            location: self.location,
+            product: Material { lot: resolution.lot, ..self.product },
+            recovered: resolution.parts.iter().map(|part| part.material).collect(),
+            options: None,
+        }
+    }
+}

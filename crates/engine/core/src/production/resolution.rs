@@ -1,0 +1,46 @@
+//! Applies the [`LotResolution`] that the leader attached to a proposal.
+//!
+//! The state does not store which lots a work order made or consumed, or which lots a purchase delivered. From feature
+//! level 4, the leader reads them from the history (`lots/` in the server crate). It admits no other production command
+//! between that read and the resolved command. A command without a resolution is applied as it was sent.
+
+use super::records::Lot;
+use crate::command::LotResolution;
+use crate::event::{Effects, EventBody};
+use crate::ledger::Ledger;
+use crate::rejection::Rejection;
+use crate::rules::Rule;
+use crate::types::{AccountId, AssetId, Code, Quantity};
+
+impl Ledger {
+    /// Returns the resolution of the command that is being applied.
+    #[inline]
+    pub(super) fn resolution(&self, effects: &Effects) -> Option<&LotResolution> {
+        let resolved = self.production.resolved.as_ref()?;
+        let origin = effects.last_record()?.origin?;
+        (origin.fingerprint == resolved.fingerprint && self.has(Rule::LotsResolved)).then_some(&resolved.resolution)
+    }
+
+    /// Returns the lot that the current command takes back. `specified` is the command's own lot number.
+    pub(super) fn resolved_lot(&self, specified: Option<Code>, effects: &Effects) -> Result<Option<Code>, Rejection> {
+        let Some(resolution) = self.resolution(effects) else { return Ok(specified) };
+        resolution.rejection.map_or(Ok(resolution.lot), Err)
+    }
+
+    /// Records the current command's resolution, so that the command and its record suffice to replay it.
+    #[inline]
+    pub(crate) fn emit_resolution(&mut self, effects: &mut Effects) {
+        if let Some(resolution) = self.resolution(effects).cloned() {
+            self.emit(EventBody::LotsResolved(Box::new(resolution)), effects);
+        }
+    }
+
+    /// Returns the unblocked lots that an issue without a lot number would take. They may hold less than `quantity`.
+    #[must_use]
+    pub fn next_lots(&self, location: AccountId, asset: AssetId, quantity: Quantity) -> Vec<Lot> {
+        let Some(balance) = self.balances.entries.slot((location, asset)) else { return Vec::new() };
+        let slots = self.lots_in_issue_order(balance, None, quantity.0);
+        let lots = slots.into_iter().map(|slot| self.production.lots.entries[slot]);
+        lots.filter(|lot| !self.lot_terms(asset, lot.number).is_blocked()).collect()
+    }
+}

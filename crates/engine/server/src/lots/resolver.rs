@@ -1,0 +1,118 @@
+//! Runs the reads that resolve a command's lots.
+
+use futures::future::BoxFuture;
+
+use super::disassembly::Disassembly;
+use super::outcome::{Failure, Selection, has_role};
+use super::own_lots::{SourceId, Withdrawal};
+use crate::errors::ApiError;
+use crate::history::History;
+use crate::limits::ARCHIVE_RESULT_TIMEOUT;
+use crate::reads::Reads;
+use counterfoil_core::command::{Body, CommandKey, LotResolution};
+use counterfoil_core::types::{PrincipalId, Role, Sequence};
+use counterfoil_core::{Ledger, Rejection};
+use counterfoil_proto::convert::request::Consistency;
+
+/// A command whose lots depend on the history.
+#[derive(Debug, Clone)]
+pub enum LotCommand {
+    Disassembly(Disassembly),
+    Withdrawal(Withdrawal),
+}
+
+impl LotCommand {
+    /// Returns `None` for any other kind of command.
+    pub fn of(body: &Body) -> Option<Self> {
+        Some(match body {
+            Body::Disassemble(it) => Self::Disassembly(Disassembly::new(it, false)),
+            Body::Salvage(it) => Self::Disassembly(Disassembly::new(&it.disassemble, true)),
+            Body::UndoCompletion(it) => Self::Withdrawal(Withdrawal {
+                from: SourceId::WorkOrder(it.work_order),
+                quantity: it.good,
+                lot: it.lot,
+            }),
+            Body::ReturnPurchase(it) => Self::Withdrawal(Withdrawal {
+                from: SourceId::Purchase(it.purchase),
+                quantity: it.quantity,
+                lot: it.lot,
+            }),
+            _ => return None,
+        })
+    }
+}
+
+/// Resolves commands against this node's state and history. Cheap to clone.
+#[derive(Debug, Clone)]
+pub struct LotResolver {
+    pub reads: Reads,
+    pub history: History,
+}
+
+impl LotResolver {
+    /// Returns whether a command requires a resolution. A retry does not, nor does a withdrawal of goods without lots.
+    pub async fn is_required(&self, key: CommandKey, command: LotCommand) -> Result<bool, ApiError> {
+        let inspect = move |ledger: &Ledger| {
+            let is_untracked = matches!(command, LotCommand::Withdrawal(it) if it.is_untracked(ledger));
+            (!is_untracked).then(|| ledger.horizons().keys)
+        };
+        let state = self.reads.inspect(Consistency::Stale, inspect).await?;
+        let Some(horizon) = state.value else { return Ok(false) };
+        let first_use = self.history.read(move |reader| reader.command(&key, horizon, state.sequence)).await?;
+        Ok(first_use.is_none())
+    }
+
+    /// Loads the archived history that a command's resolution reads into the cache.
+    pub async fn prefetch(&self, command: &LotCommand, by: PrincipalId) -> Result<(), ApiError> {
+        if self.history.archived_through() > Sequence(0) {
+            self.resolve(command, by).await?;
+        }
+        Ok(())
+    }
+
+    /// Returns the resolution to attach to a command. Every error is retryable, because earlier commands of the same
+    /// request may have been applied.
+    pub async fn resolve(&self, command: &LotCommand, by: PrincipalId) -> Result<LotResolution, ApiError> {
+        let rejection = match self.select(command.clone(), by).await {
+            Ok(selection) => return Ok(selection.resolution),
+            Err(Failure::Rule(rejection, _)) => rejection,
+            Err(Failure::Denied) => Rejection::NotAllowed,
+            Err(Failure::Read(ApiError::HistoryLost(_))) => Rejection::HistoryArchived,
+            Err(Failure::Read(error)) => return Err(error),
+        };
+        Ok(LotResolution { rejection: Some(rejection), ..LotResolution::default() })
+    }
+
+    /// Selects a command's lots, as of the last event that this node has applied.
+    pub fn select(&self, command: LotCommand, by: PrincipalId) -> BoxFuture<'_, Result<Selection, Failure>> {
+        match command {
+            LotCommand::Disassembly(disassembly) => Box::pin(self.select_parts(disassembly, by)),
+            LotCommand::Withdrawal(withdrawal) => Box::pin(self.select_lot(withdrawal, by)),
+        }
+    }
+
+    async fn select_parts(&self, disassembly: Disassembly, by: PrincipalId) -> Result<Selection, Failure> {
+        let state = self.reads.inspect(Consistency::Stale, move |ledger| disassembly.locate(ledger, by)).await?;
+        let products = state.value?;
+        let last = state.sequence;
+        let search = self.history.read_within(ARCHIVE_RESULT_TIMEOUT, move |reader| products.with_orders(reader, last));
+        let products = search.await?;
+        self.reads.inspect(Consistency::Stale, move |ledger| products.select(ledger)).await?.value
+    }
+
+    async fn select_lot(&self, withdrawal: Withdrawal, by: PrincipalId) -> Result<Selection, Failure> {
+        let inspect = move |ledger: &Ledger| match withdrawal.source(ledger) {
+            Some(source) if !has_role(ledger, by, Role::Planner, source.plant) => Err(Failure::Denied),
+            source => Ok(source),
+        };
+        let state = self.reads.inspect(Consistency::Stale, inspect).await?;
+        let last = state.sequence;
+        let lot = match state.value? {
+            Some(source) => {
+                self.history.read_within(ARCHIVE_RESULT_TIMEOUT, move |reader| source.select(reader, last)).await??
+            }
+            None => withdrawal.lot,
+        };
+        Ok(Selection { resolution: LotResolution { lot, ..LotResolution::default() }, ..Selection::default() })
+    }
+}

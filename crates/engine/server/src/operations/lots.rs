@@ -1,0 +1,143 @@
+//! `DisassembleProducts` and `WithdrawGoods`: commands whose [lots](crate::lots) depend on the history.
+//!
+//! From feature level 4, the command is submitted as the caller wrote it, and the sequencer resolves it. Below that
+//! level, the command itself must specify its lots, so a retry takes them from the first attempt's record.
+
+use bytes::Bytes;
+use tonic::{Request, Status};
+
+use super::operation::Operation;
+use super::service::{Operations, RpcResult};
+use crate::errors::ApiError;
+use crate::lots::{Failure, LotCommand, Selection};
+use counterfoil_core::Command;
+use counterfoil_core::command::{Body, Disassemble, LotResolution, Material, RecoveredPart, Salvage};
+use counterfoil_core::rules::LOT_RESOLUTION_SINCE;
+use counterfoil_core::types::{AssetId, Code, CommandId, Quantity};
+use counterfoil_proto::convert::{FromWire, Invalid, ToWire as _};
+use counterfoil_proto::v1 as pb;
+use pb::event::Body as Event;
+use pb::withdraw_goods_request::Withdrawal;
+
+impl Operations {
+    pub(crate) async fn disassemble_products(
+        &self,
+        request: Request<pb::DisassembleProductsRequest>,
+    ) -> RpcResult<pb::DisassembleProductsResponse> {
+        self.edit(request, disassemble).await
+    }
+
+    pub(crate) async fn withdraw_goods(
+        &self,
+        request: Request<pb::WithdrawGoodsRequest>,
+    ) -> RpcResult<pb::WithdrawGoodsResponse> {
+        self.edit(request, withdraw).await
+    }
+}
+
+async fn disassemble(
+    operation: Operation,
+    request: pb::DisassembleProductsRequest,
+) -> Result<pb::DisassembleProductsResponse, Status> {
+    let pb::DisassembleProductsRequest { id, location_id, product, recovered, options, release_reason } = request;
+    let options = options.filter(|options| *options != pb::DisassemblyOptions::default());
+    let wire = pb::Disassemble { location_id, product, recovered, options };
+    let disassemble = Disassemble::from_wire(&wire, "").map_err(ApiError::from)?;
+    let body = match Option::<Code>::from_wire(&release_reason, "release_reason").map_err(ApiError::from)? {
+        Some(reason) => Body::Salvage(Box::new(Salvage { disassemble, reason })),
+        None => Body::Disassemble(Box::new(disassemble)),
+    };
+    let (result, selection) = execute(&operation, id, body).await?;
+    Ok(pb::DisassembleProductsResponse {
+        result: Some(result),
+        merged_item_ids: selection.merged.to_wire(),
+        search_truncated: selection.is_search_truncated,
+    })
+}
+
+async fn withdraw(
+    operation: Operation,
+    request: pb::WithdrawGoodsRequest,
+) -> Result<pb::WithdrawGoodsResponse, Status> {
+    let body = match &request.withdrawal {
+        Some(Withdrawal::UndoCompletion(it)) => FromWire::from_wire(it, "undo_completion").map(Body::UndoCompletion),
+        Some(Withdrawal::ReturnPurchase(it)) => FromWire::from_wire(it, "return_purchase").map(Body::ReturnPurchase),
+        None => Err(Invalid::missing("withdrawal")),
+    };
+    let (result, _) = execute(&operation, request.id, body.map_err(ApiError::from)?).await?;
+    Ok(pb::WithdrawGoodsResponse { result: Some(result) })
+}
+
+async fn execute(operation: &Operation, id: Bytes, mut body: Body) -> Result<(pb::CommandResult, Selection), Status> {
+    let attempt = operation.earlier(pb::CommandScope::Production, 0, &id).await?;
+    // A denial does not use up its id.
+    let attempt = attempt.filter(|attempt| attempt.result.rejection() != pb::Rejection::NotAllowed);
+    let mut selection = Selection::default();
+    let is_explicit = match &attempt {
+        Some(attempt) => !attempt.events.iter().any(|event| matches!(event, Event::LotsResolved(_))),
+        None => operation.level() < LOT_RESOLUTION_SINCE,
+    };
+    let resolution = match &attempt {
+        Some(_) if !is_explicit => None,
+        Some(attempt) if attempt.result.rejection == 0 => recorded_lots(&attempt.events),
+        _ => match operation.select_lots(LotCommand::of(&body).expect("the command has lots")).await {
+            Ok(selected) => {
+                selection = selected;
+                Some(selection.resolution.clone())
+            }
+            Err(Failure::Denied) => None,
+            Err(Failure::Rule(_, invalid)) => return Err(ApiError::from(invalid).into()),
+            Err(Failure::Read(error)) => return Err(error.into()),
+        },
+    };
+    if is_explicit {
+        make_explicit(&mut body, resolution.as_ref(), attempt.is_some());
+    }
+    let wire: pb::Command = Command { id: CommandId(1), linked: false, body, annotations: None }.to_wire();
+    Ok((operation.execute(id, wire.body.expect("a command has a body")).await?, selection))
+}
+
+/// Returns the lots that an accepted command specified.
+fn recorded_lots(events: &[Event]) -> Option<LotResolution> {
+    let mut materials = events.iter().filter_map(|event| {
+        let (item, quantity, lot) = match event {
+            Event::StockMoved(it) => (it.asset_id, it.quantity, &it.lot),
+            Event::CompletionUndone(it) => (it.work_order.as_ref()?.product_id, it.good, &it.lot),
+            _ => return None,
+        };
+        Some(Material { component: AssetId(item), quantity: Quantity(quantity), lot: Code::new(lot) })
+    });
+    let lot = materials.next()?.lot;
+    let parts = materials.map(|material| RecoveredPart { material, expires: None }).collect();
+    Some(LotResolution { lot, parts, ..LotResolution::default() })
+}
+
+/// Writes a resolution into a command. A retry keeps any values that differ, so that the ledger reports the reused id.
+fn make_explicit(body: &mut Body, resolution: Option<&LotResolution>, is_retry: bool) {
+    let lot = resolution.and_then(|resolution| resolution.lot);
+    let complete = |sent: &mut Disassemble| {
+        let explicit = resolution.map(|resolution| sent.resolved(resolution));
+        match explicit.filter(|explicit| !is_retry || agrees(sent, explicit)) {
+            Some(explicit) => *sent = explicit,
+            None => sent.options = None,
+        }
+    };
+    match body {
+        Body::UndoCompletion(it) => it.lot = it.lot.or(lot),
+        Body::ReturnPurchase(it) => it.lot = it.lot.or(lot),
+        Body::Disassemble(it) => complete(it),
+        Body::Salvage(it) => complete(&mut it.disassemble),
+        _ => unreachable!("{} has no lots to resolve", body.name()),
+    }
+}
+
+/// Returns whether `explicit` can be the result of resolving `sent`. A record does not name the work order.
+fn agrees(sent: &Disassemble, explicit: &Disassemble) -> bool {
+    let options = sent.options.clone().unwrap_or_default();
+    let is_same =
+        |(sent, explicit): (&Material, &Material)| Material { lot: sent.lot.or(explicit.lot), ..*sent } == *explicit;
+    is_same((&sent.product, &explicit.product))
+        && (options.all_parts || sent.recovered.len() == explicit.recovered.len())
+        && sent.recovered.iter().zip(&explicit.recovered).all(is_same)
+        && options.part_lots.iter().all(|lot| explicit.recovered.iter().any(|part| part.lot == Some(*lot)))
+}

@@ -1,0 +1,196 @@
+//! The lot rules hold for plain commands: in batches and sessions, under contention, and after a failover.
+
+use counterfoil::proto::v1 as pb;
+use futures::future::join_all;
+use pb::Rejection;
+use pb::command::Body;
+use pb::operation_service_client::OperationServiceClient;
+use pb::set_lot::Change;
+
+use super::{Order, define_cart, material, quarantine, receive, set_lot};
+use crate::api::node::{ANN, BOB, TestCluster, TestNode, USD, command, linked, set_up, transfer};
+use crate::api::production::{CART, GLUE, PLANT, SHELF, SUPPLIER, WHEEL, YARD, act, client, shop, stock};
+
+const ACCEPTED: Rejection = Rejection::Unspecified;
+
+fn disassemble(lot: &str, part: pb::Material) -> Body {
+    let product = Some(material(CART, 1, lot));
+    Body::Disassemble(pb::Disassemble { location_id: YARD, product, recovered: vec![part], options: None })
+}
+
+fn complete(order: &Order<'_>, good: u64, lot: &str) -> Body {
+    Body::CompleteWorkOrder(pb::CompleteWorkOrder {
+        work_order_id: order.id,
+        good,
+        lot: lot.to_owned(),
+        ..Default::default()
+    })
+}
+
+fn undo(order: &Order<'_>, lot: &str) -> Body {
+    Body::UndoCompletion(pb::UndoCompletion {
+        work_order_id: order.id,
+        good: 1,
+        lot: lot.to_owned(),
+        ..Default::default()
+    })
+}
+
+/// Describes a balance's lots, such as `G-1=2 until 50000 blocked`. A generated number is `new`.
+async fn lots(node: &TestNode, account_id: u64, asset_id: u32) -> Vec<String> {
+    let of = Some(pb::list_lots_request::Of::AccountId(account_id));
+    let response = client(node).list_lots(pb::ListLotsRequest { asset_id, of, ..Default::default() }).await;
+    let describe = |lot: &pb::Lot| {
+        let number = if lot.lot.starts_with('L') { "new" } else { &lot.lot };
+        let expiry = lot.expires_day.map(|day| format!(" until {day}")).unwrap_or_default();
+        format!("{number}={}{expiry}{}", lot.quantity, if lot.quarantined { " blocked" } else { "" })
+    };
+    response.expect("the query succeeds").into_inner().lots.iter().map(describe).collect()
+}
+
+/// Submits the commands in one batch, and asserts their outcomes. Then retries them.
+async fn expect(node: &TestNode, steps: Vec<(Body, Rejection)>) {
+    let (commands, expected): (Vec<_>, Vec<_>) =
+        steps.into_iter().map(|(body, outcome)| (command(body), outcome)).unzip();
+    let results = node.submit(commands.clone()).await;
+    assert_eq!(results.iter().map(pb::CommandResult::rejection).collect::<Vec<_>>(), expected);
+    assert_eq!(node.submit(commands).await, duplicates(results));
+}
+
+fn duplicates(results: Vec<pb::CommandResult>) -> Vec<pb::CommandResult> {
+    results.into_iter().map(|result| pb::CommandResult { duplicate: true, ..result }).collect()
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn recovered_parts_keep_their_lot_expiry_and_quarantine() {
+    let cluster = shop().await;
+    let node = cluster.only();
+    define_cart(node).await;
+    let order = Order::release(node, 3, true).await;
+    let glue = |lot| disassemble("C-1", material(GLUE, 1, lot));
+    let steps = vec![
+        (set_lot(GLUE, "G-1", Change::ExpiresDay(50_000)), ACCEPTED),
+        (complete(&order, 3, "C-1"), ACCEPTED),
+        (glue(""), ACCEPTED),
+        (glue("G-2"), Rejection::LotExpiryDiffers),
+        (glue("USED"), ACCEPTED),
+        (quarantine(GLUE, "G-1"), ACCEPTED),
+        (glue("USED"), Rejection::SourceBlocked),
+        (set_lot(GLUE, "G-1", Change::Release("OK".to_owned())), ACCEPTED),
+        (quarantine(CART, "C-1"), ACCEPTED),
+        (glue(""), ACCEPTED),
+    ];
+    expect(node, steps).await;
+    assert_eq!(lots(node, YARD, GLUE).await, ["G-1=1 until 50000", "USED=1 until 50000", "new=1 until 50000 blocked"]);
+
+    // The bill of materials has wheels, but none were issued to this order.
+    Order::release(node, 1, false).await.complete(1, 0, "C-2").await;
+    expect(node, vec![(disassemble("C-2", material(WHEEL, 1, "")), Rejection::NotBuiltIn)]).await;
+    cluster.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn concurrent_returns_take_no_more_of_a_lot_than_the_purchase_delivered() {
+    let cluster = shop().await;
+    let node = cluster.only();
+    let order = pb::PlacePurchaseOrder {
+        plant_id: PLANT,
+        location_id: SHELF,
+        supplier_account_id: SUPPLIER,
+        number: "PO-1".to_owned(),
+        lines: vec![pb::PurchaseOrderLine { item_id: GLUE, quantity: 30, due_day: 40, ..Default::default() }],
+    };
+    let purchase_id =
+        node.accept(command(Body::PlacePurchaseOrder(order))).await.position.expect("a position").sequence;
+    let deliver = |quantity, lot: &str| {
+        let receipt = Some(pb::PurchaseReceipt { from_account_id: SUPPLIER, lot: lot.to_owned() });
+        Body::ReceivePurchase(pb::ReceivePurchase { purchase_id, quantity, receipt, ..Default::default() })
+    };
+    let give_back = |lot: &str| {
+        let reason = "LUMPS".to_owned();
+        Body::ReturnPurchase(pb::ReturnPurchase {
+            purchase_id,
+            quantity: 1,
+            lot: lot.to_owned(),
+            reason,
+            replace: true,
+        })
+    };
+    let steps = vec![
+        (deliver(4, "BAD"), ACCEPTED),
+        (quarantine(GLUE, "BAD"), ACCEPTED),
+        (give_back(""), ACCEPTED),
+        (give_back("G-1"), Rejection::LotNotFromOrder),
+        (deliver(20, "MORE"), ACCEPTED),
+        (give_back(""), Rejection::LotRequired),
+        (receive(GLUE, 20, "BAD"), ACCEPTED),
+    ];
+    expect(node, steps).await;
+    let bodies = (0..16).flat_map(|_| [give_back("BAD"), receive(WHEEL, 1, "")]);
+    let results = join_all(bodies.map(|body| node.send(command(body)))).await;
+    assert_eq!(results.iter().filter(|result| result.rejection() == Rejection::LotNotFromOrder).count(), 13);
+    assert_eq!(lots(node, SHELF, GLUE).await, ["G-1=3", "G-2=5", "BAD=20 blocked", "MORE=20"]);
+    cluster.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_session_resolves_in_order_and_its_results_survive_a_failover() {
+    let mut cluster = TestCluster::start(3).await;
+    let leader = cluster.leader().await;
+    let follower = (leader + 1) % 3;
+    let node = &cluster.nodes[follower];
+    set_up(node).await;
+    stock(node).await;
+    define_cart(node).await;
+    Order::release(node, 1, true).await.complete(1, 0, "OTHER").await;
+    let order = Order::release(node, 4, true).await;
+    let payment = Body::Transfer(transfer(ANN, BOB, USD, 1));
+    let requests = vec![
+        vec![command(complete(&order, 2, "A"))],
+        vec![linked(payment.clone()), command(payment), command(undo(&order, ""))],
+        vec![command(undo(&order, "OTHER")), command(complete(&order, 1, "B"))],
+        vec![command(undo(&order, ""))],
+    ];
+    let commands = requests.concat();
+    let requests = requests.into_iter().map(|commands| pb::SessionRequest { commands, ..Default::default() });
+    let requests = futures::stream::iter(requests.collect::<Vec<_>>());
+    let mut responses = node.commands().session(requests).await.expect("the session opens").into_inner();
+    let mut results = Vec::new();
+    while let Some(response) = responses.message().await.expect("the session ends normally") {
+        results.extend(response.results);
+    }
+    let expected =
+        [ACCEPTED, ACCEPTED, ACCEPTED, ACCEPTED, Rejection::LotNotFromOrder, ACCEPTED, Rejection::LotRequired];
+    assert_eq!(results.iter().map(pb::CommandResult::rejection).collect::<Vec<_>>(), expected);
+
+    cluster.nodes[leader].node.take().expect("the leader is running").shutdown().await;
+    let node = &cluster.nodes[cluster.leader().await];
+    assert_eq!(node.submit(commands).await, duplicates(results));
+    assert_eq!(lots(node, YARD, CART).await, ["OTHER=1", "A=1", "B=1"]);
+    cluster.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_interrupted_recall_is_completed_by_the_next_call() {
+    let cluster = shop().await;
+    let node = cluster.only();
+    define_cart(node).await;
+    act(node, receive(WHEEL, 1_000, "")).await;
+    act(node, receive(GLUE, 200, "G-1")).await;
+    let order = Order::release(node, 150, true).await;
+    node.submit((0..150).map(|serial| command(complete(&order, 1, &format!("S-{serial}")))).collect()).await;
+    act(node, quarantine(GLUE, "G-1")).await;
+    act(node, quarantine(CART, "S-0")).await;
+
+    let mut operations = OperationServiceClient::new(node.channel.clone());
+    let request = pb::QuarantineRecallRequest { asset_id: GLUE, lot: "G-1".to_owned(), reason: "CRACKS".to_owned() };
+    let invalid = pb::QuarantineRecallRequest { reason: String::new(), ..request.clone() };
+    assert_eq!(
+        operations.quarantine_recall(invalid).await.expect_err("no reason").code(),
+        tonic::Code::InvalidArgument
+    );
+    while operations.quarantine_recall(request.clone()).await.expect("the call succeeds").into_inner().more {}
+    let recalled = super::recall(node, GLUE, "G-1").await.lots;
+    assert_eq!(recalled.iter().filter(|lot| lot.terms.as_ref().is_some_and(|terms| terms.quarantined)).count(), 151);
+    cluster.stop().await;
+}
