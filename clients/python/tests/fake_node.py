@@ -48,6 +48,12 @@ class FakeNode(
         self.submit: Callable[[Any], list[Any]] = lambda request: [accept(command) for command in request.commands]
         self.session: Callable[[Iterator[Any]], Iterator[Any]] = self.respond_to_all
         self.leader = ""
+        # The cluster's feature level, and the newest level that the node supports.
+        self.level = 4
+        self.level_known = 4
+        # The level that the node reaches when a linearizable read makes it catch up.
+        self.committed_level = 0
+        self.status_calls = 0
         self.ledgers: list[str] = []
         self.port = free_port()
         self.endpoint = f"127.0.0.1:{self.port}"
@@ -88,7 +94,17 @@ class FakeNode(
             yield respond(request)
 
     def GetStatus(self, request: Any, context: grpc.ServicerContext) -> Any:  # noqa: N802
-        return cluster_pb2.GetStatusResponse(leader_endpoint=self.leader)
+        self.status_calls += 1
+        return cluster_pb2.GetStatusResponse(
+            leader_endpoint=self.leader, feature_level=self.level, feature_level_known=self.level_known
+        )
+
+    def ListAssets(self, request: Any, context: grpc.ServicerContext) -> Any:  # noqa: N802
+        self.level = max(self.level, self.committed_level)
+        return queries_pb2.ListAssetsResponse()
+
+    def ListBalances(self, request: Any, context: grpc.ServicerContext) -> Any:  # noqa: N802
+        return queries_pb2.ListBalancesResponse()
 
     def GetAsset(self, request: Any, context: grpc.ServicerContext) -> Any:  # noqa: N802
         return queries_pb2.GetAssetResponse(asset=queries_pb2.Asset(asset_id=request.asset_id, code="USD", scale=2))

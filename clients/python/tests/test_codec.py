@@ -1,75 +1,15 @@
 from __future__ import annotations
 
-import re
 from decimal import Decimal
 from types import SimpleNamespace
 
 import pytest
-from google.protobuf.descriptor import FieldDescriptor
 
 from counterfoil import Command, messages
 from counterfoil.codec import Codec, Scope
 from counterfoil.facts import Facts, MissingFact
 from counterfoil.messages import CommandResult, LotRule, NewOrder, OrderReference, PostPending, ReplaceOrder, Side, Transfer
-from counterfoil.scales import AMOUNTS
-from counterfoil.v1 import (
-    accounting_pb2,
-    accounting_queries_pb2,
-    backup_pb2,
-    cluster_pb2,
-    commands_pb2,
-    events_pb2,
-    inventory_pb2,
-    lot_queries_pb2,
-    lots_pb2,
-    market_data_pb2,
-    master_data_pb2,
-    planning_pb2,
-    planning_queries_pb2,
-    production_pb2,
-    production_queries_pb2,
-    queries_pb2,
-    supply_pb2,
-    trading_queries_pb2,
-    types_pb2,
-    value_queries_pb2,
-    venue_pb2,
-)
-
-MODULES = [
-    accounting_pb2,
-    accounting_queries_pb2,
-    backup_pb2,
-    cluster_pb2,
-    commands_pb2,
-    events_pb2,
-    inventory_pb2,
-    lot_queries_pb2,
-    lots_pb2,
-    market_data_pb2,
-    master_data_pb2,
-    planning_pb2,
-    planning_queries_pb2,
-    production_pb2,
-    production_queries_pb2,
-    queries_pb2,
-    supply_pb2,
-    trading_queries_pb2,
-    types_pb2,
-    value_queries_pb2,
-    venue_pb2,
-]
-# 64-bit integer fields that are not amounts. `fine_cost` keeps its wire unit, millionths.
-NO_AMOUNT = re.compile(
-    r"(_ids?|sequence|_at|times?|_ms|_us|_seconds|_count|_index|index|term|bytes|number"
-    r"|^copies_.*|^log_syncs|_last_hour|fine_cost)$"
-)
-COUNTS = {"Repair.count", "Repair.entries", "GetBackupStatusResponse.backups", "Candle.trades", "TimesWithin.count"}
-COUNTS |= {"ScrubStatus.damaged_objects", "ScrubStatus.repaired_objects"}
-# An exact price keeps its wire units, because some messages that contain one do not name its item.
-COUNTS |= {"ExactPrice.amount", "ExactPrice.per_quantity"}
-# The load metrics of a node are not amounts either.
-NO_AMOUNTS_OF = "Load."
+from counterfoil.v1 import commands_pb2, events_pb2, production_pb2, types_pb2
 
 
 @pytest.fixture
@@ -79,17 +19,6 @@ def codec() -> Codec:
     for kind, key, fact in [("scale", 1, 2), ("scale", 2, 0), ("base", 1, 2), ("quote", 1, 1)]:
         facts.learn(kind, key, fact)
     return Codec(facts)
-
-
-def test_the_scales_table_covers_every_amount_field() -> None:
-    messages = [message for module in MODULES for message in module.DESCRIPTOR.message_types_by_name.values()]
-    fields = [field for message in messages for field in message.fields]
-    long = {FieldDescriptor.TYPE_INT64, FieldDescriptor.TYPE_UINT64, FieldDescriptor.TYPE_SINT64}
-    amounts = {f"{message}.{field}" for message, fields in AMOUNTS.items() for field in fields}
-    names = {f"{field.containing_type.name}.{field.name}" for field in fields if field.type in long}
-    others = {name for name in names - amounts if not name.startswith(NO_AMOUNTS_OF)}
-    assert {name for name in others if not NO_AMOUNT.search(name.split(".")[1])} == COUNTS
-    assert not amounts - names, "the table lists fields that are not in the API"
 
 
 def test_a_command_is_written_in_smallest_units(codec: Codec) -> None:

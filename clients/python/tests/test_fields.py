@@ -15,13 +15,19 @@ import pytest
 from counterfoil import Client, Command, chain, messages
 from counterfoil.codec import Codec
 from counterfoil.facts import Facts
+from counterfoil.fields import NonZero
 from counterfoil.messages import EventFilter, MassCancel, NewOrder, Phase, PostPending, Transfer, VoidPending
-from counterfoil.scales import AMOUNTS, COPYABLE, ZERO_MEANS
 from counterfoil.v1 import events_pb2, queries_pb2, types_pb2
 
 ID = UUID("0193f1a0-0000-7000-8000-000000000001")
 PAYMENT = Transfer(debit_account_id=1001, credit_account_id=1002, asset_id=1, amount="1.25")
-SPECIAL_ZEROS = [(message, field) for message, fields in ZERO_MEANS.items() for field in fields]
+SPECIAL_ZEROS = [
+    (name, field)
+    for name, kind in vars(messages).items()
+    if dataclasses.is_dataclass(kind)
+    for field, value in vars(kind).items()
+    if isinstance(value, NonZero)
+]
 
 
 @pytest.fixture
@@ -53,7 +59,6 @@ def test_only_the_integer_zero_selects_a_special_meaning(message: str, field: st
 
 @pytest.mark.filterwarnings("error")
 def test_an_unset_amount_can_be_copied_from_a_response(codec: Codec) -> None:
-    assert all(field in AMOUNTS[message] for message, fields in (COPYABLE | ZERO_MEANS).items() for field in fields)
     order = codec.decode(queries_pb2.Order())
     assert NewOrder(stop_price=order.stop_price, display_quantity=order.display_quantity) == NewOrder()
     with pytest.raises(ValueError, match="zero means"):

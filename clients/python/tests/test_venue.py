@@ -7,7 +7,6 @@ import itertools
 from collections.abc import AsyncIterator, Callable
 from dataclasses import replace
 from decimal import Decimal
-from types import SimpleNamespace
 from typing import Any
 
 import pytest
@@ -139,17 +138,13 @@ def test_candles_that_changed_during_a_failover_are_yielded(client: Client, monk
     nodes = [[(20, {1: 2, 2: 1, 3: 1})], [(10, {1: 1}), (30, {1: 1, 3: 1, 4: 1})]]
     requested: list[int] = []
 
-    async def responses(_: object, start: Callable[..., Any]) -> AsyncIterator[Any]:
+    async def responses(_core: object, _method: object, next_request: Callable[[], Any]) -> AsyncIterator[Any]:
         for node in nodes:
-            start(channel, ())
+            requested.append(next_request().from_time)
             for through, counts in node:
                 candles = [market_data_pb2.Candle(time=at, trades=count) for at, count in counts.items()]
                 yield market_data_pb2.StreamCandlesResponse(candles=candles, through_sequence=through)
 
-    channel = SimpleNamespace(
-        unary_unary=lambda *_, **__: None,
-        unary_stream=lambda *_, **__: lambda request, metadata: requested.append(request.from_time),
-    )
     monkeypatch.setattr(streams, "responses", responses)
     candles = [(candle.time, candle.trades) for candle in client.watch_candles(market_id=1, cancellations=True)]
     assert candles == [(1, 2), (2, 1), (3, 1), (1, 1), (2, 0), (4, 1)]

@@ -13,7 +13,7 @@ from grpc_tools import protoc
 
 import write_calls
 import write_messages
-from schema import PACKAGE, SCALES, Schema, type_name
+from schema import PACKAGE, Schema, import_standalone, type_name
 
 HERE = Path(__file__).resolve().parent
 PROTO = HERE.parents[2] / "proto"
@@ -46,10 +46,11 @@ def write_all(out: Path) -> None:
     with tempfile.TemporaryDirectory() as directory:
         described = Path(directory) / "api"
         run_protoc([PROTO], names, "--include_source_info", f"--descriptor_set_out={described}")
+        # Protobuf parses only the options that are registered.
+        import_standalone(out / "v1" / "options_pb2.py")
         schema = Schema.read(described)
-    amounts = SCALES.AMOUNTS
-    calls = write_calls.Writer(schema, amounts)
-    messages = write_messages.Writer(schema, amounts)
+    calls = write_calls.Writer(schema)
+    messages = write_messages.Writer(schema)
     roots = [
         *(type_name(body) for body in messages.bodies("Command")),
         *STREAMED,
@@ -59,6 +60,7 @@ def write_all(out: Path) -> None:
     ]
     (out / "messages.py").write_text(messages.write(roots))
     (out / "calls.py").write_text(calls.write())
+    (out / "services.py").write_text(write_calls.services(schema))
 
 
 def main() -> None:

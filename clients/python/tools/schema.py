@@ -33,8 +33,9 @@ def import_standalone(path: Path) -> ModuleType:
     return module
 
 
-SCALES = import_standalone(PACKAGE / "scales.py")
 NOTATIONS = import_standalone(PACKAGE / "notations.py")
+option = NOTATIONS.option
+is_repeated = NOTATIONS.is_repeated
 
 # The Python type and default value of each scalar type.
 SCALARS = {
@@ -66,6 +67,19 @@ class Item:
 class Method(Item):
     service: ServiceDescriptorProto
     method: MethodDescriptorProto
+
+    @property
+    def stub(self) -> str:
+        """The name of the service's attribute in `Stubs`."""
+        return snake_case(self.service.name.removesuffix("Service"))
+
+    @property
+    def request(self) -> str:
+        return self.method.input_type.rsplit(".", 1)[-1]
+
+    @property
+    def response(self) -> str:
+        return self.method.output_type.rsplit(".", 1)[-1]
 
 
 class Schema:
@@ -132,26 +146,9 @@ def type_name(field: FieldDescriptorProto) -> str:
     return field.type_name.rsplit(".", 1)[-1]
 
 
-def is_repeated(field: FieldDescriptorProto) -> bool:
-    return field.label == Proto.LABEL_REPEATED
-
-
 def is_optional(field: FieldDescriptorProto) -> bool:
     """Returns whether the field has explicit presence, so that unset differs from zero."""
     return field.type == Proto.TYPE_MESSAGE or field.HasField("oneof_index")
-
-
-def is_time(field: FieldDescriptorProto) -> bool:
-    return field.type == Proto.TYPE_UINT64 and SCALES.is_time(field.name)
-
-
-def is_date(field: FieldDescriptorProto) -> bool:
-    return field.type == Proto.TYPE_STRING and NOTATIONS.is_date(field.name)
-
-
-def key_name(field: FieldDescriptorProto) -> str | None:
-    """Returns the name of a request field's text sibling, if it has one."""
-    return NOTATIONS.key_name(field.name) if field.type == Proto.TYPE_BYTES else None
 
 
 def snake_case(name: str) -> str:

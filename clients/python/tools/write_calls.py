@@ -1,9 +1,10 @@
-"""Generates `calls.py`: a blocking method and an asyncio method for each unary call of the API."""
+"""Generates `calls.py`, with a blocking method and an asyncio method for each unary call, and `services.py`."""
 
 from __future__ import annotations
 
 from collections.abc import Iterator
 from dataclasses import dataclass
+from pathlib import Path
 
 from schema import (
     NOTATIONS,
@@ -12,25 +13,17 @@ from schema import (
     Method,
     Proto,
     Schema,
-    is_date,
     is_optional,
     is_repeated,
-    is_time,
-    key_name,
+    option,
     snake_case,
     type_name,
 )
 from write_messages import WIDTH, docstring, in_words
 
-# Commands are sent through the hand-written `execute`, `submit` and `session`.
-COMMANDS = "CommandService"
-# Without a page size, these calls return the whole list as of one sequence.
-WHOLE_LISTS = {"ListBalances"}
-# The paginated field of each response that also has other content. Each of these calls gets two methods: one returns the
-# response with all pages, and the other iterates over this field.
-REPORTS = {"GetStatement": "lines", "GetTransaction": "changes", "GetTrialBalance": "rows"}
-# The fields of list responses that the methods do not return, because an iterator yields only the list's items.
-OMITTED = {"ListAuditTrail": ("principals", "filters_supported"), "ListLots": ("terms",), "ListStockValue": ("recomputed",)}
+# Response fields of later feature levels never change what a method returns, so that released programs keep working.
+RETURN_TYPES_LEVEL = 3
+PAGE_SIZE = 1000
 
 HEAD = '''"""One method for each unary call of the API, with the request's fields as keyword arguments.
 
@@ -48,6 +41,20 @@ from .amounts import Amount
 from .fields import Day, Id, Time
 from .stubs import Stubs
 '''
+
+SERVICES = '''"""The API's services. Written by `generate` from proto/; do not edit."""
+
+from typing import Any
+
+from .v1 import (
+{imports})
+
+
+class Services:
+    """One stub for each service."""
+
+    def __init__(self, channel: Any) -> None:
+{stubs}'''
 
 ASYNC_CLASS = '''
 
@@ -99,52 +106,73 @@ class Wrapper:
 
 
 class Writer:
-    def __init__(self, schema: Schema, amounts: dict[str, dict[str, tuple[str, ...]]]) -> None:
-        self.schema, self.amounts = schema, amounts
+    def __init__(self, schema: Schema) -> None:
+        self.schema = schema
         self.methods = [
             method
             for method in schema.methods
-            if method.service.name != COMMANDS and not (method.method.server_streaming or method.method.client_streaming)
+            if not (method.method.server_streaming or method.method.client_streaming)
+            # Commands are sent through the hand-written `execute`, `submit` and `session`.
+            and "Command" not in schema.reachable([method.request])
         ]
 
-    def parts(self, method: Method) -> list[Proto]:
-        """Returns the response's fields, without its position and page token."""
-        response = self.schema.messages[method.method.output_type.rsplit(".", 1)[-1]]
-        omitted = ("position", "next_page_token", *OMITTED.get(method.method.name, ()))
-        return [field for field in response.field if field.name not in omitted]
+    def part(self, method: Method) -> Proto | None:
+        """Returns the field of the response that a method returns, or None if it returns the whole response."""
+        items = self.items(method)
+        if items and method.method.name.startswith("List"):
+            # Every `list_` method is an iterator.
+            return items
+        fields = [
+            field
+            for field in self.schema.messages[method.response].field
+            if type_name(field) != "Position"
+            and field.name != "next_page_token"
+            and option(field, "since") <= RETURN_TYPES_LEVEL
+        ]
+        if len(fields) != 1:
+            return None
+        # The codec converts amounts and enums only as part of a message.
+        return None if fields[0].type == Proto.TYPE_ENUM or NOTATIONS.asset_path(method.response, fields[0]) else fields[0]
 
-    def is_list(self, method: Method) -> bool:
-        response = self.schema.messages[method.method.output_type.rsplit(".", 1)[-1]]
-        return any(field.name == "next_page_token" for field in response.field)
+    def items(self, method: Method) -> Proto | None:
+        """Returns the field that a method returns in pages, if it has one."""
+        name = option(method.method, "pages")
+        return next((field for field in self.schema.messages[method.response].field if field.name == name), None)
+
+    def page_size(self, method: Method) -> int:
+        """Returns the default page size. A call that gained pages later is sent without one, so older nodes accept it."""
+        page = next(field for field in self.schema.messages[method.request].field if field.name == "page")
+        return 0 if option(page, "since") else PAGE_SIZE
 
     def arguments(self) -> list[str]:
         """Returns the names of the messages and enums that the methods accept."""
-        requests = [self.schema.messages[method.method.input_type.rsplit(".", 1)[-1]] for method in self.methods]
+        requests = [self.schema.messages[method.request] for method in self.methods]
         return [type_name(field) for request in requests for field in request.field if field.type_name and field.name != "page"]
 
     def results(self) -> list[str]:
         """Returns the names of the messages that the methods return."""
         names = []
         for method in self.methods:
-            parts = self.parts(method)
-            if len(parts) > 1:
-                names.append(method.method.output_type.rsplit(".", 1)[-1])
-            names += [type_name(part) for part in parts if part.type_name]
+            part = self.part(method)
+            if part is None:
+                names.append(method.response)
+            elif part.type_name:
+                names.append(type_name(part))
         return names
 
     def parameter(self, request: str, field: Proto) -> str:
-        if field.name in self.amounts.get(request, {}):
-            return f"{field.name}: Amount"
-        if field.type in (Proto.TYPE_MESSAGE, Proto.TYPE_ENUM):
+        if NOTATIONS.asset_path(request, field):
+            kind, default = "Amount", "0"
+        elif field.type in (Proto.TYPE_MESSAGE, Proto.TYPE_ENUM):
             kind = f"m.{type_name(field)}"
             default = "None" if field.type == Proto.TYPE_MESSAGE else f"{kind}.UNSPECIFIED"
         elif field.type == Proto.TYPE_BYTES:
             kind, default = "Id", 'b""'
-        elif is_date(field):
+        elif NOTATIONS.is_date(request, field):
             kind, default = "Day | None", "None"
-        elif NOTATIONS.reference_kind(request, field.name):
+        elif NOTATIONS.reference_kind(field):
             kind, default = "int | str", "0"
-        elif is_time(field):
+        elif NOTATIONS.is_time(field):
             kind, default = "Time", "0"
         else:
             kind, default = SCALARS.get(field.type, WHOLE_NUMBER)
@@ -152,50 +180,45 @@ class Writer:
             return f"{field.name}: Sequence[{kind}] = ()"
         return f"{field.name}: {kind} | None = None" if is_optional(field) else f"{field.name}: {kind} = {default}"
 
-    def result(self, method: Method) -> tuple[str, str]:
-        """Returns the name and type of the response field to return. An empty name selects the whole response."""
-        parts = self.parts(method)
-        if len(parts) != 1:
-            return "", "m." + method.method.output_type.rsplit(".", 1)[-1]
-        part = parts[0]
-        kind = f"m.{type_name(part)}" if part.type_name else SCALARS.get(part.type, WHOLE_NUMBER)[0]
-        if is_repeated(part) and not self.is_list(method):
-            kind = f"Sequence[{kind}]"
-        return part.name, kind
-
     def parameters(self, request: str) -> dict[str, str]:
         """Returns the declarations of a request's parameters, by name. All are keyword-only, so order does not matter."""
         declarations = {}
         for field in self.schema.messages[request].field:
             if field.name != "page":
                 declarations[field.name] = self.parameter(request, field)
-            if key := key_name(field):
+            if key := NOTATIONS.key_name(field):
                 declarations[key] = f'{key}: str = ""'
         return declarations
 
     def wrappers(self, method: Method, is_async: bool) -> Iterator[Wrapper]:
         """Yields the Python methods for a call."""
-        call, iterator = method.method.name, "AsyncIterator" if is_async else "Iterator"
-        name, summary = snake_case(call), method.comment or in_words(call)
-        part, kind = self.result(method)
-        size = {"page_size": f"page_size: int = {0 if call in WHOLE_LISTS else 1000}"}
+        name = snake_case(method.method.name)
+        summary = method.comment or in_words(method.method.name)
+        part = self.part(method)
+        items = self.items(method)
+        if items is None:
+            if part is None:
+                yield Wrapper(name, summary, "_ask", "", f"m.{method.response}", {})
+            else:
+                returns = f"Sequence[{item_type(part)}]" if is_repeated(part) else item_type(part)
+                yield Wrapper(name, summary, "_ask", part.name, returns, {})
+            return
+        size = {"page_size": f"page_size: int = {self.page_size(method)}"}
+        if part is None:
+            # The response has more than its items, so the iterator is a second method.
+            yield Wrapper(
+                name, f"{summary} This method fetches all pages.", "_report", items.name, f"m.{method.response}", size
+            )
+            summary = f"Iterates over the {items.name} of `{name}`, fetching one page at a time."
+            name = f"list_{name.removeprefix('get_')}_{items.name}"
+        iterator = "AsyncIterator" if is_async else "Iterator"
         paging = {**size, "descending": "descending: bool = False"}
-        if call in REPORTS:
-            part = REPORTS[call]
-            item = next(type_name(field) for field in self.parts(method) if field.name == part)
-            yield Wrapper(name, f"{summary} This method fetches all pages.", "_report", part, kind, size)
-            summary = f"Iterates over the {part} of `{name}`, fetching one page at a time."
-            yield Wrapper(f"list_{name.removeprefix('get_')}_{part}", summary, "_list", part, f"{iterator}[m.{item}]", paging)
-        elif self.is_list(method):
-            assert part, f"the response of {call} has several fields: add it to REPORTS or OMITTED"
-            yield Wrapper(name, summary, "_list", part, f"{iterator}[{kind}]", paging)
-        else:
-            yield Wrapper(name, summary, "_ask", part, kind, {})
+        yield Wrapper(name, summary, "_list", items.name, f"{iterator}[{item_type(items)}]", paging)
 
     def method(self, method: Method, wrapper: Wrapper, is_async: bool) -> Iterator[str]:
-        fields = self.parameters(method.method.input_type.rsplit(".", 1)[-1])
+        fields = self.parameters(method.request)
         parameters = [*fields.values(), *wrapper.paging.values()]
-        stub = f"self.stubs.{snake_case(method.service.name.removesuffix('Service'))}.{method.method.name}"
+        stub = f"self.stubs.{method.stub}.{method.method.name}"
         arguments = [stub, f'"{wrapper.part}"', *wrapper.paging, *(f"{name}={name}" for name in fields)]
         define, call = ("async def", "await self") if is_async and wrapper.helper != "_list" else ("def", "self")
         yield ""
@@ -212,6 +235,22 @@ class Writer:
                 for wrapper in self.wrappers(method, is_async):
                     lines += self.method(method, wrapper, is_async)
         return "\n".join(lines) + "\n"
+
+
+def item_type(field: Proto) -> str:
+    """Returns the type of a response's field, or of its items if it is a list."""
+    return f"m.{type_name(field)}" if field.type_name else SCALARS.get(field.type, WHOLE_NUMBER)[0]
+
+
+def services(schema: Schema) -> str:
+    """Returns the text of `services.py`."""
+    imports = set()
+    stubs = set()
+    for method in schema.methods:
+        module = f"{Path(method.file).stem}_pb2_grpc"
+        imports.add(f"    {module},\n")
+        stubs.add(f"        self.{method.stub}: Any = {module}.{method.service.name}Stub(channel)\n")
+    return SERVICES.format(imports="".join(sorted(imports)), stubs="".join(sorted(stubs)))
 
 
 def wrapped(start: str, items: list[str], end: str, indent: str) -> list[str]:

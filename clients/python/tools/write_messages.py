@@ -8,20 +8,22 @@ from collections.abc import Iterator
 from schema import (
     NOTATIONS,
     SCALARS,
-    SCALES,
     WHOLE_NUMBER,
     Proto,
     Schema,
-    is_date,
     is_optional,
     is_repeated,
-    is_time,
-    key_name,
+    option,
     snake_case,
     type_name,
 )
 
 WIDTH = 120
+
+# The responses that gain the field `asset_code`, so that a report can be printed without further lookups.
+WITH_ASSET_CODE = ("Balance", "LegState", "StatementBalance", "StatementLine", "TrialBalanceRow", "TrialBalanceTotal")
+# The commands in which a calculated zero is an error instead of a warning, because it would move money or leave an order open.
+ZERO_IS_ERROR = ("PostPending", "AmendOrder", "CorrectTrade")
 
 HEAD = '''"""The API's messages: commands, responses and events.
 
@@ -60,35 +62,37 @@ from .fields import (
 
 
 class Writer:
-    def __init__(self, schema: Schema, amounts: dict[str, dict[str, tuple[str, ...]]]) -> None:
-        self.schema, self.amounts = schema, amounts
-        self.requests = set(schema.reachable([method.method.input_type.rsplit(".", 1)[-1] for method in schema.methods]))
+    def __init__(self, schema: Schema) -> None:
+        self.schema = schema
+        self.requests = set(schema.reachable([method.request for method in schema.methods]))
 
     def converter(self, message: str, field: Proto) -> str | None:
         """Returns the class in `fields` that converts a field's values, if the field needs one."""
+        is_plain = not is_repeated(field) and not is_optional(field)
         or_none = "OrNone" if is_optional(field) else ""
-        if field.name in SCALES.COPYABLE.get(message, ()):
-            return "Copyable"
-        if is_time(field) and not is_repeated(field) and not is_optional(field):
+        if NOTATIONS.is_time(field) and is_plain:
             return "Timestamp"
         if field.type == Proto.TYPE_BYTES and not is_repeated(field):
             return f"Bytes{or_none}"
-        if field.name in self.amounts.get(message, {}):
+        if NOTATIONS.asset_path(message, field):
             return "LegAmounts" if is_repeated(field) else f"Exact{or_none}"
-        if message in self.requests and NOTATIONS.reference_kind(message, field.name):
+        if message in self.requests and NOTATIONS.reference_kind(field):
             return "ReferenceList" if is_repeated(field) else f"Reference{or_none}"
         if type_name(field) == "MetadataEntry":
             return "Metadata"
-        if NOTATIONS.is_lifetime(field.name):
+        if message in self.requests and option(field, "unit") == "SECONDS" and is_plain:
             return "Lifetime"
-        return "Date" if is_date(field) else None
+        return "Date" if NOTATIONS.is_date(message, field) else None
 
     def field_type(self, message: str, field: Proto) -> tuple[str, str]:
         """Returns a field's type annotation and default value."""
-        if meaning := SCALES.ZERO_MEANS.get(message, {}).get(field.name):
-            strict = ", strict=True" if message in SCALES.ZERO_IS_ERROR else ""
+        converter = self.converter(message, field)
+        if converter == "Exact" and (meaning := option(field, "zero_means")):
+            if message not in self.requests:
+                return "Copyable", "Copyable()"
+            strict = ", strict=True" if message in ZERO_IS_ERROR else ""
             return "NonZero", f'NonZero("{meaning}"{strict})'
-        if converter := self.converter(message, field):
+        if converter:
             return converter, f"{converter}()"
         if field.type == Proto.TYPE_MESSAGE:
             name, default = type_name(field), "None"
@@ -113,10 +117,10 @@ class Writer:
             yield from comment(self.schema.comment(name, field.name))
             kind, default = self.field_type(name, field)
             yield f"    {field.name}: {kind} = {default}"
-            if name in self.requests and (key := key_name(field)):
+            if name in self.requests and (key := NOTATIONS.key_name(field)):
                 yield from comment(f"A text key, in place of `{field.name}`.")
                 yield f'    {key}: str = ""'
-        if name in NOTATIONS.WITH_ASSET_CODE:
+        if name in WITH_ASSET_CODE:
             yield from comment("The code of the asset, which the client adds.")
             yield '    asset_code: str = field(default="", compare=False)'
 

@@ -14,7 +14,7 @@ from .core import Core
 from .fields import integer
 from .messages import BookLevel, BookOrder, Phase, Side
 from .streams import responses
-from .v1 import market_data_pb2, market_data_pb2_grpc
+from .v1 import market_data_pb2
 
 
 class Book:
@@ -111,13 +111,12 @@ async def follow(core: Core, market_id: int, kind: type[AnyBook]) -> AsyncGenera
     while True:
         book = kind()
 
-        def start(channel: Any, metadata: Any) -> Any:
+        def next_request() -> Any:
             nonlocal book
             book = kind()
-            stub = market_data_pb2_grpc.MarketDataServiceStub(channel)
-            return getattr(stub, kind._method)(kind._request(market_id=market_id), metadata=metadata)
+            return kind._request(market_id=market_id)
 
-        async with aclosing(responses(core, start)) as updates:
+        async with aclosing(responses(core, getattr(core.stubs.market_data, kind._method), next_request)) as updates:
             async for response in updates:
                 update = getattr(response, response.WhichOneof("update"))
                 if response.HasField("change") and update.previous_sequence != book.sequence:

@@ -855,7 +855,7 @@ class AsyncCalls:
         self,
         *,
         product_id: int | str = 0,
-        quantity: Amount,
+        quantity: Amount = 0,
         on_day: int = 0,
         consistency: m.Consistency | None = None,
     ) -> m.ExplodeBomResponse:
@@ -2141,7 +2141,7 @@ class Calls:
         self,
         *,
         product_id: int | str = 0,
-        quantity: Amount,
+        quantity: Amount = 0,
         on_day: int = 0,
         consistency: m.Consistency | None = None,
     ) -> m.ExplodeBomResponse:

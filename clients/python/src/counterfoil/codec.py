@@ -17,10 +17,9 @@ from .amounts import ZERO, exact, from_units, to_units
 from .commands import Command
 from .enums import OpenEnum
 from .facts import Facts, asset_of
-from .fields import FrozenDict, calendar_date, id_bytes, integer, nanoseconds
-from .notations import WITH_ASSET_CODE, is_date
+from .fields import FrozenDict, calendar_date, check_zero, id_bytes, integer, nanoseconds
+from .notations import asset_path, is_date, is_repeated, is_time, option
 from .references import References, reusable
-from .scales import AMOUNTS, is_time
 from .v1 import commands_pb2
 
 
@@ -48,16 +47,17 @@ class Scope:
 class Field:
     """A field that needs conversion: an amount, a date, an enum, a message or a list."""
 
-    __slots__ = ("enum", "inner", "is_date", "is_metadata", "many", "name", "path")
+    __slots__ = ("enum", "inner", "is_date", "is_metadata", "many", "name", "path", "zero_means")
 
-    def __init__(self, descriptor: FieldDescriptor, path: tuple[str, ...] | None) -> None:
+    def __init__(self, descriptor: FieldDescriptor) -> None:
         message: Any = descriptor.containing_type
         self.name = f"{message.name}.{descriptor.name}"
-        self.path = path
+        self.path = asset_path(message.name, descriptor)
+        self.zero_means: str = option(descriptor, "zero_means")
         self.inner: Descriptor | None = descriptor.message_type
         self.enum: Any = None if descriptor.enum_type is None else getattr(messages, descriptor.enum_type.name)
-        self.many = _is_repeated(descriptor)
-        self.is_date = _is_date(descriptor)
+        self.many = is_repeated(descriptor)
+        self.is_date = is_date(message.name, descriptor)
         self.is_metadata = self.inner is not None and self.inner.name == "MetadataEntry"
 
 
@@ -70,15 +70,15 @@ class Plan:
         # Fields with explicit presence, for which zero must be sent.
         self.optional = {field.name for field in descriptor.fields if field.has_presence}
         self.fields: dict[str, Field] = {}
-        for field in descriptor.fields:
-            path = AMOUNTS.get(descriptor.name, {}).get(field.name)
-            if path or field.message_type or field.enum_type or _is_repeated(field) or _is_date(field):
-                self.fields[field.name] = Field(field, path)
+        for name, definition in descriptor.fields_by_name.items():
+            field = Field(definition)
+            if field.path or field.inner or field.enum or field.many or field.is_date:
+                self.fields[name] = field
         # The check of each field that is neither an amount nor a message.
         self.checks = {field.name: _check(field) for field in descriptor.fields if not field.message_type}
         self.defaults: dict[str, Any] = {} if self.type is None else dict(vars(self.type()))
         self.references = References(descriptor)
-        self.has_asset_code = descriptor.name in WITH_ASSET_CODE
+        self.has_asset_code = "asset_code" in self.defaults and "asset_code" not in descriptor.fields_by_name
 
 
 def _check(field: FieldDescriptor) -> Callable[[Any], Any]:
@@ -89,6 +89,8 @@ def _check(field: FieldDescriptor) -> Callable[[Any], Any]:
     message: Any = field.containing_type
     name = f"{message.name}.{field.name}"
     enum = None if field.enum_type is None else getattr(messages, field.enum_type.name)
+    accepts_date = is_date(message.name, field)
+    accepts_time = is_time(field)
 
     def one(value: Any) -> Any:
         if field.type == FieldDescriptor.TYPE_BYTES:
@@ -96,7 +98,7 @@ def _check(field: FieldDescriptor) -> Callable[[Any], Any]:
         if field.type == FieldDescriptor.TYPE_BOOL:
             return _boolean(value, name)
         if field.type == FieldDescriptor.TYPE_STRING:
-            if is_date(field.name):
+            if accepts_date:
                 return calendar_date(value, name).isoformat()
             if not isinstance(value, (str, bytes)):
                 raise TypeError(f"{name} cannot be {value}: expected a str, got {type(value).__name__}")
@@ -106,7 +108,7 @@ def _check(field: FieldDescriptor) -> Callable[[Any], Any]:
             return value
         if enum is not None and isinstance(value, OpenEnum):
             raise TypeError(f"{name} cannot be {value}: expected a {enum.__name__}, got {type(value).__name__}")
-        if field.type == FieldDescriptor.TYPE_UINT64 and is_time(field.name):
+        if accepts_time:
             return nanoseconds(value, name)
         return value if field.type == FieldDescriptor.TYPE_DOUBLE else integer(value, name)
 
@@ -115,23 +117,13 @@ def _check(field: FieldDescriptor) -> Callable[[Any], Any]:
             raise TypeError(f"{name} cannot be {values!r}: expected a list, got {type(values).__name__}")
         return [one(value) for value in values]
 
-    return many if _is_repeated(field) else one
+    return many if is_repeated(field) else one
 
 
 def _boolean(value: Any, name: str) -> bool:
     if isinstance(value, float) or value not in (False, True):
         raise TypeError(f"{name} cannot be {value!r}: expected a bool")
     return bool(value)
-
-
-def _is_date(field: FieldDescriptor) -> bool:
-    return field.type == FieldDescriptor.TYPE_STRING and is_date(field.name)
-
-
-def _is_repeated(field: FieldDescriptor) -> bool:
-    # Newer protobuf releases have `is_repeated`; older ones have `label`.
-    either: Any = field
-    return bool(either.is_repeated if hasattr(field, "is_repeated") else either.label == FieldDescriptor.LABEL_REPEATED)
 
 
 def _protobuf_class(descriptor: Descriptor) -> Any:
@@ -158,6 +150,14 @@ _COMMAND: Any = commands_pb2.Command.DESCRIPTOR
 _COMMAND_FIELDS = {field.message_type.name: field for field in _COMMAND.oneofs[0].fields}
 
 
+def body_field(command: Command) -> Any:
+    """Returns the field of the protobuf `Command` that holds a command's body."""
+    field = _COMMAND_FIELDS.get(type(command.body).__name__)
+    if field is None:
+        raise TypeError(f"{command.body!r} is not a command")
+    return field
+
+
 class Codec:
     """Encodes and decodes messages. Raises `facts.MissingFact` if a required scale or name is not cached yet."""
 
@@ -170,7 +170,7 @@ class Codec:
 
     def _leg_scales(self, field: Field, amounts: Sequence[Any], scope: Scope) -> Iterator[tuple[Any, int]]:
         """Yields each leg's amount with its scale. Zero needs no scale."""
-        assets = legs.leg_assets(field.path or (), scope.find, self.facts) if any(amounts) else ()
+        assets = legs.leg_assets(field.path, scope.find, self.facts) if any(amounts) else ()
         for index, amount in enumerate(amounts):
             asset_id = assets[index] if index < len(assets) else 0
             if amount and not asset_id:
@@ -196,6 +196,8 @@ class Codec:
                 amount = exact(given, field.name)
                 if amount or name in plan.optional:
                     fields[name] = to_units(amount, self._scale(field.path, scope), field.name)
+                elif field.zero_means:
+                    check_zero(given, field.name, field.zero_means, strict=True)
             elif field is None or field.inner is None:
                 fields[name] = plan.checks[name](given)
             else:
@@ -238,7 +240,7 @@ class Codec:
             elif field.many:
                 values[name] = self._decode_list(field, value, scope)
             elif field.path:
-                if field.path is not path and value:
+                if field.path != path and value:
                     # Consecutive amounts usually have the same asset, so keep the scale.
                     path, scale = field.path, self._scale(field.path, scope)
                 values[name] = from_units(value, scale) if value else ZERO
@@ -271,9 +273,7 @@ class Codec:
 
     def encode_command(self, command: Command) -> Any:
         """Converts a command to protobuf. Caches its market or its assets for later commands."""
-        field = _COMMAND_FIELDS.get(type(command.body).__name__)
-        if field is None:
-            raise TypeError(f"{command.body!r} is not a command")
+        field = body_field(command)
         body = self.encode(command.body, field.message_type)
         linked = command.linked is not None and _boolean(command.linked, "Command.linked")
         encoded = commands_pb2.Command(id=command.id, linked=linked, **{field.name: body})

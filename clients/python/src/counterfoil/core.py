@@ -9,24 +9,23 @@ from functools import partial
 from types import SimpleNamespace
 from typing import Any, TypeVar
 
-from .codec import Codec, Scope
+from .codec import Codec, Scope, body_field
 from .commands import Command
-from .errors import CounterfoilError, NoAnswer, ProtocolBroken, RequestRefused, ResultsUndecodable
+from .errors import CommandRejected, CounterfoilError, NoAnswer, ProtocolBroken, RequestRefused, ResultsUndecodable
 from .facts import Facts, MissingFact
 from .ledger import Ledger
+from .levels import Levels
 from .lookup import look_up, look_up_accounts
 from .messages import CommandResult
 from .nodes import Node, Nodes
+from .notations import is_repeated
 from .options import Options
 from .references import account_names
 from .retry import call_with_retries
 from .stubs import Method, Stubs
-from .v1 import commands_pb2, events_pb2, events_pb2_grpc, queries_pb2
+from .v1 import commands_pb2, events_pb2, queries_pb2
 
 T = TypeVar("T")
-
-# Slow calls, for which one attempt may use the whole deadline. Another node would be no faster.
-_LONG = {"/counterfoil.v1.ProductionService/GetRequirements"}
 
 
 @contextmanager
@@ -39,6 +38,17 @@ def _attaching(commands: Sequence[Command]) -> Iterator[None]:
         raise
 
 
+@contextmanager
+def _decoding_results(commands: Sequence[Command], results: Sequence[Any]) -> Iterator[None]:
+    """Turns a failure to decode `results` into `ResultsUndecodable`."""
+    try:
+        yield
+    except (CounterfoilError, ValueError) as error:
+        # The lookup's own error would suggest that the commands were not executed.
+        message = f"the ledger processed the commands, but decoding their results failed: {error}"
+        raise ResultsUndecodable(message, commands, list(results)) from error
+
+
 class Core:
     """Makes calls, and converts between decimal amounts and the wire format."""
 
@@ -47,19 +57,19 @@ class Core:
         self.ledger, self.facts = Ledger(token), Facts()
         self.codec = Codec(self.facts)
         self.stubs = Stubs(self.call)
+        self.levels = Levels(self.stubs, self.ledger)
 
     async def call(self, method: Method, request: Any) -> Any:
         """Sends a protobuf request, with retries and failover, and returns the response."""
 
         async def one(node: Node, timeout: float) -> Any:
-            call = node.channel.unary_unary(method.path, method.write, method.read)(
-                request, timeout=timeout, metadata=self.ledger.metadata()
-            )
+            await self.levels.check(node, request, timeout)
+            call = method.start(node.channel, request, self.ledger.metadata(), timeout)
             response = await call
             await self.ledger.read_id(call)
             return response
 
-        attempt = self.options.deadline if method.path in _LONG else self.options.attempt
+        attempt = self.options.deadline if method.is_long_running else self.options.attempt
         _, response = await call_with_retries(self.nodes, self.options.deadline, attempt, one)
         return response
 
@@ -86,7 +96,7 @@ class Core:
 
     async def encode_request(self, request: Any, descriptor: Any) -> Any:
         """Converts a message of this package, or an object with the same fields, to a protobuf message."""
-        await look_up_accounts(account_names(request), self.stubs, self.facts)
+        await look_up_accounts(account_names(request, descriptor), self.stubs, self.facts)
         return await self.with_facts(lambda: self.codec.encode(request, descriptor))
 
     async def decode(self, message: Any, scope: Scope | None = None) -> Any:
@@ -96,8 +106,7 @@ class Core:
     async def _event_at(self, sequence: int) -> Any:
         async def one(node: Node, timeout: float) -> Any:
             request = events_pb2.WatchRequest(from_sequence=sequence)
-            stub: Any = events_pb2_grpc.EventServiceStub(node.channel)
-            call = stub.Watch(request, timeout=timeout, metadata=self.ledger.metadata())
+            call = self.stubs.event.Watch.start(node.channel, request, self.ledger.metadata(), timeout)
             async for response in call:
                 for record in response.records:
                     call.cancel()
@@ -110,17 +119,30 @@ class Core:
         """Sends a request with the given fields. Returns the response's field `part`, or all of it if `part` is empty."""
         encoded = await self.encode_request(SimpleNamespace(**request), method.request)
         response = await self.call(method, encoded)
+        if method.writes:
+            await self._check_results(response, Scope(encoded))
         return await self._part(response, part, Scope(encoded))
+
+    async def _check_results(self, response: Any, request: Scope) -> None:
+        """Raises `CommandRejected` if the ledger rejected the command that an operation executed."""
+        for _, result in response.ListFields():
+            if isinstance(result, commands_pb2.CommandResult):
+                with _decoding_results((), [result]):
+                    decoded = await self.decode(result, request)
+                if decoded.rejection:
+                    raise CommandRejected(decoded)
 
     async def _part(self, response: Any, part: str, request: Scope) -> Any:
         if not part:
             return await self.decode(response, request)
-        value, scope = getattr(response, part), Scope(response, request)
-        if hasattr(value, "DESCRIPTOR"):
-            return await self.decode(value, scope)
-        if isinstance(value, (int, str)):
+        value = getattr(response, part)
+        scope = Scope(response, request)
+        field = response.DESCRIPTOR.fields_by_name[part]
+        if field.message_type is None:
             return value
-        return await self._convert_each(lambda each: self.codec.decode(each, scope), value)
+        if is_repeated(field):
+            return await self._convert_each(lambda each: self.codec.decode(each, scope), value)
+        return await self.decode(value, scope)
 
     async def _responses(
         self, method: Method, page_size: int, descending: bool, request: dict[str, Any]
@@ -134,7 +156,7 @@ class Core:
             yield response, Scope(encoded)
             if not response.next_page_token:
                 return
-            encoded.page.CopyFrom(queries_pb2.Page(size=page_size, descending=descending, token=response.next_page_token))
+            encoded.page.token = response.next_page_token
 
     async def pages(
         self, method: Method, part: str, page_size: int, descending: bool, request: dict[str, Any]
@@ -158,7 +180,8 @@ class Core:
         with suppress(MissingFact):
             return [self.codec.encode_command(command) for command in commands]
         with _attaching(commands):
-            await look_up_accounts((name for command in commands for name in account_names(command)), self.stubs, self.facts)
+            names = (name for command in commands for name in account_names(command.body, body_field(command).message_type))
+            await look_up_accounts(names, self.stubs, self.facts)
             return await self._convert_each(self.codec.encode_command, commands)
 
     async def submit(self, commands: Sequence[Command]) -> list[CommandResult]:
@@ -172,12 +195,8 @@ class Core:
         """Decodes the results of `commands`, which were sent as `encoded`."""
         if len(encoded) != len(results):
             raise ProtocolBroken(f"received {len(results)} results for {len(encoded)} commands")
-        try:
+        with _decoding_results(commands, results):
             return await self._convert_each(self.codec.decode_result, encoded, results)
-        except (CounterfoilError, ValueError) as error:
-            # The lookup's own error would suggest that the commands were not executed.
-            message = f"the ledger processed the commands, but decoding their results failed: {error}"
-            raise ResultsUndecodable(message, commands, list(results)) from error
 
     async def close(self) -> None:
         await self.nodes.close()

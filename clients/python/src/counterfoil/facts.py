@@ -77,7 +77,7 @@ Find: TypeAlias = Callable[[str], Any]
 
 
 def asset_of(path: tuple[str, ...], find: Find, facts: Facts) -> int:
-    """Resolves a path from the `scales` table to an asset id. `find` looks up a field in the enclosing messages."""
+    """Resolves an `amount_of` path to an asset id. `find` looks up a field in the enclosing messages."""
     here = find(path[0])
     if not here:
         raise ValueError(f"{path[0]} is missing; it is required to determine the scale of an amount")

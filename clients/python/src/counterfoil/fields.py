@@ -84,6 +84,16 @@ def nanoseconds(value: Any, name: str) -> int:
     return converted
 
 
+def check_zero(zero: Amount, name: str, meaning: str, strict: bool) -> None:
+    """Refuses, or warns about, a calculated zero in a field whose 0 has a special meaning."""
+    if isinstance(zero, int) or zero is OMITTED:
+        return
+    problem = f"{name} is {zero!r}, but zero means {meaning}: omit the field if you intend that"
+    if strict:
+        raise ValueError(problem)
+    warnings.warn(problem, stacklevel=5)
+
+
 def _without_omitted(message: object) -> dict[str, Any]:
     """Returns a message's state for pickling, which would not preserve the identity of `OMITTED`."""
     return {name: value for name, value in vars(message).items() if value is not OMITTED}
@@ -146,11 +156,8 @@ class NonZero(_Field[Amount, Decimal]):
 
     def _convert(self, value: Amount) -> Decimal:
         number = exact(value, self._full_name)
-        if not number and not isinstance(value, int):
-            problem = f"{self._full_name} is {value!r}, but zero means {self._meaning}: omit the field if you intend that"
-            if self._strict:
-                raise ValueError(problem)
-            warnings.warn(problem, stacklevel=4)
+        if not number:
+            check_zero(value, self._full_name, self._meaning, self._strict)
         return number or OMITTED
 
 
@@ -233,13 +240,13 @@ class Date(_Field[Day | None, date | None]):
 
 
 class Lifetime(_Field[int | timedelta, int]):
-    """A lifetime. It accepts a timedelta or seconds, and returns seconds."""
+    """A duration. It accepts a timedelta or seconds, and returns seconds."""
 
     _default = 0
 
-    def _convert(self, value: int | timedelta) -> int:
+    def _convert(self, value: int | timedelta | None) -> int:
         if not isinstance(value, timedelta):
-            return integer(value, self._full_name)
+            return 0 if value is None else integer(value, self._full_name)
         # A lifetime that has run out must not be sent as 0, which means "no expiry".
         if value.microseconds or value <= timedelta(0):
             raise ValueError(f"{self._full_name} must be a positive whole number of seconds, not {value}")

@@ -25,7 +25,7 @@ _TARGETS = {
 
 
 def leg_assets(path: tuple[str, ...], find: Find, facts: Facts) -> Sequence[int]:
-    """Resolves a path from the `scales` table to the asset of each leg. The asset of a hidden leg is 0 or absent."""
+    """Resolves an `amount_of` path to the asset of each leg. The asset of a hidden leg is 0 or absent."""
     transaction = find(path[0])
     if not transaction:
         raise ValueError(f"{path[0]} is missing; it is required to determine the scale of an amount")

@@ -1460,7 +1460,7 @@ class Capacity:
     """The working time of a work centre. For two machines, specify twice the time."""
 
     # The working time on each of the plant's working days.
-    seconds_per_day: int = 0
+    seconds_per_day: Lifetime = Lifetime()
     # Up to 200 exceptions for specific days, in ascending order. They may also fall on the plant's non-working days.
     days: Sequence[DayCapacity] = ()
 
@@ -1470,7 +1470,7 @@ class DayCapacity:
     """Day capacity."""
 
     on_day: int = 0
-    working_seconds: int = 0
+    working_seconds: Lifetime = Lifetime()
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -1508,7 +1508,7 @@ class SetCalendar:
     # Up to 366 non-working days, in ascending order.
     holidays: Sequence[int] = ()
     # The working time per day.
-    seconds_per_day: int = 0
+    seconds_per_day: Lifetime = Lifetime()
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -1609,9 +1609,9 @@ class Operation:
 
     work_centre: str = ""
     # The setup time, once per order.
-    setup_seconds: int = 0
+    setup_seconds: Lifetime = Lifetime()
     # The working time per run.
-    run_seconds: int = 0
+    run_seconds: Lifetime = Lifetime()
     # Additional working days, for example for waiting, drying or transport to a subcontractor.
     lead_days: int = 0
     # The work centre's cost per hour, in the product's currency.
@@ -2853,11 +2853,11 @@ class AuctionRules:
     """Auction rules."""
 
     # The duration of an extension, up to 3,600 seconds. 0 uses the price bands' `auction_seconds`.
-    extension_seconds: int = 0
+    extension_seconds: Lifetime = Lifetime()
     # The maximum number of times that an auction is extended because its price is outside the bands, up to 20.
     extensions_max: int = 0
     # The maximum random delay of an auction's timed end, up to 3,600 seconds.
-    random_end_seconds: int = 0
+    random_end_seconds: Lifetime = Lifetime()
     # If several prices are equally good, use the limit order price that is nearest to the reference price, and the
     # higher of two that are equally near. By default, the auction price can lie between the orders' prices.
     nearest_limit: bool = False
@@ -2912,7 +2912,7 @@ class CancelSessionAfter:
     # which cancels all of the account's orders.
     session_id: int = 0
     # The timeout from now, up to 86,400 seconds. 0 disables the timer.
-    seconds: int = 0
+    seconds: Lifetime = Lifetime()
     # Whether the node renews the timer while the client responds; allowed only in a session.
     while_connected: bool = False
 
@@ -3209,7 +3209,7 @@ class SetKeyWindow:
     """
 
     # The window in seconds, at least 10. Zero keeps ids permanently, which is the default.
-    seconds: int = 0
+    seconds: Lifetime = Lifetime()
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -3348,7 +3348,7 @@ class PriceBands:
     # The maximum deviation from the last trade price, in millionths, up to 1,000,000. 0 disables the band.
     dynamic_band: int = 0
     # The duration of the auction that a breach triggers, up to 86,400 seconds. 0 cancels the order's remainder instead.
-    auction_seconds: int = 0
+    auction_seconds: Lifetime = Lifetime()
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -3496,7 +3496,7 @@ class CancelAllAfter:
     account_id: Reference = Reference()
     # The timeout from now, up to 86,400 seconds. 0 disables both the switch and the account-wide cancel-on-disconnect
     # timer.
-    seconds: int = 0
+    seconds: Lifetime = Lifetime()
     # Enables cancel on disconnect; allowed only in a session. The node renews the timer while the client responds. The
     # orders are therefore cancelled if the client, the connection or the node fails and no other session renews the
     # timer. At feature level 3, the command sets the account-wide cancel-on-disconnect timer (CancelSessionAfter with

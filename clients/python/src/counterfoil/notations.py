@@ -1,41 +1,61 @@
-"""The fields that accept or return a Python value other than their protobuf type, recognized by the API's naming conventions.
+"""Reads the API's options (`options.proto`), and maps them to the Python values that a field accepts and returns.
 
-The generator and the codec both use these rules, so this module imports nothing from the package.
+The generator and the codec both use these rules, so this module imports nothing from the package. Each function accepts a
+descriptor or a descriptor proto.
 """
 
 from __future__ import annotations
 
-# The last word before `_id` or `_ids`, by the kind of fact that resolves the field's text. Stock locations, including a work
-# order's output location, are accounts. Items are assets.
-_NOUNS = {
-    "account": ("account", "location", "output"),
-    "asset_id": ("asset", "component", "item", "product", "substitute"),
-}
-# The ids of objects that do not exist yet.
-_NEW_IDS = ("CreateAccount.account_id", "OpenAccount.account_id", "CreateAsset.asset_id")
+from typing import Any
 
-# The responses that gain the field `asset_code`, so that a report can be printed without further lookups.
-WITH_ASSET_CODE = ("Balance", "LegState", "StatementBalance", "StatementLine", "TrialBalanceRow", "TrialBalanceTotal")
+from google.protobuf import descriptor_pool
+from google.protobuf.descriptor import FieldDescriptor
+
+# The kind of fact that resolves a name or a code, for each entity that has one.
+_NAMED_ENTITIES = {"ACCOUNT": "account", "ASSET": "asset_id"}
 
 
-def reference_kind(message: str, field: str) -> str | None:
+def option(definition: Any, name: str) -> Any:
+    """Returns the value of an option, which is false if it is unset. An enum value is returned as its name."""
+    extension = descriptor_pool.Default().FindExtensionByName(f"counterfoil.v1.{name}")
+    options = definition.GetOptions() if hasattr(definition, "GetOptions") else definition.options
+    value = options.Extensions[extension]
+    return extension.enum_type.values_by_number[value].name if value and extension.enum_type else value
+
+
+def is_repeated(field: Any) -> bool:
+    # Newer protobuf releases have `is_repeated`; older ones have `label`.
+    return bool(field.is_repeated if hasattr(field, "is_repeated") else field.label == FieldDescriptor.LABEL_REPEATED)
+
+
+def asset_path(message: str, field: Any) -> tuple[str, ...]:
+    """Returns the steps from a decimal field to its asset. The path of any other field is empty."""
+    path = option(field, "amount_of") or option(field, "price_in")
+    # `ExactPrice` was released with the API's integers.
+    if not path or option(field, "in_millionths") or message == "ExactPrice":
+        return ()
+    return tuple(path.split("."))
+
+
+def reference_kind(field: Any) -> str | None:
     """Returns "account" for a request field that accepts an account name, and "asset_id" for one that accepts an asset code."""
-    *words, last = field.split("_")
-    if not words or last not in ("id", "ids") or f"{message}.{field}" in _NEW_IDS:
+    return None if field.type == FieldDescriptor.TYPE_STRING else _NAMED_ENTITIES.get(option(field, "refers_to"))
+
+
+def key_name(field: Any) -> str | None:
+    """Returns the name of the text sibling of a request's binary id, such as `transfer_key` for `transfer_id`."""
+    is_id = option(field, "refers_to") or option(field, "creates")
+    if field.type != FieldDescriptor.TYPE_BYTES or not is_id or is_repeated(field):
         return None
-    return next((kind for kind, nouns in _NOUNS.items() if words[-1] in nouns), None)
+    return f"{field.name.removesuffix('id')}key"
 
 
-def key_name(field: str) -> str | None:
-    """Returns the name of the text sibling of a request's bytes field, such as `transfer_key` for `transfer_id`."""
-    return field.removesuffix("id") + "key" if field == "id" or field.endswith("_id") else None
+def is_time(field: Any) -> bool:
+    """Returns whether a field accepts a `datetime`."""
+    return bool(option(field, "unit") == "UNIX_NANOSECONDS")
 
 
-def is_date(field: str) -> bool:
-    """Returns whether a string field with this name holds a date."""
-    return field.endswith("_date")
-
-
-def is_lifetime(field: str) -> bool:
-    """Returns whether a field with this name holds a lifetime in seconds."""
-    return field == "expires_after_seconds"
+def is_date(message: str, field: Any) -> bool:
+    """Returns whether a field accepts and returns a `date`."""
+    # `EarlyClose` and lists of dates were released with text.
+    return bool(option(field, "is_date")) and not is_repeated(field) and message != "EarlyClose"

@@ -3,15 +3,15 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from dataclasses import is_dataclass
+from functools import cache
 from types import SimpleNamespace
 from typing import Any
 
-from google.protobuf.descriptor import Descriptor, FieldDescriptor
+from google.protobuf.descriptor import Descriptor
 
 from .facts import Facts, MissingFact
 from .fields import key_bytes
-from .notations import key_name, reference_kind
+from .notations import is_repeated, key_name, reference_kind
 
 
 class References:
@@ -20,10 +20,10 @@ class References:
     def __init__(self, descriptor: Descriptor) -> None:
         self._message = descriptor.name
         # The kind of fact that resolves each field that accepts a name or a code.
-        self._kinds = {field.name: kind for field in descriptor.fields if (kind := reference_kind(descriptor.name, field.name))}
+        self._kinds = _reference_kinds(descriptor)
+        self._lists = {field.name for field in descriptor.fields if is_repeated(field)}
         # The id field of each text sibling.
-        ids = [field.name for field in descriptor.fields if field.type == FieldDescriptor.TYPE_BYTES]
-        self._keys = {key: name for name in ids if (key := key_name(name))}
+        self._keys = {key: field.name for field in descriptor.fields if (key := key_name(field))}
 
     def resolve(self, message: Any, facts: Facts) -> Any:
         """Returns an object with the fields of `message`, but without text. Raises `MissingFact` for an uncached name."""
@@ -32,7 +32,7 @@ class References:
             given = values.get(name)
             if type(given) is int or given is None:
                 continue
-            if not name.endswith("_ids"):
+            if name not in self._lists:
                 changes[name] = self._number(given, kind, name, facts)
             elif _is_list(given):
                 changes[name] = [self._number(each, kind, name, facts) for each in reusable(message, name)]
@@ -62,15 +62,21 @@ def reusable(message: Any, field: str) -> Any:
     return values[field]
 
 
-def account_names(message: Any) -> Iterator[str]:
+@cache
+def _reference_kinds(descriptor: Descriptor) -> dict[str, str]:
+    return {field.name: kind for field in descriptor.fields if (kind := reference_kind(field))}
+
+
+def account_names(message: Any, descriptor: Any) -> Iterator[str]:
     """Yields the account names that a message and its nested messages give in place of numbers."""
-    for field, given in getattr(message, "__dict__", {}).items():
-        is_account = reference_kind(type(message).__name__, field) == "account"
+    kinds = _reference_kinds(descriptor)
+    for field in descriptor.fields:
+        given = getattr(message, field.name, None)
         for each in given if isinstance(given, (list, tuple)) else (given,):
-            if is_account and _is_name(each):
-                yield each
-            elif is_dataclass(each):
-                yield from account_names(each)
+            if kinds.get(field.name) == "account" and _is_name(each):
+                yield str(each)
+            elif field.message_type and each is not None:
+                yield from account_names(each, field.message_type)
 
 
 def _is_name(given: Any) -> bool:

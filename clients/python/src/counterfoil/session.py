@@ -24,7 +24,7 @@ from .facts import MissingFact
 from .ids import new_id
 from .nodes import Node
 from .retry import Backoff
-from .v1 import cluster_pb2, cluster_pb2_grpc, commands_pb2, commands_pb2_grpc
+from .v1 import commands_pb2, commands_pb2_grpc
 
 # Coalescing starts at this many queued submissions. A coalesced request holds at most this many commands.
 _COALESCE_MIN, _COALESCE_MAX = 8, 1024
@@ -216,10 +216,8 @@ class Session:
         node = await nodes.choose(options.session_deadline) or nodes.current()
         # The leader's advertised address may be unreachable from this client, so try it only a few times.
         if self._reopened < 3:
-            stub: Any = cluster_pb2_grpc.ClusterServiceStub(node.channel)
-            request, metadata = cluster_pb2.GetStatusRequest(), self._core.ledger.metadata()
             try:
-                status = await stub.GetStatus(request, timeout=options.connect_delay, metadata=metadata)
+                status = await self._core.levels.fetch_status(node, options.connect_delay)
                 nodes.follow(status.leader_endpoint)
             except grpc.RpcError:
                 nodes.fail_over(node)
@@ -232,7 +230,7 @@ class Session:
         call = stub.Session(metadata=self._core.ledger.metadata())
         self._stream_progress = time.monotonic()
         reading, watching = asyncio.ensure_future(self._read(call)), asyncio.ensure_future(self._detect_stall())
-        writing = asyncio.ensure_future(self._write(call))
+        writing = asyncio.ensure_future(self._write(node, call))
         try:
             # gRPC reports stream errors to the reader, so there is no need to wait for the writer.
             done, _ = await asyncio.wait((reading, watching), return_when=asyncio.FIRST_COMPLETED)
@@ -243,25 +241,56 @@ class Session:
             call.cancel()
             await asyncio.gather(reading, watching, writing, return_exceptions=True)
 
-    async def _write(self, call: Any) -> None:
+    async def _write(self, node: Node, call: Any) -> None:
         for request in list(self._in_flight):
             await call.write(request.message)
         while True:
             while self._waiting and not (self._in_flight and self._in_flight[-1].is_coalesced):
+                if not self._is_next_allowed(node):
+                    await self._check_next(node)
+                    continue
                 self._count += 1
-                request = Request(self._count, self._next_parts())
+                request = Request(self._count, self._next_parts(node))
                 self._in_flight.append(request)
                 await call.write(request.message)
             self._more.clear()
             await self._more.wait()
 
-    def _next_parts(self) -> list[Submission]:
+    def _is_next_allowed(self, node: Node) -> bool:
+        """Returns whether the cached feature level is high enough for the next submission."""
+        return all(self._core.levels.allows(node, command) for command in self._waiting[0].encoded)
+
+    async def _check_next(self, node: Node) -> None:
+        """Fetches the feature level, and fails the next submission if the level is still too low for it."""
+        submission = self._waiting[0]
+        request = commands_pb2.SessionRequest(commands=submission.encoded)
+        try:
+            await self._core.levels.check(node, request, self._core.options.session_deadline)
+            return
+        except RequestRefused as error:
+            refusal = error.refusal
+        except grpc.RpcError as error:
+            refusal = Refusal.of_call(error)
+            if refusal.is_retryable:
+                # Writing stops, so the stream stalls and is replaced.
+                raise
+        self._stream_progress = self._progress = time.monotonic()
+        self._waiting.remove(submission)
+        self._settle(submission, RequestRefused(refusal, submission.commands))
+        # Results that have arrived are delivered first.
+        asyncio.get_running_loop().call_soon(self._update_idle)
+
+    def _update_idle(self) -> None:
+        if not self._in_flight and not self._waiting:
+            self._idle.set()
+
+    def _next_parts(self, node: Node) -> list[Submission]:
         """Dequeues the submissions for the next request: several if the backlog is large and they can be coalesced."""
         parts = [self._waiting.popleft()]
         if len(self._waiting) < _COALESCE_MIN or parts[0].is_alone:
             return parts
         count = len(parts[0].encoded)
-        while self._waiting and not self._waiting[0].is_alone:
+        while self._waiting and not self._waiting[0].is_alone and self._is_next_allowed(node):
             count += len(self._waiting[0].encoded)
             if count > _COALESCE_MAX:
                 break
@@ -323,8 +352,7 @@ class Session:
             self._deliver_results(request, results)
         elif not request.is_coalesced:
             self._settle(request.parts[0], RequestRefused(refusal, request.parts[0].commands))
-        if not self._in_flight and not self._waiting:
-            self._idle.set()
+        self._update_idle()
 
     def _deliver_results(self, request: Request, results: Sequence[Any]) -> None:
         decode, index = self._core.codec.decode_result, 0

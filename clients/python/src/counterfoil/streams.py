@@ -19,7 +19,8 @@ from .fields import Time, integer
 from .messages import Candle, EventFilter, MarketStatistics, Record, Trade
 from .nodes import Node
 from .retry import Backoff
-from .v1 import events_pb2, events_pb2_grpc, market_data_pb2, market_data_pb2_grpc, queries_pb2
+from .stubs import Method
+from .v1 import events_pb2, market_data_pb2, queries_pb2
 
 # A stream that stayed open for this many seconds was healthy, even if it was quiet.
 _HEALTHY_AFTER = 1.0
@@ -66,11 +67,11 @@ async def _connect(core: Core) -> tuple[Node, Any]:
 
 
 async def responses(
-    core: Core, start: Callable[[Any, Any], Any], timeline: StreamTimeline | None = None
+    core: Core, method: Method, next_request: Callable[[], Any], timeline: StreamTimeline | None = None
 ) -> AsyncGenerator[Any, None]:
     """Yields every message of a stream, with failover.
 
-    `start` receives a channel and metadata and opens the stream. It is called again after a failure and must resume correctly.
+    `next_request` returns the request that opens the stream. It is called again after a failure and must resume correctly.
     """
     timeline = timeline or StreamTimeline()
     backoff = Backoff()
@@ -79,7 +80,9 @@ async def responses(
         node, channel = await _connect(core)
         opened: float | None = None
         try:
-            call = start(channel, core.ledger.metadata() + timeline.metadata())
+            request = next_request()
+            await core.levels.check(node, request, core.options.attempt)
+            call = method.start(channel, request, core.ledger.metadata() + timeline.metadata())
             timeline.receive(await call.initial_metadata() or ())
             opened = time.monotonic()
             await core.ledger.read_id(call)
@@ -130,12 +133,10 @@ async def records(
     chosen = None if event_filter is None else await core.encode_request(event_filter, events_pb2.EventFilter.DESCRIPTOR)
     begun: Any = None
 
-    def start(channel: Any, metadata: Any) -> Any:
-        request = events_pb2.WatchRequest(from_sequence=resume, filter=chosen)
-        stub: Any = events_pb2_grpc.EventServiceStub(channel)
-        return stub.Watch(request, metadata=metadata)
+    def next_request() -> Any:
+        return events_pb2.WatchRequest(from_sequence=resume, filter=chosen)
 
-    async for response in responses(core, start, timeline):
+    async for response in responses(core, core.stubs.event.Watch, next_request, timeline):
         resume = response.through_sequence + 1
         whole = list(response.records)
         if begun is not None and whole and whole[0].position == begun.position:
@@ -157,12 +158,10 @@ async def trades(
     market_id = integer(market_id, "market_id")
     resume = integer(0 if from_sequence is None else from_sequence, "from_sequence") or await next_sequence(core)
 
-    def start(channel: Any, metadata: Any) -> Any:
-        request = market_data_pb2.StreamTradesRequest(market_id=market_id, from_sequence=resume)
-        stub: Any = market_data_pb2_grpc.MarketDataServiceStub(channel)
-        return stub.StreamTrades(request, metadata=metadata)
+    def next_request() -> Any:
+        return market_data_pb2.StreamTradesRequest(market_id=market_id, from_sequence=resume)
 
-    async for response in responses(core, start, timeline):
+    async for response in responses(core, core.stubs.market_data.StreamTrades, next_request, timeline):
         resume = response.through_sequence + 1
         batch = [await core.decode(trade) for trade in response.trades]
         if cancellations and response.cancelled_trade_ids:
@@ -177,11 +176,7 @@ async def statistics(core: Core, market_id: int) -> AsyncGenerator[MarketStatist
     request = market_data_pb2.StreamStatisticsRequest(market_id=integer(market_id, "market_id"))
     last, through = None, 0
 
-    def start(channel: Any, metadata: Any) -> Any:
-        stub: Any = market_data_pb2_grpc.MarketDataServiceStub(channel)
-        return stub.StreamStatistics(request, metadata=metadata)
-
-    async with aclosing(responses(core, start)) as updates:
+    async with aclosing(responses(core, core.stubs.market_data.StreamStatistics, lambda: request)) as updates:
         async for response in updates:
             # A new stream repeats the current values, or older ones if its node lags.
             if response.through_sequence >= through and response.statistics != last:
@@ -200,15 +195,14 @@ async def candles(
     received: dict[int, Any] = {}
     through = 0
 
-    def start(channel: Any, metadata: Any) -> Any:
+    def next_request() -> Any:
         nonlocal received
         # Trades may have been cancelled since the last stream. A candle that the new stream omits was removed.
         received = {at: market_data_pb2.Candle(time=at) for at in yielded}
         request.from_time = min(yielded, default=request.from_time)
-        stub: Any = market_data_pb2_grpc.MarketDataServiceStub(channel)
-        return stub.StreamCandles(request, metadata=metadata)
+        return request
 
-    async with aclosing(responses(core, start)) as updates:
+    async with aclosing(responses(core, core.stubs.market_data.StreamCandles, next_request)) as updates:
         async for response in updates:
             received |= {at: market_data_pb2.Candle(time=at) for at in response.removed_times}
             received |= {candle.time: candle for candle in response.candles}

@@ -10,40 +10,39 @@ from collections.abc import Callable
 from typing import Any
 
 from google.protobuf import descriptor_pool
-from google.protobuf.descriptor import Descriptor
 
-from .v1 import access_queries_pb2_grpc as access
-from .v1 import accounting_queries_pb2_grpc as accounting
-from .v1 import backup_pb2_grpc as backup
-from .v1 import cluster_pb2_grpc as cluster
-from .v1 import commands_pb2_grpc as commands
-from .v1 import events_pb2_grpc as events
-from .v1 import market_data_pb2_grpc as market_data
-from .v1 import production_queries_pb2_grpc as production
-from .v1 import queries_pb2_grpc as queries
-from .v1 import trading_queries_pb2_grpc as trading
+from .notations import option
+from .services import Services
 
 
 class Method:
-    """A unary method. Call it with a protobuf request."""
+    """A method of the API. Call a unary method with a protobuf request."""
 
     def __init__(self, path: str, write: Callable[[Any], bytes], read: Callable[[bytes], Any], send: Any) -> None:
         self.path, self.write, self.read = path, write, read
+        # None for a streaming method.
         self._send = send
-
-    @property
-    def request(self) -> Descriptor:
-        """The descriptor of the request message."""
-        name = self.path.strip("/").replace("/", ".")
-        descriptor: Descriptor = descriptor_pool.Default().FindMethodByName(name).input_type
-        return descriptor
+        descriptor = descriptor_pool.Default().FindMethodByName(path.strip("/").replace("/", "."))
+        # The descriptor of the request message.
+        self.request: Any = descriptor.input_type
+        self.is_long_running: bool = option(descriptor, "long_running")
+        self.writes: bool = option(descriptor, "effect") == "WRITES"
 
     def __call__(self, request: Any) -> Any:
+        if self._send is None:
+            raise NotImplementedError(
+                f"{self.path} is a streaming call: use the client's methods, or a stub on a plain gRPC channel"
+            )
         return self._send(self, request)
+
+    def start(self, channel: Any, request: Any, metadata: Any, timeout: float | None = None) -> Any:
+        """Starts one attempt of a unary or server-streaming call on a gRPC channel."""
+        bind = channel.unary_stream if self._send is None else channel.unary_unary
+        return bind(self.path, self.write, self.read)(request, timeout=timeout, metadata=metadata)
 
 
 class RetryingChannel:
-    """Replaces a gRPC channel for the generated stubs. Each call is delegated to `send(method, request)`."""
+    """Replaces a gRPC channel for the generated stubs. Each unary call is delegated to `send(method, request)`."""
 
     def __init__(self, send: Callable[[Method, Any], Any]) -> None:
         self._send = send
@@ -51,29 +50,14 @@ class RetryingChannel:
     def unary_unary(self, path: str, request_serializer: Any, response_deserializer: Any, **_: Any) -> Method:
         return Method(path, request_serializer, response_deserializer, self._send)
 
-    def _stream(self, path: str, **_: Any) -> Callable[..., Any]:
-        def refuse(*_: Any, **__: Any) -> Any:
-            raise NotImplementedError(
-                f"{path} is a streaming call: use the client's methods, or a stub on a plain gRPC channel"
-            )
-
-        return refuse
+    def _stream(self, path: str, request_serializer: Any, response_deserializer: Any, **_: Any) -> Method:
+        return Method(path, request_serializer, response_deserializer, None)
 
     unary_stream = stream_unary = stream_stream = _stream
 
 
-class Stubs:
+class Stubs(Services):
     """One stub for each service."""
 
     def __init__(self, send: Callable[[Method, Any], Any]) -> None:
-        channel = RetryingChannel(send)
-        self.command: Any = commands.CommandServiceStub(channel)
-        self.query: Any = queries.QueryServiceStub(channel)
-        self.accounting: Any = accounting.AccountingServiceStub(channel)
-        self.market_data: Any = market_data.MarketDataServiceStub(channel)
-        self.trading: Any = trading.TradingServiceStub(channel)
-        self.production: Any = production.ProductionServiceStub(channel)
-        self.event: Any = events.EventServiceStub(channel)
-        self.cluster: Any = cluster.ClusterServiceStub(channel)
-        self.backup: Any = backup.BackupServiceStub(channel)
-        self.access: Any = access.AccessServiceStub(channel)
+        super().__init__(RetryingChannel(send))

@@ -1,5 +1,6 @@
 from counterfoil.v1 import access_pb2 as _access_pb2
 from counterfoil.v1 import events_pb2 as _events_pb2
+from counterfoil.v1 import options_pb2 as _options_pb2
 from counterfoil.v1 import queries_pb2 as _queries_pb2
 from counterfoil.v1 import types_pb2 as _types_pb2
 from google.protobuf.internal import containers as _containers

@@ -1,4 +1,5 @@
 from counterfoil.v1 import accounting_pb2 as _accounting_pb2
+from counterfoil.v1 import options_pb2 as _options_pb2
 from counterfoil.v1 import queries_pb2 as _queries_pb2
 from counterfoil.v1 import types_pb2 as _types_pb2
 from google.protobuf.internal import containers as _containers

@@ -3,6 +3,7 @@ from counterfoil.v1 import accounting_pb2 as _accounting_pb2
 from counterfoil.v1 import inventory_pb2 as _inventory_pb2
 from counterfoil.v1 import lots_pb2 as _lots_pb2
 from counterfoil.v1 import master_data_pb2 as _master_data_pb2
+from counterfoil.v1 import options_pb2 as _options_pb2
 from counterfoil.v1 import planning_pb2 as _planning_pb2
 from counterfoil.v1 import production_pb2 as _production_pb2
 from counterfoil.v1 import supply_pb2 as _supply_pb2

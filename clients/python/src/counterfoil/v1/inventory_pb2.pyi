@@ -1,4 +1,5 @@
 from counterfoil.v1 import master_data_pb2 as _master_data_pb2
+from counterfoil.v1 import options_pb2 as _options_pb2
 from counterfoil.v1 import planning_pb2 as _planning_pb2
 from counterfoil.v1 import production_pb2 as _production_pb2
 from counterfoil.v1 import stock_cause_pb2 as _stock_cause_pb2

@@ -1,3 +1,4 @@
+from counterfoil.v1 import options_pb2 as _options_pb2
 from counterfoil.v1 import planning_pb2 as _planning_pb2
 from counterfoil.v1 import queries_pb2 as _queries_pb2
 from counterfoil.v1 import types_pb2 as _types_pb2

@@ -1,6 +1,7 @@
 from counterfoil.v1 import lot_queries_pb2 as _lot_queries_pb2
 from counterfoil.v1 import lots_pb2 as _lots_pb2
 from counterfoil.v1 import master_data_pb2 as _master_data_pb2
+from counterfoil.v1 import options_pb2 as _options_pb2
 from counterfoil.v1 import planning_pb2 as _planning_pb2
 from counterfoil.v1 import planning_queries_pb2 as _planning_queries_pb2
 from counterfoil.v1 import production_pb2 as _production_pb2

@@ -1,6 +1,7 @@
 from counterfoil.v1 import accounting_pb2 as _accounting_pb2
 from counterfoil.v1 import commands_pb2 as _commands_pb2
 from counterfoil.v1 import events_pb2 as _events_pb2
+from counterfoil.v1 import options_pb2 as _options_pb2
 from counterfoil.v1 import types_pb2 as _types_pb2
 from counterfoil.v1 import venue_pb2 as _venue_pb2
 from google.protobuf.internal import containers as _containers

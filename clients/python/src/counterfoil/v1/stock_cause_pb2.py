@@ -12,9 +12,10 @@ from google.protobuf.internal import builder as _builder
 _sym_db = _symbol_database.Default()
 
 
+from counterfoil.v1 import options_pb2 as counterfoil_dot_v1_dot_options__pb2
 
 
-DESCRIPTOR = _descriptor_pool.Default().AddSerializedFile(b'\n counterfoil/v1/stock_cause.proto\x12\x0e\x63ounterfoil.v1*\xa5\x03\n\nStockCause\x12\x1b\n\x17STOCK_CAUSE_UNSPECIFIED\x10\x00\x12\x18\n\x14STOCK_CAUSE_SUPPLIED\x10\x01\x12\x14\n\x10STOCK_CAUSE_MADE\x10\x02\x12\x18\n\x14STOCK_CAUSE_CONSUMED\x10\x03\x12\x16\n\x12STOCK_CAUSE_ISSUED\x10\x04\x12\x16\n\x12STOCK_CAUSE_TRADED\x10\x05\x12\x1b\n\x17STOCK_CAUSE_TRANSFERRED\x10\x06\x12\x15\n\x11STOCK_CAUSE_MOVED\x10\x07\x12\x18\n\x14STOCK_CAUSE_SCRAPPED\x10\x08\x12\x17\n\x13STOCK_CAUSE_COUNTED\x10\t\x12\x18\n\x14STOCK_CAUSE_ADJUSTED\x10\n\x12\x1c\n\x18STOCK_CAUSE_DISASSEMBLED\x10\x0b\x12\x14\n\x10STOCK_CAUSE_WORK\x10\x0c\x12\x18\n\x14STOCK_CAUSE_REVALUED\x10\r\x12\x16\n\x12STOCK_CAUSE_OPENED\x10\x0e\x12\x19\n\x15STOCK_CAUSE_CORRECTED\x10\x0f\x42 \n\x0e\x63ounterfoil.v1Z\x0e\x63ounterfoil/v1b\x06proto3')
+DESCRIPTOR = _descriptor_pool.Default().AddSerializedFile(b'\n counterfoil/v1/stock_cause.proto\x12\x0e\x63ounterfoil.v1\x1a\x1c\x63ounterfoil/v1/options.proto*\xbd\x03\n\nStockCause\x12\x1b\n\x17STOCK_CAUSE_UNSPECIFIED\x10\x00\x12\x18\n\x14STOCK_CAUSE_SUPPLIED\x10\x01\x12\x14\n\x10STOCK_CAUSE_MADE\x10\x02\x12\x18\n\x14STOCK_CAUSE_CONSUMED\x10\x03\x12\x16\n\x12STOCK_CAUSE_ISSUED\x10\x04\x12\x16\n\x12STOCK_CAUSE_TRADED\x10\x05\x12\x1b\n\x17STOCK_CAUSE_TRANSFERRED\x10\x06\x12\x15\n\x11STOCK_CAUSE_MOVED\x10\x07\x12\x18\n\x14STOCK_CAUSE_SCRAPPED\x10\x08\x12\x17\n\x13STOCK_CAUSE_COUNTED\x10\t\x12\x18\n\x14STOCK_CAUSE_ADJUSTED\x10\n\x12\x1c\n\x18STOCK_CAUSE_DISASSEMBLED\x10\x0b\x12\x1a\n\x10STOCK_CAUSE_WORK\x10\x0c\x1a\x04\xc8\xf3\x18\x03\x12\x1e\n\x14STOCK_CAUSE_REVALUED\x10\r\x1a\x04\xc8\xf3\x18\x03\x12\x1c\n\x12STOCK_CAUSE_OPENED\x10\x0e\x1a\x04\xc8\xf3\x18\x03\x12\x1f\n\x15STOCK_CAUSE_CORRECTED\x10\x0f\x1a\x04\xc8\xf3\x18\x03\x42 \n\x0e\x63ounterfoil.v1Z\x0e\x63ounterfoil/v1b\x06proto3')
 
 _globals = globals()
 _builder.BuildMessageAndEnumDescriptors(DESCRIPTOR, _globals)
@@ -22,6 +23,14 @@ _builder.BuildTopDescriptorsAndMessages(DESCRIPTOR, 'counterfoil.v1.stock_cause_
 if _descriptor._USE_C_DESCRIPTORS == False:
   _globals['DESCRIPTOR']._options = None
   _globals['DESCRIPTOR']._serialized_options = b'\n\016counterfoil.v1Z\016counterfoil/v1'
-  _globals['_STOCKCAUSE']._serialized_start=53
-  _globals['_STOCKCAUSE']._serialized_end=474
+  _globals['_STOCKCAUSE'].values_by_name["STOCK_CAUSE_WORK"]._options = None
+  _globals['_STOCKCAUSE'].values_by_name["STOCK_CAUSE_WORK"]._serialized_options = b'\310\363\030\003'
+  _globals['_STOCKCAUSE'].values_by_name["STOCK_CAUSE_REVALUED"]._options = None
+  _globals['_STOCKCAUSE'].values_by_name["STOCK_CAUSE_REVALUED"]._serialized_options = b'\310\363\030\003'
+  _globals['_STOCKCAUSE'].values_by_name["STOCK_CAUSE_OPENED"]._options = None
+  _globals['_STOCKCAUSE'].values_by_name["STOCK_CAUSE_OPENED"]._serialized_options = b'\310\363\030\003'
+  _globals['_STOCKCAUSE'].values_by_name["STOCK_CAUSE_CORRECTED"]._options = None
+  _globals['_STOCKCAUSE'].values_by_name["STOCK_CAUSE_CORRECTED"]._serialized_options = b'\310\363\030\003'
+  _globals['_STOCKCAUSE']._serialized_start=83
+  _globals['_STOCKCAUSE']._serialized_end=528
 # @@protoc_insertion_point(module_scope)

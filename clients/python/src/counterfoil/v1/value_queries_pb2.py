@@ -12,13 +12,14 @@ from google.protobuf.internal import builder as _builder
 _sym_db = _symbol_database.Default()
 
 
+from counterfoil.v1 import options_pb2 as counterfoil_dot_v1_dot_options__pb2
 from counterfoil.v1 import queries_pb2 as counterfoil_dot_v1_dot_queries__pb2
-from counterfoil.v1 import stock_cause_pb2 as counterfoil_dot_v1_dot_stock__cause__pb2
 from counterfoil.v1 import types_pb2 as counterfoil_dot_v1_dot_types__pb2
+from counterfoil.v1 import stock_cause_pb2 as counterfoil_dot_v1_dot_stock__cause__pb2
 
 from counterfoil.v1.stock_cause_pb2 import *
 
-DESCRIPTOR = _descriptor_pool.Default().AddSerializedFile(b'\n\"counterfoil/v1/value_queries.proto\x12\x0e\x63ounterfoil.v1\x1a\x1c\x63ounterfoil/v1/queries.proto\x1a counterfoil/v1/stock_cause.proto\x1a\x1a\x63ounterfoil/v1/types.proto\"\xce\x01\n\x15ListStockValueRequest\x12\x10\n\x08plant_id\x18\x01 \x01(\r\x12\x11\n\tfrom_time\x18\x02 \x01(\x04\x12\x12\n\nuntil_time\x18\x03 \x01(\x04\x12\"\n\x04page\x18\x04 \x01(\x0b\x32\x14.counterfoil.v1.Page\x12\x30\n\x0b\x63onsistency\x18\x05 \x01(\x0b\x32\x1b.counterfoil.v1.Consistency\x12\x16\n\x0emoving_average\x18\x06 \x01(\x08\x12\x0e\n\x06\x62y_day\x18\x07 \x01(\x08\"\x9d\x01\n\x16ListStockValueResponse\x12*\n\x06values\x18\x01 \x03(\x0b\x32\x1a.counterfoil.v1.StockValue\x12\x17\n\x0fnext_page_token\x18\x02 \x01(\t\x12*\n\x08position\x18\x03 \x01(\x0b\x32\x18.counterfoil.v1.Position\x12\x12\n\nrecomputed\x18\x04 \x01(\x08\"\xdb\x02\n\nStockValue\x12\x0f\n\x07item_id\x18\x01 \x01(\r\x12\x15\n\rstandard_cost\x18\x02 \x01(\x04\x12\x19\n\x11\x63urrency_asset_id\x18\x03 \x01(\r\x12\x18\n\x10opening_quantity\x18\x04 \x01(\x03\x12\x15\n\ropening_value\x18\x05 \x01(\x03\x12,\n\x07\x63hanges\x18\x06 \x03(\x0b\x32\x1b.counterfoil.v1.StockChange\x12\x18\n\x10\x63losing_quantity\x18\x07 \x01(\x03\x12\x15\n\rclosing_value\x18\x08 \x01(\x03\x12&\n\x04\x64\x61ys\x18\t \x03(\x0b\x32\x18.counterfoil.v1.DayValue\x12=\n\x10work_in_progress\x18\n \x01(\x0b\x32#.counterfoil.v1.WorkInProgressValue\x12\x13\n\x0bprovisional\x18\x0b \x01(\x08\"\x99\x01\n\x13WorkInProgressValue\x12\x15\n\ropening_value\x18\x01 \x01(\x03\x12,\n\x07\x63hanges\x18\x02 \x03(\x0b\x32\x1b.counterfoil.v1.StockChange\x12\x15\n\rclosing_value\x18\x03 \x01(\x03\x12&\n\x04\x64\x61ys\x18\x04 \x03(\x0b\x32\x18.counterfoil.v1.DayValue\"\xa7\x01\n\x0eWorkOrderValue\x12\x19\n\x11\x63urrency_asset_id\x18\x01 \x01(\r\x12\x31\n\ncomponents\x18\x02 \x03(\x0b\x32\x1d.counterfoil.v1.ComponentCost\x12,\n\x07\x63hanges\x18\x03 \x03(\x0b\x32\x1b.counterfoil.v1.StockChange\x12\x19\n\x11in_progress_value\x18\x04 \x01(\x03\"4\n\rComponentCost\x12\x14\n\x0c\x63omponent_id\x18\x01 \x01(\r\x12\r\n\x05value\x18\x02 \x01(\x03\";\n\x08\x44\x61yValue\x12\x0e\n\x06on_day\x18\x01 \x01(\x05\x12\x10\n\x08quantity\x18\x02 \x01(\x03\x12\r\n\x05value\x18\x03 \x01(\x03\"Y\n\x0bStockChange\x12)\n\x05\x63\x61use\x18\x01 \x01(\x0e\x32\x1a.counterfoil.v1.StockCause\x12\x10\n\x08quantity\x18\x02 \x01(\x03\x12\r\n\x05value\x18\x03 \x01(\x03\x42 \n\x0e\x63ounterfoil.v1Z\x0e\x63ounterfoil/v1P\x01\x62\x06proto3')
+DESCRIPTOR = _descriptor_pool.Default().AddSerializedFile(b'\n\"counterfoil/v1/value_queries.proto\x12\x0e\x63ounterfoil.v1\x1a\x1c\x63ounterfoil/v1/options.proto\x1a\x1c\x63ounterfoil/v1/queries.proto\x1a\x1a\x63ounterfoil/v1/types.proto\x1a counterfoil/v1/stock_cause.proto\"\xe6\x01\n\x15ListStockValueRequest\x12\x16\n\x08plant_id\x18\x01 \x01(\rB\x04\xe0\xf3\x18\x07\x12\x17\n\tfrom_time\x18\x02 \x01(\x04\x42\x04\xc8\xf3\x18\x05\x12\x18\n\nuntil_time\x18\x03 \x01(\x04\x42\x04\xc8\xf3\x18\x05\x12\"\n\x04page\x18\x04 \x01(\x0b\x32\x14.counterfoil.v1.Page\x12\x30\n\x0b\x63onsistency\x18\x05 \x01(\x0b\x32\x1b.counterfoil.v1.Consistency\x12\x16\n\x0emoving_average\x18\x06 \x01(\x08\x12\x0e\n\x06\x62y_day\x18\x07 \x01(\x08:\x04\xc8\xf3\x18\x02\"\xa9\x01\n\x16ListStockValueResponse\x12*\n\x06values\x18\x01 \x03(\x0b\x32\x1a.counterfoil.v1.StockValue\x12\x17\n\x0fnext_page_token\x18\x02 \x01(\t\x12*\n\x08position\x18\x03 \x01(\x0b\x32\x18.counterfoil.v1.Position\x12\x18\n\nrecomputed\x18\x04 \x01(\x08\x42\x04\xf0\xf3\x18\x03:\x04\xc8\xf3\x18\x02\"\xd8\x03\n\nStockValue\x12\x15\n\x07item_id\x18\x01 \x01(\rB\x04\xe0\xf3\x18\x02\x12,\n\rstandard_cost\x18\x02 \x01(\x04\x42\x15\xda\xf3\x18\x11\x63urrency_asset_id\x12\x1f\n\x11\x63urrency_asset_id\x18\x03 \x01(\rB\x04\xe0\xf3\x18\x02\x12%\n\x10opening_quantity\x18\x04 \x01(\x03\x42\x0b\xd2\xf3\x18\x07item_id\x12,\n\ropening_value\x18\x05 \x01(\x03\x42\x15\xd2\xf3\x18\x11\x63urrency_asset_id\x12,\n\x07\x63hanges\x18\x06 \x03(\x0b\x32\x1b.counterfoil.v1.StockChange\x12%\n\x10\x63losing_quantity\x18\x07 \x01(\x03\x42\x0b\xd2\xf3\x18\x07item_id\x12,\n\rclosing_value\x18\x08 \x01(\x03\x42\x15\xd2\xf3\x18\x11\x63urrency_asset_id\x12&\n\x04\x64\x61ys\x18\t \x03(\x0b\x32\x18.counterfoil.v1.DayValue\x12\x43\n\x10work_in_progress\x18\n \x01(\x0b\x32#.counterfoil.v1.WorkInProgressValueB\x04\xf0\xf3\x18\x03\x12\x19\n\x0bprovisional\x18\x0b \x01(\x08\x42\x04\xf0\xf3\x18\x03:\x04\xc8\xf3\x18\x02\"\xcd\x01\n\x13WorkInProgressValue\x12,\n\ropening_value\x18\x01 \x01(\x03\x42\x15\xd2\xf3\x18\x11\x63urrency_asset_id\x12,\n\x07\x63hanges\x18\x02 \x03(\x0b\x32\x1b.counterfoil.v1.StockChange\x12,\n\rclosing_value\x18\x03 \x01(\x03\x42\x15\xd2\xf3\x18\x11\x63urrency_asset_id\x12&\n\x04\x64\x61ys\x18\x04 \x03(\x0b\x32\x18.counterfoil.v1.DayValue:\x04\xc8\xf3\x18\x03\"\xca\x01\n\x0eWorkOrderValue\x12\x1f\n\x11\x63urrency_asset_id\x18\x01 \x01(\rB\x04\xe0\xf3\x18\x02\x12\x31\n\ncomponents\x18\x02 \x03(\x0b\x32\x1d.counterfoil.v1.ComponentCost\x12,\n\x07\x63hanges\x18\x03 \x03(\x0b\x32\x1b.counterfoil.v1.StockChange\x12\x30\n\x11in_progress_value\x18\x04 \x01(\x03\x42\x15\xd2\xf3\x18\x11\x63urrency_asset_id:\x04\xc8\xf3\x18\x03\"W\n\rComponentCost\x12\x1a\n\x0c\x63omponent_id\x18\x01 \x01(\rB\x04\xe0\xf3\x18\x02\x12$\n\x05value\x18\x02 \x01(\x03\x42\x15\xd2\xf3\x18\x11\x63urrency_asset_id:\x04\xc8\xf3\x18\x03\"k\n\x08\x44\x61yValue\x12\x14\n\x06on_day\x18\x01 \x01(\x05\x42\x04\xc8\xf3\x18\x08\x12\x1d\n\x08quantity\x18\x02 \x01(\x03\x42\x0b\xd2\xf3\x18\x07item_id\x12$\n\x05value\x18\x03 \x01(\x03\x42\x15\xd2\xf3\x18\x11\x63urrency_asset_id:\x04\xc8\xf3\x18\x02\"\x83\x01\n\x0bStockChange\x12)\n\x05\x63\x61use\x18\x01 \x01(\x0e\x32\x1a.counterfoil.v1.StockCause\x12\x1d\n\x08quantity\x18\x02 \x01(\x03\x42\x0b\xd2\xf3\x18\x07item_id\x12$\n\x05value\x18\x03 \x01(\x03\x42\x15\xd2\xf3\x18\x11\x63urrency_asset_id:\x04\xc8\xf3\x18\x02\x42 \n\x0e\x63ounterfoil.v1Z\x0e\x63ounterfoil/v1P\x03\x62\x06proto3')
 
 _globals = globals()
 _builder.BuildMessageAndEnumDescriptors(DESCRIPTOR, _globals)
@@ -26,20 +27,84 @@ _builder.BuildTopDescriptorsAndMessages(DESCRIPTOR, 'counterfoil.v1.value_querie
 if _descriptor._USE_C_DESCRIPTORS == False:
   _globals['DESCRIPTOR']._options = None
   _globals['DESCRIPTOR']._serialized_options = b'\n\016counterfoil.v1Z\016counterfoil/v1'
-  _globals['_LISTSTOCKVALUEREQUEST']._serialized_start=147
-  _globals['_LISTSTOCKVALUEREQUEST']._serialized_end=353
-  _globals['_LISTSTOCKVALUERESPONSE']._serialized_start=356
-  _globals['_LISTSTOCKVALUERESPONSE']._serialized_end=513
-  _globals['_STOCKVALUE']._serialized_start=516
-  _globals['_STOCKVALUE']._serialized_end=863
-  _globals['_WORKINPROGRESSVALUE']._serialized_start=866
-  _globals['_WORKINPROGRESSVALUE']._serialized_end=1019
-  _globals['_WORKORDERVALUE']._serialized_start=1022
-  _globals['_WORKORDERVALUE']._serialized_end=1189
-  _globals['_COMPONENTCOST']._serialized_start=1191
-  _globals['_COMPONENTCOST']._serialized_end=1243
-  _globals['_DAYVALUE']._serialized_start=1245
-  _globals['_DAYVALUE']._serialized_end=1304
-  _globals['_STOCKCHANGE']._serialized_start=1306
-  _globals['_STOCKCHANGE']._serialized_end=1395
+  _globals['_LISTSTOCKVALUEREQUEST'].fields_by_name['plant_id']._options = None
+  _globals['_LISTSTOCKVALUEREQUEST'].fields_by_name['plant_id']._serialized_options = b'\340\363\030\007'
+  _globals['_LISTSTOCKVALUEREQUEST'].fields_by_name['from_time']._options = None
+  _globals['_LISTSTOCKVALUEREQUEST'].fields_by_name['from_time']._serialized_options = b'\310\363\030\005'
+  _globals['_LISTSTOCKVALUEREQUEST'].fields_by_name['until_time']._options = None
+  _globals['_LISTSTOCKVALUEREQUEST'].fields_by_name['until_time']._serialized_options = b'\310\363\030\005'
+  _globals['_LISTSTOCKVALUEREQUEST']._options = None
+  _globals['_LISTSTOCKVALUEREQUEST']._serialized_options = b'\310\363\030\002'
+  _globals['_LISTSTOCKVALUERESPONSE'].fields_by_name['recomputed']._options = None
+  _globals['_LISTSTOCKVALUERESPONSE'].fields_by_name['recomputed']._serialized_options = b'\360\363\030\003'
+  _globals['_LISTSTOCKVALUERESPONSE']._options = None
+  _globals['_LISTSTOCKVALUERESPONSE']._serialized_options = b'\310\363\030\002'
+  _globals['_STOCKVALUE'].fields_by_name['item_id']._options = None
+  _globals['_STOCKVALUE'].fields_by_name['item_id']._serialized_options = b'\340\363\030\002'
+  _globals['_STOCKVALUE'].fields_by_name['standard_cost']._options = None
+  _globals['_STOCKVALUE'].fields_by_name['standard_cost']._serialized_options = b'\332\363\030\021currency_asset_id'
+  _globals['_STOCKVALUE'].fields_by_name['currency_asset_id']._options = None
+  _globals['_STOCKVALUE'].fields_by_name['currency_asset_id']._serialized_options = b'\340\363\030\002'
+  _globals['_STOCKVALUE'].fields_by_name['opening_quantity']._options = None
+  _globals['_STOCKVALUE'].fields_by_name['opening_quantity']._serialized_options = b'\322\363\030\007item_id'
+  _globals['_STOCKVALUE'].fields_by_name['opening_value']._options = None
+  _globals['_STOCKVALUE'].fields_by_name['opening_value']._serialized_options = b'\322\363\030\021currency_asset_id'
+  _globals['_STOCKVALUE'].fields_by_name['closing_quantity']._options = None
+  _globals['_STOCKVALUE'].fields_by_name['closing_quantity']._serialized_options = b'\322\363\030\007item_id'
+  _globals['_STOCKVALUE'].fields_by_name['closing_value']._options = None
+  _globals['_STOCKVALUE'].fields_by_name['closing_value']._serialized_options = b'\322\363\030\021currency_asset_id'
+  _globals['_STOCKVALUE'].fields_by_name['work_in_progress']._options = None
+  _globals['_STOCKVALUE'].fields_by_name['work_in_progress']._serialized_options = b'\360\363\030\003'
+  _globals['_STOCKVALUE'].fields_by_name['provisional']._options = None
+  _globals['_STOCKVALUE'].fields_by_name['provisional']._serialized_options = b'\360\363\030\003'
+  _globals['_STOCKVALUE']._options = None
+  _globals['_STOCKVALUE']._serialized_options = b'\310\363\030\002'
+  _globals['_WORKINPROGRESSVALUE'].fields_by_name['opening_value']._options = None
+  _globals['_WORKINPROGRESSVALUE'].fields_by_name['opening_value']._serialized_options = b'\322\363\030\021currency_asset_id'
+  _globals['_WORKINPROGRESSVALUE'].fields_by_name['closing_value']._options = None
+  _globals['_WORKINPROGRESSVALUE'].fields_by_name['closing_value']._serialized_options = b'\322\363\030\021currency_asset_id'
+  _globals['_WORKINPROGRESSVALUE']._options = None
+  _globals['_WORKINPROGRESSVALUE']._serialized_options = b'\310\363\030\003'
+  _globals['_WORKORDERVALUE'].fields_by_name['currency_asset_id']._options = None
+  _globals['_WORKORDERVALUE'].fields_by_name['currency_asset_id']._serialized_options = b'\340\363\030\002'
+  _globals['_WORKORDERVALUE'].fields_by_name['in_progress_value']._options = None
+  _globals['_WORKORDERVALUE'].fields_by_name['in_progress_value']._serialized_options = b'\322\363\030\021currency_asset_id'
+  _globals['_WORKORDERVALUE']._options = None
+  _globals['_WORKORDERVALUE']._serialized_options = b'\310\363\030\003'
+  _globals['_COMPONENTCOST'].fields_by_name['component_id']._options = None
+  _globals['_COMPONENTCOST'].fields_by_name['component_id']._serialized_options = b'\340\363\030\002'
+  _globals['_COMPONENTCOST'].fields_by_name['value']._options = None
+  _globals['_COMPONENTCOST'].fields_by_name['value']._serialized_options = b'\322\363\030\021currency_asset_id'
+  _globals['_COMPONENTCOST']._options = None
+  _globals['_COMPONENTCOST']._serialized_options = b'\310\363\030\003'
+  _globals['_DAYVALUE'].fields_by_name['on_day']._options = None
+  _globals['_DAYVALUE'].fields_by_name['on_day']._serialized_options = b'\310\363\030\010'
+  _globals['_DAYVALUE'].fields_by_name['quantity']._options = None
+  _globals['_DAYVALUE'].fields_by_name['quantity']._serialized_options = b'\322\363\030\007item_id'
+  _globals['_DAYVALUE'].fields_by_name['value']._options = None
+  _globals['_DAYVALUE'].fields_by_name['value']._serialized_options = b'\322\363\030\021currency_asset_id'
+  _globals['_DAYVALUE']._options = None
+  _globals['_DAYVALUE']._serialized_options = b'\310\363\030\002'
+  _globals['_STOCKCHANGE'].fields_by_name['quantity']._options = None
+  _globals['_STOCKCHANGE'].fields_by_name['quantity']._serialized_options = b'\322\363\030\007item_id'
+  _globals['_STOCKCHANGE'].fields_by_name['value']._options = None
+  _globals['_STOCKCHANGE'].fields_by_name['value']._serialized_options = b'\322\363\030\021currency_asset_id'
+  _globals['_STOCKCHANGE']._options = None
+  _globals['_STOCKCHANGE']._serialized_options = b'\310\363\030\002'
+  _globals['_LISTSTOCKVALUEREQUEST']._serialized_start=177
+  _globals['_LISTSTOCKVALUEREQUEST']._serialized_end=407
+  _globals['_LISTSTOCKVALUERESPONSE']._serialized_start=410
+  _globals['_LISTSTOCKVALUERESPONSE']._serialized_end=579
+  _globals['_STOCKVALUE']._serialized_start=582
+  _globals['_STOCKVALUE']._serialized_end=1054
+  _globals['_WORKINPROGRESSVALUE']._serialized_start=1057
+  _globals['_WORKINPROGRESSVALUE']._serialized_end=1262
+  _globals['_WORKORDERVALUE']._serialized_start=1265
+  _globals['_WORKORDERVALUE']._serialized_end=1467
+  _globals['_COMPONENTCOST']._serialized_start=1469
+  _globals['_COMPONENTCOST']._serialized_end=1556
+  _globals['_DAYVALUE']._serialized_start=1558
+  _globals['_DAYVALUE']._serialized_end=1665
+  _globals['_STOCKCHANGE']._serialized_start=1668
+  _globals['_STOCKCHANGE']._serialized_end=1799
 # @@protoc_insertion_point(module_scope)

@@ -1,6 +1,7 @@
+from counterfoil.v1 import options_pb2 as _options_pb2
 from counterfoil.v1 import queries_pb2 as _queries_pb2
-from counterfoil.v1 import stock_cause_pb2 as _stock_cause_pb2
 from counterfoil.v1 import types_pb2 as _types_pb2
+from counterfoil.v1 import stock_cause_pb2 as _stock_cause_pb2
 from google.protobuf.internal import containers as _containers
 from google.protobuf import descriptor as _descriptor
 from google.protobuf import message as _message
