@@ -4,7 +4,8 @@ import { OrderBook } from "./book.js";
 import { Cluster } from "./cluster.js";
 import { accepted, withId } from "./commands.js";
 import { type RequestError, withCommands } from "./errors.js";
-import type { Calls, CommandInput, CommandResult, PageInput, Streams } from "./generated/api.js";
+import type { Calls, CommandInput, CommandResult, Streams } from "./generated/api.js";
+import type { METHODS } from "./generated/schema.js";
 import { call } from "./http.js";
 import type { CallOptions, ClientOptions, StreamOptions } from "./options.js";
 import { Session } from "./session.js";
@@ -12,9 +13,7 @@ import { Subscriber, stoppable } from "./streams.js";
 
 /** The methods that return their results in pages. */
 export type PagedMethod = {
-  [Name in keyof Calls]: Calls[Name] extends { request: { page?: PageInput }; response: { nextPageToken: string } }
-    ? Name
-    : never;
+  [Name in keyof Calls]: (typeof METHODS)[Name]["isPaged"] extends true ? Name : never;
 }[keyof Calls];
 
 /** A client of one cluster. It connects on demand, retries, and fails over between the endpoints. */

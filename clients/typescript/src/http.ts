@@ -15,10 +15,11 @@ export async function call(
   options: CallOptions,
 ): Promise<unknown> {
   if (!Object.hasOwn(METHODS, name) || METHODS[name].isStream) throw new TypeError(`${name} is not a unary method`);
-  const { path, input, output, isIdempotent } = METHODS[name];
+  const { path, input, output, isIdempotent, isLongRunning } = METHODS[name];
   const body = encode(input, request);
   const retry = new Retry(cluster, options);
-  let limitMs = isIdempotent ? cluster.failoverMs : DELAY_MAX_MS;
+  // Another node would be no faster with a long-running call.
+  let limitMs = isIdempotent && !isLongRunning ? cluster.failoverMs : DELAY_MAX_MS;
   try {
     for (;;) {
       const attempt = retry.begin();
@@ -33,6 +34,8 @@ export async function call(
       try {
         return decode(output, await post(cluster, attempt, path, body, controller.signal));
       } catch (error) {
+        // A node that used up the deadline may be hung.
+        if (retry.signal.aborted && !retry.isCancelled) cluster.failOver(attempt.endpoint);
         retry.signal.throwIfAborted();
         if (!isIdempotent && error instanceof RequestError && error.reason !== "NOT_LEADER") {
           if (error.isRetryable) cluster.failOver(attempt.endpoint);

@@ -42,6 +42,21 @@ test("errors and rejections are reported, and a session continues after them", a
   await assert.rejects(client.book("NO/SUCH").next(), { code: "NOT_FOUND" });
 });
 
+test("a field or an enum value that the node does not know is refused on every route", async () => {
+  const session = client.session();
+  const { newOrder } = order("BUY", 1n, 1n);
+  const unknownField = { code: "INVALID_ARGUMENT", message: /laterField/ };
+  const unknownValue = { code: "INVALID_ARGUMENT", path: /timeInForce$/ };
+  for (const sender of [client, session]) {
+    await assert.rejects(sender.execute({ newOrder: { ...newOrder, laterField: 1 } }), unknownField);
+    await assert.rejects(sender.execute({ newOrder: { ...newOrder, timeInForce: "LATER_VALUE" } }), unknownValue);
+  }
+  await session.close();
+  await assert.rejects(client.call("ListOrders", { accountId: 1001n, laterField: 1 }), unknownField);
+  await assert.rejects(client.stream("Watch", { filter: { laterField: 1 } }).next(), unknownField);
+  assert.deepEqual((await client.call("ListOrders", { accountId: 1001n })).orders, []);
+});
+
 test("a candle stream reports the trades that were cancelled while it was disconnected", async (t) => {
   let socket;
   const createWebSocket = (url) => {

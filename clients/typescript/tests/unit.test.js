@@ -7,6 +7,7 @@ import { Client, formatAmount, parseAmount } from "counterfoil";
 import { until } from "./dev.js";
 
 const endpoints = ["https://a.invalid", "https://b.invalid"];
+const hang = (signal) => new Promise((_, reject) => signal.addEventListener("abort", () => reject(signal.reason)));
 const unreachable = () => Promise.reject(new Error("refused"));
 
 /** Returns a client with fake WebSockets, and a function that waits for the next one. */
@@ -64,9 +65,15 @@ test("a timeout returns the commands with their ids", async (t) => {
 });
 
 test("a call moves on from a hung node", async (t) => {
-  const hang = (signal) => new Promise((_, reject) => signal.addEventListener("abort", () => reject(signal.reason)));
   const fetch = async (url, { signal }) => (url.startsWith(endpoints[0]) ? hang(signal) : Response.json({}));
   assert.deepEqual((await scripted(t, { fetch, failoverMs: 20 }).client.call("ListMarkets")).markets, []);
+});
+
+test("a long-running call gives one node its whole deadline, and the next call moves on", async (t) => {
+  const fetch = async (url, { signal }) => (url.startsWith(endpoints[0]) ? hang(signal) : Response.json({}));
+  const { client } = scripted(t, { fetch, failoverMs: 1 });
+  await assert.rejects(client.call("ListPositions", {}, { timeoutMs: 200 }), { code: "DEADLINE_EXCEEDED" });
+  assert.deepEqual((await client.call("ListPositions")).positions, []);
 });
 
 test("a stream resumes before its first message, with a renewed token, and after a backlog", async (t) => {

@@ -3,12 +3,11 @@
 //! The generator is in this crate because the types describe its JSON, including symbols, names and text keys.
 //! `UPDATE_GOLDEN=1 cargo test -p counterfoil-http typescript` rewrites the files.
 
-use prost_reflect::{EnumDescriptor, FieldDescriptor, Kind, MessageDescriptor};
+use counterfoil_proto::schema::{self, Entity, Meaning, PACKAGE, pool};
+use prost_reflect::{EnumDescriptor, FieldDescriptor, Kind, MessageDescriptor, MethodDescriptor};
 
 use crate::decode::{Notation, key_name};
-use crate::json::{PACKAGE, pool};
 use crate::method::{methods, request_messages};
-use counterfoil_proto::schema::comment as comment_of;
 
 const HEADER: &str = "// Generated from proto/ by crates/gateways/http/src/typescript.rs. Do not edit.\n";
 
@@ -18,13 +17,14 @@ fn messages() -> impl Iterator<Item = MessageDescriptor> {
 
 /// Returns the declarations of every enum, message and method.
 fn types() -> String {
-    let (requests, mut text) = (request_messages(), HEADER.to_owned());
+    let requests = request_messages();
+    let mut text = HEADER.to_owned();
     text += "\n/** An enum value, with or without its prefix. */\n\
         type Short<Name, Prefix extends string> = Name extends `${Prefix}${infer Rest}` ? Name | Rest : Name;\n";
     for kind in pool().all_enums().filter(|kind| kind.package_name() == PACKAGE) {
         let values = kind.values().filter(|value| value.number() != 0 || prefix(&kind).is_none());
         let values: Vec<_> = values.map(|value| format!("\n  | {:?}", value.name())).collect();
-        let comment = doc("", comment_of(&kind.parent_file(), kind.path()));
+        let comment = doc("", schema::comment(&kind.parent_file(), kind.path()));
         text += &format!("\n{comment}export type {} ={};\n", kind.name(), values.concat());
     }
     for message in messages() {
@@ -39,7 +39,7 @@ fn types() -> String {
         text += &format!("\n/** The request and the response of each method. */\nexport interface {name} {{\n");
         for it in methods().map(|method| method.descriptor).filter(|it| !it.is_client_streaming()) {
             if it.is_server_streaming() == is_stream {
-                text += &doc("  ", comment_of(&it.parent_file(), it.path()));
+                text += &doc("  ", schema::comment(&it.parent_file(), it.path()));
                 let (input, output) = (it.input(), it.output());
                 text +=
                     &format!("  {}: {{ request: {}Input; response: {} }};\n", it.name(), input.name(), output.name());
@@ -51,7 +51,7 @@ fn types() -> String {
 }
 
 fn interface(message: &MessageDescriptor, suffix: &str, member: fn(&FieldDescriptor) -> String) -> String {
-    let comment = |indent, path: &[i32]| doc(indent, comment_of(&message.parent_file(), path));
+    let comment = |indent, path: &[i32]| doc(indent, schema::comment(&message.parent_file(), path));
     let members: String = message.fields().map(|field| comment("  ", field.path()) + &member(&field)).collect();
     format!("\n{}export interface {}{suffix} {{\n{members}}}\n", comment("", message.path()), message.name())
 }
@@ -102,7 +102,7 @@ fn doc(indent: &str, comment: &str) -> String {
 }
 
 /// Returns the tables with which the client converts messages at run time.
-fn schema() -> String {
+fn tables() -> String {
     let mut text = format!(
         "{HEADER}\n/** The fields of each message, as `name:type`, `name:type:optional` or `name:type:list`. */\n"
     );
@@ -117,20 +117,37 @@ fn schema() -> String {
     }
     text += "};\n\nexport const METHODS = {\n";
     for method in methods() {
-        let (name, input, output) = (method.descriptor.name(), method.descriptor.input(), method.descriptor.output());
-        let (path, input, output) = (method.path(), input.name(), output.name());
-        let idempotent = method.reads() || path.starts_with("CommandService/");
-        let flags = format!("isIdempotent: {idempotent}, isStream: {}", method.descriptor.is_server_streaming());
-        text += &format!("  {name}: {{ path: {path:?}, input: {input:?}, output: {output:?}, {flags} }},\n");
+        text += &method_row(&method.descriptor);
     }
     text + "} as const;\n"
+}
+
+fn method_row(method: &MethodDescriptor) -> String {
+    let members = [
+        format!("path: \"{}/{}\"", method.parent_service().name(), method.name()),
+        format!("input: {:?}", method.input().name()),
+        format!("output: {:?}", method.output().name()),
+        format!("isIdempotent: {}", schema::reads(method) || has_idempotency_key(&method.input())),
+        format!("isStream: {}", method.is_server_streaming()),
+        format!("isPaged: {}", schema::pages(method).is_some()),
+        format!("isLongRunning: {}", schema::is_long_running(method)),
+    ];
+    format!("  {}: {{ {} }},\n", method.name(), members.join(", "))
+}
+
+/// Returns whether a request has a command id, itself or in its commands.
+fn has_idempotency_key(request: &MessageDescriptor) -> bool {
+    request.fields().any(|field| match field.kind() {
+        Kind::Message(inner) => has_idempotency_key(&inner),
+        _ => Meaning::of(&field) == Some(Meaning::NewId(Entity::Command)),
+    })
 }
 
 #[cfg(test)]
 mod tests {
     #[test]
     fn the_generated_files_are_current() {
-        for (name, text) in [("api", super::types()), ("schema", super::schema())] {
+        for (name, text) in [("api", super::types()), ("schema", super::tables())] {
             let path = format!("{}/../../../clients/typescript/src/generated/{name}.ts", env!("CARGO_MANIFEST_DIR"));
             if std::env::var_os("UPDATE_GOLDEN").is_some() {
                 std::fs::write(&path, &text).unwrap();
