@@ -42,6 +42,34 @@ def trade(client: Client, market: int, price: str) -> int:
     return next(client.list_fills(account_id=BUYER, market_id=market, descending=True)).trade_id
 
 
+def test_an_operator_cancels_all_orders_of_a_market(client: Client, market: int) -> None:
+    for account, side, price in ((SELLER, m.Side.SELL, 11), (BUYER, m.Side.BUY, 9)):
+        client.execute(m.NewOrder(account_id=account, market_id=market, side=side, quantity=1, limit_price=price))
+    assert client.execute(m.CancelMarketOrders(market_id=market)).cancelled_count == 2
+    book = client.get_book(market_id=market)
+    assert (book.bids, book.asks) == ((), ())
+
+
+def test_a_rejection_has_its_figures_in_whole_units(client: Client, market: int) -> None:
+    with pytest.raises(CommandRejected) as caught:
+        client.execute(m.NewOrder(account_id=BUYER, market_id=market, side=m.Side.BUY, quantity=1, limit_price="9.05"))
+    figures = caught.value.figures
+    assert figures is not None
+    assert (figures.price, figures.tick_size, figures.required) == (Decimal("9.05"), Decimal("0.10"), None)
+
+
+@pytest.mark.usefixtures("market")
+def test_an_operation_takes_effect_once_and_raises_its_rejection(client: Client) -> None:
+    client.execute(m.Transfer(debit_account_id=BUYER, credit_account_id=SELLER, asset_id="ORE", amount=2), key="ore")
+    results = [client.refund_transfer(key="ore/1", transfer_key="ore", amount="1.5") for _ in range(2)]
+    assert [result.duplicate for result in results] == [False, True]
+    with pytest.raises(CommandRejected):
+        client.refund_transfer(key="ore/2", transfer_key="ore", amount="1.5")
+    with pytest.raises(ValueError, match="zero means"):
+        client.refund_transfer(key="ore/3", transfer_key="ore", amount=Decimal("0.00"))
+    assert client.get_transfer(transfer_key="ore").reversed_amount == Decimal("1.5")
+
+
 def test_stops_are_amended_and_trail_from_an_activation_price(client: Client, market: int) -> None:
     trade(client, market, "10")
     sell = m.NewOrder(account_id=SELLER, market_id=market, side=m.Side.SELL, quantity=1, worst_price=5)

@@ -1,6 +1,6 @@
 /** The errors of requests and commands. */
 
-import type { CommandInput, CommandResult, Rejection, SessionError } from "./generated/api.js";
+import type { CommandInput, CommandResult, Rejection, RejectionFigures, SessionError } from "./generated/api.js";
 
 /** The names of the gRPC status codes, by number. */
 const CODES = `OK CANCELLED UNKNOWN INVALID_ARGUMENT DEADLINE_EXCEEDED NOT_FOUND ALREADY_EXISTS PERMISSION_DENIED
@@ -54,11 +54,14 @@ export class RequestError extends Error {
 export class CommandRejectedError extends Error {
   override readonly name = "CommandRejectedError";
   readonly rejection: Rejection;
+  /** The values that the ledger compared, such as `required` and `available`, if it recorded any. */
+  readonly figures: RejectionFigures | undefined;
   readonly result: CommandResult;
 
   constructor(rejection: Rejection, result: CommandResult) {
     super(`the command was rejected: ${rejection}`);
     this.rejection = rejection;
+    this.figures = result.figures;
     this.result = result;
   }
 }

@@ -57,6 +57,18 @@ test("a field or an enum value that the node does not know is refused on every r
   assert.deepEqual((await client.call("ListOrders", { accountId: 1001n })).orders, []);
 });
 
+test("a rejection has its figures", async () => {
+  const { figures } = await client.execute(order("SELL", 99_999n, 1n)).catch((error) => error);
+  assert.deepEqual([figures.accountId, figures.required, figures.available], [1002n, 99_999n, 10_000n]);
+});
+
+test("an operator cancels all orders of a market", async () => {
+  await client.submit([order("SELL", 1n, 200n), order("BUY", 1n, 100n)]);
+  const { cancelledCount } = await client.execute({ cancelMarketOrders: { marketId: "AAPL/USD" } });
+  const { bids, asks } = await client.call("GetBook", { marketId: 1 });
+  assert.deepEqual([Number(cancelledCount), bids, asks], [2, [], []]);
+});
+
 test("a candle stream reports the trades that were cancelled while it was disconnected", async (t) => {
   let socket;
   const createWebSocket = (url) => {

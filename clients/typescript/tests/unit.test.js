@@ -62,6 +62,11 @@ test("a timeout returns the commands with their ids", async (t) => {
   }
   await assert.rejects(client.book(1).next(), { code: "DEADLINE_EXCEEDED" });
   await assert.rejects(client.call("RunBackup"), { reason: "CONNECTION_FAILED" }, "it must not be retried");
+  await assert.rejects(
+    client.call("RefundTransfer", { key: "a" }),
+    { code: "DEADLINE_EXCEEDED" },
+    "its key allows retries",
+  );
 });
 
 test("a call moves on from a hung node", async (t) => {

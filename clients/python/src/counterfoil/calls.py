@@ -749,6 +749,272 @@ class AsyncCalls:
         """Lists the statistics of all markets."""
         return self._list(self.stubs.market_data.ListTickers, "tickers", page_size, descending, consistency=consistency)
 
+    async def firm_planned_orders(
+        self,
+        *,
+        id: Id = b"",
+        key: str = "",
+        plan_id: int = 0,
+        planning_day: int = 0,
+        until_day: int | None = None,
+        location_id: int | str = 0,
+        output_id: int | str = 0,
+        backflush: bool = False,
+        over_issue: m.OverIssue = m.OverIssue.UNSPECIFIED,
+        versions: Sequence[m.ChosenVersion] = (),
+        expedited: bool = False,
+        substituted: bool = False,
+    ) -> m.FirmPlannedOrdersResponse:
+        """Calculates a plan's requirements, and creates the planned work orders and purchases."""
+        return await self._ask(
+            self.stubs.operation.FirmPlannedOrders,
+            "",
+            id=id,
+            key=key,
+            plan_id=plan_id,
+            planning_day=planning_day,
+            until_day=until_day,
+            location_id=location_id,
+            output_id=output_id,
+            backflush=backflush,
+            over_issue=over_issue,
+            versions=versions,
+            expedited=expedited,
+            substituted=substituted,
+        )
+
+    async def add_plan_lines(
+        self,
+        *,
+        id: Id = b"",
+        key: str = "",
+        plan_id: int = 0,
+        lines: Sequence[m.DemandLine] = (),
+    ) -> m.AddPlanLinesResponse:
+        """Adds demand lines to a plan, and numbers them."""
+        return await self._ask(self.stubs.operation.AddPlanLines, "", id=id, key=key, plan_id=plan_id, lines=lines)
+
+    async def save_item(
+        self,
+        *,
+        id: Id = b"",
+        key: str = "",
+        asset_id: int | str = 0,
+        source: m.Source = m.Source.UNSPECIFIED,
+        currency_asset_id: int | str = 0,
+        lead_days: int | None = None,
+        lot_rule: m.LotRule | None = None,
+        lot_minimum: Amount | None = None,
+        lot_multiple: Amount | None = None,
+        safety_stock: Amount | None = None,
+        reorder_point: Amount | None = None,
+        standard_cost: Amount | None = None,
+        fine_cost: int | None = None,
+        lot_tracked: bool | None = None,
+        phantom: bool | None = None,
+    ) -> m.CommandResult:
+        """Defines an item, or changes some of its planning parameters."""
+        return await self._ask(
+            self.stubs.operation.SaveItem,
+            "result",
+            id=id,
+            key=key,
+            asset_id=asset_id,
+            source=source,
+            currency_asset_id=currency_asset_id,
+            lead_days=lead_days,
+            lot_rule=lot_rule,
+            lot_minimum=lot_minimum,
+            lot_multiple=lot_multiple,
+            safety_stock=safety_stock,
+            reorder_point=reorder_point,
+            standard_cost=standard_cost,
+            fine_cost=fine_cost,
+            lot_tracked=lot_tracked,
+            phantom=phantom,
+        )
+
+    async def edit_item_details(
+        self,
+        *,
+        id: Id = b"",
+        key: str = "",
+        asset_id: int | str = 0,
+        name: str | None = None,
+        description: str | None = None,
+        part_number: str | None = None,
+        stock_unit: str | None = None,
+        clear_conversions: bool = False,
+        remove_conversions: Sequence[str] = (),
+        set_conversions: Sequence[m.UnitConversion] = (),
+        substitutes: m.Substitutes | None = None,
+        clear_suppliers: bool = False,
+        remove_supplier_ids: Sequence[int | str] = (),
+        add_suppliers: Sequence[m.SupplierEdit] = (),
+        set_suppliers: Sequence[m.SupplierEdit] = (),
+    ) -> m.CommandResult:
+        """Changes an item's details, including single units and suppliers."""
+        return await self._ask(
+            self.stubs.operation.EditItemDetails,
+            "result",
+            id=id,
+            key=key,
+            asset_id=asset_id,
+            name=name,
+            description=description,
+            part_number=part_number,
+            stock_unit=stock_unit,
+            clear_conversions=clear_conversions,
+            remove_conversions=remove_conversions,
+            set_conversions=set_conversions,
+            substitutes=substitutes,
+            clear_suppliers=clear_suppliers,
+            remove_supplier_ids=remove_supplier_ids,
+            add_suppliers=add_suppliers,
+            set_suppliers=set_suppliers,
+        )
+
+    async def amend_purchase(
+        self,
+        *,
+        id: Id = b"",
+        key: str = "",
+        purchase_id: int = 0,
+        quantity: Amount | None = None,
+        due_day: int | None = None,
+    ) -> m.CommandResult:
+        """Records a supplier's confirmation of a purchase, with any change to its quantity or delivery day."""
+        return await self._ask(
+            self.stubs.operation.AmendPurchase,
+            "result",
+            id=id,
+            key=key,
+            purchase_id=purchase_id,
+            quantity=quantity,
+            due_day=due_day,
+        )
+
+    async def amend_work_order(
+        self,
+        *,
+        id: Id = b"",
+        key: str = "",
+        work_order_id: int = 0,
+        quantity: Amount | None = None,
+        start_day: int | None = None,
+        due_day: int | None = None,
+    ) -> m.CommandResult:
+        """Changes a work order's quantity or dates, and keeps the values that the request omits."""
+        return await self._ask(
+            self.stubs.operation.AmendWorkOrder,
+            "result",
+            id=id,
+            key=key,
+            work_order_id=work_order_id,
+            quantity=quantity,
+            start_day=start_day,
+            due_day=due_day,
+        )
+
+    async def disassemble_products(
+        self,
+        *,
+        id: Id = b"",
+        key: str = "",
+        location_id: int | str = 0,
+        product: m.Material | None = None,
+        recovered: Sequence[m.Material] = (),
+        options: m.DisassemblyOptions | None = None,
+        release_reason: str | None = None,
+    ) -> m.DisassembleProductsResponse:
+        """Executes Disassemble or Salvage.
+
+        Unlike those commands, it applies the lot rules below feature level 4 too, and a violation fails with
+        INVALID_ARGUMENT and a message that names the work orders or lots to choose from.
+        """
+        return await self._ask(
+            self.stubs.operation.DisassembleProducts,
+            "",
+            id=id,
+            key=key,
+            location_id=location_id,
+            product=product,
+            recovered=recovered,
+            options=options,
+            release_reason=release_reason,
+        )
+
+    async def withdraw_goods(
+        self,
+        *,
+        id: Id = b"",
+        key: str = "",
+        undo_completion: m.UndoCompletion | None = None,
+        return_purchase: m.ReturnPurchase | None = None,
+    ) -> m.CommandResult:
+        """Executes UndoCompletion or ReturnPurchase, with the same differences as DisassembleProducts."""
+        return await self._ask(
+            self.stubs.operation.WithdrawGoods,
+            "result",
+            id=id,
+            key=key,
+            undo_completion=undo_completion,
+            return_purchase=return_purchase,
+        )
+
+    async def quarantine_recall(
+        self,
+        *,
+        asset_id: int | str = 0,
+        lot: str = "",
+        reason: str = "",
+    ) -> m.QuarantineRecallResponse:
+        """Quarantines a lot and every lot made from it.
+
+        It has no id, because a repeated call continues from the state.
+        """
+        return await self._ask(self.stubs.operation.QuarantineRecall, "", asset_id=asset_id, lot=lot, reason=reason)
+
+    async def reprice_order(
+        self,
+        *,
+        id: Id = b"",
+        key: str = "",
+        account_id: int | str = 0,
+        order: m.OrderReference | None = None,
+        limit_price: Amount = 0,
+    ) -> m.CommandResult:
+        """Changes only an order's limit price. Unlike AmendOrder, it also works below feature level 3."""
+        return await self._ask(
+            self.stubs.operation.RepriceOrder,
+            "result",
+            id=id,
+            key=key,
+            account_id=account_id,
+            order=order,
+            limit_price=limit_price,
+        )
+
+    async def refund_transfer(
+        self,
+        *,
+        id: Id = b"",
+        key: str = "",
+        transfer_id: Id = b"",
+        transfer_key: str = "",
+        amount: Amount = 0,
+    ) -> m.CommandResult:
+        """Reverses a transfer, in full or in part, given only its id."""
+        return await self._ask(
+            self.stubs.operation.RefundTransfer,
+            "result",
+            id=id,
+            key=key,
+            transfer_id=transfer_id,
+            transfer_key=transfer_key,
+            amount=amount,
+        )
+
     async def get_plant(self, *, plant_id: int = 0, consistency: m.Consistency | None = None) -> m.Plant:
         """Returns a plant with its calendar and work centres."""
         return await self._ask(self.stubs.production.GetPlant, "plant", plant_id=plant_id, consistency=consistency)
@@ -868,6 +1134,45 @@ class AsyncCalls:
             product_id=product_id,
             quantity=quantity,
             on_day=on_day,
+            consistency=consistency,
+        )
+
+    async def get_components(
+        self,
+        *,
+        product_id: int | str = 0,
+        quantity: Amount = 0,
+        on_day: int = 0,
+        consistency: m.Consistency | None = None,
+    ) -> Sequence[m.Material]:
+        """
+        Returns the components that a quantity of a product contains, without optional lines, attrition and set-up
+        quantities. Phantom items are replaced by their own components.
+        """
+        return await self._ask(
+            self.stubs.production.GetComponents,
+            "components",
+            product_id=product_id,
+            quantity=quantity,
+            on_day=on_day,
+            consistency=consistency,
+        )
+
+    async def convert_quantity(
+        self,
+        *,
+        item_id: int | str = 0,
+        number: str = "",
+        unit: str = "",
+        consistency: m.Consistency | None = None,
+    ) -> m.ConvertQuantityResponse:
+        """Converts a quantity such as 250 g or 3 boxes to the item's smallest unit. It fails instead of rounding."""
+        return await self._ask(
+            self.stubs.production.ConvertQuantity,
+            "",
+            item_id=item_id,
+            number=number,
+            unit=unit,
             consistency=consistency,
         )
 
@@ -2035,6 +2340,272 @@ class Calls:
         """Lists the statistics of all markets."""
         return self._list(self.stubs.market_data.ListTickers, "tickers", page_size, descending, consistency=consistency)
 
+    def firm_planned_orders(
+        self,
+        *,
+        id: Id = b"",
+        key: str = "",
+        plan_id: int = 0,
+        planning_day: int = 0,
+        until_day: int | None = None,
+        location_id: int | str = 0,
+        output_id: int | str = 0,
+        backflush: bool = False,
+        over_issue: m.OverIssue = m.OverIssue.UNSPECIFIED,
+        versions: Sequence[m.ChosenVersion] = (),
+        expedited: bool = False,
+        substituted: bool = False,
+    ) -> m.FirmPlannedOrdersResponse:
+        """Calculates a plan's requirements, and creates the planned work orders and purchases."""
+        return self._ask(
+            self.stubs.operation.FirmPlannedOrders,
+            "",
+            id=id,
+            key=key,
+            plan_id=plan_id,
+            planning_day=planning_day,
+            until_day=until_day,
+            location_id=location_id,
+            output_id=output_id,
+            backflush=backflush,
+            over_issue=over_issue,
+            versions=versions,
+            expedited=expedited,
+            substituted=substituted,
+        )
+
+    def add_plan_lines(
+        self,
+        *,
+        id: Id = b"",
+        key: str = "",
+        plan_id: int = 0,
+        lines: Sequence[m.DemandLine] = (),
+    ) -> m.AddPlanLinesResponse:
+        """Adds demand lines to a plan, and numbers them."""
+        return self._ask(self.stubs.operation.AddPlanLines, "", id=id, key=key, plan_id=plan_id, lines=lines)
+
+    def save_item(
+        self,
+        *,
+        id: Id = b"",
+        key: str = "",
+        asset_id: int | str = 0,
+        source: m.Source = m.Source.UNSPECIFIED,
+        currency_asset_id: int | str = 0,
+        lead_days: int | None = None,
+        lot_rule: m.LotRule | None = None,
+        lot_minimum: Amount | None = None,
+        lot_multiple: Amount | None = None,
+        safety_stock: Amount | None = None,
+        reorder_point: Amount | None = None,
+        standard_cost: Amount | None = None,
+        fine_cost: int | None = None,
+        lot_tracked: bool | None = None,
+        phantom: bool | None = None,
+    ) -> m.CommandResult:
+        """Defines an item, or changes some of its planning parameters."""
+        return self._ask(
+            self.stubs.operation.SaveItem,
+            "result",
+            id=id,
+            key=key,
+            asset_id=asset_id,
+            source=source,
+            currency_asset_id=currency_asset_id,
+            lead_days=lead_days,
+            lot_rule=lot_rule,
+            lot_minimum=lot_minimum,
+            lot_multiple=lot_multiple,
+            safety_stock=safety_stock,
+            reorder_point=reorder_point,
+            standard_cost=standard_cost,
+            fine_cost=fine_cost,
+            lot_tracked=lot_tracked,
+            phantom=phantom,
+        )
+
+    def edit_item_details(
+        self,
+        *,
+        id: Id = b"",
+        key: str = "",
+        asset_id: int | str = 0,
+        name: str | None = None,
+        description: str | None = None,
+        part_number: str | None = None,
+        stock_unit: str | None = None,
+        clear_conversions: bool = False,
+        remove_conversions: Sequence[str] = (),
+        set_conversions: Sequence[m.UnitConversion] = (),
+        substitutes: m.Substitutes | None = None,
+        clear_suppliers: bool = False,
+        remove_supplier_ids: Sequence[int | str] = (),
+        add_suppliers: Sequence[m.SupplierEdit] = (),
+        set_suppliers: Sequence[m.SupplierEdit] = (),
+    ) -> m.CommandResult:
+        """Changes an item's details, including single units and suppliers."""
+        return self._ask(
+            self.stubs.operation.EditItemDetails,
+            "result",
+            id=id,
+            key=key,
+            asset_id=asset_id,
+            name=name,
+            description=description,
+            part_number=part_number,
+            stock_unit=stock_unit,
+            clear_conversions=clear_conversions,
+            remove_conversions=remove_conversions,
+            set_conversions=set_conversions,
+            substitutes=substitutes,
+            clear_suppliers=clear_suppliers,
+            remove_supplier_ids=remove_supplier_ids,
+            add_suppliers=add_suppliers,
+            set_suppliers=set_suppliers,
+        )
+
+    def amend_purchase(
+        self,
+        *,
+        id: Id = b"",
+        key: str = "",
+        purchase_id: int = 0,
+        quantity: Amount | None = None,
+        due_day: int | None = None,
+    ) -> m.CommandResult:
+        """Records a supplier's confirmation of a purchase, with any change to its quantity or delivery day."""
+        return self._ask(
+            self.stubs.operation.AmendPurchase,
+            "result",
+            id=id,
+            key=key,
+            purchase_id=purchase_id,
+            quantity=quantity,
+            due_day=due_day,
+        )
+
+    def amend_work_order(
+        self,
+        *,
+        id: Id = b"",
+        key: str = "",
+        work_order_id: int = 0,
+        quantity: Amount | None = None,
+        start_day: int | None = None,
+        due_day: int | None = None,
+    ) -> m.CommandResult:
+        """Changes a work order's quantity or dates, and keeps the values that the request omits."""
+        return self._ask(
+            self.stubs.operation.AmendWorkOrder,
+            "result",
+            id=id,
+            key=key,
+            work_order_id=work_order_id,
+            quantity=quantity,
+            start_day=start_day,
+            due_day=due_day,
+        )
+
+    def disassemble_products(
+        self,
+        *,
+        id: Id = b"",
+        key: str = "",
+        location_id: int | str = 0,
+        product: m.Material | None = None,
+        recovered: Sequence[m.Material] = (),
+        options: m.DisassemblyOptions | None = None,
+        release_reason: str | None = None,
+    ) -> m.DisassembleProductsResponse:
+        """Executes Disassemble or Salvage.
+
+        Unlike those commands, it applies the lot rules below feature level 4 too, and a violation fails with
+        INVALID_ARGUMENT and a message that names the work orders or lots to choose from.
+        """
+        return self._ask(
+            self.stubs.operation.DisassembleProducts,
+            "",
+            id=id,
+            key=key,
+            location_id=location_id,
+            product=product,
+            recovered=recovered,
+            options=options,
+            release_reason=release_reason,
+        )
+
+    def withdraw_goods(
+        self,
+        *,
+        id: Id = b"",
+        key: str = "",
+        undo_completion: m.UndoCompletion | None = None,
+        return_purchase: m.ReturnPurchase | None = None,
+    ) -> m.CommandResult:
+        """Executes UndoCompletion or ReturnPurchase, with the same differences as DisassembleProducts."""
+        return self._ask(
+            self.stubs.operation.WithdrawGoods,
+            "result",
+            id=id,
+            key=key,
+            undo_completion=undo_completion,
+            return_purchase=return_purchase,
+        )
+
+    def quarantine_recall(
+        self,
+        *,
+        asset_id: int | str = 0,
+        lot: str = "",
+        reason: str = "",
+    ) -> m.QuarantineRecallResponse:
+        """Quarantines a lot and every lot made from it.
+
+        It has no id, because a repeated call continues from the state.
+        """
+        return self._ask(self.stubs.operation.QuarantineRecall, "", asset_id=asset_id, lot=lot, reason=reason)
+
+    def reprice_order(
+        self,
+        *,
+        id: Id = b"",
+        key: str = "",
+        account_id: int | str = 0,
+        order: m.OrderReference | None = None,
+        limit_price: Amount = 0,
+    ) -> m.CommandResult:
+        """Changes only an order's limit price. Unlike AmendOrder, it also works below feature level 3."""
+        return self._ask(
+            self.stubs.operation.RepriceOrder,
+            "result",
+            id=id,
+            key=key,
+            account_id=account_id,
+            order=order,
+            limit_price=limit_price,
+        )
+
+    def refund_transfer(
+        self,
+        *,
+        id: Id = b"",
+        key: str = "",
+        transfer_id: Id = b"",
+        transfer_key: str = "",
+        amount: Amount = 0,
+    ) -> m.CommandResult:
+        """Reverses a transfer, in full or in part, given only its id."""
+        return self._ask(
+            self.stubs.operation.RefundTransfer,
+            "result",
+            id=id,
+            key=key,
+            transfer_id=transfer_id,
+            transfer_key=transfer_key,
+            amount=amount,
+        )
+
     def get_plant(self, *, plant_id: int = 0, consistency: m.Consistency | None = None) -> m.Plant:
         """Returns a plant with its calendar and work centres."""
         return self._ask(self.stubs.production.GetPlant, "plant", plant_id=plant_id, consistency=consistency)
@@ -2154,6 +2725,45 @@ class Calls:
             product_id=product_id,
             quantity=quantity,
             on_day=on_day,
+            consistency=consistency,
+        )
+
+    def get_components(
+        self,
+        *,
+        product_id: int | str = 0,
+        quantity: Amount = 0,
+        on_day: int = 0,
+        consistency: m.Consistency | None = None,
+    ) -> Sequence[m.Material]:
+        """
+        Returns the components that a quantity of a product contains, without optional lines, attrition and set-up
+        quantities. Phantom items are replaced by their own components.
+        """
+        return self._ask(
+            self.stubs.production.GetComponents,
+            "components",
+            product_id=product_id,
+            quantity=quantity,
+            on_day=on_day,
+            consistency=consistency,
+        )
+
+    def convert_quantity(
+        self,
+        *,
+        item_id: int | str = 0,
+        number: str = "",
+        unit: str = "",
+        consistency: m.Consistency | None = None,
+    ) -> m.ConvertQuantityResponse:
+        """Converts a quantity such as 250 g or 3 boxes to the item's smallest unit. It fails instead of rounding."""
+        return self._ask(
+            self.stubs.production.ConvertQuantity,
+            "",
+            item_id=item_id,
+            number=number,
+            unit=unit,
             consistency=consistency,
         )
 

@@ -12,7 +12,7 @@ from .error_details_pb2 import BadRequest, ErrorInfo, Status
 
 if TYPE_CHECKING:
     from .commands import Command
-    from .messages import CommandResult, Rejection, Right
+    from .messages import CommandResult, Rejection, RejectionFigures, Right
 
 _DETAILS = "grpc-status-details-bin"
 
@@ -139,6 +139,11 @@ class CommandRejected(CounterfoilError):
     def rejection(self) -> Rejection:
         """The reason, such as `Rejection.INSUFFICIENT_AVAILABLE`."""
         return self.result.rejection
+
+    @property
+    def figures(self) -> RejectionFigures | None:
+        """The values that the ledger compared, such as `required` and `available`; None if it recorded none."""
+        return self.result.figures
 
 
 class NoAnswer(CounterfoilError):

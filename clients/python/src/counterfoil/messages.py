@@ -492,8 +492,25 @@ class Rejection(OpenEnum):
     # quantity.
     UNKNOWN_DELIVERY = 165
     # The command refers to archived history. An archived trade cannot be cancelled or corrected. For a reversal, the
-    # request may have needed too much archived data: retry with a new id, in a request with fewer reversals.
+    # request may have needed too much archived data: retry with a new id, in a request with fewer reversals. For a
+    # disassembly, an undone completion or a return to a supplier, the history of the lots is lost.
     HISTORY_ARCHIVED = 170
+    # The market has no calendar in the edit's time zone. If the market has a fixed schedule, the edit must specify the
+    # zone.
+    NO_CALENDAR = 171
+    # The closing auction fills the last period, the opening auction overlaps another session, clocks skip an opening or
+    # closing time within a year, the market would never open, or there would be over 512 holidays or early closes.
+    INVALID_CALENDAR = 172
+    # An early close must be on a trading date and within the usual hours, and must leave time for the closing auction.
+    INVALID_EARLY_CLOSE = 173
+    # The holiday or early close to remove is not in the market's calendar.
+    DATE_NOT_IN_CALENDAR = 174
+    # The goods or a recovered part may belong to several lots. Specify the lot.
+    LOT_REQUIRED = 175
+    # The work order did not make these goods, or the purchase did not deliver this quantity of the lot.
+    LOT_NOT_FROM_ORDER = 176
+    # The history does not determine the parts. Specify the work order, the date of the BOM, or the parts.
+    PARTS_UNKNOWN = 177
 
 
 class Source(OpenEnum):
@@ -1329,8 +1346,8 @@ class ItemDetails:
 class Units:
     """An item's units of measure.
 
-    The API always uses the asset's smallest unit, so clients must convert. Unit names are case-insensitive and limited
-    to 32 bytes.
+    The API always uses the asset's smallest unit; see ConvertQuantity. Unit names are case-insensitive and limited to
+    32 bytes.
     """
 
     # The name of one whole unit of the asset, such as "kg". Empty for pieces, or if not specified.
@@ -1485,6 +1502,7 @@ class WorkCentre:
 class DefinePlant:
     """Creates or redefines a plant."""
 
+    # The plant's id. From feature level 4, 0 creates a plant with an unused id, which the result reports.
     plant_id: int = 0
     # A unique name of 1 to 24 printable ASCII characters without spaces.
     name: str = ""
@@ -2403,7 +2421,8 @@ class ReturnPurchase:
     purchase_id: int = 0
     # The quantity to return, up to the quantity received.
     quantity: Exact = Exact()
-    # The lot to return, which may be blocked. If empty, lots are taken in the normal issue order.
+    # The lot to return, which may be blocked. The purchase must have delivered it. If empty, it is the purchase's only
+    # lot. Below feature level 4, any lot is accepted, and the default is the normal issue order.
     lot: str = ""
     # The reason: 1 to 24 printable ASCII characters without spaces.
     reason: str = ""
@@ -2463,7 +2482,8 @@ class UndoCompletion:
     scrap: Exact = Exact()
     # The lost units to reverse. Units scrapped at an operation cannot be reversed.
     loss: Exact = Exact()
-    # The lot of the good units. If empty, lot-tracked goods are taken in the normal issue order.
+    # The lot of the good units. The order must have made it. If empty, it is the order's only lot. Below feature level
+    # 4, any lot is accepted, and the default is the normal issue order.
     lot: str = ""
 
 
@@ -2537,9 +2557,49 @@ class Disassemble:
     location_id: Reference = Reference()
     # The product to disassemble. Its lot may be blocked.
     product: Material | None = None
-    # Up to 512 recovered parts, with each item at most once. A lot-tracked part without a lot number is assigned a new
-    # one.
+    # Up to 512 recovered parts, with each item at most once. The products must contain them. A lot-tracked part without
+    # a lot number returns to the lot that it came from. Below feature level 4, it forms a new lot.
     recovered: Sequence[Material] = ()
+    options: DisassemblyOptions | None = None
+
+
+@dataclass(frozen=True, kw_only=True)
+class DisassemblyOptions:
+    """The choices that a disassembly makes among the parts and lots in its products' history."""
+
+    # Whether to recover everything that the products contain. `recovered` must then be empty.
+    all_parts: bool = False
+    # The work order that made the products. Required if several orders made them from different parts or lots.
+    work_order_id: int = 0
+    # Prefers the work orders that used the bill of materials in effect on this day. If no work order made the products,
+    # `all_parts` recovers the components of that bill of materials.
+    as_made_on_day: int | None = None
+    # The lots to return parts to, if the parts came from several. Up to 512.
+    part_lots: Sequence[str] = ()
+
+
+@dataclass(frozen=True, kw_only=True)
+class LotResolution:
+    """
+    The lots that the leader derived from the history for a disassembly, an undone completion or a return to a supplier.
+    """
+
+    # The reason why the history does not allow the command, if it does not.
+    rejection: Rejection = Rejection.UNSPECIFIED
+    # The lot that the goods are taken from.
+    lot: str = ""
+    # For a disassembly without `lot`: the lots of the products.
+    product_lots: Sequence[str] = ()
+    parts: Sequence[RecoveredPart] = ()
+
+
+@dataclass(frozen=True, kw_only=True)
+class RecoveredPart:
+    """A part that a disassembly recovers."""
+
+    material: Material | None = None
+    # The expiry day that the part keeps, if it does not return to a lot that it came from.
+    expires_day: int | None = None
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -2763,6 +2823,88 @@ class LotExpired:
 
 
 @dataclass(frozen=True, kw_only=True)
+class RejectionFigures:
+    """The values that the ledger compared when it rejected a command.
+
+    Only the fields that apply are set, and an amount beyond 63 bits is omitted. In a linked chain or a transaction, the
+    values include the earlier commands or legs.
+    """
+
+    # The account that the figures describe.
+    account_id: int = 0
+    # The credit account of the transfer or leg that the figures describe.
+    counterparty_id: int = 0
+    # The account's plant, if the figures describe an item in a stock location.
+    plant_id: int = 0
+    # The market of the prices.
+    market_id: int = 0
+    # The asset of the amounts.
+    asset_id: int = 0
+    # The lot that the figures describe.
+    lot: str = ""
+    # The amount that the command has to spend or reserve, including fees. For a changed order, only the increase.
+    required: ExactOrNone = ExactOrNone()
+    # The amount that the command can use without credit.
+    available: ExactOrNone = ExactOrNone()
+    # The credit that the command can use.
+    credit_limit: ExactOrNone = ExactOrNone()
+    # The part of the balance that is not available because it is reserved.
+    reserved: ExactOrNone = ExactOrNone()
+    # The part of the balance that is not available because it is expired or quarantined.
+    blocked: ExactOrNone = ExactOrNone()
+    # The amount that was compared with a limit. For a limit on a total, the total after the command.
+    requested: ExactOrNone = ExactOrNone()
+    # The smallest amount that is allowed.
+    minimum: ExactOrNone = ExactOrNone()
+    # The largest amount that is allowed.
+    maximum: ExactOrNone = ExactOrNone()
+    # The account's trading limit for one order.
+    order_limit: ExactOrNone = ExactOrNone()
+    # The account's trading limit for all reservations.
+    open_limit: ExactOrNone = ExactOrNone()
+    # The account's position limit.
+    position_limit: ExactOrNone = ExactOrNone()
+    # The market's lot size.
+    lot_size: ExactOrNone = ExactOrNone()
+    # The price or trailing distance that is not a multiple of the tick size.
+    price: ExactOrNone = ExactOrNone()
+    # The market's tick size.
+    tick_size: ExactOrNone = ExactOrNone()
+    # The lowest price that the price bands allow.
+    band_low: ExactOrNone = ExactOrNone()
+    # The highest price that the price bands allow.
+    band_high: ExactOrNone = ExactOrNone()
+    # The latest end of the auction that has interrupted continuous trading.
+    reopens_at: Timestamp = Timestamp()
+    # The largest number of orders, timers or reports that an account may have.
+    maximum_count: int = 0
+    # The number of the transaction's legs.
+    leg_count: int = 0
+    # The last day of the closed periods.
+    closed_through_day: int | None = None
+    # The lot's expiry date.
+    expires_day: int | None = None
+    # True if the lot has expired.
+    expired: bool = False
+    # True if the lot is in quarantine.
+    quarantined: bool = False
+    # True if the order is a trailing stop.
+    trailing_stop: bool = False
+    # True if the order has reached its stop price, and triggers in continuous trading.
+    stop_reached: bool = False
+    # The name that no account has.
+    unknown_name: str = ""
+    # The account that has to confirm the trade report.
+    waiting_for_account_id: int = 0
+    # The event that cancelled the trade.
+    cancelled_at_sequence: int = 0
+    # The correction that replaced the trade.
+    replaced_by_trade_id: int = 0
+    # True if the caller may not read the account that the figures describe. No other field is set then.
+    hidden: bool = False
+
+
+@dataclass(frozen=True, kw_only=True)
 class FeeRates:
     """Fee rates, in hundredths of a basis point (10^-6) of the notional."""
 
@@ -2879,6 +3021,34 @@ class TradingCalendar:
     holidays: Sequence[str] = ()
     # Up to 512 dates that close early.
     early_closes: Sequence[EarlyClose] = ()
+    # The last trading date, as YYYY-MM-DD, after which the market stays closed. Empty for none.
+    last_date: Date = Date()
+
+
+@dataclass(frozen=True, kw_only=True)
+class EditTradingCalendar:
+    """Changes the dates of a market's calendar atomically.
+
+    Dates are YYYY-MM-DD. The market changes its phase only if the edit changes the phase that is scheduled now. The
+    event `trading_hours_set` reports the resulting calendar.
+    """
+
+    market_id: int = 0
+    # The dates that become holidays.
+    add_holidays: Sequence[str] = ()
+    # The holidays that become trading dates again.
+    remove_holidays: Sequence[str] = ()
+    # The trading dates that close early. In an overnight session, `close_minute` may also be a plain time of day.
+    early_closes: Sequence[EarlyClose] = ()
+    # The dates that close at the usual time again.
+    remove_early_closes: Sequence[str] = ()
+    # The new last trading date. If empty, the calendar keeps its last date, unless it has already run out.
+    last_date: Date = Date()
+    # Whether the calendar continues indefinitely, unless `last_date` is set.
+    remove_last_date: bool = False
+    # The calendar's time zone. If set, the zone's rules are reloaded from the leader's time zone database. Required if
+    # the calendar was set with a fixed schedule, which the edit replaces.
+    zone: str = ""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -3197,6 +3367,8 @@ class Command:
     revalue_stock: RevalueStock | None = None
     carry_over_value: CarryOverValue | None = None
     set_key_window: SetKeyWindow | None = None
+    edit_trading_calendar: EditTradingCalendar | None = None
+    cancel_market_orders: CancelMarketOrders | None = None
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -3216,6 +3388,7 @@ class SetKeyWindow:
 class CreateAsset:
     """Creates an asset."""
 
+    # The asset's id. From feature level 4, 0 creates an asset with an unused id, which the result reports.
     asset_id: int = 0
     # A unique code of 1 to 24 printable ASCII characters without spaces, such as "USD" or "BOLT-M6".
     code: str = ""
@@ -3228,6 +3401,7 @@ class CreateAsset:
 class CreateAccount:
     """Creates an account without a name. See OpenAccount for named accounts."""
 
+    # The account's id. From feature level 4, 0 creates an account with an unused id, which the result reports.
     account_id: int = 0
     # Whether the account is an issuer. An issuer may go below zero in every asset, which is how value enters the
     # ledger.
@@ -3262,6 +3436,7 @@ class SetAccountAsset:
 class CreateMarket:
     """Creates a market."""
 
+    # The market's id. From feature level 4, 0 creates a market with an unused id, which the result reports.
     market_id: int = 0
     # A unique symbol of 1 to 24 printable ASCII characters without spaces, such as "AAPL/USD".
     symbol: str = ""
@@ -3297,6 +3472,18 @@ class SetMarketPhase:
 
 
 @dataclass(frozen=True, kw_only=True)
+class CancelMarketOrders:
+    """Cancels all orders of a market, including waiting stops.
+
+    The market keeps its phase. The first event is `mass_cancelled`, with `account_id` 0 and the number of open orders.
+    After 65,536 orders, the rest follow at the start of the next log entry, and until then the market rejects orders
+    with MARKET_HALTED.
+    """
+
+    market_id: int = 0
+
+
+@dataclass(frozen=True, kw_only=True)
 class SetMarketSchedule:
     """Sets a market's schedule of automatic phase changes, replacing any previous schedule."""
 
@@ -3307,13 +3494,17 @@ class SetMarketSchedule:
 
 @dataclass(frozen=True, kw_only=True)
 class SetTradingHours:
-    """Replaces a market's schedule, like SetMarketSchedule, and applies it immediately. Requires feature level 3."""
+    """Replaces a market's calendar and schedule.
+
+    The market moves to its scheduled phase now, unless it is suspended or was halted manually. Without `calendar` and
+    `changes`, the command removes both.
+    """
 
     market_id: int = 0
-    # Up to 4,096 phase changes, in strictly ascending order of time. The last change that is not in the future sets the
-    # market's phase now, unless the market is suspended or was halted manually.
+    # A fixed schedule of up to 4,096 phase changes, in strictly ascending order of time. The last change that is not in
+    # the future gives the current phase. From feature level 4, leave it empty: the ledger then follows `calendar`.
     changes: Sequence[PhaseChange] = ()
-    # The hours from which `changes` was computed. They also define the trading day of the market's statistics.
+    # The trading hours. They also define the trading day of the market's statistics.
     calendar: TradingCalendar | None = None
 
 
@@ -3632,6 +3823,15 @@ class CommandResult:
     trade_id: int = 0
     # The lots that the command quarantined, such as products made from a blocked lot. At most 1,024 are listed.
     quarantined: Sequence[LotSet] = ()
+    # For CreateAsset: the asset's id.
+    asset_id: int = 0
+    # For CreateMarket: the market's id.
+    market_id: int = 0
+    # For DefinePlant: the plant's id.
+    plant_id: int = 0
+    # For a rejection that a balance or a limit caused: the values that the ledger compared. Below feature level 4, only
+    # the first response has them.
+    figures: RejectionFigures | None = None
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -4042,7 +4242,7 @@ class Market:
     auction_price: Exact = Exact()
     # The end of the current auction if a price band triggered it, in nanoseconds since the Unix epoch; otherwise 0.
     reopens_at: Timestamp = Timestamp()
-    # The scheduled phase changes. Omitted by ListMarkets.
+    # The next phase changes, up to 4,096 and up to `schedule_ends_at`. Omitted by ListMarkets.
     schedule: Sequence[PhaseChange] = ()
     # True if the market is suspended. Its phase is then halted.
     suspended: bool = False
@@ -4055,7 +4255,8 @@ class Market:
     band_low: Exact = Exact()
     # The highest price at which the market can trade now; 0 if no band applies.
     band_high: Exact = Exact()
-    # The time of the last scheduled phase change, in nanoseconds since the Unix epoch; 0 if none is scheduled.
+    # The time of the last scheduled phase change, in nanoseconds since the Unix epoch; 0 if none is scheduled. A
+    # calendar without a last date is always scheduled 366 days ahead.
     schedule_ends_at: Timestamp = Timestamp()
 
 
@@ -5095,6 +5296,29 @@ class BuiltInPart:
 
 
 @dataclass(frozen=True, kw_only=True)
+class DisassembleProductsResponse:
+    """Disassemble products response."""
+
+    result: CommandResult | None = None
+    # The parts that came from several lots and formed a new one. Empty for a retry.
+    merged_item_ids: Sequence[int] = ()
+    # True if the bill of materials applied because the search for a work order reached its limit.
+    search_truncated: bool = False
+
+
+@dataclass(frozen=True, kw_only=True)
+class QuarantineRecallResponse:
+    """Quarantine recall response."""
+
+    # The final recall, unless `more` or `rejection` is set. If it is truncated, some affected lots are not quarantined.
+    recall: GetRecallResponse | None = None
+    # True if the call reached its time limit or the caller's rate limit. Repeat it to continue.
+    more: bool = False
+    # The reason why the ledger rejected a quarantine, if it did.
+    rejection: Rejection = Rejection.UNSPECIFIED
+
+
+@dataclass(frozen=True, kw_only=True)
 class BookLevel:
     """Book level."""
 
@@ -5480,6 +5704,45 @@ class Promised:
 
 
 @dataclass(frozen=True, kw_only=True)
+class FirmPlannedOrdersResponse:
+    """Orders are created by FirmPlan commands, 1,000 at a time. Only the final command has the request's id."""
+
+    # The result of the final command, or of the first rejected one. Orders that earlier commands created remain.
+    result: CommandResult | None = None
+    # The number of work orders requested. After a retry, it can omit orders from earlier calculations.
+    work_order_count: int = 0
+    # The number of purchases requested, counted in the same way.
+    purchase_count: int = 0
+    # Whether this call's last calculation was truncated, so that further planned orders were not examined.
+    truncated: bool = False
+
+
+@dataclass(frozen=True, kw_only=True)
+class AddPlanLinesResponse:
+    """Add plan lines response."""
+
+    result: CommandResult | None = None
+    # The number of each line of the request.
+    line_ids: Sequence[int] = ()
+
+
+@dataclass(frozen=True, kw_only=True)
+class SupplierEdit:
+    """Changes to a supplier's terms. Unset fields keep their values. See Supplier for their meaning."""
+
+    account_id: Reference = Reference()
+    code: str | None = None
+    lead_days: int | None = None
+    minimum: ExactOrNone = ExactOrNone()
+    multiple: ExactOrNone = ExactOrNone()
+    # The price breaks to add. Each replaces any break at its quantity.
+    prices: Sequence[PriceBreak] = ()
+    # Like `prices`, for prices per pack or with fractions of the currency's smallest unit. Each must name this
+    # supplier.
+    exact_prices: Sequence[SupplierPrice] = ()
+
+
+@dataclass(frozen=True, kw_only=True)
 class StockValue:
     """The valuation of a plant's stock of one item over a period.
 
@@ -5722,6 +5985,14 @@ class WorkInProgress:
     cost: Exact = Exact()
     currency_asset_id: int = 0
     work_order_count: int = 0
+
+
+@dataclass(frozen=True, kw_only=True)
+class ConvertQuantityResponse:
+    """Convert quantity response."""
+
+    quantity: Exact = Exact()
+    position: Position | None = None
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -6089,6 +6360,7 @@ EventKind: TypeAlias = Literal[
     "item_updated",
     "issued_lot_released",
     "parts_released",
+    "lots_resolved",
     "blocked_stock",
     "receipt_terms_set",
     "purchase_priced",
@@ -6193,6 +6465,7 @@ EventBody: TypeAlias = (
     | UpdateItem
     | ReleaseIssuedLot
     | str
+    | LotResolution
     | BlockedStock
     | ReceiptTerms
     | PurchasePriced
@@ -6295,4 +6568,6 @@ CommandBody: TypeAlias = (
     | RevalueStock
     | CarryOverValue
     | SetKeyWindow
+    | EditTradingCalendar
+    | CancelMarketOrders
 )

@@ -10,6 +10,7 @@ from .v1 import (
     commands_pb2_grpc,
     events_pb2_grpc,
     market_data_pb2_grpc,
+    operations_pb2_grpc,
     production_queries_pb2_grpc,
     queries_pb2_grpc,
     trading_queries_pb2_grpc,
@@ -27,6 +28,7 @@ class Services:
         self.command: Any = commands_pb2_grpc.CommandServiceStub(channel)
         self.event: Any = events_pb2_grpc.EventServiceStub(channel)
         self.market_data: Any = market_data_pb2_grpc.MarketDataServiceStub(channel)
+        self.operation: Any = operations_pb2_grpc.OperationServiceStub(channel)
         self.production: Any = production_queries_pb2_grpc.ProductionServiceStub(channel)
         self.query: Any = queries_pb2_grpc.QueryServiceStub(channel)
         self.trading: Any = trading_queries_pb2_grpc.TradingServiceStub(channel)

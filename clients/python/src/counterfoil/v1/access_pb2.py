@@ -15,7 +15,7 @@ _sym_db = _symbol_database.Default()
 from counterfoil.v1 import options_pb2 as counterfoil_dot_v1_dot_options__pb2
 
 
-DESCRIPTOR = _descriptor_pool.Default().AddSerializedFile(b'\n\x1b\x63ounterfoil/v1/access.proto\x12\x0e\x63ounterfoil.v1\x1a\x1c\x63ounterfoil/v1/options.proto\"\xe5\x01\n\x05Right\x12\"\n\x04role\x18\x01 \x01(\x0e\x32\x14.counterfoil.v1.Role\x12\x14\n\neverything\x18\x02 \x01(\x08H\x00\x12\x1a\n\naccount_id\x18\x03 \x01(\x04\x42\x04\xe0\xf3\x18\x01H\x00\x12\x19\n\tmarket_id\x18\x04 \x01(\rB\x04\xe0\xf3\x18\x03H\x00\x12\x18\n\x08plant_id\x18\x05 \x01(\rB\x04\xe0\xf3\x18\x07H\x00\x12$\n\x14same_as_principal_id\x18\x06 \x01(\rB\x04\xe0\xf3\x18\rH\x00\x12\x1d\n\tprefix_id\x18\x07 \x01(\rB\x08\xc8\xf3\x18\x02\xf0\xf3\x18\x03H\x00:\x04\xc8\xf3\x18\x02\x42\x06\n\x04over\"@\n\nNamePrefix\x12\x17\n\tprefix_id\x18\x01 \x01(\rB\x04\xc8\xf3\x18\x02\x12\x13\n\x0bname_prefix\x18\x02 \x01(\t:\x04\xc8\xf3\x18\x03\"Y\n\x07SetRole\x12\x11\n\tprincipal\x18\x01 \x01(\t\x12$\n\x05right\x18\x02 \x01(\x0b\x32\x15.counterfoil.v1.Right\x12\x0f\n\x07granted\x18\x03 \x01(\x08:\x04\xc8\xf3\x18\x02\">\n\x10SuspendPrincipal\x12\x11\n\tprincipal\x18\x01 \x01(\t\x12\x11\n\tsuspended\x18\x02 \x01(\x08:\x04\xc8\xf3\x18\x02\"R\n\x08\x41\x64\x64Token\x12\x11\n\tprincipal\x18\x01 \x01(\t\x12\x13\n\x0bsecret_hash\x18\x02 \x01(\x0c\x12\x18\n\nexpires_at\x18\x03 \x01(\x04\x42\x04\xc8\xf3\x18\x05:\x04\xc8\xf3\x18\x02\"+\n\x0bRemoveToken\x12\x16\n\x08token_id\x18\x01 \x01(\x0c\x42\x04\xe0\xf3\x18\x0e:\x04\xc8\xf3\x18\x02\"\"\n\tSetAccess\x12\x0f\n\x07\x65nabled\x18\x01 \x01(\x08:\x04\xc8\xf3\x18\x02\"\xa7\x01\n\rAddAuditEntry\x12%\n\x03\x61\x63t\x18\x01 \x01(\x0e\x32\x18.counterfoil.v1.AuditAct\x12\x11\n\tprincipal\x18\x02 \x01(\t\x12\x0f\n\x07\x61\x64\x64ress\x18\x03 \x01(\t\x12\x0c\n\x04what\x18\x04 \x01(\t\x12\x0b\n\x03why\x18\x05 \x01(\t\x12\x13\n\x05\x63ount\x18\x06 \x01(\rB\x04\xc8\xf3\x18\x01\x12\x15\n\x07node_id\x18\x07 \x01(\x04\x42\x04\xe0\xf3\x18\x0f:\x04\xc8\xf3\x18\x02\"\x90\x01\n\x07RoleSet\x12\x1a\n\x0cprincipal_id\x18\x01 \x01(\rB\x04\xe0\xf3\x18\r\x12\x11\n\tprincipal\x18\x02 \x01(\t\x12$\n\x05right\x18\x03 \x01(\x0b\x32\x15.counterfoil.v1.Right\x12\x0f\n\x07granted\x18\x04 \x01(\x08\x12\x19\n\x0bname_prefix\x18\x05 \x01(\tB\x04\xf0\xf3\x18\x03:\x04\xc8\xf3\x18\x02\"\x89\x01\n\x12PrincipalSuspended\x12\x1a\n\x0cprincipal_id\x18\x01 \x01(\rB\x04\xe0\xf3\x18\r\x12\x11\n\tsuspended\x18\x02 \x01(\x08\x12\x17\n\tcancelled\x18\x03 \x01(\rB\x04\xc8\xf3\x18\x01\x12\x12\n\x04left\x18\x04 \x01(\rB\x04\xc8\xf3\x18\x01\x12\x11\n\tprincipal\x18\x05 \x01(\t:\x04\xc8\xf3\x18\x02\"s\n\nTokenAdded\x12\x16\n\x08token_id\x18\x01 \x01(\x0c\x42\x04\xe0\xf3\x18\x0e\x12\x1a\n\x0cprincipal_id\x18\x02 \x01(\rB\x04\xe0\xf3\x18\r\x12\x18\n\nexpires_at\x18\x03 \x01(\x04\x42\x04\xc8\xf3\x18\x05\x12\x11\n\tprincipal\x18\x04 \x01(\t:\x04\xc8\xf3\x18\x02\"H\n\x0cTokenRemoved\x12\x16\n\x08token_id\x18\x01 \x01(\x0c\x42\x04\xe0\xf3\x18\x0e\x12\x1a\n\x0cprincipal_id\x18\x02 \x01(\rB\x04\xe0\xf3\x18\r:\x04\xc8\xf3\x18\x02*{\n\x04Role\x12\x14\n\x10ROLE_UNSPECIFIED\x10\x00\x12\x0f\n\x0bROLE_READER\x10\x01\x12\x0f\n\x0bROLE_TRADER\x10\x02\x12\x10\n\x0cROLE_PLANNER\x10\x03\x12\x11\n\rROLE_OPERATOR\x10\x04\x12\x16\n\x12ROLE_ADMINISTRATOR\x10\x05*k\n\x08\x41uditAct\x12\x19\n\x15\x41UDIT_ACT_UNSPECIFIED\x10\x00\x12\x15\n\x11\x41UDIT_ACT_REFUSED\x10\x01\x12\x16\n\x12\x41UDIT_ACT_OPERATED\x10\x02\x12\x15\n\x11\x41UDIT_ACT_AUDITED\x10\x03\x42 \n\x0e\x63ounterfoil.v1Z\x0e\x63ounterfoil/v1b\x06proto3')
+DESCRIPTOR = _descriptor_pool.Default().AddSerializedFile(b'\n\x1b\x63ounterfoil/v1/access.proto\x12\x0e\x63ounterfoil.v1\x1a\x1c\x63ounterfoil/v1/options.proto\"\xe5\x01\n\x05Right\x12\"\n\x04role\x18\x01 \x01(\x0e\x32\x14.counterfoil.v1.Role\x12\x14\n\neverything\x18\x02 \x01(\x08H\x00\x12\x1a\n\naccount_id\x18\x03 \x01(\x04\x42\x04\xe0\xf3\x18\x01H\x00\x12\x19\n\tmarket_id\x18\x04 \x01(\rB\x04\xe0\xf3\x18\x03H\x00\x12\x18\n\x08plant_id\x18\x05 \x01(\rB\x04\xe0\xf3\x18\x07H\x00\x12$\n\x14same_as_principal_id\x18\x06 \x01(\rB\x04\xe0\xf3\x18\rH\x00\x12\x1d\n\tprefix_id\x18\x07 \x01(\rB\x08\xc8\xf3\x18\x02\xf0\xf3\x18\x03H\x00:\x04\xc8\xf3\x18\x02\x42\x06\n\x04over\"@\n\nNamePrefix\x12\x17\n\tprefix_id\x18\x01 \x01(\rB\x04\xc8\xf3\x18\x02\x12\x13\n\x0bname_prefix\x18\x02 \x01(\t:\x04\xc8\xf3\x18\x03\"_\n\x07SetRole\x12\x11\n\tprincipal\x18\x01 \x01(\t\x12$\n\x05right\x18\x02 \x01(\x0b\x32\x15.counterfoil.v1.Right\x12\x15\n\x07granted\x18\x03 \x01(\x08\x42\x04\xe0\xf4\x18\x01:\x04\xc8\xf3\x18\x02\"D\n\x10SuspendPrincipal\x12\x11\n\tprincipal\x18\x01 \x01(\t\x12\x17\n\tsuspended\x18\x02 \x01(\x08\x42\x04\xe0\xf4\x18\x01:\x04\xc8\xf3\x18\x02\"X\n\x08\x41\x64\x64Token\x12\x11\n\tprincipal\x18\x01 \x01(\t\x12\x19\n\x0bsecret_hash\x18\x02 \x01(\x0c\x42\x04\xe8\xf4\x18\x01\x12\x18\n\nexpires_at\x18\x03 \x01(\x04\x42\x04\xc8\xf3\x18\x05:\x04\xc8\xf3\x18\x02\"+\n\x0bRemoveToken\x12\x16\n\x08token_id\x18\x01 \x01(\x0c\x42\x04\xe0\xf3\x18\x0e:\x04\xc8\xf3\x18\x02\"(\n\tSetAccess\x12\x15\n\x07\x65nabled\x18\x01 \x01(\x08\x42\x04\xe0\xf4\x18\x01:\x04\xc8\xf3\x18\x02\"\xa7\x01\n\rAddAuditEntry\x12%\n\x03\x61\x63t\x18\x01 \x01(\x0e\x32\x18.counterfoil.v1.AuditAct\x12\x11\n\tprincipal\x18\x02 \x01(\t\x12\x0f\n\x07\x61\x64\x64ress\x18\x03 \x01(\t\x12\x0c\n\x04what\x18\x04 \x01(\t\x12\x0b\n\x03why\x18\x05 \x01(\t\x12\x13\n\x05\x63ount\x18\x06 \x01(\rB\x04\xc8\xf3\x18\x01\x12\x15\n\x07node_id\x18\x07 \x01(\x04\x42\x04\xe0\xf3\x18\x0f:\x04\xc8\xf3\x18\x02\"\x96\x01\n\x07RoleSet\x12\x1a\n\x0cprincipal_id\x18\x01 \x01(\rB\x04\xe0\xf3\x18\r\x12\x11\n\tprincipal\x18\x02 \x01(\t\x12$\n\x05right\x18\x03 \x01(\x0b\x32\x15.counterfoil.v1.Right\x12\x15\n\x07granted\x18\x04 \x01(\x08\x42\x04\xe0\xf4\x18\x01\x12\x19\n\x0bname_prefix\x18\x05 \x01(\tB\x04\xf0\xf3\x18\x03:\x04\xc8\xf3\x18\x02\"\x8f\x01\n\x12PrincipalSuspended\x12\x1a\n\x0cprincipal_id\x18\x01 \x01(\rB\x04\xe0\xf3\x18\r\x12\x17\n\tsuspended\x18\x02 \x01(\x08\x42\x04\xe0\xf4\x18\x01\x12\x17\n\tcancelled\x18\x03 \x01(\rB\x04\xc8\xf3\x18\x01\x12\x12\n\x04left\x18\x04 \x01(\rB\x04\xc8\xf3\x18\x01\x12\x11\n\tprincipal\x18\x05 \x01(\t:\x04\xc8\xf3\x18\x02\"s\n\nTokenAdded\x12\x16\n\x08token_id\x18\x01 \x01(\x0c\x42\x04\xe0\xf3\x18\x0e\x12\x1a\n\x0cprincipal_id\x18\x02 \x01(\rB\x04\xe0\xf3\x18\r\x12\x18\n\nexpires_at\x18\x03 \x01(\x04\x42\x04\xc8\xf3\x18\x05\x12\x11\n\tprincipal\x18\x04 \x01(\t:\x04\xc8\xf3\x18\x02\"H\n\x0cTokenRemoved\x12\x16\n\x08token_id\x18\x01 \x01(\x0c\x42\x04\xe0\xf3\x18\x0e\x12\x1a\n\x0cprincipal_id\x18\x02 \x01(\rB\x04\xe0\xf3\x18\r:\x04\xc8\xf3\x18\x02*{\n\x04Role\x12\x14\n\x10ROLE_UNSPECIFIED\x10\x00\x12\x0f\n\x0bROLE_READER\x10\x01\x12\x0f\n\x0bROLE_TRADER\x10\x02\x12\x10\n\x0cROLE_PLANNER\x10\x03\x12\x11\n\rROLE_OPERATOR\x10\x04\x12\x16\n\x12ROLE_ADMINISTRATOR\x10\x05*k\n\x08\x41uditAct\x12\x19\n\x15\x41UDIT_ACT_UNSPECIFIED\x10\x00\x12\x15\n\x11\x41UDIT_ACT_REFUSED\x10\x01\x12\x16\n\x12\x41UDIT_ACT_OPERATED\x10\x02\x12\x15\n\x11\x41UDIT_ACT_AUDITED\x10\x03\x42 \n\x0e\x63ounterfoil.v1Z\x0e\x63ounterfoil/v1b\x06proto3')
 
 _globals = globals()
 _builder.BuildMessageAndEnumDescriptors(DESCRIPTOR, _globals)
@@ -39,10 +39,16 @@ if _descriptor._USE_C_DESCRIPTORS == False:
   _globals['_NAMEPREFIX'].fields_by_name['prefix_id']._serialized_options = b'\310\363\030\002'
   _globals['_NAMEPREFIX']._options = None
   _globals['_NAMEPREFIX']._serialized_options = b'\310\363\030\003'
+  _globals['_SETROLE'].fields_by_name['granted']._options = None
+  _globals['_SETROLE'].fields_by_name['granted']._serialized_options = b'\340\364\030\001'
   _globals['_SETROLE']._options = None
   _globals['_SETROLE']._serialized_options = b'\310\363\030\002'
+  _globals['_SUSPENDPRINCIPAL'].fields_by_name['suspended']._options = None
+  _globals['_SUSPENDPRINCIPAL'].fields_by_name['suspended']._serialized_options = b'\340\364\030\001'
   _globals['_SUSPENDPRINCIPAL']._options = None
   _globals['_SUSPENDPRINCIPAL']._serialized_options = b'\310\363\030\002'
+  _globals['_ADDTOKEN'].fields_by_name['secret_hash']._options = None
+  _globals['_ADDTOKEN'].fields_by_name['secret_hash']._serialized_options = b'\350\364\030\001'
   _globals['_ADDTOKEN'].fields_by_name['expires_at']._options = None
   _globals['_ADDTOKEN'].fields_by_name['expires_at']._serialized_options = b'\310\363\030\005'
   _globals['_ADDTOKEN']._options = None
@@ -51,6 +57,8 @@ if _descriptor._USE_C_DESCRIPTORS == False:
   _globals['_REMOVETOKEN'].fields_by_name['token_id']._serialized_options = b'\340\363\030\016'
   _globals['_REMOVETOKEN']._options = None
   _globals['_REMOVETOKEN']._serialized_options = b'\310\363\030\002'
+  _globals['_SETACCESS'].fields_by_name['enabled']._options = None
+  _globals['_SETACCESS'].fields_by_name['enabled']._serialized_options = b'\340\364\030\001'
   _globals['_SETACCESS']._options = None
   _globals['_SETACCESS']._serialized_options = b'\310\363\030\002'
   _globals['_ADDAUDITENTRY'].fields_by_name['count']._options = None
@@ -61,12 +69,16 @@ if _descriptor._USE_C_DESCRIPTORS == False:
   _globals['_ADDAUDITENTRY']._serialized_options = b'\310\363\030\002'
   _globals['_ROLESET'].fields_by_name['principal_id']._options = None
   _globals['_ROLESET'].fields_by_name['principal_id']._serialized_options = b'\340\363\030\r'
+  _globals['_ROLESET'].fields_by_name['granted']._options = None
+  _globals['_ROLESET'].fields_by_name['granted']._serialized_options = b'\340\364\030\001'
   _globals['_ROLESET'].fields_by_name['name_prefix']._options = None
   _globals['_ROLESET'].fields_by_name['name_prefix']._serialized_options = b'\360\363\030\003'
   _globals['_ROLESET']._options = None
   _globals['_ROLESET']._serialized_options = b'\310\363\030\002'
   _globals['_PRINCIPALSUSPENDED'].fields_by_name['principal_id']._options = None
   _globals['_PRINCIPALSUSPENDED'].fields_by_name['principal_id']._serialized_options = b'\340\363\030\r'
+  _globals['_PRINCIPALSUSPENDED'].fields_by_name['suspended']._options = None
+  _globals['_PRINCIPALSUSPENDED'].fields_by_name['suspended']._serialized_options = b'\340\364\030\001'
   _globals['_PRINCIPALSUSPENDED'].fields_by_name['cancelled']._options = None
   _globals['_PRINCIPALSUSPENDED'].fields_by_name['cancelled']._serialized_options = b'\310\363\030\001'
   _globals['_PRINCIPALSUSPENDED'].fields_by_name['left']._options = None
@@ -87,32 +99,32 @@ if _descriptor._USE_C_DESCRIPTORS == False:
   _globals['_TOKENREMOVED'].fields_by_name['principal_id']._serialized_options = b'\340\363\030\r'
   _globals['_TOKENREMOVED']._options = None
   _globals['_TOKENREMOVED']._serialized_options = b'\310\363\030\002'
-  _globals['_ROLE']._serialized_start=1343
-  _globals['_ROLE']._serialized_end=1466
-  _globals['_AUDITACT']._serialized_start=1468
-  _globals['_AUDITACT']._serialized_end=1575
+  _globals['_ROLE']._serialized_start=1379
+  _globals['_ROLE']._serialized_end=1502
+  _globals['_AUDITACT']._serialized_start=1504
+  _globals['_AUDITACT']._serialized_end=1611
   _globals['_RIGHT']._serialized_start=78
   _globals['_RIGHT']._serialized_end=307
   _globals['_NAMEPREFIX']._serialized_start=309
   _globals['_NAMEPREFIX']._serialized_end=373
   _globals['_SETROLE']._serialized_start=375
-  _globals['_SETROLE']._serialized_end=464
-  _globals['_SUSPENDPRINCIPAL']._serialized_start=466
-  _globals['_SUSPENDPRINCIPAL']._serialized_end=528
-  _globals['_ADDTOKEN']._serialized_start=530
-  _globals['_ADDTOKEN']._serialized_end=612
-  _globals['_REMOVETOKEN']._serialized_start=614
-  _globals['_REMOVETOKEN']._serialized_end=657
-  _globals['_SETACCESS']._serialized_start=659
-  _globals['_SETACCESS']._serialized_end=693
-  _globals['_ADDAUDITENTRY']._serialized_start=696
-  _globals['_ADDAUDITENTRY']._serialized_end=863
-  _globals['_ROLESET']._serialized_start=866
-  _globals['_ROLESET']._serialized_end=1010
-  _globals['_PRINCIPALSUSPENDED']._serialized_start=1013
-  _globals['_PRINCIPALSUSPENDED']._serialized_end=1150
-  _globals['_TOKENADDED']._serialized_start=1152
-  _globals['_TOKENADDED']._serialized_end=1267
-  _globals['_TOKENREMOVED']._serialized_start=1269
-  _globals['_TOKENREMOVED']._serialized_end=1341
+  _globals['_SETROLE']._serialized_end=470
+  _globals['_SUSPENDPRINCIPAL']._serialized_start=472
+  _globals['_SUSPENDPRINCIPAL']._serialized_end=540
+  _globals['_ADDTOKEN']._serialized_start=542
+  _globals['_ADDTOKEN']._serialized_end=630
+  _globals['_REMOVETOKEN']._serialized_start=632
+  _globals['_REMOVETOKEN']._serialized_end=675
+  _globals['_SETACCESS']._serialized_start=677
+  _globals['_SETACCESS']._serialized_end=717
+  _globals['_ADDAUDITENTRY']._serialized_start=720
+  _globals['_ADDAUDITENTRY']._serialized_end=887
+  _globals['_ROLESET']._serialized_start=890
+  _globals['_ROLESET']._serialized_end=1040
+  _globals['_PRINCIPALSUSPENDED']._serialized_start=1043
+  _globals['_PRINCIPALSUSPENDED']._serialized_end=1186
+  _globals['_TOKENADDED']._serialized_start=1188
+  _globals['_TOKENADDED']._serialized_end=1303
+  _globals['_TOKENREMOVED']._serialized_start=1305
+  _globals['_TOKENREMOVED']._serialized_end=1377
 # @@protoc_insertion_point(module_scope)

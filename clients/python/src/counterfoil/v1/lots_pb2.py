@@ -15,7 +15,7 @@ _sym_db = _symbol_database.Default()
 from counterfoil.v1 import options_pb2 as counterfoil_dot_v1_dot_options__pb2
 
 
-DESCRIPTOR = _descriptor_pool.Default().AddSerializedFile(b'\n\x19\x63ounterfoil/v1/lots.proto\x12\x0e\x63ounterfoil.v1\x1a\x1c\x63ounterfoil/v1/options.proto\"\x9c\x01\n\x06SetLot\x12\x16\n\x08\x61sset_id\x18\x01 \x01(\rB\x04\xe0\xf3\x18\x02\x12\x0b\n\x03lot\x18\x02 \x01(\t\x12\x1b\n\x0b\x65xpires_day\x18\x03 \x01(\x05\x42\x04\xc8\xf3\x18\x08H\x00\x12\x17\n\rnever_expires\x18\x04 \x01(\x08H\x00\x12\x14\n\nquarantine\x18\x05 \x01(\tH\x00\x12\x11\n\x07release\x18\x06 \x01(\tH\x00:\x04\xc8\xf3\x18\x02\x42\x08\n\x06\x63hange\"\x8b\x01\n\x08LotTerms\x12\x16\n\x08\x61sset_id\x18\x01 \x01(\rB\x04\xe0\xf3\x18\x02\x12\x0b\n\x03lot\x18\x02 \x01(\t\x12\x1e\n\x0b\x65xpires_day\x18\x03 \x01(\x05\x42\x04\xc8\xf3\x18\x08H\x00\x88\x01\x01\x12\x0f\n\x07\x65xpired\x18\x04 \x01(\x08\x12\x13\n\x0bquarantined\x18\x05 \x01(\x08:\x04\xc8\xf3\x18\x02\x42\x0e\n\x0c_expires_day\"\\\n\x06LotSet\x12\'\n\x05terms\x18\x01 \x01(\x0b\x32\x18.counterfoil.v1.LotTerms\x12#\n\x03set\x18\x02 \x01(\x0b\x32\x16.counterfoil.v1.SetLot:\x04\xc8\xf3\x18\x02\";\n\nLotExpired\x12\'\n\x05terms\x18\x01 \x01(\x0b\x32\x18.counterfoil.v1.LotTerms:\x04\xc8\xf3\x18\x02\x42 \n\x0e\x63ounterfoil.v1Z\x0e\x63ounterfoil/v1b\x06proto3')
+DESCRIPTOR = _descriptor_pool.Default().AddSerializedFile(b'\n\x19\x63ounterfoil/v1/lots.proto\x12\x0e\x63ounterfoil.v1\x1a\x1c\x63ounterfoil/v1/options.proto\"\x9c\x01\n\x06SetLot\x12\x16\n\x08\x61sset_id\x18\x01 \x01(\rB\x04\xe0\xf3\x18\x02\x12\x0b\n\x03lot\x18\x02 \x01(\t\x12\x1b\n\x0b\x65xpires_day\x18\x03 \x01(\x05\x42\x04\xc8\xf3\x18\x08H\x00\x12\x17\n\rnever_expires\x18\x04 \x01(\x08H\x00\x12\x14\n\nquarantine\x18\x05 \x01(\tH\x00\x12\x11\n\x07release\x18\x06 \x01(\tH\x00:\x04\xc8\xf3\x18\x02\x42\x08\n\x06\x63hange\"\x91\x01\n\x08LotTerms\x12\x16\n\x08\x61sset_id\x18\x01 \x01(\rB\x04\xe0\xf3\x18\x02\x12\x0b\n\x03lot\x18\x02 \x01(\t\x12\x1e\n\x0b\x65xpires_day\x18\x03 \x01(\x05\x42\x04\xc8\xf3\x18\x08H\x00\x88\x01\x01\x12\x0f\n\x07\x65xpired\x18\x04 \x01(\x08\x12\x19\n\x0bquarantined\x18\x05 \x01(\x08\x42\x04\xe0\xf4\x18\x01:\x04\xc8\xf3\x18\x02\x42\x0e\n\x0c_expires_day\"\\\n\x06LotSet\x12\'\n\x05terms\x18\x01 \x01(\x0b\x32\x18.counterfoil.v1.LotTerms\x12#\n\x03set\x18\x02 \x01(\x0b\x32\x16.counterfoil.v1.SetLot:\x04\xc8\xf3\x18\x02\";\n\nLotExpired\x12\'\n\x05terms\x18\x01 \x01(\x0b\x32\x18.counterfoil.v1.LotTerms:\x04\xc8\xf3\x18\x02\x42 \n\x0e\x63ounterfoil.v1Z\x0e\x63ounterfoil/v1b\x06proto3')
 
 _globals = globals()
 _builder.BuildMessageAndEnumDescriptors(DESCRIPTOR, _globals)
@@ -33,6 +33,8 @@ if _descriptor._USE_C_DESCRIPTORS == False:
   _globals['_LOTTERMS'].fields_by_name['asset_id']._serialized_options = b'\340\363\030\002'
   _globals['_LOTTERMS'].fields_by_name['expires_day']._options = None
   _globals['_LOTTERMS'].fields_by_name['expires_day']._serialized_options = b'\310\363\030\010'
+  _globals['_LOTTERMS'].fields_by_name['quarantined']._options = None
+  _globals['_LOTTERMS'].fields_by_name['quarantined']._serialized_options = b'\340\364\030\001'
   _globals['_LOTTERMS']._options = None
   _globals['_LOTTERMS']._serialized_options = b'\310\363\030\002'
   _globals['_LOTSET']._options = None
@@ -42,9 +44,9 @@ if _descriptor._USE_C_DESCRIPTORS == False:
   _globals['_SETLOT']._serialized_start=76
   _globals['_SETLOT']._serialized_end=232
   _globals['_LOTTERMS']._serialized_start=235
-  _globals['_LOTTERMS']._serialized_end=374
-  _globals['_LOTSET']._serialized_start=376
-  _globals['_LOTSET']._serialized_end=468
-  _globals['_LOTEXPIRED']._serialized_start=470
-  _globals['_LOTEXPIRED']._serialized_end=529
+  _globals['_LOTTERMS']._serialized_end=380
+  _globals['_LOTSET']._serialized_start=382
+  _globals['_LOTSET']._serialized_end=474
+  _globals['_LOTEXPIRED']._serialized_start=476
+  _globals['_LOTEXPIRED']._serialized_end=535
 # @@protoc_insertion_point(module_scope)

@@ -111,6 +111,10 @@ SUPERSEDED_BY_FIELD_NUMBER: _ClassVar[int]
 superseded_by: _descriptor.FieldDescriptor
 IN_MILLIONTHS_FIELD_NUMBER: _ClassVar[int]
 in_millionths: _descriptor.FieldDescriptor
+ALWAYS_DISPLAYED_FIELD_NUMBER: _ClassVar[int]
+always_displayed: _descriptor.FieldDescriptor
+SECRET_FIELD_NUMBER: _ClassVar[int]
+secret: _descriptor.FieldDescriptor
 IS_DATE_FIELD_NUMBER: _ClassVar[int]
 is_date: _descriptor.FieldDescriptor
 MESSAGE_SINCE_FIELD_NUMBER: _ClassVar[int]

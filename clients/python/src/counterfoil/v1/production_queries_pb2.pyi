@@ -364,6 +364,46 @@ class ListWhereUsedResponse(_message.Message):
     position: _types_pb2.Position
     def __init__(self, uses: _Optional[_Iterable[_Union[WhereUsed, _Mapping]]] = ..., next_page_token: _Optional[str] = ..., position: _Optional[_Union[_types_pb2.Position, _Mapping]] = ...) -> None: ...
 
+class GetComponentsRequest(_message.Message):
+    __slots__ = ("product_id", "quantity", "on_day", "consistency")
+    PRODUCT_ID_FIELD_NUMBER: _ClassVar[int]
+    QUANTITY_FIELD_NUMBER: _ClassVar[int]
+    ON_DAY_FIELD_NUMBER: _ClassVar[int]
+    CONSISTENCY_FIELD_NUMBER: _ClassVar[int]
+    product_id: int
+    quantity: int
+    on_day: int
+    consistency: _types_pb2.Consistency
+    def __init__(self, product_id: _Optional[int] = ..., quantity: _Optional[int] = ..., on_day: _Optional[int] = ..., consistency: _Optional[_Union[_types_pb2.Consistency, _Mapping]] = ...) -> None: ...
+
+class GetComponentsResponse(_message.Message):
+    __slots__ = ("components", "position")
+    COMPONENTS_FIELD_NUMBER: _ClassVar[int]
+    POSITION_FIELD_NUMBER: _ClassVar[int]
+    components: _containers.RepeatedCompositeFieldContainer[_production_pb2.Material]
+    position: _types_pb2.Position
+    def __init__(self, components: _Optional[_Iterable[_Union[_production_pb2.Material, _Mapping]]] = ..., position: _Optional[_Union[_types_pb2.Position, _Mapping]] = ...) -> None: ...
+
+class ConvertQuantityRequest(_message.Message):
+    __slots__ = ("item_id", "number", "unit", "consistency")
+    ITEM_ID_FIELD_NUMBER: _ClassVar[int]
+    NUMBER_FIELD_NUMBER: _ClassVar[int]
+    UNIT_FIELD_NUMBER: _ClassVar[int]
+    CONSISTENCY_FIELD_NUMBER: _ClassVar[int]
+    item_id: int
+    number: str
+    unit: str
+    consistency: _types_pb2.Consistency
+    def __init__(self, item_id: _Optional[int] = ..., number: _Optional[str] = ..., unit: _Optional[str] = ..., consistency: _Optional[_Union[_types_pb2.Consistency, _Mapping]] = ...) -> None: ...
+
+class ConvertQuantityResponse(_message.Message):
+    __slots__ = ("quantity", "position")
+    QUANTITY_FIELD_NUMBER: _ClassVar[int]
+    POSITION_FIELD_NUMBER: _ClassVar[int]
+    quantity: int
+    position: _types_pb2.Position
+    def __init__(self, quantity: _Optional[int] = ..., position: _Optional[_Union[_types_pb2.Position, _Mapping]] = ...) -> None: ...
+
 class ExplodeBomRequest(_message.Message):
     __slots__ = ("product_id", "quantity", "on_day", "consistency")
     PRODUCT_ID_FIELD_NUMBER: _ClassVar[int]

@@ -64,6 +64,16 @@ class ProductionServiceStub(object):
                 request_serializer=counterfoil_dot_v1_dot_production__queries__pb2.ExplodeBomRequest.SerializeToString,
                 response_deserializer=counterfoil_dot_v1_dot_production__queries__pb2.ExplodeBomResponse.FromString,
                 )
+        self.GetComponents = channel.unary_unary(
+                '/counterfoil.v1.ProductionService/GetComponents',
+                request_serializer=counterfoil_dot_v1_dot_production__queries__pb2.GetComponentsRequest.SerializeToString,
+                response_deserializer=counterfoil_dot_v1_dot_production__queries__pb2.GetComponentsResponse.FromString,
+                )
+        self.ConvertQuantity = channel.unary_unary(
+                '/counterfoil.v1.ProductionService/ConvertQuantity',
+                request_serializer=counterfoil_dot_v1_dot_production__queries__pb2.ConvertQuantityRequest.SerializeToString,
+                response_deserializer=counterfoil_dot_v1_dot_production__queries__pb2.ConvertQuantityResponse.FromString,
+                )
         self.RollUpCost = channel.unary_unary(
                 '/counterfoil.v1.ProductionService/RollUpCost',
                 request_serializer=counterfoil_dot_v1_dot_production__queries__pb2.RollUpCostRequest.SerializeToString,
@@ -224,6 +234,21 @@ class ProductionServiceServicer(object):
 
     def ExplodeBom(self, request, context):
         """Returns the gross requirements and the cost for a quantity of a product, through all levels and ignoring stock.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
+    def GetComponents(self, request, context):
+        """Returns the components that a quantity of a product contains, without optional lines, attrition and set-up
+        quantities. Phantom items are replaced by their own components.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
+    def ConvertQuantity(self, request, context):
+        """Converts a quantity such as 250 g or 3 boxes to the item's smallest unit. It fails instead of rounding.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
@@ -411,6 +436,16 @@ def add_ProductionServiceServicer_to_server(servicer, server):
                     servicer.ExplodeBom,
                     request_deserializer=counterfoil_dot_v1_dot_production__queries__pb2.ExplodeBomRequest.FromString,
                     response_serializer=counterfoil_dot_v1_dot_production__queries__pb2.ExplodeBomResponse.SerializeToString,
+            ),
+            'GetComponents': grpc.unary_unary_rpc_method_handler(
+                    servicer.GetComponents,
+                    request_deserializer=counterfoil_dot_v1_dot_production__queries__pb2.GetComponentsRequest.FromString,
+                    response_serializer=counterfoil_dot_v1_dot_production__queries__pb2.GetComponentsResponse.SerializeToString,
+            ),
+            'ConvertQuantity': grpc.unary_unary_rpc_method_handler(
+                    servicer.ConvertQuantity,
+                    request_deserializer=counterfoil_dot_v1_dot_production__queries__pb2.ConvertQuantityRequest.FromString,
+                    response_serializer=counterfoil_dot_v1_dot_production__queries__pb2.ConvertQuantityResponse.SerializeToString,
             ),
             'RollUpCost': grpc.unary_unary_rpc_method_handler(
                     servicer.RollUpCost,
@@ -669,6 +704,40 @@ class ProductionService(object):
         return grpc.experimental.unary_unary(request, target, '/counterfoil.v1.ProductionService/ExplodeBom',
             counterfoil_dot_v1_dot_production__queries__pb2.ExplodeBomRequest.SerializeToString,
             counterfoil_dot_v1_dot_production__queries__pb2.ExplodeBomResponse.FromString,
+            options, channel_credentials,
+            insecure, call_credentials, compression, wait_for_ready, timeout, metadata)
+
+    @staticmethod
+    def GetComponents(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(request, target, '/counterfoil.v1.ProductionService/GetComponents',
+            counterfoil_dot_v1_dot_production__queries__pb2.GetComponentsRequest.SerializeToString,
+            counterfoil_dot_v1_dot_production__queries__pb2.GetComponentsResponse.FromString,
+            options, channel_credentials,
+            insecure, call_credentials, compression, wait_for_ready, timeout, metadata)
+
+    @staticmethod
+    def ConvertQuantity(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(request, target, '/counterfoil.v1.ProductionService/ConvertQuantity',
+            counterfoil_dot_v1_dot_production__queries__pb2.ConvertQuantityRequest.SerializeToString,
+            counterfoil_dot_v1_dot_production__queries__pb2.ConvertQuantityResponse.FromString,
             options, channel_credentials,
             insecure, call_credentials, compression, wait_for_ready, timeout, metadata)
 

@@ -15,9 +15,10 @@ _sym_db = _symbol_database.Default()
 from counterfoil.v1 import options_pb2 as counterfoil_dot_v1_dot_options__pb2
 from counterfoil.v1 import planning_pb2 as counterfoil_dot_v1_dot_planning__pb2
 from counterfoil.v1 import production_pb2 as counterfoil_dot_v1_dot_production__pb2
+from counterfoil.v1 import types_pb2 as counterfoil_dot_v1_dot_types__pb2
 
 
-DESCRIPTOR = _descriptor_pool.Default().AddSerializedFile(b'\n\x1b\x63ounterfoil/v1/supply.proto\x12\x0e\x63ounterfoil.v1\x1a\x1c\x63ounterfoil/v1/options.proto\x1a\x1d\x63ounterfoil/v1/planning.proto\x1a\x1f\x63ounterfoil/v1/production.proto\"\xb2\x01\n\x12PlacePurchaseOrder\x12\x16\n\x08plant_id\x18\x01 \x01(\rB\x04\xe0\xf3\x18\x07\x12\x19\n\x0blocation_id\x18\x02 \x01(\x04\x42\x04\xe0\xf3\x18\x01\x12!\n\x13supplier_account_id\x18\x03 \x01(\x04\x42\x04\xe0\xf3\x18\x01\x12\x0e\n\x06number\x18\x04 \x01(\t\x12\x30\n\x05lines\x18\x05 \x03(\x0b\x32!.counterfoil.v1.PurchaseOrderLine:\x04\xc8\xf3\x18\x02\"\xc3\x01\n\x11PurchaseOrderLine\x12\x19\n\x0bpurchase_id\x18\x01 \x01(\x04\x42\x04\xe0\xf3\x18\n\x12\x15\n\x07item_id\x18\x02 \x01(\rB\x04\xe0\xf3\x18\x02\x12\x1d\n\x08quantity\x18\x03 \x01(\x04\x42\x0b\xd2\xf3\x18\x07item_id\x12\x15\n\x07\x64ue_day\x18\x04 \x01(\x05\x42\x04\xc8\xf3\x18\x08\x12@\n\x05price\x18\x05 \x01(\x04\x42\x31\xda\xf3\x18\x10item_id.currency\xfa\xf3\x18\x19the supplier\'s list price:\x04\xc8\xf3\x18\x02\"s\n\x0f\x43onfirmPurchase\x12\x19\n\x0bpurchase_id\x18\x01 \x01(\x04\x42\x04\xe0\xf3\x18\n\x12(\n\x08quantity\x18\x02 \x01(\x04\x42\x16\xd2\xf3\x18\x12purchase_id.bought\x12\x15\n\x07\x64ue_day\x18\x03 \x01(\x05\x42\x04\xc8\xf3\x18\x08:\x04\xc8\xf3\x18\x02\"\x89\x01\n\x0eReturnPurchase\x12\x19\n\x0bpurchase_id\x18\x01 \x01(\x04\x42\x04\xe0\xf3\x18\n\x12(\n\x08quantity\x18\x02 \x01(\x04\x42\x16\xd2\xf3\x18\x12purchase_id.bought\x12\x0b\n\x03lot\x18\x03 \x01(\t\x12\x0e\n\x06reason\x18\x04 \x01(\t\x12\x0f\n\x07replace\x18\x05 \x01(\x08:\x04\xc8\xf3\x18\x02\"C\n\x0fPurchaseOrdered\x12*\n\x08purchase\x18\x01 \x01(\x0b\x32\x18.counterfoil.v1.Purchase:\x04\xc8\xf3\x18\x02\"E\n\x11PurchaseConfirmed\x12*\n\x08purchase\x18\x01 \x01(\x0b\x32\x18.counterfoil.v1.Purchase:\x04\xc8\xf3\x18\x02\"}\n\x10PurchaseReturned\x12*\n\x08purchase\x18\x01 \x01(\x0b\x32\x18.counterfoil.v1.Purchase\x12&\n\x08quantity\x18\x02 \x01(\x04\x42\x14\xd2\xf3\x18\x10purchase.item_id\x12\x0f\n\x07replace\x18\x03 \x01(\x08:\x04\xc8\xf3\x18\x02\"\x8e\x01\n\x0fReplanWorkOrder\x12\x1b\n\rwork_order_id\x18\x01 \x01(\x04\x42\x04\xe0\xf3\x18\t\x12(\n\x08quantity\x18\x02 \x01(\x04\x42\x16\xd2\xf3\x18\x12work_order_id.made\x12\x17\n\tstart_day\x18\x03 \x01(\x05\x42\x04\xc8\xf3\x18\x08\x12\x15\n\x07\x64ue_day\x18\x04 \x01(\x05\x42\x04\xc8\xf3\x18\x08:\x04\xc8\xf3\x18\x02\"\xb3\x01\n\x0eUndoCompletion\x12\x1b\n\rwork_order_id\x18\x01 \x01(\x04\x42\x04\xe0\xf3\x18\t\x12$\n\x04good\x18\x02 \x01(\x04\x42\x16\xd2\xf3\x18\x12work_order_id.made\x12%\n\x05scrap\x18\x03 \x01(\x04\x42\x16\xd2\xf3\x18\x12work_order_id.made\x12$\n\x04loss\x18\x04 \x01(\x04\x42\x16\xd2\xf3\x18\x12work_order_id.made\x12\x0b\n\x03lot\x18\x05 \x01(\t:\x04\xc8\xf3\x18\x02\"\xa1\x01\n\x12WorkOrderReplanned\x12-\n\nwork_order\x18\x01 \x01(\x0b\x32\x19.counterfoil.v1.WorkOrder\x12*\n\x05lines\x18\x02 \x03(\x0b\x32\x1b.counterfoil.v1.Requirement\x12*\n\x06yields\x18\x03 \x03(\x0b\x32\x1a.counterfoil.v1.OrderYield:\x04\xc8\xf3\x18\x02\"\x80\x02\n\x10\x43ompletionUndone\x12-\n\nwork_order\x18\x01 \x01(\x0b\x32\x19.counterfoil.v1.WorkOrder\x12\'\n\x04good\x18\x02 \x01(\x04\x42\x19\xd2\xf3\x18\x15work_order.product_id\x12(\n\x05scrap\x18\x03 \x01(\x04\x42\x19\xd2\xf3\x18\x15work_order.product_id\x12\'\n\x04loss\x18\x04 \x01(\x04\x42\x19\xd2\xf3\x18\x15work_order.product_id\x12\x0b\n\x03lot\x18\x05 \x01(\t\x12.\n\x0b\x62y_products\x18\x06 \x03(\x0b\x32\x19.counterfoil.v1.ByProduct:\x04\xc8\xf3\x18\x02\"\xb6\x01\n\x0f\x43hangeMaterials\x12\x1b\n\rwork_order_id\x18\x01 \x01(\x04\x42\x04\xe0\xf3\x18\t\x12\x1a\n\x0c\x63omponent_id\x18\x02 \x01(\rB\x04\xe0\xf3\x18\x02\x12$\n\x08required\x18\x03 \x01(\x04\x42\x10\xd2\xf3\x18\x0c\x63omponent_idH\x00\x12\x34\n\x0csubstitution\x18\x04 \x01(\x0b\x32\x1c.counterfoil.v1.SubstitutionH\x00:\x04\xc8\xf3\x18\x02\x42\x08\n\x06\x63hange\"U\n\x0cSubstitution\x12\"\n\x08quantity\x18\x01 \x01(\x04\x42\x10\xd2\xf3\x18\x0c\x63omponent_id\x12\x1b\n\rsubstitute_id\x18\x02 \x01(\rB\x04\xe0\xf3\x18\x02:\x04\xc8\xf3\x18\x02\"\xa4\x01\n\x10MaterialsChanged\x12-\n\nwork_order\x18\x01 \x01(\x0b\x32\x19.counterfoil.v1.WorkOrder\x12/\n\x06\x63hange\x18\x02 \x01(\x0b\x32\x1f.counterfoil.v1.ChangeMaterials\x12*\n\x05lines\x18\x03 \x03(\x0b\x32\x1b.counterfoil.v1.Requirement:\x04\xc8\xf3\x18\x02\"\x86\x01\n\x0b\x44isassemble\x12\x19\n\x0blocation_id\x18\x01 \x01(\x04\x42\x04\xe0\xf3\x18\x01\x12)\n\x07product\x18\x02 \x01(\x0b\x32\x18.counterfoil.v1.Material\x12+\n\trecovered\x18\x03 \x03(\x0b\x32\x18.counterfoil.v1.Material:\x04\xc8\xf3\x18\x02\x42 \n\x0e\x63ounterfoil.v1Z\x0e\x63ounterfoil/v1b\x06proto3')
+DESCRIPTOR = _descriptor_pool.Default().AddSerializedFile(b'\n\x1b\x63ounterfoil/v1/supply.proto\x12\x0e\x63ounterfoil.v1\x1a\x1c\x63ounterfoil/v1/options.proto\x1a\x1d\x63ounterfoil/v1/planning.proto\x1a\x1f\x63ounterfoil/v1/production.proto\x1a\x1a\x63ounterfoil/v1/types.proto\"\xb2\x01\n\x12PlacePurchaseOrder\x12\x16\n\x08plant_id\x18\x01 \x01(\rB\x04\xe0\xf3\x18\x07\x12\x19\n\x0blocation_id\x18\x02 \x01(\x04\x42\x04\xe0\xf3\x18\x01\x12!\n\x13supplier_account_id\x18\x03 \x01(\x04\x42\x04\xe0\xf3\x18\x01\x12\x0e\n\x06number\x18\x04 \x01(\t\x12\x30\n\x05lines\x18\x05 \x03(\x0b\x32!.counterfoil.v1.PurchaseOrderLine:\x04\xc8\xf3\x18\x02\"\xc3\x01\n\x11PurchaseOrderLine\x12\x19\n\x0bpurchase_id\x18\x01 \x01(\x04\x42\x04\xe0\xf3\x18\n\x12\x15\n\x07item_id\x18\x02 \x01(\rB\x04\xe0\xf3\x18\x02\x12\x1d\n\x08quantity\x18\x03 \x01(\x04\x42\x0b\xd2\xf3\x18\x07item_id\x12\x15\n\x07\x64ue_day\x18\x04 \x01(\x05\x42\x04\xc8\xf3\x18\x08\x12@\n\x05price\x18\x05 \x01(\x04\x42\x31\xda\xf3\x18\x10item_id.currency\xfa\xf3\x18\x19the supplier\'s list price:\x04\xc8\xf3\x18\x02\"s\n\x0f\x43onfirmPurchase\x12\x19\n\x0bpurchase_id\x18\x01 \x01(\x04\x42\x04\xe0\xf3\x18\n\x12(\n\x08quantity\x18\x02 \x01(\x04\x42\x16\xd2\xf3\x18\x12purchase_id.bought\x12\x15\n\x07\x64ue_day\x18\x03 \x01(\x05\x42\x04\xc8\xf3\x18\x08:\x04\xc8\xf3\x18\x02\"\x89\x01\n\x0eReturnPurchase\x12\x19\n\x0bpurchase_id\x18\x01 \x01(\x04\x42\x04\xe0\xf3\x18\n\x12(\n\x08quantity\x18\x02 \x01(\x04\x42\x16\xd2\xf3\x18\x12purchase_id.bought\x12\x0b\n\x03lot\x18\x03 \x01(\t\x12\x0e\n\x06reason\x18\x04 \x01(\t\x12\x0f\n\x07replace\x18\x05 \x01(\x08:\x04\xc8\xf3\x18\x02\"C\n\x0fPurchaseOrdered\x12*\n\x08purchase\x18\x01 \x01(\x0b\x32\x18.counterfoil.v1.Purchase:\x04\xc8\xf3\x18\x02\"E\n\x11PurchaseConfirmed\x12*\n\x08purchase\x18\x01 \x01(\x0b\x32\x18.counterfoil.v1.Purchase:\x04\xc8\xf3\x18\x02\"}\n\x10PurchaseReturned\x12*\n\x08purchase\x18\x01 \x01(\x0b\x32\x18.counterfoil.v1.Purchase\x12&\n\x08quantity\x18\x02 \x01(\x04\x42\x14\xd2\xf3\x18\x10purchase.item_id\x12\x0f\n\x07replace\x18\x03 \x01(\x08:\x04\xc8\xf3\x18\x02\"\x8e\x01\n\x0fReplanWorkOrder\x12\x1b\n\rwork_order_id\x18\x01 \x01(\x04\x42\x04\xe0\xf3\x18\t\x12(\n\x08quantity\x18\x02 \x01(\x04\x42\x16\xd2\xf3\x18\x12work_order_id.made\x12\x17\n\tstart_day\x18\x03 \x01(\x05\x42\x04\xc8\xf3\x18\x08\x12\x15\n\x07\x64ue_day\x18\x04 \x01(\x05\x42\x04\xc8\xf3\x18\x08:\x04\xc8\xf3\x18\x02\"\xb3\x01\n\x0eUndoCompletion\x12\x1b\n\rwork_order_id\x18\x01 \x01(\x04\x42\x04\xe0\xf3\x18\t\x12$\n\x04good\x18\x02 \x01(\x04\x42\x16\xd2\xf3\x18\x12work_order_id.made\x12%\n\x05scrap\x18\x03 \x01(\x04\x42\x16\xd2\xf3\x18\x12work_order_id.made\x12$\n\x04loss\x18\x04 \x01(\x04\x42\x16\xd2\xf3\x18\x12work_order_id.made\x12\x0b\n\x03lot\x18\x05 \x01(\t:\x04\xc8\xf3\x18\x02\"\xa1\x01\n\x12WorkOrderReplanned\x12-\n\nwork_order\x18\x01 \x01(\x0b\x32\x19.counterfoil.v1.WorkOrder\x12*\n\x05lines\x18\x02 \x03(\x0b\x32\x1b.counterfoil.v1.Requirement\x12*\n\x06yields\x18\x03 \x03(\x0b\x32\x1a.counterfoil.v1.OrderYield:\x04\xc8\xf3\x18\x02\"\x80\x02\n\x10\x43ompletionUndone\x12-\n\nwork_order\x18\x01 \x01(\x0b\x32\x19.counterfoil.v1.WorkOrder\x12\'\n\x04good\x18\x02 \x01(\x04\x42\x19\xd2\xf3\x18\x15work_order.product_id\x12(\n\x05scrap\x18\x03 \x01(\x04\x42\x19\xd2\xf3\x18\x15work_order.product_id\x12\'\n\x04loss\x18\x04 \x01(\x04\x42\x19\xd2\xf3\x18\x15work_order.product_id\x12\x0b\n\x03lot\x18\x05 \x01(\t\x12.\n\x0b\x62y_products\x18\x06 \x03(\x0b\x32\x19.counterfoil.v1.ByProduct:\x04\xc8\xf3\x18\x02\"\xb6\x01\n\x0f\x43hangeMaterials\x12\x1b\n\rwork_order_id\x18\x01 \x01(\x04\x42\x04\xe0\xf3\x18\t\x12\x1a\n\x0c\x63omponent_id\x18\x02 \x01(\rB\x04\xe0\xf3\x18\x02\x12$\n\x08required\x18\x03 \x01(\x04\x42\x10\xd2\xf3\x18\x0c\x63omponent_idH\x00\x12\x34\n\x0csubstitution\x18\x04 \x01(\x0b\x32\x1c.counterfoil.v1.SubstitutionH\x00:\x04\xc8\xf3\x18\x02\x42\x08\n\x06\x63hange\"U\n\x0cSubstitution\x12\"\n\x08quantity\x18\x01 \x01(\x04\x42\x10\xd2\xf3\x18\x0c\x63omponent_id\x12\x1b\n\rsubstitute_id\x18\x02 \x01(\rB\x04\xe0\xf3\x18\x02:\x04\xc8\xf3\x18\x02\"\xa4\x01\n\x10MaterialsChanged\x12-\n\nwork_order\x18\x01 \x01(\x0b\x32\x19.counterfoil.v1.WorkOrder\x12/\n\x06\x63hange\x18\x02 \x01(\x0b\x32\x1f.counterfoil.v1.ChangeMaterials\x12*\n\x05lines\x18\x03 \x03(\x0b\x32\x1b.counterfoil.v1.Requirement:\x04\xc8\xf3\x18\x02\"\xc1\x01\n\x0b\x44isassemble\x12\x19\n\x0blocation_id\x18\x01 \x01(\x04\x42\x04\xe0\xf3\x18\x01\x12)\n\x07product\x18\x02 \x01(\x0b\x32\x18.counterfoil.v1.Material\x12+\n\trecovered\x18\x03 \x03(\x0b\x32\x18.counterfoil.v1.Material\x12\x39\n\x07options\x18\x08 \x01(\x0b\x32\".counterfoil.v1.DisassemblyOptionsB\x04\xf0\xf3\x18\x04:\x04\xc8\xf3\x18\x02\"\x8d\x01\n\x12\x44isassemblyOptions\x12\x11\n\tall_parts\x18\x01 \x01(\x08\x12\x1b\n\rwork_order_id\x18\x02 \x01(\x04\x42\x04\xe0\xf3\x18\t\x12!\n\x0e\x61s_made_on_day\x18\x03 \x01(\x05\x42\x04\xc8\xf3\x18\x08H\x00\x88\x01\x01\x12\x11\n\tpart_lots\x18\x04 \x03(\tB\x11\n\x0f_as_made_on_day\"\x94\x01\n\rLotResolution\x12,\n\trejection\x18\x01 \x01(\x0e\x32\x19.counterfoil.v1.Rejection\x12\x0b\n\x03lot\x18\x02 \x01(\t\x12\x14\n\x0cproduct_lots\x18\x03 \x03(\t\x12,\n\x05parts\x18\x04 \x03(\x0b\x32\x1d.counterfoil.v1.RecoveredPart:\x04\xc8\xf3\x18\x04\"q\n\rRecoveredPart\x12*\n\x08material\x18\x01 \x01(\x0b\x32\x18.counterfoil.v1.Material\x12\x1e\n\x0b\x65xpires_day\x18\x02 \x01(\x05\x42\x04\xc8\xf3\x18\x08H\x00\x88\x01\x01:\x04\xc8\xf3\x18\x04\x42\x0e\n\x0c_expires_dayB \n\x0e\x63ounterfoil.v1Z\x0e\x63ounterfoil/v1b\x06proto3')
 
 _globals = globals()
 _builder.BuildMessageAndEnumDescriptors(DESCRIPTOR, _globals)
@@ -115,36 +116,54 @@ if _descriptor._USE_C_DESCRIPTORS == False:
   _globals['_MATERIALSCHANGED']._serialized_options = b'\310\363\030\002'
   _globals['_DISASSEMBLE'].fields_by_name['location_id']._options = None
   _globals['_DISASSEMBLE'].fields_by_name['location_id']._serialized_options = b'\340\363\030\001'
+  _globals['_DISASSEMBLE'].fields_by_name['options']._options = None
+  _globals['_DISASSEMBLE'].fields_by_name['options']._serialized_options = b'\360\363\030\004'
   _globals['_DISASSEMBLE']._options = None
   _globals['_DISASSEMBLE']._serialized_options = b'\310\363\030\002'
-  _globals['_PLACEPURCHASEORDER']._serialized_start=142
-  _globals['_PLACEPURCHASEORDER']._serialized_end=320
-  _globals['_PURCHASEORDERLINE']._serialized_start=323
-  _globals['_PURCHASEORDERLINE']._serialized_end=518
-  _globals['_CONFIRMPURCHASE']._serialized_start=520
-  _globals['_CONFIRMPURCHASE']._serialized_end=635
-  _globals['_RETURNPURCHASE']._serialized_start=638
-  _globals['_RETURNPURCHASE']._serialized_end=775
-  _globals['_PURCHASEORDERED']._serialized_start=777
-  _globals['_PURCHASEORDERED']._serialized_end=844
-  _globals['_PURCHASECONFIRMED']._serialized_start=846
-  _globals['_PURCHASECONFIRMED']._serialized_end=915
-  _globals['_PURCHASERETURNED']._serialized_start=917
-  _globals['_PURCHASERETURNED']._serialized_end=1042
-  _globals['_REPLANWORKORDER']._serialized_start=1045
-  _globals['_REPLANWORKORDER']._serialized_end=1187
-  _globals['_UNDOCOMPLETION']._serialized_start=1190
-  _globals['_UNDOCOMPLETION']._serialized_end=1369
-  _globals['_WORKORDERREPLANNED']._serialized_start=1372
-  _globals['_WORKORDERREPLANNED']._serialized_end=1533
-  _globals['_COMPLETIONUNDONE']._serialized_start=1536
-  _globals['_COMPLETIONUNDONE']._serialized_end=1792
-  _globals['_CHANGEMATERIALS']._serialized_start=1795
-  _globals['_CHANGEMATERIALS']._serialized_end=1977
-  _globals['_SUBSTITUTION']._serialized_start=1979
-  _globals['_SUBSTITUTION']._serialized_end=2064
-  _globals['_MATERIALSCHANGED']._serialized_start=2067
-  _globals['_MATERIALSCHANGED']._serialized_end=2231
-  _globals['_DISASSEMBLE']._serialized_start=2234
-  _globals['_DISASSEMBLE']._serialized_end=2368
+  _globals['_DISASSEMBLYOPTIONS'].fields_by_name['work_order_id']._options = None
+  _globals['_DISASSEMBLYOPTIONS'].fields_by_name['work_order_id']._serialized_options = b'\340\363\030\t'
+  _globals['_DISASSEMBLYOPTIONS'].fields_by_name['as_made_on_day']._options = None
+  _globals['_DISASSEMBLYOPTIONS'].fields_by_name['as_made_on_day']._serialized_options = b'\310\363\030\010'
+  _globals['_LOTRESOLUTION']._options = None
+  _globals['_LOTRESOLUTION']._serialized_options = b'\310\363\030\004'
+  _globals['_RECOVEREDPART'].fields_by_name['expires_day']._options = None
+  _globals['_RECOVEREDPART'].fields_by_name['expires_day']._serialized_options = b'\310\363\030\010'
+  _globals['_RECOVEREDPART']._options = None
+  _globals['_RECOVEREDPART']._serialized_options = b'\310\363\030\004'
+  _globals['_PLACEPURCHASEORDER']._serialized_start=170
+  _globals['_PLACEPURCHASEORDER']._serialized_end=348
+  _globals['_PURCHASEORDERLINE']._serialized_start=351
+  _globals['_PURCHASEORDERLINE']._serialized_end=546
+  _globals['_CONFIRMPURCHASE']._serialized_start=548
+  _globals['_CONFIRMPURCHASE']._serialized_end=663
+  _globals['_RETURNPURCHASE']._serialized_start=666
+  _globals['_RETURNPURCHASE']._serialized_end=803
+  _globals['_PURCHASEORDERED']._serialized_start=805
+  _globals['_PURCHASEORDERED']._serialized_end=872
+  _globals['_PURCHASECONFIRMED']._serialized_start=874
+  _globals['_PURCHASECONFIRMED']._serialized_end=943
+  _globals['_PURCHASERETURNED']._serialized_start=945
+  _globals['_PURCHASERETURNED']._serialized_end=1070
+  _globals['_REPLANWORKORDER']._serialized_start=1073
+  _globals['_REPLANWORKORDER']._serialized_end=1215
+  _globals['_UNDOCOMPLETION']._serialized_start=1218
+  _globals['_UNDOCOMPLETION']._serialized_end=1397
+  _globals['_WORKORDERREPLANNED']._serialized_start=1400
+  _globals['_WORKORDERREPLANNED']._serialized_end=1561
+  _globals['_COMPLETIONUNDONE']._serialized_start=1564
+  _globals['_COMPLETIONUNDONE']._serialized_end=1820
+  _globals['_CHANGEMATERIALS']._serialized_start=1823
+  _globals['_CHANGEMATERIALS']._serialized_end=2005
+  _globals['_SUBSTITUTION']._serialized_start=2007
+  _globals['_SUBSTITUTION']._serialized_end=2092
+  _globals['_MATERIALSCHANGED']._serialized_start=2095
+  _globals['_MATERIALSCHANGED']._serialized_end=2259
+  _globals['_DISASSEMBLE']._serialized_start=2262
+  _globals['_DISASSEMBLE']._serialized_end=2455
+  _globals['_DISASSEMBLYOPTIONS']._serialized_start=2458
+  _globals['_DISASSEMBLYOPTIONS']._serialized_end=2599
+  _globals['_LOTRESOLUTION']._serialized_start=2602
+  _globals['_LOTRESOLUTION']._serialized_end=2750
+  _globals['_RECOVEREDPART']._serialized_start=2752
+  _globals['_RECOVEREDPART']._serialized_end=2865
 # @@protoc_insertion_point(module_scope)

@@ -1,6 +1,7 @@
 from counterfoil.v1 import options_pb2 as _options_pb2
 from counterfoil.v1 import planning_pb2 as _planning_pb2
 from counterfoil.v1 import production_pb2 as _production_pb2
+from counterfoil.v1 import types_pb2 as _types_pb2
 from google.protobuf.internal import containers as _containers
 from google.protobuf import descriptor as _descriptor
 from google.protobuf import message as _message
@@ -165,11 +166,45 @@ class MaterialsChanged(_message.Message):
     def __init__(self, work_order: _Optional[_Union[_production_pb2.WorkOrder, _Mapping]] = ..., change: _Optional[_Union[ChangeMaterials, _Mapping]] = ..., lines: _Optional[_Iterable[_Union[_production_pb2.Requirement, _Mapping]]] = ...) -> None: ...
 
 class Disassemble(_message.Message):
-    __slots__ = ("location_id", "product", "recovered")
+    __slots__ = ("location_id", "product", "recovered", "options")
     LOCATION_ID_FIELD_NUMBER: _ClassVar[int]
     PRODUCT_FIELD_NUMBER: _ClassVar[int]
     RECOVERED_FIELD_NUMBER: _ClassVar[int]
+    OPTIONS_FIELD_NUMBER: _ClassVar[int]
     location_id: int
     product: _production_pb2.Material
     recovered: _containers.RepeatedCompositeFieldContainer[_production_pb2.Material]
-    def __init__(self, location_id: _Optional[int] = ..., product: _Optional[_Union[_production_pb2.Material, _Mapping]] = ..., recovered: _Optional[_Iterable[_Union[_production_pb2.Material, _Mapping]]] = ...) -> None: ...
+    options: DisassemblyOptions
+    def __init__(self, location_id: _Optional[int] = ..., product: _Optional[_Union[_production_pb2.Material, _Mapping]] = ..., recovered: _Optional[_Iterable[_Union[_production_pb2.Material, _Mapping]]] = ..., options: _Optional[_Union[DisassemblyOptions, _Mapping]] = ...) -> None: ...
+
+class DisassemblyOptions(_message.Message):
+    __slots__ = ("all_parts", "work_order_id", "as_made_on_day", "part_lots")
+    ALL_PARTS_FIELD_NUMBER: _ClassVar[int]
+    WORK_ORDER_ID_FIELD_NUMBER: _ClassVar[int]
+    AS_MADE_ON_DAY_FIELD_NUMBER: _ClassVar[int]
+    PART_LOTS_FIELD_NUMBER: _ClassVar[int]
+    all_parts: bool
+    work_order_id: int
+    as_made_on_day: int
+    part_lots: _containers.RepeatedScalarFieldContainer[str]
+    def __init__(self, all_parts: bool = ..., work_order_id: _Optional[int] = ..., as_made_on_day: _Optional[int] = ..., part_lots: _Optional[_Iterable[str]] = ...) -> None: ...
+
+class LotResolution(_message.Message):
+    __slots__ = ("rejection", "lot", "product_lots", "parts")
+    REJECTION_FIELD_NUMBER: _ClassVar[int]
+    LOT_FIELD_NUMBER: _ClassVar[int]
+    PRODUCT_LOTS_FIELD_NUMBER: _ClassVar[int]
+    PARTS_FIELD_NUMBER: _ClassVar[int]
+    rejection: _types_pb2.Rejection
+    lot: str
+    product_lots: _containers.RepeatedScalarFieldContainer[str]
+    parts: _containers.RepeatedCompositeFieldContainer[RecoveredPart]
+    def __init__(self, rejection: _Optional[_Union[_types_pb2.Rejection, str]] = ..., lot: _Optional[str] = ..., product_lots: _Optional[_Iterable[str]] = ..., parts: _Optional[_Iterable[_Union[RecoveredPart, _Mapping]]] = ...) -> None: ...
+
+class RecoveredPart(_message.Message):
+    __slots__ = ("material", "expires_day")
+    MATERIAL_FIELD_NUMBER: _ClassVar[int]
+    EXPIRES_DAY_FIELD_NUMBER: _ClassVar[int]
+    material: _production_pb2.Material
+    expires_day: int
+    def __init__(self, material: _Optional[_Union[_production_pb2.Material, _Mapping]] = ..., expires_day: _Optional[int] = ...) -> None: ...

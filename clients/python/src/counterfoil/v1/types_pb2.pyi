@@ -211,6 +211,13 @@ class Rejection(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
     REJECTION_NOTHING_TO_REVALUE: _ClassVar[Rejection]
     REJECTION_UNKNOWN_DELIVERY: _ClassVar[Rejection]
     REJECTION_HISTORY_ARCHIVED: _ClassVar[Rejection]
+    REJECTION_NO_CALENDAR: _ClassVar[Rejection]
+    REJECTION_INVALID_CALENDAR: _ClassVar[Rejection]
+    REJECTION_INVALID_EARLY_CLOSE: _ClassVar[Rejection]
+    REJECTION_DATE_NOT_IN_CALENDAR: _ClassVar[Rejection]
+    REJECTION_LOT_REQUIRED: _ClassVar[Rejection]
+    REJECTION_LOT_NOT_FROM_ORDER: _ClassVar[Rejection]
+    REJECTION_PARTS_UNKNOWN: _ClassVar[Rejection]
 ASSET_KIND_UNSPECIFIED: AssetKind
 ASSET_KIND_CURRENCY: AssetKind
 ASSET_KIND_SECURITY: AssetKind
@@ -390,6 +397,13 @@ REJECTION_SOURCE_BLOCKED: Rejection
 REJECTION_NOTHING_TO_REVALUE: Rejection
 REJECTION_UNKNOWN_DELIVERY: Rejection
 REJECTION_HISTORY_ARCHIVED: Rejection
+REJECTION_NO_CALENDAR: Rejection
+REJECTION_INVALID_CALENDAR: Rejection
+REJECTION_INVALID_EARLY_CLOSE: Rejection
+REJECTION_DATE_NOT_IN_CALENDAR: Rejection
+REJECTION_LOT_REQUIRED: Rejection
+REJECTION_LOT_NOT_FROM_ORDER: Rejection
+REJECTION_PARTS_UNKNOWN: Rejection
 
 class Position(_message.Message):
     __slots__ = ("term", "index", "sequence")

@@ -114,7 +114,7 @@ class AuctionRules(_message.Message):
     def __init__(self, extension_seconds: _Optional[int] = ..., extensions_max: _Optional[int] = ..., random_end_seconds: _Optional[int] = ..., nearest_limit: bool = ...) -> None: ...
 
 class TradingCalendar(_message.Message):
-    __slots__ = ("zone", "weekdays", "periods", "opening_auction_minutes", "closing_auction_minutes", "holidays", "early_closes")
+    __slots__ = ("zone", "weekdays", "periods", "opening_auction_minutes", "closing_auction_minutes", "holidays", "early_closes", "last_date")
     ZONE_FIELD_NUMBER: _ClassVar[int]
     WEEKDAYS_FIELD_NUMBER: _ClassVar[int]
     PERIODS_FIELD_NUMBER: _ClassVar[int]
@@ -122,6 +122,7 @@ class TradingCalendar(_message.Message):
     CLOSING_AUCTION_MINUTES_FIELD_NUMBER: _ClassVar[int]
     HOLIDAYS_FIELD_NUMBER: _ClassVar[int]
     EARLY_CLOSES_FIELD_NUMBER: _ClassVar[int]
+    LAST_DATE_FIELD_NUMBER: _ClassVar[int]
     zone: str
     weekdays: _containers.RepeatedScalarFieldContainer[int]
     periods: _containers.RepeatedCompositeFieldContainer[TradingPeriod]
@@ -129,7 +130,28 @@ class TradingCalendar(_message.Message):
     closing_auction_minutes: int
     holidays: _containers.RepeatedScalarFieldContainer[str]
     early_closes: _containers.RepeatedCompositeFieldContainer[EarlyClose]
-    def __init__(self, zone: _Optional[str] = ..., weekdays: _Optional[_Iterable[int]] = ..., periods: _Optional[_Iterable[_Union[TradingPeriod, _Mapping]]] = ..., opening_auction_minutes: _Optional[int] = ..., closing_auction_minutes: _Optional[int] = ..., holidays: _Optional[_Iterable[str]] = ..., early_closes: _Optional[_Iterable[_Union[EarlyClose, _Mapping]]] = ...) -> None: ...
+    last_date: str
+    def __init__(self, zone: _Optional[str] = ..., weekdays: _Optional[_Iterable[int]] = ..., periods: _Optional[_Iterable[_Union[TradingPeriod, _Mapping]]] = ..., opening_auction_minutes: _Optional[int] = ..., closing_auction_minutes: _Optional[int] = ..., holidays: _Optional[_Iterable[str]] = ..., early_closes: _Optional[_Iterable[_Union[EarlyClose, _Mapping]]] = ..., last_date: _Optional[str] = ...) -> None: ...
+
+class EditTradingCalendar(_message.Message):
+    __slots__ = ("market_id", "add_holidays", "remove_holidays", "early_closes", "remove_early_closes", "last_date", "remove_last_date", "zone")
+    MARKET_ID_FIELD_NUMBER: _ClassVar[int]
+    ADD_HOLIDAYS_FIELD_NUMBER: _ClassVar[int]
+    REMOVE_HOLIDAYS_FIELD_NUMBER: _ClassVar[int]
+    EARLY_CLOSES_FIELD_NUMBER: _ClassVar[int]
+    REMOVE_EARLY_CLOSES_FIELD_NUMBER: _ClassVar[int]
+    LAST_DATE_FIELD_NUMBER: _ClassVar[int]
+    REMOVE_LAST_DATE_FIELD_NUMBER: _ClassVar[int]
+    ZONE_FIELD_NUMBER: _ClassVar[int]
+    market_id: int
+    add_holidays: _containers.RepeatedScalarFieldContainer[str]
+    remove_holidays: _containers.RepeatedScalarFieldContainer[str]
+    early_closes: _containers.RepeatedCompositeFieldContainer[EarlyClose]
+    remove_early_closes: _containers.RepeatedScalarFieldContainer[str]
+    last_date: str
+    remove_last_date: bool
+    zone: str
+    def __init__(self, market_id: _Optional[int] = ..., add_holidays: _Optional[_Iterable[str]] = ..., remove_holidays: _Optional[_Iterable[str]] = ..., early_closes: _Optional[_Iterable[_Union[EarlyClose, _Mapping]]] = ..., remove_early_closes: _Optional[_Iterable[str]] = ..., last_date: _Optional[str] = ..., remove_last_date: bool = ..., zone: _Optional[str] = ...) -> None: ...
 
 class TradingPeriod(_message.Message):
     __slots__ = ("open_minute", "close_minute")
