@@ -215,7 +215,7 @@ fn compare<O: Oracle>(mut oracle: O, seed: u64) -> u64 {
                 };
                 oracle.cancel(order.name);
                 let wanted = oracle.enter(name, order.side, quantity, Entry::Limit(price));
-                (core.apply_named(Body::ReplaceOrder(replace), name), wanted)
+                (core.apply_named(Body::from(replace), name), wanted)
             }
             (kind, _) => {
                 let entry = match kind {

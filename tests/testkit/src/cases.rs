@@ -159,7 +159,7 @@ fn book(act: Act, depth: u64, count: usize) -> Case {
             let quantity = Quantity(200);
             match act {
                 Act::Cancel => Body::CancelOrder(CancelOrder { account, order }),
-                _ => Body::ReplaceOrder(ReplaceOrder { account, order, quantity, price: None }),
+                _ => Body::from(ReplaceOrder { account, order, quantity, price: None }),
             }
         }
     };

@@ -386,7 +386,7 @@ impl Generator {
             _ => self.quantity(rng, &market),
         };
         let price = rng.chance(50).then(|| self.price(rng, &market));
-        Body::ReplaceOrder(ReplaceOrder { account, order, quantity, price })
+        Body::from(ReplaceOrder { account, order, quantity, price })
     }
 
     fn cancel(&self, rng: &mut Rng, fold: &Fold) -> Body {
@@ -476,7 +476,7 @@ impl Generator {
         changes.push(PhaseChange { at, phase: Phase::Closed });
         changes.push(PhaseChange { at: Timestamp(at.0 + rng.between(1, 3)), phase: Phase::Continuous });
         let market = self.market(rng).market;
-        Body::SetMarketSchedule(Box::new(SetMarketSchedule { market, changes }))
+        Body::from(SetMarketSchedule { market, changes })
     }
 
     /// Sets trading limits that orders sometimes exceed.

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use counterfoil_client::api;
-use counterfoil_core::command::Body;
+use counterfoil_core::command::{Body, DescribeItem};
 use futures::{StreamExt as _, TryStreamExt as _};
 
 use crate::catalogue::alike;
@@ -56,7 +56,7 @@ impl LedgerState {
     pub async fn load(client: &impl Cluster) -> Result<Self, ImportError> {
         let (items, plants) = (every_item(client).await?, every_plant(client).await?);
         let level = client.get_status(api::GetStatusRequest::default()).await?.feature_level;
-        let supports_details = level >= Body::DescribeItem(Box::default()).since();
+        let supports_details = level >= Body::from(DescribeItem::default()).since();
         let supports_updates = level >= Body::UpdateItem(Box::default()).since();
         let caller = client.get_caller(api::GetCallerRequest {}).await?;
         let assets = Self::of_assets(every_asset(client).await?);

@@ -215,6 +215,15 @@ pub trait Decode: Sized {
     }
 }
 
+/// Another encoding of some values of `T`, which has its own tag in a [`tagged!`] enum.
+pub trait Form<T>: Sized {
+    /// Returns `value` in this form, or `None` if it has another form.
+    fn of(value: &T) -> Option<Self>;
+
+    /// Reverses [`Form::of`].
+    fn translate(self) -> T;
+}
+
 macro_rules! integers {
     ($($int:ident: $fold:expr, $unfold:expr;)*) => {$(
         impl Integer for $int {

@@ -9,6 +9,7 @@ mod accounting;
 mod archive;
 mod calendar;
 mod capture;
+mod forms;
 mod key;
 mod levels;
 mod lots;

@@ -79,7 +79,7 @@ impl Shop {
         let (plant, production, scrap, adjustment) = (PLANT, WORKS, WORKS, WORKS);
         shop.accept(Body::DefinePlant(DefinePlant { plant, name, production, scrap, adjustment, locations }));
         let glue = BomLine { attrition: Attrition(100_000), ..line(GLUE, 1) };
-        shop.accept(Body::DefineBom(bom(CART, vec![line(WHEEL, 4), line(AXLE, 2), glue])));
+        shop.accept(Body::DefineBom(Box::new(bom(CART, vec![line(WHEEL, 4), line(AXLE, 2), glue]))));
         shop
     }
 
@@ -88,7 +88,7 @@ impl Shop {
         let mut shop = Self::new();
         for (asset, quantity) in [(WHEEL, 20), (AXLE, 12), (GLUE, 9)] {
             let (location, quantity, from) = (SHELF, Quantity(quantity), SUPPLIER);
-            shop.accept(Body::ReceiveStock(ReceiveStock { location, asset, quantity, from, lot: None }));
+            shop.accept(Body::from(ReceiveStock { location, asset, quantity, from, lot: None }));
         }
         shop
     }

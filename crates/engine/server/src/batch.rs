@@ -64,7 +64,6 @@ impl RequestMeta {
             self.fingerprints.push(command.fingerprint_of(&batch.bytes()[start..]));
         }
         let named = match &command.body {
-            Body::ReplaceOrder(replace) => Some((replace.account, replace.order)),
             Body::AmendOrder(amend) => Some((amend.account, amend.order)),
             Body::CancelOrder(cancel) => Some((cancel.account, cancel.order)),
             Body::NewOrder(_) | Body::Transfer(_) => None,

@@ -29,7 +29,12 @@ impl Generator {
             last_day: self.near_day(rng, 10),
             offsets: vec![UtcOffset::default()],
         };
-        Body::SetTradingHours(Box::new(SetTradingHours { market, changes: Vec::new(), calendar: Some(calendar) }))
+        Body::SetTradingHours(Box::new(SetTradingHours {
+            market,
+            changes: Vec::new(),
+            calendar: Some(calendar),
+            older_form: false,
+        }))
     }
 
     fn edit_calendar(&self, rng: &mut Rng, market: MarketId) -> Body {

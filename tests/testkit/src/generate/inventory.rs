@@ -27,18 +27,18 @@ impl Generator {
             return body;
         }
         match body {
-            Body::ReceiveStock(it) if rng.chance(60) => self.receive_goods(Receipt::Stock(it), rng, fold),
-            Body::ReceivePurchase(it) if rng.chance(60) => self.receive_goods(Receipt::Purchase(it), rng, fold),
+            Body::ReceiveGoods(it) if rng.chance(60) => self.receive_goods(it.receipt, rng, fold),
             // A return from the account that the issue would have delivered to.
             Body::IssueStock(IssueStock { location, asset, quantity, to, .. }) if rng.chance(15) => {
                 let receipt = ReceiveStock { location, asset, quantity, from: to, lot: None };
                 self.receive_goods(Receipt::Stock(receipt), rng, fold)
             }
-            Body::PlacePurchaseOrder(order) if rng.chance(40) => {
+            Body::PlacePricedOrder(it) if rng.chance(40) => {
+                let order = it.order;
                 let prices = order.lines.iter().map(|_| rng.chance(70).then(|| self.exact_price(rng))).collect();
-                Body::PlacePricedOrder(Box::new(PlacePricedOrder { order, prices }))
+                Body::PlacePricedOrder(Box::new(PlacePricedOrder { order, prices, older_form: false }))
             }
-            Body::DescribeItem(describe) if rng.chance(50) => self.update_item(*describe, rng),
+            Body::UpdateItem(it) if rng.chance(50) => self.update_item(it.describe, rng),
             Body::Disassemble(it) => self.vary_disassembly(*it, rng, fold),
             Body::AdjustStock(it) if rng.chance(35) => {
                 let plant = if rng.chance(self.swarm.typos + 5) { PlantId(2) } else { PLANT };
@@ -87,7 +87,7 @@ impl Generator {
             }
             receipt => receipt,
         };
-        Body::ReceiveGoods(Box::new(ReceiveGoods { receipt, terms }))
+        Body::ReceiveGoods(Box::new(ReceiveGoods { receipt, terms, older_form: false }))
     }
 
     fn update_item(&self, describe: DescribeItem, rng: &mut Rng) -> Body {
@@ -118,10 +118,16 @@ impl Generator {
             };
             let (product, parts) = *rng.pick(&[(GADGET, [AAPL, BTC]), (KIT, [BTC, DUST])]);
             let recovered = parts[..rng.below(3) as usize].iter().map(|part| material(*part, rng)).collect();
-            it = Disassemble { location: it.location, product: material(product, rng), recovered, options: None };
+            it = Disassemble {
+                location: it.location,
+                product: material(product, rng),
+                recovered,
+                options: None,
+                release_reason: None,
+            };
         }
         if rng.chance(30) {
-            Body::Salvage(Box::new(Salvage { disassemble: it, reason: reason() }))
+            Body::from(Salvage { disassemble: it, reason: reason() })
         } else {
             Body::Disassemble(Box::new(it))
         }

@@ -16,7 +16,7 @@ use counterfoil_rng::Rng;
 pub fn substitutes() -> [Body; 2] {
     [(AAPL, BTC), (BTC, DUST)].map(|(asset, item)| {
         let substitutes = Some(vec![Substitute { item, quantity: Quantity(3), per: Quantity(2) }]);
-        Body::DescribeItem(Box::new(DescribeItem { asset, substitutes, ..DescribeItem::default() }))
+        Body::from(DescribeItem { asset, substitutes, ..DescribeItem::default() })
     })
 }
 
@@ -53,14 +53,14 @@ impl Generator {
                 .map(|step| PriceBreak { from: Quantity(4 * step), price: Price(9 - step) })
                 .collect(),
         };
-        Body::DescribeItem(Box::new(DescribeItem {
+        Body::from(DescribeItem {
             asset: self.stocked_asset(rng),
             name: rng.chance(50).then(|| LongText::cut(&"Wälzlager ".repeat(rng.below(30) as usize))),
             substitutes: rng.chance(30).then(|| (0..rng.below(3)).map(|_| substitute(rng)).collect()),
             suppliers: rng.chance(60).then(|| (0..rng.below(3)).map(|_| supplier(rng)).collect()),
             fine_cost: rng.chance(40).then(|| rng.below(9_000_000)),
             ..DescribeItem::default()
-        }))
+        })
     }
 
     fn policy(&self, rng: &mut Rng, fold: &Fold) -> Body {
@@ -87,7 +87,7 @@ impl Generator {
             Material { component, quantity: self.units(rng), lot: self.lot(rng, fold, location, component) }
         };
         let (product, recovered) = (material(rng), (0..rng.below(3)).map(|_| material(rng)).collect());
-        Body::Disassemble(Box::new(Disassemble { location, product, recovered, options: None }))
+        Body::Disassemble(Box::new(Disassemble { location, product, recovered, options: None, release_reason: None }))
     }
 
     fn change_materials(&self, rng: &mut Rng, fold: &Fold) -> Body {

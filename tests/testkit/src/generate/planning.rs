@@ -204,7 +204,7 @@ impl Generator {
         let supplier = if rng.chance(90) { BANK } else { self.account(rng) };
         let number = Code::new("PO-7").expect("a code");
         let (plant, location) = (PLANT, self.location(rng));
-        Body::PlacePurchaseOrder(PlacePurchaseOrder { plant, location, supplier, number, lines })
+        Body::from(PlacePurchaseOrder { plant, location, supplier, number, lines })
     }
 
     fn receive_purchase(&self, rng: &mut Rng, fold: &Fold) -> Body {
@@ -212,7 +212,7 @@ impl Generator {
         let from = if rng.chance(90) { BANK } else { self.account(rng) };
         let receipt = rng.chance(60).then_some(PurchaseReceipt { from, lot: None });
         let quantity = self.units(rng);
-        Body::ReceivePurchase(ReceivePurchase { purchase, quantity, receipt })
+        Body::from(ReceivePurchase { purchase, quantity, receipt })
     }
 }
 

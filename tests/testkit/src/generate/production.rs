@@ -86,7 +86,7 @@ impl Swarm {
         let bom = |product, output, lines, by_products, operations| {
             let (version, output) = (BomVersion(1), Quantity(output));
             let from = Day(5);
-            Body::DefineBom(DefineBom { product, version, from, output, lines, by_products, operations })
+            Body::DefineBom(Box::new(DefineBom { product, version, from, output, lines, by_products, operations }))
         };
         let gadget = vec![line(AAPL, rng.between(1, 3), 0), line(BTC, rng.between(1, 9), 50_000)];
         let setup = BomLine { setup: Quantity(2), multiple: Quantity(5), ..line(BTC, 3, 0) };
@@ -186,7 +186,7 @@ impl Generator {
             8 | 9 => self.set_lot(rng, asset, lot),
             0 | 1 => {
                 let from = if rng.chance(80) { BANK } else { self.account(rng) };
-                Body::ReceiveStock(ReceiveStock { location, asset, quantity, from, lot })
+                Body::from(ReceiveStock { location, asset, quantity, from, lot })
             }
             2 => Body::IssueStock(IssueStock { location, asset, quantity, to: self.account(rng), lot }),
             3 => {
@@ -416,7 +416,7 @@ impl Generator {
                     optional: false,
                 };
                 let from = Day(rng.below(8) as i32);
-                Body::DefineBom(DefineBom {
+                Body::DefineBom(Box::new(DefineBom {
                     product: if rng.chance(60) { *rng.pick(&[KIT, GADGET]) } else { self.stocked_asset(rng) },
                     version: BomVersion(rng.between(1, 9) as u32),
                     from,
@@ -424,7 +424,7 @@ impl Generator {
                     lines: vec![line; rng.between(1, 2) as usize],
                     by_products: vec![ByProduct { asset: self.stocked_asset(rng), quantity }; rng.below(2) as usize],
                     operations: Vec::new(),
-                })
+                }))
             }
         }
     }

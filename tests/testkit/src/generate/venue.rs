@@ -169,12 +169,12 @@ impl Generator {
             periods: vec![TradingPeriod { open: 9 * 60, close: 17 * 60 }],
             ..TradingCalendar::default()
         });
-        Body::SetTradingHours(Box::new(SetTradingHours { market, changes, calendar }))
+        Body::SetTradingHours(Box::new(SetTradingHours { market, changes, calendar, older_form: false }))
     }
 
     /// Amends the stop price of a stop order, or any terms of any order.
     fn amend_order(&self, rng: &mut Rng, fold: &Fold) -> Body {
-        let Body::ReplaceOrder(replace) = self.replace(rng, fold) else { unreachable!("`replace` returns a replace") };
+        let Body::AmendOrder(replace) = self.replace(rng, fold) else { unreachable!("`replace` returns a replace") };
         let stops: Vec<_> = fold.open.iter().filter(|id| fold.orders[id].terms.has_stop()).collect();
         let (mut account, mut order, mut market) = (replace.account, replace.order, self.market(rng));
         let is_of_stop = !stops.is_empty() && rng.chance(60);
@@ -185,8 +185,8 @@ impl Generator {
         }
         let stop = rng.chance(if is_of_stop { 90 } else { 10 }).then(|| self.price(rng, &market));
         let price = rng.chance(30).then(|| self.price(rng, &market));
-        let quantity = (rng.chance(30) || stop.or(price).is_none()).then_some(replace.quantity);
-        Body::AmendOrder(Box::new(AmendOrder { account, order, quantity, price, stop }))
+        let quantity = replace.quantity.filter(|_| rng.chance(30) || stop.or(price).is_none());
+        Body::AmendOrder(AmendOrder { account, order, quantity, price, stop, older_form: false })
     }
 
     fn report(&self, rng: &mut Rng, terms: &CreateMarket) -> Body {

@@ -2,6 +2,7 @@
 
 use super::prelude::*;
 use super::{accounting, keys, orders};
+use counterfoil_core::codec::Form as _;
 use pb::command::Body as Wire;
 
 /// Validates and converts a command.
@@ -47,14 +48,22 @@ impl ToWire<pb::CommandDenied> for CommandDenied {
 
 /// Converts between the two `Body` enums. A row names a variant that both have. An operation that has another message
 /// too lists it first, as `Message as Operation if condition`: the condition identifies the commands in that form.
+/// `forms` lists the messages that the core translates, because they also have their own encoding.
 macro_rules! bodies {
-    (|$it:ident| $($message:ident $(as $operation:ident if $condition:expr)?,)*) => {
-        bodies!(@matches $it $($message [$($operation)? $message] $(if $condition)?,)*);
+    (|$it:ident| forms $forms:tt $($message:ident $(as $operation:ident if $condition:expr)?,)*) => {
+        bodies!(@matches $it $forms $($message [$($operation)? $message] $(if $condition)?,)*);
     };
-    (@matches $it:ident $($message:ident [$operation:ident $($wire_name:ident)?] $(if $condition:expr)?,)*) => {
+    (
+        @matches $it:ident { $($form:ident as $target:ident,)* }
+        $($message:ident [$operation:ident $($wire_name:ident)?] $(if $condition:expr)?,)*
+    ) => {
         fn body(wire: &Wire) -> Validated<Body> {
             match wire {
                 Wire::NewOrder(it) => orders::order_body(it).map_err(|error| error.within("new_order")),
+                $(Wire::$form(it) => match $form::from_wire(it, "") {
+                    Ok(form) => Ok(Body::from(form)),
+                    Err(error) => Err(within_variant(error, stringify!($form))),
+                },)*
                 $(Wire::$message(it) => match FromWire::from_wire(it, "") {
                     Ok(converted) => Ok(Body::$operation(converted)),
                     Err(error) => Err(within_variant(error, stringify!($message))),
@@ -66,6 +75,7 @@ macro_rules! bodies {
             match body {
                 Body::NewOrder(it) => Wire::NewOrder(it.to_wire()),
                 Body::EnterOrder(it) => Wire::NewOrder(it.to_wire()),
+                $(Body::$target(it) if let Some(form) = $form::of(it) => Wire::$form(form.to_wire()),)*
                 $(Body::$operation($it) $(if $condition)? => Wire::$message($it.to_wire()),)*
             }
         }
@@ -92,6 +102,15 @@ two_way! {
 
 bodies! {
     |it|
+    forms {
+        ReplaceOrder as AmendOrder,
+        SetMarketSchedule as SetTradingHours,
+        DescribeItem as UpdateItem,
+        ReceiveStock as ReceiveGoods,
+        Salvage as Disassemble,
+        ReceivePurchase as ReceiveGoods,
+        PlacePurchaseOrder as PlacePricedOrder,
+    }
     OpenAccount as CreateAccount if it.description.is_some(),
     SetPrefixRole as SetRole if it.prefix.is_some(),
     CorrectTrade as CancelTrade if it.correction.is_some(),
@@ -101,7 +120,6 @@ bodies! {
     SetAccountAsset,
     CreateMarket,
     SetMarketPhase,
-    SetMarketSchedule,
     SetPriceBands,
     SetTradingLimits,
     AmendMarket,
@@ -128,7 +146,6 @@ bodies! {
     ReverseTransaction,
     ClosePeriod,
     BuyPurchase,
-    ReplaceOrder,
     AmendOrder,
     CancelOrder,
     MassCancel,
@@ -138,7 +155,6 @@ bodies! {
     SetCalendar,
     DefineItem,
     DefineBom,
-    ReceiveStock,
     IssueStock,
     AdjustStock,
     CountStock,
@@ -155,11 +171,9 @@ bodies! {
     ReplanWorkOrder,
     ChangeMaterials,
     Disassemble,
-    DescribeItem,
     SetStockPolicy,
     SetWorkCentre,
     UndoCompletion,
-    PlacePurchaseOrder,
     PlaceCustomerOrder,
     ConfirmPurchase,
     ReturnPurchase,
@@ -167,11 +181,9 @@ bodies! {
     SetPlanLines,
     FirmPlan,
     ClosePlan,
-    ReceivePurchase,
     LinkPurchase,
     ClosePurchase,
     ReceiveGoods,
-    Salvage,
     UpdateItem,
     PlacePricedOrder,
     ReleaseIssuedLot,

@@ -9,7 +9,7 @@ two_way! {
     |wire, it|
     SetMarketSchedule { market_id: market, changes = phase_changes };
     SetTradingHours { market_id: market, changes = phase_changes }
-    incoming { calendar: calendar(wire)? }
+    incoming { calendar: calendar(wire)?, older_form: false }
     outgoing { calendar: it.calendar.as_ref().map(ToWire::to_wire) };
 
     EditTradingCalendar {

@@ -5,7 +5,9 @@ use counterfoil_core::production::EXPLOSION_MAX;
 
 two_way! {
     |wire, it|
-    ReceiveGoods { receipt, terms = or(ReceiptTerms::default()) } check terms_suit_receipt;
+    ReceiveGoods { receipt, terms = or(ReceiptTerms::default()) }
+    incoming { older_form: false }
+    check terms_suit_receipt;
     ReceiptTerms { expires_day: expires, price, allow_excess, delivery_sequence: delivery };
     ReceiveStock { location_id: location, asset_id: asset, quantity, from_account_id: from, lot };
     ReceivePurchase { purchase_id: purchase, quantity, receipt };
@@ -17,7 +19,9 @@ two_way! {
     ScrapStock { location_id: location, asset_id: asset, quantity, lot, reason };
     MoveStock { from_location_id: from, to_location_id: to, asset_id: asset, quantity, lot };
 
-    Disassemble { location_id: location, product, recovered = list(EXPLOSION_MAX), options } check check_parts;
+    Disassemble { location_id: location, product, recovered = list(EXPLOSION_MAX), options }
+    incoming { release_reason: None }
+    check check_parts;
     DisassemblyOptions {
         all_parts, work_order_id: work_order, as_made_on_day: as_made_on, part_lots = list(EXPLOSION_MAX),
     };

@@ -49,7 +49,8 @@ two_way! {
         phantom,
         part_number,
         exact_prices,
-    };
+    }
+    incoming { older_form: false };
     Units { stock_unit: stock, conversions = list(Self::CONVERSIONS_MAX) } check units_are_distinct;
     UnitConversion as Conversion { unit, quantity };
     Substitute { item_id: item, quantity, per };

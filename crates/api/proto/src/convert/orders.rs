@@ -29,7 +29,9 @@ two_way! {
 
     BuyPurchase { purchase_id: purchase, order = order_without_terms };
     ReplaceOrder { account_id: account, order, quantity, limit_price: price };
-    AmendOrder { account_id: account, order, quantity, limit_price: price, stop_price: stop } check amends_something;
+    AmendOrder { account_id: account, order, quantity, limit_price: price, stop_price: stop }
+    incoming { older_form: false }
+    check amends_something;
     CancelOrder { account_id: account, order };
     MassCancel { account_id: account, market_id: market, side };
 

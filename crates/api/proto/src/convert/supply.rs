@@ -13,7 +13,9 @@ two_way! {
         lines = non_empty_list(Self::LINES_MAX),
     };
     PurchaseOrderLine { purchase_id: planned, item_id: item, quantity, due_day: due, price = or(Price(0)) };
-    PlacePricedOrder { order, prices = list(PlacePurchaseOrder::LINES_MAX) } check has_one_price_per_line;
+    PlacePricedOrder { order, prices = list(PlacePurchaseOrder::LINES_MAX) }
+    incoming { older_form: false }
+    check has_one_price_per_line;
 
     ConfirmPurchase { purchase_id: purchase, quantity, due_day: due };
     ReturnPurchase { purchase_id: purchase, quantity, lot, reason, replace };

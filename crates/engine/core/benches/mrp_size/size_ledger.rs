@@ -113,7 +113,7 @@ impl Desk {
         for held in situation.available.iter().filter(|held| held.quantity.0 > 0) {
             let (asset, quantity) = (held.item, held.quantity);
             let receive = ReceiveStock { location: SHELF, asset, quantity, from: ISSUER, lot: None };
-            self.accept(Body::ReceiveStock(receive));
+            self.accept(Body::from(receive));
         }
         let under_way = self.create_plan();
         let orders = situation.receipts.iter().filter(|receipt| receipt.quantity.0 > 0).map(|receipt| OrderToFirm {
@@ -180,7 +180,7 @@ fn define_bom(product: AssetId, bom: &mrp::Bom) -> Body {
         lead_days: operation.lead_days,
         hourly_cost: operation.cost_per_hour,
     };
-    Body::DefineBom(DefineBom {
+    Body::DefineBom(Box::new(DefineBom {
         product,
         version: BomVersion(bom.version),
         from: bom.effective_from,
@@ -188,7 +188,7 @@ fn define_bom(product: AssetId, bom: &mrp::Bom) -> Body {
         lines: bom.lines.iter().map(line).collect(),
         by_products: Vec::new(),
         operations: bom.operations.iter().map(operation).collect(),
-    })
+    }))
 }
 
 /// Builds a ledger from the situation, calculates a plan from it and prints the timings. `expected` is the plan

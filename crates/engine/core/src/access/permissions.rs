@@ -116,7 +116,6 @@ impl Ledger {
             Body::SetAccountState(it) => operator(Over::Account(it.account)),
             Body::SetAccountAsset(it) => operator(Over::Account(it.account)),
             Body::SetMarketPhase(it) => operator(Over::Market(it.market)),
-            Body::SetMarketSchedule(it) => operator(Over::Market(it.market)),
             Body::SetPriceBands(it) => operator(Over::Market(it.market)),
             Body::AmendMarket(it) => operator(Over::Market(it.market)),
             Body::CancelMarketOrders(it) => operator(Over::Market(it.market)),
@@ -139,7 +138,6 @@ impl Ledger {
                 [trader(*account), trades(*market), self.purchase_planner(*purchase)]
             }
             // An existing order can be replaced or cancelled even if the permission for its market was revoked.
-            Body::ReplaceOrder(it) => one(trader(it.account)),
             Body::CancelOrder(it) => one(trader(it.account)),
             Body::MassCancel(it) => one(trader(it.account)),
             Body::CancelAllAfter(it) => one(trader(it.account)),
@@ -156,14 +154,10 @@ impl Ledger {
             }
             // Items, their lots and bills of materials are shared by all plants.
             Body::DefineItem(_)
-            | Body::DescribeItem(_)
             | Body::UpdateItem(_)
             | Body::DefineBom(_)
             | Body::SetLot(_)
-            | Body::ReleaseIssuedLot(_)
-            | Body::Salvage(_) => one(over(Role::Planner, Over::Everything)),
-            Body::ReceiveStock(receive) => self.stock_receiver(receive),
-            Body::ReceivePurchase(receive) => self.purchase_receiver(receive),
+            | Body::ReleaseIssuedLot(_) => one(over(Role::Planner, Over::Everything)),
             Body::ReceiveGoods(receive) => match &receive.receipt {
                 Receipt::Stock(receive) => self.stock_receiver(receive),
                 Receipt::Purchase(receive) => self.purchase_receiver(receive),
@@ -173,6 +167,7 @@ impl Ledger {
             Body::AdjustStock(it) => one(self.location_planner(it.location)),
             Body::CountStock(it) => one(self.location_planner(it.location)),
             Body::ScrapStock(it) => one(self.location_planner(it.location)),
+            Body::Disassemble(it) if it.release_reason.is_some() => one(over(Role::Planner, Over::Everything)),
             Body::Disassemble(it) => one(self.location_planner(it.location)),
             Body::MoveStock(MoveStock { from, to, .. }) => {
                 [self.location_planner(*from), self.location_planner(*to), None]
@@ -190,7 +185,6 @@ impl Ledger {
             Body::ClosePlan(it) => one(self.planner_of(it.plan)),
             Body::ClosePurchase(it) => one(self.purchase_planner(it.purchase)),
             Body::LinkPurchase(it) => one(self.purchase_planner(it.purchase)),
-            Body::PlacePurchaseOrder(it) => one(planner(it.plant)),
             Body::PlacePricedOrder(it) => one(planner(it.order.plant)),
             Body::PlaceCustomerOrder(it) => one(planner(it.plant)),
             Body::ConfirmPurchase(it) => one(self.purchase_planner(it.purchase)),

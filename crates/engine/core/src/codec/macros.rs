@@ -31,19 +31,23 @@ macro_rules! newtype {
 }
 
 /// Declares a struct that is encoded as its fields, in order. Numbered [optional fields](super::optional) may follow
-/// in an `optional { … }` section.
+/// in an `optional { … }` section. The fields of a `form { … }` section are not encoded: they select a
+/// [`Form`](super::Form).
 #[macro_export]
 macro_rules! record {
     ($(#[$meta:meta])* $vis:vis struct $name:ident {
         $($(#[$field_meta:meta])* $field_vis:vis $field:ident: $ty:ty,)*
     } $(optional {
         $($(#[$optional_meta:meta])* $number:literal => $optional_vis:vis $optional:ident: $optional_ty:ty,)*
+    })? $(form {
+        $($(#[$form_meta:meta])* $form_vis:vis $form:ident: $form_ty:ty,)*
     })?) => {
         $(#[$meta])*
         #[derive(Debug, Clone, PartialEq, Eq)]
         $vis struct $name {
             $($(#[$field_meta])* $field_vis $field: $ty,)*
             $($($(#[$optional_meta])* $optional_vis $optional: $optional_ty,)*)?
+            $($($(#[$form_meta])* $form_vis $form: $form_ty,)*)?
         }
 
         #[allow(unused_variables)]
@@ -74,6 +78,7 @@ macro_rules! record {
                 Ok(Self {
                     $($field: $crate::codec::Decode::decode(input)?,)*
                     $($($optional: Default::default(),)*)?
+                    $($($form: Default::default(),)*)?
                 })
             }
 
@@ -139,12 +144,15 @@ macro_rules! numbered {
     };
 }
 
-/// Declares an enum whose variants each hold one value, encoded as a stable tag byte followed by the value.
+/// Declares an enum whose variants each hold one value, encoded as a stable tag byte followed by the value. A
+/// `forms { … }` section gives a tag and a name to each other [`Form`](super::Form) of a variant.
 #[macro_export]
 macro_rules! tagged {
     ($(#[$meta:meta])* $vis:vis enum $name:ident {
         $($(#[$variant_meta:meta])* $tag:literal => $variant:ident($ty:ty),)*
-    }) => {
+    } $(forms {
+        $($form_tag:literal => $form:ident as $target:ident,)*
+    })?) => {
         $(#[$meta])*
         #[derive(Debug, Clone, PartialEq, Eq)]
         $vis enum $name { $($(#[$variant_meta])* $variant($ty),)* }
@@ -152,27 +160,39 @@ macro_rules! tagged {
         impl $name {
             /// Returns the name of this variant.
             #[allow(dead_code, reason = "not every enum's variant names are displayed")]
-            $vis const fn name(&self) -> &'static str {
+            $vis fn name(&self) -> &'static str {
                 match self {
+                    $($(Self::$target(value) if $form::of(value).is_some() => stringify!($form),)*)?
                     $(Self::$variant(_) => stringify!($variant),)*
                 }
             }
 
             /// Returns the stable tag of this variant.
             #[allow(dead_code, reason = "not every enum's variants are counted")]
-            $vis const fn tag(&self) -> u8 {
+            $vis fn tag(&self) -> u8 {
                 match self {
+                    $($(Self::$target(value) if $form::of(value).is_some() => $form_tag,)*)?
                     $(Self::$variant(_) => $tag,)*
                 }
             }
 
             /// The tag and the name of every variant.
             #[allow(dead_code, reason = "not every enum's variants are counted")]
-            $vis const VARIANTS: &'static [(u8, &'static str)] = &[$(($tag, stringify!($variant)),)*];
+            $vis const VARIANTS: &'static [(u8, &'static str)] =
+                &[$(($tag, stringify!($variant)),)* $($(($form_tag, stringify!($form)),)*)?];
         }
+        $($(impl From<$form> for $name {
+            #[inline]
+            fn from(form: $form) -> Self {
+                Self::$target(form.translate().into())
+            }
+        })*)?
         impl $crate::codec::Encode for $name {
             fn encode<O: $crate::codec::Output>(&self, out: &mut O) {
                 match self {
+                    $($(Self::$target(value) if let Some(form) = $form::of(value) => {
+                        $crate::codec::optional::put_tagged($form_tag, &form, out);
+                    })*)?
                     $(Self::$variant(value) => $crate::codec::optional::put_tagged($tag, value, out),)*
                 }
             }
@@ -191,6 +211,10 @@ macro_rules! tagged {
                 const { $(assert!($tag < $crate::codec::optional::FLAG, "the top bit of a tag is reserved");)* }
                 match u8::decode(input)? {
                     $($tag => Ok(Self::$variant($crate::codec::Decode::decode(input)?)),)*
+                    $($($form_tag => $form::decode(input).map(Self::from),)*)?
+                    $($(tag if $form::OPTIONAL_FIELDS != 0 && tag == $form_tag | $crate::codec::optional::FLAG => {
+                        $crate::codec::optional::take_flagged::<$form, I>(input).map(Self::from)
+                    })*)?
                     $(tag if <$ty as $crate::codec::Decode>::OPTIONAL_FIELDS != 0
                         && tag == $tag | $crate::codec::optional::FLAG =>
                     {

@@ -15,6 +15,10 @@ record! {
         /// The trading hours.
         pub calendar: Option<TradingCalendar>,
     }
+    form {
+        /// Whether the command arrived as `SetMarketSchedule`, which has no calendar and no past changes.
+        pub older_form: bool,
+    }
 }
 
 record! {

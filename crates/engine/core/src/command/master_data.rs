@@ -60,6 +60,10 @@ record! {
         /// the currency's smallest unit. The list replaces the previous list.
         pub exact_prices: Option<Vec<SupplierPrice>>,
     }
+    form {
+        /// Whether the command arrived as `DescribeItem`, which has only `describe`.
+        pub older_form: bool,
+    }
 }
 
 impl UpdateItem {

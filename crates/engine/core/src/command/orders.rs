@@ -192,6 +192,10 @@ record! {
         /// The new stop price.
         pub stop: Option<Price>,
     }
+    form {
+        /// Whether the command arrived as `ReplaceOrder`.
+        pub older_form: bool,
+    }
 }
 
 record! {

@@ -12,6 +12,10 @@ record! {
         /// The additional terms.
         pub terms: ReceiptTerms,
     }
+    form {
+        /// Whether the command arrived as `ReceiveStock` or `ReceivePurchase`, which have no terms.
+        pub older_form: bool,
+    }
 }
 
 tagged! {

@@ -55,6 +55,7 @@ impl Disassemble {
             product: Material { lot: resolution.lot, ..self.product },
             recovered: resolution.parts.iter().map(|part| part.material).collect(),
             options: None,
+            release_reason: self.release_reason,
         }
     }
 }

@@ -87,6 +87,10 @@ record! {
         /// The options for the leader, which [resolves](super::LotResolution) the parts and their lots.
         1 => pub options: Option<DisassemblyOptions>,
     }
+    form {
+        /// The reason for releasing the parts instead of quarantining them. Such a command is stored as [`Salvage`].
+        pub release_reason: Option<Code>,
+    }
 }
 
 record! {

@@ -33,6 +33,10 @@ record! {
         /// One entry for each line of `order`. An entry that is set replaces the price in that line.
         pub prices: Vec<Option<ExactPrice>>,
     }
+    form {
+        /// Whether the command arrived as `PlacePurchaseOrder`, which has no exact prices.
+        pub older_form: bool,
+    }
 }
 
 record! {

@@ -3,7 +3,7 @@
 use super::key::{ADMIN, KeySpace, PRODUCTION, TRANSFER, trading};
 #[allow(clippy::wildcard_imports, reason = "the table names every command")]
 use super::*;
-use crate::codec::tagged;
+use crate::codec::{Form as _, tagged};
 
 /// Declares [`Body`] and the `dispatch!` macro from rows of the form `tag => Variant(Type), level, key space, handler;`.
 ///
@@ -13,15 +13,18 @@ use crate::codec::tagged;
 /// - The handler is a method of the ledger. It also receives the effects, as its last argument.
 ///
 /// The first line names the values that a row may use: the variant's content and, in the handler, the command's id and
-/// the history.
+/// the history. `forms` lists the tag and the level of each other form of a command (`forms.rs`).
 macro_rules! commands {
-    (|$it:ident, $id:ident, $history:ident| $(
+    (|$it:ident, $id:ident, $history:ident| forms {
+        $($form_tag:literal => $form:ident as $target:ident, $form_level:expr;)*
+    } $(
         $(#[$doc:meta])*
         $tag:literal => $variant:ident($ty:ty), $level:expr, $key_space:expr, $handler:ident($($argument:expr),*);
     )*) => {
         tagged! {
             /// The operation that a command requests.
             pub enum Body { $($(#[$doc])* $tag => $variant($ty),)* }
+            forms { $($form_tag => $form as $target,)* }
         }
 
         #[allow(unused_variables, reason = "most rows do not depend on the command's content")]
@@ -29,7 +32,10 @@ macro_rules! commands {
             /// Returns the level that introduced this operation. See [`Command::since`].
             #[must_use]
             pub fn since(&self) -> u32 {
-                match self { $(Self::$variant($it) => $level,)* }
+                match self {
+                    $(Self::$target(command) if let Some($it) = $form::of(command) => $form_level,)*
+                    $(Self::$variant($it) => $level,)*
+                }
             }
 
             #[inline]
@@ -52,6 +58,16 @@ macro_rules! commands {
 
 commands! {
     |it, id, history|
+    forms {
+        21 => ReplaceOrder as AmendOrder, 1;
+        27 => SetMarketSchedule as SetTradingHours, 2;
+        34 => DescribeItem as UpdateItem, 2;
+        40 => ReceiveStock as ReceiveGoods, 1;
+        49 => Salvage as Disassemble, it.disassemble.since().max(3);
+        64 => ReceivePurchase as ReceiveGoods, 1;
+        67 => PlacePurchaseOrder as PlacePricedOrder, 2;
+    }
+
     /// Creates an asset.
     1 => CreateAsset(CreateAsset), it.since(), ADMIN, create_asset(it);
     /// Creates an account.
@@ -74,8 +90,6 @@ commands! {
     13 => ReverseTransfer(Box<ReverseTransfer>), 2, TRANSFER, reverse_transfer(id, it, history);
     /// Enters an order (FIX NewOrderSingle).
     20 => NewOrder(NewOrder), it.since(), trading(it.account), new_order(id, it, None);
-    /// Changes the price or quantity of an open order (FIX OrderCancelReplaceRequest).
-    21 => ReplaceOrder(ReplaceOrder), 1, trading(it.account), replace_order(it, history);
     /// Cancels an open order (FIX OrderCancelRequest).
     22 => CancelOrder(CancelOrder), 1, trading(it.account), cancel_order(it, history);
     /// Cancels open orders of an account (FIX OrderMassCancelRequest).
@@ -86,8 +100,6 @@ commands! {
     25 => EnterOrder(Box<EnterOrder>), it.since(), trading(it.order.account), enter_order(id, it);
     /// Cancels an account's open orders after a timeout, unless the timer is reset first.
     26 => CancelAllAfter(CancelAllAfter), 2, trading(it.account), cancel_all_after(it);
-    /// Sets a market's schedule of phase changes.
-    27 => SetMarketSchedule(Box<SetMarketSchedule>), 2, ADMIN, set_market_schedule(it);
     /// Sets a market's price bands.
     28 => SetPriceBands(SetPriceBands), 2, ADMIN, set_price_bands(it);
     /// Sets an account's trading limits for an asset.
@@ -99,17 +111,13 @@ commands! {
     /// Defines how an asset is planned.
     32 => DefineItem(DefineItem), 1, PRODUCTION, define_item(it);
     /// Adds a version of a bill of materials.
-    33 => DefineBom(DefineBom), 1, PRODUCTION, define_bom(it);
-    /// Sets additional master data of an item.
-    34 => DescribeItem(Box<DescribeItem>), 2, PRODUCTION, describe_item(it);
+    33 => DefineBom(Box<DefineBom>), 1, PRODUCTION, define_bom(it);
     /// Sets the stock policy of an item at a plant or location.
     35 => SetStockPolicy(Box<SetStockPolicy>), 2, PRODUCTION, set_stock_policy(it);
     /// Sets the capacity of a work centre.
     36 => SetWorkCentre(Box<SetWorkCentre>), 2, PRODUCTION, set_work_centre(it);
     /// Changes some fields of an item.
     37 => UpdateItem(Box<UpdateItem>), 3, PRODUCTION, update_item(it);
-    /// Receives goods into stock.
-    40 => ReceiveStock(ReceiveStock), 1, PRODUCTION, receive_stock(it);
     /// Issues goods from stock.
     41 => IssueStock(IssueStock), 1, PRODUCTION, issue_stock(it);
     /// Adjusts stock by a known difference.
@@ -124,10 +132,8 @@ commands! {
     46 => SetLot(SetLot), 2, PRODUCTION, set_lot(it);
     /// Disassembles products.
     47 => Disassemble(Box<Disassemble>), it.since(), PRODUCTION, disassemble(it);
-    /// Receives goods together with their expiry date or price.
+    /// Receives goods into stock, with or without a purchase.
     48 => ReceiveGoods(Box<ReceiveGoods>), 3, PRODUCTION, receive_goods(it);
-    /// Disassembles products of a blocked lot, and releases the parts.
-    49 => Salvage(Box<Salvage>), it.disassemble.since().max(3), PRODUCTION, salvage(it);
     /// Creates a work order.
     50 => CreateWorkOrder(CreateWorkOrder), 1, PRODUCTION, create_work_order(id, it);
     /// Reserves a work order's materials.
@@ -156,14 +162,10 @@ commands! {
     62 => FirmPlan(FirmPlan), 1, PRODUCTION, firm_plan(id, it);
     /// Closes a plan.
     63 => ClosePlan(ClosePlan), 1, PRODUCTION, close_plan(it);
-    /// Records a receipt against a planned purchase.
-    64 => ReceivePurchase(ReceivePurchase), 1, PRODUCTION, receive_purchase(it);
     /// Closes a planned purchase.
     65 => ClosePurchase(ClosePurchase), 1, PRODUCTION, close_purchase(it);
     /// Links a planned purchase to the order that fulfils it.
     66 => LinkPurchase(LinkPurchase), 1, PRODUCTION, link_purchase(it, history);
-    /// Places a purchase order with a supplier.
-    67 => PlacePurchaseOrder(PlacePurchaseOrder), 2, PRODUCTION, place_purchase_order(it);
     /// Records a supplier's confirmation.
     68 => ConfirmPurchase(ConfirmPurchase), 2, PRODUCTION, confirm_purchase(it);
     /// Returns goods to a supplier.
@@ -182,7 +184,7 @@ commands! {
     75 => AddAuditEntry(Box<AddAuditEntry>), 2, ADMIN, add_audit_entry(it);
     /// Places a customer order.
     80 => PlaceCustomerOrder(PlaceCustomerOrder), 2, PRODUCTION, place_customer_order(it);
-    /// Places a purchase order with exact prices.
+    /// Places a purchase order with a supplier.
     81 => PlacePricedOrder(Box<PlacePricedOrder>), 3, PRODUCTION, place_priced_order(it);
     /// Releases a blocked lot for one work order to which it was issued.
     82 => ReleaseIssuedLot(Box<ReleaseIssuedLot>), 3, PRODUCTION, release_issued_lot(it);
@@ -221,7 +223,7 @@ commands! {
     /// Sets a market's calendar and schedule, with immediate effect.
     107 => SetTradingHours(Box<SetTradingHours>), it.since(), ADMIN, set_trading_hours(it);
     /// Changes the price, quantity or stop price of an open order.
-    108 => AmendOrder(Box<AmendOrder>), 3, trading(it.account), amend_order(it, history);
+    108 => AmendOrder(AmendOrder), 3, trading(it.account), amend_order(it, history);
     /// Cancels a session's orders after a timeout, unless the timer is reset first.
     109 => CancelSessionAfter(CancelSessionAfter), 3, trading(it.account), cancel_session_after(it);
     /// Reports a trade that was agreed elsewhere.
@@ -239,3 +241,6 @@ commands! {
     /// Cancels all orders of a market.
     117 => CancelMarketOrders(CancelMarketOrders), 4, ADMIN, cancel_market_orders(it);
 }
+
+// A proposal holds hundreds of bodies, each as large as the largest variant.
+const _: () = assert!(size_of::<Body>() <= 96, "box the new command");

@@ -161,8 +161,8 @@ mod tests {
         exchange.enter(limit(BOB, Side::Buy, 10, 130));
         let (bid, _) = exchange.enter(limit(BOB, Side::Buy, 9, 90));
         let smaller = ReplaceOrder { account: BOB, order: OrderRef::OrderId(bid), quantity: Quantity(5), price: None };
-        exchange.accept(Body::ReplaceOrder(smaller.clone()));
-        exchange.accept(Body::ReplaceOrder(ReplaceOrder { price: Some(Price(91)), ..smaller }));
+        exchange.accept(Body::from(smaller.clone()));
+        exchange.accept(Body::from(ReplaceOrder { price: Some(Price(91)), ..smaller }));
         exchange.accept(Body::CancelOrder(CancelOrder { account: ANN, order: OrderRef::OrderId(sold) }));
         // Add a stop order, which is stored in the stop table.
         let (order, terms) = (limit(ANN, Side::Sell, 1, 125), vec![OrderTerm::Stop(Price(119))]);
@@ -185,7 +185,7 @@ mod tests {
         change_hold(exchange);
         describe(exchange, account);
         let (location, quantity, from) = (SHELF, Quantity(4), SUPPLIER);
-        exchange.accept(Body::ReceiveStock(ReceiveStock { location, asset: GLUE, quantity, from, lot: None }));
+        exchange.accept(Body::from(ReceiveStock { location, asset: GLUE, quantity, from, lot: None }));
         exchange.accept(Body::Transfer(transfer(SHELF, YARD, GLUE, 4)));
     }
 

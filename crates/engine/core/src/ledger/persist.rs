@@ -383,7 +383,7 @@ mod tests {
         exchange.accept(Body::EnterOrder(Box::new(EnterOrder { order, terms })));
         exchange.accept(Body::Transfer(pending(ANN, BOB, USD, 10, Some(99))));
         let changes = [50, 60].map(|at| PhaseChange { at: Timestamp(at), phase: Phase::Auction }).to_vec();
-        exchange.accept(Body::SetMarketSchedule(Box::new(SetMarketSchedule { market: BOLT_USD, changes })));
+        exchange.accept(Body::from(SetMarketSchedule { market: BOLT_USD, changes }));
         exchange
     }
 

@@ -149,7 +149,7 @@ impl Ledger {
                 ..Hashes::default()
             },
             Body::CancelOrder(cancel) => self.prefetch_order(cancel.account, cancel.order),
-            Body::ReplaceOrder(replace) => self.prefetch_order(replace.account, replace.order),
+            Body::AmendOrder(amend) => self.prefetch_order(amend.account, amend.order),
             _ => entered(command).map_or_else(Hashes::default, |order| self.prefetch_new_order(command.id, order)),
         }
     }

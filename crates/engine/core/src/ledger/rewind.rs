@@ -91,7 +91,7 @@ mod tests {
         exchange.accept(Body::SetAuctionRules(SetAuctionRules { market: BOLT_USD, rules, seed: 1 }));
         let changes = [(900, Phase::Auction), (1_000, Phase::Closed)];
         let changes = changes.map(|(at, phase)| PhaseChange { at: Timestamp(at * SECOND), phase }).to_vec();
-        exchange.accept(Body::SetMarketSchedule(Box::new(SetMarketSchedule { market: BOLT_USD, changes })));
+        exchange.accept(Body::from(SetMarketSchedule { market: BOLT_USD, changes }));
         exchange.enter(NewOrder { time_in_force: TimeInForce::Day, ..limit(ANN, Side::Buy, 1, 1) });
         exchange.wait_until(1_000 * SECOND);
         exchange.accept(Body::CancelSessionAfter(CancelSessionAfter {

@@ -250,14 +250,17 @@ mod tests {
     fn bom_cycles_are_rejected() {
         let mut shop = Shop::new();
         let own = DefineBom { version: BomVersion(9), from: Day(9), ..bom(CART, vec![line(CART, 1)]) };
-        assert_eq!(shop.expect_rejection(Body::DefineBom(own)), Rejection::BomCycle);
-        assert_eq!(shop.expect_rejection(Body::DefineBom(bom(WHEEL, vec![line(CART, 1)]))), Rejection::BomCycle);
+        assert_eq!(shop.expect_rejection(Body::DefineBom(Box::new(own))), Rejection::BomCycle);
+        assert_eq!(
+            shop.expect_rejection(Body::DefineBom(Box::new(bom(WHEEL, vec![line(CART, 1)])))),
+            Rejection::BomCycle
+        );
         // The cycle runs through a version that is no longer in effect.
         let [one, two] = [50, 51].map(|number| part(&mut shop, number));
-        shop.accept(Body::DefineBom(bom(one, vec![line(two, 1)])));
+        shop.accept(Body::DefineBom(Box::new(bom(one, vec![line(two, 1)]))));
         let later = DefineBom { version: BomVersion(2), from: Day(2), ..bom(one, vec![line(WHEEL, 1)]) };
-        shop.accept(Body::DefineBom(later));
-        assert_eq!(shop.expect_rejection(Body::DefineBom(bom(two, vec![line(one, 1)]))), Rejection::BomCycle);
+        shop.accept(Body::DefineBom(Box::new(later)));
+        assert_eq!(shop.expect_rejection(Body::DefineBom(Box::new(bom(two, vec![line(one, 1)])))), Rejection::BomCycle);
     }
 
     #[test]
@@ -267,14 +270,14 @@ mod tests {
         // Define the BOMs from the top down, so that each definition increases the depth of all items above the newly
         // defined one.
         for pair in parts[..33].windows(2) {
-            shop.accept(Body::DefineBom(bom(pair[0], vec![line(pair[1], 1)])));
+            shop.accept(Body::DefineBom(Box::new(bom(pair[0], vec![line(pair[1], 1)]))));
         }
         let too_deep = bom(parts[32], vec![line(parts[33], 1)]);
-        assert_eq!(shop.expect_rejection(Body::DefineBom(too_deep)), Rejection::BomTooDeep);
+        assert_eq!(shop.expect_rejection(Body::DefineBom(Box::new(too_deep))), Rejection::BomTooDeep);
         let last = bom(parts[33], vec![line(parts[1], 1)]);
-        shop.accept(Body::DefineBom(last));
+        shop.accept(Body::DefineBom(Box::new(last)));
         let around = bom(parts[32], vec![line(parts[33], 1)]);
-        assert_eq!(shop.expect_rejection(Body::DefineBom(around)), Rejection::BomCycle);
+        assert_eq!(shop.expect_rejection(Body::DefineBom(Box::new(around))), Rejection::BomCycle);
     }
 
     #[test]
@@ -296,9 +299,9 @@ mod tests {
             (DefineBom { output: Quantity(0), ..good() }, Rejection::Overflow),
             (DefineBom { from: Day(1), ..good() }, Rejection::BomDateTaken),
         ] {
-            assert_eq!(shop.expect_rejection(Body::DefineBom(new)), reason);
+            assert_eq!(shop.expect_rejection(Body::DefineBom(Box::new(new))), reason);
         }
-        shop.accept(Body::DefineBom(good()));
+        shop.accept(Body::DefineBom(Box::new(good())));
     }
 
     #[test]
@@ -306,7 +309,7 @@ mod tests {
         let mut shop = Shop::new();
         for (version, from) in [(2, 20), (3, 10)] {
             let (version, from) = (BomVersion(version), Day(from));
-            shop.accept(Body::DefineBom(DefineBom { version, from, ..bom(CART, vec![line(AXLE, 1)]) }));
+            shop.accept(Body::DefineBom(Box::new(DefineBom { version, from, ..bom(CART, vec![line(AXLE, 1)]) })));
         }
         let version = |day| shop.ledger.bom_on(CART, Day(day)).map(|bom| bom.bom.version.0);
         assert_eq!([-5, 1, 9, 10, 19, 20, 99].map(version), [1, 1, 1, 3, 3, 2, 2].map(Some));

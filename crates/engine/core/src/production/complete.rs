@@ -359,7 +359,7 @@ mod tests {
         let lines = vec![line(WHEEL, 1)];
         let (version, from) = (BomVersion(5), Day(5));
         let new = DefineBom { version, from, output: Quantity(2), by_products, operations, ..bom(CART, lines) };
-        shop.accept(Body::DefineBom(new));
+        shop.accept(Body::DefineBom(Box::new(new)));
         shop.release(CreateWorkOrder { version: Some(version), ..cart(quantity) })
     }
 
@@ -431,7 +431,7 @@ mod tests {
     #[test]
     fn completion_uses_the_specified_lot() {
         let mut shop = Shop::stocked();
-        shop.accept(Body::DefineBom(bom(GLUE, vec![line(AXLE, 1)])));
+        shop.accept(Body::DefineBom(Box::new(bom(GLUE, vec![line(AXLE, 1)]))));
         let id = shop.release(CreateWorkOrder { product: GLUE, ..cart(2) });
         let (good, scrap, loss) = (Quantity(1), Quantity(1), Quantity(0));
         let named = CompleteWorkOrder { work_order: id, good, scrap, loss, lot: Some(code("G-7")) };

@@ -173,8 +173,8 @@ mod tests {
             operations: vec![hour],
             ..bom(CART, vec![line(WHEEL, 4), line(AXLE, 2)])
         };
-        shop.accept(Body::DefineBom(new));
-        shop.accept(Body::DefineBom(bom(BOX, vec![line(CART, 2), line(WHEEL, 1)])));
+        shop.accept(Body::DefineBom(Box::new(new)));
+        shop.accept(Body::DefineBom(Box::new(bom(BOX, vec![line(CART, 2), line(WHEEL, 1)]))));
         let found = shop.ledger.cost_input(BOX, Day(40)).and_then(CostInput::calculate).expect("the roll-up succeeds");
         let costs: Vec<_> = found
             .iter()
@@ -195,9 +195,9 @@ mod tests {
         let mut shop = Shop::new();
         let optional = BomLine { optional: true, ..line(AXLE, 1) };
         let by_products = vec![ByProduct { asset: DUST, quantity: Quantity(1) }];
-        shop.accept(Body::DefineBom(DefineBom { by_products, ..bom(BOX, vec![line(WHEEL, 1), optional]) }));
+        shop.accept(Body::DefineBom(Box::new(DefineBom { by_products, ..bom(BOX, vec![line(WHEEL, 1), optional]) })));
         let (version, from) = (BomVersion(2), Day(40));
-        shop.accept(Body::DefineBom(DefineBom { version, from, ..bom(BOX, vec![line(GLUE, 1)]) }));
+        shop.accept(Body::DefineBom(Box::new(DefineBom { version, from, ..bom(BOX, vec![line(GLUE, 1)]) })));
         let items = |day| {
             let found = shop.ledger.cost_input(BOX, Day(day)).and_then(CostInput::calculate).expect("a cost");
             found.iter().map(|cost| cost.item).collect::<Vec<_>>()

@@ -223,7 +223,7 @@ mod tests {
         let mut shop = Shop::new();
         shop.raise();
         let (location, asset, quantity, from) = (SHELF, WHEEL, Quantity(100), SUPPLIER);
-        shop.accept(Body::ReceiveStock(ReceiveStock { location, asset, quantity, from, lot: None }));
+        shop.accept(Body::from(ReceiveStock { location, asset, quantity, from, lot: None }));
         let plan = draft(&mut shop, lines);
         firm(&mut shop, plan);
         (shop, plan)

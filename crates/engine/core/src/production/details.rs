@@ -53,16 +53,6 @@ impl Supplier {
 }
 
 impl Ledger {
-    pub(crate) fn describe_item(&mut self, describe: &DescribeItem, effects: &mut Effects) -> Result<(), Rejection> {
-        let slot = self.known_item(describe.asset)?;
-        let details = self.described(describe);
-        self.check_details(describe.asset, &details)?;
-
-        self.put_details(describe.asset, details);
-        self.finish_description(slot, describe.clone(), effects);
-        Ok(())
-    }
-
     /// Returns the details that the item would have after the command.
     pub(super) fn described(&self, describe: &DescribeItem) -> ItemDetails {
         let DescribeItem { asset, name, description, units, substitutes, suppliers, .. } = describe.clone();

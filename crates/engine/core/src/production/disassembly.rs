@@ -11,7 +11,7 @@ use std::collections::BTreeMap;
 use super::blocking::Provenance;
 use super::origins::{Content, OrderItem};
 use super::release::EXPLOSION_MAX;
-use crate::command::{Disassemble, LotResolution, Material, MaterialChange, RecoveredPart, Salvage};
+use crate::command::{Disassemble, LotResolution, Material, MaterialChange, RecoveredPart};
 use crate::event::{Effects, EventBody, StockMoved};
 use crate::ledger::Ledger;
 use crate::rejection::Rejection;
@@ -43,19 +43,18 @@ fn raise(parts: &mut Parts, item: AssetId, quantity: u64) {
 }
 
 impl Ledger {
-    /// Moves the product into production and the recovered parts out of it. Parts of a blocked lot are quarantined.
+    /// Moves the product into production and the recovered parts out of it. Parts of a blocked lot are quarantined,
+    /// unless the command releases them.
     pub(crate) fn disassemble(&mut self, disassemble: &Disassemble, effects: &mut Effects) -> Result<(), Rejection> {
+        if let Some(reason) = disassemble.release_reason {
+            self.take_apart(disassemble, Provenance::Clean, effects)?;
+            self.emit(EventBody::PartsReleased(reason), effects);
+            return Ok(());
+        }
         let Disassemble { location, product, .. } = *disassemble;
         let lot = self.resolution(effects).and_then(|resolution| resolution.lot).or(product.lot);
         let is_blocked = self.has(Rule::BlocksPropagate) && self.is_blocked(location, product.component, lot);
         self.take_apart(disassemble, if is_blocked { Provenance::Blocked } else { Provenance::Unknown }, effects)
-    }
-
-    /// Like [`Self::disassemble`], but quarantines nothing.
-    pub(crate) fn salvage(&mut self, salvage: &Salvage, effects: &mut Effects) -> Result<(), Rejection> {
-        self.take_apart(&salvage.disassemble, Provenance::Clean, effects)?;
-        self.emit(EventBody::PartsReleased(salvage.reason), effects);
-        Ok(())
     }
 
     fn take_apart(

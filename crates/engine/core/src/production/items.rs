@@ -131,7 +131,9 @@ impl Ledger {
         self.check_details(asset, &details)?;
 
         self.put_details(asset, details);
-        self.emit(EventBody::ItemUpdated(Box::new(update.clone())), effects);
+        if !update.older_form {
+            self.emit(EventBody::ItemUpdated(Box::new(update.clone())), effects);
+        }
         let mut describe = update.describe.clone();
         if item != before {
             self.production.items[slot].item = item;
@@ -142,7 +144,7 @@ impl Ledger {
             let kept = u64::try_from(item.fine_cost()).ok().filter(|_| cost_remainder != 0);
             describe.fine_cost = describe.fine_cost.or(kept);
         }
-        if describe != (DescribeItem { asset, ..DescribeItem::default() }) {
+        if update.older_form || describe != (DescribeItem { asset, ..DescribeItem::default() }) {
             self.finish_description(slot, describe, effects);
         }
         Ok(())

@@ -320,7 +320,7 @@ mod tests {
         let id = shop.release(CreateWorkOrder { over_issue: OverIssue::Warn, ..cart(2) });
         let other = shop.release(CreateWorkOrder { over_issue: OverIssue::Warn, ..cart(2) });
         for lot in ["A", "B", "C"] {
-            shop.accept(Body::ReceiveStock(receive(lot)));
+            shop.accept(Body::from(receive(lot)));
         }
         let of = |lot| Material { component: GLUE, quantity: Quantity(2), lot: Some(code(lot)) };
         let issue = |work_order, lot| Body::IssueMaterials(IssueMaterials { work_order, materials: vec![of(lot)] });
@@ -365,10 +365,10 @@ mod tests {
             shop.accept(Body::CreateAsset(CreateAsset { asset, code, scale: 0, kind: AssetKind::Material }));
             shop.accept(Body::DefineItem(DefineItem { lot_tracked: true, ..item(asset) }));
             let unit = ReceiveStock { location: SHELF, asset, quantity: Quantity(1), from: SUPPLIER, lot: None };
-            shop.propose(false, vec![Body::ReceiveStock(unit); LOTS_MAX as usize]);
+            shop.propose(false, vec![Body::from(unit); LOTS_MAX as usize]);
         }
         let each = u64::from(LOTS_MAX);
-        shop.accept(Body::DefineBom(bom(BOX, parts.map(|part| line(part, each)).to_vec())));
+        shop.accept(Body::DefineBom(Box::new(bom(BOX, parts.map(|part| line(part, each)).to_vec()))));
         let id = shop.release(CreateWorkOrder { product: BOX, backflush: true, ..cart(1) });
         let (good, scrap, loss) = (Quantity(1), Quantity(0), Quantity(0));
         let complete = Body::CompleteWorkOrder(CompleteWorkOrder { work_order: id, good, scrap, loss, lot: None });
@@ -389,7 +389,7 @@ mod tests {
         let id = shop.release(CreateWorkOrder { over_issue: OverIssue::Warn, ..cart(1) });
         shop.accept(issue(id, &[(GLUE, 9)]));
         let unit = ReceiveStock { location: SHELF, asset: GLUE, quantity: Quantity(1), from: SUPPLIER, lot: None };
-        shop.propose(false, vec![Body::ReceiveStock(unit); LOTS_MAX as usize]);
+        shop.propose(false, vec![Body::from(unit); LOTS_MAX as usize]);
         assert_eq!(shop.expect_rejection(issue(id, &[(GLUE, LOTS_MAX.into())])), Rejection::LotsAboveMax);
         shop.accept(issue(id, &[(GLUE, u64::from(LOTS_MAX) - 1)]));
     }

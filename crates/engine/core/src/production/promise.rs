@@ -97,7 +97,7 @@ mod tests {
         let line =
             PurchaseOrderLine { planned: None, item: WHEEL, quantity: Quantity(10), due: Day(20), price: Price(0) };
         let (plant, location, supplier, number, lines) = (PLANT, SHELF, SUPPLIER, code("PO-1"), vec![line]);
-        shop.accept(Body::PlacePurchaseOrder(PlacePurchaseOrder { plant, location, supplier, number, lines }));
+        shop.accept(Body::from(PlacePurchaseOrder { plant, location, supplier, number, lines }));
         assert_eq!(promised(&shop), [(10, 7)]);
         // The delivery to Ann consumes only her order, not Bob's.
         let (location, asset, lot) = (SHELF, WHEEL, None);
@@ -113,7 +113,7 @@ mod tests {
         let line =
             PurchaseOrderLine { planned: None, item: WHEEL, quantity: Quantity(10), due: Day(20), price: Price(0) };
         let (plant, location, supplier, number, lines) = (PLANT, SHELF, SUPPLIER, code("PO-1"), vec![line]);
-        shop.accept(Body::PlacePurchaseOrder(PlacePurchaseOrder { plant, location, supplier, number, lines }));
+        shop.accept(Body::from(PlacePurchaseOrder { plant, location, supplier, number, lines }));
         assert_eq!(promised(&shop), [(10, 5), (20, 15)]);
     }
 }

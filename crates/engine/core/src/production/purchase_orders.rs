@@ -25,32 +25,15 @@ use crate::table::Slot;
 use crate::types::{Day, ExactPrice, PlanId, PurchaseId, Quantity, StockMoveKind};
 
 impl Ledger {
-    pub(crate) fn place_purchase_order(
-        &mut self,
-        order: &PlacePurchaseOrder,
-        effects: &mut Effects,
-    ) -> Result<(), Rejection> {
-        self.order_lines(order, &[], effects)
-    }
-
+    /// Orders every line or none.
     pub(crate) fn place_priced_order(
         &mut self,
-        PlacePricedOrder { order, prices }: &PlacePricedOrder,
+        PlacePricedOrder { order, prices, .. }: &PlacePricedOrder,
         effects: &mut Effects,
     ) -> Result<(), Rejection> {
         if prices.len() != order.lines.len() || !prices.iter().flatten().all(|price| price.is_valid()) {
             return Err(Rejection::Overflow);
         }
-        self.order_lines(order, prices, effects)
-    }
-
-    /// Orders every line or none. An entry in `prices` replaces the price of the line with the same index.
-    fn order_lines(
-        &mut self,
-        order: &PlacePurchaseOrder,
-        prices: &[Option<ExactPrice>],
-        effects: &mut Effects,
-    ) -> Result<(), Rejection> {
         self.known_plant(order.plant)?;
         self.check_location(order.plant, order.location)?;
         self.active_account(order.supplier)?;

@@ -17,7 +17,6 @@ use crate::ledger::pieces::PieceKey;
 use crate::ledger::records::Order;
 use crate::ledger::slots::Slab;
 use crate::rejection::Rejection;
-use crate::rules::Rule;
 use crate::state::{History, Table};
 use crate::table::Slot;
 use crate::types::{AccountId, AssetId, CommandId, ExactPrice, MarketId, PurchaseId, Quantity, Side};
@@ -68,14 +67,6 @@ impl Ledger {
         self.production.on_order.forget_bought(&before);
         self.production.on_order.expect_bought(&purchase);
         self.touch(Table::Purchase, slot);
-    }
-
-    pub(crate) fn receive_purchase(
-        &mut self,
-        receive: &ReceivePurchase,
-        effects: &mut Effects,
-    ) -> Result<(), Rejection> {
-        self.receive_against_purchase(receive, !self.has(Rule::PurchaseChecks), effects)
     }
 
     /// Records a receipt against a purchase. Receiving more than the purchase's quantity leaves nothing outstanding. An
@@ -264,7 +255,7 @@ mod tests {
 
     fn receive(purchase: PurchaseId, quantity: u64, from: Option<crate::types::AccountId>) -> Body {
         let receipt = from.map(|from| PurchaseReceipt { from, lot: None });
-        Body::ReceivePurchase(ReceivePurchase { purchase, quantity: Quantity(quantity), receipt })
+        Body::from(ReceivePurchase { purchase, quantity: Quantity(quantity), receipt })
     }
 
     #[test]

@@ -395,12 +395,12 @@ mod tests {
     #[test]
     fn where_used_lists_every_line_with_the_component() {
         let mut shop = Shop::new();
-        shop.accept(Body::DefineBom(bom(BOX, vec![line(WHEEL, 1), line(AXLE, 1), line(WHEEL, 2)])));
-        shop.accept(Body::DefineBom(DefineBom {
+        shop.accept(Body::DefineBom(Box::new(bom(BOX, vec![line(WHEEL, 1), line(AXLE, 1), line(WHEEL, 2)]))));
+        shop.accept(Body::DefineBom(Box::new(DefineBom {
             version: BomVersion(2),
             from: Day(2),
             ..bom(CART, vec![line(AXLE, 1)])
-        }));
+        })));
         let used: Vec<_> = shop.ledger.where_used(WHEEL).map(|(bom, line)| (bom.product, line.quantity.0)).collect();
         assert_eq!(used, [(CART, 4), (BOX, 1), (BOX, 2)]);
         assert_eq!(shop.ledger.where_used(CART).count(), 0);
@@ -410,7 +410,7 @@ mod tests {
     fn a_part_of_several_assemblies_is_summed_before_it_is_rounded() {
         let mut shop = Shop::new();
         let optional = crate::command::BomLine { optional: true, ..line(AXLE, 5) };
-        shop.accept(Body::DefineBom(bom(BOX, vec![line(CART, 2), line(GLUE, 1), optional])));
+        shop.accept(Body::DefineBom(Box::new(bom(BOX, vec![line(CART, 2), line(GLUE, 1), optional]))));
         let needs = |quantity| {
             let needs = shop.ledger.gross_needs(BOX, Quantity(quantity), Day(1))?;
             Ok(needs.iter().map(|need| (need.item.asset, need.quantity.0, need.leaf)).collect::<Vec<_>>())

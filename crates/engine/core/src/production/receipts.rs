@@ -1,9 +1,10 @@
-//! Receipts with an expiry date, a price or, for returned goods, a reference to their original delivery.
+//! Receipts, which may have an expiry date, a price or, for returned goods, a reference to their original delivery.
 
 use crate::command::{Receipt, ReceiptTerms, ReceiveGoods};
 use crate::event::{Effects, EventBody};
 use crate::ledger::Ledger;
 use crate::rejection::Rejection;
+use crate::rules::Rule;
 
 impl Ledger {
     /// Executes a receipt, and emits a `ReceiptTermsSet` event with its terms. Valuation reads the price and the
@@ -40,12 +41,16 @@ impl Ledger {
             // Goods with a price were bought.
             Receipt::Stock(stock) if price.is_some() && delivery.is_none() => self.receive_purchased(stock, effects)?,
             Receipt::Stock(stock) => self.receive_stock(stock, effects)?,
-            Receipt::Purchase(purchase) => self.receive_against_purchase(purchase, allow_excess, effects)?,
+            Receipt::Purchase(purchase) => {
+                self.receive_against_purchase(purchase, allow_excess || !self.has(Rule::PurchaseChecks), effects)?;
+            }
         }
         if let Some((lot, day)) = expiry {
             self.set_receipt_expiry(asset, lot, day, effects);
         }
-        self.emit(EventBody::ReceiptTermsSet(Box::new(receive.terms)), effects);
+        if !receive.older_form {
+            self.emit(EventBody::ReceiptTermsSet(Box::new(receive.terms)), effects);
+        }
         Ok(())
     }
 }

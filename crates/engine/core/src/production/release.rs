@@ -303,7 +303,7 @@ mod tests {
         let optional = BomLine { optional: true, ..line(GLUE, 5) };
         // Two lines each require a cart, but the carts' glue is rounded only once.
         let lines = vec![line(WHEEL, 1), line(CART, 1), optional, line(AXLE, 3), line(CART, 1)];
-        shop.accept(Body::DefineBom(bom(BOX, lines)));
+        shop.accept(Body::DefineBom(Box::new(bom(BOX, lines))));
         let boxed = |optional| CreateWorkOrder { product: BOX, optional, ..cart(1) };
         let id = shop.create(boxed(false));
         shop.accept(release(id, false));
@@ -320,9 +320,15 @@ mod tests {
         let dust = |quantity| vec![ByProduct { asset: DUST, quantity: Quantity(quantity) }];
         let (version, from, output) = (BomVersion(2), Day(2), Quantity(2));
         let cart_of = bom(CART, vec![line(WHEEL, 2)]);
-        shop.accept(Body::DefineBom(DefineBom { version, from, output, by_products: dust(3), ..cart_of.clone() }));
+        shop.accept(Body::DefineBom(Box::new(DefineBom {
+            version,
+            from,
+            output,
+            by_products: dust(3),
+            ..cart_of.clone()
+        })));
         // Each box needs one cart and yields one unit of dust. Five carts yield seven more.
-        shop.accept(Body::DefineBom(DefineBom { by_products: dust(1), ..bom(BOX, vec![line(CART, 1)]) }));
+        shop.accept(Body::DefineBom(Box::new(DefineBom { by_products: dust(1), ..bom(BOX, vec![line(CART, 1)]) })));
         let id = shop.release(CreateWorkOrder { product: BOX, quantity: Quantity(5), ..cart(1) });
         let yields = |shop: &Shop| {
             let view = shop.ledger.work_order(id).expect("the work order is open");
@@ -330,7 +336,7 @@ mod tests {
         };
         assert_eq!(yields(&shop), [(DUST, 1, 1), (DUST, 7, 5)]);
         let (version, from) = (BomVersion(3), Day(3));
-        shop.accept(Body::DefineBom(DefineBom { version, from, by_products: dust(90), ..cart_of }));
+        shop.accept(Body::DefineBom(Box::new(DefineBom { version, from, by_products: dust(90), ..cart_of })));
         shop.accept(release(id, false));
         assert_eq!(yields(&shop), [(DUST, 1, 1), (DUST, 7, 5)]);
         let done: Vec<i64> = (0..5)
@@ -351,8 +357,13 @@ mod tests {
         shop.accept(Body::DefineItem(DefineItem { phantom: true, ..item(CART) }));
         let by_products = vec![ByProduct { asset: BOX, quantity: Quantity(1) }];
         let (version, from) = (BomVersion(2), Day(2));
-        shop.accept(Body::DefineBom(DefineBom { version, from, by_products, ..bom(CART, vec![line(WHEEL, 1)]) }));
-        shop.accept(Body::DefineBom(bom(BOX, vec![line(CART, 1)])));
+        shop.accept(Body::DefineBom(Box::new(DefineBom {
+            version,
+            from,
+            by_products,
+            ..bom(CART, vec![line(WHEEL, 1)])
+        })));
+        shop.accept(Body::DefineBom(Box::new(bom(BOX, vec![line(CART, 1)]))));
         let id = shop.release(CreateWorkOrder { product: BOX, ..cart(2) });
         let (good, nothing) = (Quantity(2), Quantity(0));
         let complete = CompleteWorkOrder { work_order: id, good, scrap: nothing, loss: nothing, lot: None };
@@ -365,7 +376,7 @@ mod tests {
         let mut shop = Shop::stocked();
         let id = shop.create(cart(1));
         let (version, from) = (BomVersion(2), Day(2));
-        shop.accept(Body::DefineBom(DefineBom { version, from, ..bom(CART, vec![line(WHEEL, 3)]) }));
+        shop.accept(Body::DefineBom(Box::new(DefineBom { version, from, ..bom(CART, vec![line(WHEEL, 3)]) })));
         shop.accept(release(id, false));
         assert_eq!(required(&shop, id)[0], (WHEEL, 4, 4));
         let next = shop.create(cart(1));
@@ -378,12 +389,12 @@ mod tests {
         let mut shop = Shop::stocked();
         shop.accept(Body::DefineItem(DefineItem { phantom: true, ..item(CART) }));
         let most = CreateWorkOrder::QUANTITY_MAX.0;
-        shop.accept(Body::DefineBom(bom(BOX, vec![line(CART, most / 4 + 1)])));
+        shop.accept(Body::DefineBom(Box::new(bom(BOX, vec![line(CART, most / 4 + 1)]))));
         let of = |version| CreateWorkOrder { product: BOX, version: Some(BomVersion(version)), ..cart(1) };
         assert_eq!(shop.expect_rejection(Body::CreateWorkOrder(of(1))), Rejection::Overflow);
         // The sum of all lines exceeds the maximum order quantity, but no single component's requirement does.
         let lines = vec![line(CART, most / 4), line(GLUE, most / 2)];
-        shop.accept(Body::DefineBom(DefineBom { version: BomVersion(2), from: Day(9), ..bom(BOX, lines) }));
+        shop.accept(Body::DefineBom(Box::new(DefineBom { version: BomVersion(2), from: Day(9), ..bom(BOX, lines) })));
         shop.create(of(2));
     }
 
@@ -391,7 +402,7 @@ mod tests {
     fn oversized_explosion_is_rejected_at_release() {
         let mut shop = Shop::stocked();
         shop.accept(Body::DefineItem(DefineItem { phantom: true, ..item(CART) }));
-        shop.accept(Body::DefineBom(bom(BOX, vec![line(CART, 1); DefineBom::LINES_MAX])));
+        shop.accept(Body::DefineBom(Box::new(bom(BOX, vec![line(CART, 1); DefineBom::LINES_MAX]))));
         let id = shop.create(CreateWorkOrder { product: BOX, ..cart(1) });
         assert_eq!(shop.expect_rejection(release(id, true)), Rejection::BomTooLarge);
     }

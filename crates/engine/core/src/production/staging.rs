@@ -134,7 +134,7 @@ mod tests {
         shop.accept(Body::ReleaseWorkOrder(ReleaseWorkOrder { work_order, partial: true }));
         assert_eq!(shop.balance(SHELF, WHEEL), (20, 20));
         let (location, asset, quantity, from) = (YARD, WHEEL, Quantity(9), SUPPLIER);
-        shop.accept(Body::ReceiveStock(ReceiveStock { location, asset, quantity, from, lot: None }));
+        shop.accept(Body::from(ReceiveStock { location, asset, quantity, from, lot: None }));
         shop.accept(release(work_order));
         assert_eq!((shop.balance(SHELF, WHEEL), shop.balance(YARD, WHEEL)), ((24, 24), (5, 0)));
     }

@@ -211,7 +211,7 @@ mod tests {
 
     fn receive(asset: AssetId, quantity: u64, lot: Option<&str>) -> Body {
         let (location, quantity) = (SHELF, Quantity(quantity));
-        Body::ReceiveStock(ReceiveStock { location, asset, quantity, from: SUPPLIER, lot: lot.map(code) })
+        Body::from(ReceiveStock { location, asset, quantity, from: SUPPLIER, lot: lot.map(code) })
     }
 
     fn count(asset: AssetId, counted: u64, lot: Option<&str>) -> Body {

@@ -296,7 +296,7 @@ mod tests {
         let mut exchange = Exchange::new();
         exchange.raise();
         let changes = vec![PhaseChange { at: Timestamp(100), phase: Phase::Closed }];
-        exchange.accept(Body::SetMarketSchedule(Box::new(SetMarketSchedule { market: BOLT_USD, changes })));
+        exchange.accept(Body::from(SetMarketSchedule { market: BOLT_USD, changes }));
         fill_book(&mut exchange, TimeInForce::Day);
         let new = [limit(BOB, Side::Buy, 5, 3), limit(ANN, Side::Sell, 2, 3)].map(Body::NewOrder);
         exchange.propose(false, [[phase(Phase::Closed), phase(Phase::Continuous)], new].concat());

@@ -3,6 +3,7 @@
 //! A market has either a fixed schedule, which a client computed, or a *running* calendar. With a running calendar, the
 //! stored schedule holds only the changes up to the next close, and that close schedules the next session.
 
+use crate::codec::Form as _;
 use crate::command::{EditTradingCalendar, PhaseChange, SetMarketSchedule, SetTradingHours, TradingCalendar};
 use crate::event::{Effects, EventBody};
 use crate::ledger::Ledger;
@@ -47,11 +48,20 @@ impl Ledger {
         {
             return self.run_calendar(market, calendar.clone(), effects);
         }
+        if set.older_form
+            && let Some(first) = set.changes.first()
+        {
+            self.check_future(first.at)?;
+        }
         let (past, future) = set.changes.split_at(set.changes.partition_point(|change| change.at <= self.time()));
         let calendar = set.calendar.clone().map(|calendar| TradingCalendar { offsets: Vec::new(), ..calendar });
         self.replace_schedule(market, future);
         self.set_trading_calendar(market, calendar.as_ref());
-        self.emit(EventBody::TradingHoursSet(Box::new(SetTradingHours { calendar, ..set.clone() })), effects);
+        let event = match SetMarketSchedule::of(set) {
+            Some(schedule) => EventBody::MarketScheduleSet(Box::new(schedule)),
+            None => EventBody::TradingHoursSet(Box::new(SetTradingHours { calendar, ..set.clone() })),
+        };
+        self.emit(event, effects);
         if let Some(current) = past.last() {
             self.enter_scheduled_phase(market, current.phase, effects);
         }
@@ -100,7 +110,7 @@ impl Ledger {
         let new_phase = self.changes_the_present(id, &calendar).then(|| calendar.phase_at(now));
         self.set_trading_calendar(market, Some(&calendar));
         self.schedule_session(market, now);
-        let set = SetTradingHours { market: id, changes: Vec::new(), calendar: Some(calendar) };
+        let set = SetTradingHours { market: id, changes: Vec::new(), calendar: Some(calendar), older_form: false };
         self.emit(EventBody::TradingHoursSet(Box::new(set)), effects);
         if let Some(phase) = new_phase {
             self.enter_scheduled_phase(market, phase, effects);

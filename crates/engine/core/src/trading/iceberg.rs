@@ -133,7 +133,7 @@ mod tests {
         exchange.enter(limit(ISSUER, Side::Sell, 4, 100));
         let to = |quantity| {
             let (order, quantity) = (OrderRef::OrderId(order), Quantity(quantity));
-            Body::ReplaceOrder(ReplaceOrder { account: ANN, order, quantity, price: None })
+            Body::from(ReplaceOrder { account: ANN, order, quantity, price: None })
         };
         exchange.accept(to(12));
         assert_eq!(asks(&exchange), [(100, 10), (100, 4)]);

@@ -231,7 +231,7 @@ mod tests {
             assert_eq!(exchange.expect_rejection(increase), Rejection::OpenOrdersAboveMax);
         }
         let (order, quantity, price) = (OrderRef::OrderId(order), Quantity(4), Some(Price(1)));
-        exchange.accept(Body::ReplaceOrder(ReplaceOrder { account: ANN, order, quantity, price }));
+        exchange.accept(Body::from(ReplaceOrder { account: ANN, order, quantity, price }));
     }
 
     #[test]
@@ -268,7 +268,7 @@ mod tests {
         shop.accept(position_limit(SHELF, WHEEL, 10));
         let receive = |quantity| {
             let quantity = Quantity(quantity);
-            Body::ReceiveStock(ReceiveStock { location: SHELF, asset: WHEEL, quantity, from: SUPPLIER, lot: None })
+            Body::from(ReceiveStock { location: SHELF, asset: WHEEL, quantity, from: SUPPLIER, lot: None })
         };
         assert_eq!(shop.expect_rejection(receive(11)), Rejection::AboveTradingLimit);
         shop.accept(receive(10));

@@ -4,7 +4,7 @@
 use super::entry::{check_bounds, check_terms};
 use super::iceberg::{check_display, displayed};
 use super::orders::OrderEntry;
-use crate::command::{AmendOrder, ReplaceOrder};
+use crate::command::AmendOrder;
 use crate::event::{Effects, EventBody, OrderReplaced};
 use crate::figures::Figure;
 use crate::history::HistoryView;
@@ -30,19 +30,8 @@ enum Change {
 }
 
 impl Ledger {
-    /// Replaces an order. The requested quantity is the new total, including the filled quantity, so that a concurrent
+    /// Amends an order. The requested quantity is the new total, including the filled quantity, so that a concurrent
     /// fill never makes the order larger than its owner intended. If no open quantity remains, the order ends.
-    pub(crate) fn replace_order(
-        &mut self,
-        replace: &ReplaceOrder,
-        history: &HistoryView<'_, impl History>,
-        effects: &mut Effects,
-    ) -> Result<(), Rejection> {
-        let ReplaceOrder { account, order, quantity, price } = *replace;
-        self.amend_order(&AmendOrder { account, order, quantity: Some(quantity), price, stop: None }, history, effects)
-    }
-
-    /// Like [`Self::replace_order`], but can also change the stop price.
     pub(crate) fn amend_order(
         &mut self,
         amend: &AmendOrder,
@@ -213,7 +202,7 @@ mod tests {
 
     fn replace(account: AccountId, order: OrderId, quantity: u64, price: Option<u64>) -> Body {
         let (order, price) = (OrderRef::OrderId(order), price.map(Price));
-        Body::ReplaceOrder(ReplaceOrder { account, order, quantity: Quantity(quantity), price })
+        Body::from(ReplaceOrder { account, order, quantity: Quantity(quantity), price })
     }
 
     fn replaced(event: &EventBody) -> &OrderReplaced {

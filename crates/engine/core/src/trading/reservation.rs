@@ -123,7 +123,7 @@ mod tests {
         let (buy, _) = exchange.enter(limit(BOB, Side::Buy, 2, 100));
         assert_eq!(exchange.balance(FEES, USD), (1, 0));
         exchange.enter(limit(ANN, Side::Sell, 1, 101));
-        exchange.accept(Body::ReplaceOrder(ReplaceOrder {
+        exchange.accept(Body::from(ReplaceOrder {
             account: BOB,
             order: OrderRef::OrderId(buy),
             quantity: Quantity(2),

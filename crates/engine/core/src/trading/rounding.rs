@@ -219,7 +219,7 @@ mod tests {
             exchange.enter(order(ISSUER, Side::Sell, 2, 150_000));
             let more =
                 ReplaceOrder { account: ANN, order: OrderRef::OrderId(id), quantity: Quantity(3 * LOT), price: None };
-            exchange.accept(Body::ReplaceOrder(more));
+            exchange.accept(Body::from(more));
             exchange.enter(order(BOB, Side::Buy, 1, 150_000));
             assert_eq!(usd(&exchange), [1, -4, 2]);
             if is_emptied {

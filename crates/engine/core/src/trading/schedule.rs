@@ -5,8 +5,8 @@ use std::collections::BTreeMap;
 use super::auction_end::Cause;
 use super::control::ControlState;
 use super::markets::MarketEntry;
-use crate::command::{PhaseChange, SetMarketPhase, SetMarketSchedule};
-use crate::event::{Effects, EventBody};
+use crate::command::{PhaseChange, SetMarketPhase};
+use crate::event::Effects;
 use crate::ledger::records::ScheduledPhase;
 use crate::ledger::slots::Slab;
 use crate::ledger::{Deadline, Due, Ledger};
@@ -59,21 +59,6 @@ impl MarketEntry {
 }
 
 impl Ledger {
-    pub(crate) fn set_market_schedule(
-        &mut self,
-        set: &SetMarketSchedule,
-        effects: &mut Effects,
-    ) -> Result<(), Rejection> {
-        let market = self.controlled_market(set.market)?;
-        if let Some(first) = set.changes.first() {
-            self.check_future(first.at)?;
-        }
-        self.replace_schedule(market, &set.changes);
-        self.set_trading_calendar(market, None);
-        self.emit(EventBody::MarketScheduleSet(Box::new(set.clone())), effects);
-        Ok(())
-    }
-
     /// Moves a market to the phase that its new hours give for now, unless an operator has halted it.
     pub(super) fn enter_scheduled_phase(&mut self, market: Slot, phase: Phase, effects: &mut Effects) {
         let entry = &self.markets[market];

@@ -27,7 +27,6 @@ const SOURCES_LISTED_MAX: usize = 16;
 pub struct Disassembly {
     command: Disassemble,
     options: DisassemblyOptions,
-    releases_parts: bool,
 }
 
 /// The products that a disassembly takes.
@@ -48,8 +47,8 @@ pub(super) struct Products {
 }
 
 impl Disassembly {
-    pub fn new(command: &Disassemble, releases_parts: bool) -> Self {
-        Self { options: command.options.clone().unwrap_or_default(), command: command.clone(), releases_parts }
+    pub fn new(command: &Disassemble) -> Self {
+        Self { options: command.options.clone().unwrap_or_default(), command: command.clone() }
     }
 
     pub(super) fn locate(self, ledger: &Ledger, by: PrincipalId) -> Result<Products, Failure> {
@@ -276,7 +275,7 @@ impl Products {
 
     fn assign_lot(&self, ledger: &Ledger, mut part: Part) -> Result<RecoveredPart, Failure> {
         let is_blocked = self.only_lot.is_some_and(|lot| ledger.lot_terms(self.product().component, lot).is_blocked());
-        let is_released = self.disassembly.releases_parts;
+        let is_released = self.disassembly.command.release_reason.is_some();
         let code = name_of(ledger, AssetId(part.material.component_id));
         part.material.lot = part.lot(is_blocked, is_released).map_err(|problem| match problem {
             Unclear::SeveralLots => {

@@ -25,8 +25,7 @@ impl LotCommand {
     /// Returns `None` for any other kind of command.
     pub fn of(body: &Body) -> Option<Self> {
         Some(match body {
-            Body::Disassemble(it) => Self::Disassembly(Disassembly::new(it, false)),
-            Body::Salvage(it) => Self::Disassembly(Disassembly::new(&it.disassemble, true)),
+            Body::Disassemble(it) => Self::Disassembly(Disassembly::new(it)),
             Body::UndoCompletion(it) => Self::Withdrawal(Withdrawal {
                 from: SourceId::WorkOrder(it.work_order),
                 quantity: it.good,

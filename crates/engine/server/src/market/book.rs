@@ -298,7 +298,8 @@ mod tests {
     use super::*;
     use counterfoil_core::Ledger;
     use counterfoil_core::command::{
-        Body, CancelOrder, EnterOrder, MassCancel, NewOrder, OrderRef, OrderTerm, Pricing, ReplaceOrder, SetMarketPhase,
+        AmendOrder, Body, CancelOrder, EnterOrder, MassCancel, NewOrder, OrderRef, OrderTerm, Pricing, ReplaceOrder,
+        SetMarketPhase,
     };
     use counterfoil_core::event::{Event, OrderCancelled, Record};
     use counterfoil_core::fixture::{ANN, BOB, BOLT_USD, Exchange};
@@ -367,7 +368,7 @@ mod tests {
         let order = OrderRef::OrderId(OrderId(0));
         let replace = (1_u64..30, proptest::option::of(95_u64..106)).prop_map(move |(quantity, price)| {
             let (quantity, price) = (Quantity(quantity), price.map(Price));
-            Body::ReplaceOrder(ReplaceOrder { account: ANN, order, quantity, price })
+            Body::from(ReplaceOrder { account: ANN, order, quantity, price })
         });
         let body = prop_oneof![
             12 => new_order(),
@@ -386,7 +387,7 @@ mod tests {
         let Some((id, owner)) = (!open.is_empty()).then(|| open[nth % open.len()]) else { return body };
         let order = OrderRef::OrderId(id);
         match body {
-            Body::ReplaceOrder(replace) => Body::ReplaceOrder(ReplaceOrder { account: owner, order, ..replace }),
+            Body::AmendOrder(amend) => Body::AmendOrder(AmendOrder { account: owner, order, ..amend }),
             Body::CancelOrder(_) => Body::CancelOrder(CancelOrder { account: owner, order }),
             other => other,
         }

@@ -11,7 +11,7 @@ use super::service::{Operations, RpcResult};
 use crate::errors::ApiError;
 use crate::lots::{Failure, LotCommand, Selection};
 use counterfoil_core::Command;
-use counterfoil_core::command::{Body, Disassemble, LotResolution, Material, RecoveredPart, Salvage};
+use counterfoil_core::command::{Body, Disassemble, LotResolution, Material, RecoveredPart};
 use counterfoil_core::rules::LOT_RESOLUTION_SINCE;
 use counterfoil_core::types::{AssetId, Code, CommandId, Quantity};
 use counterfoil_proto::convert::{FromWire, Invalid, ToWire as _};
@@ -43,10 +43,8 @@ async fn disassemble(
     let options = options.filter(|options| *options != pb::DisassemblyOptions::default());
     let wire = pb::Disassemble { location_id, product, recovered, options };
     let disassemble = Disassemble::from_wire(&wire, "").map_err(ApiError::from)?;
-    let body = match Option::<Code>::from_wire(&release_reason, "release_reason").map_err(ApiError::from)? {
-        Some(reason) => Body::Salvage(Box::new(Salvage { disassemble, reason })),
-        None => Body::Disassemble(Box::new(disassemble)),
-    };
+    let release_reason = Option::<Code>::from_wire(&release_reason, "release_reason").map_err(ApiError::from)?;
+    let body = Body::Disassemble(Box::new(Disassemble { release_reason, ..disassemble }));
     let (result, selection) = execute(&operation, id, body).await?;
     Ok(pb::DisassembleProductsResponse {
         result: Some(result),
@@ -126,7 +124,6 @@ fn make_explicit(body: &mut Body, resolution: Option<&LotResolution>, is_retry: 
         Body::UndoCompletion(it) => it.lot = it.lot.or(lot),
         Body::ReturnPurchase(it) => it.lot = it.lot.or(lot),
         Body::Disassemble(it) => complete(it),
-        Body::Salvage(it) => complete(&mut it.disassemble),
         _ => unreachable!("{} has no lots to resolve", body.name()),
     }
 }

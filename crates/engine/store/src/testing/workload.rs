@@ -183,7 +183,7 @@ fn command(numbers: &mut Rng, index: u64, nth: u64) -> Command {
         9 => {
             let (order, quantity) = (OrderRef::ClientOrderId(before), Quantity(1 + numbers.below(60)));
             let (account, price) = (first_by(earlier), Some(price(numbers)));
-            Body::ReplaceOrder(ReplaceOrder { account, order, quantity, price })
+            Body::from(ReplaceOrder { account, order, quantity, price })
         }
         10 if amount < 50 => Body::MassCancel(MassCancel { account, market: None, side: Some(Side::Buy) }),
         // Reuse an id that may exist, which results in a duplicate or a rejection.

@@ -6,7 +6,8 @@
 use std::collections::BTreeMap;
 
 use counterfoil_core::Ledger;
-use counterfoil_core::command::{Body, LotChange, ReleaseIssuedLot, SetLot};
+use counterfoil_core::codec::Form as _;
+use counterfoil_core::command::{Body, LotChange, ReceiveStock, ReleaseIssuedLot, SetLot};
 use counterfoil_core::event::{EventBody, LotMove, Record, StockMoved};
 use counterfoil_core::production::records::WorkOrder;
 use counterfoil_core::types::{AccountId, AssetId, Code, Day, StockMoveKind, Timestamp, WorkOrderId};
@@ -243,7 +244,7 @@ impl Tracker {
         let is_from_scrap = fold.production.plants.values().any(|plant| plant.scrap == from);
         let is_difference = matches!(kind, StockMoveKind::Count | StockMoveKind::Adjustment);
         match command {
-            Some(Body::Salvage(_)) => {
+            Some(Body::Disassemble(it)) if it.release_reason.is_some() => {
                 self.coverage.see_if(is_part && self.is_product_blocked, "salvaged");
                 Supply::New(None)
             }
@@ -252,7 +253,7 @@ impl Tracker {
             _ if is_part => Supply::Unknown("recovered without a number"),
             // A `ReceiveGoods` without a lot number must have a price, so its goods are newly bought, like those of a
             // purchase.
-            Some(Body::ReceivePurchase(_) | Body::ReceiveGoods(_)) if !is_from_scrap => Supply::New(None),
+            Some(Body::ReceiveGoods(it)) if ReceiveStock::of(it).is_none() && !is_from_scrap => Supply::New(None),
             _ if is_difference && self.has_blocked(to, asset, None) => Supply::New(Some("found next to blocked stock")),
             _ if is_difference => Supply::Unknown("found without a number"),
             _ => Supply::Unknown("received without a number"),

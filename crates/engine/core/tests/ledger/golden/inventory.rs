@@ -4,8 +4,8 @@
 use std::fmt::Write;
 
 use counterfoil_core::command::{
-    Body, CarryOverValue, LotResolution, Receipt, ReceiptTerms, ReceiveGoods, RecoveredPart, ReleaseIssuedLot,
-    Revaluation, RevalueStock, Salvage, SupplierPrice, UpdateItem,
+    Body, CarryOverValue, LotResolution, ReceiptTerms, ReceiveGoods, RecoveredPart, ReleaseIssuedLot, Revaluation,
+    RevalueStock, Salvage, SupplierPrice, UpdateItem,
 };
 use counterfoil_core::decimal::format as decimal;
 use counterfoil_core::event::{EventBody, Valuation, ValueChange};
@@ -50,11 +50,10 @@ impl Parser<'_, '_> {
         };
         let verb = self.next("a receipt")?;
         let receipt = match self.production(verb).transpose()? {
-            Some(Body::ReceiveStock(it)) => Receipt::Stock(it),
-            Some(Body::ReceivePurchase(it)) => Receipt::Purchase(it),
+            Some(Body::ReceiveGoods(it)) => it.receipt,
             _ => return Err(format!("{verb:?} is not a receipt")),
         };
-        Ok(Body::ReceiveGoods(Box::new(ReceiveGoods { receipt, terms })))
+        Ok(Body::ReceiveGoods(Box::new(ReceiveGoods { receipt, terms, older_form: false })))
     }
 
     /// Parses the leader's resolution of a command's lots.
@@ -82,7 +81,7 @@ impl Parser<'_, '_> {
 
     fn salvage(&mut self) -> Result<Body> {
         let reason = self.code("a reason")?;
-        Ok(Body::Salvage(Box::new(Salvage { disassemble: self.disassemble()?, reason })))
+        Ok(Body::from(Salvage { disassemble: self.disassemble()?, reason }))
     }
 
     fn update_item(&mut self) -> Result<Body> {

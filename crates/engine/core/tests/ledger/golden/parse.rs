@@ -228,7 +228,7 @@ impl<'a, 'n> Parser<'a, 'n> {
     /// Parses the arguments of `schedule AAPL/USD 10s auction 20s continuous`.
     fn schedule(&mut self) -> Result<Body> {
         let (market, changes) = (self.known_market()?.id, self.phase_changes()?);
-        Ok(Body::SetMarketSchedule(Box::new(SetMarketSchedule { market, changes })))
+        Ok(Body::from(SetMarketSchedule { market, changes }))
     }
 
     pub fn phase_changes(&mut self) -> Result<Vec<PhaseChange>> {
@@ -376,7 +376,7 @@ impl<'a, 'n> Parser<'a, 'n> {
         let market = self.known_market()?;
         let quantity = Quantity(number(quantity, market.base.scale)?);
         let price = if self.eat("@") { Some(Price(self.decimal("a price", market.quote.scale)?)) } else { None };
-        Ok(Body::ReplaceOrder(ReplaceOrder { account, order, quantity, price }))
+        Ok(Body::from(ReplaceOrder { account, order, quantity, price }))
     }
 
     fn mass_cancel(&mut self) -> Result<Body> {

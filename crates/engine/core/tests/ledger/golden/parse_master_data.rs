@@ -12,7 +12,7 @@ impl Parser<'_, '_> {
     /// Parses a master data command. Returns `None` for any other verb.
     pub fn master_data(&mut self, verb: &str) -> Option<Result<Body>> {
         Some(match verb {
-            "describe" => self.describe().map(Box::new).map(Body::DescribeItem),
+            "describe" => self.describe().map(Body::from),
             "keep" => self.keep(),
             "work-centre" => self.work_centre(),
             "require" | "substitute" => self.change_materials(verb),
@@ -98,6 +98,7 @@ impl Parser<'_, '_> {
             product: self.material()?,
             recovered: Vec::new(),
             options: None,
+            release_reason: None,
         };
         self.eat("into");
         while self.peek().is_some_and(|word| word != "as") {

@@ -135,9 +135,9 @@ impl Parser<'_, '_> {
         }
         let order = PlacePurchaseOrder { plant, location, supplier, number, lines };
         if prices.iter().any(Option::is_some) {
-            return Ok(Body::PlacePricedOrder(Box::new(PlacePricedOrder { order, prices })));
+            return Ok(Body::PlacePricedOrder(Box::new(PlacePricedOrder { order, prices, older_form: false })));
         }
-        Ok(Body::PlacePurchaseOrder(order))
+        Ok(Body::from(order))
     }
 
     /// Parses a supplier's confirmation, such as `confirm PO-7.1 4 by 20`.
@@ -169,7 +169,7 @@ impl Parser<'_, '_> {
         } else {
             None
         };
-        Ok(Body::ReceivePurchase(ReceivePurchase { purchase, quantity, receipt }))
+        Ok(Body::from(ReceivePurchase { purchase, quantity, receipt }))
     }
 }
 

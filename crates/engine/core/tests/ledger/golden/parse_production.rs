@@ -183,7 +183,7 @@ impl Parser<'_, '_> {
             }
         }
         let product = product.id;
-        Ok(Body::DefineBom(DefineBom { product, version, from, output, lines, by_products, operations }))
+        Ok(Body::DefineBom(Box::new(DefineBom { product, version, from, output, lines, by_products, operations })))
     }
 
     fn bom_line(&mut self) -> Result<BomLine> {
@@ -220,7 +220,7 @@ impl Parser<'_, '_> {
         Ok(match verb {
             "receive" => {
                 let (from, lot) = (self.keyed_account("from")?, self.lot()?);
-                Body::ReceiveStock(ReceiveStock { location, asset, quantity, from, lot })
+                Body::from(ReceiveStock { location, asset, quantity, from, lot })
             }
             "issue" => {
                 let (to, lot) = (self.keyed_account("to")?, self.lot()?);

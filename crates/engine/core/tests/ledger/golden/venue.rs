@@ -111,7 +111,7 @@ impl Parser<'_, '_> {
             offsets: if changes.is_empty() { offsets } else { Vec::new() },
             ..TradingCalendar::default()
         });
-        Ok(Body::SetTradingHours(Box::new(SetTradingHours { market, changes, calendar })))
+        Ok(Body::SetTradingHours(Box::new(SetTradingHours { market, changes, calendar, older_form: false })))
     }
 
     fn zone(&mut self) -> Result<Option<Text>> {
@@ -150,13 +150,14 @@ impl Parser<'_, '_> {
 
     fn amend_order(&mut self) -> Result<Body> {
         let (account, order, market) = (self.known_account()?, self.order_ref()?, self.in_market()?);
-        Ok(Body::AmendOrder(Box::new(AmendOrder {
+        Ok(Body::AmendOrder(AmendOrder {
             account,
             order,
             quantity: self.number_after("to", market.base.scale)?.map(Quantity),
             price: self.number_after("@", market.quote.scale)?.map(Price),
             stop: self.number_after("stop", market.quote.scale)?.map(Price),
-        })))
+            older_form: false,
+        }))
     }
 
     fn session_timer(&mut self) -> Result<Body> {

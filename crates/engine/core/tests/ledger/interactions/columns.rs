@@ -148,19 +148,25 @@ fn meet_ask_below_the_band(case: &mut Case) {
 
 fn close_by_new_hours(case: &mut Case) {
     let changes = [(0, Closed), (100, Continuous)].map(|(at, phase)| PhaseChange { at: seconds(at), phase }).to_vec();
-    case.venue.accept(Body::SetTradingHours(Box::new(SetTradingHours { market: MARKET, changes, calendar: None })));
+    case.venue.accept(Body::SetTradingHours(Box::new(SetTradingHours {
+        market: MARKET,
+        changes,
+        calendar: None,
+        older_form: false,
+    })));
     assert_eq!(case.venue.current_phase(), Closed);
 }
 
 fn amend_price(case: &mut Case) {
     let (order, price) = (OrderRef::OrderId(case.order), Some(Price(LOW + 1)));
-    case.venue.send(Body::AmendOrder(Box::new(AmendOrder {
+    case.venue.send(Body::AmendOrder(AmendOrder {
         account: TRADER,
         order,
         quantity: None,
         price,
         stop: None,
-    })));
+        older_form: false,
+    }));
 }
 
 impl Case {
@@ -240,7 +246,7 @@ impl Case {
 
     fn replace(&mut self, quantity: u64, price: Option<u64>) {
         let (order, quantity, price) = (OrderRef::OrderId(self.order), Quantity(quantity), price.map(Price));
-        self.venue.send(Body::ReplaceOrder(ReplaceOrder { account: TRADER, order, quantity, price }));
+        self.venue.send(Body::from(ReplaceOrder { account: TRADER, order, quantity, price }));
     }
 
     fn amend(&mut self, mut amend: AmendMarket) {

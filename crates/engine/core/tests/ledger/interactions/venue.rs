@@ -110,7 +110,7 @@ impl Venue {
 
     pub fn schedule(&mut self, changes: &[(u64, Phase)]) {
         let changes = changes.iter().map(|&(at, phase)| PhaseChange { at: seconds(at), phase }).collect();
-        self.accept(Body::SetMarketSchedule(Box::new(SetMarketSchedule { market: MARKET, changes })));
+        self.accept(Body::from(SetMarketSchedule { market: MARKET, changes }));
     }
 
     pub fn reference(&mut self, price: u64) {

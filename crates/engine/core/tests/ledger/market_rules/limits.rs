@@ -49,7 +49,6 @@ fn position(fold: &Fold, key: Key) -> i128 {
 /// Returns the order that a command reduces without changing its price.
 fn reduced<'a>(fold: &'a Fold, body: &Body) -> Option<&'a Order> {
     let (account, name, quantity, price): (_, _, Option<Quantity>, Option<Price>) = match body {
-        Body::ReplaceOrder(it) => (it.account, it.order, Some(it.quantity), it.price),
         Body::AmendOrder(it) => (it.account, it.order, it.quantity, it.price),
         _ => return None,
     };
@@ -103,8 +102,7 @@ impl Before {
                 || fold.limits.iter().any(|(key, limits)| own(key) && (1..order.held).contains(&limits.order_max.0))
         };
         let reduction = body.and_then(|body| reduced(fold, body)).map(is_above_limit);
-        let is_order =
-            matches!(body, Some(Body::NewOrder(_) | Body::EnterOrder(_) | Body::ReplaceOrder(_) | Body::AmendOrder(_)));
+        let is_order = matches!(body, Some(Body::NewOrder(_) | Body::EnterOrder(_) | Body::AmendOrder(_)));
         Self { positions, reduction, is_order }
     }
 

@@ -86,7 +86,11 @@ impl Model {
         };
         let before = self.last_change(market).and(self.trading_calendars.get(&market)).map(present);
         let current = (before != Some(present(&calendar))).then_some(phase);
-        self.apply_hours(&SetTradingHours { market, changes: Vec::new(), calendar: Some(calendar) }, &changes, current)
+        self.apply_hours(
+            &SetTradingHours { market, changes: Vec::new(), calendar: Some(calendar), older_form: false },
+            &changes,
+            current,
+        )
     }
 
     /// Schedules the changes that a market's calendar gives from a time to the next close.

@@ -1,18 +1,13 @@
 //! Models replaces and cancels of open orders.
 
 use counterfoil_core::Rejection;
-use counterfoil_core::command::{AmendOrder, CancelAllAfter, MassCancel, Pricing, ReplaceOrder};
+use counterfoil_core::command::{AmendOrder, CancelAllAfter, MassCancel, Pricing};
 use counterfoil_core::event::{CancelAllSet, EventBody, MassCancelled, OrderReplaced, SessionTimerSet};
 use counterfoil_core::types::{SessionId, Side};
 
 use super::stops::stop_amended;
 use super::trading::{display_rejection, lose_hidden, phase_rejection};
 use super::{AccountId, CancelReason, Model, Order, Quantity, Sequence, after};
-
-pub(super) fn as_amend(replace: &ReplaceOrder) -> AmendOrder {
-    let ReplaceOrder { account, order, quantity, price } = *replace;
-    AmendOrder { account, order, quantity: Some(quantity), price, stop: None }
-}
 
 impl Model {
     /// Returns the order after the replace. The new quantity is its total, including the filled quantity.

@@ -1,11 +1,12 @@
 //! Routes each command to the part of the model that checks it, and to the part that applies it.
 
 use counterfoil_core::Rejection;
-use counterfoil_core::command::{Body, Command};
+use counterfoil_core::codec::Form as _;
+use counterfoil_core::command::{Body, Command, Salvage};
 use counterfoil_core::event::{EventBody, ReportState};
 use counterfoil_core::types::CancelReason;
 
-use super::{Model, changes};
+use super::Model;
 
 impl Model {
     pub(super) fn rejection_reasons(&self, command: &Command) -> Vec<Rejection> {
@@ -27,7 +28,6 @@ impl Model {
             Body::SetAccountAsset(set) => self.check_account_asset(set, &mut rejections),
             Body::CreateMarket(new) => self.check_market(new, &mut rejections),
             Body::SetMarketPhase(_)
-            | Body::SetMarketSchedule(_)
             | Body::SetTradingHours(_)
             | Body::EditTradingCalendar(_)
             | Body::SetPriceBands(_)
@@ -59,7 +59,6 @@ impl Model {
                 self.check_buy(buy, &mut rejections);
                 self.check_new_order(&buy.order, &mut rejections);
             }
-            Body::ReplaceOrder(replace) => self.check_amend(&changes::as_amend(replace), &mut rejections),
             Body::AmendOrder(amend) => self.check_amend(amend, &mut rejections),
             Body::CancelOrder(cancel) => {
                 self.check_known(cancel.account, &mut rejections);
@@ -75,21 +74,19 @@ impl Model {
             Body::DefinePlant(_) | Body::SetCalendar(_) | Body::DefineItem(_) | Body::DefineBom(_) => {
                 self.check_definition(&command.body, &mut rejections);
             }
-            Body::ReceiveStock(_)
-            | Body::IssueStock(_)
+            Body::IssueStock(_)
             | Body::AdjustStock(_)
             | Body::CountStock(_)
             | Body::ScrapStock(_)
             | Body::MoveStock(_) => self.check_stock(&command.body, &mut rejections),
             Body::SetLot(set) => self.check_set_lot(set, &mut rejections),
-            Body::DescribeItem(_) | Body::UpdateItem(_) | Body::SetStockPolicy(_) | Body::SetWorkCentre(_) => {
+            Body::UpdateItem(_) | Body::SetStockPolicy(_) | Body::SetWorkCentre(_) => {
                 self.check_master_data(&command.body, &mut rejections)
             }
             Body::ChangeMaterials(change) => self.check_change(change, &mut rejections),
-            Body::Disassemble(it) => self.check_disassemble(it, false, &mut rejections),
-            Body::Salvage(it) => self.check_disassemble(&it.disassemble, true, &mut rejections),
+            Body::Disassemble(it) => self.check_disassemble(it, it.release_reason.is_some(), &mut rejections),
             Body::ReleaseIssuedLot(it) => self.check_release_issued_lot(it, &mut rejections),
-            Body::ReceivePurchase(_) | Body::ReceiveGoods(_) => self.check_goods_receipt(command, &mut rejections),
+            Body::ReceiveGoods(_) => self.check_goods_receipt(command, &mut rejections),
             Body::RevalueStock(it) => self.check_revalue(it, &mut rejections),
             Body::SetKeyWindow(_) => {}
             Body::CarryOverValue(it) => self.check_stock_key(it.plant, it.item, &mut rejections),
@@ -106,10 +103,7 @@ impl Model {
             | Body::ClosePlan(_)
             | Body::ClosePurchase(_)
             | Body::LinkPurchase(_) => self.check_planning(&command.body, &mut rejections),
-            Body::PlacePurchaseOrder(_)
-            | Body::PlacePricedOrder(_)
-            | Body::ConfirmPurchase(_)
-            | Body::ReturnPurchase(_) => {
+            Body::PlacePricedOrder(_) | Body::ConfirmPurchase(_) | Body::ReturnPurchase(_) => {
                 self.check_supply(&command.body, &mut rejections);
             }
             Body::PlaceCustomerOrder(order) => self.check_customer_order(order, &mut rejections),
@@ -140,7 +134,6 @@ impl Model {
             Body::NewOrder(new) => self.enter(command.id, new, None),
             Body::EnterOrder(enter) => self.enter_with_terms(command.id, enter),
             Body::BuyPurchase(buy) => self.enter(command.id, &buy.order, Some(buy.purchase)),
-            Body::ReplaceOrder(replace) => self.amend(&changes::as_amend(replace)),
             Body::AmendOrder(amend) => self.amend(amend),
             Body::CancelOrder(cancel) => {
                 let mut events = Vec::new();
@@ -159,8 +152,7 @@ impl Model {
             Body::SetCalendar(_) | Body::DefineItem(_) | Body::DefineBom(_) => {
                 vec![self.define(&command.body)]
             }
-            Body::ReceiveStock(_)
-            | Body::IssueStock(_)
+            Body::IssueStock(_)
             | Body::AdjustStock(_)
             | Body::CountStock(_)
             | Body::ScrapStock(_)
@@ -172,14 +164,15 @@ impl Model {
                 events
             }
             Body::SetLot(set) => self.set_lot(set),
-            Body::DescribeItem(_) | Body::SetStockPolicy(_) | Body::SetWorkCentre(_) => {
+            Body::SetStockPolicy(_) | Body::SetWorkCentre(_) => {
                 vec![self.set_master_data(&command.body)]
             }
             Body::ChangeMaterials(change) => vec![self.change_materials(change)],
+            Body::Disassemble(it) if let Some(salvage) = Salvage::of(it) => self.salvage(&salvage),
             Body::Disassemble(it) => self.disassemble(it),
-            Body::Salvage(it) => self.salvage(it),
             Body::ReleaseIssuedLot(it) => vec![self.release_issued_lot(it)],
             Body::ReceiveGoods(receive) => self.receive_goods(command, receive),
+            Body::UpdateItem(update) if update.older_form => vec![self.set_master_data(&command.body)],
             Body::UpdateItem(update) => self.update_item(update),
             Body::RevalueStock(it) => vec![EventBody::StockRevalued(it.clone())],
             Body::SetKeyWindow(it) => vec![EventBody::KeyWindowSet(*it)],
@@ -198,13 +191,11 @@ impl Model {
             | Body::SetPlanLines(_)
             | Body::FirmPlan(_)
             | Body::ClosePlan(_)
-            | Body::ReceivePurchase(_)
             | Body::ClosePurchase(_)
             | Body::LinkPurchase(_) => self.plan(command.id, &command.body),
-            Body::PlacePurchaseOrder(_)
-            | Body::PlacePricedOrder(_)
-            | Body::ConfirmPurchase(_)
-            | Body::ReturnPurchase(_) => self.supply(&command.body),
+            Body::PlacePricedOrder(_) | Body::ConfirmPurchase(_) | Body::ReturnPurchase(_) => {
+                self.supply(&command.body)
+            }
             Body::PlaceCustomerOrder(order) => vec![self.place_customer_order(order)],
             Body::ReplanWorkOrder(replan) => self.replan(replan),
             Body::UndoCompletion(undo) => {

@@ -2,7 +2,7 @@
 
 use counterfoil_core::Rejection;
 use counterfoil_core::command::{
-    AdjustStock, Body, CountStock, DefineBom, DefineItem, DefinePlant, IssueStock, MoveStock, ReceiveStock, ScrapStock,
+    AdjustStock, Body, CountStock, DefineBom, DefineItem, DefinePlant, IssueStock, MoveStock, Receipt, ScrapStock,
 };
 use counterfoil_core::event::{EventBody, StockMoved};
 use counterfoil_core::types::{AccountId, AssetId, Day, PlantId, Quantity, StockMoveKind};
@@ -153,8 +153,8 @@ impl Model {
             }
             Body::DefineBom(new) => {
                 self.planning_changed = self.sequence + 1;
-                self.boms.push(new.clone());
-                EventBody::BomDefined(Box::new(new.clone()))
+                self.boms.push((**new).clone());
+                EventBody::BomDefined(new.clone())
             }
             other => unreachable!("{other:?} is not a definition"),
         }
@@ -177,8 +177,10 @@ impl Model {
                 rejections.extend((!known).then_some(Rejection::UnknownAsset));
                 self.check_tracked(*asset, *lot, rejections);
             }
-            Body::ReceiveStock(ReceiveStock { location, .. })
-            | Body::IssueStock(IssueStock { location, .. })
+            Body::ReceiveGoods(goods) if let Receipt::Stock(it) = &goods.receipt => {
+                self.check_location(it.location, rejections)
+            }
+            Body::IssueStock(IssueStock { location, .. })
             | Body::AdjustStock(AdjustStock { location, .. })
             | Body::ScrapStock(ScrapStock { location, .. }) => self.check_location(*location, rejections),
             other => unreachable!("{other:?} is not a stock movement"),
@@ -204,7 +206,7 @@ impl Model {
             reason,
         };
         match body {
-            Body::ReceiveStock(it) => {
+            Body::ReceiveGoods(goods) if let Receipt::Stock(it) = &goods.receipt => {
                 let moved = moved(StockMoveKind::Receipt, it.location, it.from, it.location, it.asset, it.quantity);
                 StockMoved { lot: it.lot, ..moved }
             }

@@ -55,7 +55,7 @@ impl Model {
         }
         if describe != (DescribeItem { asset, ..DescribeItem::default() }) {
             self.sequence += 1;
-            events.push(self.set_master_data(&Body::DescribeItem(Box::new(describe))));
+            events.push(self.set_master_data(&Body::from(describe)));
         }
         self.sequence = start;
         events

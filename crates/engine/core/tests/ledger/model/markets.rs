@@ -1,7 +1,10 @@
 //! Models the administration of a market: its terms, fee tiers and delisting.
 
 use counterfoil_core::Rejection;
-use counterfoil_core::command::{AmendMarket, Body, CreateMarket, DelistMarket, FeeRates, Pricing, SetFeeTier};
+use counterfoil_core::codec::Form as _;
+use counterfoil_core::command::{
+    AmendMarket, Body, CreateMarket, DelistMarket, FeeRates, Pricing, SetFeeTier, SetMarketSchedule,
+};
 use counterfoil_core::event::{EventBody, MassCancelled, ReportState};
 
 use super::{AccountId, CancelReason, MarketId, Model, Order};
@@ -67,7 +70,7 @@ impl Model {
                 self.check_not_suspended(set.market, rejections);
                 set.market
             }
-            Body::SetMarketSchedule(set) => {
+            Body::SetTradingHours(hours) if let Some(set) = SetMarketSchedule::of(hours) => {
                 let first = set.changes.first().filter(|change| change.at <= self.time);
                 rejections.extend(first.map(|_| Rejection::AlreadyExpired));
                 set.market
@@ -122,9 +125,9 @@ impl Model {
         }
         match body {
             Body::SetMarketPhase(set) => self.set_phase_manually(set),
-            Body::SetMarketSchedule(set) => {
+            Body::SetTradingHours(hours) if let Some(set) = SetMarketSchedule::of(hours) => {
                 self.set_schedule(set.market, &set.changes);
-                vec![EventBody::MarketScheduleSet(set.clone())]
+                vec![EventBody::MarketScheduleSet(Box::new(set))]
             }
             Body::SetTradingHours(set) => self.set_hours(set),
             Body::SetPriceBands(set) => {

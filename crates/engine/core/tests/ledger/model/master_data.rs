@@ -14,7 +14,7 @@ use super::work_orders::{AT_WORK, OpenOrder};
 impl Model {
     pub(super) fn check_master_data(&self, body: &Body, rejections: &mut Vec<Rejection>) {
         match body {
-            Body::DescribeItem(describe) => self.check_describe(describe, rejections),
+            Body::UpdateItem(update) if update.older_form => self.check_describe(&update.describe, rejections),
             Body::UpdateItem(update) => self.check_update(update, rejections),
             Body::SetStockPolicy(set) => self.check_policy(set, rejections),
             Body::SetWorkCentre(set) => {
@@ -69,7 +69,8 @@ impl Model {
 
     pub(super) fn set_master_data(&mut self, body: &Body) -> EventBody {
         match body {
-            Body::DescribeItem(describe) => {
+            Body::UpdateItem(update) => {
+                let describe = &update.describe;
                 if describe.substitutes.is_some() || describe.suppliers.is_some() {
                     self.planning_changed = self.sequence + 1;
                 }
@@ -81,7 +82,7 @@ impl Model {
                     own.any(|it| it.prices.iter().all(|plain| plain.from != exact.from))
                 });
                 self.fine_costs.extend(describe.fine_cost.map(|cost| (describe.asset, cost)));
-                EventBody::ItemDescribed(describe.clone())
+                EventBody::ItemDescribed(Box::new(describe.clone()))
             }
             Body::SetStockPolicy(set) => {
                 self.planning_changed = self.sequence + 1;

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use counterfoil_core::Rejection;
 use counterfoil_core::command::{
-    Body, BuyPurchase, CreateWorkOrder, DemandLine, FirmPlan, OrderRef, OrderToFirm, PlaceCustomerOrder,
+    Body, BuyPurchase, CreateWorkOrder, DemandLine, FirmPlan, OrderRef, OrderToFirm, PlaceCustomerOrder, Receipt,
     ReceivePurchase, ReceiveStock, SetPlanLines,
 };
 use counterfoil_core::event::{
@@ -152,7 +152,9 @@ impl Model {
             Body::ClosePlan(close) => {
                 rejections.extend(self.open_plan(close.plan).is_none().then_some(Rejection::UnknownPlan));
             }
-            Body::ReceivePurchase(receive) => self.check_receive(receive, rejections),
+            Body::ReceiveGoods(goods) if let Receipt::Purchase(receive) = &goods.receipt => {
+                self.check_receive(receive, rejections)
+            }
             Body::ClosePurchase(close) => {
                 rejections.extend(self.purchase(close.purchase).is_none().then_some(Rejection::UnknownPurchase));
             }
@@ -198,7 +200,9 @@ impl Model {
                 }
                 vec![EventBody::PlanClosed(Box::new(PlanClosed { plan }))]
             }
-            Body::ReceivePurchase(receive) => self.receive_purchase(receive),
+            Body::ReceiveGoods(goods) if let Receipt::Purchase(receive) = &goods.receipt => {
+                self.receive_purchase(receive)
+            }
             Body::ClosePurchase(close) => {
                 let purchase = *self.purchase(close.purchase).expect("checked");
                 self.purchases.retain(|other| other.id != purchase.id);
@@ -399,7 +403,7 @@ impl Model {
     fn receipt(purchase: &Purchase, receive: &ReceivePurchase) -> Option<Body> {
         let receipt = receive.receipt?;
         let (location, asset, quantity) = (purchase.location, purchase.item, receive.quantity);
-        Some(Body::ReceiveStock(ReceiveStock { location, asset, quantity, from: receipt.from, lot: receipt.lot }))
+        Some(Body::from(ReceiveStock { location, asset, quantity, from: receipt.from, lot: receipt.lot }))
     }
 
     fn check_receive(&self, receive: &ReceivePurchase, rejections: &mut Vec<Rejection>) {

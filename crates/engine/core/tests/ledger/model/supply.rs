@@ -2,8 +2,8 @@
 
 use counterfoil_core::Rejection;
 use counterfoil_core::command::{
-    Body, Command, ConfirmPurchase, OrderRef, PlacePurchaseOrder, PurchaseOrderLine, Receipt, ReceiptTerms,
-    ReceiveGoods, ReceivePurchase, ReturnPurchase,
+    Body, Command, ConfirmPurchase, OrderRef, PlacePurchaseOrder, PurchaseOrderLine, Receipt, ReceiveGoods,
+    ReceivePurchase, ReturnPurchase,
 };
 use counterfoil_core::event::{
     EventBody, PurchaseConfirmed, PurchaseOrdered, PurchasePriced, PurchaseReturned, StockMoved,
@@ -19,7 +19,6 @@ use super::planning::can_be_ordered;
 impl Model {
     pub(super) fn check_supply(&self, body: &Body, rejections: &mut Vec<Rejection>) {
         match body {
-            Body::PlacePurchaseOrder(order) => self.check_purchase_order(order, rejections),
             Body::PlacePricedOrder(priced) => {
                 self.check_purchase_order(&priced.order, rejections);
                 let are_valid = priced.prices.iter().flatten().all(|price| price.is_valid());
@@ -78,7 +77,6 @@ impl Model {
 
     pub(super) fn supply(&mut self, body: &Body) -> Vec<EventBody> {
         match body {
-            Body::PlacePurchaseOrder(order) => self.order_lines(order, &vec![None; order.lines.len()]),
             Body::PlacePricedOrder(priced) => self.order_lines(&priced.order, &priced.prices),
             Body::ConfirmPurchase(ConfirmPurchase { purchase: id, quantity, due }) => {
                 let mut purchase = *self.purchase(*id).expect("checked");
@@ -172,22 +170,18 @@ impl Model {
         breaks.filter(|(from, _)| *from <= quantity).max_by_key(|(from, _)| *from)?.1
     }
 
-    /// Checks a `ReceivePurchase` or a `ReceiveGoods`.
     pub(super) fn check_goods_receipt(&self, command: &Command, rejections: &mut Vec<Rejection>) {
-        let (receipt, terms) = match &command.body {
-            Body::ReceivePurchase(receive) => (Receipt::Purchase(receive.clone()), ReceiptTerms::default()),
-            Body::ReceiveGoods(receive) => (receive.receipt.clone(), receive.terms),
-            other => unreachable!("{other:?} is not a receipt"),
-        };
+        let Body::ReceiveGoods(receive) = &command.body else { unreachable!("{command:?} is not a receipt") };
+        let ReceiveGoods { receipt, terms, .. } = (**receive).clone();
         match &receipt {
             Receipt::Stock(stock) => {
-                rejections.extend(self.rejection_reasons(&plain(command, &receipt)));
+                self.check_stock(&command.body, rejections);
                 if let Some(delivery) = terms.delivery {
                     self.check_delivery(stock.asset, stock.from, delivery, stock.quantity, rejections);
                 }
             }
             Receipt::Purchase(ReceivePurchase { purchase, quantity, .. }) => {
-                self.check_planning(&plain(command, &receipt).body, rejections);
+                self.check_planning(&command.body, rejections);
                 rejections.extend(terms.delivery.map(|_| Rejection::UnknownDelivery));
                 let is_far_above = self.purchase(*purchase).is_some_and(|it| {
                     (u128::from(it.received.0) + u128::from(quantity.0)) * 4 > u128::from(it.quantity.0) * 5
@@ -226,11 +220,19 @@ impl Model {
         {
             self.begin_purchase(stock.location, stock.from);
         }
-        let mut events = self.apply_command(&plain(command, &receive.receipt));
+        let mut events = match receive.receipt {
+            Receipt::Stock(_) => {
+                let event = self.move_stock(&command.body);
+                self.emitted(event)
+            }
+            Receipt::Purchase(_) => self.plan(command.id, &command.body),
+        };
         if let Some((lot, day)) = lot.zip(receive.terms.expires) {
             events.extend(self.set_receipt_expiry(asset, lot, day));
         }
-        events.push(EventBody::ReceiptTermsSet(Box::new(receive.terms)));
+        if !receive.older_form {
+            events.push(EventBody::ReceiptTermsSet(Box::new(receive.terms)));
+        }
         events
     }
 
@@ -239,15 +241,6 @@ impl Model {
         self.purchases.push(purchase);
         self.purchase_terms.insert(purchase.id, terms);
     }
-}
-
-/// Returns the command for a receipt without terms.
-fn plain(command: &Command, receipt: &Receipt) -> Command {
-    let body = match receipt.clone() {
-        Receipt::Stock(stock) => Body::ReceiveStock(stock),
-        Receipt::Purchase(purchase) => Body::ReceivePurchase(purchase),
-    };
-    Command { body, ..command.clone() }
 }
 
 /// Returns the price of `quantity` in millionths, if that is a whole number.

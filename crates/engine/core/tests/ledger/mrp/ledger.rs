@@ -83,7 +83,7 @@ fn bom(product: AssetId, bom: &mrp::Bom) -> Body {
         let mrp::Operation { work_centre, setup_seconds, run_seconds, lead_days, cost_per_hour: hourly_cost } = *it;
         command::Operation { work_centre, setup_seconds, run_seconds, lead_days, hourly_cost }
     };
-    Body::DefineBom(command::DefineBom {
+    Body::DefineBom(Box::new(command::DefineBom {
         product,
         version: BomVersion(bom.version),
         from: bom.effective_from,
@@ -95,7 +95,7 @@ fn bom(product: AssetId, bom: &mrp::Bom) -> Body {
             .map(|it| command::ByProduct { asset: it.item, quantity: it.quantity })
             .collect(),
         operations: bom.operations.iter().map(operation).collect(),
-    })
+    }))
 }
 
 fn of_a_blank(product: AssetId) -> Body {
@@ -175,7 +175,7 @@ impl Scenario {
     }
 
     fn describe(&mut self, describe: command::DescribeItem) {
-        self.apply_command(Body::DescribeItem(Box::new(describe)));
+        self.apply_command(Body::from(describe));
     }
 
     fn set_policy(&mut self, plant: PlantId, item: AssetId, location: Option<AccountId>, policy: StockPolicy) {
@@ -299,13 +299,7 @@ impl Scenario {
             LOCATIONS.into_iter().zip([first, stock.quantity.0 - first]).filter(|(_, part)| *part > 0)
         {
             let (asset, quantity) = (stock.item, self.typed(stock.item, part));
-            self.apply_command(Body::ReceiveStock(command::ReceiveStock {
-                location,
-                asset,
-                quantity,
-                from: ISSUER,
-                lot,
-            }));
+            self.apply_command(Body::from(command::ReceiveStock { location, asset, quantity, from: ISSUER, lot }));
         }
     }
 
@@ -325,7 +319,7 @@ impl Scenario {
             price: Price(0),
         };
         let order = command::PlacePurchaseOrder { plant, location, supplier, number: code("PO"), lines: vec![line] };
-        let purchase = PurchaseId(self.apply_command(Body::PlacePurchaseOrder(order)));
+        let purchase = PurchaseId(self.apply_command(Body::from(order)));
         let quantity = self.typed(item, quantity.0);
         self.apply_command(Body::ConfirmPurchase(command::ConfirmPurchase { purchase, quantity, due }));
     }

@@ -90,7 +90,7 @@ fn transfer(debit: AccountId, credit: AccountId, asset: AssetId, amount: u64) ->
 }
 
 pub fn receive(location: AccountId, asset: AssetId, quantity: u64) -> Body {
-    Body::ReceiveStock(ReceiveStock { location, asset, quantity: Quantity(quantity), from: SUPPLIER, lot: None })
+    Body::from(ReceiveStock { location, asset, quantity: Quantity(quantity), from: SUPPLIER, lot: None })
 }
 
 /// Returns the commands that create the firm.
@@ -118,7 +118,7 @@ pub fn setup() -> Vec<Body> {
         let supplier =
             Supplier { account: SUPPLIER, code: Text::default(), lead_days: None, minimum, multiple, prices };
         let describe = DescribeItem { asset, suppliers: Some(vec![supplier]), ..DescribeItem::default() };
-        bodies.push(Body::DescribeItem(Box::new(describe)));
+        bodies.push(Body::from(describe));
         let credit_limit = Amount(20);
         bodies.push(Body::SetAccountAsset(SetAccountAsset { account: YARD, asset, allowed: true, credit_limit }));
     }
@@ -129,12 +129,12 @@ pub fn setup() -> Vec<Body> {
         lead_days: 0,
         hourly_cost: Amount(rate),
     };
-    bodies.push(Body::DefineBom(DefineBom {
+    bodies.push(Body::DefineBom(Box::new(DefineBom {
         by_products: vec![ByProduct { asset: SWARF, quantity: Quantity(1) }],
         operations: vec![operation(600, 125, 4_000), operation(0, 77, 2_500)],
         ..bom(FRAME, 2, &[(TUBE, 5), (BOLT, 1)])
-    }));
-    bodies.push(Body::DefineBom(bom(BIKE, 3, &[(FRAME, 3), (BOLT, 4), (GLUE, 1)])));
+    })));
+    bodies.push(Body::DefineBom(Box::new(bom(BIKE, 3, &[(FRAME, 3), (BOLT, 4), (GLUE, 1)]))));
     for (id, (base, quote)) in (1..).zip(MARKETS) {
         bodies.push(Body::CreateMarket(CreateMarket {
             market: MarketId(id),
@@ -196,7 +196,7 @@ fn any_transfer(rng: &mut Rng) -> Transfer {
 }
 
 fn with_terms(receipt: Receipt, terms: ReceiptTerms) -> Body {
-    Body::ReceiveGoods(Box::new(ReceiveGoods { receipt, terms }))
+    Body::ReceiveGoods(Box::new(ReceiveGoods { receipt, terms, older_form: false }))
 }
 
 /// The mix of commands in one history.
@@ -234,14 +234,14 @@ fn stock_command(rng: &mut Rng, oracle: &Oracle) -> Option<Body> {
     let receipt = ReceiveStock { location, asset, quantity, from: SUPPLIER, lot };
     let plant_id = if location == SHOP { DEPOT } else { WORKS };
     Some(match rng.below(18) {
-        0 => Body::ReceiveStock(receipt),
+        0 => Body::from(receipt),
         1..=3 => with_terms(Receipt::Stock(receipt), ReceiptTerms { price: Some(price(rng)), ..Default::default() }),
         4..=6 => Body::IssueStock(IssueStock { location, asset, quantity, to: *rng.pick(&[CUSTOMER, DEALER]), lot }),
         7..=9 => {
             let (asset, from, delivery, delivered) = some(rng, oracle.deliveries())?;
             let receipt = ReceiveStock { asset, from, quantity: Quantity(1 + rng.below(delivered + 1)), ..receipt };
             let terms = ReceiptTerms { delivery: Some(delivery), ..Default::default() };
-            if rng.chance(50) { with_terms(Receipt::Stock(receipt), terms) } else { Body::ReceiveStock(receipt) }
+            if rng.chance(50) { with_terms(Receipt::Stock(receipt), terms) } else { Body::from(receipt) }
         }
         10 => Body::MoveStock(MoveStock { from: location, to: *rng.pick(&[YARD, SHOP]), asset, quantity, lot }),
         11 if rng.chance(50) => Body::ScrapStock(ScrapStock { location, asset, quantity, lot, reason }),
@@ -263,6 +263,7 @@ fn stock_command(rng: &mut Rng, oracle: &Oracle) -> Option<Body> {
                 product: material(product, 2),
                 recovered,
                 options: None,
+                release_reason: None,
             }))
         }
         16 => Body::CarryOverValue(CarryOverValue {
@@ -318,19 +319,15 @@ fn purchase_commands(rng: &mut Rng, fold: &Fold) -> Option<Vec<Body>> {
         let lines = vec![PurchaseOrderLine { planned: None, item, quantity, due, price: Price(rng.below(3) * 45) }];
         let (location, number) = (*rng.pick(&[STORE, YARD]), code("PO"));
         let order = PlacePurchaseOrder { plant: WORKS, location, supplier: SUPPLIER, number, lines };
-        let priced = PlacePricedOrder { order: order.clone(), prices: vec![Some(price(rng))] };
-        return Some(vec![if rng.chance(50) {
-            Body::PlacePricedOrder(Box::new(priced))
-        } else {
-            Body::PlacePurchaseOrder(order)
-        }]);
+        let priced = PlacePricedOrder { order: order.clone(), prices: vec![Some(price(rng))], older_form: false };
+        return Some(vec![if rng.chance(50) { Body::PlacePricedOrder(Box::new(priced)) } else { Body::from(order) }]);
     };
     let (purchase, quantity) = (open.id, Quantity(1 + rng.below(open.outstanding().max(1))));
     let mut receive_from = |from: Option<AccountId>| {
         let receipt =
             ReceivePurchase { purchase, quantity, receipt: from.map(|from| PurchaseReceipt { from, lot: None }) };
         let terms = ReceiptTerms { price: Some(price(rng)), allow_excess: true, ..Default::default() };
-        if rng.chance(25) { with_terms(Receipt::Purchase(receipt), terms) } else { Body::ReceivePurchase(receipt) }
+        if rng.chance(25) { with_terms(Receipt::Purchase(receipt), terms) } else { Body::from(receipt) }
     };
     let [bought, moved, claimed] = [Some(SUPPLIER), Some(SHOP), None].map(&mut receive_from);
     Some(match rng.below(12) {

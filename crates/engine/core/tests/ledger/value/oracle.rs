@@ -151,11 +151,11 @@ impl Oracle {
 
     fn note_prices(&mut self, record: &Record, command: Option<&Body>, fold: &Fold) {
         match (command, &record.events[0].body) {
-            (Some(Body::PlacePricedOrder(order)), EventBody::PurchaseOrdered(it)) => {
+            (Some(Body::PlacePricedOrder(order)), EventBody::PurchaseOrdered(it)) if !order.older_form => {
                 self.prices.insert(it.purchase.id, order.prices[0].unwrap());
             }
-            (Some(Body::PlacePurchaseOrder(order)), EventBody::PurchaseOrdered(it)) => {
-                let price = Some(order.lines[0].price).filter(|price| price.0 > 0).unwrap_or(LIST_PRICE);
+            (Some(Body::PlacePricedOrder(priced)), EventBody::PurchaseOrdered(it)) => {
+                let price = Some(priced.order.lines[0].price).filter(|price| price.0 > 0).unwrap_or(LIST_PRICE);
                 self.prices.insert(it.purchase.id, ExactPrice::per_unit(price, fold.assets[&it.purchase.item].scale));
             }
             (Some(Body::Transfer(_)), EventBody::Transferred(it)) if it.transfer.mode == TransferMode::Immediate => {

@@ -77,7 +77,7 @@ fn definitions() -> Vec<Body> {
         adjustment: ISSUER,
         locations: vec![SHELF, YARD],
     }));
-    bodies.push(Body::DefineBom(bom()));
+    bodies.push(Body::DefineBom(Box::new(bom())));
     bodies
 }
 
@@ -125,7 +125,7 @@ pub(super) fn create_work_order(backflush: bool) -> Body {
 }
 
 pub(super) fn receive(asset: AssetId, quantity: u64) -> Body {
-    Body::ReceiveStock(ReceiveStock { location: SHELF, asset, quantity: Quantity(quantity), from: ISSUER, lot: None })
+    Body::from(ReceiveStock { location: SHELF, asset, quantity: Quantity(quantity), from: ISSUER, lot: None })
 }
 
 /// Returns commands that release the initial work orders, without allowing partial release.

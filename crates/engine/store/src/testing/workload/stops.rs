@@ -41,10 +41,7 @@ pub fn stops() -> Vec<Command> {
         Body::NewOrder(beyond),
         Body::SetMarketPhase(SetMarketPhase { market: COINS, phase: Phase::Continuous }),
         Body::SetTradingLimits(SetTradingLimits { account, asset: AssetId(1), limits }),
-        Body::SetMarketSchedule(Box::new(SetMarketSchedule {
-            market: COINS,
-            changes: vec![PhaseChange { at, phase }],
-        })),
+        Body::from(SetMarketSchedule { market: COINS, changes: vec![PhaseChange { at, phase }] }),
     ];
     bodies.into_iter().zip(first..).map(|(body, id)| plain(id, body)).collect()
 }

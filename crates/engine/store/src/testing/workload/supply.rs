@@ -24,7 +24,7 @@ pub fn supply(last: Sequence) -> Vec<Command> {
     let bodies = [
         create_work_order(true),
         Body::ReplanWorkOrder(ReplanWorkOrder { work_order, quantity: few, start: Day(1), due }),
-        Body::PlacePurchaseOrder(PlacePurchaseOrder {
+        Body::from(PlacePurchaseOrder {
             plant: PLANT,
             location: SHELF,
             supplier: ISSUER,
@@ -32,7 +32,7 @@ pub fn supply(last: Sequence) -> Vec<Command> {
             lines: vec![wheels],
         }),
         Body::ConfirmPurchase(ConfirmPurchase { purchase, quantity: few, due }),
-        Body::ReceivePurchase(ReceivePurchase { purchase, quantity: one, receipt }),
+        Body::from(ReceivePurchase { purchase, quantity: one, receipt }),
         Body::ReturnPurchase(ReturnPurchase {
             purchase,
             quantity: one,
@@ -56,12 +56,13 @@ pub fn supply(last: Sequence) -> Vec<Command> {
             product: Material { component: WHEEL, quantity: one, lot: None },
             recovered: Vec::new(),
             options: None,
+            release_reason: None,
         })),
-        Body::DescribeItem(Box::new(DescribeItem {
+        Body::from(DescribeItem {
             asset: WHEEL,
             name: Some(LongText::cut(&"Rad ".repeat(40))),
             ..DescribeItem::default()
-        })),
+        }),
         Body::SetStockPolicy(Box::new(SetStockPolicy {
             key: PolicyKey { plant: PLANT, item: WHEEL, location: Some(SHELF) },
             policy: Some(StockPolicy { maximum: few, ..StockPolicy::default() }),
@@ -85,14 +86,15 @@ fn costs_and_releases(work_order: WorkOrderId) -> Vec<Body> {
     let lines = vec![PurchaseOrderLine { planned: None, item: WHEEL, quantity: one, due: Day(11), price: Price(0) }];
     let order = PlacePurchaseOrder { plant: PLANT, location: SHELF, supplier: ISSUER, number: code("P-2"), lines };
     let describe = DescribeItem { asset: WHEEL, ..DescribeItem::default() };
-    let disassemble = Disassemble { location: SHELF, product: glue, recovered: Vec::new(), options: None };
+    let disassemble =
+        Disassemble { location: SHELF, product: glue, recovered: Vec::new(), options: None, release_reason: None };
     vec![
-        Body::ReceiveGoods(Box::new(ReceiveGoods { receipt: Receipt::Stock(receipt), terms })),
+        Body::ReceiveGoods(Box::new(ReceiveGoods { receipt: Receipt::Stock(receipt), terms, older_form: false })),
         Body::IssueMaterials(IssueMaterials { work_order, materials: vec![glue] }),
         Body::SetLot(SetLot { asset: GLUE, lot, change: LotChange::Quarantine(reason) }),
         Body::ReleaseIssuedLot(Box::new(ReleaseIssuedLot { work_order, asset: GLUE, lot, reason })),
-        Body::Salvage(Box::new(Salvage { disassemble, reason })),
-        Body::PlacePricedOrder(Box::new(PlacePricedOrder { order, prices: vec![Some(price)] })),
+        Body::from(Salvage { disassemble, reason }),
+        Body::PlacePricedOrder(Box::new(PlacePricedOrder { order, prices: vec![Some(price)], older_form: false })),
         Body::UpdateItem(Box::new(UpdateItem {
             describe,
             part_number: Some(Text::cut("W-1")),

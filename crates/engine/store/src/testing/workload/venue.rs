@@ -25,8 +25,9 @@ pub fn venue(last: Sequence) -> Vec<Command> {
     let stop = NewOrder::limit(BUYER, MARKET, Side::Buy, Quantity(1), Price(300));
     let stop = EnterOrder { order: stop, terms: vec![OrderTerm::Stop(Price(200)), OrderTerm::Session(SessionId(1))] };
     let order = OrderRef::ClientOrderId(id);
-    let amend = AmendOrder { account: BUYER, order, quantity: None, price: None, stop: Some(Price(250)) };
-    let amend = [Body::AmendOrder(Box::new(amend))];
+    let amend =
+        AmendOrder { account: BUYER, order, quantity: None, price: None, stop: Some(Price(250)), older_form: false };
+    let amend = [Body::AmendOrder(amend)];
     let number = |(body, number): (Body, u128)| plain(FIRST_ID + number, body);
     let mut commands: Vec<Command> = capture(last).into_iter().zip(1..).map(number).collect();
     commands.push(plain(id.0, Body::EnterOrder(Box::new(stop))));
@@ -96,7 +97,7 @@ fn auction() -> Vec<Body> {
     let rules = AuctionRules { extension_seconds: 60, extensions_max: 1, random_end_seconds: 30, nearest_limit: true };
     let bands = PriceBands { static_band: 100_000, dynamic_band: 0, auction_seconds: 0 };
     vec![
-        Body::SetTradingHours(Box::new(SetTradingHours { market, changes, calendar })),
+        Body::SetTradingHours(Box::new(SetTradingHours { market, changes, calendar, older_form: false })),
         Body::SetAuctionRules(SetAuctionRules { market, rules, seed: 7 }),
         Body::SetPriceBands(SetPriceBands { market, bands }),
         Body::SetReferencePrice(SetReferencePrice { market, price: Price(100) }),

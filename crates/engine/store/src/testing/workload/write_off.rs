@@ -12,7 +12,7 @@ pub fn write_off(last: Sequence) -> Vec<Command> {
     let mut bodies = planning::setup(last.0);
     bodies.extend(planning::firm(last.0, last.0 + bodies.len() as u64));
     let (quantity, lot) = (Quantity(9), None);
-    bodies.push(Body::ReceiveStock(ReceiveStock { location: YARD, asset: CART, quantity, from: ISSUER, lot }));
+    bodies.push(Body::from(ReceiveStock { location: YARD, asset: CART, quantity, from: ISSUER, lot }));
     bodies.push(Body::Transfer(transfer(YARD, AccountId(1), CART, 3, TransferMode::Immediate)));
     bodies.extend(release_all());
     let (counted, reason) = (Quantity(0), code("STOCKTAKING"));
