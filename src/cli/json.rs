@@ -23,10 +23,7 @@ pub fn descriptor(name: &str) -> prost_reflect::MessageDescriptor {
 /// Returns the .proto comment of a value of a `counterfoil.v1` enum, joined into one line.
 pub fn enum_comment(name: &str, number: i32) -> Option<String> {
     let value = pool().get_enum_by_name(&format!("counterfoil.v1.{name}"))?.get_value(number)?;
-    let file = value.parent_file();
-    let locations = &file.file_descriptor_proto().source_code_info.as_ref()?.location;
-    let location = locations.iter().find(|location| location.path.as_slice() == value.path())?;
-    Some(location.leading_comments.as_ref()?.split_whitespace().collect::<Vec<_>>().join(" "))
+    Some(crate::proto::schema::comment(&value.parent_file(), value.path()).to_owned())
 }
 
 /// Converts a `counterfoil.v1` message to JSON.

@@ -86,59 +86,6 @@ impl Context {
         label(account_id, &self.names.account_name(account_id).await)
     }
 
-    /// Like [`Self::print_table`], and adds account names. `accounts` pairs the heading of each column that holds
-    /// account numbers with the heading for their names. A table shows each name next to its number. CSV and XLSX
-    /// output keeps the numbers as they are, and has the names in further columns. If the lookup fails, the rows are
-    /// printed after a warning.
-    pub async fn print_with_names(
-        &mut self,
-        columns: &[Column],
-        rows: Vec<Vec<String>>,
-        accounts: &[(&'static str, &'static str)],
-    ) -> Result<(), CliError> {
-        self.print_with_names_before(columns, rows, accounts, 0).await
-    }
-
-    /// Like [`Self::print_with_names`], but the columns of the names precede the last `trailing` columns.
-    pub async fn print_with_names_before(
-        &mut self,
-        columns: &[Column],
-        mut rows: Vec<Vec<String>>,
-        accounts: &[(&'static str, &'static str)],
-        trailing: usize,
-    ) -> Result<(), CliError> {
-        let mut columns = columns.to_vec();
-        rows.iter_mut().for_each(|row| row.resize(columns.len(), String::new()));
-        let mut lookup = Ok(());
-        for &(heading, name_heading) in accounts {
-            let Some(index) = columns.iter().position(|column| column.heading() == heading) else { continue };
-            let ids = rows.iter().flat_map(|row| row[index].split(SEPARATOR).filter_map(|part| part.parse().ok()));
-            if lookup.is_ok() {
-                lookup = self.names.try_load_account_names(ids).await;
-            }
-            if self.is_for_spreadsheet() {
-                let position = columns.len() - trailing;
-                columns.insert(position, Column::Text(name_heading));
-                for row in &mut rows {
-                    let names = names_cell(&self.cell_parts(&row[index]).collect::<Vec<_>>());
-                    row.insert(position, names);
-                }
-                continue;
-            }
-            for row in &mut rows {
-                let with_name = |(part, name): (&str, &str)| part.parse().map_or(part.to_owned(), |id| label(id, name));
-                let cell = self.cell_parts(&row[index]).map(with_name).collect::<Vec<_>>().join(SEPARATOR);
-                if cell != row[index] {
-                    (row[index], columns[index]) = (cell, Column::Text(heading));
-                }
-            }
-        }
-        if let Err(error) = lookup {
-            warn(&format!("failed to look up account names, so some may be missing from the output: {error}"));
-        }
-        self.print_table(&columns, rows)
-    }
-
     /// Fills in the account names that a table's columns request. A failed lookup causes only a warning.
     pub async fn add_account_names(&mut self, table: &mut [Series]) {
         let mut lookup = Ok(());

@@ -6,7 +6,7 @@ use super::pages::PageArgs;
 use super::posting::Period;
 use super::{Context, words};
 use crate::cli::CliError;
-use crate::cli::table::{Column, time};
+use crate::cli::table::{Table, time};
 use crate::client::audit::{Labels, entries, kind_name};
 use crate::client::{ClientError, api, id_to_hex};
 
@@ -24,25 +24,15 @@ pub struct Args {
     page: PageArgs,
 }
 
-/// The columns of the list. Only CSV and XLSX output has the last one.
-const COLUMNS: [Column; 6] = [
-    Column::Number("sequence"),
-    Column::Text("time"),
-    Column::Text("principal"),
-    Column::Text("kind"),
-    Column::Text("action"),
-    Column::Text("command"),
-];
-
 pub async fn run(context: &mut Context, args: Args) -> Result<(), CliError> {
     let (from_time, until_time) = args.period.bounds();
-    let (principal, kind) = (args.principal.unwrap_or_default(), args.kind.map_or(0, i32::from));
-    let filter = api::ListAuditTrailRequest { page: None, principal, from_time, until_time, kind };
-    let (client, mut names) = (context.client.clone(), BTreeMap::new());
-    let fetch = async |page| -> Result<api::ListAuditTrailResponse, ClientError> {
-        let mut response =
-            client.list_audit_trail(api::ListAuditTrailRequest { page: Some(page), ..filter.clone() }).await?;
-        if !response.filters_supported && filter != api::ListAuditTrailRequest::default() {
+    let principal = args.principal.unwrap_or_default();
+    let kind = args.kind.map_or(0, i32::from);
+    let request = api::ListAuditTrailRequest { page: None, principal, from_time, until_time, kind };
+    let is_filtered = request != api::ListAuditTrailRequest::default();
+    let mut names = BTreeMap::new();
+    let add_names = async |mut response: api::ListAuditTrailResponse| {
+        if is_filtered && !response.filters_supported {
             return Err(ClientError::Protocol("the node cannot filter the audit trail: upgrade it".to_owned()));
         }
         // Accumulate the principal names in each response, because JSON output takes every field except the records
@@ -57,12 +47,16 @@ pub async fn run(context: &mut Context, args: Args) -> Result<(), CliError> {
         labels.fetch(&mut context.names, &response.records).await;
         let mut rows = Vec::new();
         for record in &response.records {
-            for entry in entries(record, &labels) {
-                let (at, kind, command) = (time(record.time), kind_name(entry.kind), id_to_hex(&record.command_id));
-                rows.push(vec![entry.sequence.to_string(), at, entry.principal, kind, entry.action, command]);
-            }
+            rows.extend(entries(record, &labels).into_iter().map(|entry| (record, entry)));
         }
-        context.print_table(&COLUMNS[..COLUMNS.len() - usize::from(!context.is_for_spreadsheet())], rows)
+        let table = Table::of(&rows)
+            .number("sequence", |(_, entry)| entry.sequence)
+            .text("time", |(record, _)| time(record.time))
+            .text("principal", |(_, entry)| &entry.principal)
+            .text("kind", |(_, entry)| kind_name(entry.kind))
+            .text("action", |(_, entry)| &entry.action)
+            .export("command", |(record, _)| id_to_hex(&record.command_id));
+        context.print(table).await
     };
-    context.print_pages(&args.page, fetch, show).await
+    context.list_as::<api::ListAuditTrailRequest, _>(request, &args.page, add_names, show).await
 }

@@ -13,11 +13,6 @@ use crate::client::format::escape_hidden;
 use crate::client::{ClientError, Subscription, api};
 use crate::proto::rpc::PagedRequest;
 
-/// The number of entries per page: the maximum that the API allows.
-const PAGE_SIZE: u32 = 1_000;
-/// The number of rows per page of a trial balance, for which the API allows more.
-const TRIAL_BALANCE_PAGE_SIZE: u32 = 10_000;
-
 #[derive(Debug, Clone, clap::Args)]
 pub struct PageArgs {
     /// Maximum number of entries; 0 lists all
@@ -30,68 +25,6 @@ pub struct PageArgs {
     #[arg(long, value_name = "TOKEN", default_value = "", hide_default_value = true)]
     page_token: String,
 }
-
-/// A response that contains one page of a list.
-pub trait Paged: Name + 'static {
-    /// The name of the field that holds the entries.
-    const ENTRIES: &'static str;
-    /// The number of entries to request per page.
-    const SIZE: u32 = PAGE_SIZE;
-    /// Returns the number of entries in this page.
-    fn count(&self) -> usize;
-    /// Returns the token of the next page, or an empty string for the last page.
-    fn next(&self) -> &str;
-}
-
-macro_rules! paged {
-    ($($response:ident.$entries:ident $(by $size:ident)?),*) => {$(
-        impl Paged for api::$response {
-            const ENTRIES: &'static str = stringify!($entries);
-            $(const SIZE: u32 = $size;)?
-            fn count(&self) -> usize {
-                self.$entries.len()
-            }
-            fn next(&self) -> &str {
-                &self.next_page_token
-            }
-        }
-    )*};
-}
-paged!(
-    ListAssetsResponse.assets,
-    ListMarketsResponse.markets,
-    ListAccountsResponse.accounts,
-    ListBalancesResponse.balances,
-    ListOrdersResponse.orders,
-    ListTradesResponse.trades,
-    ListFillsResponse.fills,
-    ListTradeReportsResponse.reports,
-    ListTickersResponse.tickers,
-    ListCandlesResponse.candles,
-    ListPostingsResponse.postings,
-    ListTransfersResponse.transfers,
-    ListExpiringLotsResponse.lots,
-    ListPlantsResponse.plants,
-    ListItemsResponse.items,
-    FindItemsResponse.items,
-    ListBomsResponse.boms,
-    ListWhereUsedResponse.uses,
-    ListStockResponse.stock,
-    ListReorderResponse.stock,
-    ListStockPoliciesResponse.policies,
-    ListLotsResponse.lots,
-    ListWorkOrdersResponse.work_orders,
-    ListPlansResponse.plans,
-    ListPurchasesResponse.purchases,
-    ListPrincipalsResponse.principals,
-    ListAuditTrailResponse.records,
-    ListNamedAccountsResponse.accounts,
-    ListTransactionsResponse.transactions,
-    ListHoldsResponse.holds,
-    GetTransactionResponse.changes,
-    GetStatementResponse.lines,
-    GetTrialBalanceResponse.rows by TRIAL_BALANCE_PAGE_SIZE
-);
 
 impl PageArgs {
     /// The arguments that list every entry, in order.
@@ -189,57 +122,6 @@ impl Context {
         self.add_account_names(&mut table.series).await;
         let (columns, rows) = into_rows(table.series, self.is_for_spreadsheet());
         self.print_table(&columns, rows)
-    }
-
-    /// Prints a list page by page until the limit or the end is reached. `show` prints one page in the non-JSON
-    /// formats.
-    pub async fn print_pages<R: Paged>(
-        &mut self,
-        args: &PageArgs,
-        fetch: impl AsyncFnMut(api::Page) -> Result<R, ClientError>,
-        mut show: impl AsyncFnMut(&mut Self, &R) -> Result<(), CliError>,
-    ) -> Result<(), CliError> {
-        self.for_each_page(args, fetch, async |context, page, _| show(context, &page).await).await
-    }
-
-    /// Prints each page as JSON, or else passes it to `show`, together with whether it is the last page.
-    async fn for_each_page<R: Paged>(
-        &mut self,
-        args: &PageArgs,
-        mut fetch: impl AsyncFnMut(api::Page) -> Result<R, ClientError>,
-        mut show: impl AsyncFnMut(&mut Self, R, bool) -> Result<(), CliError>,
-    ) -> Result<(), CliError> {
-        let limit = if args.limit == 0 { usize::MAX } else { args.limit as usize };
-        let (mut token, mut count) = (args.page_token.clone(), 0);
-        let mut json = JsonPages::new(self.output, R::ENTRIES);
-        self.sheet = Some(Sheet::default());
-        loop {
-            let size = u32::try_from(limit - count).unwrap_or(R::SIZE).min(R::SIZE);
-            let response = fetch(api::Page { size, token, descending: args.newest_first }).await;
-            json.flush().await?;
-            let response = response?;
-            count += response.count().min(limit - count);
-            token = response.next().to_owned();
-            let is_last = token.is_empty() || count == limit;
-            if self.prints_json() {
-                let count = response.count();
-                json.start(response, count, is_last);
-            } else {
-                show(self, response, is_last).await?;
-            }
-            if is_last {
-                break;
-            }
-        }
-        json.flush().await?;
-        self.sheet = None;
-        if !token.is_empty() {
-            // Warn, so that a partial list is not mistaken for the complete one.
-            eprintln!(
-                "counterfoil: the list is truncated; use --limit 0 to list all, or --page-token {token} to continue"
-            );
-        }
-        Ok(())
     }
 
     /// Prints a market data stream until interrupted, as one continuous table or as one line of JSON per message.

@@ -1,10 +1,9 @@
 //! Sends a command and prints its result.
 
 use super::keys::one_line;
-use super::{Context, Key, lots, print, rejection, words};
-use crate::cli::table::{Table, amount, list, time};
+use super::{Context, Key, lots, rejection, words};
+use crate::cli::table::{Facts, Table, amount, nonzero, time};
 use crate::cli::{CliError, warn};
-use crate::client::names::Market;
 use crate::client::{api, id_to_hex};
 
 /// The maximum number of missing materials named in an error. A work order can be short of hundreds.
@@ -144,66 +143,43 @@ impl Context {
         if self.printed_json(result)? {
             return Ok(());
         }
-        let mut rows = vec![("command", id_to_hex(&result.id))];
-        rows.extend((!result.key.is_empty()).then(|| ("key", one_line(&result.key))));
+        let mut facts = Facts::default();
+        facts.add("command", id_to_hex(&result.id));
+        facts.add_if(!result.key.is_empty(), "key", one_line(&result.key));
         let outcome = match result.rejection {
             0 => "done".to_owned(),
             reason => format!("rejected: {}", words::rejection(reason)),
         };
-        rows.push(("result", if result.duplicate { format!("{outcome} (duplicate request)") } else { outcome }));
+        facts.add("result", if result.duplicate { format!("{outcome} (duplicate request)") } else { outcome });
         if let Some(api::Position { term, index, sequence }) = result.position {
-            rows.push(("sequence", sequence.to_string()));
-            rows.push(("log", format!("term {term}, index {index}")));
+            facts.add("sequence", sequence);
+            facts.add("log", format!("term {term}, index {index}"));
+            facts.add("time", time(result.time));
         }
-        if result.position.is_some() {
-            rows.push(("time", time(result.time)));
-        }
-        if result.conflicting_sequence != 0 {
-            rows.push((
-                "conflict",
-                format!("the command at sequence {} already used this id", result.conflicting_sequence),
-            ));
-        }
-        rows.extend((result.rejected_leg != 0).then(|| ("leg", result.rejected_leg.to_string())));
-        rows.extend((result.account_id != 0).then(|| ("account", result.account_id.to_string())));
-        rows.extend((result.asset_id != 0).then(|| ("asset", result.asset_id.to_string())));
-        rows.extend((result.market_id != 0).then(|| ("market", result.market_id.to_string())));
-        rows.extend((result.plant_id != 0).then(|| ("plant", result.plant_id.to_string())));
-        if result.cancelled_count > 0 {
-            rows.push(("cancelled", format!("{} order(s)", result.cancelled_count)));
-        }
-        if let Some(order) = result.order.filter(|order| order.order_id != 0) {
-            let (whole, market) = self.order_of(order.order_id).await?;
-            rows.push(("order", order.order_id.to_string()));
-            rows.push(("status", words::ended(order.status, order.end_reason)));
-            // The result counts only this command's fills. A replaced or cancelled order may also have earlier fills.
-            if result.position.is_some_and(|position| position.sequence == order.order_id) {
-                rows.push(("filled", market.quantity(order.filled)));
-            } else {
-                rows.push(("filled", market.quantity(whole.filled.max(order.filled))));
-                rows.extend((order.filled > 0).then(|| ("filled now", market.quantity(order.filled))));
-            }
-            if order.filled > 0 {
-                rows.push(("notional", format!("{} {}", market.money(order.filled_notional), market.quote.code)));
-                rows.push(("fees", market.money(order.fees)));
-            }
-            rows.push(("open", market.quantity(order.open)));
-        }
+        let conflict = format!("the command at sequence {} already used this id", result.conflicting_sequence);
+        facts.add_if(result.conflicting_sequence != 0, "conflict", conflict);
+        facts.add("leg", nonzero(result.rejected_leg));
+        facts.add("account", nonzero(result.account_id));
+        facts.add("asset", nonzero(result.asset_id));
+        facts.add("market", nonzero(result.market_id));
+        facts.add("plant", nonzero(result.plant_id));
+        facts.add("cancelled", nonzero(result.cancelled_count).map(|count| format!("{count} order(s)")));
+        self.add_order_facts(&mut facts, result).await?;
         if let Some(report) = &result.report {
-            rows.push(("report", report.report_id.to_string()));
-            rows.push(("state", words::report_state(report.state)));
-            rows.extend((report.settles_at != 0).then(|| ("settles at", time(report.settles_at))));
+            facts.add("report", report.report_id);
+            facts.add("state", words::report_state(report.state));
+            facts.add_if(report.settles_at != 0, "settles at", time(report.settles_at));
         }
-        rows.extend((result.trade_id != 0).then(|| ("trade", result.trade_id.to_string())));
+        facts.add("trade", nonzero(result.trade_id));
         if let Some(order) = &result.work_order {
             let product = self.names.asset_by_id(order.product_id).await?;
             let quantity = |number: u64| amount(number, product.scale);
-            rows.push(("work order", order.work_order_id.to_string()));
-            rows.push(("product", format!("{} {}", quantity(order.quantity), product.code)));
-            rows.push(("state", words::work_order_state(order)));
-            rows.push(("completed", quantity(order.completed)));
+            facts.add("work order", order.work_order_id);
+            facts.add("product", format!("{} {}", quantity(order.quantity), product.code));
+            facts.add("state", words::work_order_state(order));
+            facts.add("completed", quantity(order.completed));
         }
-        print(&list(rows))?;
+        facts.print()?;
         self.print_shortages(&result.lacking).await?;
         if result.balances.is_empty() { Ok(()) } else { self.print_balances_after(&result.balances).await }
     }
@@ -246,14 +222,28 @@ impl Context {
         self.print(table).await
     }
 
-    /// Fetches an order's current state and its market.
-    async fn order_of(&mut self, order_id: u64) -> Result<(api::Order, Market), CliError> {
-        let reference = api::order_reference::Reference::OrderId(order_id);
-        let order = Some(api::OrderReference { reference: Some(reference) });
-        let request = api::GetOrderRequest { account_id: 0, order, consistency: None };
-        let order = self.client.get_order(request).await?.order.unwrap_or_default();
-        let market = self.names.market_by_id(order.market_id).await?;
-        Ok((order, market))
+    /// Adds the state of the order that a command placed or changed, if there is one.
+    async fn add_order_facts(&mut self, facts: &mut Facts, result: &api::CommandResult) -> Result<(), CliError> {
+        let Some(order) = result.order.filter(|order| order.order_id != 0) else { return Ok(()) };
+        let reference = Some(api::order_reference::Reference::OrderId(order.order_id));
+        let request = api::GetOrderRequest { order: Some(api::OrderReference { reference }), ..Default::default() };
+        let whole = self.client.call(&request).await?.order.unwrap_or_default();
+        let market = self.names.market_by_id(whole.market_id).await?;
+        facts.add("order", order.order_id);
+        facts.add("status", words::ended(order.status, order.end_reason));
+        // The result counts only this command's fills. A replaced or cancelled order may also have earlier fills.
+        if result.position.is_some_and(|position| position.sequence == order.order_id) {
+            facts.add("filled", market.quantity(order.filled));
+        } else {
+            facts.add("filled", market.quantity(whole.filled.max(order.filled)));
+            facts.add_if(order.filled > 0, "filled now", market.quantity(order.filled));
+        }
+        if order.filled > 0 {
+            facts.add("notional", format!("{} {}", market.money(order.filled_notional), market.quote.code));
+            facts.add("fees", market.money(order.fees));
+        }
+        facts.add("open", market.quantity(order.open));
+        Ok(())
     }
 
     /// Prints balances as a table.

@@ -91,6 +91,16 @@ fn transfer_id(text: &str) -> Result<CommandId, String> {
 }
 
 impl Reference {
+    /// Parses `--amount` in the transfer's asset. Returns 0, which means the full amount, if the option is absent.
+    async fn amount(&self, context: &mut Context, text: Option<&str>) -> Result<u64, CliError> {
+        let Some(text) = text else { return Ok(0) };
+        let found = context.client.call(&api::GetTransferRequest { transfer_id: self.id(), consistency: None }).await?;
+        let Some(transfer) = found.transfer else {
+            return Err(CliError::usage("TRANSFER", format!("the transfer is {}", words::transfer_state(found.state))));
+        };
+        positive("--amount", text, context.names.asset_by_id(transfer.asset_id).await?.scale)
+    }
+
     fn id(&self) -> Bytes {
         id_or_key(self.transfer, self.transfer_key.as_deref()).unwrap_or_default()
     }
@@ -142,14 +152,7 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
             context.execute(create.key, api::command::Body::Transfer(transfer)).await
         }
         Verb::Post { transfer, amount, key } => {
-            let amount = match amount {
-                None => 0,
-                Some(text) => {
-                    let asset_id = get(context, &transfer, None).await?.transfer.map(|transfer| transfer.asset_id);
-                    let asset = context.names.asset_by_id(asset_id.unwrap_or_default()).await?;
-                    positive("--amount", &text, asset.scale)?
-                }
-            };
+            let amount = transfer.amount(context, amount.as_deref()).await?;
             let post = api::PostPending { transfer_id: transfer.id(), amount };
             context.execute(key, api::command::Body::PostPending(post)).await
         }
@@ -181,22 +184,9 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
 }
 
 async fn reverse(context: &mut Context, original: &Reference, part: Option<&str>, key: Key) -> Result<(), CliError> {
-    let mut request = api::RefundTransferRequest { transfer_id: original.id(), ..Default::default() };
-    if let Some(text) = part
-        && let Some(transfer) = get(context, original, None).await?.transfer
-    {
-        request.amount = positive("--amount", text, context.names.asset_by_id(transfer.asset_id).await?.scale)?;
-    }
+    let amount = original.amount(context, part).await?;
+    let request = api::RefundTransferRequest { transfer_id: original.id(), amount, ..Default::default() };
     context.operate(&key, request, &[("transfer_id", "TRANSFER")]).await.map(drop)
-}
-
-async fn get(
-    context: &Context,
-    transfer: &Reference,
-    consistency: Option<api::Consistency>,
-) -> Result<api::GetTransferResponse, CliError> {
-    let request = api::GetTransferRequest { transfer_id: transfer.id(), consistency };
-    Ok(context.client.get_transfer(request).await?)
 }
 
 async fn print_transfers(context: &mut Context, response: &api::ListTransfersResponse) -> Result<(), CliError> {

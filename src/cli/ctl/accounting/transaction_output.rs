@@ -3,70 +3,54 @@
 use super::super::keys::{key_or_id, one_line};
 use super::super::{Context, print, words};
 use crate::cli::CliError;
-use crate::cli::table::{Column, amount, list, table, time};
+use crate::cli::table::{Facts, Table, amount, nonzero, time};
 use crate::client::accounting::{self, name_or_number};
 use crate::client::{api, id_to_hex};
 
-/// The columns of [`leg_cells`].
-const LEG_COLUMNS: [Column; 7] = [
-    Column::Number("leg"),
-    Column::Text("from"),
-    Column::Text("to"),
-    Column::Text("asset"),
-    Column::Number("posted"),
-    Column::Number("held"),
-    Column::Number("reversed"),
-];
-/// The number of leading `LEG_COLUMNS` that identify a leg.
-const LEG_IDENTITY: usize = 4;
+/// A table with one row per leg. Each leg is paired with further data, such as its transaction.
+type LegTable<'a, T> = Table<'a, ((&'a api::LegState, T), api::Asset)>;
 
-fn leg_cells(leg: &api::LegState, asset: &api::Asset) -> Vec<String> {
-    vec![
-        if leg.leg == 0 { String::new() } else { leg.leg.to_string() },
-        name_or_number(&leg.debit_account, leg.debit_account_id),
-        name_or_number(&leg.credit_account, leg.credit_account_id),
-        asset.code.clone(),
-        amount(leg.posted, asset.scale),
-        amount(leg.held, asset.scale),
-        amount(leg.reversed, asset.scale),
-    ]
+/// Adds the columns that identify a leg.
+fn with_leg<T>(table: LegTable<'_, T>) -> LegTable<'_, T> {
+    table
+        .number("leg", |((leg, _), _)| nonzero(leg.leg))
+        .text("from", |((leg, _), _)| name_or_number(&leg.debit_account, leg.debit_account_id))
+        .text("to", |((leg, _), _)| name_or_number(&leg.credit_account, leg.credit_account_id))
+        .text("asset", |(_, asset)| &asset.code)
+}
+
+/// Like [`with_leg`], followed by the leg's amounts.
+fn with_leg_state<T>(table: LegTable<'_, T>) -> LegTable<'_, T> {
+    with_leg(table)
+        .amount("posted", |(leg, _)| leg.posted)
+        .amount("held", |(leg, _)| leg.held)
+        .amount("reversed", |(leg, _)| leg.reversed)
 }
 
 /// Prints the amount that a command moved, reserved or released for each leg.
 pub async fn print_leg_amounts(context: &mut Context, legs: &[api::LegState], amounts: &[u64]) -> Result<(), CliError> {
-    let mut rows = Vec::new();
-    for leg in legs {
-        let Some(number) = (leg.leg as usize).checked_sub(1).and_then(|index| amounts.get(index)) else { continue };
-        let asset = context.names.asset_by_id(leg.asset_id).await?;
-        rows.push([&leg_cells(leg, &asset)[..LEG_IDENTITY], &[amount(*number, asset.scale)]].concat());
-    }
-    let columns = [&LEG_COLUMNS[..LEG_IDENTITY], &[Column::Number("amount")]].concat();
-    if rows.is_empty() { Ok(()) } else { print(&table(&columns, rows)) }
+    let legs = legs.iter().filter_map(|leg| Some((leg, *amounts.get((leg.leg as usize).checked_sub(1)?)?)));
+    let rows = context.with_assets(legs, |(leg, _)| leg.asset_id).await?;
+    with_leg(Table::of(&rows)).amount("amount", |(_, amount)| *amount).print_unless_empty()
 }
 
 /// Prints a transaction and its legs.
 pub async fn print_transaction(context: &mut Context, it: &api::TransactionDetails) -> Result<(), CliError> {
-    let facts = [
-        ("transaction", id_to_hex(&it.transaction_id)),
-        ("key", one_line(&it.key)),
-        ("state", accounting::transaction_state(it.state)),
-        ("rejection", if it.rejection == 0 { String::new() } else { words::rejection(it.rejection) }),
-        ("date", it.effective_date.clone()),
-        ("recorded", format!("{}, sequence {}", time(it.time), it.sequence)),
-        ("expires", time(it.expires_at)),
-        ("reverses", key_or_id(&it.original_key, &it.original_id)),
-        ("memo", it.memo.clone()),
-        ("reference", it.reference.clone()),
-        ("metadata", accounting::metadata(&it.metadata)),
-    ];
-    print(&list(facts.into_iter().filter(|(_, text)| !text.is_empty())))?;
-    let mut rows = Vec::new();
-    for leg in &it.legs {
-        rows.push(leg_cells(leg, &context.names.asset_by_id(leg.asset_id).await?));
-    }
-    if !rows.is_empty() {
-        print(&table(&LEG_COLUMNS, rows))?;
-    }
+    let mut facts = Facts::default();
+    facts.add("transaction", id_to_hex(&it.transaction_id));
+    facts.add("key", nonzero(one_line(&it.key)));
+    facts.add("state", accounting::transaction_state(it.state));
+    facts.add("rejection", nonzero(it.rejection).map(words::rejection));
+    facts.add("date", nonzero(it.effective_date.as_str()));
+    facts.add("recorded", format!("{}, sequence {}", time(it.time), it.sequence));
+    facts.add("expires", nonzero(it.expires_at).map(time));
+    facts.add("reverses", nonzero(key_or_id(&it.original_key, &it.original_id)));
+    facts.add("memo", nonzero(it.memo.as_str()));
+    facts.add("reference", nonzero(it.reference.as_str()));
+    facts.add("metadata", nonzero(accounting::metadata(&it.metadata)));
+    facts.print()?;
+    let rows = context.with_assets(it.legs.iter().map(|leg| (leg, ())), |(leg, ())| leg.asset_id).await?;
+    with_leg_state(Table::of(&rows)).print_unless_empty()?;
     if it.legs_hidden { print("… and legs that you may not read") } else { Ok(()) }
 }
 
@@ -76,68 +60,53 @@ pub async fn print_changes(
     legs: &[api::LegState],
     changes: &[api::TransactionChange],
 ) -> Result<(), CliError> {
-    let mut rows = Vec::new();
-    for change in changes {
-        let mut amounts = Vec::new();
-        for (leg, number) in legs.iter().zip(&change.amounts) {
-            let asset = context.names.asset_by_id(leg.asset_id).await?;
-            amounts.push(format!("{} {}", amount(*number, asset.scale), asset.code));
-        }
-        rows.push(vec![
-            change.sequence.to_string(),
-            change.effective_date.clone(),
-            accounting::transaction_change(change),
-            amounts.join(", "),
-            key_or_id(&change.key, &change.command_id),
-            change.memo.clone(),
-            change.reference.clone(),
-            accounting::metadata(&change.metadata),
-        ]);
-    }
-    let texts = ["date", "change", "amounts", "key", "memo", "reference", "metadata"].map(Column::Text);
-    if rows.is_empty() {
-        Ok(())
-    } else {
-        context.print_table(&[&[Column::Number("sequence")][..], &texts].concat(), rows)
-    }
+    let legs = context.with_assets(legs, |leg| leg.asset_id).await?;
+    let amounts = |change: &api::TransactionChange| {
+        let pairs = change.amounts.iter().zip(&legs);
+        pairs.map(|(number, (_, asset))| format!("{} {}", amount(*number, asset.scale), asset.code)).collect::<Vec<_>>()
+    };
+    let table = Table::of(changes)
+        .number("sequence", |change| change.sequence)
+        .text("date", |change| &change.effective_date)
+        .text("change", accounting::transaction_change)
+        .text("amounts", |change| amounts(change).join(", "))
+        .text("key", |change| key_or_id(&change.key, &change.command_id))
+        .text("memo", |change| &change.memo)
+        .text("reference", |change| &change.reference)
+        .text("metadata", |change| accounting::metadata(&change.metadata));
+    if changes.is_empty() { Ok(()) } else { context.print(table).await }
 }
 
 /// Prints one row for each leg of each transaction.
 pub async fn print_list(context: &mut Context, transactions: &[api::TransactionDetails]) -> Result<(), CliError> {
-    let mut rows = Vec::new();
-    for it in transactions {
-        let id = context.id_cell(&it.key, &it.transaction_id);
-        let head = [it.effective_date.clone(), id, accounting::transaction_state(it.state)];
-        let tail = [it.memo.clone(), it.reference.clone(), accounting::metadata(&it.metadata), it.key.clone()];
-        for leg in &it.legs {
-            let asset = context.names.asset_by_id(leg.asset_id).await?;
-            rows.push([&head[..], &leg_cells(leg, &asset), &tail].concat());
-        }
-    }
-    let head = ["date", "transaction", "state"].map(Column::Text);
-    let mut columns = [&head[..], &LEG_COLUMNS, &["memo", "reference"].map(Column::Text)].concat();
-    if context.is_for_spreadsheet() {
-        columns.extend(["metadata", "key"].map(Column::Text));
-    }
-    context.print_table(&columns, rows)
+    let legs = transactions.iter().flat_map(|it| it.legs.iter().map(move |leg| (leg, it)));
+    let rows = context.with_assets(legs, |(leg, _)| leg.asset_id).await?;
+    let table = Table::of(&rows)
+        .text("date", |((_, it), _)| &it.effective_date)
+        .text("transaction", |((_, it), _)| context.id_cell(&it.key, &it.transaction_id))
+        .text("state", |((_, it), _)| accounting::transaction_state(it.state));
+    let table = with_leg_state(table)
+        .text("memo", |((_, it), _)| &it.memo)
+        .text("reference", |((_, it), _)| &it.reference)
+        .export("metadata", |((_, it), _)| accounting::metadata(&it.metadata))
+        .export("key", |((_, it), _)| &it.key);
+    context.print(table).await
 }
 
 /// Prints the legs of pending transactions, and pending transfers.
 pub async fn print_holds(context: &mut Context, holds: &[api::HeldLeg]) -> Result<(), CliError> {
-    let mut rows = Vec::new();
-    for (hold, leg) in holds.iter().filter_map(|hold| Some((hold, hold.leg.as_ref()?))) {
-        let (kind, id) = if hold.transaction_id.is_empty() {
-            ("transfer", &hold.transfer_id)
-        } else {
-            ("transaction", &hold.transaction_id)
-        };
-        let head = [kind.to_owned(), context.id_cell(&hold.key, id)];
-        let tail = [time(hold.expires_at), hold.memo.clone(), hold.reference.clone(), hold.key.clone()];
-        let asset = context.names.asset_by_id(leg.asset_id).await?;
-        rows.push([&head[..], &leg_cells(leg, &asset), &tail].concat());
-    }
-    let (head, tail) = (["kind", "hold"].map(Column::Text), ["expires", "memo", "reference"].map(Column::Text));
-    let mut columns = [&head[..], &LEG_COLUMNS, &tail].concat();
-    columns.extend(context.is_for_spreadsheet().then_some(Column::Text("key")));
-    context.print_table(&columns, rows)
+    let legs = holds.iter().filter_map(|hold| Some((hold.leg.as_ref()?, hold)));
+    let rows = context.with_assets(legs, |(leg, _)| leg.asset_id).await?;
+    let table = Table::of(&rows)
+        .text("kind", |((_, hold), _)| if hold.transaction_id.is_empty() { "transfer" } else { "transaction" })
+        .text("hold", |((_, hold), _)| {
+            let id = if hold.transaction_id.is_empty() { &hold.transfer_id } else { &hold.transaction_id };
+            context.id_cell(&hold.key, id)
+        });
+    let table = with_leg_state(table)
+        .text("expires", |((_, hold), _)| time(hold.expires_at))
+        .text("memo", |((_, hold), _)| &hold.memo)
+        .text("reference", |((_, hold), _)| &hold.reference)
+        .export("key", |((_, hold), _)| &hold.key);
+    context.print(table).await
 }
