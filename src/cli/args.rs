@@ -5,7 +5,8 @@ use std::time::Duration;
 
 use clap::{Args, ValueEnum};
 
-use super::{CliError, profiles};
+use super::error::CliError;
+use super::profiles;
 use crate::client::notation::TimeUnit;
 use crate::client::{Client, ClientOptions, ConnectionOptions, DEFAULT_ENDPOINTS, notation};
 use crate::config::Config;
@@ -16,9 +17,9 @@ use crate::proto::convert::access::TOKEN_PREFIX;
 
 /// Declares the values of an option, and their conversion to the library enum that has the same variants.
 macro_rules! choices {
-    ($name:ident for $target:ty: $($(#[$help:meta])* $variant:ident,)*) => {
+    ($visibility:vis $name:ident for $target:ty: $($(#[$help:meta])* $variant:ident,)*) => {
         #[derive(Debug, Clone, Copy, PartialEq, Eq, clap::ValueEnum)]
-        enum $name {
+        $visibility enum $name {
             $($(#[$help])* $variant,)*
         }
 

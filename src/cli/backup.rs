@@ -6,8 +6,8 @@ use std::sync::Arc;
 use clap::Subcommand;
 use serde_json::json;
 
-use super::CliError;
 use super::args::Output;
+use super::error::CliError;
 use super::json::to_json;
 use super::table::{Table, time, time_ms};
 use super::terminal::{print, print_json, print_raw};

@@ -6,10 +6,10 @@ use counterfoil_bench::{BenchError, Gateway, Latency, Options, Phase, PlannerRep
 use indicatif::ProgressBar;
 
 use super::args::{Connection, Output, choices};
-use super::process::ShutdownSignal;
+use super::error::CliError;
+use super::process::{ShutdownSignal, block_on};
 use super::table::list;
 use super::terminal::{print, print_json, spinner};
-use super::{CliError, block_on};
 use crate::client::notation::TimeUnit;
 use crate::client::{Client, ClientOptions, notation};
 

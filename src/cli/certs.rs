@@ -4,7 +4,7 @@ use std::path::PathBuf;
 
 use counterfoil_certs::{CA_DAYS, CertDir, CertError, Files, Kind};
 
-use super::CliError;
+use super::error::CliError;
 use super::table::Table;
 use super::terminal::print;
 use crate::client::notation::{self, TimeUnit};

@@ -1,9 +1,7 @@
 //! `counterfoil completions`: prints a shell completion script.
 
-use clap::CommandFactory as _;
-
+use super::error::CliError;
 use super::terminal::print_raw;
-use super::{Cli, CliError};
 
 #[derive(Debug, clap::Args)]
 pub struct Args {
@@ -11,8 +9,8 @@ pub struct Args {
     shell: clap_complete::Shell,
 }
 
-pub fn run(args: &Args) -> Result<(), CliError> {
+pub fn run(args: &Args, mut program: clap::Command) -> Result<(), CliError> {
     let mut script = Vec::new();
-    clap_complete::generate(args.shell, &mut Cli::command(), "counterfoil", &mut script);
+    clap_complete::generate(args.shell, &mut program, "counterfoil", &mut script);
     print_raw(&script)
 }

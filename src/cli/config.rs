@@ -1,7 +1,7 @@
 //! `counterfoil config`: validates or prints a node's effective configuration.
 
-use super::CliError;
 use super::args::ConfigSource;
+use super::error::CliError;
 use super::terminal::{print, print_raw};
 use crate::node;
 

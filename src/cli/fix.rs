@@ -6,7 +6,7 @@ use std::path::PathBuf;
 use counterfoil_fix::{Config, DICTIONARY_XML, Gateway};
 use prometheus_client::registry::Registry;
 
-use super::CliError;
+use super::error::CliError;
 use super::process::ShutdownSignal;
 use crate::config::TelemetryConfig;
 use crate::telemetry;

@@ -14,7 +14,7 @@ use prometheus_client::registry::Registry;
 use tokio::net::{TcpListener, TcpStream};
 use tokio::time::{sleep, timeout};
 
-use super::CliError;
+use super::error::CliError;
 
 const SCRAPES_MAX: usize = 16;
 const SCRAPE_TIMEOUT: Duration = Duration::from_secs(10);

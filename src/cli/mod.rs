@@ -96,7 +96,7 @@ pub fn run(cli: Cli) -> ExitCode {
         Command::Serve(args) => serve::run(&args),
         Command::Certs(args) => certs::run(&args),
         Command::Config(args) => config::run(&args),
-        Command::Ctl(args) => ctl::run(args),
+        Command::Ctl(args) => ctl::run(args, Cli::command),
         Command::Top(args) => top::run(args),
         Command::Export(args) => export::run(&args),
         Command::Fix(args) => fix::run(&args),
@@ -107,7 +107,7 @@ pub fn run(cli: Cli) -> ExitCode {
         Command::Backup(args) => backup::run(args),
         Command::Restore(args) => restore::run(&args),
         Command::Recover(args) => recover::run(&args),
-        Command::Completions(args) => completions::run(&args),
+        Command::Completions(args) => completions::run(&args, Cli::command()),
     };
     let exit_code = match done {
         Ok(()) => ExitCode::SUCCESS,
@@ -120,19 +120,6 @@ pub fn run(cli: Cli) -> ExitCode {
     };
     telemetry::flush();
     exit_code
-}
-
-/// Returns the `-h` text of a subcommand.
-fn help_of(subcommand: &str) -> String {
-    let mut all = Cli::command();
-    all.build();
-    all.find_subcommand_mut(subcommand).map(|command| command.render_help().to_string()).unwrap_or_default()
-}
-
-/// Runs a client subcommand on a single-threaded runtime.
-fn block_on<T>(work: impl Future<Output = Result<T, CliError>>) -> Result<T, CliError> {
-    let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().map_err(CliError::Start)?;
-    runtime.block_on(work)
 }
 
 /// Makes `get` and `show` aliases of each other, in a command and in all its subcommands.

@@ -1,9 +1,9 @@
-//! Listens for the signals that shut this process down.
+//! The async runtime of a client subcommand, and the signals that shut this process down.
 
 use nix::sys::signal::Signal;
 use tokio::signal::unix::{self, SignalKind};
 
-use super::CliError;
+use super::error::CliError;
 
 /// A listener for shutdown signals: SIGINT (Ctrl-C), SIGTERM, and SIGHUP (the terminal was closed).
 #[derive(Debug)]
@@ -39,4 +39,10 @@ fn is_ignored(signal: Signal) -> bool {
     let mask = status.lines().find_map(|line| line.strip_prefix("SigIgn:"));
     let mask = mask.and_then(|mask| u64::from_str_radix(mask.trim(), 16).ok()).unwrap_or_default();
     mask >> (signal as i32 - 1) & 1 == 1
+}
+
+/// Runs a client subcommand on a single-threaded runtime.
+pub fn block_on<T>(work: impl Future<Output = Result<T, CliError>>) -> Result<T, CliError> {
+    let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().map_err(CliError::Start)?;
+    runtime.block_on(work)
 }

@@ -14,7 +14,7 @@ use std::path::{Path, PathBuf};
 
 use serde::Deserialize;
 
-use super::CliError;
+use super::error::CliError;
 use crate::machine;
 
 /// The name of the file that holds all profiles.
@@ -48,7 +48,7 @@ pub fn load(name: &str) -> Result<Profile, CliError> {
 }
 
 fn usage_error(reason: String) -> CliError {
-    CliError::Usage { option: "--profile", reason }
+    CliError::usage("--profile", reason)
 }
 
 fn read(path: &Path, name: &str) -> Result<Profile, CliError> {

@@ -2,9 +2,9 @@
 
 use serde_json::json;
 
-use super::CliError;
 use super::args::{ConfigSource, Output};
 use super::certs::access_instructions;
+use super::error::CliError;
 use super::terminal::{print, print_json};
 use crate::config::Config;
 use crate::node::restore::Recovery;

@@ -9,9 +9,10 @@ use counterfoil_replay::profit::Profit;
 use counterfoil_replay::{Options, ReplayError, Report};
 
 use super::args::{Connection, Output};
+use super::error::CliError;
+use super::process::block_on;
 use super::table::list;
 use super::terminal::{print, print_json, progress_bar};
-use super::{CliError, block_on};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
 enum Format {

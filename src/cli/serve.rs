@@ -5,8 +5,8 @@ use std::time::Duration;
 
 use sd_notify::NotifyState;
 
-use super::CliError;
 use super::args::ConfigSource;
+use super::error::CliError;
 use super::process::ShutdownSignal;
 use crate::config::Config;
 use crate::node::Node;

@@ -5,9 +5,9 @@ use std::sync::Arc;
 
 use indicatif::ProgressBar;
 
-use super::CliError;
 use super::args::{ConfigSource, Output};
 use super::backup;
+use super::error::CliError;
 use super::table::{Table, list};
 use super::terminal::{print, print_json};
 use crate::node::config::Config;

@@ -27,7 +27,6 @@ const CYCLIC_CRATES: &[&str] = &[
     "crates/tools/checker/src/",
     "crates/tools/devcluster/src/",
     "crates/tools/replay/src/",
-    "src/",
 ];
 
 /// The segments of a path such as `crate::view::page`.

@@ -10,8 +10,8 @@ use std::time::Duration;
 use clap::ValueEnum;
 use counterfoil_chaos::{ChaosError, Options, Outcome, OwnOptions, Pace, TargetOptions, Templates, Until};
 
-use super::CliError;
 use super::args::{ConfigSource, Output, choices};
+use super::error::CliError;
 use super::process::ShutdownSignal;
 use crate::client::notation::{self, TimeUnit};
 use live::Live;

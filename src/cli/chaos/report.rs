@@ -2,8 +2,8 @@
 
 use counterfoil_chaos::{Outcome, Spread};
 
-use crate::cli::CliError;
 use crate::cli::args::Output;
+use crate::cli::error::CliError;
 use crate::cli::table::{Table, list};
 use crate::cli::terminal::{print, print_json};
 

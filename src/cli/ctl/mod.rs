@@ -4,63 +4,24 @@
 //! messages, with amounts as integers in the smallest unit. Accounts, assets and markets are specified by name or by id
 //! (see [`crate::client::names`]).
 
-mod access;
-mod account;
-mod account_names;
 mod accounting;
-mod archive;
-mod asset;
-mod audit;
-mod backup;
-mod balance;
-mod book;
-mod books;
-mod candles;
-mod cluster;
-mod command;
-mod context;
-mod disassembly;
-mod fee_tier;
-mod hours;
-mod inventory;
-mod json_pages;
-mod keys;
-mod lots;
-mod market;
-mod market_admin;
-mod market_display;
-mod on_hand;
-mod operate;
-mod option_groups;
-mod options;
-mod order;
-mod output;
-mod pages;
-mod policies;
-mod position;
-mod posting;
+mod admin;
+mod base;
 mod production;
-mod rejection;
-mod send;
-mod stock_value;
-mod trade;
-mod trade_capture;
-mod transfer;
-mod values;
-mod watch;
-mod words;
+mod trading;
 
 use std::io::IsTerminal as _;
 
 use clap::Subcommand;
 
-use self::context::Context;
-use self::keys::Key;
-use self::option_groups::ConsistencyArgs;
-use self::output::Output;
+use self::accounting::{account, asset, balance, books, period, posting, report, transaction, transfer};
+use self::admin::{access, archive, backup, cluster, command, watch};
+use self::base::{Context, Output, options};
+use self::production::inventory;
+use self::trading::{book, fee_tier, market, order, position, trade};
 use super::args::Connection;
-use super::terminal::print;
-use super::{CliError, block_on};
+use super::error::CliError;
+use super::process::block_on;
 
 /// Places `--output` after a subcommand's own options in the help.
 const OUTPUT_ORDER: usize = 900;
@@ -102,13 +63,13 @@ enum Noun {
     Transfer(transfer::Verb),
     /// Create, capture, reverse and find transactions with several legs
     #[command(subcommand)]
-    Transaction(accounting::transaction::Verb),
+    Transaction(transaction::Verb),
     /// Show trial balances and account statements
     #[command(subcommand)]
-    Report(accounting::report::Verb),
+    Report(report::Verb),
     /// Close and reopen accounting periods
     #[command(subcommand)]
-    Period(accounting::period::Verb),
+    Period(period::Verb),
     /// Place, replace, cancel and list orders
     #[command(subcommand)]
     Order(order::Verb),
@@ -154,9 +115,12 @@ enum Noun {
     Archive(archive::Verb),
 }
 
-pub fn run(args: Args) -> Result<(), CliError> {
+/// Runs a subcommand. `program` builds the whole command line, which help and error messages refer to.
+pub fn run(args: Args, program: fn() -> clap::Command) -> Result<(), CliError> {
     let Some(noun) = args.noun else {
-        eprintln!("{}", super::help_of("ctl"));
+        let mut program = program();
+        program.build();
+        eprintln!("{}", program.find_subcommand_mut("ctl").expect("ctl is a subcommand").render_help());
         let reason = format!("specify a subcommand. It would connect to {}", args.connection.describe()?);
         return Err(CliError::usage("ctl", reason));
     };
@@ -174,9 +138,9 @@ pub fn run(args: Args) -> Result<(), CliError> {
             Noun::Market(verb) => market::run(context, verb).await,
             Noun::FeeTier(verb) => fee_tier::run(context, verb).await,
             Noun::Transfer(verb) => transfer::run(context, verb).await,
-            Noun::Transaction(verb) => accounting::transaction::run(context, verb).await,
-            Noun::Report(verb) => accounting::report::run(context, verb).await,
-            Noun::Period(verb) => accounting::period::run(context, verb).await,
+            Noun::Transaction(verb) => transaction::run(context, verb).await,
+            Noun::Report(verb) => report::run(context, verb).await,
+            Noun::Period(verb) => period::run(context, verb).await,
             Noun::Order(verb) => order::run(context, verb).await,
             Noun::Trade(verb) => trade::run(context, verb).await,
             Noun::Position(verb) => position::run(context, verb).await,
@@ -193,7 +157,7 @@ pub fn run(args: Args) -> Result<(), CliError> {
             Noun::Archive(verb) => archive::run(context, verb).await,
             Noun::Backup(verb) => backup::run(context, verb).await,
         };
-        done.map_err(options::named)?;
+        done.map_err(|error| options::named(error, program()))?;
         context.write_workbook()
     })
 }

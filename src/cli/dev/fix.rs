@@ -8,7 +8,7 @@ use counterfoil_fix::Gateway;
 use counterfoil_fix::config::{ClusterConfig, Config, SessionConfig, SessionKind};
 use prometheus_client::registry::Registry;
 
-use crate::cli::CliError;
+use crate::cli::error::CliError;
 use crate::cli::fix::start_logging;
 
 /// The distance from the first node's client port to the gateway's port.

@@ -12,8 +12,8 @@ use std::path::PathBuf;
 use counterfoil_devcluster::{AdminFiles, ClusterError, Layout, Nodes, demo, wait_until_ready};
 use counterfoil_node::config::ConsoleConfig;
 
-use super::process::ShutdownSignal;
-use super::{CliError, block_on};
+use super::error::CliError;
+use super::process::{ShutdownSignal, block_on};
 
 #[derive(Debug, Clone, clap::Args)]
 pub struct Args {

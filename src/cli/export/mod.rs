@@ -10,10 +10,10 @@ use clap::Subcommand;
 use counterfoil_export::{ForkPoint, Metrics, Options, Sink, export};
 use indicatif::ProgressFinish;
 
-use super::CliError;
 use super::args::Connection;
+use super::error::CliError;
 use super::process::ShutdownSignal;
-use crate::cli::terminal::{REFRESH_INTERVAL, progress_bar};
+use super::terminal::{REFRESH_INTERVAL, progress_bar};
 use crate::config::TelemetryConfig;
 use crate::telemetry;
 

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use counterfoil_export::parquet::{FileLimits, ParquetSink};
 
-use crate::cli::CliError;
+use crate::cli::error::CliError;
 use crate::client::notation::{self, TimeUnit};
 use crate::machine;
 use crate::store::backup::objects::open_object_store;

@@ -6,8 +6,8 @@ use std::time::Duration;
 use futures::future::join_all;
 
 use super::picture::{Market, Picture, StatusSamples};
-use crate::cli::CliError;
 use crate::cli::args::Connection;
+use crate::cli::error::CliError;
 use crate::cli::table::word;
 use crate::client::api::right::Over;
 use crate::client::health::{Finding, schedule_finding};

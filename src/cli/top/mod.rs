@@ -17,8 +17,8 @@ use tokio::time::{MissedTickBehavior, interval, sleep};
 use self::gather::Poller;
 use self::picture::Picture;
 use super::args::Connection;
-use super::process::ShutdownSignal;
-use super::{CliError, block_on};
+use super::error::CliError;
+use super::process::{ShutdownSignal, block_on};
 use crate::client::notation::{self, TimeUnit};
 
 /// The capacity of the queue of key presses.

@@ -5,8 +5,8 @@ use std::time::Duration;
 use ratatui::Terminal;
 use ratatui::backend::TestBackend;
 
-use super::super::picture::{StatusSample, StatusSamples};
 use super::*;
+use crate::cli::top::picture::{StatusSample, StatusSamples};
 use crate::client::api;
 
 /// Returns the responses of a three-node cluster led by node 1, after `seconds` at 1,000 commands per second.

@@ -2,12 +2,9 @@
 
 use clap::builder::NonEmptyStringValueParser;
 
-use super::super::account_names::Account;
-use super::super::pages::PageArgs;
-use super::super::words::{self, AccountType};
-use super::super::{ConsistencyArgs, Context, Key};
-use super::{metadata_entry, metadata_filter};
-use crate::cli::CliError;
+use super::arguments::{metadata_entry, metadata_filter};
+use crate::cli::ctl::base::words::{self, AccountType};
+use crate::cli::ctl::base::{Account, CliError, ConsistencyArgs, Context, Key, PageArgs};
 use crate::cli::table::{Table, amount};
 use crate::client::{accounting, api};
 use api::command::Body;

@@ -2,10 +2,8 @@
 
 use clap::{Arg, ArgAction, ArgGroup, ArgMatches, Command};
 
-use super::super::Context;
-use super::super::account_names::Account;
-use super::super::values::parse;
-use crate::cli::CliError;
+use crate::cli::ctl::base::values::parse;
+use crate::cli::ctl::base::{Account, CliError, Context};
 use crate::client::{amounts, api};
 
 const LEG: &str = "leg";

@@ -1,44 +1,15 @@
-//! The subcommands for named accounts, transactions, reports and accounting periods, and the options that they share.
+//! The subcommands for assets, accounts, transfers, transactions, reports and accounting periods.
 
-pub mod accounts;
+pub mod account;
+mod accounts;
+mod arguments;
+pub mod asset;
+pub mod balance;
+pub mod books;
 mod legs;
 pub mod period;
+pub mod posting;
 pub mod report;
 pub mod transaction;
 mod transaction_output;
-
-use crate::client::{api, dates};
-
-/// Validates a `YYYY-MM-DD` date.
-fn date(text: &str) -> Result<String, dates::DateError> {
-    dates::parse(text).map(dates::format)
-}
-
-/// Parses `KEY=VALUE`.
-fn metadata_entry(text: &str) -> Result<api::MetadataEntry, &'static str> {
-    let (key, value) = text.split_once('=').filter(|(key, _)| !key.is_empty()).ok_or("expected KEY=VALUE")?;
-    Ok(api::MetadataEntry { key: key.to_owned(), value: value.to_owned() })
-}
-
-/// Parses `[KEY=]VALUE`. An empty key matches every key.
-fn metadata_filter(text: &str) -> Result<api::MetadataEntry, &'static str> {
-    match text.split_once('=').unwrap_or(("", text)) {
-        (_, "") => Err("expected VALUE or KEY=VALUE"),
-        (key, value) => Ok(api::MetadataEntry { key: key.to_owned(), value: value.to_owned() }),
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_metadata_value_may_contain_an_equals_sign() {
-        let pair = |entry: api::MetadataEntry| format!("{}|{}", entry.key, entry.value);
-        assert_eq!(metadata_entry("url=a=b").map(pair).as_deref(), Ok("url|a=b"));
-        assert_eq!(metadata_entry("tier=").map(pair).as_deref(), Ok("tier|"));
-        assert_eq!(metadata_filter("=a=b").map(pair).as_deref(), Ok("|a=b"));
-        assert_eq!(metadata_filter("gold").map(pair).as_deref(), Ok("|gold"));
-        assert!(metadata_entry("=a").is_err() && metadata_entry("a").is_err() && metadata_filter("tier=").is_err());
-    }
-}
+pub mod transfer;

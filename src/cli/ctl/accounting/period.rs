@@ -1,8 +1,7 @@
 //! `ctl period`: closes and reopens accounting periods.
 
-use super::super::{Context, Key, print};
-use super::date;
-use crate::cli::CliError;
+use super::arguments::date;
+use crate::cli::ctl::base::{CliError, Context, Key, print};
 use crate::client::api;
 
 #[derive(Debug, clap::Subcommand)]

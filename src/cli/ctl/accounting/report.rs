@@ -3,13 +3,11 @@
 //! The API returns a report's totals or balances only with the first page. This module copies them to the later pages,
 //! because it prints them after the last row.
 
-use super::super::account_names::{Account, label};
-use super::super::keys::key_or_id;
-use super::super::pages::PageArgs;
-use super::super::words::{DateBasis, Grouping};
-use super::super::{ConsistencyArgs, Context, Output, print};
-use super::date;
-use crate::cli::{CliError, warn};
+use super::arguments::date;
+use crate::cli::ctl::base::account_names::label;
+use crate::cli::ctl::base::keys::key_or_id;
+use crate::cli::ctl::base::words::{DateBasis, Grouping};
+use crate::cli::ctl::base::{Account, CliError, ConsistencyArgs, Context, Output, PageArgs, print, warn};
 use crate::client::accounting::{self, STATEMENT_COLUMNS, TRIAL_BALANCE_COLUMNS};
 use crate::client::api;
 

@@ -2,15 +2,12 @@
 
 use bytes::Bytes;
 
-use super::super::account_names::Account;
-use super::super::keys::{command_id, text_key};
-use super::super::pages::PageArgs;
-use super::super::words::EntrySide;
-use super::super::{ConsistencyArgs, Context, Key};
+use super::arguments::{date, metadata_entry, metadata_filter};
 use super::legs::{Legs, read_amounts};
 use super::transaction_output::{print_changes, print_holds, print_leg_amounts, print_list, print_transaction};
-use super::{date, metadata_entry, metadata_filter};
-use crate::cli::CliError;
+use crate::cli::ctl::base::keys::{command_id, text_key};
+use crate::cli::ctl::base::words::EntrySide;
+use crate::cli::ctl::base::{Account, CliError, ConsistencyArgs, Context, Key, PageArgs};
 use crate::client::notation::TimeUnit;
 use crate::client::{ClientError, api, id_to_bytes, key_to_bytes, notation, rejections};
 use api::command::Body;

@@ -1,8 +1,7 @@
 //! Prints transactions, their legs and their changes, and holds.
 
-use super::super::keys::{key_or_id, one_line};
-use super::super::{Context, print, words};
-use crate::cli::CliError;
+use crate::cli::ctl::base::keys::{key_or_id, one_line};
+use crate::cli::ctl::base::{CliError, Context, print, words};
 use crate::cli::table::{Facts, Table, amount, nonzero, time};
 use crate::client::accounting::{self, name_or_number};
 use crate::client::{api, id_to_hex};

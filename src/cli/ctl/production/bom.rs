@@ -1,12 +1,9 @@
 //! `ctl production bom`: defines, shows and explodes bills of materials.
 
-use super::super::pages::PageArgs;
-use super::super::values::{above_zero, in_units, parse, positive};
-use super::super::{ConsistencyArgs, Context, Key, print};
-use super::day;
 use super::output::money;
 use super::settings::{named, pair, parsed, split, unknown};
-use crate::cli::CliError;
+use crate::cli::ctl::base::values::{above_zero, in_units, parse, positive};
+use crate::cli::ctl::base::{CliError, ConsistencyArgs, Context, Key, PageArgs, print};
 use crate::cli::table::{Table, amount, nonzero};
 use crate::client::{amounts, api, dates, notation};
 
@@ -26,7 +23,7 @@ pub enum Verb {
         #[arg(long, group = "which", value_name = "NUMBER")]
         bom_version: Option<u32>,
         /// Show the version in effect on this date (YYYY-MM-DD)
-        #[arg(long, group = "which", value_parser = day, value_name = "DATE")]
+        #[arg(long, group = "which", value_parser = dates::parse, value_name = "DATE")]
         on: Option<i32>,
         #[command(flatten)]
         fresh: ConsistencyArgs,
@@ -48,7 +45,7 @@ pub enum Verb {
         #[arg(long, default_value = "1")]
         quantity: String,
         /// Use the bills of materials in effect on this date (YYYY-MM-DD)
-        #[arg(long, value_parser = day, value_name = "DATE")]
+        #[arg(long, value_parser = dates::parse, value_name = "DATE")]
         on: i32,
         #[command(flatten)]
         fresh: ConsistencyArgs,
@@ -74,7 +71,7 @@ pub struct Define {
     bom_version: u32,
     /// First day (YYYY-MM-DD) on which this version is in effect. A product's earliest version also applies before its
     /// first day
-    #[arg(long, value_parser = day, value_name = "DATE", default_value = "1970-01-01")]
+    #[arg(long, value_parser = dates::parse, value_name = "DATE", default_value = "1970-01-01")]
     from: i32,
     /// Quantity of the product that one production run makes; component quantities are per run
     #[arg(long, default_value = "1")]

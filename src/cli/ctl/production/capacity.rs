@@ -1,9 +1,8 @@
 //! `ctl production plant work-centre`, `plan load` and `plan schedule`: work centre capacity and the load that plans
 //! put on it.
 
-use super::super::{Context, Key};
 use super::requirements::{self, RequirementsArgs};
-use crate::cli::CliError;
+use crate::cli::ctl::base::{CliError, Context, Key};
 use crate::cli::table::{Column, Table, amount, nonzero};
 use crate::client::notation::{self, NotationError, TimeUnit};
 use crate::client::{api, dates};

@@ -1,11 +1,8 @@
 //! `ctl production customer-order` and `promise`.
 
-use super::super::account_names::Account;
-use super::super::values::positive;
-use super::super::{ConsistencyArgs, Context, Key, print};
-use super::day;
 use super::demand::{demand_lines, number_lines};
-use crate::cli::CliError;
+use crate::cli::ctl::base::values::positive;
+use crate::cli::ctl::base::{Account, CliError, ConsistencyArgs, Context, Key, print};
 use crate::cli::table::{Table, amount};
 use crate::client::{api, dates};
 use api::command::Body;
@@ -39,7 +36,7 @@ pub struct Promise {
     #[arg(long)]
     item: String,
     /// Planning date (YYYY-MM-DD): the earliest date that can be promised
-    #[arg(long, value_parser = day, value_name = "DATE")]
+    #[arg(long, value_parser = dates::parse, value_name = "DATE")]
     on: i32,
     /// Also show the earliest date on which this quantity can be promised
     #[arg(long)]

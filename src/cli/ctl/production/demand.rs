@@ -1,8 +1,7 @@
 //! Parses demand lines in the form `ITEM=QUANTITY,due=DATE`.
 
-use super::super::Context;
 use super::settings::{number, split, unknown};
-use crate::cli::CliError;
+use crate::cli::ctl::base::{CliError, Context};
 use crate::client::{api, dates};
 
 /// Parses demand lines. A line without `line=` gets the line id 0.

@@ -1,11 +1,9 @@
 //! `ctl production item describe`, and the details that `item get` shows: name, units, substitutes and suppliers.
 
-use super::super::account_names::Account;
-use super::super::values::{above_zero, in_units};
-use super::super::{Context, Key, print};
 use super::settings::{split, unknown};
 use super::suppliers::SupplierParser;
-use crate::cli::CliError;
+use crate::cli::ctl::base::values::{above_zero, in_units};
+use crate::cli::ctl::base::{Account, CliError, Context, Key, print};
 use crate::cli::table::{Table, amount, list, nonzero};
 use crate::client::{api, prices};
 use crate::proto::convert::FromWire;

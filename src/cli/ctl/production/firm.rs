@@ -1,21 +1,18 @@
 //! `ctl production plan firm`: creates the orders that a plan requires.
 
-use super::super::account_names::Account;
-use super::super::{Context, Key, print};
-use super::day;
 use super::requirements::WhatIfArgs;
-use crate::cli::CliError;
-use crate::client::{api, firming};
+use crate::cli::ctl::base::{Account, CliError, Context, Key, print};
+use crate::client::{api, dates, firming};
 
 #[derive(Debug, clap::Args)]
 pub struct Firm {
     /// Plan name or id
     plan: String,
     /// Planning date (YYYY-MM-DD): the first day on which work can start or orders can be placed
-    #[arg(long, value_parser = day, value_name = "DATE")]
+    #[arg(long, value_parser = dates::parse, value_name = "DATE")]
     on: i32,
     /// Create only the orders that must start or be placed on or before this date (YYYY-MM-DD) [default: no limit]
-    #[arg(long, value_parser = day, value_name = "DATE")]
+    #[arg(long, value_parser = dates::parse, value_name = "DATE")]
     until: Option<i32>,
     /// Account of the location that supplies the work orders' materials and receives the purchases
     #[arg(long)]

@@ -4,20 +4,17 @@ use std::io::{BufWriter, Write as _};
 use std::path::PathBuf;
 
 use counterfoil_import::{
-    ColumnMapping, Counts, DEFAULT_PRODUCT, DecimalMark, Encoding, Entry, ImportError, InputFile, Options,
-    PreparedImport, ReadSettings, Report, UnknownLocations, UnknownParts, UnlistedLots, encoding_by_name,
+    ColumnMapping, Counts, DEFAULT_PRODUCT, Encoding, Entry, ImportError, InputFile, Options, PreparedImport,
+    ReadSettings, Report, UnknownLocations, UnknownParts, UnlistedLots, encoding_by_name,
 };
 use serde_json::{Value, json};
 
-use super::super::account_names::Account;
-use super::super::{Context, print};
-use super::day;
-use crate::cli::ctl::rejection;
+use crate::cli::ctl::base::{Account, CliError, Context, DecimalSeparator, print, rejection, warn};
 use crate::cli::json::to_json;
+use crate::cli::profiles;
 use crate::cli::table::{Facts, Table};
-use crate::cli::{CliError, profiles};
 use crate::client::api::command::Body;
-use crate::client::notation;
+use crate::client::{dates, notation};
 
 /// The file in the user's configuration directory that stores named column mappings.
 const MAPPINGS_FILE: &str = "columns.toml";
@@ -124,29 +121,12 @@ pub struct Import {
     #[arg(long)]
     lot_tracked: bool,
     /// First day (YYYY-MM-DD) on which new bills of materials are in effect
-    #[arg(long, value_parser = day, value_name = "DATE", default_value = "1970-01-01")]
+    #[arg(long, value_parser = dates::parse, value_name = "DATE", default_value = "1970-01-01")]
     from: i32,
     /// Label for this stock count. The same stock files are applied only once per label; use a new label to apply them
     /// again
     #[arg(long, default_value = "", hide_default_value = true)]
     label: String,
-}
-
-#[derive(Debug, Clone, Copy, PartialEq, Eq, clap::ValueEnum)]
-pub enum DecimalSeparator {
-    /// Decimal point: 0.25, and 1,234 is 1234
-    Point,
-    /// Decimal comma: 0,25, and 1.234 is 1234
-    Comma,
-}
-
-impl From<DecimalSeparator> for DecimalMark {
-    fn from(separator: DecimalSeparator) -> Self {
-        match separator {
-            DecimalSeparator::Point => Self::Point,
-            DecimalSeparator::Comma => Self::Comma,
-        }
-    }
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, clap::ValueEnum)]
@@ -234,7 +214,7 @@ pub async fn run(context: &mut Context, import: Import) -> Result<(), CliError> 
     };
     let mut understood = Report::default();
     let prepared = PreparedImport::new(&context.client, &options, &mut understood).await;
-    understood.to_string().lines().for_each(|line| crate::cli::warn(&line));
+    understood.to_string().lines().for_each(|line| warn(&line));
     let prepared = prepared?;
     if import.dry_run {
         let (counts, entries) = prepared.dry_run(&context.client).await?;
@@ -242,7 +222,7 @@ pub async fn run(context: &mut Context, import: Import) -> Result<(), CliError> 
     }
     let counts = prepared.execute(&context.client).await?;
     if let Some(warning) = counts.warning() {
-        crate::cli::warn(&warning);
+        warn(&warning);
     }
     report(context, &counts, None)
 }

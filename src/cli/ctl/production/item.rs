@@ -1,13 +1,11 @@
 //! `ctl production item`: finds and shows items and their costs.
 
-use super::super::pages::PageArgs;
-use super::super::{ConsistencyArgs, Context, words};
 use super::output::money;
 use super::suppliers::print_suppliers;
-use super::{day, details, item_define};
-use crate::cli::CliError;
+use super::{details, item_define};
+use crate::cli::ctl::base::{CliError, ConsistencyArgs, Context, PageArgs, words};
 use crate::cli::table::{FINE_PLACES, Table, amount, fine_amount};
-use crate::client::api;
+use crate::client::{api, dates};
 use api::lot_rule::Rule;
 
 #[derive(Debug, clap::Subcommand)]
@@ -29,7 +27,7 @@ pub enum Verb {
         /// Item code or id
         asset: String,
         /// Use the bills of materials in effect on this date (YYYY-MM-DD)
-        #[arg(long, value_parser = day, value_name = "DATE")]
+        #[arg(long, value_parser = dates::parse, value_name = "DATE")]
         on: i32,
         #[command(flatten)]
         fresh: ConsistencyArgs,

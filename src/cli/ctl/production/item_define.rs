@@ -1,9 +1,8 @@
 //! `ctl production item define`: defines an item, or changes some of its planning parameters.
 
-use super::super::values::{optional, parse};
-use super::super::words::Source;
-use super::super::{Context, Key};
-use crate::cli::CliError;
+use crate::cli::ctl::base::values::{optional, parse};
+use crate::cli::ctl::base::words::Source;
+use crate::cli::ctl::base::{CliError, Context, Key};
 use crate::cli::table::FINE_PLACES;
 use crate::client::{api, items, notation};
 

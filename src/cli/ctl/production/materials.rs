@@ -1,9 +1,8 @@
 //! `ctl production work-order require`, `substitute` and `cost`: deviations from the bill of materials, and their cost.
 
-use super::super::{ConsistencyArgs, Context, Key, print};
 use super::settings::{split, unknown};
+use crate::cli::ctl::base::{CliError, ConsistencyArgs, Context, Key, print, warn};
 use crate::cli::table::{Column, amount};
-use crate::cli::{CliError, warn};
 use crate::client::api;
 use api::StockCause;
 use api::change_materials::Change;

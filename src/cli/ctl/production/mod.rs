@@ -1,32 +1,37 @@
 //! `ctl production`: plants, items, bills of materials, work orders, plans, purchases and a plant overview.
+//! `ctl inventory`, for stock and lots, is here too.
 
 mod bom;
 mod capacity;
 mod customer_order;
 mod demand;
 mod details;
+mod disassembly;
 mod firm;
+mod goods;
 mod import;
+pub mod inventory;
 mod item;
 mod item_define;
+mod level;
+mod lots;
 mod materials;
+mod on_hand;
 mod output;
 mod plan;
 mod plant;
+mod policies;
 mod purchase;
 mod purchase_order;
 mod purchase_print;
 mod requirements;
 mod settings;
 mod state;
+mod stock_value;
 mod suppliers;
 mod work_order;
 
-pub(super) use self::import::DecimalSeparator;
-pub(super) use self::materials::materials;
-use super::{ConsistencyArgs, Context};
-use crate::cli::CliError;
-use crate::client::{api, dates};
+use super::base::{CliError, ConsistencyArgs, Context};
 
 #[derive(Debug, clap::Subcommand)]
 pub enum Noun {
@@ -80,20 +85,4 @@ pub async fn run(context: &mut Context, noun: Noun) -> Result<(), CliError> {
         Noun::Import(import) => import::run(context, *import).await,
         Noun::State { plant, fresh } => state::run(context, &plant, fresh).await,
     }
-}
-
-/// Returns whether the cluster runs at feature level 3 or later, which has item updates and exact prices.
-pub(super) async fn has_level_3(context: &Context) -> Result<bool, CliError> {
-    Ok(context.client.get_status(api::GetStatusRequest::default()).await?.feature_level >= 3)
-}
-
-/// Fails below feature level 3. An older node could only report that the command has no body.
-pub(super) async fn require_level_3(context: &Context, option: &'static str, what: &str) -> Result<(), CliError> {
-    let reason = format!("{what} requires feature level 3; see `cluster upgrade`");
-    if has_level_3(context).await? { Ok(()) } else { Err(CliError::Usage { option, reason }) }
-}
-
-/// Parses a date argument.
-fn day(text: &str) -> Result<i32, dates::DateError> {
-    dates::parse(text)
 }

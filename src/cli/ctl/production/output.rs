@@ -1,7 +1,6 @@
 //! Output that several `production` subcommands share.
 
-use super::super::{Context, print};
-use crate::cli::CliError;
+use crate::cli::ctl::base::{CliError, Context, print};
 use crate::cli::table::{Table, amount};
 use crate::client::{api, dates};
 

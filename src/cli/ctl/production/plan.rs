@@ -1,13 +1,11 @@
 //! `ctl production plan`: edits, calculates and firms production plans.
 
-use super::super::pages::PageArgs;
-use super::super::words;
-use super::super::{ConsistencyArgs, Context, Key, print};
+use super::capacity;
 use super::demand::demand_lines;
 use super::firm::{self, Firm};
 use super::output::print_demand;
 use super::requirements::{self, RequirementsArgs};
-use crate::cli::CliError;
+use crate::cli::ctl::base::{CliError, ConsistencyArgs, Context, Key, PageArgs, print, words};
 use crate::cli::table::{Table, nonzero};
 use crate::client::api;
 use api::command::Body;
@@ -71,9 +69,9 @@ pub enum Verb {
     /// output
     Orders(RequirementsArgs),
     /// Calculate the hours of work for each work centre in each period, and compare them with its capacity
-    Load(super::capacity::ScheduleArgs),
+    Load(capacity::ScheduleArgs),
     /// Calculate when each work order can be completed within the work centres' capacity, without changing anything
-    Schedule(super::capacity::ScheduleArgs),
+    Schedule(capacity::ScheduleArgs),
     /// Firm a plan: create the work orders and planned purchases that it requires. Its demand then counts in every
     /// calculation for the plant
     Firm(Firm),
@@ -128,8 +126,8 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
             let request = query.request(context, &[api::RequirementsPart::Orders]).await?;
             context.show_table(request, requirements::print_order_list).await
         }
-        Verb::Load(args) => super::capacity::show_load(context, args).await,
-        Verb::Schedule(args) => super::capacity::show_schedule(context, args).await,
+        Verb::Load(args) => capacity::show_load(context, args).await,
+        Verb::Schedule(args) => capacity::show_schedule(context, args).await,
         Verb::Firm(firm) => firm::run(context, firm).await,
         Verb::Close { plan, key } => {
             let plan_id = context.names.plan(&plan).await?.plan_id;

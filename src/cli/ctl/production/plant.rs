@@ -1,10 +1,8 @@
 //! `ctl production plant`: defines and shows plants and their calendars.
 
-use super::super::account_names::{Account, label};
-use super::super::pages::PageArgs;
-use super::super::{ConsistencyArgs, Context, Key};
-use super::{capacity, day};
-use crate::cli::CliError;
+use super::capacity;
+use crate::cli::ctl::base::account_names::label;
+use crate::cli::ctl::base::{Account, CliError, ConsistencyArgs, Context, Key, PageArgs};
 use crate::cli::table::{Facts, Table};
 use crate::client::{api, dates, notation};
 use api::command::Body;
@@ -48,7 +46,7 @@ pub enum Verb {
         #[arg(long, value_delimiter = ',', value_parser = weekday, required = true, value_name = "mon,tue,…")]
         weekdays: Vec<u32>,
         /// Dates (YYYY-MM-DD) on which the plant is closed, comma-separated
-        #[arg(long, value_delimiter = ',', value_parser = day, value_name = "DATE")]
+        #[arg(long, value_delimiter = ',', value_parser = dates::parse, value_name = "DATE")]
         holidays: Vec<i32>,
         /// Working time per day, such as 7.5h; a bare number is in seconds
         #[arg(long, default_value_t = 28_800, value_name = "DURATION", value_parser = notation::seconds::<u32>)]

@@ -3,14 +3,12 @@
 use std::collections::HashMap;
 use std::collections::hash_map::Entry;
 
-use super::super::account_names::Account;
-use super::super::inventory::receipt_terms;
-use super::super::keys::{command_id, id_or_key, text_key};
-use super::super::pages::PageArgs;
-use super::super::{ConsistencyArgs, Context, Key, words};
-use super::{day, has_level_3, purchase_order, require_level_3};
+use super::inventory::receipt_terms;
+use super::level::{has_level_3, require_level_3};
+use super::purchase_order;
+use crate::cli::ctl::base::keys::{command_id, id_or_key, text_key};
+use crate::cli::ctl::base::{Account, CliError, ConsistencyArgs, Context, Key, PageArgs, warn, words};
 use crate::cli::table::{Table, amount};
-use crate::cli::{CliError, warn};
 use crate::client::{api, dates, prices};
 use crate::core::types::CommandId;
 use api::command::Body;
@@ -82,7 +80,7 @@ pub struct Receive {
     #[arg(long, requires = "from", default_value = "", hide_default_value = true)]
     lot: String,
     /// Last day (YYYY-MM-DD) on which the lot may be used; it must match any date that the lot already has
-    #[arg(long, requires = "lot", value_parser = day, value_name = "DATE")]
+    #[arg(long, requires = "lot", value_parser = dates::parse, value_name = "DATE")]
     expires: Option<i32>,
     /// Price paid in the item's currency, such as 6.50 or 21.00/reel. Without a slash, it is per stock unit, or per
     /// pack if --quantity is in packs [default: the order's price]
@@ -129,7 +127,7 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
 
 async fn receive(context: &mut Context, args: Receive) -> Result<(), CliError> {
     let Receive { purchase: purchase_id, expires: expires_day, allow_excess, lot, key, .. } = args;
-    let purchase = fetch(context, &key, purchase_id).await?;
+    let purchase = purchase_order::fetch(context, &key, purchase_id).await?;
     let item = context.names.asset_by_id(purchase.item_id).await?;
     let quantity = context.quantity("--quantity", &args.quantity, &item).await?;
     let price = match &args.price {
@@ -170,30 +168,6 @@ async fn receive(context: &mut Context, args: Receive) -> Result<(), CliError> {
         }
         outcome => outcome.map(drop),
     }
-}
-
-/// Fetches the purchase that the command with this key refers to.
-pub async fn fetch(context: &Context, key: &Key, purchase_id: u64) -> Result<api::Purchase, CliError> {
-    match context.client.get_purchase(api::GetPurchaseRequest { purchase_id, consistency: None }).await {
-        Ok(response) => Ok(response.purchase.unwrap_or_default()),
-        // The purchase may have been closed since an earlier attempt of this command. A retry must still get its result.
-        Err(error) => Ok(as_created(context, key, purchase_id).await?.ok_or(error)?),
-    }
-}
-
-/// Returns a closed purchase as it was created, for the retry of a command. Returns `None` unless a command with this
-/// key was applied after the purchase was created.
-async fn as_created(context: &Context, key: &Key, purchase_id: u64) -> Result<Option<api::Purchase>, CliError> {
-    let earlier = context.earlier_production_result(key).await?.and_then(|result| result.position);
-    if earlier.is_none_or(|position| position.sequence <= purchase_id) || purchase_id == 0 {
-        return Ok(None);
-    }
-    let event = context.client.record_events(purchase_id).await?.into_iter().next();
-    Ok(match event.and_then(|event| event.body) {
-        Some(api::event::Body::PurchasePlanned(planned)) => planned.purchase,
-        Some(api::event::Body::PurchaseOrdered(ordered)) => ordered.purchase,
-        _ => None,
-    })
 }
 
 /// Prints purchases as a table. The columns of purchase orders appear only if a purchase has been ordered.

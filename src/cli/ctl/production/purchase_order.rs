@@ -1,12 +1,11 @@
 //! `ctl production purchase order`, `confirm` and `return`: purchase orders, supplier confirmations and returns.
 
-use super::super::account_names::Account;
-use super::super::lots::withdraw;
-use super::super::{Context, Key};
+use super::level::require_level_3;
+use super::lots::withdraw;
+use super::purchase_print;
 use super::settings::{split, unknown};
-use super::{day, purchase_print, require_level_3};
+use crate::cli::ctl::base::{Account, CliError, Context, Key, warn};
 use crate::cli::table::amount;
-use crate::cli::{CliError, warn};
 use crate::client::{ClientError, api, dates, prices};
 use api::command::Body;
 use api::withdraw_goods_request::Withdrawal;
@@ -47,7 +46,7 @@ pub enum Verb {
         #[arg(long)]
         quantity: Option<String>,
         /// Confirmed delivery date (YYYY-MM-DD) of the outstanding quantity [default: unchanged]
-        #[arg(long, value_parser = day, value_name = "DATE")]
+        #[arg(long, value_parser = dates::parse, value_name = "DATE")]
         due: Option<i32>,
         #[command(flatten)]
         key: Key,
@@ -121,7 +120,7 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
             context.operate(&key, request, &[]).await.map(drop)
         }
         Verb::Return { purchase, quantity, lot, reason, replace, key } => {
-            let known = super::purchase::fetch(context, &key, purchase).await?;
+            let known = fetch(context, &key, purchase).await?;
             let item = &context.names.asset_by_id(known.item_id).await?;
             let quantity = context.quantity("--quantity", &quantity, item).await?;
             let give = api::ReturnPurchase { purchase_id: purchase, quantity, lot, reason, replace };
@@ -137,7 +136,7 @@ async fn line(
     text: &str,
 ) -> Result<(api::PurchaseOrderLine, Option<api::ExactPrice>), CliError> {
     const OPTION: &str = "--line";
-    let usage = |reason| CliError::Usage { option: OPTION, reason };
+    let usage = |reason| CliError::usage(OPTION, reason);
     let (item, quantity_text, settings) = split(OPTION, text)?;
     let item = context.names.item_asset(item).await?;
     let quantity = context.quantity(OPTION, quantity_text, &item).await?;
@@ -185,4 +184,28 @@ async fn purchase_of(context: &mut Context, purchase_id: u64) -> Result<(api::Pu
     let purchase = context.client.get_purchase(request).await?.purchase.ok_or_else(missing)?;
     let item = context.names.asset_by_id(purchase.item_id).await?;
     Ok((purchase, item))
+}
+
+/// Fetches the purchase that the command with this key refers to.
+pub async fn fetch(context: &Context, key: &Key, purchase_id: u64) -> Result<api::Purchase, CliError> {
+    match context.client.get_purchase(api::GetPurchaseRequest { purchase_id, consistency: None }).await {
+        Ok(response) => Ok(response.purchase.unwrap_or_default()),
+        // The purchase may have been closed since an earlier attempt of this command. A retry must still get its result.
+        Err(error) => Ok(as_created(context, key, purchase_id).await?.ok_or(error)?),
+    }
+}
+
+/// Returns a closed purchase as it was created, for the retry of a command. Returns `None` unless a command with this
+/// key was applied after the purchase was created.
+async fn as_created(context: &Context, key: &Key, purchase_id: u64) -> Result<Option<api::Purchase>, CliError> {
+    let earlier = context.earlier_production_result(key).await?.and_then(|result| result.position);
+    if earlier.is_none_or(|position| position.sequence <= purchase_id) || purchase_id == 0 {
+        return Ok(None);
+    }
+    let event = context.client.record_events(purchase_id).await?.into_iter().next();
+    Ok(match event.and_then(|event| event.body) {
+        Some(api::event::Body::PurchasePlanned(planned)) => planned.purchase,
+        Some(api::event::Body::PurchaseOrdered(ordered)) => ordered.purchase,
+        _ => None,
+    })
 }

@@ -4,9 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use maud::{DOCTYPE, PreEscaped, html};
 
-use super::super::account_names::Account;
-use super::super::{Context, print};
-use crate::cli::CliError;
+use crate::cli::ctl::base::{Account, CliError, Context, print};
 use crate::cli::table::{Column, amount, list, table};
 use crate::client::{api, dates, prices};
 

@@ -2,12 +2,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::super::{ConsistencyArgs, Context, print};
-use super::day;
 use super::demand::{demand_lines, number_lines};
 use super::output::more;
 use super::settings::{number, pair};
-use crate::cli::CliError;
+use crate::cli::ctl::base::{CliError, ConsistencyArgs, Context, print};
 use crate::cli::table::{Column, Table, amount, nonzero, table};
 use crate::client::{api, dates, notation, prices};
 use api::RequirementsPart as Part;
@@ -23,7 +21,7 @@ pub struct RequirementsArgs {
     #[arg(long, group = "plan_or_plant")]
     plant: Option<String>,
     /// Planning date (YYYY-MM-DD): the first day on which work can start or orders can be placed
-    #[arg(long, value_parser = day, value_name = "DATE")]
+    #[arg(long, value_parser = dates::parse, value_name = "DATE")]
     on: i32,
     #[command(flatten)]
     assumptions: WhatIfArgs,

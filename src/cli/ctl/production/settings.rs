@@ -1,6 +1,6 @@
 //! Parses compound option values in the form `ITEM=QUANTITY,name=value,flag`.
 
-use crate::cli::CliError;
+use crate::cli::ctl::base::CliError;
 
 /// The name/value pairs after an item's quantity. A flag has an empty value.
 pub type Settings<'a> = Vec<(&'a str, &'a str)>;

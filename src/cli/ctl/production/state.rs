@@ -1,11 +1,10 @@
 //! `ctl production state`: an overview of one plant.
 
-use super::super::inventory::print_stock;
-use super::super::{ConsistencyArgs, Context, print, words};
+use super::on_hand::print_stock;
 use super::output::{money, more, print_demand};
 use super::purchase::print_purchases;
 use super::work_order::print_orders;
-use crate::cli::CliError;
+use crate::cli::ctl::base::{CliError, ConsistencyArgs, Context, print, words};
 use crate::cli::table::Table;
 use crate::client::api;
 

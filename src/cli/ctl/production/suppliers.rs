@@ -1,10 +1,8 @@
 //! The suppliers of an item: the options of `item describe` that change them, and `item suppliers`.
 
-use super::super::Context;
-use super::super::account_names::Account;
-use super::super::values::{in_units, price};
 use super::settings::{Settings, named, parsed, unknown};
-use crate::cli::CliError;
+use crate::cli::ctl::base::values::{in_units, price};
+use crate::cli::ctl::base::{Account, CliError, Context};
 use crate::cli::table::{Table, amount};
 use crate::client::{api, notation, prices};
 

@@ -1,14 +1,10 @@
 //! `ctl production work-order`: the life cycle of work orders.
 
-use super::super::account_names::Account;
-use super::super::lots::withdraw;
-use super::super::pages::PageArgs;
-use super::super::values::{parse, positive};
-use super::super::words::{self, WorkOrderState};
-use super::super::{ConsistencyArgs, Context, Key, print};
-use super::day;
+use super::lots::withdraw;
 use super::materials::{self, material};
-use crate::cli::CliError;
+use crate::cli::ctl::base::values::{parse, positive};
+use crate::cli::ctl::base::words::{self, WorkOrderState};
+use crate::cli::ctl::base::{Account, CliError, ConsistencyArgs, Context, Key, PageArgs, print};
 use crate::cli::table::{Table, amount, list};
 use crate::client::{ClientError, api, dates};
 use api::WorkOrderState as State;
@@ -89,10 +85,10 @@ pub enum Verb {
         #[arg(long)]
         quantity: Option<String>,
         /// New start date (YYYY-MM-DD) [default: unchanged]
-        #[arg(long, value_parser = day, value_name = "DATE")]
+        #[arg(long, value_parser = dates::parse, value_name = "DATE")]
         start: Option<i32>,
         /// New due date (YYYY-MM-DD) [default: unchanged]
-        #[arg(long, value_parser = day, value_name = "DATE")]
+        #[arg(long, value_parser = dates::parse, value_name = "DATE")]
         due: Option<i32>,
         #[command(flatten)]
         key: Key,
@@ -170,10 +166,10 @@ pub struct Create {
     #[arg(long, default_value = "0", hide_default_value = true)]
     output_location: Account,
     /// Start date (YYYY-MM-DD)
-    #[arg(long, value_parser = day, value_name = "DATE")]
+    #[arg(long, value_parser = dates::parse, value_name = "DATE")]
     start: i32,
     /// Due date (YYYY-MM-DD)
-    #[arg(long, value_parser = day, value_name = "DATE")]
+    #[arg(long, value_parser = dates::parse, value_name = "DATE")]
     due: i32,
     /// Consume materials automatically when products are completed
     #[arg(long)]

@@ -1,0 +1,214 @@
+//! `ctl account`: creates, configures and shows accounts.
+
+use bytes::Bytes;
+
+use super::accounts;
+use crate::cli::ctl::base::keys::user_data;
+use crate::cli::ctl::base::values::{above_zero, parse};
+use crate::cli::ctl::base::{Account, CliError, ConsistencyArgs, Context, Key, PageArgs, print, words};
+use crate::cli::table::Table;
+use crate::client::{accounting, api, id_to_hex};
+
+#[derive(Debug, clap::Subcommand)]
+pub enum Verb {
+    /// Create a named account
+    Open(accounts::Open),
+    /// Set an account's name, type or metadata
+    Describe(accounts::Describe),
+    /// Create an account that has a number but no name; for a named account, use `account open`
+    Create {
+        /// Id of the new account: any unused number above 0 [default: assigned by the ledger]
+        #[arg(long)]
+        account_id: Option<u64>,
+        /// Make the account an issuer. An issuer may go below zero in every asset, which is how value enters the ledger
+        #[arg(long)]
+        issuer: bool,
+        /// Let the account receive only the assets allowed with `set-asset`
+        #[arg(long)]
+        restricted: bool,
+        /// Application-defined value to store with the account: 1 to 32 hexadecimal digits, not all 0
+        #[arg(long, value_name = "HEX", value_parser = user_data)]
+        user_data: Option<Bytes>,
+        #[command(flatten)]
+        key: Key,
+    },
+    /// Show an account with its metadata, balances, holds and trading limits
+    Get {
+        /// Account name or number
+        account: Account,
+        #[command(flatten)]
+        fresh: ConsistencyArgs,
+    },
+    /// List all accounts in order of their numbers or, with --named, the named accounts with their balances
+    List {
+        #[command(flatten)]
+        filter: accounts::Filter,
+        #[command(flatten)]
+        page: PageArgs,
+        #[command(flatten)]
+        fresh: ConsistencyArgs,
+    },
+    /// Freeze an account: block all debits and credits, and cancel its orders
+    Freeze(StateChange),
+    /// Reactivate a frozen account
+    Unfreeze(StateChange),
+    /// Close an account permanently; all its balances must be zero
+    Close(StateChange),
+    /// Set an account's trading limits for one asset. Each limit is a decimal amount of that asset; a limit that is
+    /// omitted or 0 is removed
+    SetLimits {
+        /// Account name or number
+        account: Account,
+        /// Asset code or id
+        #[arg(long)]
+        asset: String,
+        /// Maximum amount that one order may reserve; a buy reserves the quote asset, a sell the base asset
+        #[arg(long, default_value = "0", hide_default_value = true)]
+        order_max: String,
+        /// Maximum total amount that the account may have reserved, including a new order; checked when an order is
+        /// placed or increased
+        #[arg(long, default_value = "0", hide_default_value = true)]
+        open_max: String,
+        /// Maximum position: the account's balance plus the quantity that its open orders would buy
+        #[arg(long, default_value = "0", hide_default_value = true)]
+        position_max: String,
+        #[command(flatten)]
+        key: Key,
+    },
+    /// Set an account's credit limit for an asset, and whether it may receive the asset. An omitted option resets its
+    /// setting to the default
+    SetAsset {
+        /// Account name or number
+        account: Account,
+        /// Asset code or id
+        #[arg(long)]
+        asset: String,
+        /// Stop the account from receiving the asset; it keeps its balance. Affects only accounts created with
+        /// --restricted [default: allow]
+        #[arg(long)]
+        forbid: bool,
+        /// Credit limit: how far below zero the available balance may go, as a decimal amount of the asset
+        #[arg(long, default_value = "0")]
+        credit_limit: String,
+        #[command(flatten)]
+        key: Key,
+    },
+}
+
+#[derive(Debug, clap::Args)]
+pub struct StateChange {
+    /// Account name or number
+    account: Account,
+    #[command(flatten)]
+    key: Key,
+}
+
+pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
+    match verb {
+        Verb::Open(args) => accounts::open(context, args).await,
+        Verb::Describe(args) => accounts::describe(context, args).await,
+        Verb::Create { account_id, issuer, restricted, user_data, key } => {
+            let account_id = account_id.map_or(Ok(0), |id| above_zero("--account-id", id))?;
+            let user_data = user_data.unwrap_or_default();
+            let account = api::CreateAccount { account_id, issuer, restricted, user_data };
+            context.execute(key, api::command::Body::CreateAccount(account)).await
+        }
+        Verb::Get { account, fresh } => {
+            let account_id = context.account(&account).await?;
+            context.show(api::GetAccountRequest { account_id, consistency: fresh.consistency() }, print_account).await
+        }
+        Verb::List { filter, page, fresh } if filter != accounts::Filter::default() => {
+            accounts::list(context, filter, &page, fresh).await
+        }
+        Verb::List { page, fresh, .. } => {
+            let request = api::ListAccountsRequest { page: None, consistency: fresh.consistency() };
+            context.list(request, &page, print_accounts).await
+        }
+        Verb::Freeze(change) => set_state(context, change, api::AccountState::Frozen).await,
+        Verb::Unfreeze(change) => set_state(context, change, api::AccountState::Active).await,
+        Verb::Close(change) => set_state(context, change, api::AccountState::Closed).await,
+        Verb::SetLimits { account, asset, order_max, open_max, position_max, key } => {
+            let asset = context.names.asset(&asset).await?;
+            let limit = |option, text: &str| parse(option, text, asset.scale);
+            let limits = api::TradingLimits {
+                order_max: limit("--order-max", &order_max)?,
+                open_max: limit("--open-max", &open_max)?,
+                position_max: limit("--position-max", &position_max)?,
+            };
+            let set = api::SetTradingLimits {
+                account_id: context.account(&account).await?,
+                asset_id: asset.asset_id,
+                limits: Some(limits),
+            };
+            context.execute(key, api::command::Body::SetTradingLimits(set)).await
+        }
+        Verb::SetAsset { account, asset, forbid, credit_limit, key } => {
+            let asset = context.names.asset(&asset).await?;
+            let terms = api::SetAccountAsset {
+                account_id: context.account(&account).await?,
+                asset_id: asset.asset_id,
+                allowed: !forbid,
+                credit_limit: parse("--credit-limit", &credit_limit, asset.scale)?,
+            };
+            context.execute(key, api::command::Body::SetAccountAsset(terms)).await
+        }
+    }
+}
+
+async fn set_state(context: &mut Context, change: StateChange, state: api::AccountState) -> Result<(), CliError> {
+    let state = api::SetAccountState { account_id: context.account(&change.account).await?, state: state.into() };
+    context.execute(change.key, api::command::Body::SetAccountState(state)).await
+}
+
+async fn print_account(context: &mut Context, response: &api::GetAccountResponse) -> Result<(), CliError> {
+    print_accounts(context, response.account.as_slice()).await?;
+    if let Some(account) = &response.account {
+        Table::of(&account.metadata)
+            .text("metadata", |it| &it.key)
+            .text("value", |it| &it.value)
+            .print_unless_empty()?;
+    }
+    context.print_balances(&response.balances).await?;
+    Table::of(&context.with_assets(&response.holds, |hold| hold.asset_id).await?)
+        .text("asset", |(_, asset)| &asset.code)
+        .amount("held", |hold| hold.amount)
+        .text("by", |(hold, _)| hold.holder.as_ref().map(holder))
+        .print_unless_empty()?;
+    if response.holds_truncated {
+        print("… and more")?;
+    }
+    Table::of(&context.with_assets(&response.trading_limits, |set| set.asset_id).await?)
+        .text("limits", |(_, asset)| &asset.code)
+        .amount_or_blank("order", |set| set.limits.unwrap_or_default().order_max)
+        .amount_or_blank("open", |set| set.limits.unwrap_or_default().open_max)
+        .amount_or_blank("position", |set| set.limits.unwrap_or_default().position_max)
+        .print_unless_empty()
+}
+
+fn holder(holder: &api::hold::Holder) -> String {
+    match holder {
+        api::hold::Holder::OrderId(order) => format!("order {order}"),
+        api::hold::Holder::TransferId(transfer) => format!("transfer {}", id_to_hex(transfer)),
+        api::hold::Holder::TransactionId(id) => format!("transaction {}", id_to_hex(id)),
+        api::hold::Holder::WorkOrderId(order) => format!("work order {order}"),
+        api::hold::Holder::ReportId(report) => format!("trade report {report}"),
+    }
+}
+
+async fn print_accounts(context: &mut Context, accounts: &[api::Account]) -> Result<(), CliError> {
+    // A text table shows the name and the type next to the id. In CSV output, the order of the columns must not change.
+    let table = Table::of(accounts)
+        .number("id", |account| account.account_id)
+        .text("name", |account| &account.name)
+        .only_if(!context.is_for_spreadsheet())
+        .text("type", |account| accounting::account_type(account.r#type))
+        .only_if(!context.is_for_spreadsheet())
+        .text("state", |account| words::account_state(account.state))
+        .text("issuer", |account| account.issuer)
+        .text("restricted", |account| account.restricted)
+        .text("user data", |it| it.user_data.iter().any(|&byte| byte != 0).then(|| id_to_hex(&it.user_data)))
+        .export("name", |account| &account.name)
+        .export("type", |account| accounting::account_type(account.r#type))
+        .export("metadata", |account| accounting::metadata(&account.metadata));
+    context.print(table).await
+}

@@ -1,0 +1,220 @@
+//! `ctl books`: options and output for [`counterfoil_import::books`].
+
+use std::path::PathBuf;
+
+use counterfoil_import::books::{BooksOptions, DateOrder, InputFile, NewAccount, PreparedBooks, Summary};
+use counterfoil_import::{Encoding, encoding_by_name};
+use serde_json::{Value, json};
+
+use crate::cli::ctl::base::{CliError, Context, DecimalSeparator, print, warn};
+use crate::cli::table::{Table, list, word};
+use crate::cli::terminal::{progress_bar, spinner};
+use crate::client::api::AccountType;
+use crate::client::dates;
+
+#[derive(Debug, clap::Subcommand)]
+pub enum Verb {
+    /// Import accounts and transactions from CSV files or workbooks. Running it again adds only what is missing
+    Import(Box<Import>),
+}
+
+#[derive(Debug, clap::Args)]
+#[command(group = clap::ArgGroup::new("files").required(true).multiple(true))]
+pub struct Import {
+    /// Chart of accounts, with a name and optionally a type and a code for each account
+    #[arg(long, value_name = "FILE", group = "files")]
+    accounts: Option<PathBuf>,
+    /// Journal, with one row per posting or one row per movement; see docs/guides/import-books.md
+    #[arg(long, value_name = "FILE", group = "files")]
+    transactions: Option<PathBuf>,
+    /// Check the files against the ledger and show what would be added, without changing anything
+    #[arg(long)]
+    dry_run: bool,
+    /// Label that becomes part of each transaction's idempotency key. Use different labels for files with unrelated
+    /// transactions
+    #[arg(long, default_value = "books")]
+    label: String,
+    /// Asset code, such as USD, for amounts whose currency the file does not specify
+    #[arg(long, value_name = "CODE")]
+    currency: Option<String>,
+    /// Asset that a currency symbol means, such as '$=CAD' (repeatable)
+    #[arg(long = "symbol", value_name = "SYMBOL=CODE", value_parser = pair)]
+    symbols: Vec<(String, String)>,
+    /// Create a currency with this code and number of decimal places, such as CHF=2, unless it exists (repeatable)
+    #[arg(long = "new-asset", value_name = "CODE=DECIMALS", value_parser = new_asset)]
+    new_assets: Vec<(String, u32)>,
+    /// Account to which the difference in each currency is posted when a currency exchange does not balance. It is
+    /// opened as an issuer, so it may go below zero
+    #[arg(long, value_name = "NAME")]
+    conversion_account: Option<String>,
+    /// Open the accounts at or below this name as issuers. An issuer may go below zero, and this cannot be changed
+    /// later (repeatable)
+    #[arg(long = "issuer", value_name = "NAME")]
+    issuers: Vec<String>,
+    /// Map a word to an account type, such as customers=liability. The word is a value in the type column or the first
+    /// segment of an account name (repeatable)
+    #[arg(long = "type", value_name = "WORD=TYPE", value_parser = account_type)]
+    types: Vec<(String, AccountType)>,
+    /// Store this column of either file as metadata (repeatable)
+    #[arg(long, value_name = "HEADING")]
+    metadata: Vec<String>,
+    /// Order of day, month and year, if the file is ambiguous
+    #[arg(long, value_enum, ignore_case = true, value_name = "ORDER")]
+    date_order: Option<Order>,
+    /// Decimal separator, if the file is ambiguous
+    #[arg(long, value_enum, ignore_case = true, value_name = "MARK")]
+    decimal: Option<DecimalSeparator>,
+    /// Round amounts half up if they have more decimal places than their asset [default: report an error]
+    #[arg(long)]
+    round: bool,
+    /// Column mapping for the journal, such as date=Datum,amount=Betrag. With an empty heading, as in side=, the field
+    /// is not read
+    #[arg(long, value_name = "FIELD=HEADING", value_delimiter = ',', value_parser = pair, requires = "transactions")]
+    columns: Vec<(String, String)>,
+    /// Column mapping for the chart of accounts, such as name=Konto,type=Art
+    #[arg(long, value_name = "FIELD=HEADING", value_delimiter = ',', value_parser = pair, requires = "accounts")]
+    account_columns: Vec<(String, String)>,
+    /// Worksheet that contains the journal; required if several worksheets look like a journal
+    #[arg(long, value_name = "NAME", requires = "transactions")]
+    sheet: Option<String>,
+    /// Worksheet that contains the chart of accounts; required if several worksheets look like one
+    #[arg(long, value_name = "NAME", requires = "accounts")]
+    account_sheet: Option<String>,
+    /// Character encoding of text files that are not UTF-8, such as windows-1251
+    #[arg(long, value_parser = encoding_by_name, value_name = "NAME")]
+    encoding: Option<&'static Encoding>,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, clap::ValueEnum)]
+enum Order {
+    /// Day, month, year
+    Dmy,
+    /// Month, day, year
+    Mdy,
+    /// Year, month, day
+    Ymd,
+}
+
+fn pair(text: &str) -> Result<(String, String), String> {
+    let (name, value) = text.split_once('=').ok_or("expected two values separated by =")?;
+    Ok((name.trim().to_owned(), value.trim().to_owned()))
+}
+
+fn new_asset(text: &str) -> Result<(String, u32), String> {
+    let (code, scale) = pair(text)?;
+    Ok((code, scale.parse().map_err(|_| "expected a number of decimal places, as in CHF=2")?))
+}
+
+fn account_type(text: &str) -> Result<(String, AccountType), String> {
+    let (word, kind) = pair(text)?;
+    let kind = AccountType::from_str_name(&format!("ACCOUNT_TYPE_{}", kind.to_uppercase()));
+    let kind = kind.filter(|kind| *kind != AccountType::Unspecified);
+    Ok((word, kind.ok_or("the type must be asset, liability, equity, revenue or expense")?))
+}
+
+impl Import {
+    fn into_options(self) -> BooksOptions {
+        let file = |path: Option<PathBuf>, sheet, columns| path.map(|path| InputFile { path, sheet, columns });
+        BooksOptions {
+            accounts: file(self.accounts, self.account_sheet, self.account_columns),
+            transactions: file(self.transactions, self.sheet, self.columns),
+            label: self.label,
+            encoding: self.encoding,
+            decimal: self.decimal.map(Into::into),
+            date_order: self.date_order.map(|order| match order {
+                Order::Dmy => DateOrder::DayFirst,
+                Order::Mdy => DateOrder::MonthFirst,
+                Order::Ymd => DateOrder::YearFirst,
+            }),
+            currency: self.currency,
+            symbols: self.symbols,
+            new_assets: self.new_assets,
+            round: self.round,
+            conversion_account: self.conversion_account,
+            types: self.types,
+            issuers: self.issuers,
+            metadata: self.metadata,
+        }
+    }
+}
+
+pub async fn run(context: &mut Context, Verb::Import(import): Verb) -> Result<(), CliError> {
+    context.require_non_spreadsheet()?;
+    let (is_dry_run, mut notes) = (import.dry_run, Vec::new());
+    let reading = spinner("{spinner} reading and checking the files, {elapsed}");
+    let books = PreparedBooks::new(&context.client, &import.into_options(), &mut notes).await;
+    reading.finish_and_clear();
+    for note in notes {
+        warn(&format!("note: {note}"));
+    }
+    let books = books?;
+    if !is_dry_run {
+        let bar = progress_bar("{wide_bar} {human_pos} of {human_len} commands, {eta} left");
+        bar.set_length(books.command_count() as u64);
+        let outcome = books.execute(&context.client, &|done| bar.set_position(done as u64)).await;
+        bar.finish_and_clear();
+        outcome?;
+    }
+    let summary = books.summary();
+    if context.prints_json() {
+        return print(&format!("{:#}", summary_json(&summary, is_dry_run)));
+    }
+    if is_dry_run {
+        print_new_accounts(&summary)?;
+        print("Nothing was changed. The import would report:")?;
+    }
+    print(&summary_text(&summary))
+}
+
+fn type_name(account: &NewAccount<'_>) -> Option<String> {
+    let kind = account.open.r#type();
+    (kind != AccountType::Unspecified).then(|| word(kind.as_str_name(), "ACCOUNT_TYPE"))
+}
+
+fn print_new_accounts(summary: &Summary<'_>) -> Result<(), CliError> {
+    Table::of(&summary.new_accounts)
+        .text("new account", |account| &account.open.name)
+        .text("type", type_name)
+        .text("issuer", |account| if account.open.issuer { "yes" } else { "no" })
+        .text("file", |account| if account.is_listed { "accounts" } else { "transactions" })
+        .print_unless_empty()
+}
+
+fn summary_text(summary: &Summary<'_>) -> String {
+    let (opened, existing) = (&summary.new_accounts, summary.existing_accounts);
+    let unlisted = opened.iter().filter(|account| !account.is_listed).count();
+    let issuers = opened.iter().filter(|account| account.open.issuer).count();
+    let dates = summary.days.map(|(first, last)| format!("{} to {}", dates::format(first), dates::format(last)));
+    let rows = [
+        ("assets", format!("{} created", summary.new_assets.len())),
+        ("accounts", format!("{} opened ({unlisted} found only in transactions), {existing} existing", opened.len())),
+        ("issuers", format!("{issuers} of the opened accounts may go below zero")),
+        (
+            "transactions",
+            format!("{} imported, {} imported earlier", summary.new_transactions, summary.already_imported),
+        ),
+    ];
+    list(rows.into_iter().chain(dates.map(|dates| ("dates", dates))))
+}
+
+fn summary_json(summary: &Summary<'_>, is_dry_run: bool) -> Value {
+    let account = |account: &NewAccount<'_>| {
+        json!({
+            "name": account.open.name,
+            "type": type_name(account),
+            "issuer": account.open.issuer,
+            "in_accounts_file": account.is_listed,
+        })
+    };
+    json!({
+        "dry_run": is_dry_run,
+        "assets_created": summary.new_assets.len(),
+        "accounts_opened": summary.new_accounts.len(),
+        "accounts_existing": summary.existing_accounts,
+        "transactions_imported": summary.new_transactions,
+        "transactions_imported_earlier": summary.already_imported,
+        "first_date": summary.days.map(|(first, _)| dates::format(first)),
+        "last_date": summary.days.map(|(_, last)| dates::format(last)),
+        "new_accounts": summary.new_accounts.iter().map(account).collect::<Vec<_>>(),
+    })
+}

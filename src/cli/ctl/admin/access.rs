@@ -1,0 +1,257 @@
+//! `ctl access`: roles, tokens and the audit trail.
+
+use std::time::Duration;
+
+use super::audit;
+use crate::cli::ctl::base::{Account, CliError, Context, Key, PageArgs, print, rejection, warn, words};
+use crate::cli::table::{Table, list, time};
+use crate::client::api::command::Body;
+use crate::client::format::escape_hidden;
+use crate::client::notation::TimeUnit;
+use crate::client::tokens::{self, NewToken};
+use crate::client::{api, id_to_bytes, id_to_hex, notation};
+
+#[derive(Debug, clap::Subcommand)]
+pub enum Verb {
+    /// Show your principal (the name that you are authenticated as) and its roles
+    Whoami,
+    /// List all principals that have or had a role
+    List(PageArgs),
+    /// Show the audit trail: changes to permissions and reference data, cluster operations, and denied requests
+    Audit(audit::Args),
+    /// Grant a role to a principal
+    Grant(Right),
+    /// Revoke a role from a principal
+    Revoke(Right),
+    /// Suspend a principal immediately: reject its commands, close its sessions and streams, and cancel its open orders
+    Suspend {
+        /// Principal name
+        name: String,
+        #[command(flatten)]
+        key: Key,
+    },
+    /// Reinstate a suspended principal
+    Resume {
+        /// Principal name
+        name: String,
+        #[command(flatten)]
+        key: Key,
+    },
+    /// Create an access token to use instead of a client certificate. The token is printed only once, as plain
+    /// text in every output format
+    Token {
+        /// Name of the principal that the token authenticates; it must have, or have had, a role
+        name: String,
+        /// Lifetime of the token, such as 1h or 30d; a bare number is in days [default: no expiry]
+        #[arg(long, value_name = "DURATION", value_parser = lifetime)]
+        expires_in: Option<Lifetime>,
+    },
+    /// Revoke an access token
+    #[command(alias = "end-token")]
+    RevokeToken {
+        /// Token id, as shown by `ctl access list`, or the token itself
+        // The field must not be named `token`: clap would merge it with the global `--token` option.
+        token_id: String,
+        #[command(flatten)]
+        key: Key,
+    },
+    /// Enable access control, so that roles are enforced. A principal must already have the administrator role
+    Enable(Key),
+    /// Disable access control: every client that can connect has full access
+    Disable(Key),
+}
+
+/// The longest lifetime of a token: 100 years.
+const LIFETIME_MAX: Duration = Duration::from_secs(36_500 * 24 * 60 * 60);
+
+/// A token's lifetime, as the user typed it.
+#[derive(Debug, Clone)]
+pub struct Lifetime {
+    duration: Duration,
+    text: String,
+}
+
+fn lifetime(text: &str) -> Result<Lifetime, String> {
+    let duration = notation::duration(text, TimeUnit::Days).map_err(|error| error.to_string())?;
+    if !(Duration::from_secs(1)..=LIFETIME_MAX).contains(&duration) {
+        return Err("must be between 1s and 36500d".to_owned());
+    }
+    Ok(Lifetime { duration, text: text.to_owned() })
+}
+
+/// A principal, a role and the role's scope.
+#[derive(Debug, clap::Args)]
+#[group(skip)]
+pub struct Right {
+    /// Principal name: the name in the client certificate, or the name that the token was created for
+    name: String,
+    /// Role to grant or revoke
+    #[arg(ignore_case = true, value_enum)]
+    role: words::Role,
+    #[command(flatten)]
+    over: Over,
+    #[command(flatten)]
+    key: Key,
+}
+
+#[derive(Debug, clap::Args)]
+#[group(required = true, multiple = false)]
+pub struct Over {
+    /// Scope the role to the whole ledger, including all accounts, markets and plants
+    #[arg(long)]
+    everything: bool,
+    /// Scope the role to one account (name or number)
+    #[arg(long)]
+    account: Option<Account>,
+    /// Scope the role to the account with this name and all accounts below it, including future ones: customers covers
+    /// customers:ann
+    #[arg(long, value_name = "NAME")]
+    prefix: Option<String>,
+    /// Scope the role to one market (symbol or id)
+    #[arg(long)]
+    market: Option<String>,
+    /// Scope the role to one plant (name or id)
+    #[arg(long)]
+    plant: Option<String>,
+    /// Scope the role to wherever this other principal has the same role. The other principal thus acts as a group
+    #[arg(long, value_name = "NAME")]
+    same_as: Option<String>,
+}
+
+impl Over {
+    async fn wire(&self, context: &mut Context) -> Result<api::right::Over, CliError> {
+        use api::right::Over as Wire;
+        Ok(match self {
+            Self { account: Some(account), .. } => Wire::AccountId(context.account(account).await?),
+            Self { market: Some(market), .. } => Wire::MarketId(context.names.market(market).await?.market.market_id),
+            Self { plant: Some(plant), .. } => Wire::PlantId(context.names.plant(plant).await?.plant_id),
+            Self { same_as: Some(name), .. } => {
+                let known = context.names.principals().await?.iter().find(|known| known.name == *name);
+                let reason = || format!("unknown principal {name:?}: it has never had a role");
+                let id = known.map(|known| known.principal_id);
+                Wire::SameAsPrincipalId(id.ok_or_else(|| CliError::usage("--same-as", reason()))?)
+            }
+            _ => Wire::Everything(true),
+        })
+    }
+}
+
+pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
+    let suspend = |principal, suspended| Body::SuspendPrincipal(api::SuspendPrincipal { principal, suspended });
+    match verb {
+        Verb::Whoami => context.show(api::GetCallerRequest {}, print_caller).await,
+        Verb::List(page) => context.list(api::ListPrincipalsRequest::default(), &page, print_all).await,
+        Verb::Audit(args) => audit::run(context, args).await,
+        Verb::Grant(right) => set(context, right, true).await,
+        Verb::Revoke(right) => set(context, right, false).await,
+        Verb::Suspend { name, key } => {
+            let result = context.execute_for_result(key, suspend(name.clone(), true)).await?;
+            report_suspension(context, &name, &result).await
+        }
+        Verb::Resume { name, key } => context.execute(key, suspend(name, false)).await,
+        Verb::Token { name, expires_in } => token(context, name, expires_in).await,
+        Verb::RevokeToken { token_id, key } => {
+            // The argument may contain a secret, so the error does not repeat it.
+            let reason = "expected a hexadecimal token id or a token".to_owned();
+            let id = tokens::id_of(&token_id).ok_or(CliError::usage("TOKEN_ID", reason))?;
+            context.execute(key, Body::RemoveToken(api::RemoveToken { token_id: id_to_bytes(id) })).await
+        }
+        Verb::Enable(key) => context.execute(key, Body::SetAccess(api::SetAccess { enabled: true })).await,
+        Verb::Disable(key) => context.execute(key, Body::SetAccess(api::SetAccess { enabled: false })).await,
+    }
+}
+
+async fn set(context: &mut Context, right: Right, granted: bool) -> Result<(), CliError> {
+    if let Some(name_prefix) = right.over.prefix {
+        let set = api::SetPrefixRole { principal: right.name, role: right.role.into(), name_prefix, granted };
+        return context.execute(right.key, Body::SetPrefixRole(set)).await;
+    }
+    let over = Some(right.over.wire(context).await?);
+    let wire = api::Right { role: right.role.into(), over };
+    context.execute(right.key, Body::SetRole(api::SetRole { principal: right.name, right: Some(wire), granted })).await
+}
+
+/// Reports the effect of a suspension. One command cancels a bounded number of orders, so some may remain open.
+async fn report_suspension(context: &Context, name: &str, result: &api::CommandResult) -> Result<(), CliError> {
+    if !context.client.get_caller(api::GetCallerRequest {}).await?.enabled {
+        let reason = "access control is disabled, so its requests are still accepted until you run `ctl access enable`";
+        return Err(CliError::Check(format!("{name} is suspended, but {reason}")));
+    }
+    let sequence = result.position.map_or(0, |position| position.sequence);
+    let events = context.client.record_events(sequence).await?;
+    let output = events.into_iter().find_map(|event| match event.body {
+        Some(api::event::Body::PrincipalSuspended(output)) => Some(output),
+        _ => None,
+    });
+    match output {
+        Some(output) if output.left > 0 => Err(CliError::Check(format!(
+            "{name} is suspended, but {} order(s) remain open: repeat the command to cancel them",
+            output.left
+        ))),
+        Some(output) if !context.prints_json() => print(&format!("{} open order(s) cancelled", output.cancelled)),
+        _ => Ok(()),
+    }
+}
+
+async fn token(context: &mut Context, principal: String, lifetime: Option<Lifetime>) -> Result<(), CliError> {
+    // Everywhere else, a bare --expires-in is in seconds.
+    if let Some(Lifetime { text, .. }) = lifetime.as_ref().filter(|it| notation::is_bare(&it.text)) {
+        warn(&format!("warning: for a token, --expires-in {text} means {text} days; write {text}d or {text}s"));
+    }
+    let token = NewToken::generate(principal, lifetime.map(|it| it.duration));
+    let result = context.client.execute(token.command).await?;
+    if result.rejection != 0 {
+        return Err(rejection::error(&context.rejection_summary(&result).await, result.rejection, None));
+    }
+    print(&token.text)
+}
+
+async fn print_caller(context: &mut Context, caller: &api::GetCallerResponse) -> Result<(), CliError> {
+    let name = if caller.principal.is_empty() { "anonymous".to_owned() } else { caller.principal.clone() };
+    let permissions = match (caller.enabled, caller.suspended) {
+        (false, _) => "full access (access control is disabled)".to_owned(),
+        (true, true) => "none (suspended)".to_owned(),
+        (true, false) if caller.rights.is_empty() => "none".to_owned(),
+        (true, false) => context.format_rights(&caller.rights, &caller.prefixes).await,
+    };
+    print(&list([("principal", name), ("permissions", permissions)]))
+}
+
+async fn print_all(context: &mut Context, principals: &[api::Principal]) -> Result<(), CliError> {
+    let mut rows = Vec::new();
+    for it in principals {
+        rows.push((it, context.format_rights(&it.rights, &it.prefixes).await));
+    }
+    let table = Table::of(&rows)
+        .number("id", |(principal, _)| principal.principal_id)
+        .text("name", |(principal, _)| escape_hidden(&principal.name))
+        .text("suspended", |(principal, _)| principal.suspended)
+        .text("roles", |(_, roles)| roles)
+        .text("tokens", |(principal, _)| principal.tokens.iter().map(format_token).collect::<Vec<_>>().join("\n"));
+    context.print(table).await
+}
+
+fn format_token(token: &api::Token) -> String {
+    let id = id_to_hex(&token.token_id);
+    if token.expires_at == 0 { id } else { format!("{id} until {}", time(token.expires_at)) }
+}
+
+#[cfg(test)]
+mod tests {
+    use clap::CommandFactory as _;
+
+    use crate::cli::Cli;
+
+    #[test]
+    fn the_id_of_a_token_to_revoke_does_not_replace_the_callers_token() {
+        for name in ["revoke-token", "end-token"] {
+            let arguments = ["counterfoil", "ctl", "--token", "cf_1_2", "access", name, "1f"];
+            let matches = Cli::command().try_get_matches_from(arguments).expect("valid arguments");
+            let ctl = matches.subcommand_matches("ctl").expect("ctl");
+            let revoke = ctl.subcommand_matches("access").and_then(|access| access.subcommand_matches("revoke-token"));
+            let token_id = revoke.expect("revoke-token").get_one::<String>("token_id");
+            assert_eq!(token_id.map(String::as_str), Some("1f"));
+            assert_eq!(ctl.get_one::<String>("token").map(String::as_str), Some("cf_1_2"));
+        }
+    }
+}

@@ -1,0 +1,9 @@
+//! The subcommands for access control, the cluster, backups, the archive and the event history.
+
+pub mod access;
+pub mod archive;
+mod audit;
+pub mod backup;
+pub mod cluster;
+pub mod command;
+pub mod watch;

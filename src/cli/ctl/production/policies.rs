@@ -1,0 +1,110 @@
+//! `ctl inventory keep`, `policies` and `replenish`: stock policies and the replenishment that they require.
+
+use crate::cli::ctl::base::{Account, CliError, ConsistencyArgs, Context, Key, PageArgs};
+use crate::cli::table::{Table, nonzero};
+use crate::client::{api, notation};
+
+#[derive(Debug, clap::Subcommand)]
+pub enum Verb {
+    /// Set an item's stock policy for a plant or a location: its stock levels and replenishment source. This replaces
+    /// the whole previous policy
+    Keep(Keep),
+    /// List the stock policies of a plant and its locations
+    Policies(List),
+    /// List the items that must be moved or ordered now to satisfy the stock policies
+    Replenish(List),
+}
+
+#[derive(Debug, clap::Args)]
+pub struct Keep {
+    /// Plant name or id
+    plant: String,
+    /// Item code or id
+    #[arg(long)]
+    item: String,
+    /// Account of the location that the policy applies to [default: the whole plant]
+    #[arg(long)]
+    location: Option<Account>,
+    /// Safety stock: the quantity that planning keeps in stock in addition to what demand requires
+    #[arg(long, default_value = "0")]
+    safety_stock: String,
+    /// Replenish when available plus on-order stock is at or below this level; with 0, replenish only when stock falls
+    /// below the safety stock
+    #[arg(long, visible_alias = "minimum", default_value = "0")]
+    reorder_point: String,
+    /// Replenish up to this level; 0 replenishes only the quantity needed
+    #[arg(long, default_value = "0")]
+    maximum: String,
+    /// Account of the location to replenish from. The source must be in the same plant if --location is given, and in
+    /// another plant otherwise
+    #[arg(long, value_name = "LOCATION")]
+    from: Option<Account>,
+    /// Lead time of a transfer between plants, in working days, such as 5d
+    #[arg(value_name = "DURATION", value_parser = notation::working_days::<u32>)]
+    #[arg(long, default_value_t = 0, requires = "from", conflicts_with = "location")]
+    lead_days: u32,
+    /// Remove the policy
+    #[arg(long, conflicts_with_all = ["safety_stock", "reorder_point", "maximum", "from"])]
+    remove: bool,
+    #[command(flatten)]
+    key: Key,
+}
+
+#[derive(Debug, clap::Args)]
+pub struct List {
+    /// Plant name or id
+    plant: String,
+    #[command(flatten)]
+    page: PageArgs,
+    #[command(flatten)]
+    fresh: ConsistencyArgs,
+}
+
+pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
+    match verb {
+        Verb::Keep(keep) => set(context, keep).await,
+        Verb::Policies(args) => list(context, args, false).await,
+        Verb::Replenish(args) => list(context, args, true).await,
+    }
+}
+
+async fn set(context: &mut Context, keep: Keep) -> Result<(), CliError> {
+    let plant_id = context.names.plant(&keep.plant).await?.plant_id;
+    let item = context.names.item_asset(&keep.item).await?;
+    let policy = api::StockPolicy {
+        safety_stock: context.quantity_or_zero("--safety-stock", &keep.safety_stock, &item).await?,
+        reorder_point: context.quantity_or_zero("--reorder-point", &keep.reorder_point, &item).await?,
+        maximum: context.quantity_or_zero("--maximum", &keep.maximum, &item).await?,
+        from_location_id: context.account_or_zero(keep.from.as_ref()).await?,
+        lead_days: keep.lead_days,
+    };
+    let location_id = context.account_or_zero(keep.location.as_ref()).await?;
+    let policy = (!keep.remove).then_some(policy);
+    let set = api::SetStockPolicy { plant_id, item_id: item.asset_id, location_id, policy };
+    context.execute(keep.key, api::command::Body::SetStockPolicy(set)).await
+}
+
+async fn list(context: &mut Context, args: List, to_replenish: bool) -> Result<(), CliError> {
+    let plant_id = context.names.plant(&args.plant).await?.plant_id;
+    let consistency = args.fresh.consistency();
+    let request = api::ListStockPoliciesRequest { plant_id, to_replenish, page: None, consistency };
+    context.list(request, &args.page, print).await
+}
+
+async fn print(context: &mut Context, policies: &[api::KeptStock]) -> Result<(), CliError> {
+    let policy = |kept: &api::KeptStock| kept.policy.unwrap_or_default();
+    let rows = context.with_assets(policies, |kept| kept.item_id).await?;
+    let table = Table::of(&rows)
+        .text("item", |(_, item)| &item.code)
+        .text("location", |(kept, _)| nonzero(kept.location_id).map_or("all".to_owned(), |id| id.to_string()))
+        .amount_or_blank("safety stock", |kept| policy(kept).safety_stock)
+        .amount_or_blank("reorder at", |kept| policy(kept).reorder_point)
+        .amount_or_blank("maximum", |kept| policy(kept).maximum)
+        .amount("available", |kept| kept.available)
+        .amount("on order", |kept| kept.on_order)
+        .amount_or_blank("wanted", |kept| kept.to_replenish)
+        .text("from", |(kept, _)| nonzero(policy(kept).from_location_id))
+        .names_of("location", "location name")
+        .names_of("from", "from name");
+    context.print(table).await
+}

@@ -1,0 +1,134 @@
+//! `ctl fee-tier`: manages fee tiers and the accounts that are assigned to them.
+
+use crate::cli::ctl::base::{Account, CliError, ConsistencyArgs, Context, Key};
+use crate::cli::table::{Facts, Table};
+use crate::client::amounts::format_percent;
+use crate::client::api::{self, command::Body};
+use crate::client::notation::{self, NotationError};
+
+#[derive(Debug, clap::Subcommand)]
+pub enum Verb {
+    /// Create a fee tier or change its rates; open orders keep their rates
+    Set {
+        #[command(flatten)]
+        entry: Entry,
+        /// Fee rate for the resting order, such as 0.1% or 10bp; a bare number is in millionths. A negative rate
+        /// is a rebate
+        #[arg(long, value_name = "RATE", value_parser = fee_rate, allow_hyphen_values = true)]
+        maker_fee: i32,
+        /// Fee rate for the incoming order, such as 0.1% or 10bp; a bare number is in millionths
+        #[arg(long, value_name = "RATE", value_parser = fee_rate, allow_hyphen_values = true)]
+        taker_fee: i32,
+        #[command(flatten)]
+        key: Key,
+    },
+    /// Remove a tier's rates for one market or, without --market, the tier's default rates
+    Remove {
+        #[command(flatten)]
+        entry: Entry,
+        #[command(flatten)]
+        key: Key,
+    },
+    /// List the rates of all fee tiers
+    List {
+        #[command(flatten)]
+        fresh: ConsistencyArgs,
+    },
+    /// Assign an account to a fee tier
+    Assign {
+        /// Tier name
+        #[arg(required_unless_present = "none", value_parser = clap::builder::NonEmptyStringValueParser::new())]
+        tier: Option<String>,
+        /// Account name or number
+        #[arg(long)]
+        account: Account,
+        /// Remove the account from its tier, so that it pays each market's own rates
+        #[arg(long, conflicts_with = "tier")]
+        none: bool,
+        #[command(flatten)]
+        key: Key,
+    },
+    /// Show the fee rates of an account's next order in a market
+    Rates {
+        /// Account name or number
+        #[arg(long)]
+        account: Account,
+        /// Market symbol or id
+        #[arg(long)]
+        market: String,
+        #[command(flatten)]
+        fresh: ConsistencyArgs,
+    },
+}
+
+/// Arguments that identify one set of a tier's rates.
+#[derive(Debug, clap::Args)]
+pub struct Entry {
+    /// Tier name: up to 24 ASCII characters without spaces
+    tier: String,
+    /// Market symbol or id. Without this option, the command applies to the tier's default rates, which cover every
+    /// market for which the tier has no specific rates
+    #[arg(long)]
+    market: Option<String>,
+}
+
+/// Parses a fee rate into millionths.
+pub fn fee_rate(text: &str) -> Result<i32, NotationError> {
+    notation::rate_or_millionths(text)
+}
+
+pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
+    match verb {
+        Verb::Set { entry, maker_fee, taker_fee, key } => {
+            set(context, key, entry, Some(api::FeeRates { maker_fee, taker_fee })).await
+        }
+        Verb::Remove { entry, key } => set(context, key, entry, None).await,
+        Verb::List { fresh } => {
+            context.show_table(api::ListFeeTiersRequest { consistency: fresh.consistency() }, print_tiers).await
+        }
+        Verb::Assign { tier, account, none: _, key } => {
+            let account_id = context.account(&account).await?;
+            let assign = api::AssignFeeTier { account_id, tier: tier.unwrap_or_default() };
+            context.execute(key, Body::AssignFeeTier(assign)).await
+        }
+        Verb::Rates { account, market, fresh } => {
+            let account_id = context.account(&account).await?;
+            let market_id = context.market_id(Some(&market)).await?;
+            let request = api::GetFeeRatesRequest { account_id, market_id, consistency: fresh.consistency() };
+            context.show(request, async |_, response| print_rates(response)).await
+        }
+    }
+}
+
+async fn set(context: &mut Context, key: Key, entry: Entry, rates: Option<api::FeeRates>) -> Result<(), CliError> {
+    let market_id = context.market_id(entry.market.as_deref()).await?;
+    context.execute(key, Body::SetFeeTier(api::SetFeeTier { tier: entry.tier, market_id, rates })).await
+}
+
+fn print_rates(response: &api::GetFeeRatesResponse) -> Result<(), CliError> {
+    let rates = response.rates.unwrap_or_default();
+    let mut facts = Facts::default();
+    facts.add("tier", if response.tier.is_empty() { "none" } else { response.tier.as_str() });
+    for (name, rate) in [("maker fee", rates.maker_fee), ("taker fee", rates.taker_fee)] {
+        facts.add(name, format!("{rate} ({})", format_percent(rate)));
+    }
+    facts.print()
+}
+
+async fn print_tiers(context: &mut Context, response: &api::ListFeeTiersResponse) -> Result<(), CliError> {
+    let mut rows = Vec::new();
+    for entry in &response.tiers {
+        let market = match entry.market_id {
+            0 if context.is_for_spreadsheet() => String::new(),
+            0 => "(all)".to_owned(),
+            id => context.names.market_by_id(id).await?.market.symbol,
+        };
+        rows.push((entry, market));
+    }
+    let table = Table::of(&rows)
+        .text("tier", |(entry, _)| &entry.tier)
+        .text("market", |(_, market)| market)
+        .number("maker fee", |(entry, _)| entry.rates.map(|rates| rates.maker_fee))
+        .number("taker fee", |(entry, _)| entry.rates.map(|rates| rates.taker_fee));
+    context.print(table).await
+}

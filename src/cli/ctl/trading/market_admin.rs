@@ -1,0 +1,195 @@
+//! `ctl market`: amends, suspends and delists markets, and sets their auction safeguards.
+
+use super::fee_tier::fee_rate;
+use super::market_display::{EMPTY_RANGE, print_auction_rules, show};
+use crate::cli::ctl::base::options::is_typed;
+use crate::cli::ctl::base::values::{optional, positive};
+use crate::cli::ctl::base::{CliError, Context, Key, warn};
+use crate::client::api::{self, command::Body};
+use crate::client::{notation, random_id};
+use crate::core::command::AuctionRules;
+
+#[derive(Debug, clap::Subcommand)]
+pub enum Verb {
+    /// Change a market's tick size, lot size, order limits or fees; omitted settings keep their values. Open orders
+    /// that do not fit a new tick or lot size are cancelled
+    Amend(Box<Amend>),
+    /// Halt a market until `market resume`, whatever its schedule
+    Suspend(Target),
+    /// Lift a market's suspension
+    Resume(Target),
+    /// Cancel every account's open orders in a market, including waiting stops. The market keeps its phase
+    CancelOrders(Target),
+    /// Close a market permanently and cancel its open orders
+    Delist {
+        /// Confirm the delisting, which cannot be undone
+        #[arg(long)]
+        yes: bool,
+        #[command(flatten)]
+        target: Target,
+    },
+    /// Set the reference price, which centres the price bands and breaks ties between auction prices. This creates no
+    /// trade and triggers no stop order
+    Reference {
+        #[command(flatten)]
+        target: Target,
+        /// New reference price in the quote asset; must be a multiple of the tick size
+        price: String,
+    },
+    /// Set or show how auctions end. Setting any rule resets the rules that you omit to their defaults
+    AuctionRules(Rules),
+}
+
+/// The market that a command changes, and the command's key.
+#[derive(Debug, clap::Args)]
+pub struct Target {
+    /// Market symbol or id
+    market: String,
+    #[command(flatten)]
+    key: Key,
+}
+
+#[derive(Debug, clap::Args)]
+#[command(group = clap::ArgGroup::new("terms").required(true).multiple(true))]
+pub struct Amend {
+    /// New tick size (price increment) in the quote asset, such as 0.01
+    #[arg(long, group = "terms")]
+    tick: Option<String>,
+    /// New lot size (quantity increment) in the base asset, such as 1 or 0.001
+    #[arg(long, group = "terms")]
+    lot: Option<String>,
+    /// New maximum quantity of one order, in the base asset
+    #[arg(long, group = "terms")]
+    quantity_max: Option<String>,
+    /// New maximum notional value (price × quantity) of one order, in the quote asset
+    #[arg(long, group = "terms")]
+    notional_max: Option<String>,
+    /// New fee rate for the resting order, such as 0.1% or 10bp; a bare number is in millionths. A negative rate
+    /// is a rebate
+    #[arg(long, group = "terms", value_name = "RATE", value_parser = fee_rate, allow_hyphen_values = true)]
+    maker_fee: Option<i32>,
+    /// New fee rate for the incoming order, such as 0.1% or 10bp; a bare number is in millionths
+    #[arg(long, group = "terms", value_name = "RATE", value_parser = fee_rate, allow_hyphen_values = true)]
+    taker_fee: Option<i32>,
+    #[command(flatten)]
+    target: Target,
+}
+
+#[derive(Debug, clap::Args)]
+pub struct Rules {
+    /// Duration by which an auction is extended if its price is outside the price bands, such as 2m; a bare number is
+    /// in seconds [default: the --auction duration of `market bands`]
+    #[arg(long, value_name = "DURATION", value_parser = notation::seconds::<u32>)]
+    extension: Option<u32>,
+    /// Maximum number of extensions of one auction, up to 20; 0 disables extensions [default: 3]
+    #[arg(long, value_name = "COUNT")]
+    extensions: Option<u32>,
+    /// Delay each timed end of an auction by a random time of up to this duration, such as 30s; a bare number is in
+    /// seconds [default: 0]
+    #[arg(long, value_name = "DURATION", value_parser = notation::seconds::<u32>)]
+    random_end: Option<u32>,
+    /// Secret number from which the delays of --random-end are derived; required if --random-end is used with --id or
+    /// --key [default: random]
+    #[arg(long, value_name = "NUMBER", requires = "random_end")]
+    seed: Option<u64>,
+    /// If several auction prices are equally good, choose the limit order price that is nearest to the reference price.
+    /// By default, the auction price can lie between the orders' prices
+    #[arg(long)]
+    nearest_limit: bool,
+    #[command(flatten)]
+    target: Target,
+}
+
+pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
+    match verb {
+        Verb::Amend(args) => amend(context, *args).await,
+        Verb::Suspend(target) => suspend(context, target, true).await,
+        Verb::Resume(target) => suspend(context, target, false).await,
+        Verb::CancelOrders(target) => {
+            let market_id = context.market_id(Some(&target.market)).await?;
+            context.execute(target.key, Body::CancelMarketOrders(api::CancelMarketOrders { market_id })).await
+        }
+        Verb::Delist { yes, target } => {
+            let market = context.names.market(&target.market).await?.market;
+            if !yes {
+                let reason = format!(
+                    "is required: delisting cancels all orders in {} (id {}) and cannot be undone. To stop trading \
+                     temporarily, use `market suspend`",
+                    market.symbol, market.market_id
+                );
+                return Err(CliError::usage("--yes", reason));
+            }
+            context.execute(target.key, Body::DelistMarket(api::DelistMarket { market_id: market.market_id })).await
+        }
+        Verb::Reference { target, price } => {
+            let market = context.names.market(&target.market).await?;
+            let price = positive("PRICE", &price, market.quote.scale)?;
+            let set = api::SetReferencePrice { market_id: market.market.market_id, price };
+            context.execute(target.key, Body::SetReferencePrice(set)).await
+        }
+        Verb::AuctionRules(args) => auction_rules(context, args).await,
+    }
+}
+
+async fn amend(context: &mut Context, args: Amend) -> Result<(), CliError> {
+    let market = context.names.market(&args.target.market).await?;
+    let amend = api::AmendMarket {
+        market_id: market.market.market_id,
+        tick: optional("--tick", args.tick.as_deref(), market.quote.scale)?,
+        lot: optional("--lot", args.lot.as_deref(), market.base.scale)?,
+        quantity_max: optional("--quantity-max", args.quantity_max.as_deref(), market.base.scale)?,
+        notional_max: optional("--notional-max", args.notional_max.as_deref(), market.quote.scale)?,
+        maker_fee: args.maker_fee,
+        taker_fee: args.taker_fee,
+    };
+    context.execute(args.target.key, Body::AmendMarket(amend)).await?;
+    // The amendment has succeeded, so a failure of this read is not an error.
+    let response = context.names.get_market(&args.target.market, None).await.ok();
+    if let Some(market) = response.and_then(|it| it.market).filter(|it| it.band_low > it.band_high) {
+        warn(&format!("the band range of {} is {EMPTY_RANGE}", market.symbol));
+    }
+    Ok(())
+}
+
+async fn suspend(context: &mut Context, target: Target, suspended: bool) -> Result<(), CliError> {
+    let market_id = context.market_id(Some(&target.market)).await?;
+    context.execute(target.key, Body::SuspendMarket(api::SuspendMarket { market_id, suspended })).await
+}
+
+async fn auction_rules(context: &mut Context, args: Rules) -> Result<(), CliError> {
+    if args.extension.or(args.extensions).or(args.random_end).is_none() && !args.nearest_limit {
+        return show(context, &args.target.market, None, async |_, market| print_auction_rules(market)).await;
+    }
+    let rules = api::AuctionRules {
+        extension_seconds: args.extension.unwrap_or(0),
+        extensions_max: args.extensions.unwrap_or(AuctionRules::default().extensions_max.into()),
+        random_end_seconds: args.random_end.unwrap_or(0),
+        nearest_limit: args.nearest_limit,
+    };
+    let seed = match args.seed {
+        Some(seed) => seed,
+        None if rules.random_end_seconds == 0 => 0,
+        // A seed derived from the key would not be secret, and a random one would differ in a retry.
+        None if args.target.key.id().is_some() => {
+            let reason = "is required with --id or --key, so that a retry sends the same command".to_owned();
+            return Err(CliError::usage("--seed", reason));
+        }
+        None => u64::try_from(random_id().0 >> u64::BITS).unwrap_or(u64::MAX).max(1),
+    };
+    let market = context.names.market(&args.target.market).await?.market;
+    let set = api::SetAuctionRules { market_id: market.market_id, rules: Some(rules), seed };
+    context.execute(args.target.key, Body::SetAuctionRules(set)).await?;
+    let old = market.auction_rules.unwrap_or(rules);
+    warn_of_reset("--extension", old.extension_seconds != rules.extension_seconds);
+    warn_of_reset("--extensions", old.extensions_max != rules.extensions_max);
+    warn_of_reset("--random-end", old.random_end_seconds != rules.random_end_seconds);
+    warn_of_reset("--nearest-limit", old.nearest_limit);
+    Ok(())
+}
+
+/// Warns if the command line omits an option whose setting was not the default.
+pub fn warn_of_reset(option: &str, was_set: bool) {
+    if was_set && !is_typed(option) {
+        warn(&format!("{option} was omitted, so its setting was reset to the default"));
+    }
+}

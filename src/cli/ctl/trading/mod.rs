@@ -1,0 +1,13 @@
+//! The subcommands for markets, orders, trades and positions.
+
+pub mod book;
+mod candles;
+pub mod fee_tier;
+mod hours;
+pub mod market;
+mod market_admin;
+mod market_display;
+pub mod order;
+pub mod position;
+pub mod trade;
+mod trade_capture;
