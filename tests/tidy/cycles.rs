@@ -8,7 +8,6 @@ use super::{expect_none, sources};
 
 /// The crates that have import cycles. Do not add to this list.
 const CYCLIC_CRATES: &[&str] = &[
-    "crates/api/client/src/",
     "crates/api/proto/src/",
     "crates/data/export/src/",
     "crates/data/import/src/",

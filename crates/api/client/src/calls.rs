@@ -6,19 +6,16 @@ use bytes::Bytes;
 use futures::future::BoxFuture;
 use tonic::{Code, Request};
 
-use crate::api;
 use crate::connect::{ClientOptions, ConnectionOptions, MESSAGE_BYTES_MAX, Nodes, retry, retry_commands, with_options};
 use crate::error::ClientError;
-use crate::feed::{Feed, Subscription};
 use crate::id::id_to_bytes;
 use crate::metadata::RequestMetadata;
 use crate::recent_rejections::RecentRejections;
-use crate::session::{Session, SessionOptions};
 use crate::transport::Transport;
-use crate::watch::Watch;
 use counterfoil_core::types::CommandId;
 use counterfoil_net::{Dial, dial_tcp};
 use counterfoil_proto::rpc::{self, ApiRequest, Payload as _, Rpc, UnaryRequest};
+use counterfoil_proto::v1 as api;
 
 /// A client for one cluster. Cloning is cheap, and clones share their connections and the known leader.
 #[derive(Debug, Clone)]
@@ -169,19 +166,6 @@ impl Client {
         Ok(Some(self.get_trial_balance(request).await?.closed_through_date).filter(|date| !date.is_empty()))
     }
 
-    /// Returns the events of the record that contains `sequence`. Waits if that event has not happened yet.
-    ///
-    /// # Errors
-    /// Returns the same errors as [`Watch::next`].
-    pub async fn record_events(&self, sequence: u64) -> Result<Vec<api::Event>, ClientError> {
-        let mut watch = self.watch(sequence, None);
-        loop {
-            if let Some(record) = watch.next().await?.records.into_iter().next() {
-                return Ok(record.events);
-            }
-        }
-    }
-
     /// Returns the sequence number that the next event will have.
     pub(crate) async fn next_sequence(&self) -> Result<u64, ClientError> {
         let page = Some(api::Page { size: 1, ..api::Page::default() });
@@ -226,24 +210,6 @@ impl Client {
     /// Sends future requests to this endpoint first. Choosing the leader saves forwarding commands between nodes.
     pub fn follow(&self, endpoint: &str) {
         self.nodes.follow(endpoint);
-    }
-
-    /// Opens a pipelined session.
-    #[must_use]
-    pub fn session(&self, options: SessionOptions) -> Session {
-        Session::open(self, options)
-    }
-
-    /// Streams every record from a sequence number onward, in order, and resumes after node failures.
-    #[must_use]
-    pub fn watch(&self, from_sequence: u64, filter: Option<api::EventFilter>) -> Watch {
-        Watch::new(self.clone(), from_sequence, filter)
-    }
-
-    /// Subscribes to a market data stream that resumes after node failures.
-    #[must_use]
-    pub fn feed<S: Subscription>(&self, request: S) -> Feed<S> {
-        Feed::new(self.clone(), request)
     }
 }
 

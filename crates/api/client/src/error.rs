@@ -6,7 +6,7 @@ use std::time::Duration;
 use tonic::{Code, Status};
 use tonic_types::StatusExt as _;
 
-use crate::api;
+use counterfoil_proto::v1 as api;
 
 /// The `ErrorInfo` metadata key that holds the leader's endpoint.
 const LEADER_METADATA: &str = "leader";

@@ -5,12 +5,12 @@ use counterfoil_proto::rpc::{ApiRequest as _, Payload as _, Rpc};
 use tonic::transport::Channel;
 use tonic::{Request, Response, Status, Streaming};
 
-use crate::api;
-use crate::api::market_data_service_client::MarketDataServiceClient;
 use crate::calls::Client;
 use crate::connect::{MESSAGE_BYTES_MAX, Reconnect, retry_at};
 use crate::error::{ClientError, Refusal};
 use crate::metadata::StreamTimeline;
+use counterfoil_proto::v1 as api;
+use counterfoil_proto::v1::market_data_service_client::MarketDataServiceClient;
 
 /// A request for a market data stream.
 pub trait Subscription: Clone {
@@ -149,5 +149,13 @@ impl<S: Subscription> Feed<S> {
             async move { S::open(node, request?).await }
         })
         .await
+    }
+}
+
+impl Client {
+    /// Subscribes to a market data stream that resumes after node failures.
+    #[must_use]
+    pub fn feed<S: Subscription>(&self, request: S) -> Feed<S> {
+        Feed::new(self.clone(), request)
     }
 }

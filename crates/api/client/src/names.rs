@@ -13,7 +13,6 @@ use std::collections::HashMap;
 use counterfoil_proto::rpc::PagedRequest;
 use tonic::Code;
 
-use self::accounts::AccountCache;
 use crate::api::right::Over;
 use crate::{Client, ClientError, Pager, amounts, api, units};
 
@@ -124,6 +123,17 @@ impl<R: PagedRequest<Item = T>, T: Clone> Cache<R, T> {
         }
         Ok(self.by_id.get(&id).cloned())
     }
+}
+
+/// The accounts that have been looked up.
+#[derive(Debug, Default)]
+struct AccountCache {
+    /// Numbers, by name as it was given. The ledger may store the name in another Unicode normalization form.
+    numbers: HashMap<String, u64>,
+    /// Names, by number. A name is empty if the account has none, or if the caller may not read the account.
+    names: HashMap<u64, String>,
+    /// Whether the node is too old to have named accounts.
+    is_unsupported: bool,
 }
 
 /// A caching resolver for the names and ids of accounts, assets, markets, plants, plans and principals. Unless noted

@@ -3,8 +3,8 @@
 use std::collections::VecDeque;
 use std::sync::{Mutex, PoisonError};
 
-use crate::api::command::Body;
-use crate::api::{self, Rejection};
+use counterfoil_proto::v1::command::Body;
+use counterfoil_proto::v1::{self as api, Rejection};
 
 const REJECTIONS_MAX: usize = 64;
 

@@ -20,8 +20,6 @@ use tonic::codegen::http::uri::PathAndQuery;
 use tonic::transport::Channel;
 use tonic::{Request, Status, Streaming};
 
-use crate::api;
-use crate::api::command::Body;
 use crate::calls::Client;
 use crate::connect::{Backoff, ClientOptions, MESSAGE_BYTES_MAX};
 use crate::error::{ClientError, Refusal};
@@ -30,6 +28,8 @@ use crate::id::{id_to_bytes, random_id};
 use counterfoil_machine::Instant;
 use counterfoil_proto::PassThroughCodec;
 use counterfoil_proto::rpc::{ApiRequest as _, Payload as _};
+use counterfoil_proto::v1 as api;
+use counterfoil_proto::v1::command::Body;
 
 /// The request number of the session's internal requests. The user's requests start at 1.
 const INTERNAL_REQUEST: u64 = 0;
@@ -416,5 +416,13 @@ async fn next(responses: &mut Option<Streaming<Bytes>>) -> Result<Option<api::Se
     match responses {
         Some(responses) => responses.message().await?.map(api::SessionResponse::from_bytes).transpose(),
         None => std::future::pending().await,
+    }
+}
+
+impl Client {
+    /// Opens a pipelined session.
+    #[must_use]
+    pub fn session(&self, options: SessionOptions) -> Session {
+        Session::open(self, options)
     }
 }

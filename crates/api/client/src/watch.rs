@@ -4,12 +4,12 @@ use counterfoil_proto::rpc::{ApiRequest as _, Payload as _};
 use futures::future::BoxFuture;
 use tonic::{Response, Streaming};
 
-use crate::api;
-use crate::api::event_service_client::EventServiceClient;
 use crate::calls::Client;
 use crate::connect::{MESSAGE_BYTES_MAX, Reconnect, retry_at};
 use crate::error::{ClientError, Refusal};
 use crate::metadata::StreamTimeline;
+use counterfoil_proto::v1 as api;
+use counterfoil_proto::v1::event_service_client::EventServiceClient;
 
 type WatchCall = Response<Streaming<api::WatchResponse>>;
 
@@ -111,6 +111,27 @@ fn reassemble(partial: &mut Option<api::Record>, mut response: api::WatchRespons
         response.through_sequence = first.sequence.saturating_sub(1);
     }
     response
+}
+
+impl Client {
+    /// Streams every record from a sequence number onward, in order, and resumes after node failures.
+    #[must_use]
+    pub fn watch(&self, from_sequence: u64, filter: Option<api::EventFilter>) -> Watch {
+        Watch::new(self.clone(), from_sequence, filter)
+    }
+
+    /// Returns the events of the record that contains `sequence`. Waits if that event has not happened yet.
+    ///
+    /// # Errors
+    /// Returns the same errors as [`Watch::next`].
+    pub async fn record_events(&self, sequence: u64) -> Result<Vec<api::Event>, ClientError> {
+        let mut watch = self.watch(sequence, None);
+        loop {
+            if let Some(record) = watch.next().await?.records.into_iter().next() {
+                return Ok(record.events);
+            }
+        }
+    }
 }
 
 #[cfg(test)]

@@ -1,9 +1,9 @@
 //! Translates between account names and numbers. A name is permanent and is never numeric, so a single argument can be
 //! either a name or a number without ambiguity.
 
-use std::collections::{BTreeSet, HashMap};
+use std::collections::BTreeSet;
 
-use super::{ID_PREFIX, LookupError, Names, STALE, is_unimplemented};
+use super::{AccountCache, ID_PREFIX, LookupError, Names, STALE, is_unimplemented};
 use crate::api::right::Over;
 use crate::{ClientError, api};
 
@@ -12,17 +12,6 @@ const BATCH_MAX: usize = 1_000;
 /// The cache of names is cleared at the next load once it exceeds this many entries. This bounds the memory of a long
 /// export or watch.
 const CACHED_NAMES_MAX: usize = 100_000;
-
-/// The accounts that have been looked up.
-#[derive(Debug, Default)]
-pub(super) struct AccountCache {
-    /// Numbers, by name as it was given. The ledger may store the name in another Unicode normalization form.
-    numbers: HashMap<String, u64>,
-    /// Names, by number. A name is empty if the account has none, or if the caller may not read the account.
-    names: HashMap<u64, String>,
-    /// Whether the node is too old to have named accounts.
-    is_unsupported: bool,
-}
 
 impl Names {
     /// Returns the number of the account with this name or number. A number is returned without a request, so its
