@@ -3,6 +3,52 @@
 /** An enum value, with or without its prefix. */
 type Short<Name, Prefix extends string> = Name extends `${Prefix}${infer Rest}` ? Name | Rest : Name;
 
+/** The effect of a method. */
+export type MethodEffect =
+  | "READS"
+  | "WRITES";
+
+/** The unit of a field. */
+export type FieldUnit =
+  | "COUNT"
+  | "NUMBER"
+  | "SEQUENCE"
+  | "BYTES"
+  | "UNIX_NANOSECONDS"
+  | "UNIX_MILLISECONDS"
+  | "UNIX_SECONDS"
+  | "UNIX_DAYS"
+  | "MINUTE_OF_DAY"
+  | "WEEKDAY"
+  | "WEEKDAY_BITS"
+  | "NANOSECONDS"
+  | "MICROSECONDS"
+  | "MILLISECONDS"
+  | "SECONDS"
+  | "MINUTES"
+  | "DAYS"
+  | "MILLIONTHS"
+  | "FRACTION";
+
+/** The kind of entity that an id identifies. */
+export type Entity =
+  | "ACCOUNT"
+  | "ASSET"
+  | "MARKET"
+  | "ORDER"
+  | "TRADE"
+  | "TRADE_REPORT"
+  | "PLANT"
+  | "PLAN"
+  | "WORK_ORDER"
+  | "PURCHASE"
+  | "SUPPLY_ORDER"
+  | "PURCHASE_ORDER"
+  | "PRINCIPAL"
+  | "TOKEN"
+  | "NODE"
+  | "COMMAND";
+
 /** A set of operations that a principal may perform. Every role includes read access to its scope. */
 export type Role =
   | "ROLE_READER"
@@ -235,7 +281,14 @@ export type Rejection =
   | "REJECTION_SOURCE_BLOCKED"
   | "REJECTION_NOTHING_TO_REVALUE"
   | "REJECTION_UNKNOWN_DELIVERY"
-  | "REJECTION_HISTORY_ARCHIVED";
+  | "REJECTION_HISTORY_ARCHIVED"
+  | "REJECTION_NO_CALENDAR"
+  | "REJECTION_INVALID_CALENDAR"
+  | "REJECTION_INVALID_EARLY_CLOSE"
+  | "REJECTION_DATE_NOT_IN_CALENDAR"
+  | "REJECTION_LOT_REQUIRED"
+  | "REJECTION_LOT_NOT_FROM_ORDER"
+  | "REJECTION_PARTS_UNKNOWN";
 
 /** How an item is procured. */
 export type Source =
@@ -1072,7 +1125,7 @@ export interface ItemDetails {
   exactPrices: SupplierPrice[];
 }
 
-/** An item's units of measure. The API always uses the asset's smallest unit, so clients must convert. Unit names are
+/** An item's units of measure. The API always uses the asset's smallest unit; see ConvertQuantity. Unit names are
  * case-insensitive and limited to 32 bytes. */
 export interface Units {
   /** The name of one whole unit of the asset, such as "kg". Empty for pieces, or if not specified. */
@@ -1081,7 +1134,7 @@ export interface Units {
   conversions: UnitConversion[];
 }
 
-/** An item's units of measure. The API always uses the asset's smallest unit, so clients must convert. Unit names are
+/** An item's units of measure. The API always uses the asset's smallest unit; see ConvertQuantity. Unit names are
  * case-insensitive and limited to 32 bytes. */
 export interface UnitsInput {
   /** The name of one whole unit of the asset, such as "kg". Empty for pieces, or if not specified. */
@@ -1308,6 +1361,7 @@ export interface WorkCentre {
 
 /** Creates or redefines a plant. */
 export interface DefinePlant {
+  /** The plant's id. From feature level 4, 0 creates a plant with an unused id, which the result reports. */
   plantId: number;
   /** A unique name of 1 to 24 printable ASCII characters without spaces. */
   name: string;
@@ -1323,6 +1377,7 @@ export interface DefinePlant {
 
 /** Creates or redefines a plant. */
 export interface DefinePlantInput {
+  /** The plant's id. From feature level 4, 0 creates a plant with an unused id, which the result reports. */
   plantId?: number;
   /** A unique name of 1 to 24 printable ASCII characters without spaces. */
   name?: string;
@@ -2468,7 +2523,8 @@ export interface ReturnPurchase {
   purchaseId: bigint;
   /** The quantity to return, up to the quantity received. */
   quantity: bigint;
-  /** The lot to return, which may be blocked. If empty, lots are taken in the normal issue order. */
+  /** The lot to return, which may be blocked. The purchase must have delivered it. If empty, it is the purchase's only
+   * lot. Below feature level 4, any lot is accepted, and the default is the normal issue order. */
   lot: string;
   /** The reason: 1 to 24 printable ASCII characters without spaces. */
   reason: string;
@@ -2481,7 +2537,8 @@ export interface ReturnPurchaseInput {
   purchaseId?: bigint;
   /** The quantity to return, up to the quantity received. */
   quantity?: bigint;
-  /** The lot to return, which may be blocked. If empty, lots are taken in the normal issue order. */
+  /** The lot to return, which may be blocked. The purchase must have delivered it. If empty, it is the purchase's only
+   * lot. Below feature level 4, any lot is accepted, and the default is the normal issue order. */
   lot?: string;
   /** The reason: 1 to 24 printable ASCII characters without spaces. */
   reason?: string;
@@ -2538,7 +2595,8 @@ export interface UndoCompletion {
   scrap: bigint;
   /** The lost units to reverse. Units scrapped at an operation cannot be reversed. */
   loss: bigint;
-  /** The lot of the good units. If empty, lot-tracked goods are taken in the normal issue order. */
+  /** The lot of the good units. The order must have made it. If empty, it is the order's only lot. Below feature level
+   * 4, any lot is accepted, and the default is the normal issue order. */
   lot: string;
 }
 
@@ -2552,7 +2610,8 @@ export interface UndoCompletionInput {
   scrap?: bigint;
   /** The lost units to reverse. Units scrapped at an operation cannot be reversed. */
   loss?: bigint;
-  /** The lot of the good units. If empty, lot-tracked goods are taken in the normal issue order. */
+  /** The lot of the good units. The order must have made it. If empty, it is the order's only lot. Below feature level
+   * 4, any lot is accepted, and the default is the normal issue order. */
   lot?: string;
 }
 
@@ -2626,9 +2685,10 @@ export interface Disassemble {
   locationId: bigint;
   /** The product to disassemble. Its lot may be blocked. */
   product?: Material;
-  /** Up to 512 recovered parts, with each item at most once. A lot-tracked part without a lot number is assigned a new
-   * one. */
+  /** Up to 512 recovered parts, with each item at most once. The products must contain them. A lot-tracked part without
+   * a lot number returns to the lot that it came from. Below feature level 4, it forms a new lot. */
   recovered: Material[];
+  options?: DisassemblyOptions;
 }
 
 /** Disassembles products. The products move to the plant's production account, and the recovered parts come from that
@@ -2637,9 +2697,54 @@ export interface DisassembleInput {
   locationId?: bigint | string;
   /** The product to disassemble. Its lot may be blocked. */
   product?: MaterialInput;
-  /** Up to 512 recovered parts, with each item at most once. A lot-tracked part without a lot number is assigned a new
-   * one. */
+  /** Up to 512 recovered parts, with each item at most once. The products must contain them. A lot-tracked part without
+   * a lot number returns to the lot that it came from. Below feature level 4, it forms a new lot. */
   recovered?: ReadonlyArray<MaterialInput>;
+  options?: DisassemblyOptionsInput;
+}
+
+/** The choices that a disassembly makes among the parts and lots in its products' history. */
+export interface DisassemblyOptions {
+  /** Whether to recover everything that the products contain. `recovered` must then be empty. */
+  allParts: boolean;
+  /** The work order that made the products. Required if several orders made them from different parts or lots. */
+  workOrderId: bigint;
+  /** Prefers the work orders that used the bill of materials in effect on this day. If no work order made the products,
+   * `all_parts` recovers the components of that bill of materials. */
+  asMadeOnDay?: number;
+  /** The lots to return parts to, if the parts came from several. Up to 512. */
+  partLots: string[];
+}
+
+/** The choices that a disassembly makes among the parts and lots in its products' history. */
+export interface DisassemblyOptionsInput {
+  /** Whether to recover everything that the products contain. `recovered` must then be empty. */
+  allParts?: boolean;
+  /** The work order that made the products. Required if several orders made them from different parts or lots. */
+  workOrderId?: bigint;
+  /** Prefers the work orders that used the bill of materials in effect on this day. If no work order made the products,
+   * `all_parts` recovers the components of that bill of materials. */
+  asMadeOnDay?: number;
+  /** The lots to return parts to, if the parts came from several. Up to 512. */
+  partLots?: ReadonlyArray<string>;
+}
+
+/** The lots that the leader derived from the history for a disassembly, an undone completion or a return to a supplier. */
+export interface LotResolution {
+  /** The reason why the history does not allow the command, if it does not. */
+  rejection?: Rejection;
+  /** The lot that the goods are taken from. */
+  lot: string;
+  /** For a disassembly without `lot`: the lots of the products. */
+  productLots: string[];
+  parts: RecoveredPart[];
+}
+
+/** A part that a disassembly recovers. */
+export interface RecoveredPart {
+  material?: Material;
+  /** The expiry day that the part keeps, if it does not return to a lot that it came from. */
+  expiresDay?: number;
 }
 
 /** Receives goods together with their expiry date or price, atomically. */
@@ -2917,6 +3022,83 @@ export interface LotExpired {
   terms?: LotTerms;
 }
 
+/** The values that the ledger compared when it rejected a command. Only the fields that apply are set, and an amount
+ * beyond 63 bits is omitted. In a linked chain or a transaction, the values include the earlier commands or legs. */
+export interface RejectionFigures {
+  /** The account that the figures describe. */
+  accountId: bigint;
+  /** The credit account of the transfer or leg that the figures describe. */
+  counterpartyId: bigint;
+  /** The account's plant, if the figures describe an item in a stock location. */
+  plantId: number;
+  /** The market of the prices. */
+  marketId: number;
+  /** The asset of the amounts. */
+  assetId: number;
+  /** The lot that the figures describe. */
+  lot: string;
+  /** The amount that the command has to spend or reserve, including fees. For a changed order, only the increase. */
+  required?: bigint;
+  /** The amount that the command can use without credit. */
+  available?: bigint;
+  /** The credit that the command can use. */
+  creditLimit?: bigint;
+  /** The part of the balance that is not available because it is reserved. */
+  reserved?: bigint;
+  /** The part of the balance that is not available because it is expired or quarantined. */
+  blocked?: bigint;
+  /** The amount that was compared with a limit. For a limit on a total, the total after the command. */
+  requested?: bigint;
+  /** The smallest amount that is allowed. */
+  minimum?: bigint;
+  /** The largest amount that is allowed. */
+  maximum?: bigint;
+  /** The account's trading limit for one order. */
+  orderLimit?: bigint;
+  /** The account's trading limit for all reservations. */
+  openLimit?: bigint;
+  /** The account's position limit. */
+  positionLimit?: bigint;
+  /** The market's lot size. */
+  lotSize?: bigint;
+  /** The price or trailing distance that is not a multiple of the tick size. */
+  price?: bigint;
+  /** The market's tick size. */
+  tickSize?: bigint;
+  /** The lowest price that the price bands allow. */
+  bandLow?: bigint;
+  /** The highest price that the price bands allow. */
+  bandHigh?: bigint;
+  /** The latest end of the auction that has interrupted continuous trading. */
+  reopensAt: bigint;
+  /** The largest number of orders, timers or reports that an account may have. */
+  maximumCount: bigint;
+  /** The number of the transaction's legs. */
+  legCount: bigint;
+  /** The last day of the closed periods. */
+  closedThroughDay?: number;
+  /** The lot's expiry date. */
+  expiresDay?: number;
+  /** True if the lot has expired. */
+  expired: boolean;
+  /** True if the lot is in quarantine. */
+  quarantined: boolean;
+  /** True if the order is a trailing stop. */
+  trailingStop: boolean;
+  /** True if the order has reached its stop price, and triggers in continuous trading. */
+  stopReached: boolean;
+  /** The name that no account has. */
+  unknownName: string;
+  /** The account that has to confirm the trade report. */
+  waitingForAccountId: bigint;
+  /** The event that cancelled the trade. */
+  cancelledAtSequence: bigint;
+  /** The correction that replaced the trade. */
+  replacedByTradeId: bigint;
+  /** True if the caller may not read the account that the figures describe. No other field is set then. */
+  hidden: boolean;
+}
+
 /** Fee rates, in hundredths of a basis point (10^-6) of the notional. */
 export interface FeeRates {
   /** The rate as the resting order. A negative rate is a rebate. */
@@ -3083,6 +3265,8 @@ export interface TradingCalendar {
   holidays: string[];
   /** Up to 512 dates that close early. */
   earlyCloses: EarlyClose[];
+  /** The last trading date, as YYYY-MM-DD, after which the market stays closed. Empty for none. */
+  lastDate: string;
 }
 
 /** A market's trading hours in local time. Times are minutes after the midnight that starts the trading date. */
@@ -3099,6 +3283,50 @@ export interface TradingCalendarInput {
   holidays?: ReadonlyArray<string>;
   /** Up to 512 dates that close early. */
   earlyCloses?: ReadonlyArray<EarlyCloseInput>;
+  /** The last trading date, as YYYY-MM-DD, after which the market stays closed. Empty for none. */
+  lastDate?: string;
+}
+
+/** Changes the dates of a market's calendar atomically. Dates are YYYY-MM-DD. The market changes its phase only if the
+ * edit changes the phase that is scheduled now. The event `trading_hours_set` reports the resulting calendar. */
+export interface EditTradingCalendar {
+  marketId: number;
+  /** The dates that become holidays. */
+  addHolidays: string[];
+  /** The holidays that become trading dates again. */
+  removeHolidays: string[];
+  /** The trading dates that close early. In an overnight session, `close_minute` may also be a plain time of day. */
+  earlyCloses: EarlyClose[];
+  /** The dates that close at the usual time again. */
+  removeEarlyCloses: string[];
+  /** The new last trading date. If empty, the calendar keeps its last date, unless it has already run out. */
+  lastDate: string;
+  /** Whether the calendar continues indefinitely, unless `last_date` is set. */
+  removeLastDate: boolean;
+  /** The calendar's time zone. If set, the zone's rules are reloaded from the leader's time zone database. Required if
+   * the calendar was set with a fixed schedule, which the edit replaces. */
+  zone: string;
+}
+
+/** Changes the dates of a market's calendar atomically. Dates are YYYY-MM-DD. The market changes its phase only if the
+ * edit changes the phase that is scheduled now. The event `trading_hours_set` reports the resulting calendar. */
+export interface EditTradingCalendarInput {
+  marketId?: number | string;
+  /** The dates that become holidays. */
+  addHolidays?: ReadonlyArray<string>;
+  /** The holidays that become trading dates again. */
+  removeHolidays?: ReadonlyArray<string>;
+  /** The trading dates that close early. In an overnight session, `close_minute` may also be a plain time of day. */
+  earlyCloses?: ReadonlyArray<EarlyCloseInput>;
+  /** The dates that close at the usual time again. */
+  removeEarlyCloses?: ReadonlyArray<string>;
+  /** The new last trading date. If empty, the calendar keeps its last date, unless it has already run out. */
+  lastDate?: string;
+  /** Whether the calendar continues indefinitely, unless `last_date` is set. */
+  removeLastDate?: boolean;
+  /** The calendar's time zone. If set, the zone's rules are reloaded from the leader's time zone database. Required if
+   * the calendar was set with a fixed schedule, which the edit replaces. */
+  zone?: string;
 }
 
 export interface TradingPeriod {
@@ -3507,6 +3735,8 @@ export interface Command {
   revalueStock?: RevalueStock;
   carryOverValue?: CarryOverValue;
   setKeyWindow?: SetKeyWindow;
+  editTradingCalendar?: EditTradingCalendar;
+  cancelMarketOrders?: CancelMarketOrders;
 }
 
 /** A command and its idempotency key. */
@@ -3619,6 +3849,8 @@ export interface CommandInput {
   revalueStock?: RevalueStockInput;
   carryOverValue?: CarryOverValueInput;
   setKeyWindow?: SetKeyWindowInput;
+  editTradingCalendar?: EditTradingCalendarInput;
+  cancelMarketOrders?: CancelMarketOrdersInput;
 }
 
 /** Sets the key window: the minimum time for which the ledger remembers a command's id. An id is forgotten only after
@@ -3641,6 +3873,7 @@ export interface SetKeyWindowInput {
 
 /** Creates an asset. */
 export interface CreateAsset {
+  /** The asset's id. From feature level 4, 0 creates an asset with an unused id, which the result reports. */
   assetId: number;
   /** A unique code of 1 to 24 printable ASCII characters without spaces, such as "USD" or "BOLT-M6". */
   code: string;
@@ -3651,6 +3884,7 @@ export interface CreateAsset {
 
 /** Creates an asset. */
 export interface CreateAssetInput {
+  /** The asset's id. From feature level 4, 0 creates an asset with an unused id, which the result reports. */
   assetId?: number;
   /** A unique code of 1 to 24 printable ASCII characters without spaces, such as "USD" or "BOLT-M6". */
   code?: string;
@@ -3661,6 +3895,7 @@ export interface CreateAssetInput {
 
 /** Creates an account without a name. See OpenAccount for named accounts. */
 export interface CreateAccount {
+  /** The account's id. From feature level 4, 0 creates an account with an unused id, which the result reports. */
   accountId: bigint;
   /** Whether the account is an issuer. An issuer may go below zero in every asset, which is how value enters the ledger. */
   issuer: boolean;
@@ -3672,6 +3907,7 @@ export interface CreateAccount {
 
 /** Creates an account without a name. See OpenAccount for named accounts. */
 export interface CreateAccountInput {
+  /** The account's id. From feature level 4, 0 creates an account with an unused id, which the result reports. */
   accountId?: bigint;
   /** Whether the account is an issuer. An issuer may go below zero in every asset, which is how value enters the ledger. */
   issuer?: boolean;
@@ -3715,6 +3951,7 @@ export interface SetAccountAssetInput {
 
 /** Creates a market. */
 export interface CreateMarket {
+  /** The market's id. From feature level 4, 0 creates a market with an unused id, which the result reports. */
   marketId: number;
   /** A unique symbol of 1 to 24 printable ASCII characters without spaces, such as "AAPL/USD". */
   symbol: string;
@@ -3743,6 +3980,7 @@ export interface CreateMarket {
 
 /** Creates a market. */
 export interface CreateMarketInput {
+  /** The market's id. From feature level 4, 0 creates a market with an unused id, which the result reports. */
   marketId?: number;
   /** A unique symbol of 1 to 24 printable ASCII characters without spaces, such as "AAPL/USD". */
   symbol?: string;
@@ -3781,6 +4019,20 @@ export interface SetMarketPhaseInput {
   phase?: Short<Phase, "PHASE_">;
 }
 
+/** Cancels all orders of a market, including waiting stops. The market keeps its phase. The first event is
+ * `mass_cancelled`, with `account_id` 0 and the number of open orders. After 65,536 orders, the rest follow at the
+ * start of the next log entry, and until then the market rejects orders with MARKET_HALTED. */
+export interface CancelMarketOrders {
+  marketId: number;
+}
+
+/** Cancels all orders of a market, including waiting stops. The market keeps its phase. The first event is
+ * `mass_cancelled`, with `account_id` 0 and the number of open orders. After 65,536 orders, the rest follow at the
+ * start of the next log entry, and until then the market rejects orders with MARKET_HALTED. */
+export interface CancelMarketOrdersInput {
+  marketId?: number | string;
+}
+
 /** Sets a market's schedule of automatic phase changes, replacing any previous schedule. */
 export interface SetMarketSchedule {
   marketId: number;
@@ -3795,23 +4047,25 @@ export interface SetMarketScheduleInput {
   changes?: ReadonlyArray<PhaseChangeInput>;
 }
 
-/** Replaces a market's schedule, like SetMarketSchedule, and applies it immediately. Requires feature level 3. */
+/** Replaces a market's calendar and schedule. The market moves to its scheduled phase now, unless it is suspended or was
+ * halted manually. Without `calendar` and `changes`, the command removes both. */
 export interface SetTradingHours {
   marketId: number;
-  /** Up to 4,096 phase changes, in strictly ascending order of time. The last change that is not in the future sets the
-   * market's phase now, unless the market is suspended or was halted manually. */
+  /** A fixed schedule of up to 4,096 phase changes, in strictly ascending order of time. The last change that is not in
+   * the future gives the current phase. From feature level 4, leave it empty: the ledger then follows `calendar`. */
   changes: PhaseChange[];
-  /** The hours from which `changes` was computed. They also define the trading day of the market's statistics. */
+  /** The trading hours. They also define the trading day of the market's statistics. */
   calendar?: TradingCalendar;
 }
 
-/** Replaces a market's schedule, like SetMarketSchedule, and applies it immediately. Requires feature level 3. */
+/** Replaces a market's calendar and schedule. The market moves to its scheduled phase now, unless it is suspended or was
+ * halted manually. Without `calendar` and `changes`, the command removes both. */
 export interface SetTradingHoursInput {
   marketId?: number | string;
-  /** Up to 4,096 phase changes, in strictly ascending order of time. The last change that is not in the future sets the
-   * market's phase now, unless the market is suspended or was halted manually. */
+  /** A fixed schedule of up to 4,096 phase changes, in strictly ascending order of time. The last change that is not in
+   * the future gives the current phase. From feature level 4, leave it empty: the ledger then follows `calendar`. */
   changes?: ReadonlyArray<PhaseChangeInput>;
-  /** The hours from which `changes` was computed. They also define the trading day of the market's statistics. */
+  /** The trading hours. They also define the trading day of the market's statistics. */
   calendar?: TradingCalendarInput;
 }
 
@@ -4282,6 +4536,15 @@ export interface CommandResult {
   tradeId: bigint;
   /** The lots that the command quarantined, such as products made from a blocked lot. At most 1,024 are listed. */
   quarantined: LotSet[];
+  /** For CreateAsset: the asset's id. */
+  assetId: number;
+  /** For CreateMarket: the market's id. */
+  marketId: number;
+  /** For DefinePlant: the plant's id. */
+  plantId: number;
+  /** For a rejection that a balance or a limit caused: the values that the ledger compared. Below feature level 4, only
+   * the first response has them. */
+  figures?: RejectionFigures;
 }
 
 /** The state of an order after a command. */
@@ -4538,6 +4801,7 @@ export interface Event {
   stockRevalued?: RevalueStock;
   valueCarriedOver?: CarryOverValue;
   keyWindowSet?: SetKeyWindow;
+  lotsResolved?: LotResolution;
 }
 
 /** A transfer settled or, if it is pending, reserved its amount. */
@@ -4787,7 +5051,7 @@ export interface Market {
   auctionPrice: bigint;
   /** The end of the current auction if a price band triggered it, in nanoseconds since the Unix epoch; otherwise 0. */
   reopensAt: bigint;
-  /** The scheduled phase changes. Omitted by ListMarkets. */
+  /** The next phase changes, up to 4,096 and up to `schedule_ends_at`. Omitted by ListMarkets. */
   schedule: PhaseChange[];
   /** True if the market is suspended. Its phase is then halted. */
   suspended: boolean;
@@ -4800,7 +5064,8 @@ export interface Market {
   bandLow: bigint;
   /** The highest price at which the market can trade now; 0 if no band applies. */
   bandHigh: bigint;
-  /** The time of the last scheduled phase change, in nanoseconds since the Unix epoch; 0 if none is scheduled. */
+  /** The time of the last scheduled phase change, in nanoseconds since the Unix epoch; 0 if none is scheduled.
+   * A calendar without a last date is always scheduled 366 days ahead. */
   scheduleEndsAt: bigint;
 }
 
@@ -6178,6 +6443,73 @@ export interface BuiltInPart {
   terms?: LotTerms;
 }
 
+/** See Disassemble for the fields. */
+export interface DisassembleProductsRequestInput {
+  /** The idempotency key, as in Command. */
+  id?: string;
+  /** A text key, instead of `id`. */
+  key?: string;
+  locationId?: bigint | string;
+  product?: MaterialInput;
+  recovered?: ReadonlyArray<MaterialInput>;
+  options?: DisassemblyOptionsInput;
+  /** Releases the parts of a blocked product with this reason, as Salvage does. */
+  releaseReason?: string;
+}
+
+export interface DisassembleProductsResponse {
+  result?: CommandResult;
+  /** The parts that came from several lots and formed a new one. Empty for a retry. */
+  mergedItemIds: number[];
+  /** True if the bill of materials applied because the search for a work order reached its limit. */
+  searchTruncated: boolean;
+}
+
+export interface WithdrawGoodsRequestInput {
+  /** The idempotency key, as in Command. */
+  id?: string;
+  /** A text key, instead of `id`. */
+  key?: string;
+  undoCompletion?: UndoCompletionInput;
+  returnPurchase?: ReturnPurchaseInput;
+}
+
+export interface WithdrawGoodsResponse {
+  result?: CommandResult;
+}
+
+export interface QuarantineRecallRequestInput {
+  assetId?: number | string;
+  lot?: string;
+  /** The reason: 1 to 24 printable ASCII characters without spaces. */
+  reason?: string;
+}
+
+export interface QuarantineRecallResponse {
+  /** The final recall, unless `more` or `rejection` is set. If it is truncated, some affected lots are not quarantined. */
+  recall?: GetRecallResponse;
+  /** True if the call reached its time limit or the caller's rate limit. Repeat it to continue. */
+  more: boolean;
+  /** The reason why the ledger rejected a quarantine, if it did. */
+  rejection?: Rejection;
+}
+
+/** See ReplanWorkOrder for the fields. */
+export interface AmendWorkOrderRequestInput {
+  /** The idempotency key, as in Command. */
+  id?: string;
+  /** A text key, instead of `id`. */
+  key?: string;
+  workOrderId?: bigint;
+  quantity?: bigint;
+  startDay?: number;
+  dueDay?: number;
+}
+
+export interface AmendWorkOrderResponse {
+  result?: CommandResult;
+}
+
 export interface BookLevel {
   price: bigint;
   /** The total displayed quantity of the orders at this price. It excludes the hidden part of iceberg orders. */
@@ -6758,6 +7090,197 @@ export interface Promised {
   quantity: bigint;
 }
 
+export interface FirmPlannedOrdersRequestInput {
+  /** The idempotency key, as in Command. Any request with the same id and plan is a retry. */
+  id?: string;
+  /** A text key, instead of `id`. */
+  key?: string;
+  planId?: bigint;
+  /** The first day on which work can start or goods can be ordered. */
+  planningDay?: number;
+  /** If set, only orders that must be released on or before this day are created. */
+  untilDay?: number;
+  /** The plant location from which work orders take materials and into which purchases are received. */
+  locationId?: bigint | string;
+  /** The location that receives the products. Defaults to `location_id`. */
+  outputId?: bigint | string;
+  /** Whether completing products automatically consumes their materials. */
+  backflush?: boolean;
+  overIssue?: Short<OverIssue, "OVER_ISSUE_">;
+  /** As in GetRequirementsRequest. */
+  versions?: ReadonlyArray<ChosenVersionInput>;
+  /** As in GetRequirementsRequest. */
+  expedited?: boolean;
+  /** As in GetRequirementsRequest. */
+  substituted?: boolean;
+}
+
+/** Orders are created by FirmPlan commands, 1,000 at a time. Only the final command has the request's id. */
+export interface FirmPlannedOrdersResponse {
+  /** The result of the final command, or of the first rejected one. Orders that earlier commands created remain. */
+  result?: CommandResult;
+  /** The number of work orders requested. After a retry, it can omit orders from earlier calculations. */
+  workOrderCount: bigint;
+  /** The number of purchases requested, counted in the same way. */
+  purchaseCount: bigint;
+  /** Whether this call's last calculation was truncated, so that further planned orders were not examined. */
+  truncated: boolean;
+}
+
+export interface AddPlanLinesRequestInput {
+  /** The idempotency key, as in Command. */
+  id?: string;
+  /** A text key, instead of `id`. */
+  key?: string;
+  planId?: bigint;
+  /** Up to 1,000 lines. A line whose `line_id` is 0 gets the next number. Any other replaces the line with its number. */
+  lines?: ReadonlyArray<DemandLineInput>;
+}
+
+export interface AddPlanLinesResponse {
+  result?: CommandResult;
+  /** The number of each line of the request. */
+  lineIds: number[];
+}
+
+/** Unset fields keep their values, or are 0 for a new item. See DefineItem for their meaning. */
+export interface SaveItemRequestInput {
+  /** The idempotency key, as in Command. */
+  id?: string;
+  /** A text key, instead of `id`. */
+  key?: string;
+  assetId?: number | string;
+  /** Required for a new item. */
+  source?: Short<Source, "SOURCE_">;
+  /** Required for a new item, and with a cost. It cannot be changed. */
+  currencyAssetId?: number | string;
+  leadDays?: number;
+  /** Replaces the rule for order quantities. An empty rule orders exactly the required quantity. */
+  lotRule?: LotRuleInput;
+  /** Sets the minimum order quantity and keeps the multiple. Not allowed with `lot_rule`. */
+  lotMinimum?: bigint;
+  /** Sets the order multiple and keeps the minimum. Not allowed with `lot_rule`. */
+  lotMultiple?: bigint;
+  safetyStock?: bigint;
+  reorderPoint?: bigint;
+  standardCost?: bigint;
+  /** A more precise standard cost, in millionths of the currency's smallest unit. It takes precedence. */
+  fineCost?: bigint;
+  /** It cannot be changed. */
+  lotTracked?: boolean;
+  phantom?: boolean;
+}
+
+export interface SaveItemResponse {
+  result?: CommandResult;
+}
+
+/** Unset fields keep their values. The changes to a list are applied in the order of their fields. */
+export interface EditItemDetailsRequestInput {
+  /** The idempotency key, as in Command. */
+  id?: string;
+  /** A text key, instead of `id`. */
+  key?: string;
+  assetId?: number | string;
+  name?: string;
+  description?: string;
+  /** The firm's own part number. Empty removes it. */
+  partNumber?: string;
+  /** The name of one whole unit of the asset. */
+  stockUnit?: string;
+  /** Whether to remove all alternative units. */
+  clearConversions?: boolean;
+  /** The names of the alternative units to remove. */
+  removeConversions?: ReadonlyArray<string>;
+  /** The alternative units to add or change. */
+  setConversions?: ReadonlyArray<UnitConversionInput>;
+  /** Replaces all substitutes. */
+  substitutes?: SubstitutesInput;
+  /** Whether to remove all suppliers. */
+  clearSuppliers?: boolean;
+  removeSupplierIds?: ReadonlyArray<bigint | string>;
+  /** The suppliers to append. An account that is already a supplier is rejected. */
+  addSuppliers?: ReadonlyArray<SupplierEditInput>;
+  /** The suppliers to append or change. */
+  setSuppliers?: ReadonlyArray<SupplierEditInput>;
+}
+
+/** Changes to a supplier's terms. Unset fields keep their values. See Supplier for their meaning. */
+export interface SupplierEdit {
+  accountId: bigint;
+  code?: string;
+  leadDays?: number;
+  minimum?: bigint;
+  multiple?: bigint;
+  /** The price breaks to add. Each replaces any break at its quantity. */
+  prices: PriceBreak[];
+  /** Like `prices`, for prices per pack or with fractions of the currency's smallest unit. Each must name this supplier. */
+  exactPrices: SupplierPrice[];
+}
+
+/** Changes to a supplier's terms. Unset fields keep their values. See Supplier for their meaning. */
+export interface SupplierEditInput {
+  accountId?: bigint | string;
+  code?: string;
+  leadDays?: number;
+  minimum?: bigint;
+  multiple?: bigint;
+  /** The price breaks to add. Each replaces any break at its quantity. */
+  prices?: ReadonlyArray<PriceBreakInput>;
+  /** Like `prices`, for prices per pack or with fractions of the currency's smallest unit. Each must name this supplier. */
+  exactPrices?: ReadonlyArray<SupplierPriceInput>;
+}
+
+export interface EditItemDetailsResponse {
+  result?: CommandResult;
+}
+
+/** Like ConfirmPurchase, but unset fields keep their values. */
+export interface AmendPurchaseRequestInput {
+  /** The idempotency key, as in Command. */
+  id?: string;
+  /** A text key, instead of `id`. */
+  key?: string;
+  purchaseId?: bigint;
+  quantity?: bigint;
+  dueDay?: number;
+}
+
+export interface AmendPurchaseResponse {
+  result?: CommandResult;
+}
+
+export interface RepriceOrderRequestInput {
+  /** The idempotency key, as in Command. */
+  id?: string;
+  /** A text key, instead of `id`. */
+  key?: string;
+  accountId?: bigint | string;
+  order?: OrderReferenceInput;
+  limitPrice?: bigint;
+}
+
+export interface RepriceOrderResponse {
+  result?: CommandResult;
+}
+
+export interface RefundTransferRequestInput {
+  /** The idempotency key, as in Command. It is also the id of the reversing transfer. */
+  id?: string;
+  /** A text key, instead of `id`. */
+  key?: string;
+  /** The transfer to reverse. The reversing transfer copies its code and user data. */
+  transferId?: string;
+  /** A text key, instead of `transferId`. */
+  transferKey?: string;
+  /** The amount to return; 0 means the full posted amount. */
+  amount?: bigint;
+}
+
+export interface RefundTransferResponse {
+  result?: CommandResult;
+}
+
 export interface ListStockValueRequestInput {
   plantId?: number;
   /** The start of the period, in nanoseconds since the Unix epoch. Defaults to the beginning of the history. */
@@ -7082,6 +7605,34 @@ export interface ListWhereUsedResponse {
   /** The lines, in order of definition. */
   uses: WhereUsed[];
   nextPageToken: string;
+  position?: Position;
+}
+
+export interface GetComponentsRequestInput {
+  productId?: number | string;
+  quantity?: bigint;
+  /** Uses the bills of materials in effect on this day. */
+  onDay?: number;
+  consistency?: ConsistencyInput;
+}
+
+export interface GetComponentsResponse {
+  /** The components, in order of id. Quantities are rounded down. */
+  components: Material[];
+  position?: Position;
+}
+
+export interface ConvertQuantityRequestInput {
+  itemId?: number | string;
+  /** A decimal number, such as "2.5". */
+  number?: string;
+  /** One of the item's units, or a built-in unit with the same dimension as one of them. Defaults to the stock unit. */
+  unit?: string;
+  consistency?: ConsistencyInput;
+}
+
+export interface ConvertQuantityResponse {
+  quantity: bigint;
   position?: Position;
 }
 
@@ -7617,6 +8168,29 @@ export interface Calls {
   ListCandles: { request: ListCandlesRequestInput; response: ListCandlesResponse };
   /** Lists the statistics of all markets. */
   ListTickers: { request: ListTickersRequestInput; response: ListTickersResponse };
+  /** Calculates a plan's requirements, and creates the planned work orders and purchases. */
+  FirmPlannedOrders: { request: FirmPlannedOrdersRequestInput; response: FirmPlannedOrdersResponse };
+  /** Adds demand lines to a plan, and numbers them. */
+  AddPlanLines: { request: AddPlanLinesRequestInput; response: AddPlanLinesResponse };
+  /** Defines an item, or changes some of its planning parameters. */
+  SaveItem: { request: SaveItemRequestInput; response: SaveItemResponse };
+  /** Changes an item's details, including single units and suppliers. */
+  EditItemDetails: { request: EditItemDetailsRequestInput; response: EditItemDetailsResponse };
+  /** Records a supplier's confirmation of a purchase, with any change to its quantity or delivery day. */
+  AmendPurchase: { request: AmendPurchaseRequestInput; response: AmendPurchaseResponse };
+  /** Changes a work order's quantity or dates, and keeps the values that the request omits. */
+  AmendWorkOrder: { request: AmendWorkOrderRequestInput; response: AmendWorkOrderResponse };
+  /** Executes Disassemble or Salvage. Unlike those commands, it applies the lot rules below feature level 4 too, and a
+   * violation fails with INVALID_ARGUMENT and a message that names the work orders or lots to choose from. */
+  DisassembleProducts: { request: DisassembleProductsRequestInput; response: DisassembleProductsResponse };
+  /** Executes UndoCompletion or ReturnPurchase, with the same differences as DisassembleProducts. */
+  WithdrawGoods: { request: WithdrawGoodsRequestInput; response: WithdrawGoodsResponse };
+  /** Quarantines a lot and every lot made from it. It has no id, because a repeated call continues from the state. */
+  QuarantineRecall: { request: QuarantineRecallRequestInput; response: QuarantineRecallResponse };
+  /** Changes only an order's limit price. Unlike AmendOrder, it also works below feature level 3. */
+  RepriceOrder: { request: RepriceOrderRequestInput; response: RepriceOrderResponse };
+  /** Reverses a transfer, in full or in part, given only its id. */
+  RefundTransfer: { request: RefundTransferRequestInput; response: RefundTransferResponse };
   /** Returns a plant with its calendar and work centres. */
   GetPlant: { request: GetPlantRequestInput; response: GetPlantResponse };
   /** Lists the plants. */
@@ -7635,6 +8209,11 @@ export interface Calls {
   ListWhereUsed: { request: ListWhereUsedRequestInput; response: ListWhereUsedResponse };
   /** Returns the gross requirements and the cost for a quantity of a product, through all levels and ignoring stock. */
   ExplodeBom: { request: ExplodeBomRequestInput; response: ExplodeBomResponse };
+  /** Returns the components that a quantity of a product contains, without optional lines, attrition and set-up
+   * quantities. Phantom items are replaced by their own components. */
+  GetComponents: { request: GetComponentsRequestInput; response: GetComponentsResponse };
+  /** Converts a quantity such as 250 g or 3 boxes to the item's smallest unit. It fails instead of rounding. */
+  ConvertQuantity: { request: ConvertQuantityRequestInput; response: ConvertQuantityResponse };
   /** Returns a product's cost, rolled up level by level from purchased materials and operations. */
   RollUpCost: { request: RollUpCostRequestInput; response: RollUpCostResponse };
   /** Lists a plant's stock of each item, in total and by location. */
