@@ -6,6 +6,9 @@ mod cycles;
 use std::fmt::Write as _;
 use std::path::{Path, PathBuf};
 
+use counterfoil::proto::schema;
+use counterfoil::proto::v1::Command;
+
 /// Names that the core must not use, because it must be deterministic.
 const IMPURE: &[&str] = &[
     "tokio",
@@ -230,6 +233,22 @@ fn every_queue_has_a_bound() {
         }
     }
     expect_none("Queues must be bounded, so that overload results in backpressure or an error:", &problems);
+}
+
+#[test]
+fn the_command_line_can_send_every_command() {
+    let only_for_nodes = ["AddAuditEntry", "CarryOverValue"];
+    let mut senders = sources(&["src/cli/ctl", "crates/api/client/src", "crates/engine/server/src/operations"]);
+    senders.retain(|source| !source.path.contains("tests"));
+    let mut problems = Vec::new();
+    for field in schema::descriptor::<Command>().fields().filter(|field| schema::superseded_by(field).is_none()) {
+        let Some(name) = field.kind().as_message().map(|message| message.name().to_owned()) else { continue };
+        let is_sent = senders.iter().any(|source| !lines_with(&source.code, &format!("Body::{name}")).is_empty());
+        if is_sent == only_for_nodes.contains(&name.as_str()) {
+            problems.push(name);
+        }
+    }
+    expect_none("Add a subcommand for each command, unless only nodes may send it:", &problems);
 }
 
 #[test]

@@ -63,6 +63,10 @@ task_clippy() {
   nice -n 19 cargo clippy --locked --workspace --test sim -- -D warnings
 }
 
+## Checks that released Rust programs compile against the client alone, with its default features.
+## after: clippy
+task_released-rust() { nice -n 19 cargo clippy --locked --package counterfoil-client --test released -- -D warnings; }
+
 # A seed has a real-time limit, which it could exceed at low priority during `cargo test`.
 ## Runs a short simulation, which must apply every kind of command.
 ## after: tests

@@ -13,7 +13,7 @@ use crate::config::Config;
 use crate::machine;
 use crate::net::tls::{Credentials, TlsFiles, dial_tls, dial_uncertified};
 use crate::net::{Dial, dial_tcp};
-use crate::proto::convert::access::TOKEN_PREFIX;
+use crate::proto::keys::TOKEN_PREFIX;
 
 /// Declares the values of an option, and their conversion to the library enum that has the same variants.
 macro_rules! choices {

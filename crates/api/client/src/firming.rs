@@ -2,7 +2,7 @@
 
 use bytes::Bytes;
 use counterfoil_core::types::CommandId;
-use counterfoil_proto::convert::keys;
+use counterfoil_proto::keys;
 
 use crate::error::required;
 use crate::names::{LookupError, NameOrId, Names};

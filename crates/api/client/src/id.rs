@@ -71,7 +71,7 @@ pub fn key_to_bytes(key: &str) -> Bytes {
 /// the key itself with the command and its retries, because the key is part of the command's content.
 #[must_use]
 pub fn id_of_key(key: &str) -> CommandId {
-    counterfoil_proto::convert::keys::id_of(key.as_bytes())
+    counterfoil_proto::keys::id_of(key.as_bytes())
 }
 
 /// Formats an id's bytes, or any other bytes, as lower-case hexadecimal.

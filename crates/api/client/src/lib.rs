@@ -5,6 +5,9 @@
 //! calls, [`Session`] pipelines commands, [`Watch`] streams events and [`Feed`] streams market data. Errors are retried
 //! if [`Refusal::is_retryable`] returns true.
 //!
+//! Request structs have the fields of feature level 3 by default, so that struct literals keep compiling. The Cargo
+//! feature `api-4` adds those of level 4. Enable it in a program, not in a library.
+//!
 //! The public modules help to build user-facing tools:
 //!
 //! | module | purpose |

@@ -1,8 +1,8 @@
 //! Item quantities with an optional unit of measure, such as `3box` or `250 g`.
 
-use counterfoil_core::command::Units;
+use counterfoil_core::command::{Conversion, Units};
 use counterfoil_core::production::UnitError;
-use counterfoil_proto::convert::FromWire;
+use counterfoil_core::types::{Line, Quantity};
 
 use crate::amounts::{self, AmountError};
 use crate::{ClientError, api};
@@ -50,7 +50,12 @@ pub(crate) fn split(text: &str) -> Option<(&str, &str)> {
 /// # Errors
 /// Returns [`ClientError::Protocol`] if the units are invalid.
 pub fn to_core(wire: &api::Units) -> Result<Units, ClientError> {
-    Units::from_wire(wire, "").map_err(|invalid| ClientError::Protocol(format!("invalid item units: {invalid}")))
+    let conversion = |it: &api::UnitConversion| {
+        Line::new(&it.unit).filter(|_| it.quantity > 0).map(|unit| Conversion { unit, quantity: Quantity(it.quantity) })
+    };
+    let conversions: Option<_> = wire.conversions.iter().map(conversion).collect();
+    let units = Line::new(&wire.stock_unit).zip(conversions).map(|(stock, conversions)| Units { stock, conversions });
+    units.filter(Units::is_whole).ok_or_else(|| ClientError::Protocol(format!("invalid item units: {wire:?}")))
 }
 
 /// Parses a quantity of `asset` and returns it in the asset's smallest unit. Get `units` from

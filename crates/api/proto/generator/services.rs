@@ -45,7 +45,9 @@ impl ServiceGenerator for Services {
             return self.servers.generate(service, code);
         }
         for method in &mut service.methods {
-            method.input_type = format!("crate::rpc::Incoming<super::{}>", method.input_type);
+            if cfg!(feature = "api-4") {
+                method.input_type = format!("crate::rpc::Incoming<super::{}>", method.input_type);
+            }
             method.output_type = format!("crate::Encoded<super::{}>", method.output_type);
         }
         self.command_server.generate(service, code);

@@ -1,4 +1,4 @@
-//! The wire format: the messages and services that generator/ compiles from proto/, and [`convert`], which converts
+//! The wire format: the messages and services that generator/ compiles from proto/, and `convert`, which converts
 //! between them and the core types.
 //!
 //! Only the conversion, the gRPC services and the clients use the generated types; lower layers do not. This crate
@@ -6,10 +6,13 @@
 
 pub mod audit;
 mod codec;
+#[cfg(feature = "api-4")]
 pub mod convert;
 mod edits;
 mod encoded;
 pub mod gateway;
+pub mod invalid;
+pub mod keys;
 mod permissions;
 pub mod rpc;
 pub mod schema;

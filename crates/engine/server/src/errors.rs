@@ -426,7 +426,7 @@ mod tests {
             table.split('"').skip(1).step_by(2)
         };
         let refusals = table(include_str!("errors.rs"), "pub const fn reason", "pub fn field");
-        let of_fields = table(include_str!("../../../api/proto/src/convert/shape.rs"), "pub const fn as_str", "\n}");
+        let of_fields = table(include_str!("../../../api/proto/src/invalid.rs"), "pub const fn as_str", "\n}");
         let reasons: Vec<&str> = refusals.chain(of_fields).collect();
         assert!(reasons.contains(&"SESSION_CLOSED") && reasons.contains(&"MALFORMED"), "{reasons:?}");
         for reason in reasons {

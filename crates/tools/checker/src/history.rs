@@ -8,7 +8,7 @@ use prost::Message as _;
 use counterfoil_client::{api, id_to_bytes, id_to_hex};
 use counterfoil_core::archive::Horizons;
 use counterfoil_core::types::{LogIndex, Sequence};
-use counterfoil_proto::convert::keys;
+use counterfoil_proto::keys;
 
 /// A time in nanoseconds since the start of the run, on the recorder's single clock.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Default)]

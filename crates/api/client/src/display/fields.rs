@@ -1,6 +1,6 @@
 //! Formats fields according to their options.
 
-use counterfoil_proto::convert::keys;
+use counterfoil_proto::keys;
 use counterfoil_proto::schema::{self, Entity, FieldUnit, Meaning};
 use prost_reflect::{DynamicMessage, EnumDescriptor, FieldDescriptor, ReflectMessage as _, Value};
 

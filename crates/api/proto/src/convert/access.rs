@@ -8,9 +8,6 @@ use counterfoil_core::access::PrincipalEntry;
 use counterfoil_core::access::records::Token;
 use pb::right::Over as WireOver;
 
-/// The prefix of a token's text form. The token's id and secret follow, both in hexadecimal.
-pub const TOKEN_PREFIX: &str = "cf_";
-
 two_way! {
     |wire, it|
     Right { role, over };

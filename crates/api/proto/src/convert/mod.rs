@@ -13,7 +13,6 @@ mod fields;
 mod figures;
 mod hours;
 mod inventory;
-pub mod keys;
 mod ledger;
 pub mod lots;
 mod mapping;
@@ -25,7 +24,6 @@ mod prelude;
 pub mod production_state;
 pub mod request;
 pub mod result;
-mod shape;
 pub mod state;
 mod supply;
 #[cfg(test)]
@@ -35,17 +33,9 @@ mod work_orders;
 
 pub use fields::{list, list_with};
 pub use mapping::{FromWire, ToWire};
-pub use shape::{Invalid, Reason};
 
-use bytes::Bytes;
-
-use counterfoil_core::types::CommandId;
-
-/// Encodes a client's 128-bit id as 16 big-endian bytes.
-#[must_use]
-pub fn id_bytes(id: CommandId) -> Bytes {
-    Bytes::copy_from_slice(&id.0.to_be_bytes())
-}
+pub use crate::invalid::{Invalid, Reason};
+pub use crate::keys::{self, id_bytes};
 
 #[cfg(test)]
 mod enum_tests {

@@ -20,8 +20,8 @@ use crate::trace::{OpenSpan, SpanContext};
 use counterfoil_core::event::Right;
 use counterfoil_core::types::{AccountId, CommandId, Over, PlantId, PrincipalId, PrincipalName, Role};
 use counterfoil_net::Peer;
-use counterfoil_proto::convert::access::TOKEN_PREFIX;
 use counterfoil_proto::gateway::TICKET_METADATA;
+use counterfoil_proto::keys::TOKEN_PREFIX;
 use counterfoil_replication::{AccessPolicy, Principals};
 
 /// The metadata key in which a forwarding node names the original caller. The value is empty for the node's own

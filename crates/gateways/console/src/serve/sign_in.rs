@@ -1,7 +1,7 @@
 //! Token sign-in, used when access control is enabled. A user with a client certificate needs no token.
 
 use counterfoil_http::Body;
-use counterfoil_proto::convert::access::TOKEN_PREFIX;
+use counterfoil_proto::keys::TOKEN_PREFIX;
 use counterfoil_proto::v1 as pb;
 use hyper::header::{HeaderValue, SET_COOKIE};
 use hyper::{Response, StatusCode};

@@ -4,7 +4,7 @@
 use bytes::Bytes;
 use counterfoil_client::api::{self, event::Body};
 use counterfoil_client::derived_id;
-use counterfoil_proto::convert::keys::as_text;
+use counterfoil_proto::keys::as_text;
 
 /// The maximum length of a ClOrdID.
 pub const CL_ORD_ID_BYTES_MAX: usize = 64;

@@ -3,7 +3,7 @@
 //! In protobuf, a field that holds a command id also accepts a text key. In JSON, a string such as `"a1"` could be
 //! either, so each such field has a sibling for text: `key` for `id`, `transferKey` for `transferId`, and so on.
 
-use counterfoil_proto::convert::keys::command_id;
+use counterfoil_proto::keys::command_id;
 use counterfoil_proto::schema::Meaning;
 use prost_reflect::{FieldDescriptor, Kind, MessageDescriptor};
 

@@ -6,13 +6,22 @@
 
 use bytes::Bytes;
 
-use super::{Invalid, Reason, id_bytes};
+use crate::invalid::{Invalid, Reason};
 use counterfoil_core::command::Annotations;
 use counterfoil_core::event::RecordView;
 use counterfoil_core::types::{CommandId, TextKey};
 
 /// The length of a binary id. A text key of this length is its own id.
 const ID_BYTES: usize = size_of::<CommandId>();
+
+/// The prefix of a token's text form. The token's id and secret follow, both in hexadecimal.
+pub const TOKEN_PREFIX: &str = "cf_";
+
+/// Encodes a client's 128-bit id as 16 big-endian bytes.
+#[must_use]
+pub fn id_bytes(id: CommandId) -> Bytes {
+    Bytes::copy_from_slice(&id.0.to_be_bytes())
+}
 
 /// Validates a binary id or a text key, and returns the id.
 ///
@@ -54,7 +63,8 @@ pub fn id_of(given: &[u8]) -> CommandId {
 /// Returns the text key to store with a command, given the valid binary id or text key that the client sent. Returns
 /// `None` for 16 bytes, which are stored as the id itself.
 #[inline]
-pub(super) fn stored_key(given: &[u8]) -> Option<TextKey> {
+#[must_use]
+pub fn stored_key(given: &[u8]) -> Option<TextKey> {
     if given.len() == ID_BYTES { None } else { TextKey::new(std::str::from_utf8(given).ok()?) }
 }
 
