@@ -23,7 +23,7 @@ pub fn descriptor(name: &str) -> prost_reflect::MessageDescriptor {
 /// Returns the .proto comment of a value of a `counterfoil.v1` enum, joined into one line.
 pub fn enum_comment(name: &str, number: i32) -> Option<String> {
     let value = pool().get_enum_by_name(&format!("counterfoil.v1.{name}"))?.get_value(number)?;
-    Some(crate::proto::schema::comment(&value.parent_file(), value.path()).to_owned())
+    Some(crate::proto::schema::comment(&value.parent_file(), value.path()).replace('\n', " "))
 }
 
 /// Converts a `counterfoil.v1` message to JSON.
