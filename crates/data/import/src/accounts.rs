@@ -3,14 +3,13 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use counterfoil_client::api::command::Body;
-use counterfoil_client::{api, derived_id};
+use counterfoil_client::{Client, api, derived_id};
 use counterfoil_core::types::{AccountName, CommandId};
 
 use crate::catalogue::alike;
-use crate::cluster::{Cluster, found};
 use crate::error::ImportError;
 use crate::identity::{nth_number, was_applied};
-use crate::known::LedgerState;
+use crate::known::{LedgerState, found};
 use crate::part::AccountRef;
 use crate::work::Step;
 
@@ -30,7 +29,7 @@ pub struct Directory {
 
 impl Directory {
     /// Loads the names of these accounts.
-    pub async fn of(client: &impl Cluster, known: &LedgerState, ids: &[u64]) -> Result<Self, ImportError> {
+    pub async fn of(client: &Client, known: &LedgerState, ids: &[u64]) -> Result<Self, ImportError> {
         let mut directory = Self::default();
         ids.iter().for_each(|id| directory.add(*id, ""));
         for ids in ids.chunks(LOOKUP_MAX).filter(|_| known.supports_updates) {
@@ -76,7 +75,7 @@ impl Directory {
 }
 
 /// Returns the id of the account with exactly this name.
-pub async fn named(client: &impl Cluster, known: &LedgerState, name: &str) -> Result<Option<u64>, ImportError> {
+pub async fn named(client: &Client, known: &LedgerState, name: &str) -> Result<Option<u64>, ImportError> {
     if !known.supports_updates || !is_name(name) {
         return Ok(None);
     }
@@ -86,7 +85,7 @@ pub async fn named(client: &impl Cluster, known: &LedgerState, name: &str) -> Re
 }
 
 /// Returns the account with this id, if it exists.
-pub async fn get(client: &impl Cluster, account_id: u64) -> Result<Option<api::Account>, ImportError> {
+pub async fn get(client: &Client, account_id: u64) -> Result<Option<api::Account>, ImportError> {
     let response = found(client.get_account(api::GetAccountRequest { account_id, consistency: None }).await)?;
     Ok(response.and_then(|response| response.account))
 }
@@ -129,7 +128,7 @@ impl NewAccounts {
     }
 
     /// Returns whether an id is unused, or belongs to the same account from an interrupted import.
-    async fn is_free(&self, client: &impl Cluster, id: u64, name: &str, issuer: bool) -> Result<bool, ImportError> {
+    async fn is_free(&self, client: &Client, id: u64, name: &str, issuer: bool) -> Result<bool, ImportError> {
         if id == 0 || self.is_taken(id) {
             return Ok(false);
         }
@@ -141,7 +140,7 @@ impl NewAccounts {
     /// Adds an account whose id is derived from `purpose`.
     pub async fn derive(
         &mut self,
-        client: &impl Cluster,
+        client: &Client,
         purpose: [&str; 2],
         name: &str,
         issuer: bool,
@@ -172,7 +171,7 @@ impl NewAccounts {
     /// its id if that is free. Any other account gets a name below `prefix`.
     pub async fn add(
         &mut self,
-        client: &impl Cluster,
+        client: &Client,
         known: &LedgerState,
         account: &AccountRef,
         prefix: &str,

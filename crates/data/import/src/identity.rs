@@ -12,16 +12,15 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use counterfoil_client::{api, derived_id, id_to_bytes};
+use counterfoil_client::{Client, api, derived_id, id_to_bytes};
 use counterfoil_core::types::CommandId;
 use futures::{StreamExt as _, TryStreamExt as _};
 
 use crate::catalogue::{BY_CODE, BY_NAME, BY_NUMBER, Catalogue, INVENTREE, Part, PartKey};
-use crate::cluster::{Cluster, found};
 use crate::codes::{self, written};
 use crate::error::ImportError;
 use crate::ids::{DERIVED, number, retry_id};
-use crate::known::{LedgerState, QUERIES_IN_FLIGHT};
+use crate::known::{LedgerState, QUERIES_IN_FLIGHT, found};
 
 /// The number of derived ids probed for each part. Fewer than about 1 in 10,000 parts needs its second id.
 const IDS_PROBED: u32 = 8;
@@ -98,7 +97,7 @@ struct Search<'a> {
 }
 
 /// Finds the asset of every existing part, and allocates asset ids for new parts.
-pub async fn find(client: &impl Cluster, catalogue: &Catalogue, known: &LedgerState) -> Result<Parts, ImportError> {
+pub async fn find(client: &Client, catalogue: &Catalogue, known: &LedgerState) -> Result<Parts, ImportError> {
     let mut search = Search::by_codes(catalogue, known);
     let queries = futures::stream::iter(search.candidates()).map(async |(key, asset_id)| {
         let created = was_applied(client, api::CommandScope::Admin, creation(&key, asset_id)).await?;
@@ -112,11 +111,7 @@ pub async fn find(client: &impl Cluster, catalogue: &Catalogue, known: &LedgerSt
 }
 
 /// Returns whether the command with this id, or one of its retries, was applied successfully.
-pub async fn was_applied(
-    client: &impl Cluster,
-    scope: api::CommandScope,
-    mut id: CommandId,
-) -> Result<bool, ImportError> {
+pub async fn was_applied(client: &Client, scope: api::CommandScope, mut id: CommandId) -> Result<bool, ImportError> {
     loop {
         let request = api::GetCommandResultRequest { scope: scope.into(), id: id_to_bytes(id), ..Default::default() };
         match found(client.get_command_result(request).await)? {

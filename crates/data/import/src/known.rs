@@ -2,12 +2,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use counterfoil_client::api;
+use counterfoil_client::{Client, ClientError, api};
 use counterfoil_core::command::{Body, DescribeItem};
 use futures::{StreamExt as _, TryStreamExt as _};
 
 use crate::catalogue::alike;
-use crate::cluster::{Cluster, every};
 use crate::error::ImportError;
 
 /// The maximum number of concurrent queries.
@@ -34,32 +33,25 @@ pub struct LedgerState {
     boms: BTreeMap<u32, Vec<api::Bom>>,
 }
 
-pub async fn every_asset(client: &impl Cluster) -> Result<Vec<api::Asset>, ImportError> {
-    Ok(every!(client, list_assets, assets, ListAssetsRequest {}))
-}
-
-async fn every_item(client: &impl Cluster) -> Result<BTreeMap<u32, api::Item>, ImportError> {
-    let all = every!(client, list_items, items, ListItemsRequest {});
-    Ok(all.into_iter().map(|item| (item.asset_id, item)).collect())
-}
-
-async fn every_plant(client: &impl Cluster) -> Result<Vec<api::Plant>, ImportError> {
-    Ok(every!(client, list_plants, plants, ListPlantsRequest {}))
-}
-
-async fn every_bom(client: &impl Cluster, product_id: u32) -> Result<Vec<api::Bom>, ImportError> {
-    Ok(every!(client, list_boms, boms, ListBomsRequest { product_id }))
+/// Converts a `NOT_FOUND` error to `None`.
+pub fn found<T>(response: Result<T, ClientError>) -> Result<Option<T>, ClientError> {
+    match response {
+        Err(ClientError::Refused(refusal)) if refusal.reason == "NOT_FOUND" => Ok(None),
+        response => response.map(Some),
+    }
 }
 
 impl LedgerState {
     /// Loads everything except bills of materials.
-    pub async fn load(client: &impl Cluster) -> Result<Self, ImportError> {
-        let (items, plants) = (every_item(client).await?, every_plant(client).await?);
+    pub async fn load(client: &Client) -> Result<Self, ImportError> {
+        let items = client.list(api::ListItemsRequest::default()).await?;
+        let items = items.into_iter().map(|item| (item.asset_id, item)).collect();
+        let plants = client.list(api::ListPlantsRequest::default()).await?;
         let level = client.get_status(api::GetStatusRequest::default()).await?.feature_level;
         let supports_details = level >= Body::from(DescribeItem::default()).since();
         let supports_updates = level >= Body::UpdateItem(Box::default()).since();
         let caller = client.get_caller(api::GetCallerRequest {}).await?;
-        let assets = Self::of_assets(every_asset(client).await?);
+        let assets = Self::of_assets(client.list(api::ListAssetsRequest::default()).await?);
         Ok(Self { items, plants, supports_details, supports_updates, caller, ..assets })
     }
 
@@ -74,7 +66,7 @@ impl LedgerState {
     /// those of their components.
     pub async fn load_boms(
         &mut self,
-        client: &impl Cluster,
+        client: &Client,
         products: &BTreeSet<u32>,
         items: impl Iterator<Item = u32>,
     ) -> Result<(), ImportError> {
@@ -83,7 +75,10 @@ impl LedgerState {
             let is_made = |item: &api::Item| item.source() == api::Source::Make || item.phantom;
             let wanted = |id: &u32| self.items.get(id).is_some_and(|item| is_made(item) || products.contains(id));
             open.retain(|id| wanted(id) && !self.boms.contains_key(id));
-            let fetch = async |product_id| Ok::<_, ImportError>((product_id, every_bom(client, product_id).await?));
+            let fetch = async |product_id| {
+                let boms = client.list(api::ListBomsRequest { product_id, ..Default::default() }).await;
+                boms.map(|boms| (product_id, boms))
+            };
             let responses = futures::stream::iter(open).map(fetch).buffered(QUERIES_IN_FLIGHT);
             let found: Vec<(u32, Vec<api::Bom>)> = responses.try_collect().await?;
             let lines = found.iter().flat_map(|(_, boms)| boms).flat_map(|bom| &bom.lines);

@@ -3,12 +3,11 @@
 use std::collections::BTreeSet;
 
 use counterfoil_client::api::command::Body;
-use counterfoil_client::{DerivedIds, amounts, api, dates};
+use counterfoil_client::{Client, DerivedIds, amounts, api, dates};
 use counterfoil_core::types::Code;
 
 use crate::accounts::NewAccounts;
 use crate::catalogue::{Catalogue, PartKey};
-use crate::cluster::Cluster;
 use crate::codes::codes;
 use crate::error::ImportError;
 use crate::identity::{self, Parts, creation, free_number};
@@ -27,7 +26,7 @@ const CURRENCY_SCALE: u32 = 2;
 /// Loads the ledger's state, and builds and validates the commands. The idempotency keys of the stock counts are
 /// derived from `counts_key`. Notes for the user are added to `notes`, even if the result is an error.
 pub async fn plan(
-    client: &impl Cluster,
+    client: &Client,
     options: &Options,
     mut catalogue: Catalogue,
     counts_key: &[u8],

@@ -27,7 +27,6 @@ pub mod books;
 mod catalogue;
 mod cells;
 mod check;
-mod cluster;
 mod codes;
 mod columns;
 mod currencies;
@@ -86,8 +85,9 @@ mod workbook;
 
 pub use encoding_rs::Encoding;
 
+use counterfoil_client::Client;
+
 use crate::catalogue::Catalogue;
-pub use crate::cluster::Cluster;
 pub use crate::encoding::by_name as encoding_by_name;
 pub use crate::error::{FileError, ImportError};
 use crate::headings::Kind;
@@ -124,7 +124,7 @@ impl PreparedImport {
     ///
     /// # Errors
     /// Returns an error if a file is invalid, if it conflicts with the ledger, or if a query fails.
-    pub async fn new(client: &impl Cluster, options: &Options, report: &mut Report) -> Result<Self, ImportError> {
+    pub async fn new(client: &Client, options: &Options, report: &mut Report) -> Result<Self, ImportError> {
         let lists = files::read(options, report)?;
         // A file that was given as another kind of list can turn out to be a stock list.
         let is_stock =
@@ -142,7 +142,7 @@ impl PreparedImport {
     /// # Errors
     /// Returns an error if a query fails, or if the import would be rejected for a frozen or closed account or for a
     /// missing permission.
-    pub async fn dry_run(&self, client: &impl Cluster) -> Result<(Counts, Vec<Entry<'_>>), ImportError> {
+    pub async fn dry_run(&self, client: &Client) -> Result<(Counts, Vec<Entry<'_>>), ImportError> {
         preflight::check(client, self).await?;
         Ok((self.work.dry_run_counts(), preview::entries(self)))
     }
@@ -152,7 +152,7 @@ impl PreparedImport {
     /// # Errors
     /// Returns the errors of [`Self::dry_run`] before anything is sent. Returns an error that reports the progress so
     /// far if a command fails or is rejected.
-    pub async fn execute(self, client: &impl Cluster) -> Result<Counts, ImportError> {
+    pub async fn execute(self, client: &Client) -> Result<Counts, ImportError> {
         preflight::check(client, &self).await?;
         self.work.execute(client).await
     }

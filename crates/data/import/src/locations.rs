@@ -2,14 +2,13 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use counterfoil_client::api;
 use counterfoil_client::api::command::Body;
+use counterfoil_client::{Client, api};
 use counterfoil_core::command::DefinePlant;
 use counterfoil_core::types::Code;
 
 use crate::accounts::{Directory, NewAccounts, imported};
 use crate::catalogue::{Catalogue, alike};
-use crate::cluster::Cluster;
 use crate::error::ImportError;
 use crate::identity::free_number;
 use crate::known::LedgerState;
@@ -42,7 +41,7 @@ pub struct Site {
 impl Site {
     /// Finds or creates the plant, and assigns every location in the catalogue.
     pub async fn plan(
-        client: &impl Cluster,
+        client: &Client,
         options: &Options,
         catalogue: &Catalogue,
         known: &LedgerState,
@@ -150,7 +149,7 @@ impl Site {
     /// Adds locations to the plant.
     async fn add(
         &mut self,
-        client: &impl Cluster,
+        client: &Client,
         known: &LedgerState,
         unknown: &[&AccountRef],
         accounts: &mut NewAccounts,
@@ -219,7 +218,7 @@ fn definition(plant: &api::Plant) -> api::DefinePlant {
 }
 
 async fn new_plant(
-    client: &impl Cluster,
+    client: &Client,
     name: &str,
     known: &LedgerState,
     accounts: &mut NewAccounts,

@@ -5,15 +5,14 @@ use std::collections::BTreeMap;
 
 use counterfoil_client::api::command::Body;
 use counterfoil_client::api::right::Over;
-use counterfoil_client::{api, rejections};
+use counterfoil_client::{Client, api, rejections};
 
-use crate::cluster::Cluster;
 use crate::error::ImportError;
 use crate::work::Step;
 use crate::{PreparedImport, accounts};
 
 /// Fails if the caller is missing a required role, or if a stock count would change a frozen or closed account.
-pub async fn check(client: &impl Cluster, import: &PreparedImport) -> Result<(), ImportError> {
+pub async fn check(client: &Client, import: &PreparedImport) -> Result<(), ImportError> {
     check_permissions(import)?;
     check_accounts(client, import).await
 }
@@ -53,7 +52,7 @@ fn check_permissions(PreparedImport { known, site, work, .. }: &PreparedImport) 
     Ok(())
 }
 
-async fn check_accounts(client: &impl Cluster, import: &PreparedImport) -> Result<(), ImportError> {
+async fn check_accounts(client: &Client, import: &PreparedImport) -> Result<(), ImportError> {
     let PreparedImport { known, site, work, .. } = import;
     // The first command that changes each existing account.
     let mut changed: BTreeMap<u64, &Step> = BTreeMap::new();

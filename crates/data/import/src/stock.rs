@@ -9,16 +9,15 @@ use std::collections::{BTreeMap, BTreeSet};
 use counterfoil_client::api::command::Body;
 use counterfoil_client::api::right::Over;
 use counterfoil_client::api::set_lot::Change;
-use counterfoil_client::{DerivedIds, amounts, api, dates};
+use counterfoil_client::{Client, DerivedIds, amounts, api, dates};
 use futures::{StreamExt as _, TryStreamExt as _};
 use prost::Message as _;
 
-use crate::cluster::{Cluster, every, found};
 use crate::codes::lot_number;
 use crate::error::ImportError;
 use crate::identity::was_applied;
 use crate::items::Item;
-use crate::known::{LedgerState, QUERIES_IN_FLIGHT};
+use crate::known::{LedgerState, QUERIES_IN_FLIGHT, found};
 use crate::locations::Site;
 use crate::part::Holding;
 use crate::prices;
@@ -71,8 +70,8 @@ struct Listed<'a> {
 }
 
 /// Plans the counts of an import.
-pub struct Counter<'a, C> {
-    pub client: &'a C,
+pub struct Counter<'a> {
+    pub client: &'a Client,
     pub known: &'a LedgerState,
     pub site: &'a Site,
     /// The source of the counts' idempotency keys.
@@ -83,14 +82,14 @@ pub struct Counter<'a, C> {
 /// The stock before the import, by item and location.
 type Levels = BTreeMap<(u32, u64), api::LocationStock>;
 
-impl<C: Cluster> Counter<'_, C> {
+impl Counter<'_> {
     /// Returns the counts of all items.
     pub async fn plan(&self, items: &[Item<'_>], notes: &mut Vec<String>) -> Result<Vec<Count>, ImportError> {
         let items: Vec<&Item<'_>> = items.iter().filter(|item| !item.part.stock.is_empty()).collect();
         let mut levels = Levels::new();
         if !items.is_empty() && !self.site.is_new() {
-            for level in every!(self.client, list_stock, stock, ListStockRequest { plant_id: self.site.plant.plant_id })
-            {
+            let request = api::ListStockRequest { plant_id: self.site.plant.plant_id, ..Default::default() };
+            for level in self.client.list(request).await? {
                 levels.extend(level.locations.iter().map(|at| ((level.asset_id, at.location_id), *at)));
             }
         }
@@ -157,7 +156,7 @@ impl<C: Cluster> Counter<'_, C> {
         for location_id in stocked.keys().copied().collect::<Vec<u64>>() {
             if !lots.is_empty() {
                 let of = Some(api::list_lots_request::Of::AccountId(location_id));
-                let all = every!(self.client, list_lots, lots, ListLotsRequest { asset_id, of: of.clone() });
+                let all = self.client.list(api::ListLotsRequest { asset_id, of, ..Default::default() }).await?;
                 held.insert(location_id, all.into_iter().map(|lot| (lot.lot.clone(), lot)).collect());
             }
         }

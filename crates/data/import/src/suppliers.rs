@@ -3,13 +3,12 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use counterfoil_client::api::right::Over;
-use counterfoil_client::{api, prices};
+use counterfoil_client::{Client, api, prices};
 use counterfoil_core::command::{DescribeItem, Supplier};
 use counterfoil_core::types::Text;
 
 use crate::accounts::{self, Directory, NewAccounts};
 use crate::catalogue::{Catalogue, Part};
-use crate::cluster::{Cluster, every};
 use crate::error::ImportError;
 use crate::known::LedgerState;
 use crate::numbers::Decimal;
@@ -39,7 +38,7 @@ impl Suppliers {
     /// Assigns an account to each supplier. Without a `choice`, an unknown supplier is created if a supplier list names
     /// it, and skipped otherwise.
     pub async fn plan(
-        client: &impl Cluster,
+        client: &Client,
         choice: Option<UnknownParts>,
         catalogue: &Catalogue,
         known: &LedgerState,
@@ -120,13 +119,13 @@ impl Suppliers {
 }
 
 /// Loads the accounts that supply any item or are named below [`PREFIX`].
-async fn directory(client: &impl Cluster, known: &LedgerState) -> Result<Directory, ImportError> {
+async fn directory(client: &Client, known: &LedgerState) -> Result<Directory, ImportError> {
     let details = known.items.values().filter_map(|item| item.details.as_ref());
     let ids: BTreeSet<u64> = details.flat_map(|it| &it.suppliers).map(|supplier| supplier.account_id).collect();
     let mut directory = Directory::of(client, known, &Vec::from_iter(ids)).await?;
     if known.supports_updates {
         let named =
-            every!(client, list_named_accounts, accounts, ListNamedAccountsRequest { name_prefix: PREFIX.to_owned() });
+            client.list(api::ListNamedAccountsRequest { name_prefix: PREFIX.to_owned(), ..Default::default() }).await?;
         named.into_iter().filter_map(|it| it.account).for_each(|it| directory.add(it.account_id, &it.name));
     }
     Ok(directory)
@@ -135,7 +134,7 @@ async fn directory(client: &impl Cluster, known: &LedgerState) -> Result<Directo
 /// Returns the id and name of an account that is not known as a supplier yet, if a file gives its full name or its id.
 /// An id must be an issuer's, because a supplier number from another program can be the id of an unrelated account.
 async fn other_account(
-    client: &impl Cluster,
+    client: &Client,
     known: &LedgerState,
     supplier: &AccountRef,
 ) -> Result<Option<(u64, String)>, ImportError> {

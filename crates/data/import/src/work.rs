@@ -4,10 +4,9 @@
 //! from there.
 
 use counterfoil_client::api::command::Body;
-use counterfoil_client::{ClientError, api, id_to_bytes, random_id};
+use counterfoil_client::{Client, ClientError, api, id_to_bytes, random_id};
 use counterfoil_core::types::CommandId;
 
-use crate::cluster::Cluster;
 use crate::error::ImportError;
 use crate::ids::retry_id;
 use crate::items::ItemChange;
@@ -108,7 +107,7 @@ impl Work {
     }
 
     /// Sends all commands.
-    pub async fn execute(self, client: &impl Cluster) -> Result<Counts, ImportError> {
+    pub async fn execute(self, client: &Client) -> Result<Counts, ImportError> {
         let suppliers = self.dry_run_counts().suppliers;
         let (mut items, mut details) = (Vec::new(), Vec::new());
         for mut steps in self.items.into_iter().map(|item| item.steps.into_iter()) {
@@ -138,7 +137,7 @@ impl Work {
 
 /// Sends commands in order. Calls `count` with the result of each applied command.
 async fn send(
-    client: &impl Cluster,
+    client: &Client,
     mut steps: Vec<Step>,
     counts: &mut Counts,
     count: impl Fn(&mut Counts, &api::CommandResult),
@@ -156,7 +155,7 @@ async fn send(
 /// Sends one batch. Returns the commands that were rejected during an earlier import, with new ids for a retry, because
 /// the cause may have been fixed since.
 async fn send_once(
-    client: &impl Cluster,
+    client: &Client,
     steps: &[Step],
     counts: &mut Counts,
     count: impl Fn(&mut Counts, &api::CommandResult),

@@ -11,9 +11,6 @@ use super::notes::listed;
 use super::transactions::{Transaction, digest};
 use crate::error::ImportError;
 
-/// The largest page that the API returns.
-const PAGE_SIZE: u32 = 1_000;
-
 /// The result of the comparison.
 #[derive(Debug, Default)]
 struct Comparison {
@@ -75,15 +72,13 @@ async fn compare(client: &Client, transactions: &[Transaction], label: &str) -> 
     let indexes: HashMap<&Identity, usize> = transactions.iter().map(|it| &it.identity).zip(0..).collect();
     let all_have_ids = transactions.iter().all(|it| it.identity.id().is_some());
     let mut comparison = Comparison { is_imported: vec![false; transactions.len()], ..Comparison::default() };
-    let mut token = String::new();
-    loop {
-        let request = api::ListTransactionsRequest {
-            metadata_key: LABEL_KEY.to_owned(),
-            metadata_value: label.to_owned(),
-            page: Some(api::Page { size: PAGE_SIZE, token, descending: false }),
-            ..api::ListTransactionsRequest::default()
-        };
-        let response = client.list_transactions(request).await?;
+    let request = api::ListTransactionsRequest {
+        metadata_key: LABEL_KEY.to_owned(),
+        metadata_value: label.to_owned(),
+        ..api::ListTransactionsRequest::default()
+    };
+    let mut pages = client.pages(request);
+    while let Some(response) = pages.next().await? {
         for earlier in response.transactions.iter().filter(|it| it.state() == api::TransactionState::Posted) {
             let Some(identity) = Identity::of_key(&earlier.key, label) else { continue };
             match indexes.get(&identity) {
@@ -95,11 +90,8 @@ async fn compare(client: &Client, transactions: &[Transaction], label: &str) -> 
                 None => comparison.missing.push(format!("{} {:?}", earlier.effective_date, earlier.memo)),
             }
         }
-        token = response.next_page_token;
-        if token.is_empty() {
-            return Ok(comparison);
-        }
     }
+    Ok(comparison)
 }
 
 fn digest_of(earlier: &api::TransactionDetails) -> CommandId {

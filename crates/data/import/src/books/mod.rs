@@ -47,7 +47,6 @@ use self::sheet::Sheet;
 use self::transactions::Transaction;
 use crate::error::ImportError;
 use crate::headings::plain;
-use crate::known::every_asset;
 
 /// Books that have been read, validated and compared with the ledger, but not yet sent.
 #[derive(Debug)]
@@ -103,7 +102,7 @@ impl PreparedBooks {
     pub async fn new(client: &Client, options: &BooksOptions, notes: &mut Vec<String>) -> Result<Self, ImportError> {
         keys::check_label(&options.label)?;
         preflight::check_feature_level(client).await?;
-        let assets = Assets::new(every_asset(client).await?, options)?;
+        let assets = Assets::new(client.list(api::ListAssetsRequest::default()).await?, options)?;
         let (chart, mut transactions) = read(options, &assets, dates::today(), notes)?;
 
         let (label, in_file) = (options.label.clone(), transactions.iter().filter(|it| !it.legs.is_empty()).count());
