@@ -94,6 +94,10 @@ mod tests {
             "OperationService/SaveItem",
             "OperationService/EditItemDetails",
             "OperationService/AmendPurchase",
+            "OperationService/AmendWorkOrder",
+            "OperationService/DisassembleProducts",
+            "OperationService/WithdrawGoods",
+            "OperationService/QuarantineRecall",
             "OperationService/RepriceOrder",
             "OperationService/RefundTransfer",
         ];

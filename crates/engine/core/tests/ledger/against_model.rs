@@ -250,6 +250,10 @@ fn venue_matches_reference_model() {
         Rejection::SessionTimersAboveMax,
         Rejection::ReportsAboveMax,
         Rejection::HistoryArchived,
+        // Only a leader's lot resolution causes these.
+        Rejection::LotRequired,
+        Rejection::LotNotFromOrder,
+        Rejection::PartsUnknown,
     ];
     let rejections = Rejection::ALL.iter().filter(|it| **it >= Rejection::MarketSuspended && !never.contains(it));
     let names: Vec<String> = rejections.map(|reason| format!("Rejected {reason}")).collect();
