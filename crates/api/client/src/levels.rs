@@ -22,10 +22,22 @@ impl Client {
         if unsupported(rpc, request, self.supported_level(rpc).await?).is_none() {
             return Ok(());
         }
+        if rpc.has_commands {
+            self.wait_for_leader().await?;
+        }
         // The status is the node's local view. A linearizable read makes the node apply a recent upgrade.
         self.next_sequence().await?;
         let level = self.supported_level(rpc).await?;
         unsupported(rpc, request, level).map_or(Ok(()), |field| Err(ClientError::Refused(refusal(field, level))))
+    }
+
+    /// Waits until a leader accepts commands, which it shows by refusing an empty batch. Until then, a new cluster has
+    /// not chosen its level.
+    async fn wait_for_leader(&self) -> Result<(), ClientError> {
+        match self.call(&api::SubmitRequest::default()).await {
+            Err(ClientError::Refused(refusal)) if refusal.code == Code::InvalidArgument => Ok(()),
+            other => other.map(drop),
+        }
     }
 
     /// Returns the cluster's level for commands, which any node may execute, and otherwise the responding node's.
