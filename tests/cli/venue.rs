@@ -318,11 +318,7 @@ fn stops_are_amended_and_trail_by_a_percentage() {
     let trail =
         venue.place("--account 1001 --side sell --quantity 1 --worst 80 --trail 2.5% --activation 120 --session 9");
     venue.check(0, &format!("order get {trail}"), &["trail 2.5%", "activation 120.00", "session 9"]);
-    venue.check(
-        3,
-        &format!("order replace {trail} --account 1001 --stop 95"),
-        &["NO_STOP_PRICE", "is a trailing stop"],
-    );
+    venue.check(3, &format!("order replace {trail} --account 1001 --stop 95"), &["NO_STOP_PRICE", "Trailing stop."]);
 
     venue.check(0, "order cancel-all-after --account 1001 3600", &[]);
     venue.check(0, "order cancel-all-after --account 1001 --session 9 3600", &[]);

@@ -120,7 +120,7 @@ fn a_denied_transaction_lists_its_first_legs() {
     let body = api::command::Body::Transaction(api::Transaction { legs: vec![leg; 12], ..Default::default() });
     let command = Some(api::Command { body: Some(body), ..api::Command::default() });
     let denied = Body::CommandDenied(api::CommandDenied { kind: "Transaction".to_owned(), command });
-    let legs = "debit account ann, credit account 7, asset USD, amount 5.00 USD; ".repeat(10);
+    let legs = "debit account ann, asset USD, amount 5.00 USD, credit account 7; ".repeat(10);
     assert_eq!(action([denied]), format!("denied: transaction with legs [{legs}2 more]"));
 }
 
