@@ -303,6 +303,14 @@ impl Drop for SlowDisk {
     }
 }
 
+async fn wait_for_log(cluster: &Cluster, node: usize, text: &str) {
+    let deadline = std::time::Instant::now() + crate::support::cluster::TIMEOUT;
+    while !std::fs::read_to_string(cluster.log_file(node)).expect("a log").contains(text) {
+        assert!(std::time::Instant::now() < deadline, "the node did not log {text:?}\n{}", cluster.logs());
+        tokio::time::sleep(std::time::Duration::from_millis(20)).await;
+    }
+}
+
 #[tokio::test(flavor = "multi_thread")]
 async fn slow_disk_transfers_leadership_and_hung_disk_stops_the_node() {
     use std::time::Duration;
@@ -312,15 +320,7 @@ async fn slow_disk_transfers_leadership_and_hung_disk_stops_the_node() {
     writers.more(200).await;
     let slow = cluster.leader().await;
     let disk = SlowDisk::of(cluster.members[slow].process_id(), Duration::from_secs(1));
-    let deadline = std::time::Instant::now() + crate::support::cluster::TIMEOUT;
-    let leads = |cluster: &Cluster| {
-        let log = std::fs::read_to_string(cluster.log_file(slow)).expect("a log");
-        log.contains("the disk is slow; transferring leadership")
-    };
-    while !leads(&cluster) {
-        assert!(std::time::Instant::now() < deadline, "the node did not transfer leadership\n{}", cluster.logs());
-        tokio::time::sleep(Duration::from_millis(20)).await;
-    }
+    wait_for_log(&cluster, slow, "the disk is slow; transferring leadership").await;
     writers.more(200).await;
     drop(disk);
     writers.more(100).await;
@@ -329,9 +329,7 @@ async fn slow_disk_transfers_leadership_and_hung_disk_stops_the_node() {
     let hung = (cluster.leader().await + 1) % 3;
     let disk = SlowDisk::of(cluster.members[hung].process_id(), Duration::from_secs(20));
     writers.more(100).await;
-    tokio::time::sleep(Duration::from_secs(5)).await;
-    let log = std::fs::read_to_string(cluster.log_file(hung)).expect("a log");
-    assert!(log.contains("has made no progress for"), "{log}");
+    wait_for_log(&cluster, hung, "has made no progress for").await;
     drop(disk);
     cluster.wait_for_exit(hung).await;
     cluster.start_node(hung);
