@@ -44,6 +44,21 @@ fn every_kind_of_command_round_trips() {
     assert!(missing.is_empty(), "not generated: {missing:?}");
 }
 
+/// Returns the level that a command requires for an id that it omits. Options describe only the fields that are sent,
+/// and an older server refuses such a command itself.
+fn level_of_omitted_id(wire: &pb::Command) -> u32 {
+    use pb::command::Body as Wire;
+    match &wire.body {
+        Some(
+            Wire::CreateAccount(pb::CreateAccount { account_id: 0, .. })
+            | Wire::CreateAsset(pb::CreateAsset { asset_id: 0, .. })
+            | Wire::CreateMarket(pb::CreateMarket { market_id: 0, .. })
+            | Wire::DefinePlant(pb::DefinePlant { plant_id: 0, .. }),
+        ) => 4,
+        _ => LEVEL_FIRST,
+    }
+}
+
 /// Clients refuse a command by the levels in the protobuf options, and the server by [`Command::since`].
 #[test]
 fn protobuf_options_and_the_core_agree_on_levels() {
@@ -54,7 +69,7 @@ fn protobuf_options_and_the_core_agree_on_levels() {
         let Ok(converted) = command(&wire) else { continue };
         let encoded = wire.encode_to_vec();
         let is_supported = |level: &u32| pb::Command::SHAPE.first_unsupported(&encoded, *level).is_none();
-        let from_options = (LEVEL_FIRST..=LEVEL_NEWEST).find(is_supported);
+        let from_options = (level_of_omitted_id(&wire)..=LEVEL_NEWEST).find(is_supported);
         if from_options != Some(converted.since()) {
             disagreements.insert((converted.body.name(), converted.since(), from_options));
         }
