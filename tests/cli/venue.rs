@@ -220,7 +220,7 @@ async fn generated_stubs_set_and_edit_a_calendar_like_ctl() {
         let year = |market: &serde_json::Value| market["schedule"].as_array().expect("a list")[..3 * 360].to_vec();
         assert_eq!(year(&by_ctl), year(&by_stub));
     };
-    assert_equal("PHASE_CLOSED");
+    assert_equal("CLOSED");
 
     for symbol in ["AAPL/USD", "AMZN/USD"] {
         venue.check(0, &format!("market phase {symbol} auction"), &[]);
@@ -234,7 +234,7 @@ async fn generated_stubs_set_and_edit_a_calendar_like_ctl() {
     });
     assert!(futures::future::join_all(concurrent).await.iter().all(|result| result.rejection == 0));
     assert!(venue.execute("set", set).await.duplicate);
-    assert_equal("PHASE_AUCTION");
+    assert_equal("AUCTION");
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 1)]
