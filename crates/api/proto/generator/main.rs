@@ -56,6 +56,10 @@ fn selected_fields(mut files: FileDescriptorSet, pool: &DescriptorPool) -> FileD
     let requests = request_messages(pool);
     let api_files = files.file.iter_mut().filter(|file| file.package() == PACKAGE);
     for message in api_files.flat_map(|file| &mut file.message_type) {
+        for field in &mut message.field {
+            // prost-build does not pack a list that has options.
+            field.options = None;
+        }
         let Some(descriptor) = requests.iter().find(|request| request.name() == message.name()) else { continue };
         message.field.retain(|field| is_selected(descriptor, field.name()));
     }
