@@ -191,7 +191,7 @@ impl Client {
         let attempt = if method.is_long_running { self.options.deadline } else { self.options.attempt };
         let options = ClientOptions { attempt, ..self.options };
         Box::pin(async move {
-            self.check_level(method, &message).await?;
+            let message = &message;
             let send = move |channel, timeout| {
                 let mut request = self.metadata.attach(Request::new(message.clone()));
                 // The node then abandons work that the client no longer awaits.
@@ -199,9 +199,14 @@ impl Client {
                 rpc::call(channel, method.path, request, MESSAGE_BYTES_MAX)
             };
             let response = if method.has_commands {
+                self.check_level(method, message).await?;
                 retry_commands(&self.nodes, &options, send).await?
             } else {
-                retry(&self.nodes, &options, send).await?
+                let check_and_send = move |channel, timeout| async move {
+                    self.check_node(&channel, method, message).await?;
+                    send(channel, timeout).await
+                };
+                retry(&self.nodes, &options, check_and_send).await?
             };
             Ok(self.metadata.receive(response))
         })

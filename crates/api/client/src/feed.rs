@@ -140,13 +140,12 @@ impl<S: Subscription> Feed<S> {
     }
 
     async fn open(&self) -> Result<(String, Response<Streaming<S::Message>>), ClientError> {
-        if let Some((rpc, request)) = self.request.encoded() {
-            self.client.check_level(rpc, &request).await?;
-        }
-        retry_at(&self.client.nodes, &self.client.options, None, |channel, _| {
+        retry_at(&self.client.nodes, &self.client.options, None, move |channel, _| async move {
+            if let Some((rpc, request)) = self.request.encoded() {
+                self.client.check_node(&channel, rpc, &request).await?;
+            }
             let node = MarketDataServiceClient::new(channel).max_decoding_message_size(MESSAGE_BYTES_MAX);
-            let request = self.timeline.request(self.request.clone()).map(|it| self.client.metadata.attach(it));
-            async move { S::open(node, request?).await }
+            S::open(node, self.client.metadata.attach(self.timeline.request(self.request.clone())?)).await
         })
         .await
     }

@@ -1,34 +1,46 @@
 //! Refuses a request with a field that the cluster does not support. An older node would skip the field, and execute
 //! the rest of the request.
 
+use std::collections::HashMap;
 use std::sync::atomic::Ordering;
 
+use bytes::Bytes;
 use counterfoil_core::rules::{LEVEL_FIRST, LEVEL_NEWEST};
-use counterfoil_proto::rpc::Rpc;
+use counterfoil_proto::rpc::{self, Payload as _, Rpc, UnaryRequest as _};
 use counterfoil_proto::shape::UnsupportedField;
-use tonic::Code;
+use tonic::transport::Channel;
+use tonic::{Code, Request, Status};
+use tonic_types::{ErrorDetails, StatusExt as _};
 
 use crate::api;
 use crate::calls::Client;
-use crate::error::{ClientError, Refusal};
+use crate::connect::MESSAGE_BYTES_MAX;
+use crate::error::ClientError;
 
 impl Client {
-    /// Checks an encoded request. A cluster's level only rises, so it is fetched only if the cached level is too low.
+    /// Checks commands against the cluster's level, because any node may execute them. The level only rises, so it is
+    /// fetched only if the cached level is too low.
     pub(crate) async fn check_level(&self, rpc: Rpc, request: &[u8]) -> Result<(), ClientError> {
-        let cached = self.nodes.level.load(Ordering::Relaxed);
-        if unsupported(rpc, request, cached).is_none() {
+        if check(rpc, request, self.cached_level()).is_ok() || check(rpc, request, self.fetch_level().await?).is_ok() {
             return Ok(());
         }
-        if unsupported(rpc, request, self.supported_level(rpc).await?).is_none() {
-            return Ok(());
-        }
-        if rpc.has_commands {
-            self.wait_for_leader().await?;
-        }
+        self.wait_for_leader().await?;
         // The status is the node's local view. A linearizable read makes the node apply a recent upgrade.
         self.next_sequence().await?;
-        let level = self.supported_level(rpc).await?;
-        unsupported(rpc, request, level).map_or(Ok(()), |field| Err(ClientError::Refused(refusal(field, level))))
+        check(rpc, request, self.fetch_level().await?).map_err(|status| ClientError::Refused(status.into()))
+    }
+
+    /// Checks a request against the version of the node that is about to receive it.
+    pub(crate) async fn check_node(&self, node: &Channel, rpc: Rpc, request: &[u8]) -> Result<(), Status> {
+        if check(rpc, request, self.cached_level()).is_ok() {
+            return Ok(());
+        }
+        let query = self.metadata.attach(Request::new(Bytes::new()));
+        let response = rpc::call(node.clone(), api::GetStatusRequest::PATH, query, MESSAGE_BYTES_MAX).await?;
+        let status = api::GetStatusResponse::from_bytes(self.metadata.receive(response))?;
+        self.nodes.level.fetch_max(status.feature_level, Ordering::Relaxed);
+        // The first release reports no level.
+        check(rpc, request, status.feature_level_known.max(LEVEL_FIRST))
     }
 
     /// Waits until a leader accepts commands, which it shows by refusing an empty batch. Until then, a new cluster has
@@ -40,28 +52,27 @@ impl Client {
         }
     }
 
-    /// Returns the cluster's level for commands, which any node may execute, and otherwise the responding node's.
-    async fn supported_level(&self, rpc: Rpc) -> Result<u32, ClientError> {
+    fn cached_level(&self) -> u32 {
+        self.nodes.level.load(Ordering::Relaxed)
+    }
+
+    async fn fetch_level(&self) -> Result<u32, ClientError> {
         let status = self.get_status(api::GetStatusRequest::default()).await?;
         self.nodes.level.fetch_max(status.feature_level, Ordering::Relaxed);
-        let level = if rpc.has_commands { status.feature_level } else { status.feature_level_known };
-        // The first release reports no level.
-        Ok(level.max(LEVEL_FIRST))
+        Ok(self.cached_level())
     }
 }
 
-fn unsupported(rpc: Rpc, request: &[u8], level: u32) -> Option<UnsupportedField> {
-    if level >= LEVEL_NEWEST { None } else { rpc.request.first_unsupported(request, level) }
-}
-
-fn refusal(UnsupportedField { path, since }: UnsupportedField, level: u32) -> Refusal {
+/// Returns the error that a node returns for a command above its level, but with the field.
+fn check(rpc: Rpc, request: &[u8], level: u32) -> Result<(), Status> {
+    if level >= LEVEL_NEWEST {
+        return Ok(());
+    }
+    let Some(UnsupportedField { path, since }) = rpc.request.first_unsupported(request, level) else { return Ok(()) };
     let needed = since.expect("the client knows the fields that it encodes");
     let advice = "upgrade every node, and run `ctl cluster upgrade`";
-    Refusal {
-        code: Code::FailedPrecondition,
-        reason: "LEVEL_TOO_LOW".to_owned(),
-        message: format!("{path} requires feature level {needed}, but the cluster is at level {level}: {advice}"),
-        field: path,
-        leader: None,
-    }
+    let message = format!("{path} requires feature level {needed}, but the cluster is at level {level}: {advice}");
+    let mut details = ErrorDetails::with_bad_request_violation(path, "");
+    details.set_error_info("LEVEL_TOO_LOW", "", HashMap::new());
+    Err(Status::with_error_details(Code::FailedPrecondition, message, details))
 }

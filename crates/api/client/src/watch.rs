@@ -80,14 +80,13 @@ impl Watch {
     }
 
     fn open(&self) -> BoxFuture<'_, Result<(String, WatchCall), ClientError>> {
-        Box::pin(async {
+        Box::pin(async move {
             // The request has no timeout, because the stream is open-ended.
-            let request = api::WatchRequest { from_sequence: self.from_sequence, filter: self.filter.clone() };
-            self.client.check_level(api::WatchRequest::RPC, &request.to_bytes()).await?;
-            retry_at(&self.client.nodes, &self.client.options, None, |channel, _| {
+            let request = &api::WatchRequest { from_sequence: self.from_sequence, filter: self.filter.clone() };
+            retry_at(&self.client.nodes, &self.client.options, None, move |channel, _| async move {
+                self.client.check_node(&channel, api::WatchRequest::RPC, &request.to_bytes()).await?;
                 let mut node = EventServiceClient::new(channel).max_decoding_message_size(MESSAGE_BYTES_MAX);
-                let request = self.timeline.request(request.clone()).map(|it| self.client.metadata.attach(it));
-                async move { node.watch(request?).await }
+                node.watch(self.client.metadata.attach(self.timeline.request(request.clone())?)).await
             })
             .await
         })
