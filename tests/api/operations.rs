@@ -258,6 +258,30 @@ async fn an_amendment_of_a_purchase_can_be_retried_after_a_later_one() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn a_rejected_firming_keeps_its_rejection() {
+    let cluster = shop().await;
+    let node = cluster.only();
+    let plan_id = plan(node, "P", vec![line(1, CART, 1, 20)]).await;
+    let request = pb::FirmPlannedOrdersRequest { location_id: 999, ..firming(plan_id) };
+    for is_retry in [false, true] {
+        let result = ok(operations(node).firm_planned_orders(request.clone()).await).result.expect("a result");
+        assert_eq!((result.rejection(), result.duplicate), (pb::Rejection::UnknownAccount, is_retry));
+    }
+    cluster.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_error_names_the_field_of_the_request() {
+    let cluster = shop().await;
+    for (plan_id, quantity, field) in [(0, 1, "plan_id "), (1, 0, "lines[0].quantity ")] {
+        let request = pb::AddPlanLinesRequest { id: fresh_id(), plan_id, lines: vec![line(1, CART, quantity, 20)] };
+        let status = operations(cluster.only()).add_plan_lines(request).await.expect_err(field);
+        assert!(status.message().starts_with(field), "{status}");
+    }
+    cluster.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn an_empty_request_is_invalid() {
     let cluster = shop().await;
     let mut stub = operations(cluster.only());

@@ -125,6 +125,11 @@ impl std::fmt::Display for Refusal {
             write!(f, "{}: ", self.field)?;
         }
         f.write_str(if self.message.is_empty() { self.code.description() } else { &self.message })?;
+        if self.code == Code::Unimplemented {
+            f.write_str(
+                "; the node may be older than this client: upgrade every node, or use a client of its version",
+            )?;
+        }
         if self.reason.is_empty() { Ok(()) } else { write!(f, " [{}]", self.reason) }
     }
 }
@@ -177,6 +182,12 @@ impl From<ClientError> for Status {
 mod tests {
     use super::*;
     use tonic_types::ErrorDetails;
+
+    #[test]
+    fn an_unknown_method_advises_an_upgrade() {
+        let text = Refusal::from(Status::unimplemented("no such method")).to_string();
+        assert!(text.starts_with("no such method; ") && text.contains("upgrade every node"), "{text}");
+    }
 
     #[test]
     fn the_leader_is_read_from_the_details() {

@@ -111,8 +111,8 @@ impl Firming {
     }
 }
 
-/// Returns the result for `id` if that id has been used: the original result if it firmed `plan` (a name or id), or
-/// else the ledger's rejection of the reused id. Nothing is ordered in either case.
+/// Returns the result for `id` if that id has been used: the original result if it firmed `plan` (a name or id) or was
+/// rejected, or else the ledger's rejection of the reused id. Nothing is ordered in either case.
 ///
 /// # Errors
 /// Returns a [`LookupError`] if a request fails or `plan` is ambiguous.

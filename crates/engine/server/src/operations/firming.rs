@@ -17,10 +17,6 @@ use pb::command::Body;
 use pb::event::Body as Event;
 use pb::{FirmPlannedOrdersRequest as FirmRequest, FirmPlannedOrdersResponse as FirmResponse};
 
-/// The rejections that firming commonly gets. A rejected command's record does not identify the command, so any other
-/// rejection under the caller's id counts as a reuse of that id.
-const OWN_REJECTIONS: [pb::Rejection; 2] = [pb::Rejection::PlanOutdated, pb::Rejection::NotALocation];
-
 impl Operations {
     pub(crate) async fn firm_planned_orders(&self, request: Request<FirmRequest>) -> RpcResult<FirmResponse> {
         let operation = self.begin(&request)?;
@@ -84,7 +80,8 @@ async fn repeat(operation: &Operation, request: &FirmRequest, attempt: Attempt) 
         Event::PlanFirmed(firmed) if firmed.plan.as_ref()?.plan_id == request.plan_id => Some(firmed.computed_at),
         _ => None,
     });
-    if computed_at.is_none() && !OWN_REJECTIONS.contains(&attempt.result.rejection()) {
+    // A rejected command's record does not identify the command, so any stored rejection is returned.
+    if computed_at.is_none() && attempt.result.rejection == 0 {
         // The ledger rejects a reused id before it examines the command, so any well-formed command will do.
         let placeholder = pb::FirmPlan { plan_id: 1, computed_at: 1, location_id: 1, ..Default::default() };
         let result = operation.execute(request.id.clone(), Body::FirmPlan(placeholder)).await?;

@@ -16,7 +16,7 @@ use crate::history::{EventReader, History};
 use crate::lots::{Failure, LotCommand, Selection};
 use crate::query::QueryRpcs;
 use counterfoil_core::types::{CommandId, Sequence};
-use counterfoil_proto::convert::{Invalid, Reason, event, id_bytes, keys};
+use counterfoil_proto::convert::{self, Invalid, Reason, event, id_bytes, keys};
 use counterfoil_proto::v1 as pb;
 
 /// The services that operations use.
@@ -101,6 +101,7 @@ impl Operation {
     fn execution(self, command: pb::Command) -> BoxFuture<'static, Result<pb::CommandResult, Status>> {
         let Self { backend, caller, timeout, edit_lock } = self;
         Box::pin(async move {
+            convert::command::command(&command).map_err(in_request)?;
             // The lock excludes only this node's edits, so after a leader change the whole edit must start again.
             let stays_here = edit_lock.is_some();
             let request = pb::ExecuteRequest { command: Some(command) };
@@ -153,6 +154,23 @@ pub(super) fn found<T>(response: Result<T, Status>) -> Result<Option<T>, Status>
 /// Returns the error for an invalid field of an operation's request.
 pub(super) fn invalid(field: &str, reason: Reason, message: impl Into<String>) -> Status {
     ApiError::from(Invalid::new(field, reason, message)).into()
+}
+
+/// The starts of field paths that differ between a command and the request of its operation.
+const REQUEST_PATHS: [(&str, &str); 4] = [
+    ("set_plan_lines.set", "lines"),
+    ("update_item.describe.", ""),
+    ("reverse_transfer.transfer.", ""),
+    ("reverse_transfer.original_id", "transfer_id"),
+];
+
+/// Attributes a command's validation error to the field of the operation's request.
+fn in_request(error: Invalid) -> ApiError {
+    let path = error.field.as_str();
+    let renamed =
+        REQUEST_PATHS.iter().find_map(|(from, to)| path.strip_prefix(*from).map(|rest| format!("{to}{rest}")));
+    let field = renamed.unwrap_or_else(|| path.split_once('.').map_or(path, |(_, field)| field).to_owned());
+    ApiError::Invalid(Invalid { field, ..error })
 }
 
 /// Returns the id of a further command of the operation with this id. It equals the Rust client's `derived_id`, with
