@@ -47,6 +47,7 @@ class FakeNode(
     def __init__(self) -> None:
         self.submit: Callable[[Any], list[Any]] = lambda request: [accept(command) for command in request.commands]
         self.session: Callable[[Iterator[Any]], Iterator[Any]] = self.respond_to_all
+        self.list_positions: Callable[[], bytes] = bytes
         self.leader = ""
         # The cluster's feature level, and the newest level that the node supports.
         self.level = 4
@@ -63,6 +64,8 @@ class FakeNode(
         commands_pb2_grpc.add_CommandServiceServicer_to_server(self, self._server)
         queries_pb2_grpc.add_QueryServiceServicer_to_server(self, self._server)
         cluster_pb2_grpc.add_ClusterServiceServicer_to_server(self, self._server)
+        positions = {"ListPositions": grpc.unary_unary_rpc_method_handler(lambda *_: self.list_positions())}
+        self._server.add_generic_rpc_handlers([grpc.method_handlers_generic_handler("counterfoil.v1.TradingService", positions)])
         assert self._server.add_insecure_port(self.endpoint), f"port {self.port} is in use: set COUNTERFOIL_TEST_PORTS"
         self._server.start()
 

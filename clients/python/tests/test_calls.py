@@ -163,3 +163,15 @@ def test_an_endpoint_has_a_host_and_a_port(bad: str) -> None:
 def test_a_missing_certificate_raises_immediately() -> None:
     with pytest.raises(FileNotFoundError, match=r"no-such\.pem"):
         Client(tls=Tls(ca="no-such.pem", certificate="no-such.pem", key="no-such.pem"))
+
+
+def test_a_report_moves_on_from_a_hung_node(fake_node: Start) -> None:
+    hung = fake_node()
+
+    def hang() -> bytes:
+        hung.is_over.wait()
+        return b""
+
+    hung.list_positions = hang
+    with Client([hung.endpoint, fake_node().endpoint], options=Options(deadline=5, attempt=0.2)) as client:
+        assert list(client.list_positions(account_id=1)) == []

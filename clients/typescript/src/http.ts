@@ -15,11 +15,10 @@ export async function call(
   options: CallOptions,
 ): Promise<unknown> {
   if (!Object.hasOwn(METHODS, name) || METHODS[name].isStream) throw new TypeError(`${name} is not a unary method`);
-  const { path, input, output, isIdempotent, isLongRunning } = METHODS[name];
+  const { path, input, output, isIdempotent } = METHODS[name];
   const body = encode(input, request);
   const retry = new Retry(cluster, options);
-  // Another node would be no faster with a long-running call.
-  let limitMs = isIdempotent && !isLongRunning ? cluster.failoverMs : DELAY_MAX_MS;
+  let limitMs = isIdempotent ? cluster.failoverMs : DELAY_MAX_MS;
   try {
     for (;;) {
       const attempt = retry.begin();

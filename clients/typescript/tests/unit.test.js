@@ -74,10 +74,9 @@ test("a call moves on from a hung node", async (t) => {
   assert.deepEqual((await scripted(t, { fetch, failoverMs: 20 }).client.call("ListMarkets")).markets, []);
 });
 
-test("a long-running call gives one node its whole deadline, and the next call moves on", async (t) => {
+test("a long-running call moves on from a hung node", async (t) => {
   const fetch = async (url, { signal }) => (url.startsWith(endpoints[0]) ? hang(signal) : Response.json({}));
-  const { client } = scripted(t, { fetch, failoverMs: 1 });
-  await assert.rejects(client.call("ListPositions", {}, { timeoutMs: 200 }), { code: "DEADLINE_EXCEEDED" });
+  const { client } = scripted(t, { fetch, failoverMs: 20 });
   assert.deepEqual((await client.call("ListPositions")).positions, []);
 });
 

@@ -69,8 +69,7 @@ class Core:
             await self.ledger.read_id(call)
             return response
 
-        attempt = self.options.deadline if method.is_long_running else self.options.attempt
-        _, response = await call_with_retries(self.nodes, self.options.deadline, attempt, one)
+        _, response = await call_with_retries(self.nodes, self.options.deadline, self.options.attempt, one)
         return response
 
     async def with_facts(self, work: Callable[[], T]) -> T:

@@ -25,7 +25,6 @@ class Method:
         descriptor = descriptor_pool.Default().FindMethodByName(path.strip("/").replace("/", "."))
         # The descriptor of the request message.
         self.request: Any = descriptor.input_type
-        self.is_long_running: bool = option(descriptor, "long_running")
         self.writes: bool = option(descriptor, "effect") == "WRITES"
 
     def __call__(self, request: Any) -> Any:

@@ -130,7 +130,6 @@ fn method_row(method: &MethodDescriptor) -> String {
         format!("isIdempotent: {}", schema::reads(method) || has_idempotency_key(&method.input())),
         format!("isStream: {}", method.is_server_streaming()),
         format!("isPaged: {}", schema::pages(method).is_some()),
-        format!("isLongRunning: {}", schema::is_long_running(method)),
     ];
     format!("  {}: {{ {} }},\n", method.name(), members.join(", "))
 }
