@@ -141,3 +141,8 @@ def test_metadata_is_a_dict_in_an_immutable_message(codec: Codec) -> None:
 def test_the_number_of_a_rejected_leg_is_not_a_rejection(codec: Codec) -> None:
     body = codec.decode(events_pb2.Event(leg_rejected=2)).body
     assert (type(body), body) == (int, 2)
+
+
+def test_a_duration_may_be_zero() -> None:
+    assert m.Operation(setup_seconds=timedelta(0)).setup_seconds == 0
+    assert m.DayCapacity(working_seconds=timedelta(0)).working_seconds == 0

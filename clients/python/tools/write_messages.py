@@ -47,6 +47,7 @@ from .fields import (
     BytesOrNone,
     Copyable,
     Date,
+    Duration,
     Exact,
     ExactOrNone,
     LegAmounts,
@@ -59,6 +60,9 @@ from .fields import (
     Timestamp,
 )
 '''
+
+# Durations for which 0 means no time. In the others it can mean "never", so they refuse `timedelta(0)`.
+PLAIN_DURATIONS = {"random_end_seconds", "run_seconds", "seconds_per_day", "setup_seconds", "working_seconds"}
 
 
 class Writer:
@@ -81,7 +85,7 @@ class Writer:
         if type_name(field) == "MetadataEntry":
             return "Metadata"
         if message in self.requests and option(field, "unit") == "SECONDS" and is_plain:
-            return "Lifetime"
+            return "Duration" if field.name in PLAIN_DURATIONS else "Lifetime"
         return "Date" if NOTATIONS.is_date(message, field) else None
 
     def field_type(self, message: str, field: Proto) -> tuple[str, str]:

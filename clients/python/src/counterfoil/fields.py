@@ -239,7 +239,7 @@ class Date(_Field[Day | None, date | None]):
         return calendar_date(value, self._full_name)
 
 
-class Lifetime(_Field[int | timedelta, int]):
+class Duration(_Field[int | timedelta, int]):
     """A duration. It accepts a timedelta or seconds, and returns seconds."""
 
     _default = 0
@@ -247,10 +247,19 @@ class Lifetime(_Field[int | timedelta, int]):
     def _convert(self, value: int | timedelta | None) -> int:
         if not isinstance(value, timedelta):
             return 0 if value is None else integer(value, self._full_name)
-        # A lifetime that has run out must not be sent as 0, which means "no expiry".
-        if value.microseconds or value <= timedelta(0):
+        if value.microseconds or value < timedelta(0):
             raise ValueError(f"{self._full_name} must be a positive whole number of seconds, not {value}")
         return value // timedelta(seconds=1)
+
+
+class Lifetime(Duration):
+    """A duration for which 0 means "never"."""
+
+    def _convert(self, value: int | timedelta | None) -> int:
+        # A lifetime that has run out must not be sent as 0.
+        if value == timedelta(0):
+            raise ValueError(f"{self._full_name} must be a positive whole number of seconds, not {value}")
+        return super()._convert(value)
 
 
 class FrozenDict(dict[str, str]):

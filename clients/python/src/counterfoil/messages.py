@@ -20,6 +20,7 @@ from .fields import (
     BytesOrNone,
     Copyable,
     Date,
+    Duration,
     Exact,
     ExactOrNone,
     LegAmounts,
@@ -1477,7 +1478,7 @@ class Capacity:
     """The working time of a work centre. For two machines, specify twice the time."""
 
     # The working time on each of the plant's working days.
-    seconds_per_day: Lifetime = Lifetime()
+    seconds_per_day: Duration = Duration()
     # Up to 200 exceptions for specific days, in ascending order. They may also fall on the plant's non-working days.
     days: Sequence[DayCapacity] = ()
 
@@ -1487,7 +1488,7 @@ class DayCapacity:
     """Day capacity."""
 
     on_day: int = 0
-    working_seconds: Lifetime = Lifetime()
+    working_seconds: Duration = Duration()
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -1526,7 +1527,7 @@ class SetCalendar:
     # Up to 366 non-working days, in ascending order.
     holidays: Sequence[int] = ()
     # The working time per day.
-    seconds_per_day: Lifetime = Lifetime()
+    seconds_per_day: Duration = Duration()
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -1627,9 +1628,9 @@ class Operation:
 
     work_centre: str = ""
     # The setup time, once per order.
-    setup_seconds: Lifetime = Lifetime()
+    setup_seconds: Duration = Duration()
     # The working time per run.
-    run_seconds: Lifetime = Lifetime()
+    run_seconds: Duration = Duration()
     # Additional working days, for example for waiting, drying or transport to a subcontractor.
     lead_days: int = 0
     # The work centre's cost per hour, in the product's currency.
@@ -2999,7 +3000,7 @@ class AuctionRules:
     # The maximum number of times that an auction is extended because its price is outside the bands, up to 20.
     extensions_max: int = 0
     # The maximum random delay of an auction's timed end, up to 3,600 seconds.
-    random_end_seconds: Lifetime = Lifetime()
+    random_end_seconds: Duration = Duration()
     # If several prices are equally good, use the limit order price that is nearest to the reference price, and the
     # higher of two that are equally near. By default, the auction price can lie between the orders' prices.
     nearest_limit: bool = False
