@@ -8,7 +8,7 @@ from typing import Any
 
 import grpc
 import pytest
-from fake_node import FakeNode, accept, respond
+from fake_node import FakeNode, NodeError, accept, respond
 
 from counterfoil import Client, Command, RequestRefused, background, streams
 from counterfoil import messages as m
@@ -113,3 +113,16 @@ def test_a_stream_with_a_newer_field_is_not_opened(node: FakeNode) -> None:
     with Client(node.endpoint) as client:
         stream = streams.responses(client._core, client.stubs.event.Watch, lambda: request)
         assert refused_field(lambda: next(background.iterate(stream))) == "at_time"
+
+
+def test_a_command_waits_until_a_new_cluster_has_its_level(node: FakeNode) -> None:
+    def start(_: Any) -> list[Any]:
+        node.level = 4
+        node.submit = lambda request: [accept(command) for command in request.commands]
+        raise NodeError(grpc.StatusCode.UNAVAILABLE, "NO_LEADER")
+
+    node.level_known = 4
+    node.submit = start
+    command = Command(TRAILING)
+    with Client(node.endpoint) as client:
+        assert client.execute(command).id == command.id

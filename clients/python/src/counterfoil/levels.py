@@ -50,6 +50,7 @@ class Levels:
         await self.fetch_status(node, timeout)
         field = self._find(request, node.level)
         if field is not None and field.required_level <= node.level:
+            await self._require_leader(node, timeout)
             # The status is a stale read. After a linearizable read, it includes every completed upgrade.
             read = queries_pb2.ListAssetsRequest(page=queries_pb2.Page(size=1))
             await self._stubs.query.ListAssets.start(node.channel, read, self._ledger.metadata(), timeout)
@@ -57,6 +58,14 @@ class Levels:
             field = self._find(request, node.level)
         if field is not None:
             raise RequestRefused(self._refusal(field, node))
+
+    async def _require_leader(self, node: Node, timeout: float) -> None:
+        """Raises a retryable error until a leader refuses an empty batch. Before that, a new cluster has no level."""
+        try:
+            await self._stubs.command.Submit.start(node.channel, commands_pb2.SubmitRequest(), self._ledger.metadata(), timeout)
+        except grpc.RpcError as error:
+            if Refusal.of_call(error).status is not grpc.StatusCode.INVALID_ARGUMENT:
+                raise
 
     async def fetch_status(self, node: Node, timeout: float) -> Any:
         """Returns a node's status, and caches its levels. A node of the first level reports them as 0."""
