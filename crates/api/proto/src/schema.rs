@@ -140,12 +140,6 @@ pub fn reads(method: &MethodDescriptor) -> bool {
     option(&method.options(), "effect") == Some(&Value::EnumNumber(MethodEffect::Reads.into()))
 }
 
-/// Returns whether an RPC can take seconds.
-#[must_use]
-pub fn is_long_running(method: &MethodDescriptor) -> bool {
-    option(&method.options(), "long_running").is_some()
-}
-
 /// Returns the field of the response that an RPC returns in pages.
 #[must_use]
 pub fn pages(method: &MethodDescriptor) -> Option<FieldDescriptor> {
