@@ -1,5 +1,6 @@
 //! Expiry, recalls and disassembly through `ctl`. The expected quantities are literals.
 
+mod recoveries;
 mod stubs;
 
 use std::process::Command;

@@ -2,6 +2,7 @@
 
 use super::outcome::{Failure, Selection, has_role};
 use super::parts::{self, Part, Unclear};
+use super::recoveries::is_recovered_lot;
 use crate::history::{EventReader, HistoryReader, ReadFault};
 use crate::query::{OrderHistory, ProductFilter, components, find_orders, name_of};
 use counterfoil_core::command::{Disassemble, DisassemblyOptions, LotResolution, Material, RecoveredPart};
@@ -44,6 +45,8 @@ pub(super) struct Products {
     /// The number of `lots` that one of the `orders` made.
     lots_made: usize,
     is_truncated: bool,
+    /// Whether no work order made the products, and a disassembly created one of their lots.
+    is_recovered: bool,
 }
 
 impl Disassembly {
@@ -79,6 +82,7 @@ impl Disassembly {
             orders: Vec::new(),
             lots_made: 0,
             is_truncated: false,
+            is_recovered: false,
         })
     }
 
@@ -143,6 +147,11 @@ impl Products {
                 }
             }
         }
+        if self.orders.is_empty() && !self.plants.is_empty() {
+            for &lot in self.lots.iter().flatten() {
+                self.is_recovered |= is_recovered_lot(&mut events, item, lot, last)?;
+            }
+        }
         Ok(self)
     }
 
@@ -151,9 +160,9 @@ impl Products {
         let mut selection = Selection::default();
         let mut recovered = Vec::new();
         if self.orders.is_empty() {
-            recovered.extend(
-                self.without_history(ledger)?.into_iter().map(|material| RecoveredPart { material, expires: None }),
-            );
+            let materials = self.without_history(ledger)?;
+            self.check_lots_specified(ledger, &materials)?;
+            recovered.extend(materials.into_iter().map(|material| RecoveredPart { material, expires: None }));
             selection.is_search_truncated = self.is_truncated;
         } else {
             let parts = self.built_in(ledger)?;
@@ -161,6 +170,9 @@ impl Products {
                 let assigned = self.assign_lot(ledger, part.clone())?;
                 if assigned.material.lot.is_none() && part.sources.len() > 1 {
                     selection.merged.push(assigned.material.component);
+                }
+                if assigned.material.lot.is_some_and(|lot| part.is_limited_to_own_units(lot.as_str())) {
+                    selection.returned.push(assigned.material);
                 }
                 recovered.push(assigned);
             }
@@ -195,11 +207,38 @@ impl Products {
         Ok(parts.iter().map(from_wire).collect())
     }
 
+    /// Requires the parts' lots if the products lost their history in a disassembly, because new lots would drop the
+    /// parts' expiry dates and quarantines.
+    fn check_lots_specified(&self, ledger: &Ledger, parts: &[Material]) -> Result<(), Failure> {
+        let needs_lot =
+            |part: &Material| part.lot.is_none() && ledger.item(part.component).is_some_and(|item| item.lot_tracked);
+        if self.is_recovered && parts.iter().any(needs_lot) {
+            let message = "the products were recovered into a new lot, which has no history; specify each part's lot";
+            return Err(Failure::rule(Rejection::LotRequired, RECOVERED, message));
+        }
+        Ok(())
+    }
+
+    /// Rejects more products than the candidates made, if other orders may have made the rest from other parts.
+    fn check_units(&self, ledger: &Ledger, candidates: &[pb::Composition]) -> Result<(), Failure> {
+        let omits_orders =
+            self.is_truncated || self.disassembly.options.work_order.is_some() || candidates.len() < self.orders.len();
+        let units: u128 = candidates.iter().map(|it| u128::from(it.units)).sum();
+        if omits_orders && units < u128::from(self.product().quantity.0) {
+            let orders = self.describe_orders(ledger);
+            let message =
+                format!("exceeds what the selected orders made; specify one order at a time (found {orders})");
+            return Err(Failure::rule(Rejection::LotNotFromOrder, QUANTITY, &message));
+        }
+        Ok(())
+    }
+
     /// Returns the parts to recover, with the lots that the command specifies for them.
     fn built_in(&self, ledger: &Ledger) -> Result<Vec<Part>, Failure> {
         let compositions: Vec<_> = self.orders.iter().map(|order| order.composition(ledger)).collect();
         self.check_lots_agree(&compositions)?;
         let candidates = self.candidates(ledger, compositions);
+        self.check_units(ledger, &candidates)?;
         let mut parts = if self.disassembly.options.all_parts {
             self.all_parts(ledger, &candidates)?
         } else {
@@ -293,6 +332,9 @@ impl Products {
                 Failure::rule(Rejection::SourceBlocked, PART_LOTS, &message)
             }
         })?;
+        if part.extends_expiry() {
+            return Err(above_source(&part.material.lot));
+        }
         Ok(RecoveredPart { material: from_wire(&part.material), expires: part.inherited_expiry(is_released).map(Day) })
     }
 
@@ -307,6 +349,12 @@ impl Products {
         ids.truncate(SOURCES_LISTED_MAX);
         format!("work order{} {}{more}", if ids.len() == 1 { "" } else { "s" }, ids.join(", "))
     }
+}
+
+/// Returns the failure for more parts than their lot can have in the products.
+pub(super) fn above_source(lot: &str) -> Failure {
+    let message = format!("the products are not known to contain this quantity of lot {lot}; specify another lot");
+    Failure::rule(Rejection::NotBuiltIn, RECOVERED, &message)
 }
 
 /// Specifies `lot` for each part that came from it and has no lot yet.

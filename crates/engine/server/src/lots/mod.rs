@@ -8,6 +8,7 @@ mod disassembly;
 mod outcome;
 mod own_lots;
 mod parts;
+mod recoveries;
 mod resolver;
 
 pub(crate) use outcome::{Failure, Selection};

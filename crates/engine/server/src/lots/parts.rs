@@ -26,6 +26,12 @@ fn is_blocked(source: &pb::BuiltInPart) -> bool {
     source.terms.as_ref().is_some_and(|terms| terms.expired || terms.quarantined)
 }
 
+/// Orders lots by how long they can be used. Blocked lots come first.
+fn usable_until(source: &pb::BuiltInPart) -> i32 {
+    let expiry = source.terms.as_ref().and_then(|terms| terms.expires_day);
+    if is_blocked(source) { i32::MIN } else { expiry.unwrap_or(i32::MAX) }
+}
+
 impl Part {
     fn new(material: pb::Material, compositions: &[&pb::Composition]) -> Self {
         let mut sources = BTreeMap::<&str, pb::BuiltInPart>::new();
@@ -65,6 +71,21 @@ impl Part {
             several if !is_quarantined && several.iter().any(has_terms) => Err(Unclear::SeveralLots),
             _ => Ok(String::new()),
         }
+    }
+
+    /// Returns whether `lot` is a source that may only get its own units back. If the sources' terms differ, the lot
+    /// with the strictest terms may also take the other sources' units, because no unit gains by that.
+    pub fn is_limited_to_own_units(&self, lot: &str) -> bool {
+        let Some(own) = self.source(lot).map(usable_until) else { return false };
+        self.sources.iter().any(|it| usable_until(it) < own) || self.sources.iter().all(|it| usable_until(it) == own)
+    }
+
+    /// Returns whether the part's lot would take units of a source that expires earlier.
+    pub fn extends_expiry(&self) -> bool {
+        let Some(own) = self.source(&self.material.lot) else { return false };
+        // A serial number's proportional share can round to zero.
+        self.material.quantity > own.quantity.max(1)
+            && self.sources.iter().any(|it| !is_blocked(it) && usable_until(it) < usable_until(own))
     }
 
     /// Returns the earliest expiry day of the part's sources, unless the part returns to one of them. A release
@@ -136,7 +157,17 @@ pub fn listed(
             (part.quantity > most).then_some((part.component_id, most))
         }));
     }
+    // The parts' lots identify the work orders, if those orders made enough products.
+    let identified: Vec<&pb::Composition> = matching.iter().copied().filter(|it| has_lots(it, listed)).collect();
+    let units: u128 = identified.iter().map(|it| u128::from(it.units)).sum();
+    let matching = if units >= u128::from(quantity) { identified } else { matching };
     Ok(listed.iter().map(|material| Part::new(material.clone(), &matching)).collect())
+}
+
+/// Returns whether a composition has every lot that the parts specify.
+fn has_lots(composition: &pb::Composition, parts: &[pb::Material]) -> bool {
+    let mut specified = parts.iter().filter(|part| !part.lot.is_empty());
+    specified.all(|part| composition.parts.iter().any(|it| it.item_id == part.component_id && it.lot == part.lot))
 }
 
 #[cfg(test)]

@@ -2,9 +2,10 @@
 
 use futures::future::BoxFuture;
 
-use super::disassembly::Disassembly;
+use super::disassembly::{Disassembly, above_source};
 use super::outcome::{Failure, Selection, has_role};
 use super::own_lots::{SourceId, Withdrawal};
+use super::recoveries::first_exhausted;
 use crate::errors::ApiError;
 use crate::history::History;
 use crate::limits::ARCHIVE_RESULT_TIMEOUT;
@@ -96,7 +97,14 @@ impl LotResolver {
         let last = state.sequence;
         let search = self.history.read_within(ARCHIVE_RESULT_TIMEOUT, move |reader| products.with_orders(reader, last));
         let products = search.await?;
-        self.reads.inspect(Consistency::Stale, move |ledger| products.select(ledger)).await?.value
+        let selection = self.reads.inspect(Consistency::Stale, move |ledger| products.select(ledger)).await?.value?;
+        let returned = selection.returned.clone();
+        let check =
+            self.history.read_within(ARCHIVE_RESULT_TIMEOUT, move |reader| first_exhausted(reader, &returned, last));
+        match check.await? {
+            Some(lot) => Err(above_source(lot.as_str())),
+            None => Ok(selection),
+        }
     }
 
     async fn select_lot(&self, withdrawal: Withdrawal, by: PrincipalId) -> Result<Selection, Failure> {

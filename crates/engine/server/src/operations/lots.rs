@@ -71,12 +71,10 @@ async fn execute(operation: &Operation, id: Bytes, mut body: Body) -> Result<(pb
     // A denial does not use up its id.
     let attempt = attempt.filter(|attempt| attempt.result.rejection() != pb::Rejection::NotAllowed);
     let mut selection = Selection::default();
-    let is_explicit = match &attempt {
-        Some(attempt) => !attempt.events.iter().any(|event| matches!(event, Event::LotsResolved(_))),
-        None => operation.level() < LOT_RESOLUTION_SINCE,
-    };
+    if let Some(resolution) = attempt.as_ref().and_then(|attempt| recorded_resolution(&attempt.events)) {
+        return Ok((retry_resolved(operation, id, body, resolution).await?, selection));
+    }
     let resolution = match &attempt {
-        Some(_) if !is_explicit => None,
         Some(attempt) if attempt.result.rejection == 0 => recorded_lots(&attempt.events),
         _ => match operation.select_lots(LotCommand::of(&body).expect("the command has lots")).await {
             Ok(selected) => {
@@ -88,11 +86,43 @@ async fn execute(operation: &Operation, id: Bytes, mut body: Body) -> Result<(pb
             Err(Failure::Read(error)) => return Err(error.into()),
         },
     };
-    if is_explicit {
+    if attempt.is_some() || operation.level() < LOT_RESOLUTION_SINCE {
         make_explicit(&mut body, resolution.as_ref(), attempt.is_some());
     }
+    Ok((submit(operation, id, body).await?, selection))
+}
+
+async fn submit(operation: &Operation, id: Bytes, body: Body) -> Result<pb::CommandResult, Status> {
     let wire: pb::Command = Command { id: CommandId(1), linked: false, body, annotations: None }.to_wire();
-    Ok((operation.execute(id, wire.body.expect("a command has a body")).await?, selection))
+    operation.execute(id, wire.body.expect("a command has a body")).await
+}
+
+/// Retries a command that the sequencer resolved. An older client derived the parts and lots itself, with or without
+/// the product's lot. The record does not show which form was sent, so the ledger compares each. The id is in use, so
+/// none of them is executed.
+async fn retry_resolved(
+    operation: &Operation,
+    id: Bytes,
+    body: Body,
+    resolution: LotResolution,
+) -> Result<pb::CommandResult, Status> {
+    let mut result = submit(operation, id.clone(), body.clone()).await?;
+    for lot in [resolution.lot, None] {
+        if result.rejection() != pb::Rejection::IdReused {
+            break;
+        }
+        let mut explicit = body.clone();
+        make_explicit(&mut explicit, Some(&LotResolution { lot, ..resolution.clone() }), true);
+        result = submit(operation, id.clone(), explicit).await?;
+    }
+    Ok(result)
+}
+
+fn recorded_resolution(events: &[Event]) -> Option<LotResolution> {
+    events.iter().find_map(|event| match event {
+        Event::LotsResolved(recorded) => LotResolution::from_wire(recorded, "lots_resolved").ok(),
+        _ => None,
+    })
 }
 
 /// Returns the lots that an accepted command specified.

@@ -83,6 +83,11 @@ impl Operation {
         self.caller.access_policy().level
     }
 
+    /// Returns the history. Its reads are not authorized or redacted, so do not return their results.
+    pub fn history(&self) -> &History {
+        &self.backend.history
+    }
+
     /// Selects a command's lots. The state is current after any query.
     pub async fn select_lots(&self, command: LotCommand) -> Result<Selection, Failure> {
         self.backend.commands.sequencer.resolver().select(command, self.caller.id()).await
