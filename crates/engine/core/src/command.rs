@@ -338,15 +338,21 @@ impl Command {
     /// The offsets do not count, because a retry may reach a leader that has another time zone database.
     #[cold]
     fn fingerprint_without_offsets(&self) -> u64 {
-        let mut request = self.clone();
-        if let Some(offsets) = request.body.utc_offsets_mut() {
-            offsets.clear();
-        }
-        hash64(&request.to_bytes())
+        hash64(&Self { body: self.body.without_utc_offsets(), ..self.clone() }.to_bytes())
     }
 }
 
 impl Body {
+    /// Returns the command as the client sent it.
+    #[must_use]
+    pub fn without_utc_offsets(&self) -> Self {
+        let mut body = self.clone();
+        if let Some(offsets) = body.utc_offsets_mut() {
+            offsets.clear();
+        }
+        body
+    }
+
     /// Returns the time zone offsets that the leader adds to this kind of command.
     #[inline]
     pub fn utc_offsets_mut(&mut self) -> Option<&mut Vec<UtcOffset>> {

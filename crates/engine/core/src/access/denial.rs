@@ -177,7 +177,7 @@ fn attempt(body: &Body) -> CommandDenied {
         // Events never contain a token's hash or an auction's seed.
         Body::AddToken(token) => Some(Body::AddToken(Box::new(AddToken { hash: [0; 32], ..(**token).clone() }))),
         Body::SetAuctionRules(set) => Some(Body::SetAuctionRules(SetAuctionRules { seed: 0, ..*set })),
-        _ => (body.to_bytes().len() <= CommandDenied::COMMAND_BYTES_MAX).then(|| body.clone()),
+        _ => Some(body.without_utc_offsets()).filter(|it| it.to_bytes().len() <= CommandDenied::COMMAND_BYTES_MAX),
     };
     CommandDenied { kind: body.tag(), command }
 }
@@ -202,5 +202,13 @@ mod tests {
         for bit in 0..u64::BITS {
             assert_ne!(key_of(2, 0), key_of(3, 1 << bit), "bit {bit}");
         }
+    }
+
+    #[test]
+    fn a_denied_calendar_is_recorded_without_its_offsets() {
+        use crate::command::{EditTradingCalendar, UtcOffset};
+        let edit = EditTradingCalendar { offsets: vec![UtcOffset::default(); 600], ..Default::default() };
+        let recorded = attempt(&Body::EditTradingCalendar(Box::new(edit))).command;
+        assert_eq!(recorded, Some(Body::EditTradingCalendar(Box::default())));
     }
 }

@@ -135,7 +135,7 @@ impl Model {
             None => vec![EventBody::Rejected(Rejection::LinkedChainFailed.into())],
         };
         if is_private {
-            let mut body = command.body.clone();
+            let mut body = command.body.without_utc_offsets();
             match &mut body {
                 Body::AddToken(token) => token.hash = [0; 32],
                 Body::SetAuctionRules(set) => set.seed = 0,
