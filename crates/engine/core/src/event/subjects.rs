@@ -114,6 +114,9 @@ impl EventBody {
                 Subjects { accounts, market: one.map(|execution| execution.market), ..Subjects::default() }
             }
             Self::CancelAllSet(it) => Subjects::of_account(it.account),
+            Self::MassCancelled(it) if it.account == AccountId(0) => {
+                Subjects { market: it.market, ..Subjects::default() }
+            }
             Self::MassCancelled(it) => Subjects { market: it.market, ..Subjects::of_account(it.account) },
             Self::ItemDefined(it) => Subjects::of_asset(it.asset),
             Self::ItemDescribed(it) => Subjects::of_asset(it.asset),

@@ -128,6 +128,9 @@ pub(super) fn owners(record: &Record, body: &EventBody, postings: &[Posting]) ->
         | Event::TradingHoursSet(_)
         | Event::PeriodClosed(_)
         | Event::FeatureLevelRaised(_) => vec![Owner::AnyRole],
+        Event::MassCancelled(it) if body.starts_bulk_cancellation() => {
+            it.market.into_iter().map(Owner::Market).collect()
+        }
         Event::AuctionEnded(it) => vec![Owner::Market(it.market)],
         Event::AuctionExtended(it) => vec![Owner::Market(it.market)],
 
