@@ -10,9 +10,9 @@ use crate::client::api;
 pub enum Verb {
     /// Create an asset
     Create {
-        /// Id of the new asset: any unused number [default: assigned by the ledger]
-        #[arg(long, default_value_t = 0, hide_default_value = true)]
-        asset_id: u32,
+        /// Id of the new asset: any unused number above 0 [default: assigned by the ledger]
+        #[arg(long, value_parser = clap::value_parser!(u32).range(1..))]
+        asset_id: Option<u32>,
         /// Unique asset code, such as USD or BOLT-M6: 1 to 24 ASCII characters without spaces
         #[arg(long)]
         code: String,
@@ -45,7 +45,8 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
     match verb {
         Verb::Create { asset_id, code, scale, kind, key } => {
             let wants_cents = !is_typed("--scale") && kind == AssetKind::Currency;
-            let asset = api::CreateAsset { asset_id, code: code.clone(), scale, kind: kind.into() };
+            let asset =
+                api::CreateAsset { asset_id: asset_id.unwrap_or(0), code: code.clone(), scale, kind: kind.into() };
             context.execute(key, api::command::Body::CreateAsset(asset)).await?;
             if wants_cents {
                 eprintln!(

@@ -89,9 +89,9 @@ pub enum Verb {
 
 #[derive(Debug, clap::Args)]
 pub struct Create {
-    /// Id of the new market: any unused number [default: assigned by the ledger]
-    #[arg(long, default_value_t = 0, hide_default_value = true)]
-    market_id: u32,
+    /// Id of the new market: any unused number above 0 [default: assigned by the ledger]
+    #[arg(long, value_parser = clap::value_parser!(u32).range(1..))]
+    market_id: Option<u32>,
     /// Unique market symbol, such as AAPL/USD
     #[arg(long)]
     symbol: String,
@@ -187,7 +187,7 @@ async fn create_market(context: &mut Context, create: Create) -> Result<(), CliE
     let base = context.names.asset(&create.base).await?;
     let quote = context.names.asset(&create.quote).await?;
     let market = api::CreateMarket {
-        market_id: create.market_id,
+        market_id: create.market_id.unwrap_or(0),
         symbol: create.symbol,
         base_asset_id: base.asset_id,
         quote_asset_id: quote.asset_id,
