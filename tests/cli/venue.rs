@@ -80,6 +80,7 @@ fn the_ledger_assigns_omitted_ids_and_a_retry_reports_the_same() {
         [("asset", "EUR", "--code EUR --scale 2 --kind currency"), ("market", "AAPL/EUR", market)]
     {
         let create = format!("{kind} create {options} --key new-{kind}");
+        venue.check(2, &format!("{create} --{kind}-id 0"), &[&format!("--{kind}-id")]);
         let id = venue.number(&create, &format!("/{kind}_id"));
         assert_eq!(venue.number(&format!("{kind} get {name}"), &format!("/{kind}/{kind}_id")), id);
         venue.check(0, &create, &["duplicate request", &format!("{kind} {id}")]);
@@ -187,6 +188,8 @@ fn hours_take_effect_at_once_and_the_stored_calendar_is_edited() {
     venue.check_events(&["weekdays [Mon; Tue", "holidays [", "early closes [date"]);
 
     hours(2, &format!("--early-close {}=11:00", day(1)), &["--early-close", "is a holiday"]);
+    hours(0, &format!("--until {}", day(3_000)), &[]);
+    venue.check(0, "market get AAPL/USD", &[&format!("scheduled through {} 17:00", day(3_000))]);
     for time in ["17:00", "00:00"] {
         hours(0, &format!("--open {time} --close {time} {EVERY_DAY}"), &[]);
         venue.check(0, "market list", &["continuous"]);

@@ -68,8 +68,8 @@ pub struct Args {
     /// Remove the stored calendar's last date, and reload its time zone's rules
     #[arg(long, conflicts_with_all = ["open", "none", "until"])]
     renew: bool,
-    /// Last trading date (YYYY-MM-DD), after which the market stays closed [default: none for new hours or a
-    /// calendar that has run out, otherwise unchanged]
+    /// Last trading date (YYYY-MM-DD), after which the market stays closed [default: none for new hours,
+    /// otherwise unchanged]
     #[arg(long, value_name = "DATE", value_parser = date)]
     until: Option<Date>,
     /// Remove the schedule and the calendar. The phase then changes only manually or through a price band auction

@@ -21,8 +21,8 @@ pub struct CalendarEdit {
     pub early_closes: Vec<(Date, Time)>,
     /// The dates that close at the usual time again.
     pub remove_early_closes: Vec<Date>,
-    /// The last trading date. By default, a calendar that has not run out keeps its last date. A fixed schedule
-    /// without a last date covers a year.
+    /// The last trading date. By default, a stored calendar keeps its last date, and a fixed schedule that is new or
+    /// has run out covers a year.
     pub last_day: Option<Date>,
     /// Whether to remove a stored calendar's last date, unless `last_day` is set.
     pub renew: bool,
@@ -89,7 +89,8 @@ impl HoursBasis {
         for event in client.record_events(position.sequence).await? {
             if let Some(api::event::Body::TradingHoursSet(set)) = event.body {
                 basis.schedule_end = set.changes.last().map_or(0, |change| change.time);
-                basis.retries_fixed_schedule = !set.changes.is_empty();
+                // A fixed schedule from `command` starts in the past, and the ledger lists only future changes.
+                basis.retries_fixed_schedule = set.changes.first().is_some_and(|first| first.time <= earlier.time);
                 basis.calendar = set.calendar;
             }
         }
@@ -141,6 +142,9 @@ impl HoursBasis {
         stored.drop_past_dates(ledger_time(self.now)?)?;
         stored.check(ledger_time(self.now)?)?;
         let last_date = edit.last_day.map(|date| date.to_string());
+        if is_new || edit.last_day.is_some() {
+            stored.check_opens(ledger_time(self.now)?)?;
+        }
         if is_new {
             let mut calendar = with_dates(calendar, &edited);
             calendar.last_date = last_date.unwrap_or(calendar.last_date);

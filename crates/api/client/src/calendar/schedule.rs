@@ -106,6 +106,6 @@ impl From<InvalidCalendar> for CalendarError {
 /// Returns the time of a market's last scheduled phase change, or 0 if it has none.
 #[must_use]
 pub fn schedule_end(market: &api::Market) -> u64 {
-    // Older nodes return only the schedule.
-    market.schedule.last().map_or(market.schedule_ends_at, |change| change.time)
+    // Older nodes return only the schedule, and newer ones may cut it.
+    market.schedule.last().map_or(0, |change| change.time).max(market.schedule_ends_at)
 }

@@ -162,13 +162,17 @@ impl TradingCalendar {
         self.changes(day, day).last().map(|change| change.at)
     }
 
-    /// Returns whether two calendars differ only in their dates.
-    pub(crate) fn has_hours_of(&self, other: &Self) -> bool {
-        self.zone == other.zone
-            && self.weekdays == other.weekdays
-            && self.periods == other.periods
-            && self.opening_auction == other.opening_auction
-            && self.closing_auction == other.closing_auction
+    /// Returns the changes from a time to the next close.
+    #[must_use]
+    pub fn next_session(&self, after: Timestamp) -> Vec<PhaseChange> {
+        let mut session = Vec::new();
+        for change in self.changes_after(after) {
+            session.push(change);
+            if change.phase == Phase::Closed {
+                break;
+            }
+        }
+        session
     }
 
     /// Checks the sessions of these dates.
@@ -205,6 +209,14 @@ impl TradingCalendar {
             self.check_early_close(*early)?;
             self.check_sessions(early.day, early.day)?;
         }
+        Ok(())
+    }
+
+    /// Checks that a session ends after `now`. New hours and a new last date require one; a new holiday does not.
+    ///
+    /// # Errors
+    /// Returns [`InvalidCalendar::NeverOpens`] otherwise.
+    pub fn check_opens(&self, now: Timestamp) -> Result<(), InvalidCalendar> {
         if self.changes_after(now).next().is_some() { Ok(()) } else { Err(InvalidCalendar::NeverOpens) }
     }
 
@@ -226,7 +238,7 @@ impl TradingCalendar {
         if fits { Ok(()) } else { Err(InvalidCalendar::TooManyDates) }
     }
 
-    /// Makes the date of a schedule's last change the last trading date. A schedule that has run out sets no limit.
+    /// Makes the date of a schedule's last change the last trading date. `None` sets no limit.
     pub fn end_with_schedule(&mut self, last_change: Option<Timestamp>) {
         // A close at midnight belongs to the day that it ends.
         self.last_day = last_change.map(|at| self.date_at(Timestamp(at.0.saturating_sub(1))));

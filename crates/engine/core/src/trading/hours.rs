@@ -10,7 +10,7 @@ use crate::ledger::Ledger;
 use crate::rejection::Rejection;
 use crate::rules::Rule;
 use crate::table::Slot;
-use crate::types::{MarketId, Phase, Timestamp};
+use crate::types::{Day, MarketId, Phase, Timestamp};
 
 impl Ledger {
     fn running_calendar(&self, market: MarketId) -> Option<&TradingCalendar> {
@@ -46,7 +46,12 @@ impl Ledger {
             && set.changes.is_empty()
             && self.has(Rule::RunningCalendars)
         {
-            return self.run_calendar(market, calendar.clone(), effects);
+            // The leader omits the offsets if it admits the command just before the feature level is raised.
+            if calendar.offsets.is_empty() {
+                return Err(Rejection::InvalidCalendar);
+            }
+            calendar.check_opens(self.time())?;
+            return self.run_calendar(market, calendar.clone(), None, effects);
         }
         if set.older_form
             && let Some(first) = set.changes.first()
@@ -76,7 +81,9 @@ impl Ledger {
     ) -> Result<(), Rejection> {
         let market = self.controlled_market(edit.market)?;
         let mut calendar = self.calendar_of(edit.market).ok_or(Rejection::NoCalendar)?.clone();
-        let is_fixed = calendar.offsets.is_empty();
+        let now = self.time();
+        let running_phase = self.running_calendar(edit.market).map(|running| running.phase_at(now));
+        let is_fixed = running_phase.is_none();
         match &edit.zone {
             Some(zone) if *zone == calendar.zone && !edit.offsets.is_empty() => {
                 calendar.offsets.clone_from(&edit.offsets)
@@ -84,61 +91,49 @@ impl Ledger {
             None if !is_fixed => {}
             _ => return Err(Rejection::NoCalendar),
         }
-        let last_change = self.last_stored_change(edit.market);
-        if is_fixed || last_change.is_none() {
-            calendar.end_with_schedule(last_change);
+        if is_fixed {
+            calendar.end_with_schedule(self.last_stored_change(edit.market));
+            // A schedule that has run out stays ended.
+            calendar.last_day = calendar.last_day.or(Some(Day(calendar.date_at(now).0 - 1)));
         }
+        let phase_before = running_phase.unwrap_or_else(|| calendar.phase_at(now));
         calendar.check_removals(edit)?;
-        self.run_calendar(market, calendar.edited(edit)?, effects)
+        let calendar = calendar.edited(edit)?;
+        if edit.last_day.is_some() {
+            calendar.check_opens(now)?;
+        }
+        self.run_calendar(market, calendar, Some(phase_before), effects)
     }
 
-    /// Makes a market follow a calendar.
+    /// Makes a market follow a calendar. An edit passes the phase that was scheduled for now. If that stays the same,
+    /// the market keeps its phase, which an operator may have set.
     fn run_calendar(
         &mut self,
         market: Slot,
         mut calendar: TradingCalendar,
+        phase_before: Option<Phase>,
         effects: &mut Effects,
     ) -> Result<(), Rejection> {
-        // The leader omits the offsets if it admits the command just before the feature level is raised.
-        if calendar.offsets.is_empty() {
-            return Err(Rejection::InvalidCalendar);
-        }
         let id = self.markets[market].market.id;
         let now = self.time();
         calendar.drop_past_dates(now)?;
         calendar.check(now)?;
-        let new_phase = self.changes_the_present(id, &calendar).then(|| calendar.phase_at(now));
+        let phase = calendar.phase_at(now);
+        let changes = calendar.next_session(now);
         self.set_trading_calendar(market, Some(&calendar));
-        self.schedule_session(market, now);
-        let set = SetTradingHours { market: id, changes: Vec::new(), calendar: Some(calendar), older_form: false };
+        self.replace_schedule(market, &changes);
+        let set = SetTradingHours { market: id, changes, calendar: Some(calendar), older_form: false };
         self.emit(EventBody::TradingHoursSet(Box::new(set)), effects);
-        if let Some(phase) = new_phase {
+        if phase_before != Some(phase) {
             self.enter_scheduled_phase(market, phase, effects);
         }
         Ok(())
     }
 
-    /// Returns whether a new calendar changes the market's regular hours or its scheduled phase now. Any other change
-    /// must not override a phase that an operator set.
-    fn changes_the_present(&self, market: MarketId, new: &TradingCalendar) -> bool {
-        let in_force = self.calendar_of(market).filter(|_| self.last_stored_change(market).is_some());
-        let Some(mut old) = in_force.filter(|old| old.has_hours_of(new)).cloned() else { return true };
-        if old.offsets.is_empty() {
-            old.offsets.clone_from(&new.offsets);
-        }
-        old.phase_at(self.time()) != new.phase_at(self.time())
-    }
-
     /// If the market has a running calendar, replaces its schedule with the changes from `after` to the next close.
     pub(crate) fn schedule_session(&mut self, market: Slot, after: Timestamp) {
         let Some(calendar) = self.running_calendar(self.markets[market].market.id) else { return };
-        let mut session = Vec::new();
-        for change in calendar.changes_after(after) {
-            session.push(change);
-            if change.phase == Phase::Closed {
-                break;
-            }
-        }
+        let session = calendar.next_session(after);
         self.replace_schedule(market, &session);
     }
 }

@@ -3,8 +3,11 @@
 use api::command::Body;
 use api::event::Body as Event;
 use counterfoil_core::Ledger;
+use counterfoil_core::command::{SetTradingHours, TradingCalendar};
 use counterfoil_core::event::Right;
-use counterfoil_core::types::{AccountId, FeeRate, MarketId, Over, PrincipalId, Role};
+use counterfoil_core::rules::RUNNING_CALENDARS_SINCE;
+use counterfoil_core::types::{AccountId, FeeRate, MarketId, Over, PrincipalId, Role, Timestamp};
+use counterfoil_proto::convert::{FromWire, ToWire};
 use counterfoil_proto::v1 as api;
 
 use super::{NANOSECONDS, by_order_id};
@@ -28,7 +31,11 @@ pub(super) fn command_of(record: &api::Record, ledger: &Ledger) -> Option<Body> 
         (Event::MarketSuspended(it), _) => Body::SuspendMarket(it),
         (Event::ReferencePriceSet(it), _) => Body::SetReferencePrice(it),
         (Event::AuctionRulesSet(it), _) => Body::SetAuctionRules(api::SetAuctionRules { seed: UNKNOWN_SEED, ..it }),
-        (Event::TradingHoursSet(it), _) => Body::SetTradingHours(Box::new(it)),
+        (Event::TradingHoursSet(it), next) => {
+            let changes_phase = matches!(next, Some(Event::MarketPhaseSet(_) | Event::AuctionExtended(_)));
+            calendar_command(&it, changes_phase, Timestamp(record.time), ledger)
+                .unwrap_or_else(|| Body::SetTradingHours(Box::new(it)))
+        }
         // The auction was extended, so the phase that the command requested appears only as `next_phase`. If the market
         // was halted, an event that returns it to the auction comes first.
         (Event::AuctionExtended(it), _) | (Event::MarketPhaseSet(_), Some(&Event::AuctionExtended(it))) => {
@@ -51,6 +58,52 @@ pub(super) fn command_of(record: &api::Record, ledger: &Ledger) -> Option<Body> 
         (Event::TradeCancelled(it), _) => cancellation(&it.trade?, record)?,
         _ => return None,
     })
+}
+
+/// Reconstructs a command that made the ledger follow a calendar. Returns `None` for a fixed schedule.
+fn calendar_command(
+    event: &api::SetTradingHours,
+    changes_phase: bool,
+    now: Timestamp,
+    ledger: &Ledger,
+) -> Option<Body> {
+    let set = api::SetTradingHours { changes: Vec::new(), ..event.clone() };
+    let calendar = <SetTradingHours as FromWire<api::SetTradingHours>>::from_wire(&set, "").ok()?.calendar?;
+    let session = calendar.next_session(now);
+    let is_computed = session.iter().map(|change| change.at.0).eq(event.changes.iter().map(|change| change.time));
+    if ledger.feature_level() < RUNNING_CALENDARS_SINCE || !is_computed {
+        return None;
+    }
+    // Only an edit can keep an operator's phase, or leave no session.
+    let stored = ledger.calendar_of(MarketId(set.market_id)).filter(|_| !changes_phase || session.is_empty());
+    let old = stored.map(<TradingCalendar as ToWire<api::TradingCalendar>>::to_wire);
+    let edit = old.zip(set.calendar.clone()).and_then(|(old, new)| calendar_edit(event, &old, new));
+    Some(edit.unwrap_or_else(|| Body::SetTradingHours(Box::new(set))))
+}
+
+/// Returns the edit between two calendars, if they differ only in their dates.
+fn calendar_edit(event: &api::SetTradingHours, old: &api::TradingCalendar, new: api::TradingCalendar) -> Option<Body> {
+    let hours = |it: &api::TradingCalendar| api::TradingCalendar {
+        holidays: Vec::new(),
+        early_closes: Vec::new(),
+        last_date: String::new(),
+        ..it.clone()
+    };
+    if hours(old) != hours(&new) {
+        return None;
+    }
+    let removed = old.early_closes.iter().filter(|early| new.early_closes.iter().all(|it| it.date != early.date));
+    Some(Body::EditTradingCalendar(Box::new(api::EditTradingCalendar {
+        market_id: event.market_id,
+        remove_holidays: old.holidays.iter().filter(|date| !new.holidays.contains(date)).cloned().collect(),
+        remove_early_closes: removed.map(|early| early.date.clone()).collect(),
+        early_closes: new.early_closes.iter().filter(|early| !old.early_closes.contains(early)).cloned().collect(),
+        add_holidays: new.holidays,
+        remove_last_date: new.last_date.is_empty(),
+        // An edit that leaves no session has kept the last date.
+        last_date: if event.changes.is_empty() { String::new() } else { new.last_date },
+        zone: new.zone,
+    })))
 }
 
 fn report_command(report: &api::TradeReport, record: &api::Record, ledger: &Ledger) -> Option<Body> {

@@ -100,3 +100,26 @@ fn foreign_phase_commands_that_extend_an_auction_are_reconstructed() {
     let report = world.check();
     assert!(report.holds() && report.complete, "{:#?}", report.kept);
 }
+
+#[test]
+fn foreign_calendars_and_their_edits_are_reconstructed() {
+    let mut world = World::new();
+    world.level = Some(counterfoil_core::rules::RUNNING_CALENDARS_SINCE);
+    let market_id = MARKET;
+    let calendar = Some(api::TradingCalendar {
+        zone: "UTC".to_owned(),
+        weekdays: (1..=7).collect(),
+        periods: vec![api::TradingPeriod { open_minute: 540, close_minute: 960 }],
+        ..Default::default()
+    });
+    let set = Body::SetTradingHours(Box::new(api::SetTradingHours { market_id, changes: Vec::new(), calendar }));
+    let auction = Body::SetMarketPhase(api::SetMarketPhase { market_id, phase: api::Phase::Auction.into() });
+    let edit =
+        api::EditTradingCalendar { market_id, add_holidays: vec!["2200-01-01".to_owned()], ..Default::default() };
+    for body in [auction.clone(), set.clone(), auction, Body::EditTradingCalendar(Box::new(edit)), set] {
+        accept(&mut world, body);
+    }
+    world.history = History::new();
+    let report = world.check();
+    assert!(report.holds() && report.complete, "{:#?}", report.kept);
+}

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use counterfoil_core::Rejection;
 use counterfoil_core::command::{Body, EarlyClose, EditTradingCalendar, SetTradingHours, TradingCalendar};
 use counterfoil_core::event::EventBody;
-use counterfoil_core::types::{Day, MarketId, Timestamp};
+use counterfoil_core::types::{Day, MarketId, Phase, Timestamp};
 use counterfoil_testkit::calendar::{outlook, trades_on};
 
 use super::Model;
@@ -17,7 +17,7 @@ impl Model {
     pub(super) fn requested_calendar(&self, body: &Body) -> Option<(MarketId, CalendarResult)> {
         match body {
             Body::SetTradingHours(set) if set.changes.is_empty() && self.level >= 4 => {
-                Some((set.market, self.validated_calendar(set.calendar.clone()?)))
+                Some((set.market, self.validated_calendar(set.calendar.clone()?, true)))
             }
             Body::EditTradingCalendar(edit) => Some((edit.market, self.edited_calendar(edit))),
             _ => None,
@@ -38,10 +38,11 @@ impl Model {
         {
             return Err(vec![Rejection::DateNotInCalendar]);
         }
-        calendar.last_day = edit.last_day.or(match self.last_change(edit.market).filter(|_| !edit.remove_last_day) {
-            Some(at) if calendar.offsets.is_empty() => Some(Day::of(Timestamp(at.0 - 1))),
-            Some(_) => calendar.last_day,
-            None => None,
+        calendar.last_day = edit.last_day.or(match self.last_change(edit.market) {
+            _ if edit.remove_last_day => None,
+            _ if !calendar.offsets.is_empty() => calendar.last_day,
+            Some(at) => Some(Day::of(Timestamp(at.0 - 1))),
+            None => Some(Day(Day::of(self.time).0 - 1)),
         });
         calendar.offsets = vec![Default::default()];
         let holidays: BTreeSet<Day> = calendar.holidays.iter().chain(&edit.add_holidays).copied().collect();
@@ -54,10 +55,10 @@ impl Model {
         }
         closes.retain(|day, _| !edit.remove_early_closes.contains(day));
         calendar.early_closes = closes.into_iter().map(|(day, close)| EarlyClose { day, close }).collect();
-        self.validated_calendar(calendar)
+        self.validated_calendar(calendar, edit.last_day.is_some())
     }
 
-    fn validated_calendar(&self, mut calendar: TradingCalendar) -> CalendarResult {
+    fn validated_calendar(&self, mut calendar: TradingCalendar, must_open: bool) -> CalendarResult {
         let today = Day::of(self.time).0;
         calendar.holidays.retain(|day| day.0 >= today - 1);
         calendar.early_closes.retain(|early| early.day.0 >= today - 1);
@@ -72,25 +73,24 @@ impl Model {
         let usual = calendar.periods[calendar.periods.len() - 1].close;
         let close = |day| calendar.early_closes.iter().find(|it| it.day == Day(day)).map_or(usual, |it| it.close);
         let overlaps = (today..today + 30).any(|day| is_open(day) && is_open(day + 1) && close(day) > next_start);
-        if overlaps || outlook(&calendar, self.time).1.is_empty() {
+        if overlaps || (must_open && outlook(&calendar, self.time).1.is_empty()) {
             rejections.push(Rejection::InvalidCalendar);
         }
         if rejections.is_empty() { Ok(calendar) } else { Err(rejections) }
     }
 
-    pub(super) fn run_calendar(&mut self, market: MarketId, calendar: TradingCalendar) -> Vec<EventBody> {
+    pub(super) fn run_calendar(
+        &mut self,
+        market: MarketId,
+        calendar: TradingCalendar,
+        is_edit: bool,
+    ) -> Vec<EventBody> {
         let (phase, changes) = outlook(&calendar, self.time);
-        let present = |it: &TradingCalendar| {
-            let (phase, _) = outlook(&TradingCalendar { offsets: calendar.offsets.clone(), ..it.clone() }, self.time);
-            (phase, it.weekdays, it.periods.clone(), it.opening_auction, it.closing_auction)
-        };
-        let before = self.last_change(market).and(self.trading_calendars.get(&market)).map(present);
-        let current = (before != Some(present(&calendar))).then_some(phase);
-        self.apply_hours(
-            &SetTradingHours { market, changes: Vec::new(), calendar: Some(calendar), older_form: false },
-            &changes,
-            current,
-        )
+        let in_force = self.last_change(market).and(self.trading_calendars.get(&market));
+        let old = in_force.map(|it| TradingCalendar { offsets: calendar.offsets.clone(), ..it.clone() });
+        let before = old.map_or(Phase::Closed, |old| outlook(&old, self.time).0);
+        let set = SetTradingHours { market, changes, calendar: Some(calendar), older_form: false };
+        self.apply_hours(&set, &set.changes, (!is_edit || before != phase).then_some(phase))
     }
 
     /// Schedules the changes that a market's calendar gives from a time to the next close.

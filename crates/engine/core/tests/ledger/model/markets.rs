@@ -121,7 +121,7 @@ impl Model {
 
     pub(super) fn apply_market_command(&mut self, body: &Body) -> Vec<EventBody> {
         if let Some((market, calendar)) = self.requested_calendar(body) {
-            return self.run_calendar(market, calendar.expect("checked"));
+            return self.run_calendar(market, calendar.expect("checked"), matches!(body, Body::EditTradingCalendar(_)));
         }
         match body {
             Body::SetMarketPhase(set) => self.set_phase_manually(set),
