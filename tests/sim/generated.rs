@@ -28,6 +28,8 @@ const PAUSE_MS_MAX: u64 = 600;
 const BATCH_MAX: u64 = 24;
 /// The number of further commands that are drawn for each request, in search of kinds that were never applied.
 const UNCOVERED_DRAWS: u64 = 100;
+/// The number of those commands that are sent for one kind. The ledger rejects most attempts at a rare kind.
+const UNCOVERED_ATTEMPTS: usize = 4;
 /// The probability, in percent, that a request starts a new command mix. Each mix omits many kinds.
 const NEW_MIX_PERCENT: u64 = 20;
 /// The probability, in percent, that accounting commands and text keys are added to a mix. The generator starts to
@@ -113,21 +115,22 @@ impl Workload<'_> {
         commands.iter().map(|command| self.to_wire(command)).collect::<Option<_>>().unwrap_or_default()
     }
 
-    /// Returns at most one command of each kind that has not been applied yet, so that a short run covers rare kinds.
+    /// Returns a few commands of each kind that has not been applied yet, so that a short run covers rare kinds.
     fn generate_uncovered(&mut self) -> Vec<api::Command> {
         let sent = self.generator.sent.len();
-        let mut by_kind = BTreeMap::new();
+        let mut by_kind: BTreeMap<_, Vec<_>> = BTreeMap::new();
         for _ in 0..UNCOVERED_DRAWS {
             if let [command] = self.draw().as_slice()
                 && !command.linked
                 && !self.mirror.applied.contains_key(command.body.name())
             {
-                by_kind.insert(command.body.name(), command.clone());
+                by_kind.entry(command.body.name()).or_default().push(command.clone());
             }
             // Later commands must not repeat or refer to a draw that is discarded.
             self.generator.sent.truncate(sent);
         }
-        by_kind.values().filter_map(|command| self.to_wire(command)).collect()
+        let attempts = by_kind.values().flat_map(|commands| commands.iter().take(UNCOVERED_ATTEMPTS));
+        attempts.filter_map(|command| self.to_wire(command)).collect()
     }
 
     /// Draws one command or one linked chain from the generator.
