@@ -65,7 +65,9 @@ class FakeNode(
         queries_pb2_grpc.add_QueryServiceServicer_to_server(self, self._server)
         cluster_pb2_grpc.add_ClusterServiceServicer_to_server(self, self._server)
         positions = {"ListPositions": grpc.unary_unary_rpc_method_handler(lambda *_: self.list_positions())}
-        self._server.add_generic_rpc_handlers([grpc.method_handlers_generic_handler("counterfoil.v1.TradingService", positions)])
+        self._server.add_generic_rpc_handlers(
+            [grpc.method_handlers_generic_handler("counterfoil.v1.TradingService", positions)]
+        )
         assert self._server.add_insecure_port(self.endpoint), f"port {self.port} is in use: set COUNTERFOIL_TEST_PORTS"
         self._server.start()
 
