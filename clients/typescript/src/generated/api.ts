@@ -3288,7 +3288,8 @@ export interface TradingCalendarInput {
 }
 
 /** Changes the dates of a market's calendar atomically. Dates are YYYY-MM-DD. The market changes its phase only if the
- * edit changes the phase that is scheduled now. The event `trading_hours_set` reports the resulting calendar. */
+ * edit changes the phase that is scheduled now. The event `trading_hours_set` reports the resulting calendar, and its
+ * changes up to the next close. */
 export interface EditTradingCalendar {
   marketId: number;
   /** The dates that become holidays. */
@@ -3299,7 +3300,7 @@ export interface EditTradingCalendar {
   earlyCloses: EarlyClose[];
   /** The dates that close at the usual time again. */
   removeEarlyCloses: string[];
-  /** The new last trading date. If empty, the calendar keeps its last date, unless it has already run out. */
+  /** The new last trading date. If empty, the calendar keeps its last date. */
   lastDate: string;
   /** Whether the calendar continues indefinitely, unless `last_date` is set. */
   removeLastDate: boolean;
@@ -3309,7 +3310,8 @@ export interface EditTradingCalendar {
 }
 
 /** Changes the dates of a market's calendar atomically. Dates are YYYY-MM-DD. The market changes its phase only if the
- * edit changes the phase that is scheduled now. The event `trading_hours_set` reports the resulting calendar. */
+ * edit changes the phase that is scheduled now. The event `trading_hours_set` reports the resulting calendar, and its
+ * changes up to the next close. */
 export interface EditTradingCalendarInput {
   marketId?: number | string;
   /** The dates that become holidays. */
@@ -3320,7 +3322,7 @@ export interface EditTradingCalendarInput {
   earlyCloses?: ReadonlyArray<EarlyCloseInput>;
   /** The dates that close at the usual time again. */
   removeEarlyCloses?: ReadonlyArray<string>;
-  /** The new last trading date. If empty, the calendar keeps its last date, unless it has already run out. */
+  /** The new last trading date. If empty, the calendar keeps its last date. */
   lastDate?: string;
   /** Whether the calendar continues indefinitely, unless `last_date` is set. */
   removeLastDate?: boolean;
@@ -4985,7 +4987,7 @@ export interface AuctionCalled {
   untilTime: bigint;
 }
 
-/** A mass cancel was executed. */
+/** A mass cancel was executed. For CancelMarketOrders, `account_id` is 0, and the cancellations follow this event. */
 export interface MassCancelled {
   accountId: bigint;
   marketId: number;
