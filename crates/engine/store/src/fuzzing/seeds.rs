@@ -21,7 +21,7 @@ use crate::vote::{self, VoteCopy, VoteFile};
 use crate::{Position, StoreError, snapshot};
 use counterfoil_core::codec::Encode as _;
 use counterfoil_core::command::Proposal;
-use counterfoil_core::event::{Effects, Record};
+use counterfoil_core::event::{Effects, EventBody, Record};
 use counterfoil_core::types::{LogIndex, Sequence, Stamp, Term, Timestamp};
 use counterfoil_core::{Decode as _, HashSeed, Ledger, MemoryHistory};
 
@@ -131,7 +131,11 @@ pub fn commands() -> Vec<Vec<u8>> {
 /// Returns a few encoded journal records for each event type.
 #[must_use]
 pub fn records() -> Vec<Vec<u8>> {
-    let records = run_workload(ENTRIES_LONG).records;
+    let mut records = run_workload(ENTRIES_LONG).records;
+    // Only a server resolves lots, so the workload has no such event.
+    let mut resolved = records[0].view().to_record();
+    resolved.events[0].body = EventBody::LotsResolved(Box::default());
+    records.push(resolved);
     let kinds = |record: &Record| {
         let bytes = record.view().to_bytes();
         let kinds = record.events.iter().filter_map(|event| event.body.to_bytes().first().copied());
