@@ -59,6 +59,8 @@ fn calendar(wire: &pb::SetTradingHours) -> Validated<Option<TradingCalendar>> {
     let mut calendar = TradingCalendar::from_wire(given, "calendar")?;
     if wire.changes.is_empty() {
         calendar.offsets = offsets(&given.zone, "calendar.zone")?;
+    } else {
+        forbid(calendar.last_day.is_some(), "calendar.last_date", "cannot be combined with changes")?;
     }
     Ok(Some(calendar))
 }

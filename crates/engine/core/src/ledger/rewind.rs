@@ -13,11 +13,11 @@ impl Ledger {
     /// Cancel-all and session timers, timed auctions and unconfirmed trade reports keep their remaining duration, and
     /// a lot whose last day has not ended by `to` is usable again. Deadlines that clients specified stay as they are.
     /// Orders and pending transfers that have expired stay expired. Closed days that have not ended by `to` are
-    /// reopened. A running calendar continues with its first change after `to`.
+    /// reopened. A market with a running calendar enters the phase that is scheduled for `to`.
     pub fn rewind_time(&mut self, to: Timestamp) {
         let Some(by) = self.header.time.0.checked_sub(to.0) else { return };
         self.touch(Table::Header, HEADER_SLOT);
-        self.header.time = to;
+        let from = std::mem::replace(&mut self.header.time, to);
         self.header.closed_through = self.header.closed_through.min(Some(Day(Day::of(to).0 - 1)));
         let earlier = |at: Timestamp| Timestamp(at.0.saturating_sub(by));
         for timer in self.deadlines.clone() {
@@ -39,7 +39,7 @@ impl Ledger {
         let orders = self.orders.entries.iter().filter_map(|(_, entry)| entry.deadline());
         self.deadlines.extend(orders.filter(|deadline| deadline.at > to));
         for market in 0..self.markets.len() {
-            self.schedule_session(market, to);
+            self.rewind_calendar(market, from);
         }
         self.unexpire_lots();
     }
@@ -49,12 +49,39 @@ impl Ledger {
 mod tests {
     use crate::command::{
         AuctionRules, Body, CancelAllAfter, CancelSessionAfter, NewOrder, PhaseChange, PriceBands, SetAuctionRules,
-        SetMarketSchedule, SetPriceBands,
+        SetMarketSchedule, SetPriceBands, SetTradingHours, TradingCalendar, TradingPeriod, UtcOffset,
     };
     use crate::fixture::{ANN, BOB, BOLT_USD, Exchange, USD, limit, pending};
-    use crate::types::{Phase, SessionId, Side, TimeInForce, Timestamp};
+    use crate::types::{Phase, SessionId, Side, Text, TimeInForce, Timestamp};
 
     const SECOND: u64 = 1_000_000_000;
+
+    #[test]
+    fn a_market_closes_if_the_new_time_is_outside_its_hours() {
+        const HOUR: u64 = 3_600 * SECOND;
+        let mut exchange = Exchange::new();
+        exchange.raise();
+        exchange.time = (240 + 10) * HOUR;
+        let calendar = Some(TradingCalendar {
+            zone: Text::cut("UTC"),
+            weekdays: 0b111_1111,
+            periods: vec![TradingPeriod { open: 9 * 60, close: 17 * 60 }],
+            opening_auction: 0,
+            closing_auction: 0,
+            holidays: Vec::new(),
+            early_closes: Vec::new(),
+            last_day: None,
+            offsets: vec![UtcOffset::default()],
+        });
+        let hours = SetTradingHours { market: BOLT_USD, changes: Vec::new(), calendar, older_form: false };
+        exchange.accept(Body::SetTradingHours(Box::new(hours)));
+
+        exchange.ledger.rewind_time(Timestamp((120 + 20) * HOUR));
+        for (hour, phase) in [(21, Phase::Closed), (24 + 10, Phase::Continuous)] {
+            exchange.wait_until((120 + hour) * HOUR);
+            assert_eq!(exchange.ledger.market(BOLT_USD).map(|market| market.phase), Some(phase));
+        }
+    }
 
     #[test]
     fn timers_keep_their_remaining_duration_and_other_deadlines_stay() {

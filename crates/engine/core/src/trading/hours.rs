@@ -130,6 +130,19 @@ impl Ledger {
         Ok(())
     }
 
+    /// Continues a running calendar after the ledger's time was set back from `from`. If the calendar has another phase
+    /// for the new time, that phase is due at once.
+    pub(crate) fn rewind_calendar(&mut self, market: Slot, from: Timestamp) {
+        let Some(calendar) = self.running_calendar(self.markets[market].market.id) else { return };
+        let at = Timestamp(self.time().0 + 1);
+        let phase = calendar.phase_at(at);
+        let mut changes = calendar.next_session(at);
+        if phase != calendar.phase_at(from) {
+            changes.insert(0, PhaseChange { at, phase });
+        }
+        self.replace_schedule(market, &changes);
+    }
+
     /// If the market has a running calendar, replaces its schedule with the changes from `after` to the next close.
     pub(crate) fn schedule_session(&mut self, market: Slot, after: Timestamp) {
         let Some(calendar) = self.running_calendar(self.markets[market].market.id) else { return };

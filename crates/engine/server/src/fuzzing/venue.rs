@@ -32,7 +32,8 @@ pub(super) fn commands() -> Vec<Body> {
         Body::SuspendMarket(pb::SuspendMarket { market_id, suspended: true }),
         Body::SetReferencePrice(pb::SetReferencePrice { market_id, price: 100 }),
         Body::SetAuctionRules(pb::SetAuctionRules { market_id, rules, seed: 5 }),
-        Body::SetTradingHours(Box::new(pb::SetTradingHours { market_id, changes, calendar })),
+        Body::SetTradingHours(Box::new(pb::SetTradingHours { market_id, changes, calendar: None })),
+        Body::SetTradingHours(Box::new(pb::SetTradingHours { market_id, changes: Vec::new(), calendar })),
         Body::EditTradingCalendar(Box::new(pb::EditTradingCalendar {
             market_id,
             add_holidays: vec!["2027-12-31".to_owned()],

@@ -85,6 +85,14 @@ fn hours(calendar: pb::TradingCalendar) -> Wire {
 }
 
 #[test]
+fn a_fixed_schedule_has_no_last_date() {
+    const CLOSE: pb::PhaseChange = pb::PhaseChange { time: 1, phase: pb::Phase::Closed as i32 };
+    let cases: &[Case<Box<pb::SetTradingHours>>] = &[(|it| it.changes = vec![CLOSE], "calendar.last_date", NotAllowed)];
+    let valid = pb::SetTradingHours { market_id: 1, changes: vec![], calendar: Some(calendar()) };
+    check(&Box::new(valid), (Wire::SetTradingHours, "set_trading_hours"), cases);
+}
+
+#[test]
 fn calendar_edits_are_validated() {
     let cases: &[Case<Box<pb::EditTradingCalendar>>] = &[
         (|it| it.market_id = 0, "market_id", Missing),
