@@ -163,7 +163,6 @@ fn only_the_store_touches_files() {
         "crates/engine/node/src/config",
         "crates/platform/net/src/tls",
         "src/main.rs",
-        "crates/api/proto/build.rs",
     ];
     let mut problems = Vec::new();
     for source in sources(&["src", "crates"]).iter().filter(|source| source.is_product()) {
