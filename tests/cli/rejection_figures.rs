@@ -1,4 +1,4 @@
-//! The figures of a rejection, as `ctl`, generated gRPC stubs and the Rust client receive them.
+//! The details of a rejection, as `ctl`, generated gRPC stubs and the Rust client receive them.
 
 use counterfoil::client::names::Names;
 use counterfoil::client::{Client, ClientOptions, rejections};
@@ -58,7 +58,7 @@ async fn generated_stubs_read_the_figures_that_ctl_prints() {
     };
     assert_eq!(first.figures.as_deref(), Some(&figures));
 
-    // The figures do not follow the balance.
+    // The details do not follow the balance.
     ctl(&dev, 0, "transfer create --debit 1 --credit 7 --asset USD --amount 500");
     let retried = commands.execute(request).await.expect("a response").into_inner().result;
     assert_eq!(retried, Some(pb::CommandResult { duplicate: true, ..first.clone() }));

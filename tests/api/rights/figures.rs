@@ -1,4 +1,4 @@
-//! Redaction of the figures of a rejection.
+//! Redaction of the details of a rejection.
 
 use counterfoil::proto::v1 as pb;
 use pb::command::Body;

@@ -2831,17 +2831,17 @@ class RejectionFigures:
     values include the earlier commands or legs.
     """
 
-    # The account that the figures describe.
+    # The account that the rejection concerns.
     account_id: int = 0
-    # The credit account of the transfer or leg that the figures describe.
+    # The credit account of the transfer or leg that the rejection concerns.
     counterparty_id: int = 0
-    # The account's plant, if the figures describe an item in a stock location.
+    # The account's plant, if the rejection concerns an item in a stock location.
     plant_id: int = 0
     # The market of the prices.
     market_id: int = 0
     # The asset of the amounts.
     asset_id: int = 0
-    # The lot that the figures describe.
+    # The lot that the rejection concerns.
     lot: str = ""
     # The amount that the command has to spend or reserve, including fees. For a changed order, only the increase.
     required: ExactOrNone = ExactOrNone()
@@ -2901,7 +2901,7 @@ class RejectionFigures:
     cancelled_at_sequence: int = 0
     # The correction that replaced the trade.
     replaced_by_trade_id: int = 0
-    # True if the caller may not read the account that the figures describe. No other field is set then.
+    # True if the caller may not read the account that the rejection concerns. No other field is set then.
     hidden: bool = False
 
 
@@ -3031,7 +3031,7 @@ class EditTradingCalendar:
     """Changes the dates of a market's calendar atomically.
 
     Dates are YYYY-MM-DD. The market changes its phase only if the edit changes the phase that is scheduled now. The
-    event `trading_hours_set` reports the resulting calendar.
+    event `trading_hours_set` reports the resulting calendar, and its changes up to the next close.
     """
 
     market_id: int = 0
@@ -3043,7 +3043,7 @@ class EditTradingCalendar:
     early_closes: Sequence[EarlyClose] = ()
     # The dates that close at the usual time again.
     remove_early_closes: Sequence[str] = ()
-    # The new last trading date. If empty, the calendar keeps its last date, unless it has already run out.
+    # The new last trading date. If empty, the calendar keeps its last date.
     last_date: Date = Date()
     # Whether the calendar continues indefinitely, unless `last_date` is set.
     remove_last_date: bool = False
@@ -4189,7 +4189,10 @@ class AuctionCalled:
 
 @dataclass(frozen=True, kw_only=True)
 class MassCancelled:
-    """A mass cancel was executed."""
+    """A mass cancel was executed.
+
+    For CancelMarketOrders, `account_id` is 0, and the cancellations follow this event.
+    """
 
     account_id: int = 0
     market_id: int = 0

@@ -3025,17 +3025,17 @@ export interface LotExpired {
 /** The values that the ledger compared when it rejected a command. Only the fields that apply are set, and an amount
  * beyond 63 bits is omitted. In a linked chain or a transaction, the values include the earlier commands or legs. */
 export interface RejectionFigures {
-  /** The account that the figures describe. */
+  /** The account that the rejection concerns. */
   accountId: bigint;
-  /** The credit account of the transfer or leg that the figures describe. */
+  /** The credit account of the transfer or leg that the rejection concerns. */
   counterpartyId: bigint;
-  /** The account's plant, if the figures describe an item in a stock location. */
+  /** The account's plant, if the rejection concerns an item in a stock location. */
   plantId: number;
   /** The market of the prices. */
   marketId: number;
   /** The asset of the amounts. */
   assetId: number;
-  /** The lot that the figures describe. */
+  /** The lot that the rejection concerns. */
   lot: string;
   /** The amount that the command has to spend or reserve, including fees. For a changed order, only the increase. */
   required?: bigint;
@@ -3095,7 +3095,7 @@ export interface RejectionFigures {
   cancelledAtSequence: bigint;
   /** The correction that replaced the trade. */
   replacedByTradeId: bigint;
-  /** True if the caller may not read the account that the figures describe. No other field is set then. */
+  /** True if the caller may not read the account that the rejection concerns. No other field is set then. */
   hidden: boolean;
 }
 

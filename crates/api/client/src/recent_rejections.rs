@@ -1,4 +1,4 @@
-//! The figures of a client's latest rejections. `rejections::numbers` needs them, because it is not given the result.
+//! The details of a client's latest rejections. `rejections::numbers` needs them, because it is not given the result.
 
 use std::collections::VecDeque;
 use std::sync::{Mutex, PoisonError};

@@ -1,4 +1,4 @@
-//! Names a rejection, and formats the figures in its result.
+//! Names a rejection, and formats the details in its result.
 
 use std::time::Duration;
 
@@ -21,7 +21,7 @@ pub fn name(number: i32) -> String {
         .map_or_else(|_| number.to_string(), |reason| reason.as_str_name().trim_start_matches("REJECTION_").to_owned())
 }
 
-/// Formats the figures of a rejection, such as `Account 7, asset USD, required 5.00 USD, available 1.00 USD.`
+/// Formats the details of a rejection, such as `Account 7, asset USD, required 5.00 USD, available 1.00 USD.`
 pub async fn describe(client: &Client, figures: &api::RejectionFigures) -> String {
     if figures.hidden {
         return "The cause is in an account that you may not read.".to_owned();
@@ -33,7 +33,7 @@ pub async fn describe(client: &Client, figures: &api::RejectionFigures) -> Strin
     text + "."
 }
 
-/// Describes the leg that caused a rejection, and the figures in the result. Returns `None` if it has neither.
+/// Describes the leg that caused a rejection, and the details in the result. Returns `None` if it has neither.
 pub async fn details(client: &Client, _: &mut Names, body: &Body, result: &api::CommandResult) -> Option<String> {
     let mut sentences = Vec::new();
     if let Some(index) = (result.rejected_leg as usize).checked_sub(1) {
@@ -50,7 +50,7 @@ pub async fn details(client: &Client, _: &mut Names, body: &Body, result: &api::
 }
 
 /// Like [`describe`], for a caller that does not have the result. Returns `None` unless the command is among the last
-/// 64 with figures that [`Client::execute`] or [`Client::submit`] sent through this client or a clone.
+/// 64 with details that [`Client::execute`] or [`Client::submit`] sent through this client or a clone.
 pub async fn numbers(client: &Client, _: &mut Names, body: &Body, rejection: Rejection) -> Option<String> {
     let figures = client.rejected.find(body, rejection)?;
     Some(describe(client, &figures).await)

@@ -1,4 +1,4 @@
-//! The figures of a rejection: the values that the ledger compared when it rejected a command.
+//! The details of a rejection: the values that the ledger compared when it rejected a command.
 
 use crate::codec::{record, tagged};
 use crate::rejection::Rejection;
@@ -22,20 +22,20 @@ impl From<Rejection> for Rejected {
 }
 
 tagged! {
-    /// One value that explains a rejection. Figures that reveal an account's state must include [`Figure::Account`],
-    /// because the server redacts by that figure.
+    /// One value that explains a rejection. Details that reveal an account's state must include [`Figure::Account`],
+    /// because the server redacts by that account.
     pub enum Figure {
-        /// The account that the figures describe.
+        /// The account that the rejection concerns.
         1 => Account(AccountId),
-        /// The credit account of the transfer or leg that the figures describe.
+        /// The credit account of the transfer or leg that the rejection concerns.
         2 => Counterparty(AccountId),
-        /// The account's plant, if the figures describe an item in a stock location.
+        /// The account's plant, if the rejection concerns an item in a stock location.
         3 => Plant(PlantId),
         /// The market of the prices.
         4 => Market(MarketId),
         /// The asset of the amounts.
         5 => Asset(AssetId),
-        /// The lot that the figures describe.
+        /// The lot that the rejection concerns.
         6 => Lot(Code),
         /// The amount that the command has to spend or reserve, including fees.
         7 => Required(i128),

@@ -93,7 +93,7 @@ pub(crate) enum Rule {
     IssueAfterCompletion,
     /// Proposals can add volumes to the archive and move the horizons.
     Archive,
-    /// The record of a rejection has the figures that the ledger compared.
+    /// The record of a rejection has the details that the ledger compared.
     RejectionFigures,
     /// A disassembly, an undone completion and a return to a supplier use the lots in their goods' history.
     LotsResolved,

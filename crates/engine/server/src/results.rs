@@ -6,7 +6,7 @@
 //! changes. It is omitted if that event is archived and cannot be read in time, so that the result of a new command
 //! never depends on the archive.
 //!
-//! Below feature level 4, a record cannot hold the figures of a rejection, so only the first response has them.
+//! Below feature level 4, a record cannot hold the details of a rejection, so only the first response has them.
 
 use std::collections::HashMap;
 use std::sync::Arc;
@@ -224,7 +224,7 @@ impl ResponseBuilder {
     }
 }
 
-/// Builds a result with a trade report or figures, without what the caller may not read of them.
+/// Builds a result with a trade report or details, without what the caller may not read of them.
 #[cold]
 fn redacted_result(given: &[u8], summary: &Summary, duplicate: bool, caller: &Caller) -> pb::CommandResult {
     let mut result = result(given, summary, duplicate);

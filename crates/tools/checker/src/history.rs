@@ -208,8 +208,8 @@ fn omits_archived_order(received: &api::CommandResult, whole: &api::CommandResul
         && *received == api::CommandResult { order: None, ..whole.clone() }
 }
 
-/// Returns whether a received result matches the complete result. Balances and figures may be missing: they are
-/// redacted for a principal that was suspended before the response was sent, and a retry has no figures below feature
+/// Returns whether a received result matches the complete result. Balances and details may be missing: they are
+/// redacted for a principal that was suspended before the response was sent, and a retry has no details below feature
 /// level 4.
 pub(crate) fn matches_result(received: &api::CommandResult, whole: &api::CommandResult) -> bool {
     let balances_match = received.balances.iter().all(|left| whole.balances.contains(left));

@@ -21,7 +21,7 @@ pub fn error(summary: &str, rejection: i32, numbers: Option<String>) -> CliError
     CliError::Rejected(format!("{summary}. {}", sentences.join(" ")))
 }
 
-/// Returns the figures of a rejection, and advice if the command is known.
+/// Returns the details of a rejection, and advice if the command is known.
 pub async fn details(
     client: &Client,
     names: &mut Names,
@@ -57,7 +57,7 @@ fn advice(body: &Body, result: &api::CommandResult) -> Option<&'static str> {
     })
 }
 
-/// Looks up how a transaction ended. The ledger keeps only pending transactions, so the figures cannot include this.
+/// Looks up how a transaction ended. The ledger keeps only pending transactions, so the details cannot include this.
 async fn final_state(client: &Client, body: &Body) -> Option<String> {
     let transaction_id = match body {
         Body::PostTransaction(it) => it.transaction_id.clone(),

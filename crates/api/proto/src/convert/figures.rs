@@ -1,17 +1,17 @@
-//! The figures of a rejection.
+//! The details of a rejection.
 
 use super::ToWire;
 use crate::v1 as pb;
 use counterfoil_core::figures::{Figure, Rejected};
 
-/// The event has only the reason. The figures are in the result, where they are redacted.
+/// The event has only the reason. The details are in the result, where they are redacted.
 impl ToWire<i32> for Rejected {
     fn to_wire(&self) -> i32 {
         self.reason.to_wire()
     }
 }
 
-/// Converts the figures of a rejection. Returns `None` if there are none.
+/// Converts the details of a rejection. Returns `None` if there are none.
 pub(super) fn figures(figures: &[Figure]) -> Option<Box<pb::RejectionFigures>> {
     if figures.is_empty() {
         return None;

@@ -181,7 +181,7 @@ impl<M: WithResults> ResultWriter<M> {
     }
 }
 
-/// Writes the encoding of a [`result`] without figures, in field number order.
+/// Writes the encoding of a [`result`] without details, in field number order.
 fn write_result(given: &[u8], summary: &Summary, duplicate: bool, out: &mut impl BufMut) {
     write_bytes(1, &keys::id_of(given).0.to_be_bytes(), out);
     write_number(2, summary.rejection.map_or(0, |rejection| u64::from(rejection.number())), out);

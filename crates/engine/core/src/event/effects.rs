@@ -70,7 +70,7 @@ impl Effects {
         self.unrecorded_figures.push((rejection, figures));
     }
 
-    /// Returns the figures of a rejection below feature level 4. Its record cannot hold them, so only the first
+    /// Returns the details of a rejection below feature level 4. Its record cannot hold them, so only the first
     /// response has them.
     #[must_use]
     pub fn unrecorded_figures(&self, rejection: Sequence) -> Option<&[Figure]> {

@@ -1,6 +1,6 @@
-//! Carries the figures of a rejection from the check that fails to the command's record.
+//! Carries the details of a rejection from the check that fails to the command's record.
 //!
-//! Checks return a one-byte [`Rejection`] and leave their figures here, so a command that succeeds builds no figures.
+//! Checks return a one-byte [`Rejection`] and leave their details here, so a command that succeeds builds no details.
 
 use std::cell::{Cell, RefCell};
 
@@ -20,13 +20,13 @@ pub(crate) struct Explanation {
 }
 
 impl Explanation {
-    /// Must run before each command. Queries also run checks, and their figures must never reach a record.
+    /// Must run before each command. Queries also run checks, and their details must never reach a record.
     #[inline]
     pub(crate) fn clear(&self) {
         self.reason.set(None);
     }
 
-    /// Uses the figures of the check that just failed for a more specific reason.
+    /// Uses the details of the check that just failed for a more specific reason.
     pub(crate) fn restate(&self, reason: Rejection) -> Rejection {
         assert!(self.reason.replace(Some(reason)).is_some(), "the failed check has no figures");
         reason
@@ -48,7 +48,7 @@ impl Ledger {
         self.emit(EventBody::Rejected(rejected), effects);
     }
 
-    /// States the figures of a failed check, and returns its reason.
+    /// States the details of a failed check, and returns its reason.
     #[cold]
     pub(crate) fn explain(&self, reason: Rejection, figures: impl IntoIterator<Item = Figure>) -> Rejection {
         let mut stated = self.explanation.figures.borrow_mut();
@@ -58,7 +58,7 @@ impl Ledger {
         reason
     }
 
-    /// Like [`Self::explain`], for figures about one asset of an account.
+    /// Like [`Self::explain`], for details about one asset of an account.
     #[cold]
     pub(crate) fn explain_for(
         &self,

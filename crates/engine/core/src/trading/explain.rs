@@ -1,4 +1,4 @@
-//! The figures of rejections that a market's terms cause.
+//! The details of rejections that a market's terms cause.
 
 use crate::figures::Figure;
 use crate::ledger::Ledger;

@@ -1,4 +1,4 @@
-//! Checks the figures of the rejections that random commands cause.
+//! Checks the details of the rejections that random commands cause.
 
 use counterfoil_core::Rejection;
 use counterfoil_core::command::{Body, Command};
@@ -12,7 +12,7 @@ macro_rules! figure {
     };
 }
 
-/// Asserts that the figures justify the rejection, and that they agree with the balances that the postings give.
+/// Asserts that the details justify the rejection, and that they agree with the balances that the postings give.
 pub fn check(rejected: &Rejected, command: &Command, level: u32, fold: &Fold) {
     if level <= 3 {
         assert!(rejected.figures.is_empty(), "a released level must not record figures: {rejected:?}");

@@ -1,4 +1,4 @@
-//! Prints the figures of a rejection.
+//! Prints the details of a rejection.
 
 use std::fmt::Write;
 
@@ -8,7 +8,7 @@ use counterfoil_core::reply::Summary;
 
 use super::names::Names;
 
-/// Prints the figures of the last record. Amounts are in smallest units.
+/// Prints the details of the last record. Amounts are in smallest units.
 pub fn print(records: &[Record], names: &Names, out: &mut String) {
     let summary = Summary::of(records.last().expect("a command precedes the query").view());
     let text = |figure: &Figure| match figure {
