@@ -78,23 +78,27 @@ pub async fn export(
 async fn poll_ledger(source: Source, seen: &[Timeline], new_client: &dyn Fn() -> Option<Client>) -> (Client, Timeline) {
     loop {
         sleep(TICK).await;
-        let mut probe = source.clone();
-        // The source reports its own failures to reach the cluster.
-        if source.end().await.is_err()
-            && let Some(client) = new_client()
-        {
-            probe.client = client;
-        }
-        if let Some(other) = other_timeline(&probe, seen).await {
-            return (probe.client, other);
+        if let Some(found) = find_other_timeline(source.clone(), seen, new_client).await {
+            return found;
         }
     }
 }
 
-/// Returns the ledger's current timeline, if the cluster responds and the export has not been on that timeline or
-/// one of its descendants.
-async fn other_timeline(source: &Source, seen: &[Timeline]) -> Option<Timeline> {
-    source.timelines().await.ok()?.pop().filter(|current| !seen.contains(current))
+/// Returns the ledger's current timeline and a client for it, if the cluster responds and the export has not been on
+/// that timeline or one of its descendants.
+async fn find_other_timeline(
+    mut source: Source,
+    seen: &[Timeline],
+    new_client: &dyn Fn() -> Option<Client>,
+) -> Option<(Client, Timeline)> {
+    // The source reports its own failures to reach the cluster.
+    if source.end().await.is_err()
+        && let Some(client) = new_client()
+    {
+        source.client = client;
+    }
+    let current = source.timelines().await.ok()?.pop()?;
+    if seen.contains(&current) { None } else { Some((source.client, current)) }
 }
 
 struct Exporter<'a, S> {
@@ -112,19 +116,31 @@ impl<S: Sink> Exporter<'_, S> {
         let mut seen = seen?;
         loop {
             let poll = poll_ledger(self.source.clone(), &seen, new_client);
-            let next = tokio::select! {
+            let (client, next) = tokio::select! {
                 result = self.run() => match result {
                     Ok(()) | Err(ExportError::Sink(_)) => return result,
-                    // A read may have reached the restored cluster before the poll did.
-                    Err(error) => other_timeline(&self.source, &seen).await.ok_or(error)?,
+                    Err(error) => {
+                        // A read may have reached the restored cluster before the poll did.
+                        let Some(found) = find_other_timeline(self.source.clone(), &seen, new_client).await else {
+                            self.commit_before_failing().await;
+                            return Err(error);
+                        };
+                        found
+                    }
                 },
-                (client, next) = poll => {
-                    self.source.client = client;
-                    next
-                }
+                found = poll => found,
             };
+            self.source.client = client;
             seen.push(next);
         }
+    }
+
+    /// Commits the rows that preceded an error of the source. They are valid unless a restore caused the error.
+    async fn commit_before_failing(&mut self) {
+        if let Err(error) = self.sink.close().await {
+            tracing::warn!("{error}; the next start exports the uncommitted rows");
+        }
+        self.report_committed();
     }
 
     /// Exports, and retries after failures of the sink.
@@ -186,11 +202,11 @@ impl<S: Sink> Exporter<'_, S> {
         tracing::info!(ledger_id = cursor.ledger_id, from_sequence = cursor.sequence + 1, "exporting");
         let mut written = cursor.sequence;
         let mut batches = source.read(cursor);
-        let result = loop {
+        loop {
             source.metrics.written_sequence.set(written.cast_signed());
             self.report_committed();
             if written >= last || stopping.is_cancelled() {
-                break Ok(());
+                break;
             }
             match stopping.run_until_cancelled(timeout(TICK, batches.next())).await {
                 Some(Ok(Ok(batch))) => {
@@ -201,15 +217,14 @@ impl<S: Sink> Exporter<'_, S> {
                         source.metrics.count_rows(table, rows);
                     }
                 }
-                Some(Ok(Err(error))) => break Err(error),
+                Some(Ok(Err(error))) => return Err(error),
                 Some(Err(_)) => self.sink.tick().await?,
                 None => {}
             }
-        };
-        // The rows before an error of the source are valid, so they are committed too.
-        let closed = self.sink.close().await;
-        self.has_reached_end = written >= last && closed.is_ok();
-        result.and(closed.map_err(ExportError::from))
+        }
+        self.sink.close().await?;
+        self.has_reached_end = written >= last;
+        Ok(())
     }
 
     fn report_committed(&self) {
