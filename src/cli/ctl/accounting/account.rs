@@ -5,7 +5,7 @@ use bytes::Bytes;
 use super::accounts;
 use crate::cli::ctl::base::keys::user_data;
 use crate::cli::ctl::base::values::{above_zero, parse};
-use crate::cli::ctl::base::{Account, CliError, ConsistencyArgs, Context, Key, PageArgs, print, words};
+use crate::cli::ctl::base::{Account, CliError, ConsistencyArgs, Context, Key, ListArgs, print, words};
 use crate::cli::table::Table;
 use crate::client::{accounting, api, id_to_hex};
 
@@ -44,9 +44,7 @@ pub enum Verb {
         #[command(flatten)]
         filter: accounts::Filter,
         #[command(flatten)]
-        page: PageArgs,
-        #[command(flatten)]
-        fresh: ConsistencyArgs,
+        list: ListArgs,
     },
     /// Freeze an account: block all debits and credits, and cancel its orders
     Freeze(StateChange),
@@ -117,12 +115,12 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
             let account_id = context.account(&account).await?;
             context.show(api::GetAccountRequest { account_id, consistency: fresh.consistency() }, print_account).await
         }
-        Verb::List { filter, page, fresh } if filter != accounts::Filter::default() => {
-            accounts::list(context, filter, &page, fresh).await
+        Verb::List { filter, list } if filter != accounts::Filter::default() => {
+            accounts::list(context, filter, &list).await
         }
-        Verb::List { page, fresh, .. } => {
-            let request = api::ListAccountsRequest { page: None, consistency: fresh.consistency() };
-            context.list(request, &page, print_accounts).await
+        Verb::List { list, .. } => {
+            let request = api::ListAccountsRequest { page: None, consistency: list.consistency() };
+            context.list(request, &list.page, print_accounts).await
         }
         Verb::Freeze(change) => set_state(context, change, api::AccountState::Frozen).await,
         Verb::Unfreeze(change) => set_state(context, change, api::AccountState::Active).await,

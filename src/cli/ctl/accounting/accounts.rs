@@ -4,7 +4,7 @@ use clap::builder::NonEmptyStringValueParser;
 
 use super::arguments::{metadata_entry, metadata_filter};
 use crate::cli::ctl::base::words::{self, AccountType};
-use crate::cli::ctl::base::{Account, CliError, ConsistencyArgs, Context, Key, PageArgs};
+use crate::cli::ctl::base::{Account, CliError, Context, Key, ListArgs};
 use crate::cli::table::{Table, amount};
 use crate::client::{accounting, api};
 use api::command::Body;
@@ -90,14 +90,9 @@ pub async fn describe(context: &mut Context, args: Describe) -> Result<(), CliEr
     context.execute(args.key, Body::DescribeAccount(describe)).await
 }
 
-pub async fn list(
-    context: &mut Context,
-    filter: Filter,
-    page: &PageArgs,
-    fresh: ConsistencyArgs,
-) -> Result<(), CliError> {
+pub async fn list(context: &mut Context, filter: Filter, args: &ListArgs) -> Result<(), CliError> {
     let client = context.client.clone();
-    let consistency = fresh.consistency();
+    let consistency = args.consistency();
     let metadata = filter.metadata.unwrap_or_default();
     let query = api::ListNamedAccountsRequest {
         name_prefix: filter.prefix.unwrap_or_default(),
@@ -116,7 +111,7 @@ pub async fn list(
         }
         Ok(response)
     };
-    context.list_as::<api::ListNamedAccountsRequest, _>(query, page, complete, print).await
+    context.list_as::<api::ListNamedAccountsRequest, _>(query, &args.page, complete, print).await
 }
 
 /// Prints one row for each account and asset. Balances are on the account's normal side.

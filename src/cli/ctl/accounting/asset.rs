@@ -2,7 +2,7 @@
 
 use crate::cli::ctl::base::options::is_typed;
 use crate::cli::ctl::base::words::{self, AssetKind};
-use crate::cli::ctl::base::{CliError, ConsistencyArgs, Context, Key, PageArgs};
+use crate::cli::ctl::base::{CliError, ConsistencyArgs, Context, Key, ListArgs};
 use crate::cli::table::Table;
 use crate::client::api;
 
@@ -33,12 +33,7 @@ pub enum Verb {
         fresh: ConsistencyArgs,
     },
     /// List assets
-    List {
-        #[command(flatten)]
-        page: PageArgs,
-        #[command(flatten)]
-        fresh: ConsistencyArgs,
-    },
+    List(ListArgs),
 }
 
 pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
@@ -64,10 +59,9 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
                 print_assets(context, response.asset.as_slice()).await
             }
         }
-        Verb::List { page, fresh } => {
-            context
-                .list(api::ListAssetsRequest { page: None, consistency: fresh.consistency() }, &page, print_assets)
-                .await
+        Verb::List(list) => {
+            let request = api::ListAssetsRequest { page: None, consistency: list.consistency() };
+            context.list(request, &list.page, print_assets).await
         }
     }
 }

@@ -2,7 +2,7 @@
 
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
-use crate::cli::ctl::base::{Account, CliError, ConsistencyArgs, Context, PageArgs, Period};
+use crate::cli::ctl::base::{Account, CliError, Context, ListArgs, PageArgs, Period};
 use crate::cli::table::{HIDDEN, Table, amount, time};
 use crate::client::{api, id_to_hex};
 
@@ -23,17 +23,15 @@ pub enum Verb {
         #[command(flatten)]
         period: Period,
         #[command(flatten)]
-        page: PageArgs,
-        #[command(flatten)]
-        fresh: ConsistencyArgs,
+        list: ListArgs,
     },
 }
 
 pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
-    let Verb::List { account, asset, statement, period, page, fresh } = verb;
+    let Verb::List { account, asset, statement, period, list } = verb;
     let account_id = context.account(&account).await?;
     let asset_id = context.asset_id(asset.as_deref()).await?;
-    let consistency = fresh.consistency();
+    let consistency = list.consistency();
     let (from_time, until_time) = period.bounds();
     let request = api::ListPostingsRequest { account_id, asset_id, page: None, consistency, from_time, until_time };
     let balances =
@@ -59,7 +57,7 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
         lines.retain(|line| asset_id == 0 || line.posting.asset_id == asset_id);
         print_lines(context, &lines).await
     };
-    context.list_pages(request, &if statement { PageArgs::ALL } else { page }, show).await
+    context.list_pages(request, &if statement { PageArgs::ALL } else { list.page }, show).await
 }
 
 /// A posting, or an opening or closing balance.

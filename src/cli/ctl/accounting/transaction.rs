@@ -7,7 +7,7 @@ use super::legs::{Legs, read_amounts};
 use super::transaction_output::{print_changes, print_holds, print_leg_amounts, print_list, print_transaction};
 use crate::cli::ctl::base::keys::{command_id, text_key};
 use crate::cli::ctl::base::words::EntrySide;
-use crate::cli::ctl::base::{Account, CliError, ConsistencyArgs, Context, Key, PageArgs};
+use crate::cli::ctl::base::{Account, CliError, ConsistencyArgs, Context, Key, ListArgs, PageArgs};
 use crate::client::notation::TimeUnit;
 use crate::client::{ClientError, api, id_to_bytes, key_to_bytes, notation, rejections};
 use api::command::Body;
@@ -143,9 +143,7 @@ pub struct List {
     #[arg(long, value_name = "NAME")]
     prefix: Option<String>,
     #[command(flatten)]
-    page: PageArgs,
-    #[command(flatten)]
-    fresh: ConsistencyArgs,
+    list: ListArgs,
 }
 
 #[derive(Debug, clap::Args)]
@@ -156,9 +154,7 @@ pub struct Holds {
     #[arg(long, ignore_case = true, value_enum)]
     side: Option<EntrySide>,
     #[command(flatten)]
-    page: PageArgs,
-    #[command(flatten)]
-    fresh: ConsistencyArgs,
+    list: ListArgs,
 }
 
 fn lifetime(text: &str) -> Result<u32, notation::NotationError> {
@@ -319,14 +315,14 @@ async fn list(context: &mut Context, args: List) -> Result<(), CliError> {
         metadata_key: metadata.key,
         name_prefix: args.prefix.unwrap_or_default(),
         page: None,
-        consistency: args.fresh.consistency(),
+        consistency: args.list.consistency(),
     };
-    context.list(query, &args.page, print_list).await
+    context.list(query, &args.list.page, print_list).await
 }
 
 async fn holds(context: &mut Context, args: Holds) -> Result<(), CliError> {
     let account_id = context.account(&args.account).await?;
     let side = args.side.map_or(0, Into::into);
-    let request = api::ListHoldsRequest { account_id, side, page: None, consistency: args.fresh.consistency() };
-    context.list(request, &args.page, print_holds).await
+    let request = api::ListHoldsRequest { account_id, side, page: None, consistency: args.list.consistency() };
+    context.list(request, &args.list.page, print_holds).await
 }

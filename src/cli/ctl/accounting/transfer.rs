@@ -4,7 +4,7 @@ use bytes::Bytes;
 
 use crate::cli::ctl::base::keys::{command_id, id_or_key, one_line, text_key, user_data};
 use crate::cli::ctl::base::values::positive;
-use crate::cli::ctl::base::{Account, CliError, ConsistencyArgs, Context, Expiry, Key, PageArgs, Period, words};
+use crate::cli::ctl::base::{Account, CliError, ConsistencyArgs, Context, Expiry, Key, ListArgs, Period, words};
 use crate::cli::table::{Facts, Table, amount, nonzero, time};
 use crate::client::{api, id_to_hex};
 use crate::core::types::CommandId;
@@ -57,9 +57,7 @@ pub enum Verb {
         #[command(flatten)]
         period: Period,
         #[command(flatten)]
-        page: PageArgs,
-        #[command(flatten)]
-        fresh: ConsistencyArgs,
+        list: ListArgs,
     },
     /// Show a transfer
     Get {
@@ -157,20 +155,20 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
             context.execute(key, api::command::Body::VoidPending(void)).await
         }
         Verb::Reverse { transfer, amount, key } => reverse(context, &transfer, amount.as_deref(), key).await,
-        Verb::List { account, asset, code, user_data, period, page, fresh } => {
+        Verb::List { account, asset, code, user_data, period, list } => {
             let asset_id = context.asset_id(asset.as_deref()).await?;
             let (from_time, until_time) = period.bounds();
             let query = api::ListTransfersRequest {
                 account_id: context.account(&account).await?,
                 asset_id,
                 page: None,
-                consistency: fresh.consistency(),
+                consistency: list.consistency(),
                 from_time,
                 until_time,
                 code,
                 user_data: user_data.unwrap_or_default(),
             };
-            context.list_pages(query, &page, print_transfers).await
+            context.list_pages(query, &list.page, print_transfers).await
         }
         Verb::Get { transfer, fresh } => {
             let request = api::GetTransferRequest { transfer_id: transfer.id(), consistency: fresh.consistency() };

@@ -21,6 +21,6 @@ pub use self::context::Context;
 pub use self::keys::Key;
 pub use self::option_groups::{ConsistencyArgs, DecimalSeparator, Expiry, Period};
 pub use self::output::Output;
-pub use self::pages::PageArgs;
+pub use self::pages::{ListArgs, PageArgs};
 pub use crate::cli::error::CliError;
 pub use crate::cli::terminal::{print, warn};

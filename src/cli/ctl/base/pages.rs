@@ -6,6 +6,7 @@ use prost::{Message as _, Name};
 
 use super::context::Context;
 use super::json_pages::JsonPages;
+use super::option_groups::ConsistencyArgs;
 use super::output::Output;
 use crate::cli::error::CliError;
 use crate::cli::table::{Column, Sheet, Table, into_rows, table};
@@ -34,6 +35,21 @@ impl PageArgs {
     /// Creates page arguments for a subcommand that defines its own paging options.
     pub const fn new(limit: u32, newest_first: bool, page_token: String) -> Self {
         Self { limit, newest_first, page_token }
+    }
+}
+
+/// The paging and consistency options of a list.
+#[derive(Debug, clap::Args)]
+pub struct ListArgs {
+    #[command(flatten)]
+    pub page: PageArgs,
+    #[command(flatten)]
+    fresh: ConsistencyArgs,
+}
+
+impl ListArgs {
+    pub fn consistency(&self) -> Option<api::Consistency> {
+        self.fresh.consistency()
     }
 }
 

@@ -3,7 +3,7 @@
 use super::output::money;
 use super::settings::{named, pair, parsed, split, unknown};
 use crate::cli::ctl::base::values::{above_zero, in_units, parse, positive};
-use crate::cli::ctl::base::{CliError, ConsistencyArgs, Context, Key, PageArgs, print};
+use crate::cli::ctl::base::{CliError, ConsistencyArgs, Context, Key, ListArgs, print};
 use crate::cli::table::{Table, amount, nonzero};
 use crate::client::{amounts, api, dates, notation};
 
@@ -33,9 +33,7 @@ pub enum Verb {
         /// Product code or id
         product: String,
         #[command(flatten)]
-        page: PageArgs,
-        #[command(flatten)]
-        fresh: ConsistencyArgs,
+        list: ListArgs,
     },
     /// List the components required for a quantity of a product, at all levels, with their cost
     Explode {
@@ -55,9 +53,7 @@ pub enum Verb {
         /// Component code or id
         component: String,
         #[command(flatten)]
-        page: PageArgs,
-        #[command(flatten)]
-        fresh: ConsistencyArgs,
+        list: ListArgs,
     },
 }
 
@@ -107,12 +103,12 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
             let request = api::GetBomRequest { product_id, key, consistency: fresh.consistency() };
             context.show(request, async |context, response| print_boms(context, response.bom.as_slice()).await).await
         }
-        Verb::List { product, page, fresh } => {
+        Verb::List { product, list } => {
             // Each version is printed as several tables.
             context.require_non_spreadsheet()?;
             let product_id = context.names.item_asset(&product).await?.asset_id;
-            let request = api::ListBomsRequest { product_id, page: None, consistency: fresh.consistency() };
-            context.list(request, &page, print_boms).await
+            let request = api::ListBomsRequest { product_id, page: None, consistency: list.consistency() };
+            context.list(request, &list.page, print_boms).await
         }
         Verb::Explode { product, quantity, on, fresh } => {
             let product = context.names.item_asset(&product).await?;
@@ -121,11 +117,11 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
             let request = api::ExplodeBomRequest { product_id: product.asset_id, quantity, on_day: on, consistency };
             context.show(request, print_explosion).await
         }
-        Verb::WhereUsed { component, page, fresh } => {
+        Verb::WhereUsed { component, list } => {
             let component = context.names.item_asset(&component).await?;
-            let consistency = fresh.consistency();
+            let consistency = list.consistency();
             let request = api::ListWhereUsedRequest { component_id: component.asset_id, page: None, consistency };
-            context.list(request, &page, async |context, uses| print_uses(context, &component, uses).await).await
+            context.list(request, &list.page, async |context, uses| print_uses(context, &component, uses).await).await
         }
     }
 }

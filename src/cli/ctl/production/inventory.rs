@@ -4,7 +4,7 @@ use super::goods::{Goods, ItemLocation};
 use super::level::{has_level_3, require_level_3};
 use super::{disassembly, lots, on_hand, policies, stock_value};
 use crate::cli::ctl::base::values::{above_zero, in_units};
-use crate::cli::ctl::base::{Account, CliError, ConsistencyArgs, Context, Key, PageArgs, print, rejection, words};
+use crate::cli::ctl::base::{Account, CliError, ConsistencyArgs, Context, Key, ListArgs, print, rejection, words};
 use crate::cli::table::{Table, time};
 use crate::client::{api, dates, id_to_hex, stock};
 use api::command::Body;
@@ -82,9 +82,7 @@ pub enum Verb {
         /// Plant name or id
         plant: String,
         #[command(flatten)]
-        page: PageArgs,
-        #[command(flatten)]
-        fresh: ConsistencyArgs,
+        list: ListArgs,
     },
     /// List the lots of a location or a plant, or the accounts that hold a lot
     Lots(on_hand::Lots),
@@ -192,10 +190,10 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
             context.execute(key, body).await
         }
         Verb::OnHand(args) => on_hand::on_hand(context, args).await,
-        Verb::Reorder { plant, page, fresh } => {
+        Verb::Reorder { plant, list } => {
             let plant_id = context.names.plant(&plant).await?.plant_id;
-            let request = api::ListReorderRequest { plant_id, page: None, consistency: fresh.consistency() };
-            context.list(request, &page, on_hand::print_low).await
+            let request = api::ListReorderRequest { plant_id, page: None, consistency: list.consistency() };
+            context.list(request, &list.page, on_hand::print_low).await
         }
         Verb::Lots(args) => on_hand::list_lots(context, args).await,
         Verb::Trace { asset, lot, backward, fresh } => {

@@ -3,7 +3,7 @@
 use super::output::money;
 use super::suppliers::print_suppliers;
 use super::{details, item_define};
-use crate::cli::ctl::base::{CliError, ConsistencyArgs, Context, PageArgs, words};
+use crate::cli::ctl::base::{CliError, ConsistencyArgs, Context, ListArgs, PageArgs, words};
 use crate::cli::table::{FINE_PLACES, Table, amount, fine_amount};
 use crate::client::{api, dates};
 use api::lot_rule::Rule;
@@ -37,9 +37,7 @@ pub enum Verb {
         /// Text to find; case is ignored
         text: String,
         #[command(flatten)]
-        page: PageArgs,
-        #[command(flatten)]
-        fresh: ConsistencyArgs,
+        list: ListArgs,
     },
     /// List the suppliers of all items or of one item, with their terms and prices
     Suppliers {
@@ -49,12 +47,7 @@ pub enum Verb {
         fresh: ConsistencyArgs,
     },
     /// List items
-    List {
-        #[command(flatten)]
-        page: PageArgs,
-        #[command(flatten)]
-        fresh: ConsistencyArgs,
-    },
+    List(ListArgs),
 }
 
 pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
@@ -71,9 +64,9 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
             let request = api::RollUpCostRequest { product_id, on_day, consistency: fresh.consistency() };
             context.show(request, print_costs).await
         }
-        Verb::Find { text, page, fresh } => {
-            let request = api::FindItemsRequest { text, partial: true, page: None, consistency: fresh.consistency() };
-            context.list(request, &page, print_items).await
+        Verb::Find { text, list } => {
+            let request = api::FindItemsRequest { text, partial: true, page: None, consistency: list.consistency() };
+            context.list(request, &list.page, print_items).await
         }
         Verb::Suppliers { asset: Some(asset), fresh } => {
             let asset_id = context.names.item_asset(&asset).await?.asset_id;
@@ -84,9 +77,9 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
             let request = api::ListItemsRequest { page: None, consistency: fresh.consistency() };
             context.list(request, &PageArgs::ALL, print_suppliers).await
         }
-        Verb::List { page, fresh } => {
-            let request = api::ListItemsRequest { page: None, consistency: fresh.consistency() };
-            context.list(request, &page, print_items).await
+        Verb::List(list) => {
+            let request = api::ListItemsRequest { page: None, consistency: list.consistency() };
+            context.list(request, &list.page, print_items).await
         }
     }
 }

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use super::lots;
-use crate::cli::ctl::base::{Account, CliError, ConsistencyArgs, Context, PageArgs};
+use crate::cli::ctl::base::{Account, CliError, Context, ListArgs};
 use crate::cli::table::{Table, amount};
 use crate::client::stock::lots_of;
 use crate::client::{api, dates};
@@ -20,9 +20,7 @@ pub struct OnHand {
     #[arg(long, default_value = "0", hide_default_value = true)]
     location: Account,
     #[command(flatten)]
-    page: PageArgs,
-    #[command(flatten)]
-    fresh: ConsistencyArgs,
+    list: ListArgs,
 }
 
 #[derive(Debug, clap::Args)]
@@ -41,9 +39,7 @@ pub struct Lots {
     #[arg(long, group = "of")]
     plant: Option<String>,
     #[command(flatten)]
-    page: PageArgs,
-    #[command(flatten)]
-    fresh: ConsistencyArgs,
+    list: ListArgs,
 }
 
 /// Builds the request for a plant's stock, without a page.
@@ -54,12 +50,12 @@ async fn stock_request(context: &mut Context, args: &OnHand) -> Result<api::List
         Some(asset) => context.names.item_asset(asset).await?.asset_id,
         None => 0,
     };
-    Ok(api::ListStockRequest { plant_id, asset_id, location_id, page: None, consistency: args.fresh.consistency() })
+    Ok(api::ListStockRequest { plant_id, asset_id, location_id, page: None, consistency: args.list.consistency() })
 }
 
 pub async fn on_hand(context: &mut Context, args: OnHand) -> Result<(), CliError> {
     let request = stock_request(context, &args).await?;
-    context.list_merged(request, &args.page, async |context, it| print_stock(context, &it.stock).await).await
+    context.list_merged(request, &args.list.page, async |context, it| print_stock(context, &it.stock).await).await
 }
 
 /// Prints each item's total stock, followed by its stock at each location. Most plants have no blocked stock, so that
@@ -103,16 +99,16 @@ pub async fn print_low(context: &mut Context, stock: &[api::StockLevel]) -> Resu
 }
 
 pub async fn list_lots(context: &mut Context, args: Lots) -> Result<(), CliError> {
-    let Lots { asset, location, lot, plant, page, fresh } = args;
+    let Lots { asset, location, lot, plant, list } = args;
     if let Some(plant) = plant {
         let location = location.unwrap_or(Account::Number(0));
-        return lots_of_plant(context, OnHand { plant, asset, location, page, fresh }).await;
+        return lots_of_plant(context, OnHand { plant, asset, location, list }).await;
     }
     let location = context.optional_account(location.as_ref()).await?;
     let asset = context.names.item_asset(&asset.unwrap_or_default()).await?;
     let of = Some(location.map_or(Of::Lot(lot.unwrap_or_default()), Of::AccountId));
-    let request = api::ListLotsRequest { asset_id: asset.asset_id, of, page: None, consistency: fresh.consistency() };
-    context.list(request, &page, async |context, lots| print_lots(context, lots, &asset).await).await
+    let request = api::ListLotsRequest { asset_id: asset.asset_id, of, page: None, consistency: list.consistency() };
+    context.list(request, &list.page, async |context, lots| print_lots(context, lots, &asset).await).await
 }
 
 async fn print_lots(context: &mut Context, lots: &[api::Lot], item: &api::Asset) -> Result<(), CliError> {
@@ -169,5 +165,5 @@ async fn lots_of_plant(context: &mut Context, args: OnHand) -> Result<(), CliErr
             .names_of("location", "location name");
         context.print(table).await
     };
-    context.list_as::<api::ListLotsRequest, _>(request, &args.page, to_lots, show).await
+    context.list_as::<api::ListLotsRequest, _>(request, &args.list.page, to_lots, show).await
 }

@@ -5,7 +5,7 @@ use super::demand::demand_lines;
 use super::firm::{self, Firm};
 use super::output::print_demand;
 use super::requirements::{self, RequirementsArgs};
-use crate::cli::ctl::base::{CliError, ConsistencyArgs, Context, Key, PageArgs, print, words};
+use crate::cli::ctl::base::{CliError, ConsistencyArgs, Context, Key, ListArgs, print, words};
 use crate::cli::table::{Table, nonzero};
 use crate::client::api;
 use api::command::Body;
@@ -57,9 +57,7 @@ pub enum Verb {
         #[arg(long)]
         plant: Option<String>,
         #[command(flatten)]
-        page: PageArgs,
-        #[command(flatten)]
-        fresh: ConsistencyArgs,
+        list: ListArgs,
     },
     /// Calculate what must be made and bought, when, and for which demand line, without changing anything
     Requirements(RequirementsArgs),
@@ -109,10 +107,10 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
             let request = api::GetPlanRequest { plan_id, consistency: fresh.consistency() };
             context.show(request, print_plan).await
         }
-        Verb::List { plant, page, fresh } => {
+        Verb::List { plant, list } => {
             let plant_id = context.plant_id(plant.as_deref()).await?;
-            let request = api::ListPlansRequest { plant_id, page: None, consistency: fresh.consistency() };
-            context.list_merged(request, &page, async |context, all| print_plans(context, &all.plans).await).await
+            let request = api::ListPlansRequest { plant_id, page: None, consistency: list.consistency() };
+            context.list_merged(request, &list.page, async |context, all| print_plans(context, &all.plans).await).await
         }
         Verb::Requirements(query) => {
             let request = query.request(context, &[]).await?;

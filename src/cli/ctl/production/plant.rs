@@ -2,7 +2,7 @@
 
 use super::capacity;
 use crate::cli::ctl::base::account_names::label;
-use crate::cli::ctl::base::{Account, CliError, ConsistencyArgs, Context, Key, PageArgs};
+use crate::cli::ctl::base::{Account, CliError, ConsistencyArgs, Context, Key, ListArgs};
 use crate::cli::table::{Facts, Table};
 use crate::client::{api, dates, notation};
 use api::command::Body;
@@ -65,12 +65,7 @@ pub enum Verb {
         fresh: ConsistencyArgs,
     },
     /// List plants
-    List {
-        #[command(flatten)]
-        page: PageArgs,
-        #[command(flatten)]
-        fresh: ConsistencyArgs,
-    },
+    List(ListArgs),
 }
 
 fn weekday(text: &str) -> Result<u32, String> {
@@ -105,9 +100,9 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
             let request = api::GetPlantRequest { plant_id, consistency: fresh.consistency() };
             context.show(request, print_plant).await
         }
-        Verb::List { page, fresh } => {
-            let request = api::ListPlantsRequest { page: None, consistency: fresh.consistency() };
-            context.list(request, &page, print_plants).await
+        Verb::List(list) => {
+            let request = api::ListPlantsRequest { page: None, consistency: list.consistency() };
+            context.list(request, &list.page, print_plants).await
         }
     }
 }

@@ -1,6 +1,6 @@
 //! `ctl inventory keep`, `policies` and `replenish`: stock policies and the replenishment that they require.
 
-use crate::cli::ctl::base::{Account, CliError, ConsistencyArgs, Context, Key, PageArgs};
+use crate::cli::ctl::base::{Account, CliError, Context, Key, ListArgs};
 use crate::cli::table::{Table, nonzero};
 use crate::client::{api, notation};
 
@@ -55,9 +55,7 @@ pub struct List {
     /// Plant name or id
     plant: String,
     #[command(flatten)]
-    page: PageArgs,
-    #[command(flatten)]
-    fresh: ConsistencyArgs,
+    list: ListArgs,
 }
 
 pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
@@ -86,9 +84,9 @@ async fn set(context: &mut Context, keep: Keep) -> Result<(), CliError> {
 
 async fn list(context: &mut Context, args: List, to_replenish: bool) -> Result<(), CliError> {
     let plant_id = context.names.plant(&args.plant).await?.plant_id;
-    let consistency = args.fresh.consistency();
+    let consistency = args.list.consistency();
     let request = api::ListStockPoliciesRequest { plant_id, to_replenish, page: None, consistency };
-    context.list(request, &args.page, print).await
+    context.list(request, &args.list.page, print).await
 }
 
 async fn print(context: &mut Context, policies: &[api::KeptStock]) -> Result<(), CliError> {

@@ -7,7 +7,7 @@ use super::inventory::receipt_terms;
 use super::level::{has_level_3, require_level_3};
 use super::purchase_order;
 use crate::cli::ctl::base::keys::{command_id, id_or_key, text_key};
-use crate::cli::ctl::base::{Account, CliError, ConsistencyArgs, Context, Key, PageArgs, warn, words};
+use crate::cli::ctl::base::{Account, CliError, ConsistencyArgs, Context, Key, ListArgs, warn, words};
 use crate::cli::table::{Table, amount};
 use crate::client::{api, dates, prices};
 use crate::core::types::CommandId;
@@ -35,9 +35,7 @@ pub enum Verb {
         #[arg(long)]
         item: Option<String>,
         #[command(flatten)]
-        page: PageArgs,
-        #[command(flatten)]
-        fresh: ConsistencyArgs,
+        list: ListArgs,
     },
     /// Record a receipt against a purchase. The purchase closes when it is fully received, unless it is part of a
     /// purchase order
@@ -100,7 +98,7 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
             let request = api::GetPurchaseRequest { purchase_id, consistency: fresh.consistency() };
             context.show(request, async |context, it| print_purchases(context, it.purchase.as_slice()).await).await
         }
-        Verb::List { plant, plan, item, page, fresh } => {
+        Verb::List { plant, plan, item, list } => {
             let plant_id = context.names.plant(&plant).await?.plant_id;
             let plan_id = match plan {
                 Some(plan) => context.names.plan_id(&plan).await?,
@@ -111,8 +109,10 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
                 None => 0,
             };
             let request =
-                api::ListPurchasesRequest { plant_id, plan_id, item_id, page: None, consistency: fresh.consistency() };
-            context.list_merged(request, &page, async |context, it| print_purchases(context, &it.purchases).await).await
+                api::ListPurchasesRequest { plant_id, plan_id, item_id, page: None, consistency: list.consistency() };
+            context
+                .list_merged(request, &list.page, async |context, it| print_purchases(context, &it.purchases).await)
+                .await
         }
         Verb::Receive(args) => receive(context, args).await,
         Verb::Link { purchase: purchase_id, order, order_key, key } => {

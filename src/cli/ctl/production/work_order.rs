@@ -4,7 +4,7 @@ use super::lots::withdraw;
 use super::materials::{self, material};
 use crate::cli::ctl::base::values::{parse, positive};
 use crate::cli::ctl::base::words::{self, WorkOrderState};
-use crate::cli::ctl::base::{Account, CliError, ConsistencyArgs, Context, Key, PageArgs, print};
+use crate::cli::ctl::base::{Account, CliError, ConsistencyArgs, Context, Key, ListArgs, print};
 use crate::cli::table::{Table, amount, list};
 use crate::client::{ClientError, api, dates};
 use api::WorkOrderState as State;
@@ -139,9 +139,7 @@ pub enum Verb {
         #[arg(long)]
         product: Option<String>,
         #[command(flatten)]
-        page: PageArgs,
-        #[command(flatten)]
-        fresh: ConsistencyArgs,
+        list: ListArgs,
     },
 }
 
@@ -260,7 +258,7 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
                 api::GetWorkOrderRequest { work_order_id, consistency: fresh.consistency(), with_standard: false };
             context.show(request, print_detail).await
         }
-        Verb::List { plant, state, all, product, page, fresh } => {
+        Verb::List { plant, state, all, product, list } => {
             let request = api::ListWorkOrdersRequest {
                 plant_id: context.names.plant(&plant).await?.plant_id,
                 product_id: match product {
@@ -269,10 +267,10 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
                 },
                 state: state.map_or(0, i32::from),
                 include_ended: all,
-                consistency: fresh.consistency(),
+                consistency: list.consistency(),
                 page: None,
             };
-            context.list(request, &page, async |context, orders| print_orders(context, orders.iter()).await).await
+            context.list(request, &list.page, async |context, orders| print_orders(context, orders.iter()).await).await
         }
     }
 }

@@ -4,7 +4,7 @@ use std::ffi::OsStr;
 
 use clap::builder::{PossibleValue, TypedValueParser};
 
-use crate::cli::ctl::base::{CliError, ConsistencyArgs, Context, PageArgs, Period, print, words};
+use crate::cli::ctl::base::{CliError, ConsistencyArgs, Context, ListArgs, Period, print, words};
 use crate::cli::table::{Table, nonzero, time};
 use crate::client::names::Market;
 use crate::client::{amounts, api, notation};
@@ -50,9 +50,7 @@ pub struct Args {
     #[command(flatten)]
     period: Period,
     #[command(flatten)]
-    page: PageArgs,
-    #[command(flatten)]
-    fresh: ConsistencyArgs,
+    list: ListArgs,
 }
 
 /// Formats a candle's volume-weighted average price.
@@ -62,7 +60,7 @@ fn average(market: &Market, candle: &api::Candle) -> String {
 
 pub async fn list(context: &mut Context, args: Args) -> Result<(), CliError> {
     let market = context.names.market(&args.market).await?;
-    let consistency = args.fresh.consistency();
+    let consistency = args.list.consistency();
     let (from_time, until_time) = args.period.bounds();
     let (market_id, interval_seconds) = (market.market.market_id, args.interval);
     if args.watch {
@@ -74,7 +72,7 @@ pub async fn list(context: &mut Context, args: Args) -> Result<(), CliError> {
         return context.print_feed(api::StreamCandlesRequest { market_id, interval_seconds, from_time }, show).await;
     }
     let query = api::ListCandlesRequest { market_id, interval_seconds, from_time, until_time, page: None, consistency };
-    context.list(query, &args.page, async |context, candles| print_candles(context, &market, candles).await).await
+    context.list(query, &args.list.page, async |context, candles| print_candles(context, &market, candles).await).await
 }
 
 async fn print_candles(context: &mut Context, market: &Market, candles: &[api::Candle]) -> Result<(), CliError> {
@@ -91,8 +89,9 @@ async fn print_candles(context: &mut Context, market: &Market, candles: &[api::C
     context.print(table).await
 }
 
-pub async fn tickers(context: &mut Context, page: &PageArgs, fresh: ConsistencyArgs) -> Result<(), CliError> {
-    context.list(api::ListTickersRequest { page: None, consistency: fresh.consistency() }, page, print_tickers).await
+pub async fn tickers(context: &mut Context, args: &ListArgs) -> Result<(), CliError> {
+    let request = api::ListTickersRequest { page: None, consistency: args.consistency() };
+    context.list(request, &args.page, print_tickers).await
 }
 
 async fn print_tickers(context: &mut Context, tickers: &[api::MarketStatistics]) -> Result<(), CliError> {

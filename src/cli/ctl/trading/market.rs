@@ -5,7 +5,7 @@ use super::market_display::{print_bands, print_details, print_markets, show};
 use super::{candles, hours, market_admin};
 use crate::cli::ctl::base::values::positive;
 use crate::cli::ctl::base::words::Phase;
-use crate::cli::ctl::base::{Account, CliError, ConsistencyArgs, Context, Key, PageArgs, warn};
+use crate::cli::ctl::base::{Account, CliError, ConsistencyArgs, Context, Key, ListArgs, warn};
 use crate::client::{api, notation};
 use crate::core::command::PriceBands;
 
@@ -21,12 +21,7 @@ pub enum Verb {
         fresh: ConsistencyArgs,
     },
     /// List markets
-    List {
-        #[command(flatten)]
-        page: PageArgs,
-        #[command(flatten)]
-        fresh: ConsistencyArgs,
-    },
+    List(ListArgs),
     /// Show a market's candles: open, high, low, close and volume per interval
     Candles(candles::Args),
     /// Show the statistics of the trading day and of the last 24 hours, and the best bid and ask
@@ -40,12 +35,7 @@ pub enum Verb {
         fresh: ConsistencyArgs,
     },
     /// List the best prices and 24-hour statistics of all markets
-    Tickers {
-        #[command(flatten)]
-        page: PageArgs,
-        #[command(flatten)]
-        fresh: ConsistencyArgs,
-    },
+    Tickers(ListArgs),
     /// Set or show the trading hours, which change the market's phase automatically
     Hours(Box<hours::Args>),
     /// Set or show the price bands, which limit how far from a reference price an order may trade. Setting only one
@@ -134,15 +124,14 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
     match verb {
         Verb::Create(create) => create_market(context, *create).await,
         Verb::Get { market, fresh } => show(context, &market, fresh.consistency(), print_details).await,
-        Verb::List { page, fresh } => {
-            context
-                .list(api::ListMarketsRequest { page: None, consistency: fresh.consistency() }, &page, print_markets)
-                .await
+        Verb::List(list) => {
+            let request = api::ListMarketsRequest { page: None, consistency: list.consistency() };
+            context.list(request, &list.page, print_markets).await
         }
         Verb::Candles(args) => candles::list(context, args).await,
         Verb::Statistics { market, watch: true, .. } => candles::watch_statistics(context, &market).await,
         Verb::Statistics { market, watch: false, fresh } => candles::statistics(context, &market, fresh).await,
-        Verb::Tickers { page, fresh } => candles::tickers(context, &page, fresh).await,
+        Verb::Tickers(list) => candles::tickers(context, &list).await,
         Verb::Admin(verb) => market_admin::run(context, verb).await,
         Verb::Hours(args) => hours::run(context, *args).await,
         Verb::Bands { market, static_band: None, dynamic_band: None, none: false, .. } => {

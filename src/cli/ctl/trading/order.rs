@@ -4,7 +4,7 @@ use super::trade;
 use crate::cli::ctl::base::keys::text_key;
 use crate::cli::ctl::base::values::{above_zero, optional, positive};
 use crate::cli::ctl::base::words::{self, SelfTradePrevention, Side, TimeInForce};
-use crate::cli::ctl::base::{Account, CliError, ConsistencyArgs, Context, Expiry, Key, PageArgs, print};
+use crate::cli::ctl::base::{Account, CliError, ConsistencyArgs, Context, Expiry, Key, ListArgs, print};
 use crate::cli::table::{Column, Table, list, nonzero, time};
 use crate::client::amounts::format_percent;
 use crate::client::names::Market;
@@ -104,9 +104,7 @@ pub enum Verb {
         #[arg(long)]
         all: bool,
         #[command(flatten)]
-        page: PageArgs,
-        #[command(flatten)]
-        fresh: ConsistencyArgs,
+        list: ListArgs,
     },
 }
 
@@ -247,16 +245,16 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
                 .show(api::GetOrderRequest { account_id, order, consistency: fresh.consistency() }, print_order)
                 .await
         }
-        Verb::List { account, market, side, all, page, fresh } => {
+        Verb::List { account, market, side, all, list } => {
             let request = api::ListOrdersRequest {
                 market_id: context.market_id(market.as_deref()).await?,
                 account_id: context.account(&account).await?,
                 side: side.map_or(0, Into::into),
                 include_ended: all,
                 page: None,
-                consistency: fresh.consistency(),
+                consistency: list.consistency(),
             };
-            context.list(request, &page, print_orders).await
+            context.list(request, &list.page, print_orders).await
         }
     }
 }

@@ -1,7 +1,7 @@
 //! `ctl trade`: lists and streams trades, and lists an account's fills.
 
 use super::trade_capture;
-use crate::cli::ctl::base::{Account, CliError, ConsistencyArgs, Context, PageArgs, Period, words};
+use crate::cli::ctl::base::{Account, CliError, Context, ListArgs, Period, words};
 use crate::cli::table::{HIDDEN, Table, into_rows, nonzero, time};
 use crate::client::api;
 use crate::client::names::Market;
@@ -17,9 +17,7 @@ pub enum Verb {
         #[arg(long)]
         market: Option<String>,
         #[command(flatten)]
-        page: PageArgs,
-        #[command(flatten)]
-        fresh: ConsistencyArgs,
+        list: ListArgs,
     },
     /// Stream a market's trades until interrupted
     Watch {
@@ -41,9 +39,7 @@ pub enum Verb {
         #[command(flatten)]
         period: Period,
         #[command(flatten)]
-        page: PageArgs,
-        #[command(flatten)]
-        fresh: ConsistencyArgs,
+        list: ListArgs,
     },
     #[command(flatten)]
     Capture(trade_capture::Verb),
@@ -51,22 +47,21 @@ pub enum Verb {
 
 pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
     match verb {
-        Verb::List { account, market, page, fresh } => {
+        Verb::List { account, market, list } => {
             let account_id = context.account(&account).await?;
             let market_id = context.market_id(market.as_deref()).await?;
-            let request =
-                api::ListTradesRequest { account_id, market_id, page: None, consistency: fresh.consistency() };
-            context.list(request, &page, print_trades).await
+            let request = api::ListTradesRequest { account_id, market_id, page: None, consistency: list.consistency() };
+            context.list(request, &list.page, print_trades).await
         }
         Verb::Watch { market, from } => watch(context, &market, from).await,
-        Verb::Fills { account, market, period, page, fresh } => {
+        Verb::Fills { account, market, period, list } => {
             let account_id = context.account(&account).await?;
             let market_id = context.market_id(market.as_deref()).await?;
             let (from_time, until_time) = period.bounds();
-            let consistency = fresh.consistency();
+            let consistency = list.consistency();
             let request =
                 api::ListFillsRequest { account_id, market_id, from_time, until_time, page: None, consistency };
-            context.list(request, &page, print_fills).await
+            context.list(request, &list.page, print_fills).await
         }
         Verb::Capture(verb) => trade_capture::run(context, verb).await,
     }

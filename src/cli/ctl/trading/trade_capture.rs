@@ -1,7 +1,7 @@
 //! `ctl trade`: reports trades that were agreed elsewhere, and shows, cancels and corrects settled trades.
 
 use crate::cli::ctl::base::values::{optional, positive, signed};
-use crate::cli::ctl::base::{Account, CliError, ConsistencyArgs, Context, Key, PageArgs, print, words};
+use crate::cli::ctl::base::{Account, CliError, ConsistencyArgs, Context, Key, ListArgs, print, words};
 use crate::cli::table::{HIDDEN, Table, list, nonzero, time};
 use crate::client::api::{self, command::Body};
 use crate::client::notation;
@@ -44,9 +44,7 @@ pub enum Verb {
         #[arg(long)]
         account: Option<Account>,
         #[command(flatten)]
-        page: PageArgs,
-        #[command(flatten)]
-        fresh: ConsistencyArgs,
+        list: ListArgs,
     },
     /// Show a trade report in any state
     #[command(visible_alias = "show-report")]
@@ -142,10 +140,10 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
             let account_id = context.account_or_zero(account.as_ref()).await?;
             context.execute(key, Body::WithdrawTrade(api::WithdrawTrade { account_id, report_id: report })).await
         }
-        Verb::Reports { account, page, fresh } => {
+        Verb::Reports { account, list } => {
             let account_id = context.account_or_zero(account.as_ref()).await?;
-            let request = api::ListTradeReportsRequest { account_id, page: None, consistency: fresh.consistency() };
-            context.list(request, &page, print_reports).await
+            let request = api::ListTradeReportsRequest { account_id, page: None, consistency: list.consistency() };
+            context.list(request, &list.page, print_reports).await
         }
         Verb::GetReport { report, fresh } => {
             let request = api::GetTradeReportRequest { report_id: report, consistency: fresh.consistency() };
