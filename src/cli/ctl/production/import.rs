@@ -9,6 +9,7 @@ use counterfoil_import::{
 };
 use serde_json::{Value, json};
 
+use crate::cli::args::choices;
 use crate::cli::ctl::base::{Account, CliError, Context, DecimalSeparator, print, rejection, warn};
 use crate::cli::json::to_json;
 use crate::cli::profiles;
@@ -129,33 +130,24 @@ pub struct Import {
     label: String,
 }
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq, clap::ValueEnum)]
-enum UnknownPartsChoice {
+choices! {
+    UnknownPartsChoice for UnknownParts:
     /// Create them
     Add,
     /// Ignore them
     Skip,
 }
 
-impl From<UnknownPartsChoice> for UnknownParts {
-    fn from(choice: UnknownPartsChoice) -> Self {
-        match choice {
-            UnknownPartsChoice::Add => Self::Add,
-            UnknownPartsChoice::Skip => Self::Skip,
-        }
-    }
-}
-
-#[derive(Debug, Clone, Copy, PartialEq, Eq, clap::ValueEnum)]
-enum UnknownLocationsChoice {
+choices! {
+    UnknownLocationsChoice for UnknownLocations:
     /// Add them to the plant
     Add,
     /// Record their stock at --location
     Merge,
 }
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq, clap::ValueEnum)]
-enum UnlistedLotsChoice {
+choices! {
+    UnlistedLotsChoice for UnlistedLots:
     /// Leave them in stock
     Keep,
     /// Set their stock to zero
@@ -198,15 +190,9 @@ pub async fn run(context: &mut Context, import: Import) -> Result<(), CliError> 
         reading,
         unknown_parts: import.unknown_parts.map(Into::into),
         location_map: import.map_location,
-        unknown_locations: import.unknown_locations.map(|choice| match choice {
-            UnknownLocationsChoice::Add => UnknownLocations::Add,
-            UnknownLocationsChoice::Merge => UnknownLocations::Merge,
-        }),
+        unknown_locations: import.unknown_locations.map(Into::into),
         unknown_suppliers: import.unknown_suppliers.map(Into::into),
-        unlisted_lots: import.unlisted_lots.map(|choice| match choice {
-            UnlistedLotsChoice::Keep => UnlistedLots::Keep,
-            UnlistedLotsChoice::Zero => UnlistedLots::Zero,
-        }),
+        unlisted_lots: import.unlisted_lots.map(Into::into),
         lead_days: import.lead_days,
         lot_tracked: import.lot_tracked,
         from_day: import.from,
