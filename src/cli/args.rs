@@ -103,7 +103,7 @@ impl Connection {
     pub fn describe(&self) -> Result<String, CliError> {
         let connection = self.with_profile()?;
         let note = if connection.endpoint.is_empty() { " (the nodes of `counterfoil dev`)" } else { "" };
-        let how = if connection.is_secure() { "with" } else { "without" };
+        let how = if connection.ca_file.is_some() { "with" } else { "without" };
         let nodes = connection.endpoints()?.join(", ");
         Ok(format!("{nodes}{note} {how} TLS; use --endpoint, COUNTERFOIL_ENDPOINT or --profile to choose other nodes"))
     }
@@ -123,11 +123,6 @@ impl Connection {
         })
     }
 
-    /// Returns whether the connection uses TLS.
-    pub const fn is_secure(&self) -> bool {
-        self.ca_file.is_some()
-    }
-
     /// Returns these options with the missing ones filled in from the profile.
     fn with_profile(&self) -> Result<Self, CliError> {
         let Some(name) = &self.profile else { return Ok(self.clone()) };
@@ -140,8 +135,7 @@ impl Connection {
             key_file: own.key_file.or(profile.key_file),
             token: own.token.or(profile.token),
             profile: None,
-            timeout: own.timeout,
-            connect_timeout_ms: own.connect_timeout_ms,
+            ..own
         })
     }
 

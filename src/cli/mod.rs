@@ -60,7 +60,7 @@ enum Command {
     /// Run a local cluster with demo assets, accounts and markets
     Dev(dev::Args),
     /// Run one node
-    Serve(serve::Args),
+    Serve(args::ConfigSource),
     /// Issue and renew TLS certificates for nodes and clients
     Certs(certs::Args),
     /// Validate or print a node's configuration

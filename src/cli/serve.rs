@@ -15,14 +15,8 @@ use crate::telemetry;
 /// How long a blocking call, for example to a backup target, may delay the exit of a stopped node.
 const LEAVE_AFTER: Duration = Duration::from_secs(5);
 
-#[derive(Debug, clap::Args)]
-pub struct Args {
-    #[command(flatten)]
-    source: ConfigSource,
-}
-
-pub fn run(args: &Args) -> Result<(), CliError> {
-    let config = args.source.load()?;
+pub fn run(source: &ConfigSource) -> Result<(), CliError> {
+    let config = source.load()?;
     telemetry::start(&config.telemetry).map_err(|error| CliError::Node(error.to_string()))?;
     end_on_panic();
     let runtime = tokio::runtime::Builder::new_multi_thread()

@@ -85,12 +85,6 @@ async fn print(mut poller: Poller, every: Duration) -> Result<(), CliError> {
 /// A guard that restores the terminal when dropped, including after a panic.
 struct Screen(DefaultTerminal);
 
-impl Screen {
-    fn open() -> Result<Self, CliError> {
-        Ok(Self(ratatui::try_init()?))
-    }
-}
-
 impl Drop for Screen {
     fn drop(&mut self) {
         ratatui::restore();
@@ -141,7 +135,7 @@ fn keys() -> mpsc::Receiver<Action> {
 
 async fn watch(mut poller: Poller, every: Duration) -> Result<(), CliError> {
     let mut shutdown_signal = ShutdownSignal::listen()?;
-    let mut screen = Screen::open()?;
+    let mut screen = Screen(ratatui::try_init()?);
     let (sender, mut pictures) = mpsc::channel(1);
     let polling = async move {
         let mut tick = interval(every);

@@ -98,6 +98,14 @@ impl Context {
         if self.is_for_spreadsheet() { Ok(false) } else { self.printed_json(message) }
     }
 
+    /// Resolves an optional item to its id. Returns 0, meaning all items, for `None`.
+    pub async fn item_id(&mut self, item: Option<&str>) -> Result<u32, CliError> {
+        match item {
+            Some(item) => Ok(self.names.item_asset(item).await?.asset_id),
+            None => Ok(0),
+        }
+    }
+
     /// Resolves an optional plant to its id. Returns 0, meaning all plants, for `None`.
     pub async fn plant_id(&mut self, plant: Option<&str>) -> Result<u32, CliError> {
         match plant {

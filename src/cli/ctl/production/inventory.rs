@@ -2,9 +2,10 @@
 
 use super::goods::{Goods, ItemLocation};
 use super::level::{has_level_3, require_level_3};
+use super::output::more;
 use super::{disassembly, lots, on_hand, policies, stock_value};
 use crate::cli::ctl::base::values::{above_zero, in_units};
-use crate::cli::ctl::base::{Account, CliError, ConsistencyArgs, Context, Key, ListArgs, print, rejection, words};
+use crate::cli::ctl::base::{Account, CliError, ConsistencyArgs, Context, Key, ListArgs, rejection, words};
 use crate::cli::table::{Table, time};
 use crate::client::{api, dates, id_to_hex, stock};
 use api::command::Body;
@@ -309,7 +310,7 @@ async fn print_trace(context: &mut Context, response: &api::TraceLotResponse) ->
         .names_of("from", "from name")
         .names_of("to", "to name");
     context.print(table).await?;
-    if response.truncated { print("… and more") } else { Ok(()) }
+    more(response.truncated)
 }
 
 fn cause(moved: &api::TracedMove) -> String {

@@ -1,6 +1,6 @@
 //! `ctl production work-order require`, `substitute` and `cost`: deviations from the bill of materials, and their cost.
 
-use super::settings::{split, unknown};
+use super::settings::pair;
 use crate::cli::ctl::base::{CliError, ConsistencyArgs, Context, Key, print, warn};
 use crate::cli::table::{Column, amount};
 use crate::client::api;
@@ -53,10 +53,7 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
         Verb::Substitute { work_order, material, by, key } => (work_order, material, Some(by), key),
         Verb::Cost { work_order, fresh } => return cost(context, work_order, fresh).await,
     };
-    let (name, quantity, settings) = split(OPTION, &text)?;
-    if let Some((name, _)) = settings.first() {
-        return Err(unknown(OPTION, name));
-    }
+    let (name, quantity) = pair(OPTION, &text)?;
     let component = context.names.item_asset(name).await?;
     let change = Some(match by {
         None => Change::Required(context.quantity_or_zero(OPTION, quantity, &component).await?),
@@ -87,10 +84,7 @@ pub async fn material(context: &mut Context, option: &'static str, text: &str) -
     let wrong =
         || CliError::usage(option, format!("{text:?} is not in the form ITEM=QUANTITY or ITEM=QUANTITY,lot=LOT"));
     let (head, lot) = text.split_once(",lot=").unwrap_or((text, ""));
-    let (name, quantity, settings) = split(option, head).map_err(|_| wrong())?;
-    if !settings.is_empty() {
-        return Err(wrong());
-    }
+    let (name, quantity) = pair(option, head).map_err(|_| wrong())?;
     let component = context.names.item_asset(name).await?;
     let quantity = context.quantity(option, quantity, &component).await?;
     Ok(api::Material { component_id: component.asset_id, quantity, lot: lot.to_owned() })

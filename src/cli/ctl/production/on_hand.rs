@@ -46,10 +46,7 @@ pub struct Lots {
 async fn stock_request(context: &mut Context, args: &OnHand) -> Result<api::ListStockRequest, CliError> {
     let location_id = context.account(&args.location).await?;
     let plant_id = context.names.plant(&args.plant).await?.plant_id;
-    let asset_id = match &args.asset {
-        Some(asset) => context.names.item_asset(asset).await?.asset_id,
-        None => 0,
-    };
+    let asset_id = context.item_id(args.asset.as_deref()).await?;
     Ok(api::ListStockRequest { plant_id, asset_id, location_id, page: None, consistency: args.list.consistency() })
 }
 

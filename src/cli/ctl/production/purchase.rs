@@ -104,10 +104,7 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
                 Some(plan) => context.names.plan_id(&plan).await?,
                 None => 0,
             };
-            let item_id = match item {
-                Some(item) => context.names.item_asset(&item).await?.asset_id,
-                None => 0,
-            };
+            let item_id = context.item_id(item.as_deref()).await?;
             let request =
                 api::ListPurchasesRequest { plant_id, plan_id, item_id, page: None, consistency: list.consistency() };
             context

@@ -114,7 +114,7 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
         Verb::Confirm { purchase, quantity, due, key } => {
             let mut request = api::AmendPurchaseRequest { purchase_id: purchase, due_day: due, ..Default::default() };
             if let Some(text) = quantity {
-                let (_, item) = purchase_of(context, purchase).await?;
+                let item = item_of(context, purchase).await?;
                 request.quantity = Some(context.quantity("--quantity", &text, &item).await?);
             }
             context.operate(&key, request, &[]).await.map(drop)
@@ -177,13 +177,12 @@ async fn quantity_note(context: &mut Context, supplier_id: u64, line: &api::Purc
     (!faults.is_empty()).then(|| format!("note: {quantity} {} is {}", item.code, faults.join(" and ")))
 }
 
-/// Fetches a purchase and its item.
-async fn purchase_of(context: &mut Context, purchase_id: u64) -> Result<(api::Purchase, api::Asset), CliError> {
+/// Fetches the item of a purchase.
+async fn item_of(context: &mut Context, purchase_id: u64) -> Result<api::Asset, CliError> {
     let request = api::GetPurchaseRequest { purchase_id, consistency: None };
     let missing = || ClientError::Protocol("the response contains no purchase".to_owned());
     let purchase = context.client.get_purchase(request).await?.purchase.ok_or_else(missing)?;
-    let item = context.names.asset_by_id(purchase.item_id).await?;
-    Ok((purchase, item))
+    Ok(context.names.asset_by_id(purchase.item_id).await?)
 }
 
 /// Fetches the purchase that the command with this key refers to.

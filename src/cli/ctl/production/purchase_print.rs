@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use maud::{DOCTYPE, PreEscaped, html};
 
+use super::output::money;
 use crate::cli::ctl::base::{Account, CliError, Context, print};
 use crate::cli::table::{Column, amount, list, table};
 use crate::client::{api, dates, prices};
@@ -137,7 +138,7 @@ async fn document(
         if let Some(price) = prices::of_purchase(&terms, &asset) {
             let total = prices::total(price, purchase.quantity);
             row.push(prices::format(price, &asset, &units, &currency));
-            row.push(format!("{} {}", amount(total, currency.scale), currency.code));
+            row.push(money(total, &currency));
             let sum = sums.entry((currency.code, currency.scale)).or_default();
             *sum = sum.saturating_add(total);
         } else {

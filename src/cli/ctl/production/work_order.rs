@@ -2,6 +2,7 @@
 
 use super::lots::withdraw;
 use super::materials::{self, material};
+use super::output::money;
 use crate::cli::ctl::base::values::{parse, positive};
 use crate::cli::ctl::base::words::{self, WorkOrderState};
 use crate::cli::ctl::base::{Account, CliError, ConsistencyArgs, Context, Key, ListArgs, print};
@@ -261,10 +262,7 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
         Verb::List { plant, state, all, product, list } => {
             let request = api::ListWorkOrdersRequest {
                 plant_id: context.names.plant(&plant).await?.plant_id,
-                product_id: match product {
-                    Some(product) => context.names.item_asset(&product).await?.asset_id,
-                    None => 0,
-                },
+                product_id: context.item_id(product.as_deref()).await?,
                 state: state.map_or(0, i32::from),
                 include_ended: all,
                 consistency: list.consistency(),
@@ -324,7 +322,7 @@ async fn print_detail(context: &mut Context, response: &api::GetWorkOrderRespons
         ("completed", quantity(order.completed)),
         ("scrapped", quantity(order.scrapped)),
         ("lost", quantity(order.lost)),
-        ("materials", format!("{} {}", amount(order.cost, currency.scale), currency.code)),
+        ("materials", money(order.cost, &currency)),
     ];
     print(&list(rows))?;
     // An order that has ended has no shortages, regardless of what was issued to it.

@@ -1,6 +1,6 @@
 //! `ctl fee-tier`: manages fee tiers and the accounts that are assigned to them.
 
-use crate::cli::ctl::base::{Account, CliError, ConsistencyArgs, Context, Key};
+use crate::cli::ctl::base::{Account, CliError, ConsistencyArgs, Context, Key, words};
 use crate::cli::table::{Facts, Table};
 use crate::client::amounts::format_percent;
 use crate::client::api::{self, command::Body};
@@ -108,7 +108,7 @@ async fn set(context: &mut Context, key: Key, entry: Entry, rates: Option<api::F
 fn print_rates(response: &api::GetFeeRatesResponse) -> Result<(), CliError> {
     let rates = response.rates.unwrap_or_default();
     let mut facts = Facts::default();
-    facts.add("tier", if response.tier.is_empty() { "none" } else { response.tier.as_str() });
+    facts.add("tier", words::or_none(&response.tier));
     for (name, rate) in [("maker fee", rates.maker_fee), ("taker fee", rates.taker_fee)] {
         facts.add(name, format!("{rate} ({})", format_percent(rate)));
     }
