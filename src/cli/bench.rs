@@ -8,8 +8,8 @@ use indicatif::ProgressBar;
 use super::args::{Connection, Output, choices};
 use super::error::CliError;
 use super::process::{ShutdownSignal, block_on};
-use super::table::list;
-use super::terminal::{print, print_json, spinner};
+use super::table::Facts;
+use super::terminal::{print_json, spinner};
 use crate::client::notation::TimeUnit;
 use crate::client::{Client, ClientOptions, notation};
 
@@ -203,34 +203,33 @@ fn print_report(output: Output, report: &Report) -> Result<(), CliError> {
     if let Some(rate) = options.rate {
         load = format!("{load}, target rate {rate}/s");
     }
-    let mut rows = vec![
-        ("load", load),
-        ("commands", format!("{} in {} s, {:.0}/s", report.commands, options.seconds, report.commands_per_second)),
-        ("errors", report.counts.errors.to_string()),
-        ("p50", milliseconds(p50)),
-        ("p90", milliseconds(p90)),
-        ("p99", milliseconds(p99)),
-        ("p99.9", milliseconds(p999)),
-        ("max", milliseconds(max)),
-    ];
-    if let Some(legs) = report.legs_per_second {
-        rows.insert(2, ("legs", format!("{legs:.0}/s")));
-    }
+    let mut facts = Facts::default();
+    facts.add("load", load);
+    facts.add("commands", format!("{} in {} s, {:.0}/s", report.commands, options.seconds, report.commands_per_second));
+    facts.add("legs", report.legs_per_second.map(|legs| format!("{legs:.0}/s")));
+    facts.add("errors", report.counts.errors);
     if options.workload.trades() {
         let ResultCounts { trades, too_late, .. } = report.counts;
-        rows.insert(3, ("trades", format!("{trades}; {too_late} cancels and replacements came too late")));
+        facts.add("trades", format!("{trades}; {too_late} cancels and replacements came too late"));
     }
+    facts.add("p50", milliseconds(p50));
+    facts.add("p90", milliseconds(p90));
+    facts.add("p99", milliseconds(p99));
+    facts.add("p99.9", milliseconds(p999));
+    facts.add("max", milliseconds(max));
     // Report unsent commands only if they exceed 1% of the total. A few are normal: they are scheduled so close to the
     // end of the run that there is no time to send them.
     if report.unsent > report.commands / 100 {
-        rows.push(("not sent", format!("{}: the cluster cannot sustain --rate", report.unsent)));
+        facts.add("not sent", format!("{}: the cluster cannot sustain --rate", report.unsent));
     }
     if let Some(PlannerReport { lines, calculations, longest_ms }) = report.requirements {
-        rows.push(("plans", format!("{calculations} calculations of {lines} lines, the longest {longest_ms} ms")));
+        facts.add("plans", format!("{calculations} calculations of {lines} lines, the longest {longest_ms} ms"));
     }
-    rows.extend(report.nodes.iter().map(|node| {
-        let (written, memory) = (node.written_bytes >> 20, node.memory_bytes >> 20);
-        ("node", format!("{}: {:.2} s CPU, {written} MiB written, {memory} MiB resident", node.id, node.cpu_seconds))
-    }));
-    print(&list(rows))
+    for node in &report.nodes {
+        let written = node.written_bytes >> 20;
+        let memory = node.memory_bytes >> 20;
+        let usage = format!("{:.2} s CPU, {written} MiB written, {memory} MiB resident", node.cpu_seconds);
+        facts.add("node", format!("{}: {usage}", node.id));
+    }
+    facts.print()
 }

@@ -11,8 +11,8 @@ use counterfoil_replay::{Options, ReplayError, Report};
 use super::args::{Connection, Output};
 use super::error::CliError;
 use super::process::block_on;
-use super::table::list;
-use super::terminal::{print, print_json, progress_bar};
+use super::table::Facts;
+use super::terminal::{print_json, progress_bar};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
 enum Format {
@@ -102,39 +102,36 @@ fn print_report(args: &Args, report: &Report) -> Result<(), CliError> {
         return print_json(report);
     }
     let Counts { events, commands, duplicates, rejected, seeds, .. } = report.counts;
-    let mut rows = vec![
-        ("market", report.market.clone()),
-        ("events", events.to_string()),
-        ("commands", format!("{commands} ({duplicates} duplicates, {rejected} rejected)")),
-        ("seed orders", seeds.to_string()),
-        ("time", format!("{:.1} s, {:.0} commands/s", report.seconds, report.commands_per_second)),
-    ];
+    let mut facts = Facts::default();
+    facts.add("market", &report.market);
+    facts.add("events", events);
+    facts.add("commands", format!("{commands} ({duplicates} duplicates, {rejected} rejected)"));
+    facts.add("seed orders", seeds);
+    facts.add("time", format!("{:.1} s, {:.0} commands/s", report.seconds, report.commands_per_second));
     if let Some(audit) = &report.audit {
-        rows.push(("trades", audit.trades.to_string()));
-        rows.push(("stop orders", format!("{} ({} triggered)", audit.stops, audit.stops_triggered)));
-        rows.push(("iceberg orders", format!("{} in {} slices", audit.icebergs, audit.slices)));
-        rows.push((
-            "price bands",
-            format!("{} orders cancelled, {} auctions called", audit.band_cancels, audit.auctions),
-        ));
-        rows.push(("invariants hold", format!("{}, in {} records", word(audit.broken.is_none()), audit.records)));
+        facts.add("trades", audit.trades);
+        facts.add("stop orders", format!("{} ({} triggered)", audit.stops, audit.stops_triggered));
+        facts.add("iceberg orders", format!("{} in {} slices", audit.icebergs, audit.slices));
+        facts
+            .add("price bands", format!("{} orders cancelled, {} auctions called", audit.band_cancels, audit.auctions));
+        facts.add("invariants hold", format!("{}, in {} records", word(audit.broken.is_none()), audit.records));
     } else if report.checked {
         let counts = &report.counts;
-        rows.push(("sides equal", share(counts.sides_equal, counts.sides_total)));
-        rows.push(("makers equal", share(counts.makers_equal, counts.executions_known)));
-        rows.push(("makers differ", share(counts.makers_differ, counts.executions_known)));
-        rows.push(("executions of unknown orders", counts.executions_unknown.to_string()));
+        facts.add("sides equal", share(counts.sides_equal, counts.sides_total));
+        facts.add("makers equal", share(counts.makers_equal, counts.executions_known));
+        facts.add("makers differ", share(counts.makers_differ, counts.executions_known));
+        facts.add("executions of unknown orders", counts.executions_unknown);
     }
     if report.checked {
-        rows.push(("foreign records", report.counts.foreign_records.to_string()));
-        rows.push(("queried book matches", word(report.book_equal.unwrap_or_default())));
+        facts.add("foreign records", report.counts.foreign_records);
+        facts.add("queried book matches", word(report.book_equal.unwrap_or_default()));
     }
-    rows.push(("assets sum to zero", word(report.assets_sum_to_zero)));
+    facts.add("assets sum to zero", word(report.assets_sum_to_zero));
     if let Some(profits) = &report.profits {
         let matches = word(profits.iter().all(Profit::matches_balances));
-        rows.push(("P&L matches balances", format!("{matches}, in {} accounts", profits.len())));
+        facts.add("P&L matches balances", format!("{matches}, in {} accounts", profits.len()));
     }
-    print(&list(rows))
+    facts.print()
 }
 
 fn word(good: bool) -> String {

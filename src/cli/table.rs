@@ -50,8 +50,9 @@ impl Facts {
         self.add(name, condition.then_some(value));
     }
 
+    /// Prints the lines, if there are any.
     pub fn print(self) -> Result<(), CliError> {
-        print(&list(self.0))
+        if self.0.is_empty() { Ok(()) } else { print(&list(self.0)) }
     }
 }
 

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use crate::cli::ctl::base::{CliError, Context, print, words};
-use crate::cli::table::{Table, list, nonzero, time, time_ms};
+use crate::cli::table::{Facts, Table, nonzero, time, time_ms};
 use crate::client::format::{clock_offset, duration};
 use crate::client::membership::{MembershipError, replacement_of, when_in_sync};
 use crate::client::{Refusal, api, notation};
@@ -211,36 +211,36 @@ fn print_status(status: &api::GetStatusResponse) -> Result<(), CliError> {
         0 => "none".to_owned(),
         id => format!("node {id}, {}", status.leader_endpoint),
     };
-    let mut rows = vec![
-        ("cluster", ids(status)),
-        ("leader", leader),
-        ("reported by", format!("node {}, {}, {}", status.node_id, words::node_role(status.role), version(status))),
-        ("feature level", feature_level(status)),
-        ("term", status.term.to_string()),
-        ("sequence", status.sequence.to_string()),
-        ("time", time(status.time)),
-        (
-            "log",
-            format!(
-                "applied {} of {} committed, last {}, snapshot {}, purged {}",
-                status.applied_index,
-                status.committed_index,
-                status.last_log_index,
-                status.snapshot_index,
-                status.purged_index
-            ),
+    let mut facts = Facts::default();
+    facts.add("cluster", ids(status));
+    facts.add("leader", leader);
+    let role = words::node_role(status.role);
+    facts.add("reported by", format!("node {}, {role}, {}", status.node_id, version(status)));
+    facts.add("feature level", feature_level(status));
+    facts.add("term", status.term);
+    facts.add("sequence", status.sequence);
+    facts.add("time", time(status.time));
+    facts.add(
+        "log",
+        format!(
+            "applied {} of {} committed, last {}, snapshot {}, purged {}",
+            status.applied_index,
+            status.committed_index,
+            status.last_log_index,
+            status.snapshot_index,
+            status.purged_index
         ),
-        ("digest", status.state_digest.clone()),
-        ("leaderless", status.figures.as_ref().map(leaderless).unwrap_or_default()),
-        ("replicas in sync", status.figures.as_ref().map(copies).unwrap_or_default()),
-    ];
-    rows.extend(status.clock.as_ref().map(|clock| ("clocks", clocks(clock, &status.members))));
-    rows.extend(missing_votes(&status.members).map(|missing| ("votes", missing)));
-    rows.extend(status.repair.as_ref().map(|repair| ("repair", repaired(repair))));
-    let missing =
-        |absent: &api::AbsentNode| format!("node {}, {}: {}", absent.node_id, absent.raft_endpoint, absent.reason);
-    rows.extend(status.absent.iter().map(|absent| ("missing", missing(absent))));
-    print(&list(rows))?;
+    );
+    facts.add("digest", &status.state_digest);
+    facts.add("leaderless", status.figures.as_ref().map(leaderless).unwrap_or_default());
+    facts.add("replicas in sync", status.figures.as_ref().map(copies).unwrap_or_default());
+    facts.add("clocks", status.clock.as_ref().map(|clock| clocks(clock, &status.members)));
+    facts.add("votes", missing_votes(&status.members));
+    facts.add("repair", status.repair.as_ref().map(repaired));
+    for absent in &status.absent {
+        facts.add("missing", format!("node {}, {}: {}", absent.node_id, absent.raft_endpoint, absent.reason));
+    }
+    facts.print()?;
     print_members(&status.members)
 }
 

@@ -3,8 +3,8 @@
 use super::settings::{split, unknown};
 use super::suppliers::SupplierParser;
 use crate::cli::ctl::base::values::{above_zero, in_units};
-use crate::cli::ctl::base::{Account, CliError, Context, Key, print};
-use crate::cli::table::{Table, amount, list, nonzero};
+use crate::cli::ctl::base::{Account, CliError, Context, Key};
+use crate::cli::table::{Facts, Table, amount, nonzero};
 use crate::client::{api, prices};
 use crate::proto::convert::FromWire;
 
@@ -177,15 +177,11 @@ pub async fn print_details(context: &mut Context, item: &api::Item) -> Result<()
         let other = context.names.asset_by_id(it.item_id).await?;
         substitutes.push(format!("{} {} for {}", amount(it.quantity, other.scale), other.code, quantity(it.per)));
     }
-    let facts = [
-        ("description", details.description.clone()),
-        ("other units", conversions.join(", ")),
-        ("substitutes", substitutes.join(", ")),
-    ];
-    let facts: Vec<_> = facts.into_iter().filter(|(_, text)| !text.is_empty()).collect();
-    if !facts.is_empty() {
-        print(&list(facts))?;
-    }
+    let mut facts = Facts::default();
+    facts.add("description", nonzero(details.description.as_str()));
+    facts.add("other units", nonzero(conversions.join(", ")));
+    facts.add("substitutes", nonzero(substitutes.join(", ")));
+    facts.print()?;
     if details.suppliers.is_empty() {
         return Ok(());
     }

@@ -6,7 +6,7 @@ use super::demand::{demand_lines, number_lines};
 use super::output::more;
 use super::settings::{number, pair};
 use crate::cli::ctl::base::{CliError, ConsistencyArgs, Context, print};
-use crate::cli::table::{Column, Table, amount, nonzero, table};
+use crate::cli::table::{Table, amount, nonzero};
 use crate::client::{api, dates, notation, prices};
 use api::RequirementsPart as Part;
 
@@ -366,32 +366,28 @@ async fn print_items(context: &mut Context, plans: &Plans, items: &[api::ItemReq
     let any_expiring = items.iter().flat_map(|item| &item.buckets).any(|bucket| bucket.expiring > 0);
     for item in items {
         let asset = context.names.asset_by_id(item.item_id).await?;
-        let number = |number: u64| if number == 0 { String::new() } else { amount(number, asset.scale) };
-        let mut row = vec![asset.code.clone(), item.level.to_string(), "available".to_owned()];
-        row.resize(8 + usize::from(any_expiring), String::new());
-        row.extend([amount(item.available, asset.scale), String::new()]);
-        rows.push(row);
+        rows.push(((item, None, String::new()), asset.clone()));
         for bucket in &item.buckets {
-            let mut row = vec![String::new(), String::new(), dates::format(bucket.start_day)];
-            row.extend([bucket.gross, bucket.scheduled, bucket.net].map(number));
-            row.extend([bucket.planned_receipts, bucket.planned_releases].map(number));
-            row.extend(any_expiring.then(|| number(bucket.expiring)));
-            row.push(amount(bucket.projected, asset.scale));
             let mut causes = plans.causes(context, &bucket.pegs, bucket.unpegged, asset.scale).await?;
             if bucket.safety_stock > 0 {
                 let keep = format!("safety stock {}", amount(bucket.safety_stock, asset.scale));
                 causes = if causes.is_empty() { keep } else { format!("{causes}; {keep}") };
             }
-            row.push(causes);
-            rows.push(row);
+            rows.push(((item, Some(bucket), causes), asset.clone()));
         }
     }
-    if rows.is_empty() {
-        return Ok(());
-    }
-    let mut columns = vec![Column::Text("item"), Column::Number("level"), Column::Text("from")];
-    columns.extend(["gross", "scheduled", "net", "receipts", "releases"].map(Column::Number));
-    columns.extend(any_expiring.then_some(Column::Number("expiring")));
-    columns.extend([Column::Number("projected"), Column::Text("for")]);
-    print(&table(&columns, rows))
+    Table::of(&rows)
+        .text("item", |((_, bucket, _), asset)| bucket.is_none().then_some(&asset.code))
+        .number("level", |((item, bucket, _), _)| bucket.is_none().then_some(item.level))
+        .text("from", |((_, bucket, _), _)| bucket.map_or("available".to_owned(), |it| dates::format(it.start_day)))
+        .amount_or_blank("gross", |(_, bucket, _)| bucket.map_or(0, |it| it.gross))
+        .amount_or_blank("scheduled", |(_, bucket, _)| bucket.map_or(0, |it| it.scheduled))
+        .amount_or_blank("net", |(_, bucket, _)| bucket.map_or(0, |it| it.net))
+        .amount_or_blank("receipts", |(_, bucket, _)| bucket.map_or(0, |it| it.planned_receipts))
+        .amount_or_blank("releases", |(_, bucket, _)| bucket.map_or(0, |it| it.planned_releases))
+        .amount_or_blank("expiring", |(_, bucket, _)| bucket.map_or(0, |it| it.expiring))
+        .only_if(any_expiring)
+        .amount("projected", |(item, bucket, _)| bucket.map_or(item.available, |it| it.projected))
+        .text("for", |((.., causes), _)| causes)
+        .print_unless_empty()
 }

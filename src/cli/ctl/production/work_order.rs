@@ -5,8 +5,8 @@ use super::materials::{self, material};
 use super::output::money;
 use crate::cli::ctl::base::values::{parse, positive};
 use crate::cli::ctl::base::words::{self, WorkOrderState};
-use crate::cli::ctl::base::{Account, CliError, ConsistencyArgs, Context, Key, ListArgs, print};
-use crate::cli::table::{Table, amount, list};
+use crate::cli::ctl::base::{Account, CliError, ConsistencyArgs, Context, Key, ListArgs};
+use crate::cli::table::{Facts, Table, amount};
 use crate::client::{ClientError, api, dates};
 use api::WorkOrderState as State;
 use api::command::Body;
@@ -313,18 +313,17 @@ async fn print_detail(context: &mut Context, response: &api::GetWorkOrderRespons
     let quantity = |number: u64| amount(number, product.scale);
     let location = context.account_label(order.location_id).await;
     let output = context.account_label(order.output_id).await;
-    let rows = [
-        ("work order", order.work_order_id.to_string()),
-        ("product", format!("{} {}, version {}", quantity(order.quantity), product.code, order.version)),
-        ("state", words::work_order_state(&order)),
-        ("dates", format!("{} to {}", dates::format(order.start_day), dates::format(order.due_day))),
-        ("locations", format!("materials from {location}, output to {output}")),
-        ("completed", quantity(order.completed)),
-        ("scrapped", quantity(order.scrapped)),
-        ("lost", quantity(order.lost)),
-        ("materials", money(order.cost, &currency)),
-    ];
-    print(&list(rows))?;
+    let mut facts = Facts::default();
+    facts.add("work order", order.work_order_id);
+    facts.add("product", format!("{} {}, version {}", quantity(order.quantity), product.code, order.version));
+    facts.add("state", words::work_order_state(&order));
+    facts.add("dates", format!("{} to {}", dates::format(order.start_day), dates::format(order.due_day)));
+    facts.add("locations", format!("materials from {location}, output to {output}"));
+    facts.add("completed", quantity(order.completed));
+    facts.add("scrapped", quantity(order.scrapped));
+    facts.add("lost", quantity(order.lost));
+    facts.add("materials", money(order.cost, &currency));
+    facts.print()?;
     // An order that has ended has no shortages, regardless of what was issued to it.
     let ended = [State::Completed, State::Closed, State::Cancelled].contains(&order.state());
     Table::of(&context.with_assets(&detail.lines, |line| line.component_id).await?)

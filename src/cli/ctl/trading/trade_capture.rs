@@ -1,8 +1,8 @@
 //! `ctl trade`: reports trades that were agreed elsewhere, and shows, cancels and corrects settled trades.
 
 use crate::cli::ctl::base::values::{optional, positive, signed};
-use crate::cli::ctl::base::{Account, CliError, ConsistencyArgs, Context, Key, ListArgs, print, words};
-use crate::cli::table::{HIDDEN, Table, list, nonzero, time};
+use crate::cli::ctl::base::{Account, CliError, ConsistencyArgs, Context, Key, ListArgs, words};
+use crate::cli::table::{Facts, HIDDEN, Table, nonzero, time};
 use crate::client::api::{self, command::Body};
 use crate::client::notation;
 
@@ -204,15 +204,14 @@ async fn print_trade(context: &mut Context, response: &api::GetTradeResponse) ->
         (sequence, 0) => format!("cancelled at sequence {sequence}"),
         (_, correction) => format!("replaced by trade {correction}"),
     };
-    let mut rows = vec![
-        ("trade", trade.trade_id.to_string()),
-        ("status", status),
-        ("time", time(trade.time)),
-        ("market", market.market.symbol.clone()),
-        ("price", market.price(terms.price)),
-        ("quantity", market.quantity(terms.quantity)),
-        ("notional", format!("{} {}", market.money(terms.notional), market.quote.code)),
-    ];
+    let mut facts = Facts::default();
+    facts.add("trade", trade.trade_id);
+    facts.add("status", status);
+    facts.add("time", time(trade.time));
+    facts.add("market", &market.market.symbol);
+    facts.add("price", market.price(terms.price));
+    facts.add("quantity", market.quantity(terms.quantity));
+    facts.add("notional", format!("{} {}", market.money(terms.notional), market.quote.code));
     let buyer_fee = (!terms.buyer_fee_hidden).then_some(fees.buyer_fee);
     let seller_fee = (!terms.seller_fee_hidden).then_some(fees.seller_fee);
     for (name, is_hidden, account_id, order_id, fee) in [
@@ -222,12 +221,12 @@ async fn print_trade(context: &mut Context, response: &api::GetTradeResponse) ->
         let order = if order_id == 0 { String::new() } else { format!(", order {order_id}") };
         let fee = fee.map_or_else(|| HIDDEN.to_owned(), |fee| market.money(fee));
         let side = format!("{}{order}, fee {fee}", context.account_label(account_id).await);
-        rows.push((name, if is_hidden { HIDDEN.to_owned() } else { side }));
+        facts.add(name, if is_hidden { HIDDEN.to_owned() } else { side });
     }
-    rows.extend((trade.taker_side != 0).then(|| ("taker", words::side(trade.taker_side))));
-    rows.extend((trade.report_id != 0).then(|| ("report", trade.report_id.to_string())));
-    rows.extend((trade.corrects_trade_id != 0).then(|| ("corrects", format!("trade {}", trade.corrects_trade_id))));
-    print(&list(rows))
+    facts.add("taker", nonzero(trade.taker_side).map(words::side));
+    facts.add("report", nonzero(trade.report_id));
+    facts.add("corrects", nonzero(trade.corrects_trade_id).map(|id| format!("trade {id}")));
+    facts.print()
 }
 
 async fn print_reports(context: &mut Context, reports: &[api::TradeReport]) -> Result<(), CliError> {
