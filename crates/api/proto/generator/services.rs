@@ -11,7 +11,6 @@ pub struct Services {
     pool: DescriptorPool,
     clients: Box<dyn ServiceGenerator>,
     servers: Box<dyn ServiceGenerator>,
-    command_server: Box<dyn ServiceGenerator>,
 }
 
 impl Services {
@@ -22,7 +21,6 @@ impl Services {
             pool,
             clients: configure().build_server(false).codec_path(codec).service_generator(),
             servers: configure().build_client(false).codec_path(codec).service_generator(),
-            command_server: configure().build_client(false).codec_path("crate::EncodedCodec").service_generator(),
         }
     }
 }
@@ -50,7 +48,7 @@ impl ServiceGenerator for Services {
             }
             method.output_type = format!("crate::Encoded<super::{}>", method.output_type);
         }
-        self.command_server.generate(service, code);
+        self.servers.generate(service, code);
     }
 }
 

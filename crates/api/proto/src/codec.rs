@@ -5,80 +5,67 @@ use std::marker::PhantomData;
 use bytes::{Buf as _, BufMut as _, Bytes};
 use tonic::Status;
 use tonic::codec::{DecodeBuf, EncodeBuf};
-use tonic_prost::ProstEncoder;
 
+use crate::encoded::Encoded;
 use crate::rpc::Payload;
 
-/// A codec that sends `E` and receives `D`. It differs from prost's codec only in the buffers that it uses.
-pub type Codec<E, D> = GenericCodec<E, D, Encoder<E>, Decoder<D>>;
+/// A message that [`Codec`] can send.
+pub trait Outgoing: Send + 'static {
+    /// Copies the message's encoding to the transport's buffer.
+    fn write(&self, buffer: &mut EncodeBuf<'_>);
+}
 
-/// Like [`Codec`], but for [pre-encoded](crate::Encoded) responses, whose bytes are copied only once.
-pub type EncodedCodec<E, D> = GenericCodec<E, D, ProstEncoder<E>, Decoder<D>>;
+impl<P: Payload> Outgoing for P {
+    fn write(&self, buffer: &mut EncodeBuf<'_>) {
+        buffer.put_slice(&self.to_bytes());
+    }
+}
 
-/// A codec with the encoder `W` and the decoder `R`.
+impl<M: 'static> Outgoing for Encoded<M> {
+    fn write(&self, buffer: &mut EncodeBuf<'_>) {
+        buffer.put_slice(self.as_bytes());
+    }
+}
+
+/// A codec that sends `E` and receives `D`.
+///
+/// prost writes and reads integers byte by byte, which is several times slower in the transport's buffer than in a
+/// `Vec`. This codec therefore encodes and decodes outside that buffer. Received bytes leave it without a copy.
 #[derive(Debug)]
-pub struct GenericCodec<E, D, W, R>(PhantomData<fn(E, D, W, R)>);
+pub struct Codec<E, D>(PhantomData<fn(E, D)>);
 
-impl<E, D, W, R> Default for GenericCodec<E, D, W, R> {
+impl<E, D> Default for Codec<E, D> {
     fn default() -> Self {
         Self(PhantomData)
     }
 }
 
-impl<E, D, W, R> tonic::codec::Codec for GenericCodec<E, D, W, R>
-where
-    E: Send + 'static,
-    D: Send + 'static,
-    W: tonic::codec::Encoder<Item = E, Error = Status> + Default + Send + 'static,
-    R: tonic::codec::Decoder<Item = D, Error = Status> + Default + Send + 'static,
-{
+impl<E: Outgoing, D: Payload> tonic::codec::Codec for Codec<E, D> {
     type Encode = E;
     type Decode = D;
-    type Encoder = W;
-    type Decoder = R;
+    type Encoder = Self;
+    type Decoder = Self;
 
-    fn encoder(&mut self) -> W {
-        W::default()
+    fn encoder(&mut self) -> Self {
+        Self::default()
     }
 
-    fn decoder(&mut self) -> R {
-        R::default()
-    }
-}
-
-/// Encodes a message into a `Vec`, then copies it to the transport's buffer. prost writes integers byte by byte, which
-/// is several times slower in the transport's buffer than in a `Vec`.
-#[derive(Debug)]
-pub struct Encoder<E>(PhantomData<fn() -> E>);
-
-impl<E> Default for Encoder<E> {
-    fn default() -> Self {
-        Self(PhantomData)
+    fn decoder(&mut self) -> Self {
+        Self::default()
     }
 }
 
-impl<E: Payload> tonic::codec::Encoder for Encoder<E> {
+impl<E: Outgoing, D> tonic::codec::Encoder for Codec<E, D> {
     type Item = E;
     type Error = Status;
 
     fn encode(&mut self, message: E, buffer: &mut EncodeBuf<'_>) -> Result<(), Status> {
-        buffer.put_slice(&message.to_bytes());
+        message.write(buffer);
         Ok(())
     }
 }
 
-/// Takes a message's bytes out of the transport's buffer without copying, then decodes them. prost also reads integers
-/// byte by byte, which is slower in the transport's buffer.
-#[derive(Debug)]
-pub struct Decoder<D>(PhantomData<fn() -> D>);
-
-impl<D> Default for Decoder<D> {
-    fn default() -> Self {
-        Self(PhantomData)
-    }
-}
-
-impl<D: Payload> tonic::codec::Decoder for Decoder<D> {
+impl<E, D: Payload> tonic::codec::Decoder for Codec<E, D> {
     type Item = D;
     type Error = Status;
 

@@ -22,7 +22,7 @@ pub mod time_zones;
 mod unknown_fields;
 mod weight;
 
-pub use codec::{Codec, EncodedCodec, PassThroughCodec};
+pub use codec::{Codec, PassThroughCodec};
 pub use encoded::Encoded;
 
 /// The client API.

@@ -387,7 +387,7 @@ mod tests {
         summary
     }
 
-    fn written<M: WithResults>(head: &M, given: &[(Bytes, Summary, bool)], reused: Option<Sequence>) -> Encoded<M> {
+    fn written<M: WithResults>(head: &M, given: &[(Bytes, Summary, bool)], reused: Option<Sequence>) -> Vec<u8> {
         let mut writer = ResultWriter::new(head, given.len());
         for (id, summary, duplicate) in given {
             writer.result(id, summary, *duplicate);
@@ -395,7 +395,7 @@ mod tests {
         if let Some(sequence) = reused {
             writer.id_reused(&[9; 16], sequence);
         }
-        writer.finish()
+        writer.finish().as_bytes().to_vec()
     }
 
     #[test]
@@ -437,16 +437,14 @@ mod tests {
             results.extend(reused.map(|sequence| id_reused(&[9; 16], sequence)));
 
             let batch = pb::SubmitResponse { results: results.clone() }.encode_to_vec();
-            prop_assert_eq!(written(&pb::SubmitResponse::default(), &given, reused).encode_to_vec(), batch);
+            prop_assert_eq!(written(&pb::SubmitResponse::default(), &given, reused), batch);
             if let [only] = &results[..] {
                 let single = pb::ExecuteResponse { result: Some(only.clone()) }.encode_to_vec();
-                prop_assert_eq!(written(&pb::ExecuteResponse::default(), &given, reused).encode_to_vec(), single);
+                prop_assert_eq!(written(&pb::ExecuteResponse::default(), &given, reused), single);
             }
             let head = pb::SessionResponse { request_number, ..Default::default() };
             let response = pb::SessionResponse { results, ..head.clone() }.encode_to_vec();
-            prop_assert_eq!(written(&head, &given, reused).encode_to_vec(), &response[..]);
-            let read = Encoded::<pb::SessionResponse>::decode(&response[..]).expect("the response is valid");
-            prop_assert_eq!(read.encode_to_vec(), response);
+            prop_assert_eq!(written(&head, &given, reused), response);
         }
     }
 }

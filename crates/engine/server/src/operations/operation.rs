@@ -111,7 +111,7 @@ impl Operation {
             let stays_here = edit_lock.is_some();
             let request = pb::ExecuteRequest { command: Some(command) };
             let encoded = backend.commands.execute_on_leader(request, &caller, stays_here, timeout).await?;
-            let response = pb::ExecuteResponse::decode(encoded.into_inner().encode_to_vec().as_slice());
+            let response = pb::ExecuteResponse::decode(encoded.get_ref().as_bytes());
             Ok(response.expect("this node encoded the response").result.expect("an executed command has a result"))
         })
     }
