@@ -5,6 +5,8 @@ use std::hash::{BuildHasher as _, RandomState};
 use bytes::Bytes;
 
 use counterfoil_core::types::CommandId;
+use counterfoil_proto::keys;
+pub use counterfoil_proto::keys::id_bytes as id_to_bytes;
 
 /// Returns a random, non-zero id.
 ///
@@ -54,12 +56,6 @@ impl DerivedIds {
     }
 }
 
-/// Encodes an id as the 16 big-endian bytes that the API uses.
-#[must_use]
-pub fn id_to_bytes(id: CommandId) -> Bytes {
-    Bytes::copy_from_slice(&id.0.to_be_bytes())
-}
-
 /// Encodes a text key of 1 to 128 bytes, for `Command.id` or for any request field that refers to a command. Text keys
 /// require feature level 3.
 #[must_use]
@@ -71,7 +67,7 @@ pub fn key_to_bytes(key: &str) -> Bytes {
 /// the key itself with the command and its retries, because the key is part of the command's content.
 #[must_use]
 pub fn id_of_key(key: &str) -> CommandId {
-    counterfoil_proto::keys::id_of(key.as_bytes())
+    keys::id_of(key.as_bytes())
 }
 
 /// Formats an id's bytes, or any other bytes, as lower-case hexadecimal.
@@ -83,21 +79,11 @@ pub fn id_to_hex(bytes: &[u8]) -> String {
     hex
 }
 
-/// The offsets of the dashes in a UUID (RFC 9562, section 4).
-const UUID_DASHES: [usize; 4] = [8, 13, 18, 23];
-/// The length of a UUID, including dashes.
-const UUID_LENGTH: usize = 36;
-
 /// Parses an id given as up to 32 hexadecimal digits or as a UUID with dashes. Returns `None` if the text is invalid or
 /// the id is zero.
 #[must_use]
 pub fn id_from_hex(text: &str) -> Option<CommandId> {
-    let text = text.trim();
-    let is_uuid = text.len() == UUID_LENGTH && text.match_indices('-').map(|(at, _)| at).eq(UUID_DASHES);
-    let text = if is_uuid { text.replace('-', "") } else { text.to_owned() };
-    let digits = !text.is_empty() && text.len() <= 32 && text.bytes().all(|b| b.is_ascii_hexdigit());
-    let id = digits.then(|| u128::from_str_radix(&text, 16).ok()).flatten()?;
-    (id != 0).then_some(CommandId(id))
+    keys::parse_hex(text.trim()).filter(|id| *id != 0).map(CommandId)
 }
 
 #[cfg(test)]

@@ -14,6 +14,12 @@ use counterfoil_core::types::{CommandId, TextKey};
 /// The length of a binary id. A text key of this length is its own id.
 const ID_BYTES: usize = size_of::<CommandId>();
 
+/// The offsets of the dashes in a UUID (RFC 9562, section 4).
+const UUID_DASHES: [usize; 4] = [8, 13, 18, 23];
+
+/// The length of a UUID, including dashes.
+const UUID_LENGTH: usize = 36;
+
 /// The prefix of a token's text form. The token's id and secret follow, both in hexadecimal.
 pub const TOKEN_PREFIX: &str = "cf_";
 
@@ -21,6 +27,15 @@ pub const TOKEN_PREFIX: &str = "cf_";
 #[must_use]
 pub fn id_bytes(id: CommandId) -> Bytes {
     Bytes::copy_from_slice(&id.0.to_be_bytes())
+}
+
+/// Parses 1 to 32 hexadecimal digits, or a UUID with dashes.
+#[must_use]
+pub fn parse_hex(text: &str) -> Option<u128> {
+    let is_uuid = text.len() == UUID_LENGTH && text.match_indices('-').map(|(at, _)| at).eq(UUID_DASHES);
+    let digits = if is_uuid { text.replace('-', "") } else { text.to_owned() };
+    let is_valid = digits.len() <= 2 * ID_BYTES && digits.bytes().all(|digit| digit.is_ascii_hexdigit());
+    u128::from_str_radix(&digits, 16).ok().filter(|_| is_valid)
 }
 
 /// Validates a binary id or a text key, and returns the id.

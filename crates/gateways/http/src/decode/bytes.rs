@@ -5,6 +5,7 @@
 
 use base64::Engine as _;
 use base64::prelude::{BASE64_STANDARD, BASE64_STANDARD_NO_PAD, BASE64_URL_SAFE, BASE64_URL_SAFE_NO_PAD};
+use counterfoil_proto::keys::parse_hex;
 use prost_reflect::FieldDescriptor;
 
 use super::key::key_name;
@@ -44,16 +45,10 @@ fn from_base64(text: &str) -> Option<Vec<u8>> {
 
 /// Parses an id (1 to 32 digits, or a UUID) or a hash (64 digits).
 fn from_hexadecimal(text: &str) -> Option<Vec<u8>> {
-    let is_uuid =
-        text.len() == 36 && text.bytes().enumerate().all(|(at, it)| (it == b'-') == [8, 13, 18, 23].contains(&at));
-    let digits = if is_uuid { text.replace('-', "") } else { text.to_owned() };
-    if !digits.bytes().all(|digit| digit.is_ascii_hexdigit()) {
-        return None;
-    }
-    let id = |digits: &str| u128::from_str_radix(digits, 16).ok().map(u128::to_be_bytes);
-    if digits.len() == 2 * HASH_BYTES {
-        let (high, low) = digits.split_at(2 * ID_BYTES);
+    let id = |digits: &str| parse_hex(digits).map(u128::to_be_bytes);
+    if text.len() == 2 * HASH_BYTES {
+        let (high, low) = text.split_at_checked(2 * ID_BYTES)?;
         return Some([id(high)?, id(low)?].concat());
     }
-    id(&digits).filter(|_| digits.len() <= 2 * ID_BYTES).map(Vec::from)
+    id(text).map(Vec::from)
 }
