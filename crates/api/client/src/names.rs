@@ -10,10 +10,11 @@ mod items;
 
 use std::collections::HashMap;
 
-use counterfoil_proto::rpc::PagedRequest;
+use counterfoil_proto::rpc::{ApiRequest, PagedRequest, UnaryRequest};
 use tonic::Code;
 
 use crate::api::right::Over;
+use crate::display::STALE;
 use crate::{Client, ClientError, Pager, amounts, api, units};
 
 /// The prefix that marks a key as an id.
@@ -151,9 +152,6 @@ pub struct Names {
     caller: Option<api::GetCallerResponse>,
 }
 
-/// A stale read is sufficient for immutable data that is looked up by id: every node that has it returns the same
-/// value.
-const STALE: Option<api::Consistency> = Some(api::Consistency { level: Some(api::consistency::Level::Stale(true)) });
 const ALL_ASSETS: api::ListAssetsRequest = api::ListAssetsRequest { page: None, consistency: STALE };
 const ALL_MARKETS: api::ListMarketsRequest = api::ListMarketsRequest { page: None, consistency: STALE };
 
@@ -256,21 +254,30 @@ impl Names {
         consistency: Option<api::Consistency>,
     ) -> Result<api::GetMarketResponse, LookupError> {
         use api::get_market_request::Key;
-        let named = NameOrId::new(key);
-        let fetch = async |key| self.client.get_market(api::GetMarketRequest { key: Some(key), consistency }).await;
-        let mut response = match named.name {
-            Some(symbol) => fetch(Key::Symbol(symbol.to_owned())).await,
-            None => fetch(Key::MarketId(named.short_id().unwrap_or_default())).await,
-        };
-        if let (Some(_), Some(id), true) = (named.name, named.short_id(), response.as_ref().is_err_and(is_not_found)) {
-            response = fetch(Key::MarketId(id)).await;
-        }
-        match response {
-            Err(error) if named.name.is_some() && is_not_found(&error) => {
+        let request = |key| api::GetMarketRequest { key: Some(key), consistency };
+        match self.by_name_or_id(key, |symbol| request(Key::Symbol(symbol)), |id| request(Key::MarketId(id))).await {
+            Err(error) if NameOrId::new(key).name.is_some() && is_not_found(&error) => {
                 Err(self.with_suggestions(&error, key, ALL_MARKETS, |market| market.symbol).await?)
             }
             response => Ok(response?),
         }
+    }
+
+    /// Looks up `key` as a name, and as an id only if nothing has that name.
+    async fn by_name_or_id<R: ApiRequest + UnaryRequest>(
+        &self,
+        key: &str,
+        by_name: impl Fn(String) -> R,
+        by_id: impl Fn(u32) -> R,
+    ) -> Result<R::Response, ClientError> {
+        let key = NameOrId::new(key);
+        if let Some(name) = key.name {
+            let response = self.client.call(&by_name(name.to_owned())).await;
+            if key.short_id().is_none() || !response.as_ref().is_err_and(is_not_found) {
+                return response;
+            }
+        }
+        self.client.call(&by_id(key.short_id().unwrap_or_default())).await
     }
 
     /// Returns the market with this id.

@@ -5,7 +5,7 @@ use counterfoil_proto::rpc::{ApiRequest, UnaryRequest};
 use crate::{Client, api};
 
 /// Names and scales never change, so any node that has them can respond, even without a quorum.
-pub(super) const STALE: Option<api::Consistency> =
+pub(crate) const STALE: Option<api::Consistency> =
     Some(api::Consistency { level: Some(api::consistency::Level::Stale(true)) });
 
 /// A connection to the API for optional lookups.

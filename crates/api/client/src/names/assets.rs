@@ -48,16 +48,8 @@ impl Names {
         consistency: Option<api::Consistency>,
     ) -> Result<api::GetAssetResponse, ClientError> {
         use api::get_asset_request::Key;
-        let named = NameOrId::new(key);
-        let fetch = async |key| self.client.get_asset(api::GetAssetRequest { key: Some(key), consistency }).await;
-        let mut response = match named.name {
-            Some(code) => fetch(Key::Code(code.to_owned())).await,
-            None => fetch(Key::AssetId(named.short_id().unwrap_or_default())).await,
-        };
-        if let (Some(_), Some(id), true) = (named.name, named.short_id(), response.as_ref().is_err_and(is_not_found)) {
-            response = fetch(Key::AssetId(id)).await;
-        }
-        response
+        let request = |key| api::GetAssetRequest { key: Some(key), consistency };
+        self.by_name_or_id(key, |code| request(Key::Code(code)), |id| request(Key::AssetId(id))).await
     }
 
     /// Returns the asset with this id.
