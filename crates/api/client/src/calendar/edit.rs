@@ -1,7 +1,7 @@
 //! Builds the command that sets or edits a market's calendar, so that a retry is identical.
 
 use counterfoil_core::command::{EarlyClose, EditTradingCalendar, TradingCalendar};
-use counterfoil_core::types::{self, CommandId, Day};
+use counterfoil_core::types::{self, CommandId};
 use jiff::Timestamp;
 use jiff::civil::{Date, Time};
 
@@ -151,17 +151,9 @@ impl HoursBasis {
             let set = api::SetTradingHours { market_id: self.market_id, changes: Vec::new(), calendar: Some(calendar) };
             return Ok(api::command::Body::SetTradingHours(Box::new(set)));
         }
-        let edit = edit.to_core();
-        Ok(api::command::Body::EditTradingCalendar(Box::new(api::EditTradingCalendar {
-            market_id: self.market_id,
-            add_holidays: date_texts(&edit.add_holidays),
-            remove_holidays: date_texts(&edit.remove_holidays),
-            early_closes: early_closes(&edit.early_closes),
-            remove_early_closes: date_texts(&edit.remove_early_closes),
-            last_date: last_date.unwrap_or_default(),
-            remove_last_date: edit.remove_last_day,
-            zone: calendar.zone,
-        })))
+        let edit = counterfoil_proto::convert::ToWire::to_wire(&edit.to_core());
+        let edit = api::EditTradingCalendar { market_id: self.market_id, zone: calendar.zone, ..edit };
+        Ok(api::command::Body::EditTradingCalendar(Box::new(edit)))
     }
 
     /// Returns the calendar before and after the edit.
@@ -183,22 +175,13 @@ impl HoursBasis {
     }
 }
 
-fn date_texts(days: &[Day]) -> Vec<String> {
-    days.iter().map(|day| date(*day).to_string()).collect()
-}
-
-fn early_closes(closes: &[EarlyClose]) -> Vec<api::EarlyClose> {
-    closes
-        .iter()
-        .map(|early| api::EarlyClose { date: date(early.day).to_string(), close_minute: early.close })
-        .collect()
-}
-
 /// Replaces a calendar's dates with those of `edited`. Malformed dates stay, so that the server refuses them.
 fn with_dates(mut calendar: api::TradingCalendar, edited: &TradingCalendar) -> api::TradingCalendar {
     calendar.holidays.retain(|text| text.parse::<Date>().is_err());
-    calendar.holidays.extend(date_texts(&edited.holidays));
+    calendar.holidays.extend(edited.holidays.iter().map(|day| date(*day).to_string()));
     calendar.early_closes.retain(|early| early.date.parse::<Date>().is_err());
-    calendar.early_closes.extend(early_closes(&edited.early_closes));
+    for early in &edited.early_closes {
+        calendar.early_closes.push(api::EarlyClose { date: date(early.day).to_string(), close_minute: early.close });
+    }
     calendar
 }
