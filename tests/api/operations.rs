@@ -267,6 +267,54 @@ async fn a_rejected_firming_keeps_its_rejection() {
         let result = ok(operations(node).firm_planned_orders(request.clone()).await).result.expect("a result");
         assert_eq!((result.rejection(), result.duplicate), (pb::Rejection::UnknownAccount, is_retry));
     }
+    let id = node.send(command(Body::ClosePlan(pb::ClosePlan { plan_id: 999_999 }))).await.id;
+    let reused = ok(operations(node).firm_planned_orders(pb::FirmPlannedOrdersRequest { id, ..request }).await);
+    assert_eq!(reused.result.expect("a result").rejection(), pb::Rejection::IdReused);
+    cluster.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_request_identifies_the_retry_of_an_edit() {
+    let cluster = shop().await;
+    let node = cluster.only();
+    let plan_id = plan(node, "P", vec![line(1, CART, 1, 20)]).await;
+    let add = |item_id| pb::AddPlanLinesRequest { id: fresh_id(), plan_id, lines: vec![line(0, item_id, 1, 20)] };
+    let rejected = add(USD);
+    for is_retry in [false, true] {
+        let result = ok(operations(node).add_plan_lines(rejected.clone()).await).result.expect("a result");
+        assert_eq!((result.rejection(), result.duplicate), (pb::Rejection::UnknownItem, is_retry));
+        assert!(!is_duplicate(ok(operations(node).add_plan_lines(add(CART)).await).result));
+    }
+
+    let save = pb::SaveItemRequest {
+        id: fresh_id(),
+        asset_id: USD,
+        source: item(node, WHEEL).await.source,
+        currency_asset_id: USD,
+        standard_cost: Some(150),
+        ..Default::default()
+    };
+    assert!(!is_duplicate(ok(operations(node).save_item(save.clone()).await).result));
+    let before = item(node, USD).await;
+    let reused = ok(operations(node).save_item(pb::SaveItemRequest { fine_cost: Some(150_250_000), ..save }).await);
+    assert_eq!(reused.result.expect("a result").rejection(), pb::Rejection::IdReused);
+    assert_eq!(item(node, USD).await, before);
+    cluster.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_edit_keeps_the_change_of_a_concurrent_command() {
+    let cluster = shop().await;
+    let node = cluster.only();
+    let purchase_id = purchase(node).await;
+    let mut stub = operations(node);
+    for quantity in 11..30 {
+        let delay = pb::AmendPurchaseRequest { id: fresh_id(), purchase_id, quantity: None, due_day: Some(25) };
+        let confirm = Body::ConfirmPurchase(pb::ConfirmPurchase { purchase_id, quantity, due_day: 25 });
+        let (delayed, _) = tokio::join!(stub.amend_purchase(delay), act(node, confirm));
+        assert!(!is_duplicate(ok(delayed).result));
+        assert_eq!(orders(node).await, BTreeSet::from([(WHEEL, quantity, 25)]));
+    }
     cluster.stop().await;
 }
 

@@ -298,6 +298,9 @@ impl Body {
 }
 
 impl Command {
+    /// The feature level of [`Annotations::request_hash`].
+    pub const REQUEST_HASH_SINCE: u32 = 4;
+
     /// Creates a command that is not linked and has no annotations.
     #[must_use]
     pub const fn new(id: CommandId, body: Body) -> Self {
@@ -316,7 +319,11 @@ impl Command {
     #[must_use]
     pub fn since(&self) -> u32 {
         let level = self.body.since();
-        if self.annotations.is_some() { level.max(3) } else { level }
+        match &self.annotations {
+            None => level,
+            Some(annotations) if annotations.request_hash.is_some() => level.max(Self::REQUEST_HASH_SINCE),
+            Some(_) => level.max(3),
+        }
     }
 
     /// Returns a hash of what the client requested. It distinguishes a retry from a different command with the same id.
@@ -329,6 +336,9 @@ impl Command {
     #[inline]
     #[must_use]
     pub fn fingerprint_of(&self, encoded: &[u8]) -> u64 {
+        if let Some(hash) = self.annotations.as_ref().and_then(|annotations| annotations.request_hash) {
+            return hash;
+        }
         match self.body {
             Body::SetTradingHours(_) | Body::EditTradingCalendar(_) => self.fingerprint_without_offsets(),
             _ => hash64(encoded),

@@ -139,13 +139,20 @@ pub fn batch(wire: Vec<pb::Command>, commands_max: usize, caller: &Caller) -> Re
     Ok((batch, meta))
 }
 
-/// Validates the single command of an `Execute` request.
+/// Validates the single command of an `Execute` request, or of the operation whose request has `request_hash`.
 ///
 /// # Errors
 /// Same as [`batch`].
-pub fn single(wire: Option<pb::Command>, caller: &Caller) -> Result<(Batch, RequestMeta), ApiError> {
+pub fn single(
+    wire: Option<pb::Command>,
+    request_hash: Option<u64>,
+    caller: &Caller,
+) -> Result<(Batch, RequestMeta), ApiError> {
     let wire = wire.ok_or_else(|| Invalid::missing("command"))?;
     let mut command = command(&wire).map_err(|invalid| invalid.within("command"))?;
+    if request_hash.is_some() {
+        command.annotations.get_or_insert_default().request_hash = request_hash;
+    }
     admit_offsets(&mut command, caller.access_policy().level, &mut 0)?;
     check_new_name(&command, caller).map_err(|invalid| invalid.within("command"))?;
     if command.linked {
@@ -290,11 +297,11 @@ mod tests {
         let dangling = pb::Command { linked: true, ..good() };
         assert_eq!(refused(vec![good(), dangling.clone()], 5), ("commands[1].linked".to_owned(), Reason::NotAllowed));
 
-        let Err(ApiError::Invalid(invalid)) = single(Some(dangling), &Caller::anonymous()) else {
+        let Err(ApiError::Invalid(invalid)) = single(Some(dangling), None, &Caller::anonymous()) else {
             panic!("not refused")
         };
         assert_eq!(invalid.field, "command.linked");
-        let Err(ApiError::Invalid(invalid)) = single(None, &Caller::anonymous()) else { panic!("not refused") };
+        let Err(ApiError::Invalid(invalid)) = single(None, None, &Caller::anonymous()) else { panic!("not refused") };
         assert_eq!((invalid.field.as_str(), invalid.reason), ("command", Reason::Missing));
 
         let (batch, meta) = batch(vec![good(), good()], 5, &Caller::anonymous()).expect("valid batch");

@@ -18,7 +18,7 @@ use crate::field_check::{SessionFieldCheck, check_fields, known};
 use crate::forward::{Client, Forwarder};
 use crate::limits::ServerConfig;
 use crate::results::ResponseBuilder;
-use crate::sequencer::{Batch, Sequencer};
+use crate::sequencer::{Batch, ProductionLock, Sequencer};
 use crate::session::Session;
 use crate::stream::ResponseStream;
 use crate::trace::Tracer;
@@ -74,7 +74,24 @@ impl Commands {
 
     async fn execute_here(&self, message: pb::ExecuteRequest, caller: &Caller) -> RpcResult<pb::ExecuteResponse> {
         self.admit(message.command.as_slice(), caller).await?;
-        self.propose(single(message.command, caller)?, caller).await
+        self.propose(single(message.command, None, caller)?, caller).await
+    }
+
+    /// Executes a command of an operation that runs on this node, which must be the leader.
+    pub(crate) async fn execute_for_operation(
+        &self,
+        command: pb::Command,
+        request_hash: Option<u64>,
+        lock: Option<&ProductionLock>,
+        caller: &Caller,
+    ) -> RpcResult<pb::ExecuteResponse> {
+        self.admit(std::slice::from_ref(&command), caller).await?;
+        let (batch, meta) = single(Some(command), request_hash, caller)?;
+        let Some(lock) = lock else { return self.propose((batch, meta), caller).await };
+        let span = caller.span("commit", batch.len());
+        let parts = self.sequencer.execute_locked(batch, lock).await?;
+        drop(span);
+        Ok(Response::new(self.responses.answer(pb::ExecuteResponse::default(), &parts, meta, caller).await?))
     }
 
     async fn forward_execute(

@@ -54,7 +54,8 @@ impl Fold {
     pub(super) fn check_accounting_record(&self, record: &Record, command: Option<&Command>) {
         let (view, closed_through) = (record.view(), self.accounting.closed_through);
         let accepted = command.filter(|_| !matches!(record.events[0].body, EventBody::Rejected(_)));
-        assert_eq!(view.annotations(), accepted.and_then(|command| command.annotations.as_deref()), "{record:?}");
+        let annotations = accepted.and_then(|command| command.annotations.as_ref()?.recorded());
+        assert_eq!(view.annotations(), annotations.as_deref(), "{record:?}");
         assert!(closed_through < Some(Day::of(record.stamp.time)), "a closed period must have ended");
         assert!(closed_through < Some(view.effective_date()), "{record:?} is dated in a closed period");
         let mut counts: BTreeMap<CommandId, usize> = BTreeMap::new();

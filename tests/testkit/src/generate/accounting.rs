@@ -92,7 +92,7 @@ impl Generator {
         let reference = Line::cut(rng.pick::<&str>(&["", "INV-1", "INV-2"]));
         let metadata = Metadata::default().updated(&metadata(rng)).expect("few entries");
         let effective_date = rng.chance(30).then(|| self.date(rng));
-        let all = Annotations { key: None, memo, reference, metadata, effective_date };
+        let all = Annotations { key: None, memo, reference, metadata, effective_date, request_hash: None };
         match body {
             _ if rng.chance(40) => Annotations::default(),
             Body::Transaction(new) if new.pending => Annotations { effective_date: None, ..all },

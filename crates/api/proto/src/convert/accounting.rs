@@ -258,6 +258,7 @@ pub(super) fn annotations(wire: &pb::command::Body) -> Validated<Option<Box<Anno
             // Applying the entries as changes drops those with empty values.
             metadata: Metadata::default().updated(&metadata(entries)?).unwrap_or_default(),
             effective_date: date(day, "effective_date")?,
+            request_hash: None,
         })
     };
     let annotations = validate().map_err(|error: Invalid| error.within(field))?;

@@ -1,6 +1,6 @@
 //! Accounting commands: account descriptions, transactions and periods, and the annotations of any command.
 
-use crate::codec::{record, tagged};
+use crate::codec::{Encode as _, record, tagged};
 use crate::types::{
     AccountId, AccountName, AccountType, Amount, AssetId, CommandId, Day, Memo, Metadata, Text, TextKey,
 };
@@ -21,6 +21,18 @@ record! {
         4 => pub metadata: Metadata,
         /// The day on which the command's postings count in reports. It must not be in a closed period.
         5 => pub effective_date: Option<Day>,
+        /// The hash of the request from which the leader built the command. It replaces the command's fingerprint, so
+        /// a retry is recognised even if the leader builds another command from a later state.
+        6 => pub request_hash: Option<u64>,
+    }
+}
+
+impl Annotations {
+    /// Returns the annotations for the event of an accepted command. The record's origin already has the request hash.
+    #[must_use]
+    pub fn recorded(&self) -> Option<Box<Self>> {
+        let recorded = Self { request_hash: None, ..self.clone() };
+        recorded.has_optional().then(|| Box::new(recorded))
     }
 }
 

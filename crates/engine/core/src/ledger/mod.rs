@@ -310,8 +310,10 @@ impl Ledger {
     #[inline]
     fn finish_command(&mut self, command: &Command, effects: &mut Effects) {
         self.finish_record(effects);
-        if let Some(annotations) = &command.annotations {
-            self.emit(EventBody::Annotated(annotations.clone()), effects);
+        if let Some(annotations) = &command.annotations
+            && let Some(recorded) = annotations.recorded()
+        {
+            self.emit(EventBody::Annotated(recorded), effects);
         }
     }
 

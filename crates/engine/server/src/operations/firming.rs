@@ -5,7 +5,7 @@
 //! an interrupted attempt as on order, and the ledger rejects a calculation that another firming has overtaken.
 
 use bytes::Bytes;
-use tonic::{Request, Response, Status};
+use tonic::{Request, Status};
 
 use super::operation::{Attempt, Operation, invalid, step_id};
 use super::service::{Operations, RpcResult};
@@ -19,23 +19,28 @@ use pb::{FirmPlannedOrdersRequest as FirmRequest, FirmPlannedOrdersResponse as F
 
 impl Operations {
     pub(crate) async fn firm_planned_orders(&self, request: Request<FirmRequest>) -> RpcResult<FirmResponse> {
-        let operation = self.begin(&request)?;
-        let request = request.into_inner();
-        if request.plan_id == 0 {
-            return Err(invalid("plan_id", Reason::Missing, "is required"));
-        }
-        if let Some(attempt) = operation.earlier(Production, 0, &request.id).await? {
-            return repeat(&operation, &request, attempt).await.map(Response::new);
-        }
-        let response = firm(&operation, &request).await?;
-        // The first attempt may still have been in flight when this one began.
-        if response.result.as_ref().is_some_and(|result| result.rejection() == pb::Rejection::IdReused)
-            && let Some(attempt) = operation.earlier(Production, 0, &request.id).await?
-        {
-            return repeat(&operation, &request, attempt).await.map(Response::new);
-        }
-        Ok(Response::new(response))
+        self.run_on_leader(request, firm_once).await
     }
+}
+
+async fn firm_once(operation: Operation, request: FirmRequest) -> Result<FirmResponse, Status> {
+    if request.plan_id == 0 {
+        return Err(invalid("plan_id", Reason::Missing, "is required"));
+    }
+    // Only the plan identifies a retry, because a client may retry on a later planning day.
+    let operation =
+        operation.identified_by(&request.id, &FirmRequest { plan_id: request.plan_id, ..Default::default() });
+    if let Some(attempt) = operation.earlier(Production, 0, &request.id).await? {
+        return repeat(&operation, &request, attempt).await;
+    }
+    let response = firm(&operation, &request).await?;
+    // The first attempt may still have been in flight when this one began.
+    if response.result.as_ref().is_some_and(|result| result.duplicate || result.rejection() == pb::Rejection::IdReused)
+        && let Some(attempt) = operation.earlier(Production, 0, &request.id).await?
+    {
+        return repeat(&operation, &request, attempt).await;
+    }
+    Ok(response)
 }
 
 async fn firm(operation: &Operation, request: &FirmRequest) -> Result<FirmResponse, Status> {
@@ -80,8 +85,9 @@ async fn repeat(operation: &Operation, request: &FirmRequest, attempt: Attempt) 
         Event::PlanFirmed(firmed) if firmed.plan.as_ref()?.plan_id == request.plan_id => Some(firmed.computed_at),
         _ => None,
     });
-    // A rejected command's record does not identify the command, so any stored rejection is returned.
-    if computed_at.is_none() && attempt.result.rejection == 0 {
+    // Below feature level 4, a rejected command's record does not identify its request.
+    let may_be_own_rejection = attempt.result.rejection != 0 && operation.request_hash(&request.id).is_none();
+    if computed_at.is_none() && !attempt.is_same_request && !may_be_own_rejection {
         // The ledger rejects a reused id before it examines the command, so any well-formed command will do.
         let placeholder = pb::FirmPlan { plan_id: 1, computed_at: 1, location_id: 1, ..Default::default() };
         let result = operation.execute(request.id.clone(), Body::FirmPlan(placeholder)).await?;

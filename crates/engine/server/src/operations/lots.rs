@@ -24,14 +24,14 @@ impl Operations {
         &self,
         request: Request<pb::DisassembleProductsRequest>,
     ) -> RpcResult<pb::DisassembleProductsResponse> {
-        self.edit(request, disassemble).await
+        self.run_on_leader(request, disassemble).await
     }
 
     pub(crate) async fn withdraw_goods(
         &self,
         request: Request<pb::WithdrawGoodsRequest>,
     ) -> RpcResult<pb::WithdrawGoodsResponse> {
-        self.edit(request, withdraw).await
+        self.run_on_leader(request, withdraw).await
     }
 }
 
@@ -45,7 +45,7 @@ async fn disassemble(
     let disassemble = Disassemble::from_wire(&wire, "").map_err(ApiError::from)?;
     let release_reason = Option::<Code>::from_wire(&release_reason, "release_reason").map_err(ApiError::from)?;
     let body = Body::Disassemble(Box::new(Disassemble { release_reason, ..disassemble }));
-    let (result, selection) = execute(&operation, id, body).await?;
+    let (result, selection) = execute(operation, id, body).await?;
     Ok(pb::DisassembleProductsResponse {
         result: Some(result),
         merged_item_ids: selection.merged.to_wire(),
@@ -62,11 +62,12 @@ async fn withdraw(
         Some(Withdrawal::ReturnPurchase(it)) => FromWire::from_wire(it, "return_purchase").map(Body::ReturnPurchase),
         None => Err(Invalid::missing("withdrawal")),
     };
-    let (result, _) = execute(&operation, request.id, body.map_err(ApiError::from)?).await?;
+    let (result, _) = execute(operation, request.id, body.map_err(ApiError::from)?).await?;
     Ok(pb::WithdrawGoodsResponse { result: Some(result) })
 }
 
-async fn execute(operation: &Operation, id: Bytes, mut body: Body) -> Result<(pb::CommandResult, Selection), Status> {
+async fn execute(operation: Operation, id: Bytes, mut body: Body) -> Result<(pb::CommandResult, Selection), Status> {
+    let operation = &if operation.level() < LOT_RESOLUTION_SINCE { operation.exclusive().await? } else { operation };
     let attempt = operation.earlier(pb::CommandScope::Production, 0, &id).await?;
     // A denial does not use up its id.
     let attempt = attempt.filter(|attempt| attempt.result.rejection() != pb::Rejection::NotAllowed);

@@ -6,7 +6,6 @@ use std::time::Duration;
 use bytes::Bytes;
 use futures::future::BoxFuture;
 use prost::Message as _;
-use tokio::sync::OwnedMutexGuard;
 use tonic::{Code, Request, Status};
 
 use crate::auth::authenticate::Caller;
@@ -15,8 +14,12 @@ use crate::errors::ApiError;
 use crate::history::{EventReader, History};
 use crate::lots::{Failure, LotCommand, Selection};
 use crate::query::QueryRpcs;
+use crate::sequencer::ProductionLock;
+use counterfoil_core::Command;
+use counterfoil_core::digest::hash64;
 use counterfoil_core::types::{CommandId, Sequence};
 use counterfoil_proto::convert::{self, Invalid, Reason, event, id_bytes, keys};
+use counterfoil_proto::rpc::UnaryRequest;
 use counterfoil_proto::v1 as pb;
 
 /// The services that operations use.
@@ -27,17 +30,27 @@ pub(super) struct Backend {
 }
 
 /// One call of an operation.
-#[derive(Clone)]
 pub(super) struct Operation {
     backend: Arc<Backend>,
     caller: Caller,
     timeout: Duration,
-    edit_lock: Option<Arc<OwnedMutexGuard<()>>>,
+    /// If set, commands are not forwarded: after a leader change, the whole operation starts again.
+    is_on_leader: bool,
+    request: Option<RequestIdentity>,
+    lock: Option<ProductionLock>,
+}
+
+/// The values that a retry of a request repeats.
+struct RequestIdentity {
+    id: Bytes,
+    hash: u64,
 }
 
 /// The command that first used an id. It may be unrelated to the operation.
 pub(super) struct Attempt {
     pub result: pb::CommandResult,
+    /// Whether the command carried the hash of this operation's request.
+    pub is_same_request: bool,
     /// The events are not redacted, so do not return them.
     pub events: Vec<pb::event::Body>,
 }
@@ -70,12 +83,33 @@ reads! {
 
 impl Operation {
     pub const fn new(backend: Arc<Backend>, caller: Caller, timeout: Duration) -> Self {
-        Self { backend, caller, timeout, edit_lock: None }
+        Self { backend, caller, timeout, is_on_leader: false, request: None, lock: None }
     }
 
-    /// Holds the edit lock until the operation and its commands have ended.
-    pub fn holding(self, edit_lock: OwnedMutexGuard<()>) -> Self {
-        Self { edit_lock: Some(Arc::new(edit_lock)), ..self }
+    /// Marks the operation as running on the leader.
+    pub fn on_leader(self) -> Self {
+        Self { is_on_leader: true, ..self }
+    }
+
+    /// Makes the hash of `request` the fingerprint of the command with this id.
+    pub fn identified_by<Q: UnaryRequest>(self, id: &Bytes, request: &Q) -> Self {
+        let mut bytes = Q::PATH.as_bytes().to_vec();
+        bytes.extend_from_slice(&request.to_bytes());
+        Self { request: Some(RequestIdentity { id: id.clone(), hash: hash64(&bytes) }), ..self }
+    }
+
+    /// Excludes all other production commands until the operation ends. Only the leader can do so.
+    pub async fn exclusive(mut self) -> Result<Self, Status> {
+        if self.is_on_leader {
+            self.lock = Some(self.backend.commands.sequencer.lock_production().await?);
+        }
+        Ok(self)
+    }
+
+    /// Returns the request hash that the command with this id carries.
+    pub fn request_hash(&self, id: &Bytes) -> Option<u64> {
+        let request = self.request.as_ref().filter(|request| request.id == *id)?;
+        (self.is_on_leader && self.level() >= Command::REQUEST_HASH_SINCE).then_some(request.hash)
     }
 
     /// Returns the cluster's feature level, which is current after any query.
@@ -95,22 +129,27 @@ impl Operation {
 
     /// Executes a command as the caller.
     pub async fn execute(&self, id: Bytes, body: pb::command::Body) -> Result<pb::CommandResult, Status> {
-        let execution = self.clone().execution(pb::Command { id, linked: false, body: Some(body) });
-        if self.edit_lock.is_none() {
-            return execution.await;
+        let command = pb::Command { id, linked: false, body: Some(body) };
+        convert::command::command(&command).map_err(in_request)?;
+        if let Some(hash) = self.request_hash(&command.id) {
+            let result = self.submit(command.clone(), Some(hash)).await?;
+            // A used id may belong to a first attempt without a hash, from an older client or from before an upgrade.
+            if result.rejection() != pb::Rejection::IdReused {
+                return Ok(result);
+            }
         }
-        // A proposed command commits even if its call is cancelled. The task keeps the next edit waiting until then.
-        tokio::spawn(execution).await.map_err(|_| ApiError::ShuttingDown)?
+        self.submit(command, None).await
     }
 
-    fn execution(self, command: pb::Command) -> BoxFuture<'static, Result<pb::CommandResult, Status>> {
-        let Self { backend, caller, timeout, edit_lock } = self;
+    fn submit(&self, command: pb::Command, hash: Option<u64>) -> BoxFuture<'_, Result<pb::CommandResult, Status>> {
         Box::pin(async move {
-            convert::command::command(&command).map_err(in_request)?;
-            // The lock excludes only this node's edits, so after a leader change the whole edit must start again.
-            let stays_here = edit_lock.is_some();
-            let request = pb::ExecuteRequest { command: Some(command) };
-            let encoded = backend.commands.execute_on_leader(request, &caller, stays_here, timeout).await?;
+            let commands = &self.backend.commands;
+            let encoded = if self.is_on_leader {
+                commands.execute_for_operation(command, hash, self.lock.as_ref(), &self.caller).await?
+            } else {
+                let request = pb::ExecuteRequest { command: Some(command) };
+                commands.execute_on_leader(request, &self.caller, false, self.timeout).await?
+            };
             let response = pb::ExecuteResponse::decode(encoded.get_ref().as_bytes());
             Ok(response.expect("this node encoded the response").result.expect("an executed command has a result"))
         })
@@ -131,7 +170,8 @@ impl Operation {
         let record =
             self.backend.history.read(move |reader| EventReader::new(reader).record(sequence).cloned()).await?;
         let events = event::events(record.view(), record.sequence).filter_map(|event| event.body).collect();
-        Ok(Some(Attempt { result, events }))
+        let is_same_request = record.origin.is_some_and(|origin| Some(origin.fingerprint) == self.request_hash(id));
+        Ok(Some(Attempt { result, is_same_request, events }))
     }
 
     /// Returns the first event of the production command that has used this id.

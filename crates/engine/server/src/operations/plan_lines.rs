@@ -38,6 +38,7 @@ async fn add(operation: Operation, request: pb::AddPlanLinesRequest) -> Result<p
     let line_ids = lines.iter().map(|line| line.line_id).collect();
     let command = pb::SetPlanLines { plan_id, set: lines, remove_line_ids: Vec::new() };
     let result = operation.execute(id, Body::SetPlanLines(command)).await?;
+    let line_ids = if result.rejection == 0 { line_ids } else { Vec::new() };
     Ok(pb::AddPlanLinesResponse { result: Some(result), line_ids })
 }
 

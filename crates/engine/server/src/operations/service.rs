@@ -1,8 +1,7 @@
-//! Starts operations, either on the node that received them or one at a time on the leader.
+//! Starts operations, either on the node that received them or on the leader.
 
 use std::sync::Arc;
 
-use tokio::sync::Mutex;
 use tonic::{Request, Response, Status};
 
 use super::operation::{Backend, Operation};
@@ -19,13 +18,12 @@ pub(super) type RpcResult<R> = Result<Response<R>, Status>;
 /// The operation service of one node.
 pub(crate) struct Operations {
     backend: Arc<Backend>,
-    edit_lock: Arc<Mutex<()>>,
 }
 
 impl Operations {
     pub(crate) fn new(commands: Commands, queries: Queries, history: History) -> Self {
         let backend = Backend { commands, queries: QueryRpcs(queries), history };
-        Self { backend: Arc::new(backend), edit_lock: Arc::default() }
+        Self { backend: Arc::new(backend) }
     }
 
     /// Starts an operation on this node. Use it if the ledger rejects the commands when their inputs are outdated.
@@ -36,8 +34,12 @@ impl Operations {
         Ok(Operation::new(self.backend.clone(), caller, self.backend.commands.time_left(request)))
     }
 
-    /// Runs a read-modify-write operation. The leader runs these one at a time, so that none overwrites another.
-    pub(super) async fn edit<Q, F>(&self, request: Request<Q>, run: fn(Operation, Q) -> F) -> RpcResult<Q::Response>
+    /// Runs an operation on the leader, and starts it again after a leader change.
+    pub(super) async fn run_on_leader<Q, F>(
+        &self,
+        request: Request<Q>,
+        run: impl Fn(Operation, Q) -> F,
+    ) -> RpcResult<Q::Response>
     where
         Q: UnaryRequest + Clone,
         F: Future<Output = Result<Q::Response, Status>>,
@@ -48,7 +50,7 @@ impl Operations {
         let mut retries = commands.forwarder.retries(commands.time_left(&request));
         loop {
             let response = if is_forwarded || commands.forwarder.leads() {
-                let operation = self.begin(&request)?.holding(self.edit_lock.clone().lock_owned().await);
+                let operation = self.begin(&request)?.on_leader();
                 run(operation, request.get_ref().clone()).await
             } else {
                 let caller = Caller::of(&request)?;

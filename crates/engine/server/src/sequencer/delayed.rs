@@ -29,7 +29,7 @@ use counterfoil_core::types::{Sequence, Term};
 pub(super) struct Intake {
     pub queue: mpsc::Sender<Request>,
     pub resolver: LotResolver,
-    /// Shared while production commands are being queued, and exclusive during a resolution.
+    /// Shared while production commands are being queued, and exclusive during a resolution or an edit operation.
     pub production: Arc<RwLock<()>>,
 }
 
@@ -118,13 +118,13 @@ impl Intake {
     }
 
     /// Queues a part of a request. The request itself holds the queue's permits.
-    async fn queue_step(&self, batch: Batch, lane: &Lane) -> oneshot::Receiver<RequestOutcome> {
+    pub async fn queue_step(&self, batch: Batch, lane: &Lane) -> oneshot::Receiver<RequestOutcome> {
         let (reply, outcome) = oneshot::channel();
         drop(self.queue.send(Request { batch, reply, lane: Some(lane.clone()), permit: None }).await);
         outcome
     }
 }
 
-async fn outcome_of(step: oneshot::Receiver<RequestOutcome>) -> RequestOutcome {
+pub(super) async fn outcome_of(step: oneshot::Receiver<RequestOutcome>) -> RequestOutcome {
     step.await.unwrap_or(Err(ApiError::ShuttingDown))
 }

@@ -12,10 +12,12 @@ mod attach;
 mod batch;
 mod batching;
 mod delayed;
+mod exclusive;
 mod lane;
 
 pub use batch::Batch;
 pub use batching::{Part, RequestOutcome};
+pub(crate) use exclusive::ProductionLock;
 pub use lane::Lane;
 
 use std::collections::VecDeque;

@@ -1,0 +1,43 @@
+//! Makes a read of the production state and the commands that depend on it atomic.
+
+use tokio::sync::OwnedRwLockWriteGuard;
+
+use super::delayed::outcome_of;
+use super::{Batch, Lane, RequestOutcome, Sequencer};
+use crate::errors::ApiError;
+
+/// Keeps the production commands of all other requests out of the sequencer's queue until it is dropped.
+#[derive(Debug)]
+pub(crate) struct ProductionLock {
+    /// The lock does not bind other leaders, so its holder's commands are valid only in this lane's term.
+    lane: Lane,
+    _guard: OwnedRwLockWriteGuard<()>,
+}
+
+impl Sequencer {
+    /// Takes the lock, and waits until every command that was queued earlier has been applied.
+    pub(crate) async fn lock_production(&self) -> Result<ProductionLock, ApiError> {
+        let guard = self.intake.production.clone().write_owned().await;
+        self.check_serving()?;
+        let lane = self.lane();
+        let barrier = self.intake.queue_step(Batch::default(), &lane).await;
+        outcome_of(barrier).await.map_err(without_session)?;
+        Ok(ProductionLock { lane, _guard: guard })
+    }
+
+    /// Executes the commands of the lock's holder.
+    pub(crate) async fn execute_locked(&self, mut batch: Batch, lock: &ProductionLock) -> RequestOutcome {
+        // The feature level was raised after the lock was taken. A resolution would wait for the lock, so retry.
+        if !batch.unresolved.is_empty() {
+            return Err(ApiError::NoMajority);
+        }
+        batch.has_production = false;
+        let outcome = self.submit(batch, Some(&lock.lane)).map_err(without_session)?;
+        outcome.await.map_err(without_session)
+    }
+}
+
+/// Reports the end of a lane's term to a caller that has no session.
+fn without_session(error: ApiError) -> ApiError {
+    if matches!(error, ApiError::SessionClosed) { ApiError::NoMajority } else { error }
+}
