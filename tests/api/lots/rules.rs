@@ -175,22 +175,33 @@ async fn an_interrupted_recall_is_completed_by_the_next_call() {
     let cluster = shop().await;
     let node = cluster.only();
     define_cart(node).await;
-    act(node, receive(WHEEL, 1_000, "")).await;
-    act(node, receive(GLUE, 200, "G-1")).await;
-    let order = Order::release(node, 150, true).await;
-    node.submit((0..150).map(|serial| command(complete(&order, 1, &format!("S-{serial}")))).collect()).await;
+    act(node, receive(WHEEL, 4_000, "")).await;
+    act(node, receive(GLUE, 800, "G-1")).await;
+    let order = Order::release(node, 520, true).await;
+    node.submit((0..520).map(|serial| command(complete(&order, 1, &format!("S-{serial}")))).collect()).await;
     act(node, quarantine(GLUE, "G-1")).await;
     act(node, quarantine(CART, "S-0")).await;
 
     let mut operations = OperationServiceClient::new(node.channel.clone());
-    let request = pb::QuarantineRecallRequest { asset_id: GLUE, lot: "G-1".to_owned(), reason: "CRACKS".to_owned() };
+    let request = pb::QuarantineRecallRequest {
+        id: "recall".into(),
+        asset_id: GLUE,
+        lot: "G-1".to_owned(),
+        reason: "CRACKS".to_owned(),
+    };
     let invalid = pb::QuarantineRecallRequest { reason: String::new(), ..request.clone() };
     assert_eq!(
         operations.quarantine_recall(invalid).await.expect_err("no reason").code(),
         tonic::Code::InvalidArgument
     );
-    while operations.quarantine_recall(request.clone()).await.expect("the call succeeds").into_inner().more {}
+    for more in [true, false] {
+        let response = operations.quarantine_recall(request.clone()).await.expect("the call succeeds").into_inner();
+        assert_eq!((response.more, response.duplicate), (more, false));
+    }
+    // A late retry does not undo a release.
+    act(node, set_lot(CART, "S-0", Change::Release("OK".to_owned()))).await;
+    assert!(operations.quarantine_recall(request).await.expect("the call succeeds").into_inner().duplicate);
     let recalled = super::recall(node, GLUE, "G-1").await.lots;
-    assert_eq!(recalled.iter().filter(|lot| lot.terms.as_ref().is_some_and(|terms| terms.quarantined)).count(), 151);
+    assert_eq!(recalled.iter().filter(|lot| lot.terms.as_ref().is_some_and(|terms| terms.quarantined)).count(), 520);
     cluster.stop().await;
 }

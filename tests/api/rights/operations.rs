@@ -56,7 +56,12 @@ async fn operations_require_the_permissions_of_their_queries_and_commands() {
 
     let product = Some(pb::Material { component_id: GLUE, quantity: 1, lot: String::new() });
     let disassemble = pb::DisassembleProductsRequest { location_id: SHELF, product, ..Default::default() };
-    let recall = pb::QuarantineRecallRequest { asset_id: GLUE, lot: "G-1".to_owned(), reason: "CRACKS".to_owned() };
+    let recall = pb::QuarantineRecallRequest {
+        id: "recall".into(),
+        asset_id: GLUE,
+        lot: "G-1".to_owned(),
+        reason: "CRACKS".to_owned(),
+    };
     let operations = |name| OperationServiceClient::new(channel(&pki, name, node));
     assert!(!allowed(operations("outsider").quarantine_recall(recall.clone()).await));
     for (name, expected) in [("reader", pb::Rejection::NotAllowed), ("planner", pb::Rejection::Unspecified)] {

@@ -51,7 +51,12 @@ async fn stubs_disassemble_and_recall_like_ctl() {
     let request =
         pb::DisassembleProductsRequest { id: "second".into(), location_id: 20, product, options, ..Default::default() };
     operations.disassemble_products(request).await.expect("the call succeeds");
-    let request = pb::QuarantineRecallRequest { asset_id: GLUE, lot: "G-1".to_owned(), reason: "CRACKS".to_owned() };
+    let request = pb::QuarantineRecallRequest {
+        id: "recall".into(),
+        asset_id: GLUE,
+        lot: "G-1".to_owned(),
+        reason: "CRACKS".to_owned(),
+    };
     while operations.quarantine_recall(request.clone()).await.expect("the call succeeds").into_inner().more {}
 
     assert_eq!(by_stubs.stock(), ["PIN,,4", "GLUE,G-1,2,2099-06-30,yes", "BOX,B-1,2,,yes", "BOX,B-2,2"]);

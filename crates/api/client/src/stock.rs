@@ -82,8 +82,12 @@ pub async fn quarantine_recalled(
     request: api::GetRecallRequest,
     reason: &str,
 ) -> Result<api::GetRecallResponse, LotError> {
-    let request =
-        api::QuarantineRecallRequest { asset_id: request.asset_id, lot: request.lot, reason: reason.to_owned() };
+    let request = api::QuarantineRecallRequest {
+        id: id_to_bytes(random_id()),
+        asset_id: request.asset_id,
+        lot: request.lot,
+        reason: reason.to_owned(),
+    };
     loop {
         let response = client.call(&request).await?;
         if !response.more {

@@ -1,11 +1,12 @@
 //! `QuarantineRecall`: quarantines every lot that a recall finds.
 //!
 //! Products can be made in the meantime, so the recall repeats until it finds no further lot. The lots' status is the
-//! only record of progress, so any node can continue an interrupted call.
+//! only record of progress, so any node can continue an interrupted call. The last command quarantines the recalled lot
+//! again under the caller's id. A result for that id means that the recall has ended, so a late retry changes nothing.
 
 use std::collections::BTreeSet;
-use std::time::Duration;
 
+use bytes::Bytes;
 use futures::future::join_all;
 use tonic::{Code, Request, Response, Status};
 
@@ -13,63 +14,76 @@ use super::operation::Operation;
 use super::service::{Operations, RpcResult};
 use crate::errors::ApiError;
 use counterfoil_core::types::{self, CommandId};
-use counterfoil_machine::{self as machine, Instant};
+use counterfoil_machine as machine;
 use counterfoil_proto::convert::{FromWire as _, id_bytes};
 use counterfoil_proto::v1 as pb;
 
 /// The number of quarantines that are in flight together.
 const LOTS_PER_STEP: usize = 64;
 
-/// A call that has made progress returns after this long, so that a large recall does not reach the call's deadline.
-const CALL_DURATION: Duration = Duration::from_secs(2);
+/// A call starts no further step after this many new quarantines, so that a large recall does not reach its deadline.
+const LOTS_PER_CALL: usize = 512;
 
 impl Operations {
     pub(crate) async fn quarantine_recall(
         &self,
         request: Request<pb::QuarantineRecallRequest>,
     ) -> RpcResult<pb::QuarantineRecallResponse> {
-        quarantine_all(self.begin(&request)?, request.into_inner()).await.map(Response::new)
+        let operation = self.begin(&request)?;
+        let mut quarantined = 0;
+        let response = quarantine_all(&operation, request.into_inner(), &mut quarantined).await;
+        match response {
+            Err(error) if error.code() == Code::ResourceExhausted && quarantined > 0 => Ok(Response::new(unfinished())),
+            response => response.map(Response::new),
+        }
     }
 }
 
 async fn quarantine_all(
-    operation: Operation,
+    operation: &Operation,
     request: pb::QuarantineRecallRequest,
+    quarantined: &mut usize,
 ) -> Result<pb::QuarantineRecallResponse, Status> {
-    let pb::QuarantineRecallRequest { asset_id, lot, reason } = request;
+    let pb::QuarantineRecallRequest { id, asset_id, lot, reason } = request;
     types::Code::from_wire(&reason, "reason").map_err(ApiError::from)?;
-    let unfinished = pb::QuarantineRecallResponse { more: true, ..Default::default() };
+    let has_ended = operation.earlier(pb::CommandScope::Production, 0, &id).await?.is_some();
     let mut done = BTreeSet::new();
-    let mut first_progress: Option<Instant> = None;
-    loop {
+    let recall = loop {
         let recall =
             operation.get_recall(pb::GetRecallRequest { asset_id, lot: lot.clone(), consistency: None }).await?;
         let mut due = lots_to_quarantine(&recall);
         due.retain(|terms| done.insert((terms.asset_id, terms.lot.clone())));
+        if has_ended || due.is_empty() {
+            break recall;
+        }
         // The first lot is a step of its own, so that a caller without permission is denied only once.
-        let Some((first, rest)) = due.split_at_checked(1) else {
-            return Ok(pb::QuarantineRecallResponse { recall: Some(recall), ..Default::default() });
-        };
+        let (first, rest) = due.split_at(1);
         for step in std::iter::once(first).chain(rest.chunks(LOTS_PER_STEP)) {
-            if first_progress.is_some_and(|time| time.elapsed() > CALL_DURATION) {
-                return Ok(unfinished);
+            if *quarantined >= LOTS_PER_CALL {
+                return Ok(unfinished());
             }
-            for result in join_all(step.iter().map(|terms| quarantine(&operation, terms, &reason))).await {
-                let rejection = match result {
-                    Err(error) if error.code() == Code::ResourceExhausted && first_progress.is_some() => {
-                        return Ok(unfinished);
-                    }
-                    result => result?.rejection,
-                };
+            let commands =
+                step.iter().map(|it| operation.execute(random_id(), quarantine(it.asset_id, &it.lot, &reason)));
+            for result in join_all(commands).await {
+                let rejection = result?.rejection;
                 if rejection != 0 {
                     return Ok(pb::QuarantineRecallResponse { rejection, ..Default::default() });
                 }
             }
-            if !step[0].quarantined {
-                first_progress.get_or_insert_with(Instant::now);
-            }
+            *quarantined += step.iter().filter(|terms| !terms.quarantined).count();
         }
-    }
+    };
+    let result = operation.execute(id, quarantine(asset_id, &lot, &reason)).await?;
+    Ok(pb::QuarantineRecallResponse {
+        recall: (result.rejection == 0).then_some(recall),
+        more: false,
+        rejection: result.rejection,
+        duplicate: result.duplicate,
+    })
+}
+
+fn unfinished() -> pb::QuarantineRecallResponse {
+    pb::QuarantineRecallResponse { more: true, ..Default::default() }
 }
 
 /// Returns the lots that are not quarantined, nearest first, and then the quarantined lots that open work orders hold.
@@ -82,9 +96,11 @@ fn lots_to_quarantine(recall: &pb::GetRecallResponse) -> Vec<pb::LotTerms> {
     lots
 }
 
-async fn quarantine(operation: &Operation, terms: &pb::LotTerms, reason: &str) -> Result<pb::CommandResult, Status> {
-    let id = CommandId((u128::from(machine::random()) << u64::BITS) | u128::from(machine::random().max(1)));
+fn quarantine(asset_id: u32, lot: &str, reason: &str) -> pb::command::Body {
     let change = Some(pb::set_lot::Change::Quarantine(reason.to_owned()));
-    let command = pb::SetLot { asset_id: terms.asset_id, lot: terms.lot.clone(), change };
-    operation.execute(id_bytes(id), pb::command::Body::SetLot(command)).await
+    pb::command::Body::SetLot(pb::SetLot { asset_id, lot: lot.to_owned(), change })
+}
+
+fn random_id() -> Bytes {
+    id_bytes(CommandId((u128::from(machine::random()) << u64::BITS) | u128::from(machine::random().max(1))))
 }
