@@ -53,6 +53,10 @@ impl Ledger {
             calendar.check_opens(self.time())?;
             return self.run_calendar(market, calendar.clone(), None, effects);
         }
+        // An older client edits a calendar by sending it with a year of changes, after which the market would close.
+        if set.calendar.is_some() && self.running_calendar(set.market).is_some_and(|it| it.last_day.is_none()) {
+            return Err(Rejection::InvalidCalendar);
+        }
         if set.older_form
             && let Some(first) = set.changes.first()
         {

@@ -19,6 +19,11 @@ impl Model {
             Body::SetTradingHours(set) if set.changes.is_empty() && self.level >= 4 => {
                 Some((set.market, self.validated_calendar(set.calendar.clone()?, true)))
             }
+            Body::SetTradingHours(set) if set.calendar.is_some() => {
+                let stored = self.trading_calendars.get(&set.market)?;
+                let is_endless = !stored.offsets.is_empty() && stored.last_day.is_none();
+                is_endless.then(|| (set.market, Err(vec![Rejection::InvalidCalendar])))
+            }
             Body::EditTradingCalendar(edit) => Some((edit.market, self.edited_calendar(edit))),
             _ => None,
         }
