@@ -80,7 +80,7 @@ fn the_ledger_assigns_omitted_ids_and_a_retry_reports_the_same() {
         [("asset", "EUR", "--code EUR --scale 2 --kind currency"), ("market", "AAPL/EUR", market)]
     {
         let create = format!("{kind} create {options} --key new-{kind}");
-        venue.check(2, &format!("{create} --{kind}-id 0"), &[&format!("--{kind}-id")]);
+        venue.check(1, &format!("{create} --{kind}-id 0"), &[&format!("--{kind}-id")]);
         let id = venue.number(&create, &format!("/{kind}_id"));
         assert_eq!(venue.number(&format!("{kind} get {name}"), &format!("/{kind}/{kind}_id")), id);
         venue.check(0, &create, &["duplicate request", &format!("{kind} {id}")]);
@@ -88,6 +88,8 @@ fn the_ledger_assigns_omitted_ids_and_a_retry_reports_the_same() {
     let account = venue.number("account create", "/account_id");
     let define =
         format!("production plant define --name WORKS --production 1 --scrap 1 --adjustment 1 --locations {account}");
+    venue.check(1, "account create --account-id 0", &["--account-id"]);
+    venue.check(1, &format!("{define} --plant-id 0"), &["--plant-id"]);
     let plant = venue.number(&define, "/plant_id");
     venue.check(0, "production plant list", &[&format!("{plant} WORKS")]);
 }

@@ -4,7 +4,7 @@ use bytes::Bytes;
 
 use super::accounts;
 use crate::cli::ctl::base::keys::user_data;
-use crate::cli::ctl::base::values::{above_zero, parse};
+use crate::cli::ctl::base::values::{new_id, parse};
 use crate::cli::ctl::base::{Account, CliError, ConsistencyArgs, Context, Key, ListArgs, print, words};
 use crate::cli::table::Table;
 use crate::client::{accounting, api, id_to_hex};
@@ -106,7 +106,7 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
         Verb::Open(args) => accounts::open(context, args).await,
         Verb::Describe(args) => accounts::describe(context, args).await,
         Verb::Create { account_id, issuer, restricted, user_data, key } => {
-            let account_id = account_id.map_or(Ok(0), |id| above_zero("--account-id", id))?;
+            let account_id = new_id("--account-id", account_id)?;
             let user_data = user_data.unwrap_or_default();
             let account = api::CreateAccount { account_id, issuer, restricted, user_data };
             context.execute(key, api::command::Body::CreateAccount(account)).await

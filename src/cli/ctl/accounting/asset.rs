@@ -1,6 +1,7 @@
 //! `ctl asset`: creates and shows assets.
 
 use crate::cli::ctl::base::options::is_typed;
+use crate::cli::ctl::base::values::new_id;
 use crate::cli::ctl::base::words::{self, AssetKind};
 use crate::cli::ctl::base::{CliError, ConsistencyArgs, Context, Key, ListArgs};
 use crate::cli::table::Table;
@@ -11,7 +12,7 @@ pub enum Verb {
     /// Create an asset
     Create {
         /// Id of the new asset: any unused number above 0 [default: assigned by the ledger]
-        #[arg(long, value_parser = clap::value_parser!(u32).range(1..))]
+        #[arg(long)]
         asset_id: Option<u32>,
         /// Unique asset code, such as USD or BOLT-M6: 1 to 24 ASCII characters without spaces
         #[arg(long)]
@@ -40,8 +41,12 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
     match verb {
         Verb::Create { asset_id, code, scale, kind, key } => {
             let wants_cents = !is_typed("--scale") && kind == AssetKind::Currency;
-            let asset =
-                api::CreateAsset { asset_id: asset_id.unwrap_or(0), code: code.clone(), scale, kind: kind.into() };
+            let asset = api::CreateAsset {
+                asset_id: new_id("--asset-id", asset_id)?,
+                code: code.clone(),
+                scale,
+                kind: kind.into(),
+            };
             context.execute(key, api::command::Body::CreateAsset(asset)).await?;
             if wants_cents {
                 eprintln!(

@@ -118,6 +118,15 @@ impl Context {
     }
 }
 
+/// Returns the id of a new object, or 0 to let the ledger assign it. An explicit 0 fails with exit code 1, like a
+/// request that the server refuses.
+pub fn new_id<T: Default + PartialEq>(option: &str, id: Option<T>) -> Result<T, CliError> {
+    if id == Some(T::default()) {
+        return Err(CliError::failed(format!("{option}: must be above 0; omit it to let the ledger assign the id")));
+    }
+    Ok(id.unwrap_or_default())
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -2,6 +2,7 @@
 
 use super::capacity;
 use crate::cli::ctl::base::account_names::label;
+use crate::cli::ctl::base::values::new_id;
 use crate::cli::ctl::base::{Account, CliError, ConsistencyArgs, Context, Key, ListArgs};
 use crate::cli::table::{Facts, Table};
 use crate::client::{api, dates, notation};
@@ -15,7 +16,7 @@ pub enum Verb {
     /// Define or redefine a plant; a redefinition cannot remove a location
     Define {
         /// Plant id, above 0; required to redefine a plant [default: assigned by the ledger]
-        #[arg(long, value_parser = clap::value_parser!(u32).range(1..))]
+        #[arg(long)]
         plant_id: Option<u32>,
         /// Plant name: 1 to 24 ASCII characters, no spaces
         #[arg(long)]
@@ -77,7 +78,7 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
     match verb {
         Verb::Define { plant_id, name, production, scrap, adjustment, location_ids, key } => {
             let plant = api::DefinePlant {
-                plant_id: plant_id.unwrap_or(0),
+                plant_id: new_id("--plant-id", plant_id)?,
                 name,
                 production_account_id: context.account(&production).await?,
                 scrap_account_id: context.account(&scrap).await?,

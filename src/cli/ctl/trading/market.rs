@@ -3,7 +3,7 @@
 use super::fee_tier::fee_rate;
 use super::market_display::{print_bands, print_details, print_markets, show};
 use super::{candles, hours, market_admin};
-use crate::cli::ctl::base::values::positive;
+use crate::cli::ctl::base::values::{new_id, positive};
 use crate::cli::ctl::base::words::Phase;
 use crate::cli::ctl::base::{Account, CliError, ConsistencyArgs, Context, Key, ListArgs, warn};
 use crate::client::{api, notation};
@@ -80,7 +80,7 @@ pub enum Verb {
 #[derive(Debug, clap::Args)]
 pub struct Create {
     /// Id of the new market: any unused number above 0 [default: assigned by the ledger]
-    #[arg(long, value_parser = clap::value_parser!(u32).range(1..))]
+    #[arg(long)]
     market_id: Option<u32>,
     /// Unique market symbol, such as AAPL/USD
     #[arg(long)]
@@ -176,7 +176,7 @@ async fn create_market(context: &mut Context, create: Create) -> Result<(), CliE
     let base = context.names.asset(&create.base).await?;
     let quote = context.names.asset(&create.quote).await?;
     let market = api::CreateMarket {
-        market_id: create.market_id.unwrap_or(0),
+        market_id: new_id("--market-id", create.market_id)?,
         symbol: create.symbol,
         base_asset_id: base.asset_id,
         quote_asset_id: quote.asset_id,
