@@ -80,4 +80,10 @@ async fn the_released_functions_of_the_rust_client_format_the_figures() {
     let body = overdraft().body.expect("a body");
     assert_eq!(rejections::details(&client, &mut names, &body, &result).await.as_deref(), Some(PRINTED));
     assert_eq!(rejections::numbers(&client, &mut names, &body, result.rejection()).await.as_deref(), Some(PRINTED));
+
+    let client = Client::new(&Vec::from_iter(dev.endpoints()), ClientOptions::default()).expect("a client");
+    let mut session = client.session(Default::default());
+    session.sender.send(vec![overdraft()]).await.expect("the session is open");
+    session.receiver.next().await.expect("a response");
+    assert_eq!(rejections::numbers(&client, &mut names, &body, result.rejection()).await.as_deref(), Some(PRINTED));
 }

@@ -50,7 +50,7 @@ pub async fn details(client: &Client, _: &mut Names, body: &Body, result: &api::
 }
 
 /// Like [`describe`], for a caller that does not have the result. Returns `None` unless the command is among the last
-/// 64 with details that [`Client::execute`] or [`Client::submit`] sent through this client or a clone.
+/// 64 with details that [`Client::execute`], [`Client::submit`] or a session sent through this client or a clone.
 pub async fn numbers(client: &Client, _: &mut Names, body: &Body, rejection: Rejection) -> Option<String> {
     let figures = client.rejected.find(body, rejection)?;
     Some(describe(client, &figures).await)

@@ -380,6 +380,7 @@ impl Driver {
                 ));
             }
         };
+        self.client.rejected.add(&request.commands, results.as_deref().unwrap_or_default());
         for (command, result) in request.commands.iter().zip(results.iter().flatten()) {
             let Some((key, registers)) = timer(command) else { continue };
             self.registrations.remove(&key);
