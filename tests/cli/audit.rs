@@ -217,6 +217,12 @@ fn an_expiry_with_a_unit_means_the_same_for_tokens_and_transfers() {
         cluster.ctl(&format!("{hold} --id {id} --expires-in {lifetime}"));
         assert_eq!(hours_until(&json(&format!("transfer show {id}"))["transfer"]["expires_at"]), 1);
     }
+    let order = "order place --account 1001 --market AAPL/USD --side buy --quantity 1 --limit 1";
+    cluster.ctl(&format!("{order} --id a1 --expires-in 1h"));
+    for command in [hold, order] {
+        assert!(cluster.ctl(&format!("{command} --id a1 --expires-in 1h")).contains("duplicate request"));
+        assert_eq!(cluster.run(None, &format!("ctl {command} --id a1 --expires-in 2h")).status.code(), Some(3));
+    }
 }
 
 #[test]

@@ -139,7 +139,10 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
                 asset_id: asset.asset_id,
                 amount: positive("--amount", &create.amount, asset.scale)?,
                 pending: create.pending,
-                expires_at: create.expiry.nanoseconds()?,
+                expires_at: create
+                    .expiry
+                    .nanoseconds(&context.client, &create.key, api::CommandScope::Transfer, 0)
+                    .await?,
                 user_data: create.user_data.unwrap_or_default(),
                 code: create.code,
             };
