@@ -228,3 +228,22 @@ pub(super) fn owners(record: &Record, body: &EventBody, postings: &[Posting]) ->
         | Event::AuditEntryAdded(_) => Vec::new(),
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use counterfoil_core::event::MassCancelled;
+    use counterfoil_core::types::{AccountId, LogIndex, Sequence, Stamp, Term, Timestamp};
+
+    #[test]
+    fn only_a_market_wide_mass_cancel_belongs_to_the_market() {
+        let stamp = Stamp { term: Term(1), index: LogIndex(1), time: Timestamp(1) };
+        let record = Record { sequence: Sequence(1), stamp, origin: None, events: Vec::new(), postings: Vec::new() };
+        let event = |account| {
+            EventBody::MassCancelled(MassCancelled { account, market: Some(MarketId(3)), side: None, count: 2 })
+        };
+        assert!(matches!(owners(&record, &event(AccountId(0)), &[])[..], [Owner::Market(MarketId(3))]));
+        assert!(matches!(owners(&record, &event(AccountId(7)), &[])[..], [Owner::Account(AccountId(7))]));
+        assert!(event(AccountId(0)).subjects().accounts.iter().all(Option::is_none));
+    }
+}
