@@ -92,6 +92,8 @@ fn the_ledger_assigns_omitted_ids_and_a_retry_reports_the_same() {
     venue.check(1, &format!("{define} --plant-id 0"), &["--plant-id"]);
     let plant = venue.number(&define, "/plant_id");
     venue.check(0, "production plant list", &[&format!("{plant} WORKS")]);
+    venue.check(0, "access grant ann reader --everything", &[]);
+    venue.check(0, "access audit --principal anonymous", &["granted the role reader"]);
 }
 
 #[tokio::test]

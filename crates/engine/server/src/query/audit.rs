@@ -15,6 +15,9 @@ use counterfoil_proto::v1 as pb;
 use counterfoil_replication::Principals;
 use counterfoil_store::index::HistoryKey;
 
+/// The name under which clients display a caller that has no name.
+const ANONYMOUS: &str = "anonymous";
+
 /// A validated request for a page of the audit trail.
 #[derive(Debug)]
 pub struct AuditQuery {
@@ -62,12 +65,16 @@ impl AuditQuery {
         let first = reading.last_before(self.from, last)?.plus(1);
         let last = self.until.map_or(Ok(last), |until| reading.last_before(until, last))?;
         let id = PrincipalName::new(&self.principal).map(|name| principals.id_of(name));
-        let id = id.filter(|id| *id != PrincipalId::default());
         let convert_event = |record: &Record, sequence: Sequence, body: &EventBody| {
             let is_by_principal = match body {
                 _ if self.principal.is_empty() => true,
                 // A node submitted this entry on behalf of the caller that it names.
+                EventBody::AuditEntryAdded(entry) if entry.principal.as_str().is_empty() => self.principal == ANONYMOUS,
                 EventBody::AuditEntryAdded(entry) => entry.principal.as_str() == self.principal,
+                // The commands from a new cluster's configuration have no caller either, but their time is 0.
+                _ if record.origin.is_none_or(|origin| origin.by == PrincipalId::default()) => {
+                    self.principal == ANONYMOUS && record.stamp.time != Timestamp(0)
+                }
                 _ => record.view().origin.is_some_and(|origin| Some(origin.by) == id),
             };
             let mut record = is_by_principal.then(|| event::record(record.view()))?;
