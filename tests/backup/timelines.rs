@@ -91,3 +91,33 @@ async fn a_saved_position_resumes_only_if_the_restore_kept_it() {
         assert!(refusal.message.contains(&format!("forked the ledger after sequence {fork};")), "{refusal}");
     }
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_node_left_over_from_an_earlier_restore_does_not_stop_the_restored_node() {
+    let dir = tempfile::tempdir().unwrap();
+    let (original, _) = cluster_of(1, &settings(dir.path())).await;
+    original.back_up("full");
+    let mut cluster = Cluster::prepare("twice", 1, SMALL);
+    restore(dir.path(), &cluster, &[]);
+    cluster.start_node(0);
+    pay(&cluster, 100).await;
+    let leftover = cluster.start_joining(2);
+    cluster.wait_until_started(leftover).await;
+    let member = &cluster.members[leftover];
+    cluster.ctl_json(&["cluster", "add", "2", "--client", &member.client_endpoint, "--raft", &member.raft_endpoint]);
+    cluster.wait_for_same_digest().await;
+
+    cluster.kill(&[0]);
+    std::fs::remove_dir_all(&cluster.members[0].dir).unwrap();
+    restore(dir.path(), &cluster, &[]);
+    cluster.start_node(0);
+    pay(&cluster, 101).await;
+    let member = &cluster.members[leftover];
+    let add = ["cluster", "add", "2", "--client", &member.client_endpoint, "--raft", &member.raft_endpoint];
+    let ctl = ["ctl", "--endpoint", &cluster.members[0].client_endpoint, "--timeout", "30"];
+    let (_, out, error) = run(&[&ctl[..], &add[..]].concat());
+    assert!(error.contains("different timelines"), "{out}{error}");
+    pay(&cluster, 102).await;
+    assert_balance(&cluster, &cluster.channel(0), 2).await;
+    assert_balance(&cluster, &cluster.channel(leftover), 1).await;
+}

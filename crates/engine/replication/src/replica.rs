@@ -150,7 +150,7 @@ impl Replica {
         let mut config = peers.config().to_raft().map_err(|error| stopped(&error))?;
         config.enable_elect = !repair.is_in_progress();
         let config = Arc::new(config);
-        peers.attach(&log);
+        peers.attach(&log, &apply.readers().timelines);
         apply.principals().set_clock(peers.clock());
         let invariants = Invariants::enforced();
         let log_store = LogStore::new(log.clone(), apply.faults().clone()).checked_by(invariants.clone());

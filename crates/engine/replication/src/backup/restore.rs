@@ -72,8 +72,7 @@ fn begin_log(
         if let Some(position) = position {
             wait(|done| log.purge_to(position, done))?;
         }
-        wait(|done| log.save_vote(vote, done))?;
-        wait(|done| log.append(entries, done))
+        commit_founding(log, vote, entries)
     })?;
     Ok(())
 }
@@ -90,6 +89,17 @@ pub(crate) fn founding_entries(first: Position, me: (u64, Node), parent: Cluster
     let positions = (first.index.0..).map(|index| Position { index: LogIndex(index), ..first });
     let entry = |(position, payload)| LogEntry { position, bytes: codec::encode_payload(payload) };
     Ok(positions.zip(&payloads).map(entry).collect())
+}
+
+/// Writes the only voter's vote and [`founding_entries`], and marks the entries as committed. The node then applies
+/// them while it starts, so it knows its timeline before it responds to any peer.
+pub(crate) fn commit_founding(log: &Log, vote: bytes::Bytes, entries: Vec<LogEntry>) -> Result<(), StoreError> {
+    let last = entries.last().expect("a cluster has founding entries").position;
+    wait(|done| log.save_vote(vote.clone(), done))?;
+    wait(|done| log.append(entries, done))?;
+    log.save_committed(codec::encode_log_id(codec::log_id(last)));
+    // The commit mark has no fsync of its own.
+    wait(|done| log.save_vote(vote, done))
 }
 
 /// Runs the log writer thread while `write` submits operations to it, then stops the thread.

@@ -16,6 +16,7 @@ use crate::fault::Fault;
 use crate::health::status;
 use crate::replica::Replica;
 use crate::transport::peers::{Client, IDENTITY_ERROR_METADATA, Peers};
+use crate::transport::timeline::OTHER_TIMELINE_METADATA;
 use crate::transport::wire::check_header;
 use crate::types::{Node, NodeId};
 use counterfoil_proto::raft::v1 as pb;
@@ -83,8 +84,17 @@ impl Replica {
     async fn check_no_rival(&self, configured: &BTreeMap<NodeId, Node>) -> Result<(), Fault> {
         let shared = &self.shared;
         let others = configured.iter().filter(|(id, _)| **id != shared.peers.me() && !shared.apply.removed(**id));
-        let calls =
-            others.map(|(&id, node)| async move { self.contact(id, node).await.ok()?.initialized.then_some(id) });
+        let calls = others.map(|(&id, node)| async move { self.has_cluster(id, node).await.then_some(id) });
         join_all(calls).await.into_iter().flatten().next().map_or(Ok(()), |id| Err(Fault::RivalCluster(id)))
+    }
+
+    /// Returns whether a node responds as a member of a cluster with this name.
+    async fn has_cluster(&self, id: NodeId, node: &Node) -> bool {
+        match self.contact(id, node).await {
+            Ok(contact) => contact.initialized,
+            Err(status) => [OTHER_TIMELINE_METADATA, IDENTITY_ERROR_METADATA]
+                .into_iter()
+                .any(|key| status.metadata().contains_key(key)),
+        }
     }
 }

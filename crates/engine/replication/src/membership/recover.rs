@@ -10,7 +10,7 @@ use std::path::{Path, PathBuf};
 use openraft::EntryPayload;
 use openraft::vote::RaftLeaderId;
 
-use crate::backup::restore::{founding_entries, wait, write_log};
+use crate::backup::restore::{commit_founding, founding_entries, write_log};
 use crate::fault::Fault;
 use crate::raft::codec;
 use crate::types::{Membership, Node, NodeId, Vote};
@@ -125,10 +125,7 @@ impl Survivor {
         let position = Position { term: Term(term), index: LogIndex(last.index.0 + 1) };
         let entries = founding_entries(position, (me, Node { disk: Some(identity.disk), ..node }), parent)?;
         let vote = codec::encode_vote(&Vote { leader_id: RaftLeaderId::new(term, me), committed: true });
-        write_log(&log, writer, |log| {
-            wait(|done| log.save_vote(vote, done))?;
-            wait(|done| log.append(entries, done))
-        })?;
+        write_log(&log, writer, |log| commit_founding(log, vote, entries))?;
         // Abandon any repair in progress. A repair needs another node as leader, and this node, now the only voter,
         // must be able to vote.
         repair::abandon(&disk, &dir)?;

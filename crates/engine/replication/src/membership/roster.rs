@@ -19,8 +19,7 @@ pub(crate) enum IdentityError {
     #[error(
         "node {node} is registered with disk {:032x} but has disk {:032x}: its data was lost or belongs to \
          another node. The node may have voted, so it must not rejoin under its old id. Give the node a new id and an \
-         empty data directory, and run `counterfoil ctl cluster replace {node} NEW-ID`. But if it was just restored under the \
-         name of a cluster that still runs, keep its data, and run `counterfoil recover` with an unused name",
+         empty data directory, and run `counterfoil ctl cluster replace {node} NEW-ID`",
         recorded.0, found.0
     )]
     OtherDisk {

@@ -117,7 +117,14 @@ async fn a_transfer_ballot_overrides_the_lease_of_the_previous_term() {
     raft.append_entries(heartbeat).await.expect("running").expect("accepted");
     raft.wait(Some(TIMEOUT)).vote(vote, "the leader's vote").await.expect("stored");
 
-    let route = Route { cluster: CLUSTER, source: 2, target: 3, source_disk: DiskId(2), target_disk: None };
+    let route = Route {
+        cluster: CLUSTER,
+        source: 2,
+        target: 3,
+        source_disk: DiskId(2),
+        target_disk: None,
+        timelines: bytes::Bytes::new(),
+    };
     for (term, leadership_transfer, is_granted) in [(5, false, false), (6, true, false), (5, true, true)] {
         let ballot = pb::Ballot { vote: Some(wire::vote(&Vote::new(term, 2))), last: None, leadership_transfer };
         let request = pb::VoteRequest { header: Some(route.header()), ballot: Some(ballot) };

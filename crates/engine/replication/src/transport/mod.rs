@@ -4,4 +4,5 @@ pub(crate) mod append;
 pub(crate) mod commit_piggyback;
 pub(crate) mod peers;
 pub(crate) mod service;
+pub(crate) mod timeline;
 pub(crate) mod wire;

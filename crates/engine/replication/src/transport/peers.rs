@@ -9,6 +9,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 use std::time::Duration;
 
+use bytes::Bytes;
 use openraft::errors::{RPCError, Unreachable};
 use tokio::runtime::Handle;
 use tokio::sync::Notify;
@@ -29,6 +30,7 @@ use counterfoil_proto::raft::v1::raft_service_client::RaftServiceClient;
 use counterfoil_proto::rpc::{self, Payload as _, UnaryRequest};
 use counterfoil_store::identity::{ClusterId, DiskId};
 use counterfoil_store::log::Log;
+use counterfoil_store::timelines::Timelines;
 
 /// A gRPC client for one peer.
 pub(crate) type Client = RaftServiceClient<Channel>;
@@ -66,6 +68,7 @@ struct PeersInner {
     clock: Clock,
     /// The log that entries are sent from.
     log: OnceLock<Log>,
+    timelines: OnceLock<Timelines>,
     /// The runtime that Raft runs on.
     runtime: OnceLock<Handle>,
     channels: Mutex<BTreeMap<(NodeId, ConnectionKind), (String, Channel)>>,
@@ -112,6 +115,7 @@ impl Peers {
             cluster_metrics,
             clock,
             log,
+            timelines: OnceLock::new(),
             runtime: OnceLock::new(),
             channels,
             paused: AtomicBool::new(false),
@@ -122,10 +126,11 @@ impl Peers {
         Ok(Self { shared: Arc::new(shared) })
     }
 
-    /// Sets the log from which entries are sent, and makes new connections run on the current runtime.
-    pub(crate) fn attach(&self, log: &Log) {
+    /// Sets this node's log and timelines, and makes new connections run on the current runtime.
+    pub(crate) fn attach(&self, log: &Log, timelines: &Timelines) {
         // Only the first call has an effect: a node starts Raft once.
         let _ = self.shared.log.set(log.clone());
+        let _ = self.shared.timelines.set(timelines.clone());
         let _ = self.shared.runtime.set(Handle::current());
     }
 
@@ -211,13 +216,30 @@ impl Peers {
         &self.shared.clock
     }
 
+    /// Returns the concatenated ids of the timelines whose start this node has applied, oldest first.
+    pub(crate) fn timelines(&self) -> Bytes {
+        let Some(timelines) = self.shared.timelines.get() else { return Bytes::new() };
+        timelines.forks().iter().flat_map(|fork| fork.timeline.id.to_be_bytes()).collect()
+    }
+
     pub(crate) fn route(&self, target: NodeId) -> Route {
         let PeersInner { cluster, me, disk, roster, .. } = &*self.shared;
-        Route { cluster: *cluster, source: *me, target, source_disk: *disk, target_disk: roster.disk(target) }
+        Route {
+            cluster: *cluster,
+            source: *me,
+            target,
+            source_disk: *disk,
+            target_disk: roster.disk(target),
+            timelines: self.timelines(),
+        }
     }
 
     /// Handles an error status from a peer. If the peer refuses this node's identity, this node stops.
     pub(crate) fn refused(&self, by: NodeId, status: &Status) {
+        // An earlier release does not compare timelines, so it mistakes a restored node for its own member.
+        if self.roster().node(by).is_none() && !self.timelines().is_empty() {
+            return;
+        }
         if status.metadata().contains_key(SUPERSEDED_METADATA) {
             self.faults().report(Fault::Superseded(status.message().to_owned()));
         } else if status.metadata().contains_key(IDENTITY_ERROR_METADATA) {

@@ -33,6 +33,7 @@ use crate::repair::journal_repair;
 use crate::repair::log_repair::{self, Heartbeat, Repair};
 use crate::snapshot::receive::Receiver;
 use crate::transport::peers::{IDENTITY_ERROR_METADATA, Peers};
+use crate::transport::timeline::check_timeline;
 use crate::transport::wire::{self, Route, check_header};
 use crate::types::{NodeId, TypeConfig, Vote};
 use counterfoil_core::injected_bugs::{self, Bug};
@@ -97,8 +98,9 @@ impl Service {
             return Err(Status::unavailable("the node is stopping"));
         }
         self.peers.check_not_predecessor(header)?;
-        let Route { source, source_disk, target_disk, .. } =
-            check_header(header, self.peers.cluster(), self.peers.me())?;
+        let route = check_header(header, self.peers.cluster(), self.peers.me())?;
+        check_timeline(&route, &self.peers.timelines(), self.peers.disk())?;
+        let Route { source, source_disk, target_disk, .. } = route;
         if injected_bugs::is_active(Bug::DiskUnchecked) {
             return Ok(source);
         }

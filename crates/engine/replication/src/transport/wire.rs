@@ -28,7 +28,7 @@ impl From<WireError> for Status {
 }
 
 /// The header of every request: the cluster, the sender and the recipient.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Route {
     /// The cluster of both nodes.
     pub cluster: ClusterId,
@@ -40,6 +40,8 @@ pub(crate) struct Route {
     pub source_disk: DiskId,
     /// The recipient's disk id, if the sender knows it.
     pub target_disk: Option<DiskId>,
+    /// The concatenated ids of the sender's timelines, oldest first.
+    pub timelines: Bytes,
 }
 
 impl Route {
@@ -52,6 +54,7 @@ impl Route {
             source: self.source,
             source_disk: disk(self.source_disk),
             target_disk: self.target_disk.map(disk).unwrap_or_default(),
+            timelines: self.timelines.clone(),
         }
     }
 }
@@ -92,6 +95,7 @@ pub(crate) fn check_header(header: Option<&pb::Header>, cluster: ClusterId, me: 
         target: me,
         source_disk: parse_disk(&header.source_disk)?,
         target_disk: target_disk.map(|bytes| parse_disk(bytes)).transpose()?,
+        timelines: header.timelines.clone(),
     })
 }
 
@@ -349,10 +353,16 @@ mod tests {
 
     #[test]
     fn header_for_another_node_or_cluster_is_refused() {
-        let route =
-            Route { cluster: ClusterId(7), source: 1, target: 2, source_disk: DiskId(8), target_disk: Some(DiskId(9)) };
+        let route = Route {
+            cluster: ClusterId(7),
+            source: 1,
+            target: 2,
+            source_disk: DiskId(8),
+            target_disk: Some(DiskId(9)),
+            timelines: Bytes::from_static(&[3; 16]),
+        };
         assert_eq!(check_header(Some(&route.header()), ClusterId(7), 2).unwrap(), route);
-        let unmet = Route { target_disk: None, ..route };
+        let unmet = Route { target_disk: None, ..route.clone() };
         assert_eq!(check_header(Some(&unmet.header()), ClusterId(7), 2).unwrap(), unmet);
         let bare = pb::Header { source_disk: Bytes::new(), ..route.header() };
         assert_eq!(check_header(Some(&bare), ClusterId(7), 2).unwrap_err().code(), tonic::Code::InvalidArgument);
