@@ -27,6 +27,13 @@ async fn restored(target: &Path, name: &str, parent: &str, point: u64) -> Cluste
     cluster
 }
 
+fn assert_recovery_refused(cluster: &Cluster, name: &str) {
+    let config = cluster.config(0).display().to_string();
+    let setting = format!("cluster.name={name}");
+    let (succeeded, out, error) = run(&["recover", "--config", &config, "--set", &setting, "--dry-run"]);
+    assert!(!succeeded && error.contains("needs a new name"), "{out}{error}");
+}
+
 #[tokio::test(flavor = "multi_thread")]
 async fn each_restore_and_recovery_records_where_it_forks() {
     let dir = tempfile::tempdir().unwrap();
@@ -44,6 +51,11 @@ async fn each_restore_and_recovery_records_where_it_forks() {
     assert_eq!(timelines[1].ledger_id, second.status(0).await.unwrap().ledger_id);
     assert_eq!(client(&second).watch(later, None).next().await.unwrap().timeline_id, timelines[1].timeline_id);
 
+    // This directory has the first fork only in its snapshot.
+    let grandchild = Cluster::prepare("grandchild", 1, SMALL);
+    restore(dir.path(), &grandchild, &["--of-cluster", "second"]);
+    assert_recovery_refused(&grandchild, &first.name);
+
     // The second cluster's backups also have a point from before its own timeline.
     let mut third = restored(dir.path(), "third", "second", fork).await;
     let end = pay(&third, 103).await;
@@ -52,6 +64,7 @@ async fn each_restore_and_recovery_records_where_it_forks() {
 
     third.kill(&[0]);
     let config = third.config(0);
+    assert_recovery_refused(&third, &first.name);
     third.name = "fourth".to_owned();
     std::fs::write(&config, std::fs::read_to_string(&config).unwrap().replace("\"third\"", "\"fourth\"")).unwrap();
     assert!(run(&["recover", "--config", config.to_str().unwrap(), "--i-accept-data-loss"]).0);

@@ -314,7 +314,7 @@ impl Recovery {
     ///
     /// # Errors
     /// Returns an error if the node is not in `cluster.members`, if the directory cannot be opened or belongs to
-    /// another node, or if `cluster.name` has not been changed.
+    /// another node, or if a cluster in the ledger's history had the name `cluster.name`.
     pub fn open(config: &mut Config) -> Result<Self, RestoreError> {
         adopt_stored_id(config, &Disk::real())?;
         let node = own_addresses(config)?;
@@ -326,8 +326,8 @@ impl Recovery {
         }
         // Require a new cluster name. With the old name, the old nodes would accept this node as a member again,
         // although its log diverges from theirs from now on.
-        if identity.cluster == cluster && survivor.interrupted_cluster != Some(cluster) {
-            let reason = "the data directory already belongs to this cluster; a recovery needs a new name".to_owned();
+        if survivor.interrupted_cluster != Some(cluster) && survivor.ancestors()?.contains(&cluster) {
+            let reason = "a cluster in the ledger's history had this name; a recovery needs a new name".to_owned();
             return Err(RestoreError::Setting { key: "cluster.name", reason });
         }
         Ok(Self { survivor, cluster, node })

@@ -20,7 +20,7 @@ mod query;
 pub mod records;
 mod rewind;
 pub(crate) mod slots;
-pub(crate) mod stored_volumes;
+pub(crate) mod stored_history;
 mod transfers;
 mod volumes;
 

@@ -13,7 +13,10 @@ use openraft::vote::RaftLeaderId;
 use crate::backup::restore::{commit_founding, founding_entries, write_log};
 use crate::fault::Fault;
 use crate::raft::codec;
-use crate::types::{Membership, Node, NodeId, Vote};
+use crate::types::{Membership, Node, NodeId, ProposalBytes, Vote};
+use counterfoil_core::archive::ArchiveStep;
+use counterfoil_core::codec::Decode as _;
+use counterfoil_core::command::Proposal;
 use counterfoil_core::types::{LogIndex, Term};
 use counterfoil_store::identity::{ClusterId, DataDir, Identity};
 use counterfoil_store::log::{Log, LogOptions};
@@ -104,6 +107,27 @@ impl Survivor {
         })
     }
 
+    /// Returns the clusters that have run this ledger, including the one that is being recovered.
+    ///
+    /// # Errors
+    /// Returns a fault if the disk fails or the log is corrupt.
+    pub fn ancestors(&self) -> Result<Vec<ClusterId>, Fault> {
+        // A recovery by an earlier release recorded no fork.
+        let mut clusters = fencing::predecessors(&self.disk, &self.dir)?;
+        clusters.push(self.parent);
+        let forks = snapshot::newest_forks(&self.disk, &self.snapshots)?;
+        clusters.extend(forks.iter().map(|fork| ClusterId(fork.timeline.parent_cluster)));
+        for_each_payload(&self.log, |payload| {
+            if let EntryPayload::Normal(bytes) = payload
+                && let Ok(proposal) = Proposal::from_bytes(bytes.proposal())
+                && let Some(ArchiveStep::Fork(timeline)) = proposal.archive
+            {
+                clusters.push(ClusterId(timeline.parent_cluster));
+            }
+        })?;
+        Ok(clusters)
+    }
+
     /// Makes this directory the only member of a new cluster, with the addresses in `node`. If `fences` is set, nodes
     /// of the old cluster stop when they reach this node. Safe to repeat after an interruption.
     ///
@@ -152,10 +176,19 @@ pub(crate) fn last_membership(disk: &Disk, snapshots: &Path, log: Option<&Log>) 
 }
 
 fn last_in_log(log: &Log) -> Result<Option<Membership>, Fault> {
+    let mut found = None;
+    for_each_payload(log, |payload| {
+        if let EntryPayload::Membership(membership) = payload {
+            found = Some(membership);
+        }
+    })?;
+    Ok(found)
+}
+
+fn for_each_payload(log: &Log, mut visit: impl FnMut(EntryPayload<ProposalBytes, Membership>)) -> Result<(), Fault> {
     let bounds = log.bounds();
     let mut next = bounds.purged.map_or(LogIndex(0), |purged| LogIndex(purged.index.0 + 1));
     let end = LogIndex(bounds.last.map_or(0, |last| last.index.0 + 1));
-    let mut found = None;
     while next < end {
         let entries = log.read(next, end, STEP_BYTES)?;
         let Some(last) = entries.last() else { break };
@@ -164,10 +197,8 @@ fn last_in_log(log: &Log) -> Result<Option<Membership>, Fault> {
             let index = entry.position.index;
             let entry = codec::decode_entry(entry.position, entry.bytes)
                 .map_err(|error| Fault::Entry { index, reason: error.to_string() })?;
-            if let EntryPayload::Membership(membership) = entry.payload {
-                found = Some(membership);
-            }
+            visit(entry.payload);
         }
     }
-    Ok(found)
+    Ok(())
 }

@@ -12,7 +12,7 @@ use super::{BackupError, Control};
 use crate::StoreError;
 use crate::chunked::Source;
 use crate::snapshot::file as snapshot_file;
-use counterfoil_core::archive::{StoredVolumes, Volume};
+use counterfoil_core::archive::{StoredHistory, Volume};
 
 /// Verifies the image, and returns the archived volumes that its state lists.
 pub(super) fn read_image(
@@ -22,8 +22,8 @@ pub(super) fn read_image(
 ) -> Result<Vec<Volume>, BackupError> {
     let source = ImageParts::new(vault, manifest, control);
     let name = source.name.display().to_string();
-    let mut volumes = StoredVolumes::default();
-    let checked = snapshot_file::scan(&source, |page| page.records().for_each(|(key, bytes)| volumes.add(key, bytes)));
+    let mut history = StoredHistory::default();
+    let checked = snapshot_file::scan(&source, |page| page.records().for_each(|(key, bytes)| history.add(key, bytes)));
     if let Some(error) = source.open.take().problem {
         return Err(error);
     }
@@ -33,7 +33,7 @@ pub(super) fn read_image(
         facts.bytes == bytes && facts.at.position() == found.position && facts.digest() == Some(found.digest)
     });
     match fits && manifest.cluster() == Some(header.cluster) {
-        true => volumes.finish().map_err(|error| BackupError::Corrupt { part: name, reason: error.to_string() }),
+        true => history.volumes().map_err(|error| BackupError::Corrupt { part: name, reason: error.to_string() }),
         false => Err(BackupError::Corrupt { part: name, reason: "the image does not match the manifest".to_owned() }),
     }
 }

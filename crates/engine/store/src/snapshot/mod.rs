@@ -16,11 +16,13 @@ pub(crate) use transfer::restore;
 pub use transfer::{Inbox, Incoming, Outbox, ReceivedSnapshot};
 
 use crate::checkpoint::Checkpoint;
-use crate::file::File;
+use crate::chunked::OnDisk;
+use crate::file::{Access, File};
 use crate::identity::ClusterId;
 use crate::image::{Image, Page};
 use crate::worker_queue::WorkerQueue;
 use crate::{Disk, Position, StoreError, state_writer};
+use counterfoil_core::archive::{Fork, StoredHistory};
 use counterfoil_core::injected_bugs::{self, Bug};
 
 /// The number of snapshot files retained.
@@ -298,6 +300,24 @@ pub fn newest_membership(disk: &Disk, directory: &Path) -> Result<Option<bytes::
         }
     }
     Ok(None)
+}
+
+/// Returns the forks of the newest intact snapshot in a directory.
+///
+/// # Errors
+/// Returns an error if I/O fails, or if the forks fail to decode.
+pub fn newest_forks(disk: &Disk, directory: &Path) -> Result<Vec<Fork>, StoreError> {
+    let found = if disk.exists(directory)? { list(disk, directory)? } else { Vec::new() };
+    for (_, path) in found {
+        let source = OnDisk::new(disk.open(&path, Access::Read)?)?;
+        let mut history = StoredHistory::default();
+        match file::scan(&source, |page| page.records().for_each(|(key, bytes)| history.add(key, bytes))) {
+            Ok(_) => return history.forks().map_err(|error| StoreError::Malformed { reason: error.to_string() }),
+            Err(StoreError::Corrupt { .. }) => {}
+            Err(error) => return Err(error),
+        }
+    }
+    Ok(Vec::new())
 }
 
 /// Verifies every snapshot in a directory.
