@@ -43,7 +43,7 @@ async fn each_restore_and_recovery_records_where_it_forks() {
     first.back_up("full");
     let original = ancestry(&first, &[]).await.timelines;
 
-    let second = restored(dir.path(), "second", &first.status(0).await.unwrap().cluster_id, fork).await;
+    let second = restored(dir.path(), "second", &original[0].timeline_id, fork).await;
     let later = pay(&second, 102).await;
     second.back_up("full");
     let GetAncestryResponse { timelines, shared_sequence } = ancestry(&second, &original).await;

@@ -1,6 +1,6 @@
 //! The ledger's timelines as clients see them, and the history that two lists of timelines have in common.
 
-use crate::ledger_id::{LedgerId, derive};
+use crate::ledger_id::LedgerId;
 use counterfoil_core::archive::Fork;
 use counterfoil_core::types::{Sequence, Timestamp};
 use counterfoil_proto::v1 as pb;
@@ -36,7 +36,7 @@ fn describe(cluster: ClusterId, first_time: Option<Timestamp>, forks: &[Fork]) -
     let clusters = forks.iter().map(|fork| ClusterId(fork.timeline.parent_cluster)).chain([cluster]);
     let starts = std::iter::once(None).chain(forks.iter().map(Some));
     let timeline = |(cluster, start): (ClusterId, Option<&Fork>)| {
-        let ledger_id = first_time.map_or_else(|| ORIGINAL.to_owned(), |time| derive(cluster, time));
+        let ledger_id = first_time.map_or_else(|| ORIGINAL.to_owned(), |time| cluster.ledger_id(time));
         let timeline_id = start.map_or_else(|| ledger_id.clone(), |fork| format!("{:032x}", fork.timeline.id));
         pb::Timeline { timeline_id, fork_sequence: start.map_or(0, |fork| fork.sequence.0), ledger_id }
     };

@@ -16,16 +16,8 @@ use counterfoil_replication::Replica;
 use counterfoil_store::identity::ClusterId;
 use counterfoil_store::journal::JournalReader;
 
-/// The number of hexadecimal digits, the same as in a cluster id.
-const DIGITS: usize = 32;
-
 /// The retry interval if the first record cannot be read.
 const RETRY_INTERVAL: Duration = Duration::from_secs(1);
-
-/// Returns the id of the ledger that this cluster runs, and whose first event has this time.
-pub fn derive(cluster: ClusterId, first_time: Timestamp) -> String {
-    blake3::hash(&[&cluster.0.to_be_bytes()[..], &first_time.0.to_be_bytes()].concat()).to_hex()[..DIGITS].to_owned()
-}
 
 /// The ledger id, which is unknown until the first event exists. Clones share the value.
 #[derive(Debug, Clone, Default)]
@@ -78,7 +70,7 @@ impl LedgerId {
             // Read errors are ignored here. Corruption is reported by the readers that need the data.
             if let Ok(Ok(Some(time))) = machine::blocking(move || journal.first_time()).await {
                 // Cannot fail: hexadecimal digits are a valid header value, and the id is set only once.
-                let _ = HeaderValue::from_str(&derive(cluster, time)).map(|id| self.0.id.set(id));
+                let _ = HeaderValue::from_str(&cluster.ledger_id(time)).map(|id| self.0.id.set(id));
                 self.0.first_time.send_replace(Some(Some(time)));
                 return;
             }

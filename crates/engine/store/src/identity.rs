@@ -11,6 +11,7 @@ use std::path::Path;
 use crate::StoreError;
 use crate::file::{DirLock, Disk};
 use counterfoil_core::codec::{Decode, Encode, newtype, record};
+use counterfoil_core::types::Timestamp;
 use counterfoil_machine as machine;
 
 newtype! {
@@ -28,6 +29,9 @@ newtype! {
 
 /// The data directory format that this version writes, and the newest that it reads.
 pub const FORMAT_VERSION: u32 = 1;
+
+/// The number of hexadecimal digits in a ledger id, the same as in a cluster id.
+const LEDGER_ID_DIGITS: usize = 32;
 
 pub(crate) const FILE_NAME: &str = "IDENTITY";
 const MAGIC: [u8; 8] = *b"CFOILID\0";
@@ -148,6 +152,13 @@ impl DiskId {
 }
 
 impl ClusterId {
+    /// Returns the id of the ledger that this cluster runs, and whose first event has this time.
+    #[must_use]
+    pub fn ledger_id(self, first_time: Timestamp) -> String {
+        let digest = blake3::hash(&[&self.0.to_be_bytes()[..], &first_time.0.to_be_bytes()].concat());
+        digest.to_hex()[..LEDGER_ID_DIGITS].to_owned()
+    }
+
     /// Generates a random id from the system's entropy source.
     #[must_use]
     pub fn random() -> Self {
