@@ -224,3 +224,30 @@ async fn a_restore_on_every_node_starts_only_one_cluster() {
     }
     assert_balance(&new, &new.channel(0), 2).await;
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_retry_of_a_lost_command_leaves_a_restorable_state_at_level_2() {
+    let dir = tempfile::tempdir().unwrap();
+    let settings = format!("[raft]\nsnapshot_entries = 10\nlevel_known = 2\n{UNSCHEDULED}target = {:?}\n", dir.path());
+    let (mut cluster, channels) = cluster_of(1, &settings).await;
+    for payment in 100..130 {
+        execute(&channels, transfer(payment)).await;
+    }
+    let (full, _) = pay_and_back_up(&cluster, 130, "full").await;
+    assert!(execute(&channels, transfer(100)).await.duplicate);
+    pay_and_back_up(&cluster, 131, "incremental").await;
+    cluster.kill(&[0]);
+    let mut parts = dir.path().join("parts").join(full).read_dir().unwrap().flatten();
+    let journal = parts.find(|part| part.file_name().to_string_lossy().starts_with("journal"));
+    std::fs::remove_file(journal.unwrap().path()).unwrap();
+
+    let mut new = Cluster::prepare("salvaged", 1, SMALL);
+    let config = new.config(0).display().to_string();
+    let (_, _, error) =
+        run(&["restore", "--from", dir.path().to_str().unwrap(), "--config", &config, "--allow-missing-ids"]);
+    let advice: Vec<&str> = error.rsplit('`').nth(1).expect(&error).split(' ').collect();
+    restore(dir.path(), &new, &advice);
+    new.start_node(0);
+    execute(&[new.channel(0)], transfer(132)).await;
+    assert_balance(&new, &new.channel(0), 32).await;
+}

@@ -134,5 +134,8 @@ tagged! {
         /// Starts a timeline after the last event. It applies at every feature level, because only the first node of a
         /// new cluster writes it; see [`Ledger::format_level`](crate::Ledger::format_level).
         5 => Fork(Timeline),
+        /// Appends a volume that has no objects, records its loss, and moves the archive horizon to its end. It applies
+        /// at every feature level, because only a restore writes it, before a fork.
+        6 => AddLostVolume(Box<Volume>),
     }
 }

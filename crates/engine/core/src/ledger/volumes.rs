@@ -94,12 +94,10 @@ impl Ledger {
     pub(super) fn apply_archive_step(&mut self, step: &ArchiveStep) {
         match step {
             ArchiveStep::Fork(timeline) => self.fork(*timeline),
+            ArchiveStep::AddLostVolume(volume) => self.add_lost_volume(volume),
             _ if !self.has(Rule::Archive) => {}
             ArchiveStep::AddVolume(volume) => {
-                if volume.continues(self.volumes().last()) && volume.last <= self.sequence() {
-                    self.put_pieces(PieceKey::Volume(volume.first), Some(volume));
-                    self.archive.volumes.push(**volume);
-                }
+                self.add_volume(volume);
             }
             ArchiveStep::Advance(horizons) => {
                 if self.may_advance_to(*horizons) {
@@ -109,6 +107,24 @@ impl Ledger {
             _ if !self.has(Rule::AcceptedLoss) => {}
             ArchiveStep::AcceptLoss(range) => self.set_lost(*range, true),
             ArchiveStep::ClearLoss(range) => self.set_lost(*range, false),
+        }
+    }
+
+    /// Appends the volume if it follows the last one, and returns whether it does.
+    fn add_volume(&mut self, volume: &Volume) -> bool {
+        let is_next = volume.continues(self.volumes().last()) && volume.last <= self.sequence();
+        if is_next {
+            self.put_pieces(PieceKey::Volume(volume.first), Some(volume));
+            self.archive.volumes.push(*volume);
+        }
+        is_next
+    }
+
+    fn add_lost_volume(&mut self, volume: &Volume) {
+        if self.add_volume(volume) {
+            self.set_lost(volume.events(), true);
+            let horizons = Horizons { records: volume.last, ..self.horizons() };
+            self.set_retention(Retention { horizons, ..self.archive.retention });
         }
     }
 

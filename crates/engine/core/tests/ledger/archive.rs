@@ -275,3 +275,16 @@ fn losses_require_their_level_and_timelines_only_a_newer_program() {
         assert_eq!((restored.feature_level(), restored.format_level()), (level, level.max(4)));
     }
 }
+
+#[test]
+fn a_restore_records_a_lost_volume_at_every_level() {
+    for level in 1..=LEVEL_NEWEST {
+        let mut bench = with_events(level, 4);
+        for number in [1, 0, 0] {
+            bench.propose_step(ArchiveStep::AddLostVolume(Box::new(volume(number))));
+        }
+        let restored = Bench::restored_from(&bench).ledger;
+        assert_eq!(restored.lost_volumes(), [volume(0).events()]);
+        assert_eq!((restored.feature_level(), restored.horizons().records), (level, volume(0).last));
+    }
+}

@@ -163,6 +163,19 @@ pub enum BackupError {
         /// The digest in the backup's manifest.
         expected: String,
     },
+    /// The replay has another result because it lacks command ids.
+    #[error(
+        "{mismatch}: a command probably retried or referred to a lost command. Nothing was restored. To restore the \
+         last state that could be verified, at event {sequence}, use `--allow-missing-ids {point}`"
+    )]
+    DependsOnLost {
+        /// The difference between the replay and the backup.
+        mismatch: String,
+        /// The last event of the verified state.
+        sequence: Sequence,
+        /// The option of `restore` that selects that state.
+        point: String,
+    },
     /// The operation was cancelled.
     #[error("stopped")]
     Stopped,

@@ -38,7 +38,13 @@ impl Replay<'_> {
         mut gaps: Gaps,
         placeholders: &[EventRange],
     ) -> Result<(Restored, Option<Volume>), BackupError> {
-        self.apply_entries()?;
+        let lacks_ids = !placeholders.is_empty() || !gaps.ids.is_empty();
+        match self.apply_entries() {
+            Err(error @ (BackupError::OtherRecord { .. } | BackupError::OtherState { .. })) if lacks_ids => {
+                return Err(self.with_verified_point(&error));
+            }
+            result => result?,
+        }
         let record_loss =
             |gap: &EventRange| salvage::record_loss(&mut self.engine, self.plan, options.cluster, gap.last);
         let lost = placeholders.last().map(record_loss).transpose()?;
@@ -68,6 +74,17 @@ impl Replay<'_> {
         }
         self.engine.close()?;
         Ok((restored, lost))
+    }
+
+    /// Adds a restorable point to a mismatch: the last backup whose digest has matched, or else the image.
+    fn with_verified_point(&self, mismatch: &BackupError) -> BackupError {
+        let failed = self.engine.applied().position;
+        let image = self.plan.start().sequence();
+        let (sequence, point) = match self.plan.log.iter().rfind(|manifest| manifest.end.position() < failed) {
+            Some(manifest) => (manifest.end.sequence(), format!("--backup {}", manifest.id)),
+            None => (image, format!("--to-sequence {image}")),
+        };
+        BackupError::DependsOnLost { mismatch: mismatch.to_string(), sequence, point }
     }
 
     fn apply_entries(&mut self) -> Result<(), BackupError> {

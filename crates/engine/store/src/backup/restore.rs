@@ -144,7 +144,7 @@ pub fn restore(
     let plan = if placeholders.is_empty() { plan.clone() } else { salvage::comparing_digests(plan) };
     let replay = |engine| Replay { vault, plan: &plan, control, engine }.finish(options, gaps, &placeholders);
     let restored = with_engine(dir, options, plan.start().position(), replay);
-    if let Err(BackupError::ArchivedFuture { .. }) = restored {
+    if let Err(BackupError::ArchivedFuture { .. } | BackupError::DependsOnLost { .. }) = restored {
         // This restore can never finish, so leave the directory usable for another one.
         remove_output(disk, dir)?;
         finish(disk, dir)?;

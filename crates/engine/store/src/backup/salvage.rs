@@ -22,7 +22,6 @@ use counterfoil_core::archive::{ArchiveStep, EventRange, Horizons, Volume};
 use counterfoil_core::codec::Encode as _;
 use counterfoil_core::command::Proposal;
 use counterfoil_core::event::{Event, EventBody, Record};
-use counterfoil_core::rules::ARCHIVE_SINCE;
 use counterfoil_core::types::{LogIndex, Sequence, Stamp, Term, Timestamp};
 
 /// Returns a catalogue in which the events of each lost manifest are a missing part of the next backup.
@@ -83,11 +82,6 @@ pub(super) fn record_loss(
     cluster: ClusterId,
     last: Sequence,
 ) -> Result<Volume, BackupError> {
-    if engine.ledger().feature_level() < ARCHIVE_SINCE {
-        let reason =
-            format!("it lacks event {last}, and a ledger below feature level {ARCHIVE_SINCE} requires all events");
-        return Err(BackupError::Corrupt { part: "the journal of the backups".to_owned(), reason });
-    }
     let previous = engine.ledger().volumes().last().copied().unwrap_or_default();
     if previous.last < last {
         let journal = engine.readers().journal;
@@ -107,8 +101,8 @@ pub(super) fn record_loss(
             history_kinds: u64::MAX,
             ..Volume::default()
         };
-        apply(engine, ArchiveStep::AddVolume(Box::new(volume)))?;
-        apply(engine, ArchiveStep::AcceptLoss(volume.events()))?;
+        apply(engine, ArchiveStep::AddLostVolume(Box::new(volume)))?;
+        return Ok(volume);
     }
     let volumes = engine.ledger().volumes();
     let volume = volumes[volumes.partition_point(|volume| volume.last < last)];
