@@ -125,6 +125,8 @@ async fn two_restores_under_one_name_keep_their_backups_apart() {
         }
         assert_eq!(new.ctl_json(&["backup", "status"])["alarm"], "");
     }
+    assert!(restore_error(dir.path(), &["--of-cluster", "misspelt"]).contains(&source), "the choices are listed");
+    assert!(restore_error(dir.path(), &["--of-cluster", &source, "--to-time", "1790000000"]).contains("not seconds"));
     let error = restore_error(dir.path(), &["--of-cluster", "again"]);
     let timelines = error.split("; timeline ").skip(1).map(|rest| &rest[..32]);
     let mut ends: Vec<u64> = timelines.map(|id| restored_event(dir.path(), &["--of-cluster", id])).collect();
@@ -186,6 +188,7 @@ async fn the_state_is_restored_without_the_only_copy_of_its_history() {
     assert!(restore_error(dir.path(), &["--allow-missing-history"]).contains("--allow-missing-ids"));
 
     let mut new = Cluster::prepare("salvaged", 1, &settings);
+    restore(dir.path(), &new, &["--allow-missing-ids", "--dry-run"]);
     let report = restore(dir.path(), &new, &["--allow-missing-ids"]);
     assert!(report["missing_events"][0].is_object() && report["missing_events"] == report["missing_ids"], "{report}");
     new.start_node(0);

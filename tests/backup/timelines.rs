@@ -55,6 +55,11 @@ async fn each_restore_and_recovery_records_where_it_forks() {
     let grandchild = Cluster::prepare("grandchild", 1, SMALL);
     restore(dir.path(), &grandchild, &["--of-cluster", "second"]);
     assert_recovery_refused(&grandchild, &first.name);
+    let namesake = Cluster::prepare(&first.name, 1, SMALL);
+    let config = namesake.config(0).display().to_string();
+    let from = dir.path().to_str().unwrap();
+    let (_, out, error) = run(&["restore", "--from", from, "--config", &config, "--of-cluster", "second"]);
+    assert!(error.contains("had this name"), "{out}{error}");
 
     // The second cluster's backups also have a point from before its own timeline.
     let mut third = restored(dir.path(), "third", "second", fork).await;
