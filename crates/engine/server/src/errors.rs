@@ -166,6 +166,18 @@ pub enum ApiError {
          not executed again, but its result is unknown; retry the request's other commands separately"
     )]
     HistoryLost(counterfoil_core::archive::EventRange),
+    /// A request retries commands whose records are lost. A rejection cannot report this: clients respond to one with
+    /// a new id, which would execute the command twice.
+    #[error(
+        "the results of the commands at indexes {indexes} are in history that is lost ({events}). Those commands were \
+         not executed again. Retry the request without them to get the results of the others"
+    )]
+    ResultsLost {
+        /// The lost range.
+        events: counterfoil_core::archive::EventRange,
+        /// The commands' indexes in the request.
+        indexes: Box<str>,
+    },
     /// A stream cannot resume, because the reader has events that are not in this ledger's history.
     #[error("cannot resume after sequence {position}: {}", describe_fork(*fork))]
     TimelineDiverged {
@@ -214,6 +226,7 @@ impl ApiError {
             | Self::BackupRefused(_)
             | Self::LevelTooLow { .. }
             | Self::HistoryLost(_)
+            | Self::ResultsLost { .. }
             | Self::TimelineDiverged { .. }
             | Self::Incalculable(_) => Code::FailedPrecondition,
             Self::Unauthenticated(_) => Code::Unauthenticated,
@@ -254,7 +267,7 @@ impl ApiError {
             Self::Incalculable(_) => "INCALCULABLE",
             Self::Faulty => "FAULTY",
             Self::ArchiveUnavailable => "ARCHIVE_UNAVAILABLE",
-            Self::HistoryLost(_) => "HISTORY_LOST",
+            Self::HistoryLost(_) | Self::ResultsLost { .. } => "HISTORY_LOST",
             Self::TimelineDiverged { .. } => "TIMELINE_DIVERGED",
         }
     }

@@ -31,6 +31,9 @@ use counterfoil_proto::convert::request::Consistency;
 use counterfoil_proto::convert::result::{ResultWriter, WithResults, result};
 use counterfoil_proto::{Encoded, v1 as pb};
 
+/// The most index ranges that an error lists, because its message must fit in a header.
+const LOST_RANGES_MAX: usize = 100;
+
 /// Builds responses to command requests. Cheap to clone.
 #[derive(Debug, Clone)]
 pub struct ResponseBuilder {
@@ -60,10 +63,11 @@ impl ResponseBuilder {
         caller: &Caller,
     ) -> Result<Encoded<M>, ApiError> {
         let needs_redaction = caller.needs_redaction();
-        let own = self.with_original_results(parts, &meta).await?;
+        let explain = |error| name_lost_results(error, parts.iter().flat_map(outcomes));
+        let own = self.with_original_results(parts, &meta).await.map_err(explain)?;
         let parts = own.as_deref().unwrap_or(parts);
         let past = past_sequences(parts);
-        let past = if past.is_empty() { HashMap::new() } else { self.past_summaries(past).await? };
+        let past = if past.is_empty() { HashMap::new() } else { self.past_summaries(past).await.map_err(explain)? };
         let late = too_late(parts, &past, &meta.orders);
         let mut ended = if late.is_empty() { Vec::new() } else { self.endings(late).await? }.into_iter().peekable();
         let mut results = ResultWriter::new(&head, meta.commands.len());
@@ -224,6 +228,24 @@ impl ResponseBuilder {
     }
 }
 
+/// Adds the indexes of the affected commands to an error about lost history.
+fn name_lost_results<'a>(error: ApiError, outcomes: impl Iterator<Item = &'a Outcome>) -> ApiError {
+    let ApiError::HistoryLost(events) = error else { return error };
+    let is_lost = |outcome: &Outcome| match outcome {
+        Outcome::Duplicate { sequence } | Outcome::IdReused { sequence } => {
+            (events.first..=events.last).contains(sequence)
+        }
+        Outcome::Applied { .. } => false,
+    };
+    let lost: Vec<usize> = outcomes.enumerate().filter_map(|(index, it)| is_lost(it).then_some(index)).collect();
+    let describe = |run: &[usize]| match run {
+        [first, .., last] => format!("{first}-{last}"),
+        _ => run[0].to_string(),
+    };
+    let ranges: Vec<String> = lost.chunk_by(|one, next| one + 1 == *next).take(LOST_RANGES_MAX).map(describe).collect();
+    ApiError::ResultsLost { events, indexes: ranges.join(", ").into() }
+}
+
 /// Builds a result with a trade report or details, without what the caller may not read of them.
 #[cold]
 fn redacted_result(given: &[u8], summary: &Summary, duplicate: bool, caller: &Caller) -> pb::CommandResult {
@@ -286,4 +308,18 @@ fn past_sequences(parts: &[Part]) -> Vec<Sequence> {
         }
     }
     past
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use counterfoil_core::archive::EventRange;
+
+    #[test]
+    fn the_error_names_the_commands_whose_results_are_lost() {
+        let events = EventRange { first: Sequence(5), last: Sequence(9) };
+        let retries = [4, 5, 6, 7, 10, 9].map(|sequence| Outcome::Duplicate { sequence: Sequence(sequence) });
+        let error = name_lost_results(ApiError::HistoryLost(events), retries.iter());
+        assert_eq!(error, ApiError::ResultsLost { events, indexes: "1-3, 5".into() });
+    }
 }
