@@ -229,9 +229,9 @@ async fn a_restore_on_every_node_starts_only_one_cluster() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_retry_of_a_lost_command_leaves_a_restorable_state_at_level_2() {
+async fn a_retry_of_a_lost_command_leaves_a_restorable_state() {
     let dir = tempfile::tempdir().unwrap();
-    let settings = format!("[raft]\nsnapshot_entries = 10\nlevel_known = 2\n{UNSCHEDULED}target = {:?}\n", dir.path());
+    let settings = format!("[raft]\nsnapshot_entries = 10\n{UNSCHEDULED}target = {:?}\n", dir.path());
     let (mut cluster, channels) = cluster_of(1, &settings).await;
     for payment in 100..130 {
         execute(&channels, transfer(payment)).await;

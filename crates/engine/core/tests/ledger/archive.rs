@@ -76,6 +76,7 @@ const fn set_window(seconds: Option<u32>) -> Body {
 fn any_step(rng: &mut Rng, bench: &Bench) -> Option<ArchiveStep> {
     let volumes = bench.ledger.volumes();
     match rng.below(4) {
+        0 if volumes.len() % 16 == 15 => Some(ArchiveStep::AddLostVolume(bench.next_volume())),
         0 => Some(ArchiveStep::AddVolume(bench.next_volume())),
         1 if !volumes.is_empty() => {
             let records = rng.pick(&volumes[volumes.len().saturating_sub(2)..]).last;

@@ -100,6 +100,11 @@ impl Transcript {
         let (line, resolution) = line.split_once(" | ").map_or((line, None), |(line, rest)| (line, Some(rest)));
         self.bench.resolution =
             resolution.map(|text| parse::Parser::new(text, &mut self.names).resolution()).transpose()?;
+        if line == "salvage" {
+            self.bench.propose_step(ArchiveStep::AddLostVolume(self.bench.next_volume()));
+            self.prune_history();
+            return Ok(());
+        }
         if line == "restore" {
             self.fork();
             return Ok(());
@@ -164,6 +169,10 @@ impl Transcript {
             keys = records;
         }
         self.bench.propose_step(ArchiveStep::Advance(Horizons { records, keys }));
+        self.prune_history();
+    }
+
+    fn prune_history(&mut self) {
         let horizons = self.bench.ledger.horizons();
         self.bench.history.prune(horizons);
         self.fold.horizons = horizons;
