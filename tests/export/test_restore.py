@@ -1,7 +1,9 @@
 """Exports and streams across restores and recoveries: following, stopping at a fork, rewinding, and webhook ids."""
 
+import contextlib
 import json
 import random
+import re
 import shutil
 import signal
 import socket
@@ -15,7 +17,7 @@ import pytest
 from cluster import Cluster
 from ledger import back_up, last_sequence, open_accounts, pay, recover, restore
 from oracle import Schema, assert_balances, parquet_table, query_duckdb
-from sample import ISSUER, backup_settings
+from sample import BOB, ISSUER, backup_settings
 from support import WAIT_SECONDS
 from workload import LARGEST_ACCOUNT, move, prepare, submit_round
 
@@ -301,22 +303,48 @@ def test_ctl_watch_stops_when_a_restore_discards_its_position(cluster, fork):
         assert (resumed.returncode == 0) == (position == fork)
 
 
-def test_a_fix_store_is_refused_after_another_restore_under_the_same_name(cluster, fork, tmp_path):
-    config = tmp_path / "fix.toml"
+@contextlib.contextmanager
+def drop_copy(cluster):
+    """Logs on to a new gateway, and yields a function that waits for the next value of a tag."""
+    config = cluster.directory / "fix.toml"
     config.write_text(
-        f"listen = '127.0.0.1:0'\nstore_dir = '{tmp_path}/fix'\ncluster.endpoints = ['{cluster.endpoint(1)}']\n"
+        f"listen = '127.0.0.1:0'\nstore_dir = '{cluster.directory}/fix'\ncluster.endpoints = ['{cluster.endpoint(1)}']\n"
         "session = [{ comp_id = 'COPY', kind = 'drop_copy' }]"
     )
-    for expected in (b"35=A", b"belongs to another ledger"):
-        restore_to(cluster, fork)
-        pay(cluster, "ann", "7")
-        body = f"35=A|49=COPY|56=COUNTERFOIL|34=1|52={time.strftime('%Y%m%d-%H:%M:%S', time.gmtime())}|98=0|108=30|141=Y|"
-        logon = f"8=FIX.4.4|9={len(body)}|{body}".replace("|", "\x01").encode()
-        with subprocess.Popen([cluster.binary, "fix", "--config", config], stdout=subprocess.PIPE) as gateway:
-            try:
-                port = int(gateway.stdout.readline().rsplit(b":", 1)[1])
-                with socket.create_connection(("127.0.0.1", port), WAIT_SECONDS) as peer:
-                    peer.sendall(logon + b"10=%03d\x01" % (sum(logon) % 256))
-                    assert expected in peer.recv(65536)
-            finally:
-                gateway.terminate()
+
+    def receive(tag):
+        text = b""
+        while not (field := re.search(b"\x01%d=(.*)\x01" % tag, text)):
+            byte = peer.recv(1)
+            assert byte, text
+            text += byte
+        return field[1].decode()
+
+    with subprocess.Popen([cluster.binary, "fix", "--config", config], stdout=subprocess.PIPE) as gateway:
+        try:
+            port = int(gateway.stdout.readline().rsplit(b":", 1)[1])
+            body = f"35=A|49=COPY|56=COUNTERFOIL|34=1|52={time.strftime('%Y%m%d-%H:%M:%S', time.gmtime())}|98=0|108=60|141=Y|"
+            logon = f"8=FIX.4.4|9={len(body)}|{body}".replace("|", "\x01").encode()
+            with socket.create_connection(("127.0.0.1", port), WAIT_SECONDS) as peer:
+                peer.sendall(logon + b"10=%03d\x01" % (sum(logon) % 256))
+                yield receive
+        finally:
+            gateway.terminate()
+
+
+def test_a_fix_session_follows_a_restore_unless_it_discarded_a_report(cluster):
+    def next_exec_id():
+        with drop_copy(cluster) as receive:
+            assert receive(35) == "A"
+            cluster.submit(1, {"newOrder": {"accountId": BOB, "marketId": 1, "side": "BUY", "quantity": 1, "limitPrice": 100}})
+            return receive(17)
+
+    prepare(cluster)
+    assert re.fullmatch(r"\d+-B", next_exec_id())
+    fork = last_sequence(cluster)
+    back_up(cluster)
+    restore_to(cluster, fork)
+    assert re.fullmatch(r"\d+-B-[0-9a-f]{32}", next_exec_id())
+    restore_to(cluster, fork)
+    with drop_copy(cluster) as receive:
+        assert f"discarded the events after sequence {fork}," in receive(58)

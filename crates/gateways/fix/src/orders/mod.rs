@@ -5,6 +5,7 @@
 //! only up to the oldest request's position in the ledger, and then completes that request. The client therefore sees
 //! responses in the order of its requests. If a cancel comes too late, the client sees the fill before the rejection.
 
+mod cursor;
 mod failure;
 mod keys;
 mod lookup;
@@ -26,6 +27,7 @@ use counterfoil_client::{Client, ClientError, api, id_to_bytes, random_id, rejec
 use futures::FutureExt as _;
 use tokio::time::timeout;
 
+use self::cursor::{Cursor, LedgerHead};
 use self::failure::Failure;
 use self::lookup::Lookup;
 use self::queue::{Outcome, Progress, Request, RequestQueue, is_retry};
@@ -60,23 +62,22 @@ pub struct Orders {
     has_backlog: bool,
 }
 
-/// Directs the client to the leader, which saves a hop for commands and events. Returns the ledger's id and last sequence.
-async fn follow_leader(client: &Client) -> Result<(String, u64), Error> {
+/// Directs the client to the leader, which saves a hop for commands and events, and compares the ledger with `known`.
+async fn follow_leader(client: &Client, known: Vec<api::Timeline>) -> Result<LedgerHead, Error> {
     let request = api::ListAssetsRequest { page: Some(api::Page { size: 1, ..Default::default() }), consistency: None };
-    let head = client.list_assets(request).await?.position.unwrap_or_default().sequence;
+    let sequence = client.list_assets(request).await?.position.unwrap_or_default().sequence;
     let status = client.get_status(api::GetStatusRequest {}).await?;
     if let Some(leader) = status.members.iter().find(|member| member.node_id == status.leader_id) {
         client.follow(&leader.client_endpoint);
     }
-    Ok((status.ledger_id, head))
-}
-
-/// Returns the ledger's timeline, unless the ledger is empty or the node is older than version 0.3.0.
-async fn current_timeline(client: &Client) -> Result<Option<String>, ClientError> {
-    match client.get_ancestry(api::GetAncestryRequest::default()).await {
-        Err(ClientError::Refused(refusal)) if refusal.code == tonic::Code::Unimplemented => Ok(None),
-        response => Ok(response?.timelines.pop().map(|timeline| timeline.timeline_id)),
-    }
+    let ancestry = match client.get_ancestry(api::GetAncestryRequest { known }).await {
+        Err(ClientError::Refused(refusal)) if refusal.code == tonic::Code::Unimplemented => {
+            api::GetAncestryResponse::default()
+        }
+        response => response?,
+    };
+    let ledger_id = ancestry.timelines.last().map_or(status.ledger_id, |timeline| timeline.ledger_id.clone());
+    Ok(LedgerHead { ledger_id, sequence, ancestry })
 }
 
 /// Returns the session's orders and the ledger's last sequence. A new session starts after that sequence.
@@ -89,22 +90,15 @@ async fn recover(lookup: &Lookup, recovery: &Recovery) -> Result<(OrderTable, u6
         true => timeout(SEARCH_TIMEOUT, lookup.newest_open_order()).await.ok().and_then(Result::ok),
         false => None,
     };
-    let (ledger_id, head) = follow_leader(&lookup.client).await?;
     let mut table = OrderTable::restore(&recovery.checkpoints)?;
     let cursor = &mut table.cursor;
+    let ledger = follow_leader(&lookup.client, cursor.history()).await?;
+    let head = ledger.sequence;
     if is_new {
-        (cursor.reported, cursor.origin) = (head, newest.unwrap_or(head));
+        *cursor = Cursor::at(ledger, newest.unwrap_or(head));
+    } else {
+        cursor.resume(ledger, recovery.may_be_stale)?;
     }
-    let timeline_id = current_timeline(&lookup.client).await?.unwrap_or_else(|| cursor.timeline_id.clone());
-    let differs = |stored: &str, found: &str| !stored.is_empty() && stored != found;
-    if cursor.reported > head || differs(&cursor.ledger_id, &ledger_id) || differs(&cursor.timeline_id, &timeline_id) {
-        return Err(Error::session(match ledger_id.is_empty() && head > 0 {
-            true => "the cluster is starting; log on again",
-            false => "the session's store belongs to another ledger; the operator must remove the store",
-        }));
-    }
-    cursor.ledger_id = ledger_id;
-    cursor.timeline_id = timeline_id;
     if recovery.may_be_stale {
         tracing::warn!("the session's previous host failed; execution reports may repeat, with PossResend(97)=Y");
         cursor.uncertain = head;
@@ -124,7 +118,7 @@ impl Orders {
         let (table, head) = Box::pin(recover(&lookup, &recovery)).await?;
         Ok(Self {
             names: Names::new(client.clone()),
-            events: Events::after(&client, table.cursor.reported, config.accounts.clone()),
+            events: Events::after(&client, &table.cursor, config.accounts.clone()),
             reporter: Reporter {
                 table,
                 instruments: Instruments::new(client.clone()),

@@ -24,12 +24,17 @@ const MARKET_OPTION: u32 = 8;
 /// CommType(13): an absolute amount.
 const ABSOLUTE: u32 = 3;
 
-/// ExecID(17): an event's sequence and a side, because a trade has two reports.
-struct ExecId(u64, Side);
+/// ExecID(17). It has a side because a trade has two reports, and a timeline because a restore reuses sequences.
+struct ExecId<'a> {
+    sequence: u64,
+    side: Side,
+    timeline: Option<&'a str>,
+}
 
-impl fmt::Display for ExecId {
+impl fmt::Display for ExecId<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}-{}", self.0, if self.1 == Side::Buy { 'B' } else { 'S' })
+        write!(f, "{}-{}", self.sequence, if self.side == Side::Buy { 'B' } else { 'S' })?;
+        self.timeline.map_or(Ok(()), |timeline| write!(f, "-{timeline}"))
     }
 }
 
@@ -149,6 +154,10 @@ impl Reporter {
         }))
     }
 
+    fn exec_id(&self, sequence: u64, side: Side) -> ExecId<'_> {
+        ExecId { sequence, side, timeline: self.table.cursor.id_suffix(sequence) }
+    }
+
     /// Stores an order's new state, and starts its report.
     async fn report(
         &mut self,
@@ -157,7 +166,9 @@ impl Reporter {
         cause: Cause<'_>,
     ) -> Result<(Body, Arc<Instrument>), Error> {
         let instrument = self.instruments.by_id(order.terms.market_id).await?;
-        let mut report = order.report(&instrument, exec_type, ExecId(cause.sequence, order.terms.side()), cause.time);
+        self.table.cursor.mark_sent(cause.sequence);
+        let mut report =
+            order.report(&instrument, exec_type, self.exec_id(cause.sequence, order.terms.side()), cause.time);
         if cause.sequence <= self.table.cursor.uncertain {
             report.push_header(tags::POSS_RESEND, 'Y');
         }
@@ -336,7 +347,7 @@ impl Reporter {
                 order.adjust_fill(fill.price, fill.quantity.cast_signed());
             }
             let (report, instrument) = self.report(order, exec_type, cause).await?;
-            out.push(fill.add_to(report, &instrument).with(tags::EXEC_REF_ID, ExecId(trade.trade_id, side)));
+            out.push(fill.add_to(report, &instrument).with(tags::EXEC_REF_ID, self.exec_id(trade.trade_id, side)));
         }
         Ok(())
     }

@@ -69,6 +69,7 @@ impl Orders {
         let (message, Progress::Decided(sequence, outcome)) = (&request.message, &request.progress) else {
             unreachable!("only a decided request is completed");
         };
+        self.reporter.table.cursor.mark_sent(*sequence);
         match outcome {
             Outcome::Success => {}
             Outcome::Failure(failure) => out.push(Box::pin(self.rejection(request, failure)).await?),

@@ -7,8 +7,10 @@ use tokio::sync::mpsc;
 use tokio_util::task::AbortOnDropHandle;
 use tonic::Code;
 
+use super::cursor::{Cursor, check_timeline};
 use super::failure::Failure;
 use crate::connection::IN_FLIGHT_MAX;
+use crate::error::Error;
 
 /// The number of commands at which a batch is sent without waiting for the end of the input.
 const BATCH_COMMANDS: usize = 128;
@@ -77,21 +79,29 @@ pub struct Events {
     pub records: VecDeque<api::Record>,
     /// The position of the stream after `records`.
     pub through: u64,
+    timelines: Vec<api::Timeline>,
     _task: AbortOnDropHandle<()>,
 }
 
 impl Events {
     /// Opens the stream. It runs in its own task, so that other activity does not interrupt a reconnection.
-    pub fn after(client: &Client, sequence: u64, account_ids: Vec<u64>) -> Self {
-        let mut watch = client.watch(sequence + 1, Some(api::EventFilter { account_ids, ..Default::default() }));
+    pub fn after(client: &Client, cursor: &Cursor, account_ids: Vec<u64>) -> Self {
+        let mut watch = client.watch(cursor.reported + 1, Some(api::EventFilter { account_ids, ..Default::default() }));
         let (sender, responses) = mpsc::channel(RESPONSES_AHEAD);
         let task = tokio::spawn(async move { while sender.send(watch.next().await).await.is_ok() {} });
-        Self { responses, records: VecDeque::new(), through: sequence, _task: AbortOnDropHandle::new(task) }
+        Self {
+            responses,
+            records: VecDeque::new(),
+            through: cursor.reported,
+            timelines: cursor.timelines.clone(),
+            _task: AbortOnDropHandle::new(task),
+        }
     }
 
     /// Waits for more records, or for progress without any. This method is cancel safe.
-    pub async fn receive(&mut self) -> Result<(), ClientError> {
+    pub async fn receive(&mut self) -> Result<(), Error> {
         let response = self.responses.recv().await.ok_or(ClientError::SessionEnded)??;
+        check_timeline(&self.timelines, &response)?;
         self.records.extend(response.records);
         self.through = self.through.max(response.through_sequence);
         Ok(())

@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet, HashMap, VecDeque};
 
 use prost::Message as _;
 
+use super::cursor::Cursor;
 use super::order::Order;
 use crate::error::Error;
 
@@ -11,27 +12,6 @@ use crate::error::Error;
 const ENDED_MAX: usize = 4_096;
 /// The number of evicted orders whose OrdStatus is kept, so that a late cancel by OrderID requires no query.
 const EVICTED_MAX: usize = 1 << 17;
-
-/// Positions in the ledger's event stream.
-#[derive(Clone, PartialEq, Eq, prost::Message)]
-pub struct Cursor {
-    /// The last event that has been reported or skipped.
-    #[prost(uint64, tag = "1")]
-    pub reported: u64,
-    /// An upper bound on the ids of the session's open orders that were entered before the store was created. Such an
-    /// order is missing from the table until it changes.
-    #[prost(uint64, tag = "2")]
-    pub origin: u64,
-    /// The last event that a failed host may have reported without storing the report.
-    #[prost(uint64, tag = "3")]
-    pub uncertain: u64,
-    /// The ledger to which the positions refer; empty if it had no id yet.
-    #[prost(string, tag = "4")]
-    pub ledger_id: String,
-    /// The ledger's timeline, which tells two restores under one name apart; empty if the cluster reported none.
-    #[prost(string, tag = "5")]
-    pub timeline_id: String,
-}
 
 /// The stored form of the table, or of its changes.
 #[derive(Clone, PartialEq, prost::Message)]

@@ -1,0 +1,205 @@
+//! A session's position in the ledger's history, and how it follows a restore or a recovery.
+
+use counterfoil_client::api;
+
+use crate::error::Error;
+
+const OTHER_LEDGER: &str = "the session's store belongs to another ledger; the operator must remove the store";
+
+/// Positions in the ledger's event stream.
+#[derive(Clone, PartialEq, prost::Message)]
+pub struct Cursor {
+    /// The last event that has been reported or skipped.
+    #[prost(uint64, tag = "1")]
+    pub reported: u64,
+    /// An upper bound on the ids of the session's open orders that were entered before the store was created. Such an
+    /// order is missing from the table until it changes.
+    #[prost(uint64, tag = "2")]
+    pub origin: u64,
+    /// The last event that a failed host may have reported without storing the report.
+    #[prost(uint64, tag = "3")]
+    pub uncertain: u64,
+    /// The ledger to which the positions refer; empty if it had no id yet.
+    #[prost(string, tag = "4")]
+    pub ledger_id: String,
+    /// The ledger's timelines, oldest first; empty if the cluster reported none.
+    #[prost(message, repeated, tag = "5")]
+    pub timelines: Vec<api::Timeline>,
+    /// The last event on which a message to the client depends. Version 0.2.0 did not store it.
+    #[prost(uint64, optional, tag = "6")]
+    pub last_sent: Option<u64>,
+    /// The last event that version 0.2.0 may have reported, with no timeline in its ExecID.
+    #[prost(uint64, tag = "7")]
+    pub bare_ids_through: u64,
+}
+
+/// The ledger as a logon finds it.
+pub struct LedgerHead {
+    pub ledger_id: String,
+    pub sequence: u64,
+    /// The response to [`Cursor::history`]. It is empty if the ledger is, or if the node is older than version 0.3.0.
+    pub ancestry: api::GetAncestryResponse,
+}
+
+impl Cursor {
+    /// Returns the cursor of a new session, which starts after the ledger's last event.
+    pub fn at(head: LedgerHead, origin: u64) -> Self {
+        Self {
+            reported: head.sequence,
+            origin,
+            ledger_id: head.ledger_id,
+            timelines: head.ancestry.timelines,
+            last_sent: Some(0),
+            ..Self::default()
+        }
+    }
+
+    /// Returns the session's history, as `GetAncestry` expects it.
+    pub fn history(&self) -> Vec<api::Timeline> {
+        if self.timelines.is_empty() {
+            return vec![api::Timeline { ledger_id: self.ledger_id.clone(), ..api::Timeline::default() }];
+        }
+        self.timelines.clone()
+    }
+
+    /// Records that a message to the client depends on an event.
+    pub fn mark_sent(&mut self, sequence: u64) {
+        self.last_sent = self.last_sent.max(Some(sequence));
+    }
+
+    /// Returns the timeline in the ExecIDs of an event. Later restores do not change it.
+    pub fn id_suffix(&self, sequence: u64) -> Option<&str> {
+        let timeline = self.timelines.iter().skip(1).rfind(|timeline| timeline.fork_sequence < sequence)?;
+        (sequence > self.bare_ids_through).then_some(timeline.timeline_id.as_str())
+    }
+
+    /// Moves a stored cursor to the ledger's timeline. Fails if the client may have an event that the ledger does not.
+    pub fn resume(&mut self, head: LedgerHead, may_be_stale: bool) -> Result<(), Error> {
+        if head.ledger_id.is_empty() && head.sequence > 0 {
+            return Err(Error::session("the cluster is starting; log on again"));
+        }
+        if self.last_sent.is_none() {
+            self.last_sent = Some(self.reported);
+            self.bare_ids_through = if may_be_stale { head.sequence } else { self.reported.max(self.uncertain) };
+        }
+        if let Some(fork) = self.fork_point(&head)? {
+            self.follow_fork(fork, may_be_stale)?;
+        }
+        if self.reported > head.sequence {
+            return Err(Error::session(OTHER_LEDGER));
+        }
+        self.ledger_id = head.ledger_id;
+        if !head.ancestry.timelines.is_empty() {
+            self.timelines = head.ancestry.timelines;
+        }
+        Ok(())
+    }
+
+    /// Returns the last event that the session shares with the ledger, if the ledger is on another timeline.
+    fn fork_point(&self, head: &LedgerHead) -> Result<Option<u64>, Error> {
+        let timelines = &head.ancestry.timelines;
+        match (self.timelines.last(), timelines.last()) {
+            (Some(stored), Some(current)) if stored == current => Ok(None),
+            (Some(_), Some(current)) if self.timelines.contains(current) => Err(Error::session(
+                "the session has followed a restore or recovery of this cluster; the operator must connect the gateway \
+                 to the new cluster, or remove the store",
+            )),
+            // The session started on an empty ledger, and therefore on the original timeline.
+            (None, _) if self.ledger_id.is_empty() => Ok(timelines.get(1).map(|timeline| timeline.fork_sequence)),
+            (None, _) | (_, None) if self.ledger_id == head.ledger_id => Ok(None),
+            _ => head.ancestry.shared_sequence.map(Some).ok_or_else(|| Error::session(OTHER_LEDGER)),
+        }
+    }
+
+    fn follow_fork(&mut self, fork: u64, may_be_stale: bool) -> Result<(), Error> {
+        if may_be_stale || self.last_sent > Some(fork) || self.uncertain > fork.max(self.reported) {
+            return Err(Error::session(format!(
+                "a restore or recovery discarded the events after sequence {fork}, which this session may have \
+                 reported; undo those reports, and have the operator remove the session's store"
+            )));
+        }
+        if self.reported > fork {
+            self.reported = fork;
+            // An order that had ended when the store was created can be open again.
+            self.origin = fork;
+        }
+        self.uncertain = self.uncertain.min(fork);
+        self.bare_ids_through = self.bare_ids_through.min(fork);
+        Ok(())
+    }
+}
+
+/// Checks that a message belongs to the timelines of the logon, from which ExecIDs derive. `Watch` continues on a new
+/// timeline if a restore kept its position.
+pub fn check_timeline(timelines: &[api::Timeline], message: &api::WatchResponse) -> Result<(), Error> {
+    let is_known = timelines.iter().any(|timeline| timeline.timeline_id == message.timeline_id);
+    // While the client holds back part of a record, the id can be that of the next event.
+    let mut later = timelines.iter().skip_while(|timeline| timeline.timeline_id != message.timeline_id).skip(1);
+    let is_current = later.all(|timeline| timeline.fork_sequence >= message.through_sequence);
+    if timelines.is_empty() || message.timeline_id.is_empty() || (is_known && is_current) {
+        return Ok(());
+    }
+    Err(Error::session("the ledger was restored or recovered; log on again"))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const ORIGINAL: &[(&str, u64)] = &[("a", 0)];
+    const RESTORED: &[(&str, u64)] = &[("a", 0), ("b", 8)];
+
+    fn timeline(&(id, fork_sequence): &(&str, u64)) -> api::Timeline {
+        api::Timeline { timeline_id: id.into(), fork_sequence, ledger_id: id.into() }
+    }
+
+    fn head(forks: &[(&str, u64)], shared_sequence: Option<u64>) -> LedgerHead {
+        let ancestry = api::GetAncestryResponse { timelines: forks.iter().map(timeline).collect(), shared_sequence };
+        LedgerHead { ledger_id: forks.last().unwrap().0.into(), sequence: 20, ancestry }
+    }
+
+    #[test]
+    fn a_session_follows_a_restore_unless_it_may_have_sent_a_discarded_event() {
+        for (last_sent, uncertain, may_be_stale, follows) in [
+            (Some(8), 0, false, true),
+            (Some(8), 20, false, true),
+            (Some(9), 0, false, false),
+            (None, 0, false, false),
+            (Some(8), 21, false, false),
+            (Some(8), 0, true, false),
+        ] {
+            let mut cursor = Cursor { last_sent, uncertain, ..Cursor::at(head(ORIGINAL, None), 0) };
+            assert_eq!(cursor.resume(head(RESTORED, Some(8)), may_be_stale).is_ok(), follows, "{cursor:?}");
+            assert_eq!(cursor.reported, if follows { 8 } else { 20 });
+        }
+    }
+
+    #[test]
+    fn a_session_refuses_an_unrelated_ledger_and_the_cluster_that_a_restore_replaced() {
+        for other in [head(&[("c", 0)], None), head(ORIGINAL, Some(8))] {
+            assert!(Cursor::at(head(RESTORED, None), 0).resume(other, false).is_err());
+        }
+    }
+
+    #[test]
+    fn exec_ids_that_were_sent_do_not_change() {
+        for (ledger_id, reported, last_bare) in [("a", 5, 8), ("b", 12, 12)] {
+            let mut cursor = Cursor { reported, ledger_id: ledger_id.into(), ..Cursor::default() };
+            cursor.resume(head(RESTORED, Some(8)), false).unwrap();
+            cursor.resume(head(&[("a", 0), ("b", 8), ("c", 15)], Some(15)), false).unwrap();
+            let suffixes = [last_bare, last_bare + 1, 15, 16].map(|sequence| cursor.id_suffix(sequence));
+            assert_eq!(suffixes, [None, Some("b"), Some("b"), Some("c")]);
+        }
+    }
+
+    #[test]
+    fn a_message_of_another_timeline_ends_the_connection() {
+        let timelines = head(RESTORED, None).ancestry.timelines;
+        for (through_sequence, id, is_accepted) in
+            [(8, "a", true), (8, "b", true), (9, "", true), (9, "a", false), (9, "c", false)]
+        {
+            let message = api::WatchResponse { records: Vec::new(), through_sequence, timeline_id: id.into() };
+            assert_eq!(check_timeline(&timelines, &message).is_ok(), is_accepted, "{message:?}");
+        }
+    }
+}
