@@ -261,29 +261,40 @@ def test_an_idle_export_continues_from_a_reloaded_dump(cluster, fork, postgres, 
     assert_balances(cluster, postgres.rows, f"{schema}.postings")
 
 
-@pytest.mark.parametrize("in_header", [True, False])
-def test_an_event_id_resumes_only_if_the_restore_kept_its_event(cluster, fork, in_header):
-    def next_id(last, has_timelines=True):
-        query = f"lastEventId={'' if in_header else last}" if has_timelines else ""
-        url = f"{cluster.url(1)}/v1/EventService/Watch?{query}"
-        request = urllib.request.Request(url, headers={"Last-Event-ID": last} if in_header or not has_timelines else {})
-        with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(request, timeout=WAIT_SECONDS) as stream:
-            ids = (line[3:].decode().strip() for line in stream if line.startswith(b"id:"))
-            assert next(ids) == last
-            return next(ids)
+def open_watch(cluster, query, headers):
+    request = urllib.request.Request(f"{cluster.url(1)}/v1/EventService/Watch?{query}", headers=headers)
+    return urllib.request.build_opener(urllib.request.ProxyHandler({})).open(request, timeout=WAIT_SECONDS)
 
+
+def test_an_event_id_resumes_only_if_the_restore_kept_its_event(cluster, fork):
+    def readers(last):
+        header = {"Last-Event-ID": last}
+        event_source = {"Accept": "text/event-stream", "Cache-Control": "no-cache"}
+        return [(f"lastEventId={last}", {}), ("lastEventId=", header), ("", header | event_source)]
+
+    def first_ids(count, reader):
+        with open_watch(cluster, *reader) as stream:
+            ids = (line[3:].decode().strip() for line in stream if line.startswith(b"id:"))
+            return [next(ids) for _ in range(count)]
+
+    kept = str(fork)
     discarded = str(pay(cluster, "ann", "900"))
-    assert next_id(str(fork)) == discarded
+    for reader in readers(kept):
+        assert first_ids(2, reader) == [kept, discarded]
     for cause in (f"forked the ledger after sequence {fork};", "discarded by a restore"):
         restore_to(cluster, fork)
-        pay(cluster, "ann", "7")
-        restored = next_id(str(fork))
-        end = pay(cluster, "ann", "8")
-        assert next_id(restored).startswith(f"{end}-")
-        assert next_id(restored.split("-")[0], has_timelines=False) == str(end)
-        with pytest.raises(urllib.error.HTTPError, match="400") as refusal:
-            next_id(discarded)
-        assert cause in json.load(refusal.value)["message"]
+        number = str(pay(cluster, "ann", "7"))
+        restored = first_ids(2, readers(kept)[0])[1]
+        end = str(pay(cluster, "ann", "8"))
+        end_id = f"{end}-{restored.split('-')[1]}"
+        parameter, header, event_source = readers(restored)
+        assert first_ids(2, parameter) == first_ids(2, header) == [restored, end_id]
+        assert first_ids(3, event_source) == [restored, end, end_id]
+        assert first_ids(2, ("", {"Last-Event-ID": number})) == [number, end]
+        for reader in readers(discarded):
+            with pytest.raises(urllib.error.HTTPError, match="400") as refusal:
+                open_watch(cluster, *reader)
+            assert cause in json.load(refusal.value)["message"]
         discarded = restored
 
 

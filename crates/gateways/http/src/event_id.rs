@@ -1,9 +1,9 @@
-//! The ids of server-sent events: `SEQUENCE`, or on request `SEQUENCE-TIMELINE` after a restore or a recovery.
+//! The ids of server-sent events: `SEQUENCE`, or `SEQUENCE-TIMELINE` after a restore or a recovery.
 
 use std::borrow::Cow;
 
 use hyper::Request;
-use hyper::header::HeaderValue;
+use hyper::header::{ACCEPT, CACHE_CONTROL, HeaderName, HeaderValue};
 
 use crate::error::HttpError;
 
@@ -31,11 +31,11 @@ impl EventId {
             None => (PARAMETER, parameter(request).filter(|id| !id.is_empty())),
         };
         let invalid = || HttpError::malformed(field, "not an event id issued by this API");
-        text.map(|text| Self::parse(text.trim(), has_timelines(request)).ok_or_else(invalid)).transpose()
+        text.map(|text| Self::parse(text.trim(), IdStyle::of(request)).ok_or_else(invalid)).transpose()
     }
 
-    fn parse(text: &str, has_timelines: bool) -> Option<Self> {
-        if !has_timelines {
+    fn parse(text: &str, style: IdStyle) -> Option<Self> {
+        if style == IdStyle::Numbers && !text.contains('-') {
             return Some(Self { sequence: text.parse().ok()?, timeline: None });
         }
         let (sequence, timeline) = text.split_once('-').unwrap_or((text, ORIGINAL));
@@ -44,9 +44,60 @@ impl EventId {
     }
 }
 
-/// Returns whether a request asks for ids with timelines. Programs written for earlier releases parse ids as numbers.
-pub fn has_timelines<B>(request: &Request<B>) -> bool {
-    parameter(request).is_some()
+/// Where a stream's ids have their timeline. Programs written for earlier releases parse ids as numbers.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum IdStyle {
+    /// Nowhere.
+    Numbers,
+    /// In every id. The reader has sent [`PARAMETER`].
+    Timelines,
+    /// In an id without data after each message. An `EventSource` reconnects with that id, but dispatches no event for
+    /// it, so its program sees only numbers (HTML Standard, 9.2.6).
+    EventSource,
+}
+
+impl IdStyle {
+    pub fn of<B>(request: &Request<B>) -> Self {
+        let has = |name: HeaderName, value: &str| request.headers().get(name).is_some_and(|found| found == value);
+        if parameter(request).is_some() {
+            Self::Timelines
+        } else if has(ACCEPT, "text/event-stream") && has(CACHE_CONTROL, "no-cache") {
+            Self::EventSource
+        } else {
+            Self::Numbers
+        }
+    }
+}
+
+/// Writes the ids of one stream.
+pub struct IdWriter {
+    style: IdStyle,
+    timeline: String,
+    position: u64,
+}
+
+impl IdWriter {
+    /// `timeline` is the stream's [`TIMELINE_METADATA`].
+    pub fn new(style: IdStyle, timeline: &str) -> Self {
+        let timeline = if style == IdStyle::Numbers { "" } else { timeline };
+        Self { style, timeline: timeline.to_owned(), position: 0 }
+    }
+
+    /// Returns an id without data, for the position after which the stream starts.
+    pub fn start(&mut self, position: u64) -> String {
+        self.position = position;
+        format!("id: {}\n\n", format(&self.timeline, position))
+    }
+
+    /// Returns the text before and after a message. A message without a sequence leaves the position unchanged.
+    pub fn around(&mut self, sequence: Option<u64>) -> [String; 2] {
+        self.position = sequence.unwrap_or(self.position);
+        let id = format(&self.timeline, self.position);
+        if self.style == IdStyle::EventSource && id.contains('-') {
+            return [format!("id: {}\n", self.position), format!("id: {id}\n\n")];
+        }
+        [sequence.map(|_| format!("id: {id}\n")).unwrap_or_default(), String::new()]
+    }
 }
 
 fn parameter<B>(request: &Request<B>) -> Option<Cow<'_, str>> {
@@ -55,7 +106,7 @@ fn parameter<B>(request: &Request<B>) -> Option<Cow<'_, str>> {
 }
 
 /// Returns the id of an event in a stream whose [`TIMELINE_METADATA`] is `timeline`: `ID.FORK-ID.FORK-ID`.
-pub fn format(timeline: &str, sequence: u64) -> String {
+fn format(timeline: &str, sequence: u64) -> String {
     let mut id = None;
     // If old timelines are omitted, the oldest listed one also identifies their events.
     for entry in timeline.rsplit('.') {
@@ -76,6 +127,21 @@ mod tests {
     fn an_id_names_the_timeline_that_created_the_event() {
         assert_eq!([5, 6, 8, 9].map(|sequence| format("a.5-b.8-c", sequence)), ["5", "6-b", "8-b", "9-c"]);
         assert_eq!(["", "a", "5-b.8-c"].map(|timeline| format(timeline, 3)), ["3", "3", "3-b"]);
-        assert!(["-1", "1-", "x"].into_iter().all(|text| EventId::parse(text, true).is_none()));
+        assert!(["-1", "1-", "x"].into_iter().all(|text| EventId::parse(text, IdStyle::Timelines).is_none()));
+    }
+
+    #[test]
+    fn an_event_source_dispatches_numbers_and_reconnects_with_the_timeline() {
+        let request = Request::builder().header(ACCEPT, "text/event-stream").header(CACHE_CONTROL, "no-cache");
+        let request = request.header(LAST_EVENT_ID, "4").body(()).unwrap();
+        assert_eq!(EventId::of(&request).ok().flatten().unwrap().timeline.unwrap(), ORIGINAL);
+        let mut ids = IdWriter::new(IdStyle::of(&request), "a.5-b");
+        assert_eq!(ids.start(4), "id: 4\n\n");
+        assert_eq!(ids.around(None), ["", ""]);
+        assert_eq!(ids.around(Some(5)), ["id: 5\n", ""]);
+        for sequence in [Some(6), None] {
+            assert_eq!(ids.around(sequence), ["id: 6\n", "id: 6-b\n\n"]);
+        }
+        assert_eq!(IdWriter::new(IdStyle::Numbers, "a.5-b").around(Some(6)), ["id: 6\n", ""]);
     }
 }

@@ -21,7 +21,7 @@ use tower::ServiceExt as _;
 use crate::accounts::AccountResolver;
 use crate::cors::{self, Cors, CrossOrigin};
 use crate::error::HttpError;
-use crate::event_id::{self, EventId, TIMELINE_METADATA};
+use crate::event_id::{EventId, IdStyle, TIMELINE_METADATA};
 use crate::method::{self, Method, ROOT};
 use crate::request::{self, RequestReader};
 use crate::response::{self, Body};
@@ -130,7 +130,7 @@ impl Handler {
         let mut metadata = request::metadata(request.headers());
         ticket::pass_on(&request, self.cors.is_enabled(), &mut metadata, &mut connection_info)?;
         let last = EventId::of(&request)?;
-        let has_timelines = event_id::has_timelines(&request);
+        let id_style = IdStyle::of(&request);
         if let Some(timeline) = last.as_ref().and_then(|last| last.timeline.clone()) {
             metadata.insert(TIMELINE_METADATA, timeline);
         }
@@ -156,11 +156,8 @@ impl Handler {
         // The services are always ready: they refuse excess load instead of applying backpressure.
         let mut api = self.api.clone();
         if method.descriptor.is_server_streaming() {
-            let mut stream = api.streaming(grpc_request, path, PassThroughCodec).await.map_err(explain)?;
-            if !has_timelines {
-                stream.metadata_mut().remove(TIMELINE_METADATA);
-            }
-            return Ok(response::events(output, stream, self.reader.budget.clone()));
+            let stream = api.streaming(grpc_request, path, PassThroughCodec).await.map_err(explain)?;
+            return Ok(response::events(output, stream, id_style, self.reader.budget.clone()));
         }
         let answer = api.client_streaming(grpc_request, path, PassThroughCodec).await.map_err(explain)?;
         response::message(output, answer.into_inner(), &self.reader.budget, start_read_timeout(disconnect)).await

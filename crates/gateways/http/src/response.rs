@@ -1,7 +1,6 @@
 //! Responses: a JSON document, or a stream of server-sent events with JSON data.
 
 use std::convert::Infallible;
-use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
@@ -19,7 +18,7 @@ use tonic::codec::Streaming;
 
 use crate::encode;
 use crate::error::HttpError;
-use crate::event_id::{self, TIMELINE_METADATA};
+use crate::event_id::{IdStyle, IdWriter, TIMELINE_METADATA};
 use crate::text::Budget;
 
 /// The body of a response.
@@ -98,26 +97,25 @@ pub async fn message(
 pub fn events(
     descriptor: MessageDescriptor,
     stream: tonic::Response<Streaming<Bytes>>,
+    id_style: IdStyle,
     budget: Budget,
 ) -> Response<Body> {
     let from = stream.metadata().get(FROM_SEQUENCE_METADATA).and_then(|from| from.to_str().ok()?.parse::<u64>().ok());
     let timeline = stream.metadata().get(TIMELINE_METADATA).and_then(|text| text.to_str().ok());
-    let timeline: Arc<str> = timeline.unwrap_or_default().into();
-    let start =
-        from.map(|from| Bytes::from(format!("id: {}\n\n", event_id::format(&timeline, from.saturating_sub(1)))));
-    let events = futures::stream::unfold(Some(stream.into_inner()), move |answers| {
+    let mut ids = IdWriter::new(id_style, timeline.unwrap_or_default());
+    let start = from.map(|from| Bytes::from(ids.start(from.saturating_sub(1))));
+    let events = futures::stream::unfold(Some((stream.into_inner(), ids)), move |state| {
         let (descriptor, budget) = (descriptor.clone(), budget.clone());
-        let timeline = Arc::clone(&timeline);
         async move {
-            let mut answers = answers?;
+            let (mut answers, mut ids) = state?;
             let event = match timeout(STREAM_KEEPALIVE_INTERVAL, answers.message()).await {
                 Err(_) => Ok(Bytes::from_static(b":\n\n")),
                 Ok(Ok(None)) => return None,
-                Ok(Ok(Some(encoded))) => event(descriptor, encoded, &timeline, &budget).await,
+                Ok(Ok(Some(encoded))) => event(descriptor, encoded, &mut ids, &budget).await,
                 Ok(Err(status)) => Err(status.into()),
             };
             Some(match event {
-                Ok(event) => (event, Some(answers)),
+                Ok(event) => (event, Some((answers, ids))),
                 Err(refusal) => (format!("event: {REFUSED}\ndata: {}\n\n", refusal.to_json()).into(), None),
             })
         }
@@ -133,12 +131,12 @@ fn frames(events: impl Stream<Item = Bytes>) -> impl Stream<Item = Result<Frame<
 async fn event(
     descriptor: MessageDescriptor,
     encoded: Bytes,
-    timeline: &str,
+    ids: &mut IdWriter,
     budget: &Budget,
 ) -> Result<Bytes, HttpError> {
     let (text, id) = read(descriptor, encoded, budget).await?;
-    let id = id.map(|sequence| format!("id: {}\n", event_id::format(timeline, sequence))).unwrap_or_default();
-    budget.keep([id.as_bytes(), b"data: ", &text, b"\n\n"].concat(), None)
+    let [before, after] = ids.around(id);
+    budget.keep([before.as_bytes(), b"data: ", &text, b"\n\n", after.as_bytes()].concat(), None)
 }
 
 /// Converts a message to JSON. Also returns the sequence after which a client that received it can resume.
