@@ -217,14 +217,19 @@ def test_a_recovery_does_not_hide_a_start_from_old_data(cluster, fork, receiver,
     cluster.stop()
     shutil.copytree(data, tmp_path / "copy")
     cluster.start()
+    cluster.leader()
     pay(cluster, "ann", "901")
-    pay(cluster, "ann", "902")
+    end = pay(cluster, "ann", "902")
     exporter.run()
     cluster.stop()
     shutil.rmtree(data)
     (tmp_path / "copy").rename(data)
     cluster.start()
+    cluster.leader()
     assert pay(cluster, "ann", "7") > fork
+    with pytest.raises(urllib.error.HTTPError) as refusal:
+        open_watch(cluster, f"lastEventId={end}", {})
+    assert b"SEQUENCE_OUT_OF_RANGE" in refusal.value.read()
     recover(cluster, "recovered")
     assert "has diverged" in exporter.run(exit_code=1)
 
