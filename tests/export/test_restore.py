@@ -245,6 +245,23 @@ def test_an_export_does_not_return_to_the_cluster_that_a_restore_replaced(cluste
     export(*receiver.options(), "--rewind-to", point).run()
 
 
+def test_a_restore_clears_a_name_whose_event_was_never_exported(cluster, postgres, schema, export):
+    open_accounts(cluster)
+    accounts = [{"createAccount": {"accountId": "901", "issuer": True}}, {"createAccount": {"accountId": "902"}}]
+    cluster.submit(1, *accounts, {"transfer": move(901, 902, 1, asset=1)})
+    fork = last_sequence(cluster)
+    back_up(cluster)
+    exporter = export("postgres", "--to", postgres.url(), "--schema", schema)
+    exporter.run()
+    # The state of a lagging export that has queried the account's name.
+    early = json.dumps({"early_names": {"after": 0, "as_of": fork + 1}})
+    postgres.execute(f"UPDATE {schema}.export_cursor SET state = state::jsonb || '{early}'")
+    postgres.execute(f"UPDATE {schema}.postings SET account = 'discarded' WHERE account_id = 902")
+    restore_to(cluster, fork)
+    exporter.run()
+    assert postgres.rows(f"SELECT account FROM {schema}.postings WHERE account_id = 902") == [(None,)]
+
+
 def test_an_idle_export_stores_the_new_timeline(cluster, fork, postgres, schema, export):
     exporter = export("postgres", "--to", postgres.url(), "--schema", schema)
     exporter.run()

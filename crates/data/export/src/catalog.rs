@@ -48,6 +48,8 @@ pub struct MissingIds {
 pub struct Catalog {
     /// The name is empty if the account has none.
     pub accounts: HashMap<u64, Box<str>>,
+    /// The ledger's last event at the time of the newest query for account names.
+    pub names_as_of: u64,
     pub assets: HashMap<u32, Asset>,
     pub markets: HashMap<u32, Market>,
     pub event_names: HashMap<Discriminant<Body>, String>,
@@ -84,7 +86,10 @@ impl Catalog {
         let requests = ids.chunks(ACCOUNTS_PER_QUERY).map(|ids| {
             client.get_account_names(api::GetAccountNamesRequest { account_ids: ids.to_vec(), ..Default::default() })
         });
-        let mut labels = query_all(requests.collect()).await?.into_iter().flat_map(|response| response.accounts);
+        let responses = query_all(requests.collect()).await?;
+        let positions = responses.iter().filter_map(|response| response.position);
+        self.names_as_of = positions.map(|position| position.sequence).fold(self.names_as_of, u64::max);
+        let mut labels = responses.into_iter().flat_map(|response| response.accounts);
         for id in ids {
             self.accounts.insert(id, labels.next().ok_or_else(|| absent("account"))?.name.into());
         }

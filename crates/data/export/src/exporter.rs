@@ -1,5 +1,6 @@
 //! Runs an export: passes batches from the ledger to a sink, and restarts from the sink's cursor after a failure.
 
+use std::collections::BTreeSet;
 use std::time::Duration;
 
 use counterfoil_client::{Client, random_id};
@@ -174,10 +175,12 @@ impl<S: Sink> Exporter<'_, S> {
         }
         let exported = stored.as_ref().map_or(0, Cursor::last_sent);
         let timeline = stored.as_ref().and_then(|cursor| cursor.timelines.last()).cloned();
-        let cursor = self.source.resume(stored, self.sink.first_sequence()).await?;
-        if cursor.last_sent() < exported {
-            let names = self.sink.names_after(cursor.sequence).await?;
-            let unnamed_accounts = self.source.unnamed_accounts(names).await?;
+        let (cursor, fork) = self.source.resume(stored, &mut self.sink).await?;
+        let unnamed_accounts = match fork {
+            Some(fork) => self.source.unnamed_accounts(&mut self.sink, &cursor, fork, exported).await?,
+            None => BTreeSet::new(),
+        };
+        if cursor.last_sent() < exported || !unnamed_accounts.is_empty() {
             self.sink.rewind(&Rewind { cursor: cursor.clone(), unnamed_accounts }).await?;
             tracing::warn!("rewound the export from sequence {exported} to {}", cursor.last_sent());
         }

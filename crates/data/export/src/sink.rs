@@ -30,8 +30,12 @@ pub trait Sink: Send {
     /// Accepts the next batch, which may have no rows. The sink may commit it now or later.
     fn write(&mut self, batch: Batch) -> impl Future<Output = Result<(), SinkError>> + Send;
 
-    /// Returns the stored names of the accounts that existed at `sequence` and were described after it.
-    fn names_after(&mut self, _sequence: u64) -> impl Future<Output = Result<BTreeMap<u64, String>, SinkError>> + Send {
+    /// Returns the account names in the rows after the event `after`, except for accounts created after `fork`.
+    fn names_after(
+        &mut self,
+        _after: u64,
+        _fork: u64,
+    ) -> impl Future<Output = Result<BTreeMap<u64, String>, SinkError>> + Send {
         async { Ok(BTreeMap::new()) }
     }
 
@@ -127,9 +131,28 @@ pub struct Cursor {
     /// The last event of a restored ledger that version 0.2.0 may have sent, with no timeline in its webhook id.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub bare_ids_through: Option<u64>,
+    /// Set while rows may have account names from events that are not exported yet.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub early_names: Option<EarlyNames>,
+}
+
+/// The rows whose account names were queried from a later state of the ledger, which a restore can discard.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct EarlyNames {
+    /// The last event before these rows.
+    pub after: u64,
+    /// The ledger's last event at the time of the newest query.
+    pub as_of: u64,
 }
 
 impl Cursor {
+    /// Records that the rows after the event `after` have the account names that existed at the event `as_of`.
+    pub(crate) fn track_names(&mut self, after: u64, as_of: u64) {
+        let earlier = self.early_names.unwrap_or(EarlyNames { after, as_of });
+        let names = EarlyNames { after: earlier.after.min(after), as_of: earlier.as_of.max(as_of) };
+        self.early_names = (names.as_of > self.sequence).then_some(names);
+    }
+
     /// Returns the last event that the destination may have.
     #[must_use]
     pub fn last_sent(&self) -> u64 {
@@ -174,4 +197,20 @@ pub struct RecordMark {
     pub sequence: u64,
     /// The record's time, in nanoseconds since the Unix epoch.
     pub time: u64,
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn names_are_early_until_the_export_reaches_the_state_that_was_queried() {
+        let mut cursor = Cursor::default();
+        // The third batch follows a restart, and has made no query.
+        for (sequence, as_of, expected) in [(2, 2, None), (4, 7, Some((2, 7))), (6, 0, Some((2, 7))), (8, 7, None)] {
+            cursor.sequence = sequence;
+            cursor.track_names(sequence - 2, as_of);
+            assert_eq!(cursor.early_names.map(|names| (names.after, names.as_of)), expected);
+        }
+    }
 }

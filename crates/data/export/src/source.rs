@@ -18,7 +18,7 @@ use crate::error::ExportError;
 use crate::exporter::Options;
 use crate::metrics::Metrics;
 use crate::schema::SCHEMA_VERSION;
-use crate::sink::{Batch, Cursor, RecordMark};
+use crate::sink::{Batch, Cursor, RecordMark, Sink};
 use crate::timeline::{Ancestry, ForkPoint, Timeline};
 
 /// The number of `Watch` messages that may wait for conversion.
@@ -77,9 +77,13 @@ impl Source {
         Ok(end)
     }
 
-    /// Checks that the export may continue from the stored cursor, and returns the cursor to start from. That
-    /// cursor is earlier than the stored one if the sink must be rewound. The sink skips the events before `first`.
-    pub async fn resume(&self, stored: Option<Cursor>, first: u64) -> Result<Cursor, ExportError> {
+    /// Checks that the export may continue from the stored cursor. Returns the cursor to start from, which is earlier
+    /// if the sink must be rewound, and the fork point if the ledger is on a new timeline.
+    pub async fn resume(
+        &self,
+        stored: Option<Cursor>,
+        sink: &mut impl Sink,
+    ) -> Result<(Cursor, Option<u64>), ExportError> {
         let (end, ledger_id) = loop {
             let end = retry!(self, self.end().await)?;
             let id = retry!(self, self.client.get_status(api::GetStatusRequest::default()).await)?.ledger_id;
@@ -94,16 +98,19 @@ impl Source {
         let ancestry = retry!(self, Ancestry::query(&self.client, &known).await)?;
         let Some(mut cursor) = stored else {
             let timelines = ancestry.timelines;
-            return Ok(Cursor { schema_version: SCHEMA_VERSION, ledger_id, scope, timelines, ..Cursor::default() });
+            let cursor = Cursor { schema_version: SCHEMA_VERSION, ledger_id, scope, timelines, ..Cursor::default() };
+            return Ok((cursor, None));
         };
-        if let Some(fork) = adopt_ancestry(&mut cursor, ancestry)? {
+        let fork = adopt_ancestry(&mut cursor, ancestry)?;
+        let shared = fork.as_ref().map(|fork| fork.sequence);
+        if let Some(fork) = fork {
             let is_ancestor = known.iter().any(|timeline| timeline.timeline_id == fork.timeline_id);
             if is_ancestor && self.options.rewind_to.as_ref() != Some(&fork) {
                 return Err(ExportError::Superseded(fork));
             }
             self.check_fork(&cursor, fork.sequence).await?;
             follow_fork(&mut cursor, &fork, self.options.rewind_to.as_ref())?;
-            if first.saturating_sub(1) > fork.sequence {
+            if sink.first_sequence().saturating_sub(1) > fork.sequence {
                 return Err(ExportError::StartAfterFork { fork: fork.sequence });
             }
             tracing::info!(
@@ -117,7 +124,7 @@ impl Source {
             self.change_scope(&mut cursor, scope)?;
         }
         self.check_record(&cursor).await?;
-        Ok(cursor)
+        Ok((cursor, shared))
     }
 
     /// Returns the ledger's timelines, if the cluster reports them.
@@ -125,8 +132,19 @@ impl Source {
         Ok(Ancestry::query(&self.client, &[]).await?.timelines)
     }
 
-    /// Returns the accounts that do not have these names in the ledger.
-    pub async fn unnamed_accounts(&self, mut names: BTreeMap<u64, String>) -> Result<BTreeSet<u64>, ExportError> {
+    /// Returns the accounts whose names in the sink are from discarded events. The sink has rows through `exported`.
+    pub async fn unnamed_accounts(
+        &self,
+        sink: &mut impl Sink,
+        cursor: &Cursor,
+        fork: u64,
+        exported: u64,
+    ) -> Result<BTreeSet<u64>, ExportError> {
+        let after = cursor.early_names.filter(|names| names.as_of > fork).map_or(fork, |names| names.after.min(fork));
+        if after >= exported {
+            return Ok(BTreeSet::new());
+        }
+        let mut names = sink.names_after(after, fork).await?;
         let mut catalog = Catalog::default();
         let missing = MissingIds { accounts: names.keys().copied().collect(), ..MissingIds::default() };
         retry!(self, catalog.fetch(&self.client, &missing).await)?;
@@ -246,10 +264,11 @@ impl Source {
                 }
                 cursor.record = mark_of(record);
             }
-            cursor.sequence = message.through_sequence;
+            let after = std::mem::replace(&mut cursor.sequence, message.through_sequence);
 
             catalog.learn(&message.records)?;
             permit.send(loop {
+                cursor.track_names(after, catalog.names_as_of);
                 match convert(&catalog, &message.records, &cursor) {
                     Ok(batch) => break batch,
                     Err(missing) => retry!(self, catalog.fetch(&self.client, &missing).await)?,

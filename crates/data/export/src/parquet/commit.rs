@@ -29,8 +29,8 @@ use crate::sink::{Cursor, Rewind, SinkError};
 const COMMITS: &str = "_commits";
 pub const STAGING: &str = "_staging";
 
-/// The number of files that are uploaded or renamed concurrently.
-const FILES_IN_FLIGHT: usize = 8;
+/// The number of files that are read, uploaded or renamed concurrently.
+pub const FILES_IN_FLIGHT: usize = 8;
 
 /// The errors of S3's GetObject and CopyObject for an object in a cold storage class.
 const COLD_OBJECT_CODES: [&str; 2] = ["InvalidObjectState", "ObjectNotInActiveTierError"];
@@ -105,9 +105,7 @@ impl Destination {
     /// Commits a rewind. `number` is one more than that of the newest commit.
     pub async fn rewind(&self, number: u64, rewind: &Rewind) -> Result<(), SinkError> {
         // Fail before the commit point if a file cannot be rewound.
-        for table in Table::ALL {
-            self.files_after(table, rewind.cursor.sequence).await?;
-        }
+        self.check_rewind(rewind.cursor.sequence, &rewind.unnamed_accounts).await?;
         let commit = Commit {
             exporter: self.exporter.clone(),
             cursor: rewind.cursor.clone(),
@@ -238,7 +236,7 @@ impl Destination {
 
     pub fn failed(&self, what: &str, error: &Error) -> SinkError {
         let text = format!("failed to {what} in {}: {error}", self.name);
-        if COLD_OBJECT_CODES.iter().any(|code| text.contains(code)) {
+        if is_cold(&text) {
             return SinkError::Fatal(format!(
                 "{text}; the object is in a cold storage class: restore it in the object store, and exclude {COMMITS}/ \
                  and {STAGING}/ from lifecycle rules"
@@ -256,4 +254,9 @@ impl Destination {
 
 fn commit_name(number: u64) -> String {
     format!("{COMMITS}/{number:020}.json")
+}
+
+/// Returns whether an error's text reports an object in a cold storage class.
+pub fn is_cold(text: &str) -> bool {
+    COLD_OBJECT_CODES.iter().any(|code| text.contains(code))
 }

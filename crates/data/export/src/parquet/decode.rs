@@ -1,6 +1,6 @@
-//! Reads the exporter's own Parquet files, for a rewind.
+//! Reads a table's Parquet files, for a rewind.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use bytes::Bytes;
 use parquet::errors::{ParquetError, Result};
@@ -38,19 +38,34 @@ pub fn rewrite(table: Table, contents: Bytes, fork: u64, unnamed_accounts: &BTre
     }
 }
 
-/// Returns the event, the account's number and its name for each named row after `fork` in a file of `accounts`.
-pub fn names_after(contents: Bytes, fork: u64) -> Result<Vec<(String, u64, String)>> {
-    let mut names = Vec::new();
+/// What a rewind must know about the rows of a file.
+#[derive(Default)]
+pub struct Summary {
+    /// The account names in the rows after `after`.
+    pub names: BTreeMap<u64, String>,
+    /// The accounts that were created after `fork`.
+    pub created: BTreeSet<u64>,
+}
+
+pub fn summarize(table: Table, contents: Bytes, after: u64, fork: u64) -> Result<Summary> {
+    let mut summary = Summary::default();
     for row in SerializedFileReader::new(contents)?.get_row_iter(None)? {
         let row = row?;
-        let values = values(Table::Accounts, &row)?;
-        if let [_, _, _, Value::Text(event), Value::AccountId(id), Value::Text(name), ..] = values[..]
+        let values = values(table, &row)?;
+        if let [_, _, _, Value::Text("account_created"), Value::AccountId(id), ..] = values[..]
             && is_after(&values, fork)
         {
-            names.push((event.to_owned(), id, name.to_owned()));
+            summary.created.insert(id);
+        }
+        for pair in values.windows(2) {
+            if let [Value::AccountId(id), Value::Text(name)] = *pair
+                && is_after(&values, after)
+            {
+                summary.names.entry(id).or_insert_with(|| name.to_owned());
+            }
         }
     }
-    Ok(names)
+    Ok(summary)
 }
 
 fn is_after(values: &[Value<'_>], fork: u64) -> bool {

@@ -136,8 +136,8 @@ impl Sink for ParquetSink {
         Err(SinkError::Fatal("failed to write rows: the Parquet sink is not open".to_owned()))
     }
 
-    async fn names_after(&mut self, sequence: u64) -> Result<BTreeMap<u64, String>, SinkError> {
-        self.destination.names_after(sequence).await
+    async fn names_after(&mut self, after: u64, fork: u64) -> Result<BTreeMap<u64, String>, SinkError> {
+        self.destination.names_after(after, fork).await
     }
 
     async fn rewind(&mut self, rewind: &Rewind) -> Result<(), SinkError> {

@@ -6,6 +6,7 @@ use std::fmt::Display;
 
 use bytes::Bytes;
 use futures::TryStreamExt as _;
+use futures::future::try_join_all;
 use object_store::path::Path;
 use object_store::{Error, ObjectMeta, ObjectStoreExt as _};
 use parquet::errors::ParquetError;
@@ -13,8 +14,8 @@ use parquet::file::FOOTER_SIZE;
 use parquet::file::metadata::{ParquetMetaData, ParquetMetaDataReader, RowGroupMetaData};
 use parquet::file::statistics::Statistics;
 
-use super::commit::{Destination, STAGING};
-use super::decode;
+use super::commit::{Destination, FILES_IN_FLIGHT, STAGING, is_cold};
+use super::decode::{self, Summary};
 use super::encode::VERSION_KEY;
 use crate::schema::Table;
 use crate::sink::SinkError;
@@ -22,74 +23,115 @@ use crate::sink::SinkError;
 /// The length of the sequence in a file's name.
 const NAME_DIGITS: usize = 20;
 
+/// A file in a table, as its footer describes it.
+struct TableFile {
+    table: Table,
+    path: Path,
+    /// An upper bound on the sequences of its rows.
+    last: u64,
+    /// Whether the exporter wrote it.
+    is_own: bool,
+}
+
 impl Destination {
     /// Implements [`Sink::names_after`](crate::Sink::names_after).
-    pub async fn names_after(&self, fork: u64) -> Result<BTreeMap<u64, String>, SinkError> {
+    pub async fn names_after(&self, after: u64, fork: u64) -> Result<BTreeMap<u64, String>, SinkError> {
         let mut names = BTreeMap::new();
         let mut created = BTreeSet::new();
-        for path in self.files_after(Table::Accounts, fork).await? {
-            let rows = decode::names_after(self.read(&path).await?, fork);
-            for (event, id, name) in rows.map_err(|error| self.cannot_rewind(&path, &error))? {
-                if event == "account_created" {
-                    created.insert(id);
-                }
-                names.insert(id, name);
+        for file in self.rewindable_files(fork).await? {
+            if file.last > after {
+                let mut summary = self.summarize(&file, after, fork).await?;
+                names.append(&mut summary.names);
+                created.append(&mut summary.created);
             }
         }
         names.retain(|id, _| !created.contains(id));
         Ok(names)
     }
 
-    /// Removes the rows after `fork` and the names of `unnamed` accounts, as step 3 of the commit `number`.
-    pub async fn truncate(&self, number: u64, fork: u64, unnamed: &BTreeSet<u64>) -> Result<(), SinkError> {
-        for table in Table::ALL {
-            // The newest file goes first, so that readers never see a gap.
-            for path in self.files_after(table, fork).await?.iter().rev() {
-                if first_sequence(path) > Some(fork) {
-                    self.replace(number, path, None).await?;
-                } else {
-                    self.rewrite(number, table, path, fork, unnamed).await?;
-                }
-            }
-            if unnamed.is_empty() {
+    /// Fails if a rewind would have to change a file that the exporter did not write.
+    pub async fn check_rewind(&self, fork: u64, unnamed: &BTreeSet<u64>) -> Result<(), SinkError> {
+        for file in self.rewindable_files(fork).await? {
+            if file.is_own || unnamed.is_empty() {
                 continue;
             }
-            for file in self.files(table).await? {
-                let path = &file.location;
-                if is_own(path, &self.footer(&file).await?) {
-                    self.rewrite(number, table, path, fork, unnamed).await?;
-                } else {
-                    tracing::warn!("the compacted file {path} may keep the discarded names of accounts {unnamed:?}");
-                }
+            tracing::info!("checking {} for the discarded names of accounts {unnamed:?}", file.path);
+            let mut names = self.summarize(&file, 0, fork).await?.names;
+            names.retain(|id, _| unnamed.contains(id));
+            if !names.is_empty() {
+                let cause = format!("the exporter did not write it, and it has the discarded account names {names:?}");
+                return Err(self.cannot_rewind(&file.path, &cause));
             }
         }
         Ok(())
     }
 
-    /// Returns the files that have rows after `fork`, oldest first. Fails if the exporter did not write one of them.
-    pub async fn files_after(&self, table: Table, fork: u64) -> Result<Vec<Path>, SinkError> {
-        let files = self.files(table).await?;
-        // A file ends before the next one starts. Older files are not read, because they may be in cold storage.
-        let boundary = files.iter().filter_map(|it| first_sequence(&it.location)).rfind(|first| *first <= fork);
-        let mut paths = Vec::new();
-        for file in files {
-            if first_sequence(&file.location).is_some_and(|first| Some(first) < boundary) {
-                continue;
+    /// Removes the rows after `fork` and the names of `unnamed` accounts, as step 3 of the commit `number`.
+    pub async fn truncate(&self, number: u64, fork: u64, unnamed: &BTreeSet<u64>) -> Result<(), SinkError> {
+        // The newest file goes first, so that readers never see a gap.
+        for file in self.rewindable_files(fork).await?.into_iter().rev() {
+            if first_sequence(&file.path) > Some(fork) {
+                self.replace(number, &file.path, None).await?;
+            } else if file.is_own && (file.last > fork || !unnamed.is_empty()) {
+                self.rewrite(number, file.table, &file.path, fork, unnamed).await?;
             }
-            let footer = self.footer(&file).await?;
-            let is_kept =
-                footer.row_groups().iter().all(|group| sequences(group).is_some_and(|(_, last)| last <= fork));
-            // A name after the fork point must become free, because a new file may need it.
-            if is_kept && first_sequence(&file.location) <= Some(fork) {
-                continue;
-            }
-            if !is_own(&file.location, &footer) {
-                let cause = format!("the exporter did not write it, and its name or rows may be after sequence {fork}");
-                return Err(self.cannot_rewind(&file.location, &cause));
-            }
-            paths.push(file.location);
         }
-        Ok(paths)
+        Ok(())
+    }
+
+    /// Returns all files. Fails if the exporter did not write one whose rows or name are after `fork`. Such a name must
+    /// become free, because a new file may need it.
+    async fn rewindable_files(&self, fork: u64) -> Result<Vec<TableFile>, SinkError> {
+        let files = self.describe_all(fork).await?;
+        for file in &files {
+            if !file.is_own && (file.last > fork || first_sequence(&file.path) > Some(fork)) {
+                let cause = format!("the exporter did not write it, and its name or rows may be after sequence {fork}");
+                return Err(self.cannot_rewind(&file.path, &cause));
+            }
+        }
+        Ok(files)
+    }
+
+    /// Describes each table's files in order. It reads every footer, because a compacted file can have any name.
+    async fn describe_all(&self, fork: u64) -> Result<Vec<TableFile>, SinkError> {
+        let mut described = Vec::new();
+        for table in Table::ALL {
+            let files = self.files(table).await?;
+            let boundary = files.iter().rfind(|it| first_sequence(&it.location).is_some_and(|first| first <= fork));
+            for chunk in files.chunks(FILES_IN_FLIGHT) {
+                let reads: Vec<_> = chunk.iter().map(|file| self.describe(table, file, boundary)).collect();
+                described.extend(try_join_all(reads).await?);
+            }
+        }
+        Ok(described)
+    }
+
+    /// `boundary` is the table's last file whose name is not after the fork point.
+    async fn describe(
+        &self,
+        table: Table,
+        file: &ObjectMeta,
+        boundary: Option<&ObjectMeta>,
+    ) -> Result<TableFile, SinkError> {
+        let path = file.location.clone();
+        match (self.footer(file).await, boundary.and_then(|boundary| last_before(file, boundary))) {
+            (Ok(footer), _) => {
+                let ends = footer.row_groups().iter().map(|group| sequences(group).map_or(u64::MAX, |(_, last)| last));
+                Ok(TableFile { table, last: ends.max().unwrap_or(0), is_own: is_own(&path, &footer), path })
+            }
+            (Err(error), Some(last)) if is_cold(&error.to_string()) => {
+                Ok(TableFile { table, path, last, is_own: false })
+            }
+            (Err(error), _) => Err(error),
+        }
+    }
+
+    async fn summarize(&self, file: &TableFile, after: u64, fork: u64) -> Result<Summary, SinkError> {
+        let contents = self.read(&file.path).await?;
+        let table = file.table;
+        let job = tokio::task::spawn_blocking(move || decode::summarize(table, contents, after, fork));
+        let summary = job.await.map_err(|error| self.cannot_rewind(&file.path, &error))?;
+        summary.map_err(|error| self.cannot_rewind(&file.path, &error))
     }
 
     /// Lists a table's files in order, without the hidden files that readers ignore.
@@ -165,8 +207,8 @@ impl Destination {
 
     fn cannot_rewind(&self, path: &Path, cause: &dyn Display) -> SinkError {
         SinkError::Fatal(format!(
-            "failed to rewind {path} in {}: {cause}; remove its discarded rows and rename it, or move it out of the \
-             table, and restart the exporter",
+            "failed to rewind {path} in {}: {cause}; remove its discarded rows and names and rename it, or move it out \
+             of the table, and restart the exporter",
             self.name
         ))
     }
@@ -175,6 +217,12 @@ impl Destination {
 /// Returns the sequence in a file's name, or `None` if the exporter did not choose the name.
 fn first_sequence(path: &Path) -> Option<u64> {
     path.filename()?.strip_suffix(".parquet").filter(|digits| digits.len() == NAME_DIGITS)?.parse().ok()
+}
+
+/// Returns an upper bound on a file's sequences, if both its name and its last change precede those of `next`.
+fn last_before(file: &ObjectMeta, next: &ObjectMeta) -> Option<u64> {
+    let last = first_sequence(&next.location)?.checked_sub(1)?;
+    (first_sequence(&file.location)? <= last && file.last_modified < next.last_modified).then_some(last)
 }
 
 /// Returns the lowest and the highest sequence in a row group.

@@ -255,6 +255,35 @@ async fn a_rewind_refuses_a_file_that_has_rows_before_its_name() {
 }
 
 #[tokio::test]
+async fn a_rewind_refuses_an_old_name_with_discarded_rows_or_account_names() {
+    // The file named after event 1 gets the row of event 6, which is discarded, or that of event 2, which has a name.
+    for (index, unnamed, cause) in [(5, None, "after sequence 4"), (1, Some(u64::MAX), "bank")] {
+        let store = Arc::new(InMemory::new());
+        let mut sink = sink(store.clone(), SMALL);
+        run(&mut sink, 1).await.unwrap();
+        let files = names(&*store, "postings").await;
+        store.rename(&files[index].as_str().into(), &files[0].as_str().into()).await.unwrap();
+        sink.open().await.unwrap();
+        let cursor = Cursor { sequence: 4, ..Cursor::default() };
+        let rewind = Rewind { cursor, unnamed_accounts: unnamed.into_iter().collect() };
+        assert!(matches!(sink.rewind(&rewind).await, Err(SinkError::Fatal(text)) if text.contains(cause)));
+        assert_eq!(sink.open().await.unwrap().unwrap().sequence, LAST);
+    }
+}
+
+#[tokio::test]
+async fn a_rewind_reads_every_table_but_no_hidden_files() {
+    let store = Arc::new(InMemory::new());
+    let mut sink = sink(store.clone(), SMALL);
+    run(&mut sink, 3).await.unwrap();
+    for name in ["postings/.DS_Store", "postings/_SUCCESS"] {
+        store.put(&name.into(), PutPayload::from_static(b"not Parquet")).await.unwrap();
+    }
+    assert_eq!(sink.names_after(5, LAST).await.unwrap()[&u64::MAX], "bank");
+    assert!(sink.names_after(LAST, LAST).await.unwrap().is_empty());
+}
+
+#[tokio::test]
 async fn the_files_of_the_newest_commit_may_be_deleted() {
     let store = Arc::new(InMemory::new());
     run(&mut sink(store.clone(), SMALL), 2).await.unwrap();

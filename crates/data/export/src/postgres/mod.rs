@@ -264,9 +264,9 @@ impl Sink for PostgresSink {
         Ok(())
     }
 
-    async fn names_after(&mut self, sequence: u64) -> Result<BTreeMap<u64, String>, SinkError> {
+    async fn names_after(&mut self, after: u64, fork: u64) -> Result<BTreeMap<u64, String>, SinkError> {
         let connection = self.take_connection()?;
-        let names = self.attempt("read", self.query_names(&connection.client, sequence)).await?;
+        let names = self.read_names(&connection.client, after, fork).await?;
         self.connection = Some(connection);
         Ok(names)
     }

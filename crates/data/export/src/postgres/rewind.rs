@@ -13,14 +13,39 @@ use crate::{Rewind, Sink as _, SinkError};
 const STATEMENT_EVENTS: u64 = 100_000;
 
 impl PostgresSink {
-    pub(super) async fn query_names(&self, client: &Client, sequence: u64) -> Result<BTreeMap<u64, String>, Failure> {
-        let query = format!(
-            "SELECT account_id::text, max(account) FROM {}.accounts WHERE sequence > $1 AND account IS NOT NULL \
-             GROUP BY account_id HAVING bool_and(event <> 'account_created')",
-            self.schema
-        );
+    /// Implements [`Sink::names_after`](crate::Sink::names_after).
+    pub(super) async fn read_names(
+        &self,
+        client: &Client,
+        after: u64,
+        fork: u64,
+    ) -> Result<BTreeMap<u64, String>, SinkError> {
+        let schema = &self.schema;
         let mut names = BTreeMap::new();
-        for row in client.query(&query, &[&sequence.cast_signed()]).await? {
+        for table in Table::ALL {
+            for [id, name] in account_columns(table) {
+                let select = format!("SELECT DISTINCT {id}::text, {name} FROM {schema}.{}", table.name());
+                for range in ranges(after, self.committed()) {
+                    let query = format!("{select} WHERE {name} IS NOT NULL AND {range}");
+                    names.extend(self.attempt("read", Self::query_accounts(client, &query)).await?);
+                }
+            }
+        }
+        for range in ranges(fork, self.committed()) {
+            let query = format!(
+                "SELECT account_id::text, event FROM {schema}.accounts WHERE event = 'account_created' AND {range}"
+            );
+            for id in self.attempt("read", Self::query_accounts(client, &query)).await?.into_keys() {
+                names.remove(&id);
+            }
+        }
+        Ok(names)
+    }
+
+    /// Runs a query whose rows have an account's number and a text.
+    async fn query_accounts(client: &Client, query: &str) -> Result<BTreeMap<u64, String>, Failure> {
+        let mut names = BTreeMap::new();
+        for row in client.query(query, &[]).await? {
             let id: &str = row.try_get(0)?;
             let id = id.parse().map_err(|_| Failure::Conflict(format!("{id} is not an account number")))?;
             names.insert(id, row.try_get(1)?);
@@ -35,10 +60,8 @@ impl PostgresSink {
         for table in Table::ALL {
             let name = format!("{}.{}", self.schema, table.name());
             self.execute_between(&transaction, &format!("DELETE FROM {name} WHERE"), fork, self.committed()).await?;
-            // The column after an account's number holds its name.
-            for pair in table.columns().windows(2) {
-                if pair[0].kind == Type::AccountId && !ids.is_empty() {
-                    let [id, account] = [pair[0].name, pair[1].name].map(quote);
+            if !ids.is_empty() {
+                for [id, account] in account_columns(table) {
                     let update = format!("UPDATE {name} SET {account} = NULL WHERE {id} IN ({ids}) AND");
                     self.execute_between(&transaction, &update, 0, fork).await?;
                 }
@@ -55,11 +78,22 @@ impl PostgresSink {
         after: u64,
         last: u64,
     ) -> Result<(), SinkError> {
-        for start in (after..last).step_by(STATEMENT_EVENTS as usize) {
-            let end = last.min(start + STATEMENT_EVENTS);
-            let statement = format!("{prefix} sequence > {start} AND sequence <= {end}");
+        for range in ranges(after, last) {
+            let statement = format!("{prefix} {range}");
             self.attempt("rewind", transaction.batch_execute(&statement).err_into()).await?;
         }
         Ok(())
     }
+}
+
+/// Returns conditions that divide the events in `after + 1..=last` among statements.
+fn ranges(after: u64, last: u64) -> Vec<String> {
+    let starts = (after..last).step_by(STATEMENT_EVENTS as usize);
+    starts.map(|start| format!("sequence > {start} AND sequence <= {}", last.min(start + STATEMENT_EVENTS))).collect()
+}
+
+/// Returns the quoted columns of each account in a table. The column after an account's number holds its name.
+fn account_columns(table: Table) -> Vec<[String; 2]> {
+    let pairs = table.columns().windows(2).filter(|pair| pair[0].kind == Type::AccountId);
+    pairs.map(|pair| [pair[0].name, pair[1].name].map(quote)).collect()
 }
