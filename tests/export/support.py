@@ -18,6 +18,13 @@ def wait_until(condition: Callable[[], object], what: str) -> None:
         time.sleep(0.05)
 
 
+def fast_clock() -> list[str]:
+    """Returns a wrapper that runs a program with a wall clock that is one day ahead."""
+    library = next(Path("/usr/lib").glob("*/faketime/libfaketimeMT.so.1"), None)
+    assert library, "this test requires libfaketime, which is not installed"
+    return ["env", f"LD_PRELOAD={library}", "FAKETIME=+1d", "FAKETIME_DONT_FAKE_MONOTONIC=1", "FAKETIME_FORCE_MONOTONIC_FIX=0"]
+
+
 def disconnect(*sockets: socket.socket) -> None:
     for each in sockets:
         with contextlib.suppress(OSError):

@@ -18,7 +18,7 @@ from cluster import Cluster
 from ledger import back_up, last_sequence, open_accounts, pay, recover, restore
 from oracle import Schema, assert_balances, parquet_table, query_duckdb
 from sample import BOB, ISSUER, backup_settings
-from support import WAIT_SECONDS
+from support import WAIT_SECONDS, fast_clock
 from workload import LARGEST_ACCOUNT, move, prepare, submit_round
 
 
@@ -30,9 +30,10 @@ def cluster(pytestconfig, tmp_path):
         yield cluster
 
 
-def restore_to(cluster, sequence):
+def restore_to(cluster, sequence, *options):
     """Restores the first cluster's backups. The name, and therefore the ledger id, is the same each time."""
-    restore(cluster, "restored", f"--from={cluster.directory}/backups", "--of-cluster=dev", f"--to-sequence={sequence}")
+    source = [f"--from={cluster.directory}/backups", "--of-cluster=dev"]
+    restore(cluster, "restored", *source, f"--to-sequence={sequence}", *options)
 
 
 def released_cursor(receiver):
@@ -128,6 +129,33 @@ def test_a_rewind_equals_a_fresh_export_and_applies_to_one_restore(cluster, post
     restore_to(cluster, fork)
     exporters[0].run(rewind, exit_code=1)
     assert exporters[0].offered_rewind() != rewind
+
+
+def test_exports_follow_a_restore_that_sets_the_time_back(cluster, fork, postgres, schema, receiver, export, tmp_path):
+    cluster.stop()
+    with Cluster(cluster.binary, tmp_path, cluster.port, size=1, settings=backup_settings(tmp_path), wrapper=fast_clock()):
+        cluster.leader()
+        pay(cluster, "ann", "7")
+        kept = pay(cluster, "ann", "8")
+        back_up(cluster)
+        webhook = export(*receiver.options(), "--event", "leg_changed")
+        files = export("parquet", "--to", tmp_path / "files")
+        database = export("postgres", "--to", postgres.url(), "--schema", schema)
+        webhook.run()
+        files.run()
+        pay(cluster, "ann", "900")
+        database.run()
+    restore_to(cluster, kept, "--rewind-time")
+    pay(cluster, "ann", "9")
+    webhook.run()
+    assert len(receiver.requests) == 4
+    for exporter in (files, database):
+        assert f"set back the times of the events after sequence {fork}," in exporter.run(exit_code=1)
+        exporter.run(exporter.offered_rewind())
+    export("postgres", "--to", postgres.url(), "--schema", f"{schema}_fresh").run()
+    tables = Schema(postgres, schema)
+    assert tables.read_postgres() == Schema(postgres, f"{schema}_fresh").read_postgres()
+    assert tables.read_parquet(tmp_path / "files") == tables.read_postgres()
 
 
 def test_a_webhook_id_names_one_event_on_every_timeline(cluster, receiver, export):

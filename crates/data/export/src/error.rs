@@ -42,6 +42,12 @@ pub enum ExportError {
     )]
     Forked { fork: ForkPoint, exported: u64 },
     #[error(
+        "a restore set back the times of the events after sequence {}, and kept the events through {kept}: pass \
+         --rewind-to {point} to replace the later rows and continue, or export to a new destination",
+        point.sequence
+    )]
+    TimeRewound { point: ForkPoint, kept: u64 },
+    #[error(
         "the export has followed a restore or recovery of this cluster: use the new cluster's endpoints, or pass \
          --rewind-to {0} to return to this one"
     )]

@@ -30,6 +30,11 @@ const BATCH_EVENTS: usize = 8_192;
 /// The pause before a read that timed out is retried.
 const RETRY_PAUSE: Duration = Duration::from_secs(1);
 
+const NANOSECONDS_PER_MICROSECOND: u64 = 1_000;
+
+/// The multiplier of the FNV-1a hash.
+const FNV_PRIME: u64 = 0x0100_0000_01b3;
+
 /// The ledger, as the origin of an export.
 #[derive(Debug, Clone)]
 pub struct Source {
@@ -108,16 +113,7 @@ impl Source {
             if is_ancestor && self.options.rewind_to.as_ref() != Some(&fork) {
                 return Err(ExportError::Superseded(fork));
             }
-            self.check_fork(&cursor, fork.sequence).await?;
-            follow_fork(&mut cursor, &fork, self.options.rewind_to.as_ref())?;
-            if sink.first_sequence().saturating_sub(1) > fork.sequence {
-                return Err(ExportError::StartAfterFork { fork: fork.sequence });
-            }
-            tracing::info!(
-                timeline_id = fork.timeline_id,
-                shared_sequence = fork.sequence,
-                "following a restore or recovery"
-            );
+            self.change_timeline(&mut cursor, fork, sink).await?;
         }
         check_cursor(&cursor, &ledger_id, end)?;
         if cursor.scope != scope {
@@ -125,6 +121,81 @@ impl Source {
         }
         self.check_record(&cursor).await?;
         Ok((cursor, shared))
+    }
+
+    /// Moves a cursor back to the last event that the sink and the ledger agree on.
+    async fn change_timeline(
+        &self,
+        cursor: &mut Cursor,
+        mut point: ForkPoint,
+        sink: &mut impl Sink,
+    ) -> Result<(), ExportError> {
+        let kept = point.sequence;
+        self.check_fork(cursor, kept).await?;
+        // Deliveries are not repeated for a new time, because their events and ids have not changed.
+        if let Some(record) = self.rewound_record(cursor, kept, sink).await?
+            && cursor.attempted.is_none()
+        {
+            point.sequence = self.last_event_before(record).await?;
+            if self.options.rewind_to.as_ref() != Some(&point) {
+                return Err(ExportError::TimeRewound { point, kept });
+            }
+        }
+        follow_fork(cursor, &point, self.options.rewind_to.as_ref())?;
+        if sink.first_sequence().saturating_sub(1) > kept {
+            return Err(ExportError::StartAfterFork { fork: kept });
+        }
+        tracing::info!(timeline_id = point.timeline_id, shared_sequence = kept, "following a restore or recovery");
+        Ok(())
+    }
+
+    /// Returns the last exported record that a restore kept, if the restore set its time back. If that is the cursor's
+    /// record, the cursor gets the new time.
+    async fn rewound_record(
+        &self,
+        cursor: &mut Cursor,
+        fork: u64,
+        sink: &mut impl Sink,
+    ) -> Result<Option<RecordMark>, ExportError> {
+        if let Some(mark) = cursor.record.filter(|mark| mark.sequence <= fork) {
+            let found = self.first_record(mark.sequence, mark.sequence).await?;
+            let rewound = found.filter(|found| is_rewound(mark, *found));
+            cursor.record = rewound.or(cursor.record);
+            return Ok(rewound);
+        }
+        let Some(row) = sink.last_row(fork).await? else { return Ok(None) };
+        let found = self.first_record(row.sequence, row.sequence).await?;
+        Ok(found.filter(|found| (found.time / NANOSECONDS_PER_MICROSECOND).cast_signed() < row.micros))
+    }
+
+    /// Returns the last event with an earlier time than a record. A restore gives one time to all records that it sets back.
+    async fn last_event_before(&self, record: RecordMark) -> Result<u64, ClientError> {
+        let mut earlier = 0;
+        let mut same = record.sequence;
+        while earlier + 1 < same {
+            let middle = u64::midpoint(earlier, same);
+            match self.first_record(middle, record.sequence).await? {
+                Some(found) if found.time >= record.time => same = middle,
+                // Lost records were archived, and the times of archived records never change.
+                _ => earlier = middle,
+            }
+        }
+        Ok(earlier)
+    }
+
+    /// Returns the first visible record with an event in `first..=last`, or `None` if there is none or it is lost.
+    async fn first_record(&self, first: u64, last: u64) -> Result<Option<RecordMark>, ClientError> {
+        let mut watch = self.client.watch(first, None);
+        loop {
+            let response = match retry!(self, watch.next().await) {
+                Err(ClientError::Refused(error)) if error.reason == "HISTORY_LOST" => return Ok(None),
+                response => response?,
+            };
+            let record = response.records.first().filter(|it| it.events.iter().any(|event| event.sequence <= last));
+            if record.is_some() || response.through_sequence >= last {
+                return Ok(record.and_then(mark_of));
+            }
+        }
     }
 
     /// Returns the ledger's timelines, if the cluster reports them.
@@ -191,7 +262,8 @@ impl Source {
     async fn check_record(&self, cursor: &Cursor) -> Result<(), ExportError> {
         let Some(mark) = cursor.record else { return Ok(()) };
         let Some(response) = self.read_at(cursor, mark.sequence).await? else { return Ok(()) };
-        let is_same = response.records.first().and_then(mark_of) == Some(mark);
+        let found = response.records.first().and_then(mark_of);
+        let is_same = found.is_some_and(|found| found.sequence == mark.sequence && found.time == mark.time);
         if is_same { Ok(()) } else { Err(ExportError::Diverged(mark.sequence)) }
     }
 
@@ -284,7 +356,14 @@ fn event_count(records: &[api::Record]) -> usize {
 }
 
 fn mark_of(record: &api::Record) -> Option<RecordMark> {
-    Some(RecordMark { sequence: record.events.last()?.sequence, time: record.time })
+    let index = record.position.map_or(0, |position| position.index);
+    let command = record.command_id.iter().fold(index, |hash, byte| (hash ^ u64::from(*byte)).wrapping_mul(FNV_PRIME));
+    Some(RecordMark { sequence: record.events.last()?.sequence, time: record.time, command: Some(command) })
+}
+
+/// Returns whether `found` is the exported record with an earlier time.
+fn is_rewound(exported: RecordMark, found: RecordMark) -> bool {
+    found.sequence == exported.sequence && found.command == exported.command && found.time < exported.time
 }
 
 /// Gives a stored cursor the ledger's timelines. Returns the fork point if the cursor was on another timeline.
@@ -371,7 +450,7 @@ mod tests {
 
     #[test]
     fn a_cursor_of_another_version_or_ledger_or_past_the_end_is_refused() {
-        let record = Some(RecordMark { sequence: 9, time: 1 });
+        let record = Some(RecordMark { sequence: 9, time: 1, command: None });
         let cursor =
             Cursor { schema_version: SCHEMA_VERSION, ledger_id: "a".into(), sequence: 7, record, ..Cursor::default() };
         assert_eq!(check_cursor(&cursor, "a", 9), Ok(()));
@@ -379,6 +458,14 @@ mod tests {
         assert_eq!(check_cursor(&cursor, "", 0), Err(ExportError::LedgerBehind { exported: 9, end: 0 }));
         assert!(matches!(check_cursor(&cursor, "b", 9), Err(ExportError::OtherLedger { .. })));
         assert_eq!(check_cursor(&Cursor { schema_version: 99, ..cursor }, "a", 9), Err(ExportError::SchemaVersion(99)));
+    }
+
+    #[test]
+    fn only_the_same_command_with_an_earlier_time_counts_as_rewound() {
+        let exported = RecordMark { sequence: 9, time: 5, command: Some(1) };
+        for (time, command, expected) in [(4, 1, true), (4, 2, false), (5, 1, false), (6, 1, false)] {
+            assert_eq!(is_rewound(exported, RecordMark { sequence: 9, time, command: Some(command) }), expected);
+        }
     }
 
     fn timelines(forks: &[(&str, u64)]) -> Vec<Timeline> {
@@ -392,7 +479,7 @@ mod tests {
 
     #[test]
     fn discarded_events_that_were_read_but_not_delivered_need_no_rewind() {
-        let record = Some(RecordMark { sequence: 9, time: 1 });
+        let record = Some(RecordMark { sequence: 9, time: 1, command: None });
         let mut cursor = Cursor { ledger_id: "a".into(), sequence: 7, record, ..Cursor::default() };
         let ancestry = Ancestry { timelines: timelines(&[("a", 0), ("b", 8)]), shared_sequence: Some(8) };
         let fork = adopt_ancestry(&mut cursor, ancestry).unwrap().unwrap();
