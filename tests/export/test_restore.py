@@ -185,6 +185,7 @@ def test_a_webhook_id_names_one_event_on_every_timeline(cluster, receiver, expor
     assert "would skip new events" in exporter.run(rewind, f"--from-sequence={end + 1}", exit_code=1)
     [restored] = deliveries(rewind)
     assert f"webhook-id {fork + 1} to {end}:" in exporter.log()
+    assert "forget their ids" in exporter.log()
     assert restored[0] == f"{discarded[0]}-{restored[1]['data']['timeline_id']}"
 
     recover(cluster, "recovered")
@@ -309,6 +310,12 @@ def test_an_idle_export_continues_from_a_reloaded_dump(cluster, fork, postgres, 
     postgres.execute(";".join(f"DELETE FROM {schema}.{it}; INSERT INTO {schema}.{it} TABLE {schema}.old_{it}" for it in tables))
     exporter.wait_until(lambda: postgres.cursor(schema) == end, "the payment to be exported again")
     assert_balances(cluster, postgres.rows, f"{schema}.postings")
+
+    # The same sequence on another timeline is another exporter's cursor.
+    other = json.dumps({"timelines": [{"timeline_id": "b", "fork_sequence": 0, "ledger_id": "b"}]})
+    postgres.execute(f"UPDATE {schema}.export_cursor SET state = state::jsonb || '{other}'")
+    assert exporter.wait() == 1
+    assert "another exporter has moved the cursor" in exporter.log()
 
 
 def open_watch(cluster, query, headers):

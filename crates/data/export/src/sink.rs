@@ -221,6 +221,22 @@ pub struct RowMark {
 mod tests {
     use super::*;
 
+    fn cursor(ids: &[&str], sequence: u64) -> Cursor {
+        let timelines = ids.iter().map(|id| Timeline { timeline_id: (*id).into(), ..Timeline::default() }).collect();
+        Cursor { sequence, timelines, ..Cursor::default() }
+    }
+
+    #[test]
+    fn only_an_earlier_state_of_the_same_history_precedes_a_cursor() {
+        let own = cursor(&["a", "b"], 5);
+        for earlier in [cursor(&[], 0), cursor(&["a"], 9), cursor(&["a", "b"], 4)] {
+            assert!(earlier.precedes(&own), "{earlier:?}");
+        }
+        for other in [cursor(&["a", "b"], 5), cursor(&["a", "c"], 4), cursor(&["a", "b", "c"], 4)] {
+            assert!(!other.precedes(&own), "{other:?}");
+        }
+    }
+
     #[test]
     fn names_are_early_until_the_export_reaches_the_state_that_was_queried() {
         let mut cursor = Cursor::default();

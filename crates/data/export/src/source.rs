@@ -488,6 +488,17 @@ mod tests {
     }
 
     #[test]
+    fn a_rewind_covers_attempted_deliveries_and_ends_the_ids_without_a_timeline() {
+        let mut cursor = Cursor { sequence: 7, attempted: Some(9), bare_ids_through: Some(12), ..Cursor::default() };
+        let fork: ForkPoint = "8@b".parse().unwrap();
+        for offer in ["8@c", "7@b", "8@B"] {
+            let point: ForkPoint = offer.parse().unwrap();
+            assert_eq!(follow_fork(&mut cursor, &fork, Some(&point)).is_ok(), offer == "8@B");
+        }
+        assert_eq!((cursor.sequence, cursor.attempted, cursor.bare_ids_through), (7, Some(8), Some(8)));
+    }
+
+    #[test]
     fn a_message_of_another_timeline_is_refused() {
         let cursor = Cursor { timelines: timelines(&[("a", 0), ("b", 8), ("c", 8)]), ..Cursor::default() };
         for (through_sequence, id, is_accepted) in
