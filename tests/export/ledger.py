@@ -6,17 +6,20 @@ from collections.abc import Sequence
 
 from cluster import Cluster
 from ports import RAFT_OFFSET
+from support import WAIT_SECONDS
+
+TIMEOUT = f"--timeout={WAIT_SECONDS}"
 
 
 def open_accounts(cluster: Cluster) -> None:
-    cluster.ctl("asset", "create", "--asset-id", "1", "--code", "GOLD", "--scale", "3", "--kind", "material")
+    cluster.ctl(TIMEOUT, "asset", "create", "--asset-id", "1", "--code", "GOLD", "--scale", "3", "--kind", "material")
     for name, kind in (("bank", "asset"), ("ann", "liability"), ("bob", "liability")):
-        cluster.ctl("account", "open", name, "--type", kind)
+        cluster.ctl(TIMEOUT, "account", "open", name, "--type", kind)
 
 
 def pay(cluster: Cluster, payee: str, amount: str) -> int:
     """Makes a payment, and returns the sequence of its last event."""
-    cluster.ctl("transaction", "create", "--leg", "bank", payee, amount, "GOLD")
+    cluster.ctl(TIMEOUT, "transaction", "create", "--leg", "bank", payee, amount, "GOLD")
     return last_sequence(cluster)
 
 
@@ -25,7 +28,7 @@ def last_sequence(cluster: Cluster) -> int:
 
 
 def back_up(cluster: Cluster) -> None:
-    cluster.ctl("backup", "run", "full", "--wait", "300")
+    cluster.ctl(TIMEOUT, "backup", "run", "full", "--wait", "300")
 
 
 def restore(cluster: Cluster, name: str, *options: str, settings: Sequence[str] = ()) -> None:
@@ -50,3 +53,5 @@ def fork(cluster: Cluster, name: str, words: list[str], settings: Sequence[str])
     assert done.returncode == 0, done.stderr
     cluster.start(1, settings=settings)
     cluster.leader(1)
+    # A linearizable read waits until the leader has applied the start of the timeline.
+    last_sequence(cluster)

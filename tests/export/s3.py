@@ -29,6 +29,8 @@ class FaultyStore(ThreadingHTTPServer):
         super().__init__(("127.0.0.1", 0), Handler)
         self.directory = directory
         self.faults: dict[str, tuple[int, str]] = {}
+        # Requests are atomic, as on S3. An abandoned request can overlap with its retry.
+        self.lock = threading.Lock()
         self.options = store_options(self.server_port)
         threading.Thread(target=self.serve_forever, args=(0.02,), daemon=True).start()
 
@@ -46,7 +48,9 @@ class Handler(BaseHTTPRequestHandler):
         """Discards the access log."""
 
     def respond(self) -> None:
-        status, body = self.execute(self.rfile.read(int(self.headers.get("Content-Length", 0))))
+        request = self.rfile.read(int(self.headers.get("Content-Length", 0)))
+        with self.server.lock:
+            status, body = self.execute(request)
         self.send_response(status)
         self.send_header("Content-Length", str(len(body)))
         self.send_header("ETag", '"unused"')

@@ -59,6 +59,17 @@ class Exporter:
         wait_until(lambda: condition() or not self.is_running(), what)
         assert self.is_running(), self.log()
 
+    def catch_up(self, *options: str) -> None:
+        """Starts the exporter and waits until it has caught up. Repeats a start that fails, as a short `--timeout` can."""
+
+        def has_caught_up() -> bool:
+            if not self.is_running():
+                assert self.process is None or "failed to read the ledger" in self.log(), self.log()
+                self.start(*options)
+            return "caught up" in self.log()
+
+        wait_until(has_caught_up, "the exporter to catch up")
+
     def run(self, *options: str, exit_code: int = 0) -> str:
         """Exports to the current end of the ledger, and returns the log."""
         self.start("--until-end", *options)

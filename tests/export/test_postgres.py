@@ -54,8 +54,9 @@ def test_an_idle_export_rewrites_the_rows_that_a_failover_lost(cluster, postgres
     exporter.wait_until(lambda: postgres.cursor(schema) >= end, "the export")
     # The advisory lock makes the next session wait until the rows are lost.
     postgres.execute(
-        f"DROP SCHEMA {schema} CASCADE; SELECT pg_advisory_xact_lock({int.from_bytes(b'counterf', 'big')}); "
-        f"SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE application_name = '{schema}'"
+        f"SELECT pg_advisory_xact_lock({int.from_bytes(b'counterf', 'big')}); "
+        f"SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE application_name = '{schema}'; "
+        f"DROP SCHEMA {schema} CASCADE"
     )
     exporter.wait_until(lambda: postgres.cursor(schema) >= end, "the lost rows")
     assert_balances(cluster, postgres.rows, f"{schema}.postings")

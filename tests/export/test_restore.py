@@ -61,10 +61,9 @@ def test_running_exporters_follow_a_restore_unless_it_discarded_their_rows(clust
     postgres.execute(f"UPDATE {schema}.export_cursor SET state = state::jsonb - 'timelines'")
     pay(cluster, "ann", "900")
     # These exporters read the payments that are discarded, but commit only when they stop.
-    files = {name: export("parquet", "--to", tmp_path / name, "--timeout", "3") for name in ("polling", "paused")}
+    files = {name: export("parquet", "--to", tmp_path / name) for name in ("polling", "paused")}
     for exporter in files.values():
-        exporter.start()
-        exporter.wait_until(lambda it=exporter: "caught up" in it.log(), "the exporter to catch up")
+        exporter.catch_up("--timeout=3")
 
     # A paused exporter has no retry delay to wait for, so its stream reaches the restored cluster before its poll does.
     files["paused"].process.send_signal(signal.SIGSTOP)
