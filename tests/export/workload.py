@@ -4,7 +4,7 @@ import http.client
 import random
 from collections.abc import Iterator
 
-from cluster import NODES, Cluster, Json, Refused
+from cluster import Cluster, Json, Refused
 from sample import AAPL, ANN, BOB, BOLT, CUSTOMER, FEES, ISSUER, SHELF, SUPPLIER, USD, YARD, fill
 from support import wait_until
 
@@ -58,7 +58,7 @@ def submit_round(cluster: Cluster, generator: random.Random) -> None:
 
     def submit() -> bool:
         try:
-            return bool(cluster.call(generator.randint(1, NODES), "CommandService/Submit", request))
+            return bool(cluster.call(generator.choice(cluster.members), "CommandService/Submit", request))
         except (OSError, http.client.HTTPException):
             return False
         except Refused as error:
