@@ -45,7 +45,7 @@ const PLANT: FixturePlant = FixturePlant {
 };
 
 /// Starts a node that archives each journal block as soon as it is full.
-async fn start(target: &Path) -> TestCluster {
+pub async fn start(target: &Path) -> TestCluster {
     let disk = Disk::real().with_segment_blocks(1);
     let cluster = TestCluster::start_on(&disk, dial_tcp(), 1, |config| {
         config.archive.target = target.display().to_string();
@@ -60,7 +60,7 @@ async fn start(target: &Path) -> TestCluster {
 
 /// Fills a journal segment, and waits until the field of the archive status that `sequence` selects has passed every
 /// event from before this call.
-async fn archive_until(node: &TestNode, sequence: impl Fn(&pb::GetArchiveStatusResponse) -> u64) {
+pub async fn archive_until(node: &TestNode, sequence: impl Fn(&pb::GetArchiveStatusResponse) -> u64) {
     let last = node.accept(pay(1)).await.position.expect("a position").sequence;
     node.submit((0..2_000).map(|_| pay(1)).collect()).await;
     let (deadline, mut client) = (Instant::now() + 2 * TIMEOUT, ClusterServiceClient::new(node.channel.clone()));

@@ -8,6 +8,7 @@ use pb::operation_service_client::OperationServiceClient;
 use pb::set_lot::Change;
 
 use super::{Order, define_cart, material, quarantine, receive, set_lot};
+use crate::api::archived_commands;
 use crate::api::node::{ANN, BOB, TestCluster, TestNode, USD, command, linked, set_up, transfer};
 use crate::api::production::{CART, GLUE, PLANT, SHELF, SUPPLIER, WHEEL, YARD, act, client, shop, stock};
 
@@ -163,10 +164,42 @@ async fn a_session_resolves_in_order_and_its_results_survive_a_failover() {
         [ACCEPTED, ACCEPTED, ACCEPTED, ACCEPTED, Rejection::LotNotFromOrder, ACCEPTED, Rejection::LotRequired];
     assert_eq!(results.iter().map(pb::CommandResult::rejection).collect::<Vec<_>>(), expected);
 
+    // The leader stops while it resolves a batch. Wherever that interrupts the batch, each command counts once.
+    act(node, receive(WHEEL, 100, "")).await;
+    act(node, receive(GLUE, 20, "G-2")).await;
+    Order::release(node, 20, true).await.complete(20, 0, "C").await;
+    let batch: Vec<_> = (0..20).map(|_| command(disassemble("C", material(GLUE, 1, "G-2")))).collect();
+    let mut sender = cluster.nodes[leader].commands();
+    let request = pb::SubmitRequest { commands: batch.clone() };
+    let interrupted = tokio::spawn(async move { sender.submit(request).await.is_ok() });
+    while !interrupted.is_finished() && lots(node, YARD, GLUE).await.is_empty() {}
+
     cluster.nodes[leader].node.take().expect("the leader is running").shutdown().await;
     let node = &cluster.nodes[cluster.leader().await];
     assert_eq!(node.submit(commands).await, duplicates(results));
+    assert!(node.submit(batch).await.iter().all(|result| result.rejection() == ACCEPTED));
+    assert_eq!(lots(node, YARD, GLUE).await, ["G-2=20"]);
     assert_eq!(lots(node, YARD, CART).await, ["OTHER=1", "A=1", "B=1"]);
+    cluster.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn old_orders_and_their_draws_are_read_from_the_archive() {
+    let target = tempfile::tempdir().expect("a temporary directory");
+    let cluster = archived_commands::start(target.path()).await;
+    let node = cluster.only();
+    stock(node).await;
+    define_cart(node).await;
+    act(node, receive(WHEEL, 100, "")).await;
+    act(node, receive(GLUE, 20, "G-2")).await;
+    // Only the first two orders that make this lot use G-1.
+    for quantity in [2].into_iter().chain([1; 18]) {
+        Order::release(node, quantity, true).await.complete(quantity, 0, "C").await;
+    }
+    let glue = || disassemble("C", material(GLUE, 1, "G-1"));
+    expect(node, vec![(quarantine(GLUE, "G-2"), ACCEPTED), (glue(), ACCEPTED)]).await;
+    archived_commands::archive_until(node, |status| status.pruned_sequence).await;
+    expect(node, vec![(glue(), ACCEPTED), (glue(), ACCEPTED), (glue(), Rejection::SourceBlocked)]).await;
     cluster.stop().await;
 }
 

@@ -3,6 +3,7 @@
 use counterfoil::core::rules::LEVEL_NEWEST;
 
 use super::{DISASSEMBLE, Shop};
+use crate::cli::production::number;
 
 /// Makes boxes of one lot, and returns the work order's id.
 fn build(shop: &Shop, quantity: u64, lot: &str) -> u64 {
@@ -13,17 +14,47 @@ fn build(shop: &Shop, quantity: u64, lot: &str) -> u64 {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 1)]
 async fn an_order_accounts_only_for_the_products_that_it_made() {
-    let shop = Shop::start(LEVEL_NEWEST).await;
+    let shop = Shop::start(3).await;
     shop.receive("GLUE", 4, "--lot BAD");
     build(&shop, 4, "B-1");
-    shop.receive("GLUE", 1, "--lot GOOD");
-    let order = build(&shop, 1, "B-1");
+    shop.receive("GLUE", 3, "--lot GOOD");
+    let order = build(&shop, 2, "B-1");
+    build(&shop, 1, "B-2");
     shop.json("inventory quarantine --asset GLUE --lot BAD --reason CRACKS");
     shop.expect(&format!("{DISASSEMBLE} 5 --work-order {order}"), 2, &["exceeds what the selected orders made"]);
     // A part's lot identifies the order too.
     shop.json(&format!("{DISASSEMBLE} 1 --recovered GLUE=1,lot=GOOD"));
-    shop.expect(&format!("{DISASSEMBLE} 1 --work-order {order}"), 2, &["this quantity of lot GOOD"]);
-    assert_eq!(shop.stock(), ["GLUE,GOOD,1", "BOX,B-1,4"]);
+    let shop = shop.upgrade().await;
+    let of_order = format!("{DISASSEMBLE} 1 --work-order {order}");
+    shop.json(&of_order);
+    shop.expect(&of_order, 2, &["no BOX left"]);
+    assert_eq!(shop.stock(), ["PIN,,2", "GLUE,GOOD,2", "BOX,B-1,4", "BOX,B-2,1"]);
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 1)]
+async fn the_orders_of_every_plant_count() {
+    let shop = Shop::start(LEVEL_NEWEST).await;
+    shop.all(&[
+        "account create --account-id 21",
+        "account create --account-id 31 --issuer",
+        "production plant define --plant-id 2 --name EAST --production 31 --scrap 31 --adjustment 31 --locations 21",
+        "inventory receive --location 21 --from 33 --asset PIN --quantity 2",
+        "inventory receive --location 21 --from 33 --asset GLUE --quantity 1 --lot BAD",
+    ]);
+    let create = "production work-order create --plant EAST --location 21 --start 2099-01-05 --due 2099-01-07 \
+                  --product BOX --quantity 1 --backflush";
+    let order = number(&shop.json(create)["work_order"]["work_order_id"]);
+    shop.receive("GLUE", 1, "--lot GOOD");
+    build(&shop, 1, "B-1");
+    shop.all(&[
+        &format!("production work-order release {order}"),
+        &format!("production work-order complete {order} --good 1 --lot B-1"),
+        "inventory move --location 21 --to 20 --asset BOX --quantity 1",
+        "inventory quarantine --asset GLUE --lot BAD --reason CRACKS",
+    ]);
+    shop.expect(&format!("{DISASSEMBLE} 1"), 2, &["specify the order"]);
+    shop.json(&format!("{DISASSEMBLE} 2"));
+    assert_eq!(shop.stock(), ["PIN,,4", "GLUE,BAD,1,,yes", "GLUE,GOOD,1"]);
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 1)]
@@ -39,7 +70,7 @@ async fn only_the_lot_that_expires_first_takes_the_parts_of_other_lots() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 1)]
-async fn a_subassembly_in_a_new_lot_requires_the_lots_of_its_parts() {
+async fn a_subassembly_in_a_new_lot_keeps_the_terms_of_its_parts() {
     let shop = Shop::start(LEVEL_NEWEST).await;
     shop.all(&[
         "asset create --asset-id 9 --code KIT --scale 0 --kind material",
@@ -51,9 +82,11 @@ async fn a_subassembly_in_a_new_lot_requires_the_lots_of_its_parts() {
     build(&shop, 1, "B-2");
     shop.order("--product KIT --quantity 1 --backflush", &["release", "complete --good 1"]);
     shop.json("inventory disassemble --location 20 --asset KIT --quantity 1");
-    shop.expect(&format!("{DISASSEMBLE} 2 --recovered GLUE=2"), 2, &["specify each part's lot"]);
-    shop.json(&format!("{DISASSEMBLE} 2 --recovered GLUE=2,lot=G-1"));
-    assert_eq!(shop.stock(), ["GLUE,G-1,2,2099-01-31"]);
+    let relabel = format!("{DISASSEMBLE} 1 --recovered GLUE=1,lot=NEW");
+    shop.all(&[&relabel, "inventory quarantine --asset GLUE --lot G-1 --reason CRACKS"]);
+    shop.expect(&relabel, 2, &["G-1, which is blocked"]);
+    shop.json(&format!("{DISASSEMBLE} 1"));
+    assert_eq!(shop.stock(), ["PIN,,2", "GLUE,NEW,1,2099-01-31", "GLUE,G-1,1,2099-01-31,yes"]);
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 1)]

@@ -4,7 +4,7 @@ use super::production::Material;
 use super::rework::Disassemble;
 use crate::codec::record;
 use crate::rejection::Rejection;
-use crate::types::{Code, Day};
+use crate::types::{Code, Day, Quantity, WorkOrderId};
 
 record! {
     /// The lots of a disassembly, an undone completion or a return to a supplier.
@@ -15,20 +15,37 @@ record! {
         /// The lot that the goods are taken from.
         pub lot: Option<Code>,
         /// For a disassembly without `lot`: the product lots that `parts` is valid for.
-        pub product_lots: Vec<Code>,
+        pub product_lots: Vec<Material>,
         /// The parts that a disassembly recovers.
         pub parts: Vec<RecoveredPart>,
+        /// The origin of a disassembly's products and parts. Empty if no work order made the products.
+        pub draws: Vec<BatchDraw>,
+    }
+}
+
+record! {
+    /// The products and parts that a disassembly takes from a batch: the units that one work order made of one lot.
+    pub struct BatchDraw {
+        /// The order.
+        pub work_order: WorkOrderId,
+        /// The lot that the order made, if the product is lot-tracked.
+        pub lot: Option<Code>,
+        /// The quantity of the product.
+        pub units: Quantity,
+        /// The recovered parts, each with the lot that it came from, if that is known.
+        pub parts: Vec<Material>,
     }
 }
 
 record! {
     /// A part that a disassembly recovers.
-    #[derive(Copy)]
     pub struct RecoveredPart {
         /// The item, its quantity and its lot.
         pub material: Material,
         /// The expiry date that the part keeps, if it does not return to a lot that it came from.
         pub expires: Option<Day>,
+        /// The other lots that the units may have come from.
+        pub source_lots: Vec<Code>,
     }
 }
 

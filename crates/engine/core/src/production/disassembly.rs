@@ -1,9 +1,9 @@
 //! Disassembly: taking products apart and recovering their parts.
 //!
-//! The command lists the parts that survived, and its [resolution](super::resolution) has their lots. The state does
-//! not store the composition of each lot, and therefore checks an upper bound: the parts must fit one version of the
-//! product's BOM, or what a work order consumed beyond its BOM. A substitute shares the allowance of the item that it
-//! replaces.
+//! The command lists the parts that survived, and its [resolution](super::resolution) has their lots. A resolution with
+//! draws is limited to what its work orders built in. For any other disassembly, the ledger checks an upper bound: the
+//! parts must fit one version of the product's BOM, or what a work order consumed beyond its BOM. A substitute shares
+//! the allowance of the item that it replaces.
 
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
@@ -65,7 +65,8 @@ impl Ledger {
     ) -> Result<(), Rejection> {
         let resolution = self.resolution(effects);
         let disassemble = resolution.map_or_else(|| sent.clone(), |resolution| sent.resolved(resolution));
-        let moves = self.check_disassembly(&disassemble)?;
+        let has_draws = resolution.is_some_and(|resolution| !resolution.draws.is_empty());
+        let moves = self.check_disassembly(&disassemble, has_draws)?;
         let expiries = match resolution {
             Some(resolution) => self.check_resolution(&disassemble, resolution)?,
             None => BTreeMap::new(),
@@ -77,9 +78,10 @@ impl Ledger {
 
         for moved in moves {
             let asset = moved.asset;
+            let expires = expiries.get(&(asset, moved.lot));
             let lot = moved.lot.unwrap_or_else(|| Code::numbered(self.next_sequence()));
             self.with_provenance(provenance, |ledger| ledger.put_goods(moved, effects));
-            if let Some(&day) = expiries.get(&asset) {
+            if let Some(&day) = expires {
                 self.set_receipt_expiry(asset, lot, day, effects);
             }
         }
@@ -92,7 +94,7 @@ impl Ledger {
         &self,
         disassemble: &Disassemble,
         resolution: &LotResolution,
-    ) -> Result<BTreeMap<AssetId, Day>, Rejection> {
+    ) -> Result<BTreeMap<(AssetId, Option<Code>), Day>, Rejection> {
         if let Some(reason) = resolution.rejection {
             return Err(reason);
         }
@@ -100,12 +102,12 @@ impl Ledger {
         let Disassemble { location, product, .. } = *disassemble;
         if product.lot.is_none() && !resolution.parts.is_empty() {
             let taken = self.next_lots(location, product.component, product.quantity);
-            if !taken.iter().map(|lot| &lot.number).eq(&resolution.product_lots) {
+            if taken != resolution.product_lots {
                 return Err(Rejection::LotRequired);
             }
         }
         let mut expiries = BTreeMap::new();
-        for &RecoveredPart { material, expires } in &resolution.parts {
+        for &RecoveredPart { material, expires, .. } in &resolution.parts {
             let Some(day) = expires else { continue };
             if let Some(lot) = material.lot {
                 if self.lot_terms(material.component, lot).expires.is_some_and(|own| own <= day) {
@@ -113,7 +115,7 @@ impl Ledger {
                 }
                 self.check_receipt_expiry(material.component, lot, day)?;
             }
-            expiries.insert(material.component, day);
+            expiries.insert((material.component, material.lot), day);
         }
         Ok(expiries)
     }
@@ -128,7 +130,7 @@ impl Ledger {
     }
 
     /// Validates a disassembly and returns its movements.
-    fn check_disassembly(&self, disassemble: &Disassemble) -> Result<Vec<StockMoved>, Rejection> {
+    fn check_disassembly(&self, disassemble: &Disassemble, has_draws: bool) -> Result<Vec<StockMoved>, Rejection> {
         let Disassemble { location, product, ref recovered, .. } = *disassemble;
         let production = self.plant_of(location)?.production;
         if recovered.len() > EXPLOSION_MAX {
@@ -148,15 +150,17 @@ impl Ledger {
         };
         let mut moves = vec![moved(product, location, production)];
         moves.extend(recovered.iter().map(|part| moved(*part, production, location)));
-        // Each movement has a different asset, so the movements can be validated independently.
-        for (index, moved) in moves.iter().enumerate() {
+        // With draws, a part may return to several lots. Limits apply to its total.
+        let mut totals = Parts::new();
+        for moved in &moves {
             self.known_item(moved.asset)?;
-            if moves[..index].iter().any(|other| other.asset == moved.asset) {
+            if totals.contains_key(&moved.asset) && (!has_draws || moved.asset == product.component) {
                 return Err(Rejection::ComponentTwice);
             }
-            self.check_move(moved)?;
+            add(&mut totals, moved.asset, moved.quantity.0);
+            self.check_move(&StockMoved { quantity: Quantity(totals[&moved.asset]), ..*moved })?;
         }
-        if self.has(Rule::DisassemblyBounded) && !recovered.is_empty() {
+        if self.has(Rule::DisassemblyBounded) && !has_draws && !recovered.is_empty() {
             self.check_built_in(product, recovered)?;
         }
         Ok(moves)

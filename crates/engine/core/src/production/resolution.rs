@@ -4,8 +4,7 @@
 //! level 4, the leader reads them from the history (`lots/` in the server crate). It admits no other production command
 //! between that read and the resolved command. A command without a resolution is applied as it was sent.
 
-use super::records::Lot;
-use crate::command::LotResolution;
+use crate::command::{LotResolution, Material};
 use crate::event::{Effects, EventBody};
 use crate::ledger::Ledger;
 use crate::rejection::Rejection;
@@ -35,12 +34,19 @@ impl Ledger {
         }
     }
 
-    /// Returns the unblocked lots that an issue without a lot number would take. They may hold less than `quantity`.
+    /// Returns what an issue without a lot number would take of each unblocked lot. The sum may be below `quantity`.
     #[must_use]
-    pub fn next_lots(&self, location: AccountId, asset: AssetId, quantity: Quantity) -> Vec<Lot> {
+    pub fn next_lots(&self, location: AccountId, asset: AssetId, quantity: Quantity) -> Vec<Material> {
         let Some(balance) = self.balances.entries.slot((location, asset)) else { return Vec::new() };
         let slots = self.lots_in_issue_order(balance, None, quantity.0);
         let lots = slots.into_iter().map(|slot| self.production.lots.entries[slot]);
-        lots.filter(|lot| !self.lot_terms(asset, lot.number).is_blocked()).collect()
+        let mut left = quantity.0;
+        let mut taken = Vec::new();
+        for lot in lots.filter(|lot| !self.lot_terms(asset, lot.number).is_blocked()) {
+            let quantity = Quantity(left.min(lot.quantity.0));
+            left -= quantity.0;
+            taken.push(Material { component: asset, quantity, lot: Some(lot.number) });
+        }
+        taken
     }
 }

@@ -1,14 +1,18 @@
 //! Resolves a disassembly: locates the products, finds the work orders that made them, and selects the parts.
 
+use std::collections::BTreeSet;
+
+use super::allocation::{Conflict, Request, allocate};
+use super::batch::Rounding;
 use super::outcome::{Failure, Selection, has_role};
-use super::parts::{self, Part, Unclear};
-use super::recoveries::is_recovered_lot;
-use crate::history::{EventReader, HistoryReader, ReadFault};
-use crate::query::{OrderHistory, ProductFilter, components, find_orders, name_of};
+use super::provenance::{Provenance, Search};
+use crate::history::{HistoryReader, ReadFault};
+use crate::query::{components, name_of};
 use counterfoil_core::command::{Disassemble, DisassemblyOptions, LotResolution, Material, RecoveredPart};
-use counterfoil_core::types::{AssetId, Code, Day, PlantId, PrincipalId, Quantity, Role, Sequence};
+use counterfoil_core::production::EXPLOSION_MAX;
+use counterfoil_core::rules::LOT_RESOLUTION_SINCE;
+use counterfoil_core::types::{AssetId, Code, PlantId, PrincipalId, Quantity, Role, Sequence};
 use counterfoil_core::{Ledger, Rejection, decimal};
-use counterfoil_proto::convert::ToWire as _;
 use counterfoil_proto::v1 as pb;
 
 // The fields of `DisassembleProductsRequest` that errors name.
@@ -23,6 +27,9 @@ const PART_LOTS: &str = "options.part_lots";
 /// The maximum number of lots or work orders that an error lists. A gRPC status must fit in a header.
 const SOURCES_LISTED_MAX: usize = 16;
 
+/// The maximum number of draws and source lots in a resolution, which one event must hold.
+const ENTRIES_MAX: usize = 8_192;
+
 /// A disassembly, as the client sent it.
 #[derive(Debug, Clone)]
 pub struct Disassembly {
@@ -35,18 +42,13 @@ pub struct Disassembly {
 pub(super) struct Products {
     disassembly: Disassembly,
     by: PrincipalId,
-    /// The products' lots, or one `None` if they are not lot-tracked.
-    lots: Vec<Option<Code>>,
+    /// The quantity of each lot. Products that are not lot-tracked have one entry.
+    lots: Vec<Material>,
     /// The lot that holds all the products, if there is one.
     only_lot: Option<Code>,
     /// The plants to search for work orders, starting with the location's plant.
     plants: Vec<PlantId>,
-    orders: Vec<OrderHistory>,
-    /// The number of `lots` that one of the `orders` made.
-    lots_made: usize,
-    is_truncated: bool,
-    /// Whether no work order made the products, and a disassembly created one of their lots.
-    is_recovered: bool,
+    provenance: Provenance,
 }
 
 impl Disassembly {
@@ -60,6 +62,8 @@ impl Disassembly {
         let mut plants = Vec::new();
         match own_plant {
             Some(plant) if !has_role(ledger, by, Role::Planner, plant) => return Err(Failure::Denied),
+            // The ledger rejects the command.
+            Some(_) if repeats_item(self.command.recovered.iter()) => {}
             Some(_) if self.options.all_parts || !self.command.recovered.is_empty() => {
                 plants.extend(ledger.plants().map(|plant| plant.id));
                 plants.sort_unstable_by_key(|plant| (Some(*plant) != own_plant, *plant));
@@ -73,23 +77,13 @@ impl Disassembly {
             None => self.unavailable(Rejection::NotALocation, LOCATION, "is not a location of a plant")?,
         }
         let (lots, only_lot) = self.product_lots(ledger)?;
-        Ok(Products {
-            disassembly: self,
-            by,
-            lots,
-            only_lot,
-            plants,
-            orders: Vec::new(),
-            lots_made: 0,
-            is_truncated: false,
-            is_recovered: false,
-        })
+        Ok(Products { disassembly: self, by, lots, only_lot, plants, provenance: Provenance::default() })
     }
 
     /// Returns the lots that the products are taken from, and the lot that holds them all, if there is one.
-    fn product_lots(&self, ledger: &Ledger) -> Result<(Vec<Option<Code>>, Option<Code>), Failure> {
+    fn product_lots(&self, ledger: &Ledger) -> Result<(Vec<Material>, Option<Code>), Failure> {
         let Disassemble { location, product, .. } = self.command;
-        let mut lots = vec![product.lot];
+        let mut lots = vec![product];
         let mut only_lot = product.lot;
         let is_tracked = ledger.item(product.component).is_some_and(|item| item.lot_tracked);
         match product.lot {
@@ -108,14 +102,13 @@ impl Disassembly {
                 }
             }
             None => {
-                let next = ledger.next_lots(location, product.component, product.quantity);
-                lots = next.iter().map(|lot| Some(lot.number)).collect();
-                if next.iter().map(|lot| lot.quantity.0).sum::<u64>() < product.quantity.0 {
+                lots = ledger.next_lots(location, product.component, product.quantity);
+                if lots.iter().map(|lot| lot.quantity.0).sum::<u64>() < product.quantity.0 {
                     let message =
                         "the location has too few products in lots that are not blocked (expired or quarantined)";
                     self.unavailable(Rejection::InsufficientAvailable, LOT, message)?;
-                } else if let [only] = next[..] {
-                    only_lot = Some(only.number);
+                } else if let [only] = lots[..] {
+                    only_lot = only.lot;
                 }
             }
         }
@@ -131,55 +124,69 @@ impl Disassembly {
 }
 
 impl Products {
-    /// Finds the work orders that made each lot, in the first plant that has any.
-    pub fn with_orders(mut self, reader: &HistoryReader, last: Sequence) -> Result<Self, ReadFault> {
-        let item = self.product().component;
-        let only = self.disassembly.options.work_order;
-        let mut events = EventReader::new(reader);
-        for &lot in &self.lots {
-            for &plant in &self.plants {
-                let (orders, is_truncated) = find_orders(&mut events, ProductFilter { plant, item, lot }, only, last)?;
-                self.is_truncated |= is_truncated;
-                if !orders.is_empty() {
-                    self.lots_made += 1;
-                    self.orders.extend(orders);
-                    break;
-                }
-            }
-        }
-        if self.orders.is_empty() && !self.plants.is_empty() {
-            for &lot in self.lots.iter().flatten() {
-                self.is_recovered |= is_recovered_lot(&mut events, item, lot, last)?;
-            }
+    /// Reads the products' history through event `last`.
+    pub fn with_history(mut self, reader: &HistoryReader, last: Sequence) -> Result<Self, ReadFault> {
+        if !self.plants.is_empty() {
+            let work_order = self.disassembly.options.work_order;
+            let search = Search { item: self.product().component, plants: &self.plants, work_order, last };
+            self.provenance = search.read(reader, self.lots.iter().map(|product| product.lot).collect())?;
         }
         Ok(self)
     }
 
     /// Selects the parts and their lots.
     pub fn select(&self, ledger: &Ledger) -> Result<Selection, Failure> {
-        let mut selection = Selection::default();
-        let mut recovered = Vec::new();
-        if self.orders.is_empty() {
-            let materials = self.without_history(ledger)?;
-            self.check_lots_specified(ledger, &materials)?;
-            recovered.extend(materials.into_iter().map(|material| RecoveredPart { material, expires: None }));
-            selection.is_search_truncated = self.is_truncated;
+        self.check_search()?;
+        let options = &self.disassembly.options;
+        let (portions, totals) = self.provenance.portions(ledger, &self.lots, options.as_made_on);
+        let product_lots = self.lots.iter().copied().filter(|it| it.lot.is_some() && self.only_lot.is_none()).collect();
+        let mut resolution = LotResolution { lot: self.only_lot, product_lots, ..LotResolution::default() };
+        let mut batches = portions.iter().flat_map(|portion| &portion.batches);
+        if batches.any(|batch| options.work_order.is_some() || totals.units_left(batch) > 0) {
+            (resolution.parts, resolution.draws) = allocate(&portions, &totals, &self.request(ledger))
+                .map_err(|conflict| self.explain(ledger, conflict))?;
+            self.check_size(ledger, &resolution)?;
         } else {
-            let parts = self.built_in(ledger)?;
-            for part in &parts {
-                let assigned = self.assign_lot(ledger, part.clone())?;
-                if assigned.material.lot.is_none() && part.sources.len() > 1 {
-                    selection.merged.push(assigned.material.component);
-                }
-                if assigned.material.lot.is_some_and(|lot| part.is_limited_to_own_units(lot.as_str())) {
-                    selection.returned.push(assigned.material);
-                }
-                recovered.push(assigned);
-            }
+            let materials = self.without_history(ledger)?;
+            self.check_untraced(ledger, &materials)?;
+            let part = |material| RecoveredPart { material, expires: None, source_lots: Vec::new() };
+            resolution.parts = materials.into_iter().map(part).collect();
         }
-        let product_lots = self.lots.iter().flatten().copied().filter(|_| self.only_lot.is_none()).collect();
-        selection.resolution = LotResolution { rejection: None, lot: self.only_lot, product_lots, parts: recovered };
-        Ok(selection)
+        let merged = resolution.parts.iter().filter(|part| part.material.lot.is_none() && part.source_lots.len() > 1);
+        let merged = merged.map(|part| part.material.component).collect();
+        let is_search_truncated = self.provenance.is_truncated && resolution.draws.is_empty();
+        Ok(Selection { resolution, merged, is_search_truncated })
+    }
+
+    /// Requires that the search found the specified work order, or else every order that made a lot.
+    fn check_search(&self) -> Result<(), Failure> {
+        match self.disassembly.options.work_order {
+            Some(id) if !self.plants.is_empty() && !self.provenance.orders().contains_key(&id) => {
+                let limit = if self.provenance.is_truncated { ", or its history is too long to read" } else { "" };
+                let message = format!("order {id} did not make these products{limit}");
+                Err(Failure::rule(Rejection::LotNotFromOrder, WORK_ORDER, &message))
+            }
+            None if self.provenance.is_truncated && self.lots.iter().any(|product| product.lot.is_some()) => {
+                let message = "the products' history is too long to search; specify one lot and its work order";
+                Err(Failure::rule(Rejection::PartsUnknown, WORK_ORDER, message))
+            }
+            _ => Ok(()),
+        }
+    }
+
+    fn request(&self, ledger: &Ledger) -> Request {
+        let Disassembly { command, options } = &self.disassembly;
+        let is_blocked = self.only_lot.is_some_and(|lot| ledger.lot_terms(command.product.component, lot).is_blocked());
+        let is_released = command.release_reason.is_some();
+        let down = if ledger.feature_level() < LOT_RESOLUTION_SINCE { Rounding::EachDown } else { Rounding::Down };
+        Request {
+            listed: command.recovered.clone(),
+            part_lots: options.part_lots.clone(),
+            work_order: options.work_order,
+            rounding: if options.all_parts { down } else { Rounding::Up },
+            is_quarantined: is_blocked && !is_released,
+            is_released,
+        }
     }
 
     const fn product(&self) -> Material {
@@ -189,15 +196,11 @@ impl Products {
     /// Returns the parts of products that no work order made. The ledger bounds them by the bills of materials.
     fn without_history(&self, ledger: &Ledger) -> Result<Vec<Material>, Failure> {
         let Disassembly { command, options, .. } = &self.disassembly;
-        if let Some(id) = options.work_order.filter(|_| !self.plants.is_empty()) {
-            let message = format!("order {id} did not make these products");
-            return Err(Failure::rule(Rejection::LotNotFromOrder, WORK_ORDER, &message));
-        }
         if !options.all_parts {
             return Ok(command.recovered.clone());
         }
         let Some(day) = options.as_made_on else {
-            let orders = if self.is_truncated { "no recent work order" } else { "no work order" };
+            let orders = if self.provenance.is_truncated { "no recent work order" } else { "no work order" };
             let message =
                 format!("{orders} made these products; specify the date of their bill of materials, or list the parts");
             return Err(Failure::rule(Rejection::PartsUnknown, AS_MADE_ON, &message));
@@ -207,169 +210,122 @@ impl Products {
         Ok(parts.iter().map(from_wire).collect())
     }
 
-    /// Requires the parts' lots if the products lost their history in a disassembly, because new lots would drop the
-    /// parts' expiry dates and quarantines.
-    fn check_lots_specified(&self, ledger: &Ledger, parts: &[Material]) -> Result<(), Failure> {
-        let needs_lot =
-            |part: &Material| part.lot.is_none() && ledger.item(part.component).is_some_and(|item| item.lot_tracked);
-        if self.is_recovered && parts.iter().any(needs_lot) {
-            let message = "the products were recovered into a new lot, which has no history; specify each part's lot";
-            return Err(Failure::rule(Rejection::LotRequired, RECOVERED, message));
+    /// Rejects lot-tracked parts of products that an unknown work order may have made. Their terms are unknown.
+    fn check_untraced(&self, ledger: &Ledger, parts: &[Material]) -> Result<(), Failure> {
+        let is_tracked = |part: &Material| ledger.item(part.component).is_some_and(|item| item.lot_tracked);
+        if !self.provenance.is_external() && parts.iter().any(is_tracked) {
+            return Err(untraceable());
         }
         Ok(())
     }
 
-    /// Rejects more products than the candidates made, if other orders may have made the rest from other parts.
-    fn check_units(&self, ledger: &Ledger, candidates: &[pb::Composition]) -> Result<(), Failure> {
-        let omits_orders =
-            self.is_truncated || self.disassembly.options.work_order.is_some() || candidates.len() < self.orders.len();
-        let units: u128 = candidates.iter().map(|it| u128::from(it.units)).sum();
-        if omits_orders && units < u128::from(self.product().quantity.0) {
-            let orders = self.describe_orders(ledger);
-            let message =
-                format!("exceeds what the selected orders made; specify one order at a time (found {orders})");
-            return Err(Failure::rule(Rejection::LotNotFromOrder, QUANTITY, &message));
-        }
-        Ok(())
-    }
-
-    /// Returns the parts to recover, with the lots that the command specifies for them.
-    fn built_in(&self, ledger: &Ledger) -> Result<Vec<Part>, Failure> {
-        let compositions: Vec<_> = self.orders.iter().map(|order| order.composition(ledger)).collect();
-        self.check_lots_agree(&compositions)?;
-        let candidates = self.candidates(ledger, compositions);
-        self.check_units(ledger, &candidates)?;
-        let mut parts = if self.disassembly.options.all_parts {
-            self.all_parts(ledger, &candidates)?
-        } else {
-            self.listed_parts(ledger, &candidates)?
-        };
-        for lot in &self.disassembly.options.part_lots {
-            specify_lot(&mut parts, lot.as_str())?;
-        }
-        Ok(parts)
-    }
-
-    /// Rejects products from several lots, unless those lots are known to contain the same parts.
-    fn check_lots_agree(&self, compositions: &[pb::Composition]) -> Result<(), Failure> {
-        let [Some(first), _, ..] = self.lots[..] else { return Ok(()) };
-        let count = self.lots.len();
-        if self.lots_made == count
-            && !self.is_truncated
-            && parts::all(compositions, self.product().quantity.0).is_some()
-        {
-            return Ok(());
-        }
-        let message =
-            format!("the products would come from {count} lots whose parts may differ; specify one, such as {first}");
-        Err(Failure::rule(Rejection::LotRequired, LOT, &message))
-    }
-
-    /// Returns the compositions that the products may have.
-    fn candidates(&self, ledger: &Ledger, mut compositions: Vec<pb::Composition>) -> Vec<pb::Composition> {
-        let Material { component, quantity, .. } = self.product();
-        let units: u128 = compositions.iter().map(|it| u128::from(it.units)).sum();
-        if self.only_lot.is_some() && !self.is_truncated && units == u128::from(quantity.0) {
-            return vec![parts::sum(&compositions, quantity.0)];
-        }
-        if let Some(view) = self.disassembly.options.as_made_on.and_then(|day| ledger.bom_on(component, day))
-            && compositions.iter().any(|it| it.version == view.bom.version.0)
-        {
-            compositions.retain(|it| it.version == view.bom.version.0);
-        }
-        compositions
-    }
-
-    fn all_parts(&self, ledger: &Ledger, candidates: &[pb::Composition]) -> Result<Vec<Part>, Failure> {
-        let orders = self.describe_orders(ledger);
-        let is_lot_incomplete = self.only_lot.is_some() && self.is_truncated;
-        let Some(parts) = parts::all(candidates, self.product().quantity.0).filter(|_| !is_lot_incomplete) else {
-            let message = format!("{orders} made these products from different parts or lots; specify the order");
-            return Err(Failure::rule(Rejection::PartsUnknown, WORK_ORDER, &message));
-        };
+    /// Rejects a resolution without parts, or with more lots than one command can move.
+    fn check_size(&self, ledger: &Ledger, resolution: &LotResolution) -> Result<(), Failure> {
+        let LotResolution { parts, draws, .. } = resolution;
         if parts.is_empty() {
+            let orders = self.describe_orders(ledger);
             let message = format!("this quantity has no recoverable parts, according to {orders}; scrap it instead");
             return Err(Failure::rule(Rejection::NotBuiltIn, QUANTITY, &message));
         }
-        Ok(parts)
+        let entries = draws.iter().map(|it| 1 + it.parts.len()).chain(parts.iter().map(|it| it.source_lots.len()));
+        if entries.sum::<usize>() > ENTRIES_MAX
+            || parts.len() > EXPLOSION_MAX
+            || (ledger.feature_level() < LOT_RESOLUTION_SINCE && repeats_item(parts.iter().map(|part| &part.material)))
+        {
+            let message = "the parts came from too many lots; disassemble fewer products, and specify the parts' lots";
+            return Err(Failure::rule(Rejection::LotsAboveMax, PART_LOTS, message));
+        }
+        Ok(())
     }
 
-    fn listed_parts(&self, ledger: &Ledger, candidates: &[pb::Composition]) -> Result<Vec<Part>, Failure> {
-        let listed: Vec<pb::Material> = self.disassembly.command.recovered.to_wire();
+    fn explain(&self, ledger: &Ledger, conflict: Conflict) -> Failure {
         let orders = self.describe_orders(ledger);
-        let problem = match parts::listed(candidates, self.product().quantity.0, &listed) {
-            Ok(parts) => return Ok(parts),
-            Err(None) => format!("no single work order used all of these parts; checked {orders}"),
-            Err(Some((item, most))) => {
-                let most = match ledger.asset(AssetId(item)) {
-                    Some(asset) if most > 0 => format!("at most {}", decimal::format(most.into(), asset.scale)),
-                    _ => "no".to_owned(),
-                };
-                format!("these products contain {most} {}, according to {orders}", name_of(ledger, AssetId(item)))
-            }
-        };
-        let hint = if self.is_truncated { "; specify an earlier work order" } else { "" };
-        Err(Failure::rule(Rejection::NotBuiltIn, RECOVERED, &format!("{problem}{hint}")))
-    }
-
-    fn assign_lot(&self, ledger: &Ledger, mut part: Part) -> Result<RecoveredPart, Failure> {
-        let is_blocked = self.only_lot.is_some_and(|lot| ledger.lot_terms(self.product().component, lot).is_blocked());
-        let is_released = self.disassembly.command.release_reason.is_some();
-        let code = name_of(ledger, AssetId(part.material.component_id));
-        part.material.lot = part.lot(is_blocked, is_released).map_err(|problem| match problem {
-            Unclear::SeveralLots => {
-                let lots: Vec<&str> =
-                    part.sources.iter().map(|source| source.lot.as_str()).take(SOURCES_LISTED_MAX).collect();
-                let more = if part.sources.len() > lots.len() { " and others" } else { "" };
+        let (rejection, field, message) = match conflict {
+            Conflict::TooFewProducts(_) | Conflict::BatchesDiffer | Conflict::SeveralLots(..)
+                if self.lots.len() > 1 =>
+            {
+                let count = self.lots.len();
+                let lots = list(self.lots.iter().filter_map(|product| product.lot));
                 let message =
-                    format!("{code} came from lots {}{more}; specify the lot to return it to", lots.join(", "));
-                Failure::rule(Rejection::LotRequired, PART_LOTS, &message)
+                    format!("the products would come from {count} lots whose parts may differ; specify one of {lots}");
+                (Rejection::LotRequired, LOT, message)
             }
-            Unclear::FromBlocked(lot) => {
+            Conflict::TooFewProducts(left) => {
+                let left = at_most(ledger, self.product().component, left);
+                let message =
+                    format!("exceeds what the selected orders made: {left} left to disassemble (found {orders})");
+                (Rejection::LotNotFromOrder, QUANTITY, message)
+            }
+            Conflict::BatchesDiffer if self.provenance.is_mixed() => return untraceable(),
+            Conflict::BatchesDiffer => {
+                let message = format!("{orders} made these products from different parts or lots; specify the order");
+                (Rejection::PartsUnknown, WORK_ORDER, message)
+            }
+            Conflict::TooFewParts(item, most) => {
+                let message = format!("these products contain {}, according to {orders}", at_most(ledger, item, most));
+                (Rejection::NotBuiltIn, RECOVERED, message)
+            }
+            Conflict::SeveralLots(item, lots) => {
+                let lots = list(lots.into_iter());
+                let message =
+                    format!("{} came from lots {lots}; specify the lot to return it to", name_of(ledger, item));
+                (Rejection::LotRequired, PART_LOTS, message)
+            }
+            Conflict::FromBlocked(item, lot) => {
+                let code = name_of(ledger, item);
                 let message = format!(
                     "{code} came from lot {lot}, which is blocked; return it to that lot, or release the parts"
                 );
-                Failure::rule(Rejection::SourceBlocked, PART_LOTS, &message)
+                (Rejection::SourceBlocked, PART_LOTS, message)
             }
-        })?;
-        if part.extends_expiry() {
-            return Err(above_source(&part.material.lot));
-        }
-        Ok(RecoveredPart { material: from_wire(&part.material), expires: part.inherited_expiry(is_released).map(Day) })
+            Conflict::AboveSource(lot) => {
+                let message = format!("the products do not contain this quantity of lot {lot}; specify another lot");
+                (Rejection::NotBuiltIn, RECOVERED, message)
+            }
+            Conflict::NotASource(lot) => {
+                (Rejection::NotBuiltIn, PART_LOTS, format!("no recovered part came from lot {lot}"))
+            }
+            Conflict::SecondLot(lot) => {
+                let message =
+                    format!("no part returns to lot {lot}, because another lot is already specified for that part");
+                (Rejection::ComponentTwice, PART_LOTS, message)
+            }
+        };
+        Failure::rule(rejection, field, &message)
     }
 
     /// Names the work orders that made the products, if the caller may read them.
     fn describe_orders(&self, ledger: &Ledger) -> String {
-        if !self.orders.iter().all(|history| has_role(ledger, self.by, Role::Reader, history.order().plant)) {
+        let orders = self.provenance.orders();
+        if !orders.values().all(|plant| has_role(ledger, self.by, Role::Reader, *plant)) {
             return "another plant's work orders".to_owned();
         }
-        let mut ids: Vec<String> = self.orders.iter().map(|history| history.order().id.to_string()).collect();
-        ids.dedup();
-        let more = if self.is_truncated || ids.len() > SOURCES_LISTED_MAX { " and others" } else { "" };
-        ids.truncate(SOURCES_LISTED_MAX);
-        format!("work order{} {}{more}", if ids.len() == 1 { "" } else { "s" }, ids.join(", "))
+        format!("work order{} {}", if orders.len() == 1 { "" } else { "s" }, list(orders.keys().rev()))
     }
 }
 
-/// Returns the failure for more parts than their lot can have in the products.
-pub(super) fn above_source(lot: &str) -> Failure {
-    let message = format!("the products are not known to contain this quantity of lot {lot}; specify another lot");
-    Failure::rule(Rejection::NotBuiltIn, RECOVERED, &message)
+fn untraceable() -> Failure {
+    let message = "the products cannot be traced to a work order, so their parts' lots are unknown; list only parts \
+                   that are not lot-tracked, and add the others with a stock adjustment";
+    Failure::rule(Rejection::PartsUnknown, RECOVERED, message)
 }
 
-/// Specifies `lot` for each part that came from it and has no lot yet.
-fn specify_lot(parts: &mut [Part], lot: &str) -> Result<(), Failure> {
-    if parts.iter().all(|part| part.source(lot).is_none()) {
-        return Err(Failure::rule(Rejection::NotBuiltIn, PART_LOTS, &format!("no recovered part came from lot {lot}")));
+fn repeats_item<'a>(mut parts: impl Iterator<Item = &'a Material>) -> bool {
+    let mut items = BTreeSet::new();
+    !parts.all(|part| items.insert(part.component))
+}
+
+fn list(mut values: impl Iterator<Item = impl ToString>) -> String {
+    let listed: Vec<String> = values.by_ref().take(SOURCES_LISTED_MAX).map(|value| value.to_string()).collect();
+    format!("{}{}", listed.join(", "), if values.next().is_some() { " and others" } else { "" })
+}
+
+/// Formats a limit, such as `at most 2 PIN` or `no PIN`.
+fn at_most(ledger: &Ledger, item: AssetId, most: u64) -> String {
+    match ledger.asset(item) {
+        Some(asset) if most > 0 => format!("at most {} {}", decimal::format(most.into(), asset.scale), asset.code),
+        _ => format!("no {}", name_of(ledger, item)),
     }
-    for part in parts.iter_mut().filter(|part| part.material.lot.is_empty() && part.source(lot).is_some()) {
-        lot.clone_into(&mut part.material.lot);
-    }
-    if parts.iter().all(|part| part.material.lot != lot) {
-        let message = format!("no part returns to lot {lot}, because another lot is already specified for that part");
-        return Err(Failure::rule(Rejection::ComponentTwice, PART_LOTS, &message));
-    }
-    Ok(())
 }
 
 /// Converts a derived part. The ledger validates its quantity.

@@ -1,7 +1,7 @@
 //! The outcome of resolving a command's lots.
 
 use crate::errors::ApiError;
-use counterfoil_core::command::{LotResolution, Material};
+use counterfoil_core::command::LotResolution;
 use counterfoil_core::event::Right;
 use counterfoil_core::types::{AssetId, Over, PlantId, PrincipalId, Role};
 use counterfoil_core::{Ledger, Rejection};
@@ -13,8 +13,6 @@ pub struct Selection {
     pub resolution: LotResolution,
     /// The parts that came from several lots, and form a new one.
     pub merged: Vec<AssetId>,
-    /// The parts that return to a source lot as its own units.
-    pub returned: Vec<Material>,
     /// Whether the bill of materials applies because the search for a work order reached its limit.
     pub is_search_truncated: bool,
 }

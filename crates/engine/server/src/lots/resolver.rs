@@ -2,10 +2,9 @@
 
 use futures::future::BoxFuture;
 
-use super::disassembly::{Disassembly, above_source};
+use super::disassembly::Disassembly;
 use super::outcome::{Failure, Selection, has_role};
 use super::own_lots::{SourceId, Withdrawal};
-use super::recoveries::first_exhausted;
 use crate::errors::ApiError;
 use crate::history::History;
 use crate::limits::ARCHIVE_RESULT_TIMEOUT;
@@ -95,16 +94,11 @@ impl LotResolver {
         let state = self.reads.inspect(Consistency::Stale, move |ledger| disassembly.locate(ledger, by)).await?;
         let products = state.value?;
         let last = state.sequence;
-        let search = self.history.read_within(ARCHIVE_RESULT_TIMEOUT, move |reader| products.with_orders(reader, last));
+        let search =
+            self.history.read_within(ARCHIVE_RESULT_TIMEOUT, move |reader| products.with_history(reader, last));
         let products = search.await?;
-        let selection = self.reads.inspect(Consistency::Stale, move |ledger| products.select(ledger)).await?.value?;
-        let returned = selection.returned.clone();
-        let check =
-            self.history.read_within(ARCHIVE_RESULT_TIMEOUT, move |reader| first_exhausted(reader, &returned, last));
-        match check.await? {
-            Some(lot) => Err(above_source(lot.as_str())),
-            None => Ok(selection),
-        }
+        let inspect = move |ledger: &Ledger| products.select(ledger);
+        self.reads.inspect(Consistency::Stale, inspect).await?.value
     }
 
     async fn select_lot(&self, withdrawal: Withdrawal, by: PrincipalId) -> Result<Selection, Failure> {

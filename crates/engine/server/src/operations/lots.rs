@@ -137,7 +137,7 @@ fn recorded_lots(events: &[Event]) -> Option<LotResolution> {
         Some(Material { component: AssetId(item), quantity: Quantity(quantity), lot: Code::new(lot) })
     });
     let lot = materials.next()?.lot;
-    let parts = materials.map(|material| RecoveredPart { material, expires: None }).collect();
+    let parts = materials.map(|material| RecoveredPart { material, expires: None, source_lots: Vec::new() }).collect();
     Some(LotResolution { lot, parts, ..LotResolution::default() })
 }
 

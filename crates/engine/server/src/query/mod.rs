@@ -26,7 +26,7 @@ mod walk;
 pub use audit::{AuditQuery, principal_labels};
 pub use ending::ending;
 pub use paging::{Cursor, PageQuery};
-pub(crate) use production::{OrderHistory, ProductFilter, components, find_orders, name_of};
+pub(crate) use production::{Content, OrderHistory, ProductFilter, Source, components, is_exhausted, name_of};
 pub(crate) use trail::PostingChain;
 
 use std::sync::Arc;

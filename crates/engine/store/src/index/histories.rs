@@ -4,7 +4,7 @@ use std::cmp::Ordering;
 use std::collections::BTreeSet;
 
 use super::key::{HistoryKey, LotDigest, POSTINGS_APART, TextDigest};
-use counterfoil_core::command::Annotations;
+use counterfoil_core::command::{Annotations, LotResolution};
 use counterfoil_core::event::{EventBody, Posting, RecordView, SettledTrade, StockValued};
 use counterfoil_core::types::{AccountId, Day, MarketId, Metadata, PrincipalId, Sequence};
 
@@ -115,6 +115,7 @@ pub fn for_each_history(record: RecordView<'_>, mut note: impl FnMut(HistoryKey,
             }
             EventBody::PurchaseOrdered(ordered) => note(HistoryKey::OrderingOf(ordered.purchase.id), sequence),
             EventBody::LotSet(set) => note(HistoryKey::Lot(set.terms.asset, set.terms.number.into()), sequence),
+            EventBody::LotsResolved(it) => for_each_draw(record, it, |key| note(key, sequence)),
             EventBody::StockValued(valued) => for_each_value(valued, |key| note(key, sequence)),
             _ => {
                 if let Some(order) = body.work_order() {
@@ -142,6 +143,15 @@ fn for_each_side(
     note(of_account(trade.terms.buyer));
     if trade.terms.seller != trade.terms.buyer {
         note(of_account(trade.terms.seller));
+    }
+}
+
+/// Calls `note` once for each work order whose products a disassembly took. A rejected command took none.
+#[cold]
+fn for_each_draw(record: RecordView<'_>, resolution: &LotResolution, note: impl FnMut(HistoryKey)) {
+    if !record.events().any(|(_, body, _)| matches!(body, EventBody::Rejected(_))) {
+        let orders: BTreeSet<_> = resolution.draws.iter().map(|draw| draw.work_order).collect();
+        orders.into_iter().map(HistoryKey::DrawsFrom).for_each(note);
     }
 }
 

@@ -33,9 +33,9 @@ pub const FINGERPRINT_BYTES: usize = 8;
 const HISTORY_KINDS: u8 = 10;
 
 /// The kinds of history whose keys are in a run's filter, one bit per kind: those of one transaction, trade report,
-/// reference, metadata value or work order's value. Such a history is in few of the runs, so a lookup can skip the
-/// others. A released kind cannot be added, because existing runs do not have its keys in their filters.
-const FILTERED_KINDS: u64 = 1 << 22 | 1 << 23 | 1 << 24 | 1 << 25 | 1 << 28 | 1 << 29 | 1 << 33;
+/// reference, metadata value or work order's value or draws. Such a history is in few of the runs, so a lookup can skip
+/// the others. A released kind cannot be added, because existing runs do not have its keys in their filters.
+const FILTERED_KINDS: u64 = 1 << 22 | 1 << 23 | 1 << 24 | 1 << 25 | 1 << 28 | 1 << 29 | 1 << 33 | 1 << 34;
 
 /// The kinds of entry that a key run keeps, one bit per kind: used commands, and the histories for which
 /// [`HistoryKey::is_in_key_runs`] holds.
@@ -98,6 +98,8 @@ pub enum HistoryKey {
     Value(PlantId, AssetId, ValueStage, StockCause),
     /// The `StockValued` events with changes that this work order caused.
     ValueOf(WorkOrderId),
+    /// The `LotsResolved` events of the accepted disassemblies of this work order's products.
+    DrawsFrom(WorkOrderId),
 }
 
 impl HistoryKey {
@@ -118,7 +120,7 @@ impl HistoryKey {
     pub(super) fn earliest(self) -> Sequence {
         let id = match self {
             Self::ChangesOf(order) => order.0,
-            Self::WorkOrder(order) | Self::ValueOf(order) => order.0,
+            Self::WorkOrder(order) | Self::ValueOf(order) | Self::DrawsFrom(order) => order.0,
             Self::OrderingOf(purchase) => purchase.0,
             Self::ChangesOfReport(report) => report.0,
             _ => 0,
@@ -220,6 +222,7 @@ impl From<HistoryKey> for KeyBytes {
                 .with(&item.0.to_be_bytes())
                 .with(&[stage.number(), cause.number()]),
             HistoryKey::ValueOf(order) => Self::new(33).with(&order.0.to_be_bytes()),
+            HistoryKey::DrawsFrom(order) => Self::new(34).with(&order.0.to_be_bytes()),
             HistoryKey::Lot(asset, number) => Self::new(17).with(&asset.0.to_be_bytes()).with(&number.0.to_be_bytes()),
         }
     }

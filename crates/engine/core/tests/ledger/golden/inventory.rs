@@ -4,8 +4,8 @@
 use std::fmt::Write;
 
 use counterfoil_core::command::{
-    Body, CarryOverValue, LotResolution, ReceiptTerms, ReceiveGoods, RecoveredPart, ReleaseIssuedLot, Revaluation,
-    RevalueStock, Salvage, SupplierPrice, UpdateItem,
+    BatchDraw, Body, CarryOverValue, LotResolution, ReceiptTerms, ReceiveGoods, RecoveredPart, ReleaseIssuedLot,
+    Revaluation, RevalueStock, Salvage, SupplierPrice, UpdateItem,
 };
 use counterfoil_core::decimal::format as decimal;
 use counterfoil_core::event::{EventBody, Valuation, ValueChange};
@@ -67,11 +67,21 @@ impl Parser<'_, '_> {
                     resolution.rejection = Some(*reason.ok_or("unknown rejection")?);
                 }
                 "lot" => resolution.lot = Some(self.code("a lot")?),
-                "from" => resolution.product_lots.push(self.code("a lot")?),
+                "from" => resolution.product_lots.push(self.material()?),
+                "draw" => {
+                    let work_order = self.known_work_order()?;
+                    let product = self.material()?;
+                    resolution.draws.push(BatchDraw {
+                        work_order,
+                        lot: product.lot,
+                        units: product.quantity,
+                        parts: Vec::new(),
+                    });
+                }
                 "part" => {
                     let material = self.material()?;
                     let expires = self.eat("expires").then(|| self.day()).transpose()?;
-                    resolution.parts.push(RecoveredPart { material, expires });
+                    resolution.parts.push(RecoveredPart { material, expires, source_lots: Vec::new() });
                 }
                 _ => return Err(format!("{word:?} is not understood")),
             }

@@ -15,7 +15,7 @@ use crate::query::Queries;
 use counterfoil_core::Ledger;
 use counterfoil_core::command::MaterialChange;
 use counterfoil_core::event::{EventBody, LotMove, MaterialMoved};
-use counterfoil_core::production::records::{Requirement, WorkOrder};
+use counterfoil_core::production::records::{LotTerms, Requirement, WorkOrder};
 use counterfoil_core::types::{AssetId, Code, PlantId, Sequence, WorkOrderId};
 use counterfoil_proto::convert::{Invalid, ToWire, request};
 use counterfoil_proto::v1 as pb;
@@ -70,7 +70,7 @@ impl Queries {
 }
 
 /// Returns the work orders that made the products, newest first, and whether the search reached a limit.
-pub fn find_orders(
+fn find_orders(
     events: &mut EventReader<'_>,
     products: ProductFilter,
     only: Option<WorkOrderId>,
@@ -105,7 +105,8 @@ pub fn find_orders(
     Ok((found, false))
 }
 
-fn is_exhausted(events: &EventReader<'_>) -> bool {
+/// Returns whether a search has read as many events as it may.
+pub fn is_exhausted(events: &EventReader<'_>) -> bool {
     events.events_read() >= LIST_EVENTS_MAX
 }
 
@@ -140,6 +141,26 @@ struct LotUse {
     backflushed: u64,
 }
 
+/// One component of the requested products.
+#[derive(Debug, Clone)]
+pub struct Content {
+    pub quantity: u64,
+    /// The quantity issued to the whole order and not returned.
+    pub issued: u64,
+    /// Empty if the component is not lot-tracked.
+    pub sources: Vec<Source>,
+}
+
+/// A lot that a component may have come from.
+#[derive(Debug, Clone, Copy)]
+pub struct Source {
+    pub terms: LotTerms,
+    /// The largest quantity that the requested products can contain.
+    pub limit: u64,
+    /// The quantity issued to the whole order and not returned.
+    pub issued: u64,
+}
+
 /// The materials and products of one work order.
 #[derive(Debug)]
 pub struct OrderHistory {
@@ -156,7 +177,7 @@ pub struct OrderHistory {
 impl OrderHistory {
     /// Reads a work order's events. Returns `None` if the order made none of the products, or if the reader reaches its
     /// limit.
-    fn read(
+    pub fn read(
         events: &mut EventReader<'_>,
         id: WorkOrderId,
         products: ProductFilter,
@@ -200,7 +221,7 @@ impl OrderHistory {
     }
 
     /// Returns the number of requested products that the order made.
-    fn units(&self) -> u64 {
+    pub fn units(&self) -> u64 {
         u64::try_from(self.runs().map(|run| run.requested).sum::<i128>()).unwrap_or(0)
     }
 
@@ -279,7 +300,7 @@ impl OrderHistory {
     }
 
     /// Returns the parts that the requested products contain.
-    pub fn composition(&self, ledger: &Ledger) -> pb::Composition {
+    pub fn contents(&self, ledger: &Ledger) -> BTreeMap<AssetId, Content> {
         let (mut built, mut parts, mut done_before) = (Quantities::new(), Quantities::new(), 0);
         for run in self.runs() {
             let (ordered, done) = (run.order.quantity.0, run.order.done());
@@ -300,32 +321,46 @@ impl OrderHistory {
             done_before = done;
         }
         let parts = parts.into_iter().filter(|(_, quantity)| *quantity > 0);
+        parts.map(|(component, quantity)| (component, self.content(ledger, component, quantity))).collect()
+    }
+
+    fn content(&self, ledger: &Ledger, component: AssetId, quantity: u64) -> Content {
+        let uses = self.lots.get(&component).into_iter().flatten();
+        let backflushed = uses.clone().map(|(_, used)| used.backflushed).fold(0, u64::saturating_add);
+        let is_exact = !self.shared.contains(&component) && backflushed >= quantity;
+        let sources = uses.map(|(&lot, used)| Source {
+            terms: ledger.lot_terms(component, lot),
+            limit: if is_exact { used.backflushed } else { used.issued },
+            issued: used.issued,
+        });
+        let sources = sources.filter(|source| source.limit > 0).collect();
+        Content { quantity, issued: quantity_of(&self.issued, component), sources }
+    }
+
+    fn composition(&self, ledger: &Ledger) -> pb::Composition {
         pb::Composition {
             work_order_id: self.run.order.id.0,
             units: self.units(),
-            parts: parts.flat_map(|(component, quantity)| self.by_lot(ledger, component, quantity)).collect(),
+            parts: self.contents(ledger).into_iter().flat_map(|(component, it)| by_lot(component, &it)).collect(),
             version: self.run.order.version.0,
         }
     }
+}
 
-    /// Divides a part's quantity among the lots that it may have come from.
-    fn by_lot(&self, ledger: &Ledger, component: AssetId, quantity: u64) -> Vec<pb::BuiltInPart> {
-        let uses = self.lots.get(&component).into_iter().flatten();
-        let is_exact = !self.shared.contains(&component) && uses.clone().any(|(_, used)| used.backflushed > 0);
-        let weights = uses.map(|(&lot, used)| (lot, if is_exact { used.backflushed } else { used.issued }));
-        let weights: Vec<(Code, u64)> = weights.filter(|(_, weight)| *weight > 0).collect();
-        if weights.is_empty() {
-            return vec![pb::BuiltInPart { item_id: component.0, quantity, ..Default::default() }];
-        }
-        let (mut quantity_left, mut weight_left) = (quantity, weights.iter().map(|(_, weight)| weight).sum::<u64>());
-        let part = |(lot, weight): (Code, u64)| {
-            let quantity = share(quantity_left, weight, weight_left);
-            (quantity_left, weight_left) = (quantity_left - quantity, weight_left - weight);
-            let terms = Some(ledger.lot_terms(component, lot).to_wire());
-            pb::BuiltInPart { item_id: component.0, lot: lot.to_string(), quantity, terms }
-        };
-        weights.into_iter().map(part).collect()
+/// Divides a part's quantity among the lots that it may have come from.
+fn by_lot(component: AssetId, content: &Content) -> Vec<pb::BuiltInPart> {
+    if content.sources.is_empty() {
+        return vec![pb::BuiltInPart { item_id: component.0, quantity: content.quantity, ..Default::default() }];
     }
+    let mut quantity_left = content.quantity;
+    let mut weight_left: u64 = content.sources.iter().map(|source| source.limit).sum();
+    let part = |&Source { terms, limit, .. }: &Source| {
+        let quantity = share(quantity_left, limit, weight_left);
+        quantity_left -= quantity;
+        weight_left -= limit;
+        pb::BuiltInPart { item_id: component.0, lot: terms.number.to_string(), quantity, terms: Some(terms.to_wire()) }
+    };
+    content.sources.iter().map(part).collect()
 }
 
 /// A work order's planned requirements, and the part of each that covers loss, set-up and rounding.

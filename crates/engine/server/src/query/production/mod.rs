@@ -19,7 +19,7 @@ mod value;
 mod work_orders;
 
 pub use components::components;
-pub use composition::{OrderHistory, ProductFilter, find_orders};
+pub use composition::{Content, OrderHistory, ProductFilter, Source, is_exhausted};
 pub(super) use value::ReplayCache;
 
 use crate::errors::ApiError;
