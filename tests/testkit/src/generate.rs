@@ -7,6 +7,7 @@ mod inventory;
 mod master_data;
 mod planning;
 mod production;
+mod resolution;
 mod venue;
 
 use std::collections::BTreeMap;

@@ -81,17 +81,24 @@ impl Session {
         session
     }
 
-    /// Runs a whole sequence, with one proposal for each of `words`.
+    /// Runs a whole sequence, with one proposal for each of `words`, and then some resolved commands.
     pub fn run(seed: u64, words: &[u64]) -> Self {
         let mut session = Self::new(seed);
         for word in words {
             session.step(*word);
         }
+        let rng = &mut Rng::new(!seed);
+        for _ in 0..Generator::RESOLVED_COMMANDS {
+            if let Some((command, resolution)) = session.generator.resolved_command(rng, &session.fold) {
+                session.bench.resolution = Some(resolution);
+                session.propose(session.generator.now, vec![command]);
+            }
+        }
         session.finish();
         session
     }
 
-    /// Like [`Self::run`], without the audits, for tests of other properties.
+    /// Like [`Self::run`], without the audits and the resolved commands, for tests of other properties.
     pub fn run_unaudited(seed: u64, words: &[u64]) -> Self {
         let mut session = Self::new(seed).unaudited();
         for word in words {

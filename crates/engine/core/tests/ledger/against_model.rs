@@ -56,6 +56,7 @@ impl Pair {
     }
 
     pub fn propose(&mut self, time: Timestamp, commands: Vec<Command>) {
+        self.model.resolution.clone_from(&self.bench.resolution);
         let (outcomes, first) = self.bench.propose_by(self.model.caller, time, commands.clone());
         let records: Vec<Record> = self.bench.records[first..].to_vec();
         records.iter().for_each(|record| self.model.preview(record));
@@ -180,6 +181,12 @@ fn run(seed: u64, Features { access_control: has_access_control, accounting, ven
             pair.propose(time, commands);
         }
     }
+    for _ in 0..Generator::RESOLVED_COMMANDS {
+        if !has_access_control && let Some((command, resolution)) = generator.resolved_command(&mut rng, &pair.fold) {
+            pair.bench.resolution = Some(resolution);
+            pair.propose(generator.now, vec![command]);
+        }
+    }
     pair.counters
 }
 
@@ -250,10 +257,6 @@ fn venue_matches_reference_model() {
         Rejection::SessionTimersAboveMax,
         Rejection::ReportsAboveMax,
         Rejection::HistoryArchived,
-        // Only a leader's lot resolution causes these.
-        Rejection::LotRequired,
-        Rejection::LotNotFromOrder,
-        Rejection::PartsUnknown,
     ];
     let rejections = Rejection::ALL.iter().filter(|it| **it >= Rejection::MarketSuspended && !never.contains(it));
     let names: Vec<String> = rejections.map(|reason| format!("Rejected {reason}")).collect();

@@ -78,10 +78,6 @@ fn invariants_hold_after_every_command() {
         Rejection::SessionTimersAboveMax,
         Rejection::ReportsAboveMax,
         Rejection::HistoryArchived,
-        // Only a leader's lot resolution causes these.
-        Rejection::LotRequired,
-        Rejection::LotNotFromOrder,
-        Rejection::PartsUnknown,
     ];
     let reasons = Rejection::ALL.iter().filter(|reason| !never.contains(reason));
     let names: Vec<String> = reasons.map(|reason| format!("Rejected {reason}")).collect();

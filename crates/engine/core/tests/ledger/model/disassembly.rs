@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use counterfoil_core::Rejection;
 use counterfoil_core::command::{ChangeMaterials, DefineBom, Disassemble, MaterialChange, Salvage};
 use counterfoil_core::event::{EventBody, StockMoved};
-use counterfoil_core::types::{AssetId, StockMoveKind};
+use counterfoil_core::types::{AssetId, Code, Quantity, StockMoveKind};
 
 use super::Model;
 use super::origins::{LOT_RULES, Provenance, finished_share};
@@ -39,14 +39,25 @@ impl Model {
     pub(super) fn check_disassemble(&self, command: &Disassemble, is_salvage: bool, rejections: &mut Vec<Rejection>) {
         self.check_known(command.location, rejections);
         let Some(moves) = self.disassembled(command) else { return rejections.push(Rejection::NotALocation) };
+        let has_draws = self.resolution.as_ref().is_some_and(|resolution| !resolution.draws.is_empty());
         for moved in &moves {
             rejections.extend(self.item(moved.asset).is_none().then_some(Rejection::UnknownItem));
-            let times = moves.iter().filter(|other| other.asset == moved.asset).count();
-            rejections.extend((times > 1).then_some(Rejection::ComponentTwice));
-            self.check_goods(moved, rejections);
+            let same = moves.iter().filter(|other| other.asset == moved.asset);
+            if has_draws && moved.asset != command.product.component {
+                let quantity = Quantity(same.map(|other| other.quantity.0).sum());
+                self.check_goods(&StockMoved { quantity, ..*moved }, rejections);
+            } else {
+                rejections.extend((same.count() > 1).then_some(Rejection::ComponentTwice));
+                self.check_goods(moved, rejections);
+            }
         }
-        if self.level >= LOT_RULES && rejections.is_empty() && !self.is_built_in(command) {
+        if self.level >= LOT_RULES && !has_draws && rejections.is_empty() && !self.is_built_in(command) {
             rejections.push(Rejection::NotBuiltIn);
+        }
+        for (asset, lot, day) in self.inherited_dates() {
+            if let Some(lot) = lot {
+                self.check_receipt_expiry(asset, lot, day, rejections);
+            }
         }
         for part in command.recovered.iter().filter(|_| !is_salvage && self.is_product_blocked(command)) {
             let mut named = self.lots.iter().filter(|lot| (lot.asset, Some(lot.number)) == (part.component, part.lot));
@@ -67,10 +78,16 @@ impl Model {
 
     fn take_apart(&mut self, command: &Disassemble, provenance: Option<Provenance>) -> Vec<EventBody> {
         let mut events = Vec::new();
+        let dates = self.inherited_dates();
         for moved in self.disassembled(command).expect("checked") {
+            let date = dates.iter().rfind(|date| (date.0, date.1) == (moved.asset, moved.lot));
+            let new_lot = Code::new(&format!("L{}", self.sequence + events.len() as u64 + 1)).expect("a code");
             self.origins.next = provenance;
             let event = self.put_goods(moved);
             self.emit(&mut events, event);
+            if let Some(&(asset, lot, day)) = date {
+                events.extend(self.set_receipt_expiry(asset, lot.unwrap_or(new_lot), day));
+            }
         }
         events
     }

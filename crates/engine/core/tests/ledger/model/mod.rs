@@ -25,6 +25,7 @@ mod phases;
 mod planning;
 mod releases;
 mod replan;
+mod resolution;
 mod stops;
 mod supply;
 mod trading;
@@ -38,9 +39,9 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use counterfoil_core::Rejection;
 use counterfoil_core::command::{
-    Command, CommandKey, CreateAsset, CreateMarket, DefineBom, DefineItem, DefinePlant, FeeRates, MassCancel, OrderRef,
-    PolicyKey, PriceBands, SetCalendar, StockPolicy, Substitute, Supplier, SupplierPrice, TradingLimits, Transfer,
-    TransferMode,
+    Command, CommandKey, CreateAsset, CreateMarket, DefineBom, DefineItem, DefinePlant, FeeRates, LotResolution,
+    MassCancel, OrderRef, PolicyKey, PriceBands, SetCalendar, StockPolicy, Substitute, Supplier, SupplierPrice,
+    TradingLimits, Transfer, TransferMode,
 };
 use counterfoil_core::event::{EventBody, LegChange, SettledTrade, TradeReport};
 use counterfoil_core::production::records::{LotTerms, Purchase, PurchaseTerms};
@@ -170,6 +171,8 @@ pub struct Model {
     pub access: access::Access,
     /// The caller of the current commands.
     pub caller: PrincipalId,
+    /// The lot resolution of the current command.
+    pub resolution: Option<LotResolution>,
 }
 
 /// A kind of deadline. Simultaneous deadlines are processed in the order of these variants, then by id.
@@ -314,7 +317,11 @@ impl Model {
     }
 
     fn apply_fresh(&mut self, command: &Command) -> Expected {
-        match self.try_command(command) {
+        let result = match self.resolution.clone() {
+            Some(resolution) => self.try_resolved(command, &resolution),
+            None => self.try_command(command),
+        };
+        match result {
             Ok(mut events) => {
                 self.trigger_reached_stops(&mut events);
                 self.finish_record(&mut events);
@@ -324,6 +331,7 @@ impl Model {
             }
             Err((reasons, leg)) => {
                 let detail = leg.map(EventBody::LegRejected).or_else(|| self.missing(&command.body));
+                let detail = detail.or_else(|| self.resolution.clone().map(Box::new).map(EventBody::LotsResolved));
                 self.store_result(command, 1 + detail.iter().len());
                 Expected::Rejected(reasons, detail)
             }
