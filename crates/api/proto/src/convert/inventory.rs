@@ -26,7 +26,9 @@ two_way! {
         all_parts, work_order_id: work_order, as_made_on_day: as_made_on, part_lots = list(EXPLOSION_MAX),
     };
     // No request has a resolution. The checker reads it from an event.
-    LotResolution { rejection, lot, product_lots = list(usize::MAX), parts = list(usize::MAX), draws = list(usize::MAX) };
+    LotResolution {
+        rejection, lot, product_lots = list(usize::MAX), parts = list(usize::MAX), draws = list(usize::MAX),
+    };
     BatchDraw { work_order_id: work_order, lot, units, parts = list(usize::MAX) };
     RecoveredPart { material, expires_day: expires, source_lots = list(usize::MAX) };
     Salvage { disassemble, reason };

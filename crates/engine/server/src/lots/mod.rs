@@ -1,5 +1,5 @@
-//! The lot rules that require the history: the parts of a disassembly (`disassembly`, `allocation`), and the lot of an undone
-//! completion or a return to a supplier (`own_lots`).
+//! The lot rules that require the history: the parts of a disassembly (`disassembly`, `allocation`), and the lot of
+//! an undone completion or a return to a supplier (`own_lots`).
 //!
 //! From feature level 4, the sequencer resolves each such command, and the ledger applies the resolution. The
 //! operations resolve it beforehand too, to explain a failure and to serve clusters below that level.
