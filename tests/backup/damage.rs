@@ -162,6 +162,12 @@ async fn damage_is_survived_and_a_loss_is_accepted_until_the_volume_returns() {
     scenario.pay_and_back_up("incremental").await;
     scenario.check_restored(scenario.restore(&[]).expect("the loss is accepted")).await;
 
+    let (later_key, later_intact) = scenario.store.find(".journal.000002");
+    scenario.store.harm(&later_key, Harm::Delete);
+    let names_it = |status: &Value| status["scrub"]["problem"].as_str().unwrap().contains(".journal.000002");
+    scenario.wait_for("archive", |status| names_it(status) && status["damaged"] == damaged).await;
+    scenario.store.put(&later_key, later_intact);
+
     scenario.store.put(&key, intact);
     scenario.wait_for("archive", |status| status["lost"][0].is_null()).await;
     assert!(scenario.ctl(&read).0);

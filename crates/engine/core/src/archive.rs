@@ -97,6 +97,46 @@ impl Volume {
 }
 
 record! {
+    /// The objects of one volume whose loss an operator has accepted. Object 0 is the volume's manifest, and the chunks
+    /// follow in the manifest's order.
+    pub struct AcceptedLoss {
+        /// The volume's events.
+        pub events: EventRange,
+        /// One bit per object, up to the last lost one.
+        pub bitmap: Vec<u32>,
+    }
+}
+
+impl AcceptedLoss {
+    /// The number of the manifest, without which no other object can be read.
+    pub const MANIFEST: usize = 0;
+
+    const WORD_BITS: usize = u32::BITS as usize;
+
+    /// Returns the loss of these objects.
+    #[must_use]
+    pub fn new(events: EventRange, objects: &[usize]) -> Self {
+        let mut bitmap = vec![0_u32; objects.iter().max().map_or(0, |last| last / Self::WORD_BITS + 1)];
+        for object in objects {
+            bitmap[object / Self::WORD_BITS] |= 1 << (object % Self::WORD_BITS);
+        }
+        Self { events, bitmap }
+    }
+
+    /// Returns the loss of the manifest, and so of every event.
+    #[must_use]
+    pub fn whole(events: EventRange) -> Self {
+        Self::new(events, &[Self::MANIFEST])
+    }
+
+    /// Returns whether the loss of this object is accepted.
+    #[must_use]
+    pub fn covers(&self, object: usize) -> bool {
+        self.bitmap.get(object / Self::WORD_BITS).is_some_and(|word| (*word >> (object % Self::WORD_BITS)) & 1 == 1)
+    }
+}
+
+record! {
     /// A branch of the history that a restore or a recovery starts, like a timeline of PostgreSQL.
     #[derive(Copy)]
     pub struct Timeline {
@@ -127,10 +167,8 @@ tagged! {
         1 => AddVolume(Box<Volume>),
         /// Moves the horizons forward.
         2 => Advance(Horizons),
-        /// Records that an operator has accepted the loss of the volumes within a range.
-        3 => AcceptLoss(EventRange),
-        /// Records that the volumes within a range are intact again.
-        4 => ClearLoss(EventRange),
+        /// Replaces the accepted loss of a volume. A loss without objects ends the acceptance.
+        3 => AcceptLoss(AcceptedLoss),
         /// Starts a timeline after the last event. It applies at every feature level, because only the first node of a
         /// new cluster writes it; see [`Ledger::format_level`](crate::Ledger::format_level).
         5 => Fork(Timeline),

@@ -93,6 +93,8 @@ pub(crate) trait Subject: Send + Sync + 'static {
 struct DamagedUnit {
     /// The objects that have no intact copy.
     total: Option<DamageSummary>,
+    /// The [numbers](Damage::number) of those objects.
+    lost: Vec<usize>,
     /// The objects that the other target may have intact.
     partial: Option<DamageSummary>,
     /// When a repair last failed to remove this damage.
@@ -160,13 +162,14 @@ impl Scrub {
         self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Returns the status, without the objects that the units which satisfy `is_accepted` have lost in every target.
-    pub fn status(&self, is_accepted: &dyn Fn(&str) -> bool) -> ScrubStatus {
+    /// Returns the status, without a unit's lost objects if `is_accepted` holds for their numbers.
+    pub fn status(&self, is_accepted: &dyn Fn(&str, &[usize]) -> bool) -> ScrubStatus {
         let state = self.state();
         let mut damaged = 0;
         let mut first_damage = None;
         for (name, unit) in &state.damaged {
-            for DamageSummary { copies, first } in unit.total.iter().filter(|_| !is_accepted(name)).chain(&unit.partial)
+            for DamageSummary { copies, first } in
+                unit.total.iter().filter(|_| !is_accepted(name, &unit.lost)).chain(&unit.partial)
             {
                 damaged += copies;
                 first_damage.get_or_insert_with(|| match &unit.repair_error {
@@ -186,9 +189,11 @@ impl Scrub {
         }
     }
 
-    /// Returns the units that have an object without an intact copy.
-    pub fn incomplete_units(&self) -> Vec<String> {
-        self.state().damaged.iter().filter(|(_, unit)| unit.total.is_some()).map(|(name, _)| name.clone()).collect()
+    /// Returns the units that have objects without an intact copy, with the numbers of those objects.
+    pub fn incomplete_units(&self) -> Vec<(String, Vec<usize>)> {
+        let state = self.state();
+        let incomplete = state.damaged.iter().filter(|(_, unit)| unit.total.is_some());
+        incomplete.map(|(name, unit)| (name.clone(), unit.lost.clone())).collect()
     }
 
     /// Reports that another check has found damage in a unit.
@@ -273,13 +278,14 @@ impl Scrub {
     fn publish(&self, unit: &str, damage: &[Damage]) {
         let mut state = self.state();
         let previous = state.damaged.remove(unit);
-        let (total, partial): (Vec<_>, Vec<_>) = damage.iter().partition(|damage| damage.is_total());
+        let (total, partial): (Vec<&Damage>, Vec<&Damage>) = damage.iter().partition(|damage| damage.is_total());
         let Some(worst) = total.first().or(partial.first()) else { return };
         if previous.is_none() {
             tracing::warn!(objects = damage.len(), first = %worst, "the scrub found damaged objects");
         }
         let mut damaged = DamagedUnit {
             total: DamageSummary::of(&total),
+            lost: total.iter().map(|damage| damage.number).collect(),
             partial: DamageSummary::of(&partial),
             repair_failed_at: None,
             repair_error: None,
@@ -375,8 +381,8 @@ mod tests {
         let scrub = Scrub::new(ScrubOptions { interval: TICK, bytes_per_second_max: 0 }, vault, Suspects::default());
         let damage = scrub.until_done(&|inspector| inspector.check(&["lost", "kept"].map(spec), Extent::Contents));
         scrub.publish("volume", &damage.expect("checked"));
-        assert_eq!(scrub.status(&|_| false).damaged, 3);
-        let problem = scrub.status(&|_| true).problem();
+        assert_eq!(scrub.status(&|_, _| false).damaged, 3);
+        let problem = scrub.status(&|_, lost| lost == [1]).problem();
         assert_eq!(problem.as_deref(), Some("1 damaged object(s): in the second target, kept is missing"));
     }
 }

@@ -3,7 +3,7 @@
 use crate::errors::ApiError;
 use crate::history::ColdPool;
 use counterfoil_core::Ledger;
-use counterfoil_core::archive::EventRange;
+use counterfoil_core::archive::{AcceptedLoss, EventRange};
 use counterfoil_core::rules::ACCEPTED_LOSS_SINCE;
 use counterfoil_proto::convert::{Invalid, Reason};
 use counterfoil_proto::v1 as pb;
@@ -50,10 +50,21 @@ impl ArchiveMonitor {
             archived_time: last.last_time,
             pruned: self.readers.journal.base().last,
             failure: volumes.iter().any(|volume| !self.readers.archive.is_lost(volume)).then(|| NO_TARGET.to_owned()),
-            lost: self.readers.archive.lost().to_vec(),
+            lost: self.readers.archive.lost(),
             reads: self.readers.archive.counters(),
             ..ArchiveStatus::default()
         }
+    }
+
+    /// Returns the losses that an operator accepts by naming these events: those that this node reports now.
+    pub(crate) fn losses_within(&self, events: EventRange) -> Result<Vec<AcceptedLoss>, ApiError> {
+        let losses = self.archiver.as_ref().map_or_else(Vec::new, |archiver| archiver.losses_within(events));
+        if losses.is_empty() {
+            let reason = "starts a range in which the leader's scrub has found no lost object; if another node \
+                          reports one, transfer the leadership to that node";
+            return Err(Invalid::new("first_sequence", Reason::Malformed, reason.to_owned()).into());
+        }
+        Ok(losses)
     }
 
     pub(crate) fn index_size(&self) -> IndexSize {

@@ -300,7 +300,13 @@ impl Cluster {
         let events = EventRange { first: Sequence(request.first_sequence), last: Sequence(request.last_sequence) };
         let check = move |ledger: &Ledger| crate::archive::check_loss(ledger, events).map(|()| ledger.time());
         let time = self.reads.inspect(Consistency::Linearizable, check).await?.value?;
-        self.replica.propose_archive_step(ArchiveStep::AcceptLoss(events), time).await.map_err(ApiError::from)?;
+        let status = self.replica.status();
+        if status.role != Role::Leader {
+            return Err(ApiError::NotLeader { leader: status.leader.clone().map(|(_, node)| node.client) }.into());
+        }
+        for loss in self.archive.losses_within(events)? {
+            self.replica.propose_archive_step(ArchiveStep::AcceptLoss(loss), time).await.map_err(ApiError::from)?;
+        }
         tracing::warn!(%events, "an operator has accepted the loss of archived history");
         let lost = crate::archive::ranges(&self.archive.status().lost);
         Ok(with_audit_subject(pb::AcceptArchiveLossResponse { lost }, events.to_string()))

@@ -23,8 +23,8 @@ pub enum Verb {
         #[command(flatten)]
         key: Key,
     },
-    /// Accept that damaged volumes cannot be repaired. They then no longer raise an alarm, or block restores and
-    /// retention, and queries report their missing events as lost
+    /// Accept that the current damage of volumes cannot be repaired. It then no longer raises an alarm, or blocks
+    /// restores and retention, and queries report the missing events as lost
     AcceptLoss {
         /// First event of the damaged range, as shown by `ctl archive status`
         first: u64,

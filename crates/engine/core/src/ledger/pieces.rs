@@ -68,7 +68,7 @@ tagged! {
         13 => Volume(Sequence),
         /// The horizons and the key window.
         14 => Retention(RetentionKey),
-        /// The events of the lost volume that starts at this event.
+        /// The accepted loss of the volume that starts at this event.
         15 => LostVolume(Sequence),
         /// The [`Fork`](crate::archive::Fork) with this index.
         16 => Fork(u32),

@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use super::pieces::PieceKey;
 use super::{BrokenInvariant, HEADER_SLOT, Ledger, ensure};
-use crate::archive::{ArchiveStep, EventRange, Fork, Horizons, Timeline, Volume};
+use crate::archive::{AcceptedLoss, ArchiveStep, EventRange, Fork, Horizons, Timeline, Volume};
 use crate::codec::record;
 use crate::command::SetKeyWindow;
 use crate::event::{Effects, EventBody};
@@ -20,7 +20,7 @@ use crate::types::Sequence;
 pub struct ArchiveState {
     pub volumes: Vec<Volume>,
     pub retention: Retention,
-    pub lost: Vec<EventRange>,
+    pub lost: Vec<AcceptedLoss>,
     pub forks: Vec<Fork>,
 }
 
@@ -58,9 +58,9 @@ impl Ledger {
         &self.archive.volumes
     }
 
-    /// Returns the events of each volume whose loss an operator has accepted, oldest first.
+    /// Returns the losses that an operator has accepted, oldest first.
     #[must_use]
-    pub fn lost_volumes(&self) -> &[EventRange] {
+    pub fn lost_volumes(&self) -> &[AcceptedLoss] {
         &self.archive.lost
     }
 
@@ -105,8 +105,7 @@ impl Ledger {
                 }
             }
             _ if !self.has(Rule::AcceptedLoss) => {}
-            ArchiveStep::AcceptLoss(range) => self.set_lost(*range, true),
-            ArchiveStep::ClearLoss(range) => self.set_lost(*range, false),
+            ArchiveStep::AcceptLoss(loss) => self.accept_loss(loss),
         }
     }
 
@@ -122,7 +121,7 @@ impl Ledger {
 
     fn add_lost_volume(&mut self, volume: &Volume) {
         if self.add_volume(volume) {
-            self.set_lost(volume.events(), true);
+            self.accept_loss(&AcceptedLoss::whole(volume.events()));
             let horizons = Horizons { records: volume.last, ..self.horizons() };
             self.set_retention(Retention { horizons, ..self.archive.retention });
         }
@@ -136,16 +135,19 @@ impl Ledger {
         }
     }
 
-    fn set_lost(&mut self, range: EventRange, is_lost: bool) {
-        let volumes: Vec<_> = self.volumes().iter().map(Volume::events).filter(|it| range.contains(*it)).collect();
-        for events in &volumes {
-            self.put_pieces(PieceKey::LostVolume(events.first), is_lost.then_some(events));
+    fn accept_loss(&mut self, loss: &AcceptedLoss) {
+        if !self.is_volume(loss.events) {
+            return;
         }
-        self.archive.lost.retain(|events| !range.contains(*events));
-        if is_lost {
-            self.archive.lost.extend(volumes);
-            self.archive.lost.sort_by_key(|events| events.first);
-        }
+        let stored = Some(loss).filter(|loss| !loss.bitmap.is_empty());
+        self.put_pieces(PieceKey::LostVolume(loss.events.first), stored);
+        self.archive.lost.retain(|other| other.events != loss.events);
+        self.archive.lost.extend(stored.cloned());
+        self.archive.lost.sort_by_key(|other| other.events.first);
+    }
+
+    fn is_volume(&self, events: EventRange) -> bool {
+        self.volume_ending_at(events.last).is_some_and(|volume| volume.events() == events)
     }
 
     fn may_advance_to(&self, to: Horizons) -> bool {
@@ -190,9 +192,8 @@ impl Ledger {
             previous = Some(volume);
         }
         ensure!(self.are_valid(self.horizons()), Header, HEADER_SLOT, "a horizon is not the end of a volume");
-        for lost in self.lost_volumes() {
-            let is_volume = self.volume_ending_at(lost.last).is_some_and(|volume| volume.events() == *lost);
-            ensure!(is_volume, Header, HEADER_SLOT, "the lost {lost} are not a volume");
+        for lost in self.lost_volumes().iter().map(|loss| loss.events) {
+            ensure!(self.is_volume(lost), Header, HEADER_SLOT, "the lost {lost} are not a volume");
         }
         let fork_points = self.forks().iter().map(|fork| fork.sequence).chain([self.sequence()]);
         ensure!(fork_points.is_sorted(), Header, HEADER_SLOT, "the timelines are out of order");

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use counterfoil_core::archive::{ArchiveStep, EventRange, Horizons, Timeline, Volume};
+use counterfoil_core::archive::{AcceptedLoss, ArchiveStep, EventRange, Horizons, Timeline, Volume};
 use counterfoil_core::command::{Body, Command, CommandKey, Proposal, SetKeyWindow};
 use counterfoil_core::event::{EventBody, Outcome, Record};
 use counterfoil_core::rules::{ARCHIVE_SINCE, LEVEL_NEWEST};
@@ -86,8 +86,8 @@ fn any_step(rng: &mut Rng, bench: &Bench) -> Option<ArchiveStep> {
         2 if !volumes.is_empty() => {
             let range = EventRange { first: rng.pick(volumes).first, last: rng.pick(volumes).last };
             Some(match rng.below(3) {
-                0 => ArchiveStep::AcceptLoss(range),
-                1 => ArchiveStep::ClearLoss(range),
+                0 => ArchiveStep::AcceptLoss(AcceptedLoss::new(range, &[range.last.0 as usize])),
+                1 => ArchiveStep::AcceptLoss(AcceptedLoss::new(range, &[])),
                 _ => ArchiveStep::Fork(Timeline { id: range.last.0.into(), parent_cluster: 1 }),
             })
         }
@@ -267,7 +267,9 @@ fn losses_require_their_level_and_timelines_only_a_newer_program() {
         let mut bench = with_events(level, 4);
         assert_eq!(bench.ledger.format_level(), level);
         let fork = ArchiveStep::Fork(Timeline { id: 7, parent_cluster: 1 });
-        for step in [add(volume(0)), ArchiveStep::AcceptLoss(volume(0).events()), fork.clone(), fork] {
+        for step in
+            [add(volume(0)), ArchiveStep::AcceptLoss(AcceptedLoss::whole(volume(0).events())), fork.clone(), fork]
+        {
             bench.propose_step(step);
         }
         let restored = Bench::restored_from(&bench).ledger;

@@ -26,7 +26,7 @@ use crate::backup::BackupManager;
 use crate::errors::ProposeError;
 use crate::replica::Replica;
 use crate::scrub::{Scrub, ScrubOptions};
-use counterfoil_core::archive::{ArchiveStep, EventRange, Horizons};
+use counterfoil_core::archive::{AcceptedLoss, ArchiveStep, EventRange, Horizons};
 use counterfoil_core::codec::Encode as _;
 use counterfoil_core::command::Proposal;
 use counterfoil_core::types::Timestamp;
@@ -97,8 +97,8 @@ struct ArchiverState {
     ledger: LedgerStatus,
     /// Cancels the upload in progress.
     upload: Arc<Control>,
-    /// The volumes that count as lost, but that the scrub has found intact.
-    recovered: Vec<EventRange>,
+    /// What remains of the accepted losses of which the scrub has found objects intact.
+    reduced_losses: Vec<AcceptedLoss>,
     failures: u64,
     /// The last failure of each [`Task`], until that task succeeds.
     failure: [Option<String>; 2],
@@ -153,17 +153,16 @@ impl Archiver {
         let ArchiverInner { options, readers, .. } = self.0.as_ref();
         let (volumes, pruned) = (readers.archive.volumes(), readers.journal.base().last);
         let last = volumes.last().copied().unwrap_or_default();
-        let is_lost = |unit: &str| readers.archive.is_lost(&self.volume_named(unit).0);
-        let scrub = self.0.scrub.status(&is_lost);
-        let damaged = self.0.scrub.incomplete_units().into_iter().filter(|unit| !is_lost(unit));
+        let scrub = self.0.scrub.status(&|unit, lost| self.is_accepted(unit, lost));
+        let damaged = self.0.scrub.incomplete_units().into_iter().filter(|(unit, lost)| !self.is_accepted(unit, lost));
         let state = self.state();
         let ready = state.segments.next_volume(last.end_segment, options.volume_bytes);
         ArchiveStatus {
             target: options.target.clone(),
             second_target: options.second_target.clone(),
             scrub: Some(scrub),
-            damaged: EventRange::coalesce(damaged.map(|unit| self.volume_named(&unit).0.events())),
-            lost: readers.archive.lost().to_vec(),
+            damaged: EventRange::coalesce(damaged.map(|(unit, _)| self.volume_named(&unit).0.events())),
+            lost: readers.archive.lost(),
             volumes: volumes.len() as u64,
             archived_bytes: volumes.iter().map(|volume| volume.bytes).sum(),
             archived: last.last,

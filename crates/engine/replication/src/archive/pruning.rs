@@ -44,9 +44,9 @@ impl Archiver {
                     tracing::debug!(%error, "failed to get the sizes of the journal's segments");
                 }
                 self.advance_horizons().await;
-                let recovered = std::mem::take(&mut self.state().recovered);
-                for events in recovered {
-                    self.propose(ArchiveStep::ClearLoss(events)).await;
+                let reduced = std::mem::take(&mut self.state().reduced_losses);
+                for loss in reduced {
+                    self.propose(ArchiveStep::AcceptLoss(loss)).await;
                 }
                 sleep(INTERVAL).await;
             }
@@ -167,7 +167,8 @@ impl Archiver {
         let archive = &self.0.readers.archive;
         for &volume in archive.volumes().iter() {
             let segments = volume.first_segment..volume.end_segment;
-            if progress.retired.range(segments.clone()).next().is_none() || archive.is_lost(&volume) {
+            if progress.retired.range(segments.clone()).next().is_none() || !archive.loss_of(&volume).bitmap.is_empty()
+            {
                 continue;
             }
             self.blocking(move |inner| inner.check_volume(&volume).and_then(|()| inner.pruner.remove_retired(&volume)))

@@ -14,11 +14,11 @@ pub struct ArchiveStatus {
     pub target: String,
     /// The second target, or an empty string.
     pub second_target: String,
-    /// This node's scrub, if it has a target. It omits the volumes in `lost`.
+    /// This node's scrub, if it has a target. It omits accepted losses.
     pub scrub: Option<ScrubStatus>,
-    /// The volumes that have an object without an intact copy, except those in `lost`.
+    /// The volumes that have an object without an intact copy, unless that loss is accepted.
     pub damaged: Vec<EventRange>,
-    /// The volumes whose loss has been accepted.
+    /// The volumes that have an accepted loss.
     pub lost: Vec<EventRange>,
     /// The number of volumes.
     pub volumes: u64,

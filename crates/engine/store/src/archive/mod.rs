@@ -42,7 +42,7 @@ use crate::index::{Run, RunName};
 use crate::journal::{JournalBase, read_segment};
 use crate::{Disk, StoreError};
 use counterfoil_core::Ledger;
-use counterfoil_core::archive::{EventRange, Volume};
+use counterfoil_core::archive::{AcceptedLoss, EventRange, Volume};
 use counterfoil_core::event::RecordView;
 use counterfoil_core::types::{Sequence, Timestamp};
 use counterfoil_machine as machine;
@@ -100,8 +100,7 @@ pub struct Archive(Arc<ArchiveInner>);
 struct ArchiveInner {
     vault: Option<Arc<dyn Vault>>,
     volumes: Mutex<Arc<[Volume]>>,
-    /// The ranges whose loss has been accepted.
-    lost: Mutex<Arc<[EventRange]>>,
+    losses: Mutex<Arc<[AcceptedLoss]>>,
     suspects: Suspects,
     cache: Mutex<Cache>,
     /// Set for a bulk transfer, which retries its requests and can be cancelled.
@@ -126,7 +125,7 @@ impl Archive {
         Self(Arc::new(ArchiveInner {
             vault: self.0.vault.clone(),
             volumes: Mutex::new(self.volumes()),
-            lost: Mutex::new(self.lost()),
+            losses: Mutex::new(self.losses()),
             suspects: self.0.suspects.clone(),
             cache: Mutex::new(Cache::new(BULK_CACHE_BYTES)),
             bulk: Some(Arc::clone(control)),
@@ -155,23 +154,45 @@ impl Archive {
     /// Replaces the volumes and the accepted losses with those of the ledger.
     pub(crate) fn follow(&self, ledger: &Ledger) {
         self.set_volumes(ledger.volumes());
-        *lock(&self.0.lost) = EventRange::coalesce(ledger.lost_volumes().iter().copied()).into();
+        *lock(&self.0.losses) = Arc::from(ledger.lost_volumes());
     }
 
-    /// Returns the ranges whose loss has been accepted, oldest first.
+    pub(crate) fn losses(&self) -> Arc<[AcceptedLoss]> {
+        Arc::clone(&lock(&self.0.losses))
+    }
+
+    /// Returns the events of the volumes that have an accepted loss, oldest first.
     #[must_use]
-    pub fn lost(&self) -> Arc<[EventRange]> {
-        Arc::clone(&lock(&self.0.lost))
+    pub fn lost(&self) -> Vec<EventRange> {
+        EventRange::coalesce(self.losses().iter().map(|loss| loss.events))
     }
 
-    /// Returns whether the loss of a volume has been accepted.
+    /// Returns the accepted loss of a volume, which usually has no objects.
+    #[must_use]
+    pub fn loss_of(&self, volume: &Volume) -> AcceptedLoss {
+        let found = self.losses().iter().find(|loss| loss.events.first == volume.first).cloned();
+        found.unwrap_or_else(|| AcceptedLoss::new(volume.events(), &[]))
+    }
+
+    /// Returns whether the loss of the whole volume has been accepted.
     #[must_use]
     pub fn is_lost(&self, volume: &Volume) -> bool {
-        self.lost_range_of(volume).is_some()
+        self.loss_of(volume).covers(AcceptedLoss::MANIFEST)
     }
 
-    fn lost_range_of(&self, volume: &Volume) -> Option<EventRange> {
-        self.lost().iter().copied().find(|lost| (lost.first..=lost.last).contains(&volume.first))
+    /// Returns the error for a failed read of an object, if its loss has been accepted.
+    fn loss_error(&self, volume: &Volume, name: &str) -> Option<StoreError> {
+        let events = self.lost().into_iter().find(|lost| (lost.first..=lost.last).contains(&volume.first))?;
+        let is_accepted = self.is_lost(volume) || self.loss_of(volume).covers(self.object_number(volume, name)?);
+        is_accepted.then_some(StoreError::HistoryLost { events })
+    }
+
+    fn object_number(&self, volume: &Volume, name: &str) -> Option<usize> {
+        if name == manifest::object(volume) {
+            return Some(AcceptedLoss::MANIFEST);
+        }
+        let chunks = self.manifest(volume).ok()?.chunks(volume);
+        chunks.iter().position(|chunk| chunk.name == name).map(|index| index + 1)
     }
 
     /// Returns the objects that have failed a read on this node.
@@ -284,12 +305,14 @@ impl Archive {
             passed?;
         }
         self.0.requests.fetch_add(objects.len() as u64, Ordering::Relaxed);
-        let lost = || self.lost_range_of(volume).map(|events| StoreError::HistoryLost { events });
-        let vault = self.target().map_err(|error| lost().unwrap_or(error))?;
+        let vault =
+            self.target().map_err(|error| self.loss_error(volume, &manifest::object(volume)).unwrap_or(error))?;
         let found = self.with_retries(|| self.read_intact(vault, objects)).map_err(|error| {
             self.0.failures.fetch_add(1, Ordering::Relaxed);
             let is_damage = !matches!(error, BackupError::Target { .. } | BackupError::Stopped);
-            lost().filter(|_| is_damage).unwrap_or_else(|| describe(error))
+            let has_failed = |object: &&ObjectSpec| is_damage && error.object().is_none_or(|name| name == object.name);
+            let lost = objects.iter().filter(has_failed).find_map(|object| self.loss_error(volume, &object.name));
+            lost.unwrap_or_else(|| describe(error))
         })?;
         self.0.bytes.fetch_add(found.iter().map(|bytes| bytes.len() as u64).sum(), Ordering::Relaxed);
         Ok(found)

@@ -11,7 +11,7 @@ use crate::file::Access;
 use crate::index::RunName;
 use crate::journal::{JournalBase, read_segment};
 use crate::{Disk, StoreError};
-use counterfoil_core::archive::Volume;
+use counterfoil_core::archive::{AcceptedLoss, Volume};
 
 /// The size of one read of an index run.
 const READ_BYTES: usize = 1 << 20;
@@ -44,6 +44,9 @@ pub fn inspect_volume(
 ) -> Result<Vec<Damage>, BackupError> {
     inspector.list(&[&manifest::directory(volume)])?;
     let mut damage = inspector.check(&[manifest::spec(volume)], Extent::Contents)?;
+    if let Some(manifest) = damage.first_mut() {
+        manifest.number = AcceptedLoss::MANIFEST;
+    }
     if !damage.iter().any(Damage::is_unavailable) {
         let chunks = read_manifest(inspector.vault(), volume)?.chunks(volume);
         // The manifest comes last, so that a repair writes it last, as an upload does.

@@ -110,6 +110,8 @@ impl Suspects {
 pub struct Damage {
     /// The object.
     pub object: ObjectSpec,
+    /// The object's position among those that were checked together, from 1. A volume's manifest has 0.
+    pub number: usize,
     /// The problem in each damaged target, by the target's index. Never empty.
     problems: Vec<(usize, BackupError)>,
     target_count: usize,
@@ -260,13 +262,14 @@ impl<'a> Inspector<'a> {
     pub fn check(&mut self, objects: &[ObjectSpec], extent: Extent) -> Result<Vec<Damage>, BackupError> {
         let are_small = objects.iter().all(|object| object.bytes.is_none_or(|bytes| bytes <= SMALL_OBJECT_BYTES));
         let mut damage = Vec::new();
-        for group in objects.chunks(if are_small { CONCURRENT_READS } else { 1 }) {
+        let group_len = if are_small { CONCURRENT_READS } else { 1 };
+        for (index, group) in objects.chunks(group_len).enumerate() {
             if extent == Extent::Contents && group.len() > 1 && self.reads_intact(group) {
                 self.any_responds()?;
                 continue;
             }
-            for object in group {
-                damage.extend(self.check_object(object, extent));
+            for (number, object) in (index * group_len + 1..).zip(group) {
+                damage.extend(self.check_object(object, number, extent));
                 self.any_responds()?;
             }
         }
@@ -283,7 +286,7 @@ impl<'a> Inspector<'a> {
         })
     }
 
-    fn check_object(&mut self, object: &ObjectSpec, extent: Extent) -> Option<Damage> {
+    fn check_object(&mut self, object: &ObjectSpec, number: usize, extent: Extent) -> Option<Damage> {
         let is_suspect = self.suspects.lock().names.contains(&object.name);
         let mut problems = Vec::new();
         for (index, target) in self.targets.iter_mut().enumerate().filter(|(_, target)| target.outage.is_none()) {
@@ -317,7 +320,7 @@ impl<'a> Inspector<'a> {
             self.suspects.add(&object.name);
         }
         let checked_count = self.targets.iter().filter(|target| target.outage.is_none()).count();
-        Some(Damage { object: object.clone(), problems, target_count: self.targets.len(), checked_count })
+        Some(Damage { object: object.clone(), number, problems, target_count: self.targets.len(), checked_count })
     }
 
     /// Repairs what another target has intact, and returns the rest.

@@ -261,9 +261,9 @@ pub struct Manifest {
     /// The timelines that restores and recoveries have started, oldest first.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub timelines: Vec<TimelineFacts>,
-    /// The first and last event of each archived range whose loss an operator has accepted.
+    /// The first event and the bitmap of each [accepted loss](counterfoil_core::archive::AcceptedLoss).
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub lost: Vec<(u64, u64)>,
+    pub lost: Vec<(u64, Vec<u32>)>,
     /// The backup's journal starts after this event.
     pub journal_after: u64,
     /// The backup's log starts after this point.

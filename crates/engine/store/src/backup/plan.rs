@@ -48,8 +48,8 @@ pub struct Plan<'a> {
     pub keys: Option<Vec<&'a Manifest>>,
     /// All backups, including damaged ones, any of which may replace a part with command ids.
     pub all: &'a [Manifest],
-    /// The first and last event of each archived range whose loss had been accepted by the newest backup.
-    pub lost: &'a [(u64, u64)],
+    /// The [accepted losses](Manifest::lost) of the newest backup.
+    pub lost: &'a [(u64, Vec<u32>)],
     /// The backups that provide the journal from the base up to the image.
     pub journal: Vec<&'a Manifest>,
     /// The backups that provide the log after the image.

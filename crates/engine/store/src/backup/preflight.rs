@@ -8,7 +8,7 @@ use super::vault::Vault;
 use super::{BackupError, Control, point};
 use crate::archive::Archive;
 use crate::archive::verify::{hides_events, inspect_volume};
-use counterfoil_core::archive::{EventRange, Volume};
+use counterfoil_core::archive::{AcceptedLoss, EventRange, Volume};
 use counterfoil_core::types::Sequence;
 
 const NO_ARCHIVE: &str = "no archive is configured; copy the [archive] section (target, options and key_file) from the \
@@ -49,10 +49,15 @@ pub fn preflight(
     let mut unaccepted = Vec::new();
     let mut first_reason = None;
     for volume in &volumes {
-        let Some(reason) = why_unavailable(inspector.as_mut(), volume) else { continue };
+        let unavailable = unavailable_objects(inspector.as_mut(), volume);
+        if unavailable.is_empty() {
+            continue;
+        }
         control.check()?;
         missing.push(volume.events());
-        if !plan.lost.iter().any(|(first, last)| (*first..=*last).contains(&volume.first.0)) {
+        let bitmap = plan.lost.iter().find(|(first, _)| *first == volume.first.0).map(|(_, bitmap)| bitmap.clone());
+        let accepted = AcceptedLoss { events: volume.events(), bitmap: bitmap.unwrap_or_default() };
+        if let Some((_, reason)) = unavailable.into_iter().find(|(number, _)| !accepted.covers(*number)) {
             unaccepted.push(volume.events());
             first_reason.get_or_insert(reason);
         }
@@ -63,10 +68,14 @@ pub fn preflight(
     }
 }
 
-fn why_unavailable(inspector: Option<&mut Inspector<'_>>, volume: &Volume) -> Option<String> {
-    let Some(inspector) = inspector else { return Some(NO_ARCHIVE.to_owned()) };
+/// Returns the number of each object without which events cannot be read, with the cause.
+fn unavailable_objects(inspector: Option<&mut Inspector<'_>>, volume: &Volume) -> Vec<(usize, String)> {
+    let Some(inspector) = inspector else { return vec![(AcceptedLoss::MANIFEST, NO_ARCHIVE.to_owned())] };
     match inspect_volume(inspector, volume, Extent::Listing) {
-        Ok(damage) => damage.iter().find(|it| hides_events(it) && it.is_unavailable()).map(ToString::to_string),
-        Err(error) => Some(crate::archive::describe(error).to_string()),
+        Ok(damage) => {
+            let unavailable = damage.iter().filter(|it| hides_events(it) && it.is_unavailable());
+            unavailable.map(|it| (it.number, it.to_string())).collect()
+        }
+        Err(error) => vec![(AcceptedLoss::MANIFEST, crate::archive::describe(error).to_string())],
     }
 }

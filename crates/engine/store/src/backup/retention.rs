@@ -70,7 +70,7 @@ impl Retention<'_> {
         let young = catalogue.backups.iter().filter(|manifest| !(self.has_age)(manifest, self.policy.ms));
         let mut pinned: BTreeSet<&str> = young.map(|manifest| manifest.id.as_str()).collect();
         // A backup may have the last copy of events whose loss was accepted, even if no repair can use it.
-        for lost in self.readers.archive.lost().iter() {
+        for lost in self.readers.archive.lost() {
             let has_events = |it: &&Manifest| it.journal_after < lost.last.0 && lost.first.0 <= it.end.sequence;
             pinned.extend(catalogue.backups.iter().filter(has_events).map(|manifest| manifest.id.as_str()));
         }
@@ -158,7 +158,8 @@ impl Retention<'_> {
             }
             let damage = inspect_volume(&mut inspector, volume, extent)?;
             inspector.all_responded()?;
-            if let Some(damage) = damage.first() {
+            let accepted = archive.loss_of(volume);
+            if let Some(damage) = damage.iter().find(|damage| !accepted.covers(damage.number)) {
                 return Ok(Some((volume.last.0, damage.to_string())));
             }
         }

@@ -334,7 +334,7 @@ fn scope<'a>(
         base,
         first_time: first_time.map(|time| time.0),
         timelines: origin.readers.timelines.forks().iter().map(Into::into).collect(),
-        lost: origin.readers.archive.lost().iter().map(|events| (events.first.0, events.last.0)).collect(),
+        lost: origin.readers.archive.losses().iter().map(|loss| (loss.events.first.0, loss.bitmap.clone())).collect(),
         journal_after: parent.map_or(0, |parent| parent.end.sequence).max(archived),
         log_after,
         end: mark(&origin.readers.journal, Some(end.position), end.sequence)?,

@@ -20,7 +20,7 @@ mod venue;
 use std::fmt::Write;
 use std::path::PathBuf;
 
-use counterfoil_core::archive::{ArchiveStep, EventRange, Horizons, Timeline};
+use counterfoil_core::archive::{AcceptedLoss, ArchiveStep, EventRange, Horizons, Timeline};
 use counterfoil_core::command::Command;
 use counterfoil_core::event::{EventBody, Outcome};
 use counterfoil_core::rules::LEVEL_NEWEST;
@@ -109,8 +109,8 @@ impl Transcript {
             self.fork();
             return Ok(());
         }
-        if let Some((verb @ ("lost" | "found"), range)) = line.split_once(' ') {
-            return self.set_lost(range, verb == "lost");
+        if let Some(numbers) = line.strip_prefix("lost ") {
+            return self.set_lost(numbers);
         }
         if matches!(line, "archive" | "forget") {
             self.move_horizon(line == "archive");
@@ -187,12 +187,18 @@ impl Transcript {
         }
     }
 
-    fn set_lost(&mut self, range: &str, is_lost: bool) -> Result<(), String> {
-        let (first, last) = range.split_once(' ').ok_or("expected two sequences")?;
-        let event = |text: &str| text.parse().map(Sequence).map_err(|_| format!("invalid sequence {text}"));
-        let range = EventRange { first: event(first)?, last: event(last)? };
-        self.bench.propose_step(if is_lost { ArchiveStep::AcceptLoss(range) } else { ArchiveStep::ClearLoss(range) });
-        let lost: Vec<String> = self.bench.ledger.lost_volumes().iter().map(ToString::to_string).collect();
+    fn set_lost(&mut self, numbers: &str) -> Result<(), String> {
+        let numbers: Result<Vec<usize>, _> = numbers.split(' ').map(str::parse::<usize>).collect();
+        let Ok([first, last, objects @ ..]) = numbers.as_deref() else {
+            return Err("expected two sequences and the numbers of objects".to_owned());
+        };
+        let events = EventRange { first: Sequence(*first as u64), last: Sequence(*last as u64) };
+        self.bench.propose_step(ArchiveStep::AcceptLoss(AcceptedLoss::new(events, objects)));
+        let describe = |loss: &AcceptedLoss| {
+            let objects: Vec<usize> = (0..loss.bitmap.len() * 32).filter(|object| loss.covers(*object)).collect();
+            format!("objects {objects:?} of {}", loss.events)
+        };
+        let lost: Vec<String> = self.bench.ledger.lost_volumes().iter().map(describe).collect();
         let _ = writeln!(self.out, "  lost: {}", if lost.is_empty() { "nothing".to_owned() } else { lost.join(", ") });
         Ok(())
     }

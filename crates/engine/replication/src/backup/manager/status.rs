@@ -55,7 +55,7 @@ impl BackupManager {
         BackupStatus {
             target: self.shared.options.target.clone(),
             second_target: self.shared.options.second_target.clone(),
-            scrub: self.shared.scrub.status(&|_| false),
+            scrub: self.shared.scrub.status(&|_, _| false),
             backups: catalogue.backups.len(),
             newest_good: newest_good.map(|manifest| (manifest.id.clone(), age(manifest.begun_ms))),
             recovery_rate: trials.max_by_key(|finding| finding.at_ms).map(Finding::recovery_rate),

@@ -3,6 +3,7 @@
 use super::*;
 use crate::archive::repair::{RecordSources, RepairSources, repair};
 use crate::backup::restore::Gaps;
+use counterfoil_core::archive::AcceptedLoss;
 
 /// Returns the first object whose name contains `kind`.
 pub fn object_of(vault: &MemoryVault, kind: &str) -> String {
@@ -73,12 +74,35 @@ fn an_accepted_loss_is_reported_by_reads_and_blocks_nothing() {
     store.discard("archive").expect("removed");
     let journal = node.engine().readers().journal;
     assert!(matches!(journal.record_at(Sequence(1)), Err(StoreError::Archive { .. })));
-    node.step(ArchiveStep::AcceptLoss(volume.events()));
+    node.step(ArchiveStep::AcceptLoss(AcceptedLoss::whole(volume.events())));
     assert!(matches!(journal.record_at(Sequence(1)), Err(StoreError::HistoryLost { .. })));
     node.work();
     node.archive();
     node.back_up(&vault, Kind::Full);
     assert_eq!(node.replace(&vault, Tolerance::Nothing).expect("restored").events, [volume.events()]);
+}
+
+#[test]
+fn an_acceptance_does_not_cover_a_later_loss_in_its_volume() {
+    let (mut node, store, vault) = started();
+    let volume = node.archive();
+    // Object 1 is the first chunk of events, and object 2 is its block index.
+    store.harm(&object_of(&store, ".contents."), Harm::Delete);
+    node.step(ArchiveStep::AcceptLoss(AcceptedLoss::new(volume.events(), &[2])));
+    node.work();
+    node.back_up(&vault, Kind::Full);
+    store.harm(&object_of(&store, ".journal."), Harm::Delete);
+    let archive = node.engine().readers().archive;
+    let read = || archive.for_bulk_transfer(&Arc::default()).for_each_record(&volume, |_| Ok(()));
+    assert!(matches!(node.replace(&vault, Tolerance::Nothing), Err(BackupError::Archive { .. })));
+
+    node.step(ArchiveStep::AcceptLoss(AcceptedLoss::new(volume.events(), &[1, 2])));
+    assert!(matches!(read(), Err(StoreError::HistoryLost { .. })));
+    node.work();
+    node.back_up(&vault, Kind::Full);
+    assert_eq!(node.replace(&vault, Tolerance::Nothing).expect("restored").events, [volume.events()]);
+    store.harm(&object_of(&store, "/manifest"), Harm::Delete);
+    assert!(matches!(read(), Err(StoreError::Archive { .. })));
 }
 
 #[test]
@@ -201,7 +225,7 @@ fn a_backup_with_events_of_an_accepted_loss_does_not_expire() {
     let copy = node.back_up(&vault, Kind::Full);
     let volume = node.archive();
     store.discard("archive").expect("removed");
-    node.step(ArchiveStep::AcceptLoss(volume.events()));
+    node.step(ArchiveStep::AcceptLoss(AcceptedLoss::whole(volume.events())));
     node.work();
     node.back_up(&vault, Kind::Full);
     node.work();
