@@ -133,13 +133,14 @@ pub fn catalogue_of(vault: &dyn Vault, cluster: Option<&str>) -> Result<(Catalog
             || lineage.to_string().eq_ignore_ascii_case(name)
     };
     let inventory = Inventory::read(vault, &Inventory::default())?;
-    let (catalogue, problems) = inventory.select(|lineage| cluster.is_none_or(|name| is_named(lineage, name)));
+    let (mut catalogue, mut problems) = inventory.select(|lineage| cluster.is_none_or(|name| is_named(lineage, name)));
     if let Some(id) = cluster.filter(|id| catalogue.backups.is_empty() && u128::from_str_radix(id, 16).is_ok())
         && let Some(original) = Lineage::find_original(vault, &inventory.select(|_| true).0, id)?
     {
-        return Ok(inventory.select(|lineage| *lineage == original));
+        (catalogue, problems) = inventory.select(|lineage| *lineage == original);
     }
     check_single_cluster(&catalogue)?;
+    problems.retain(|problem| cluster.is_none() || !catalogue.is_unrelated(problem));
     Ok((catalogue, problems))
 }
 

@@ -8,8 +8,8 @@ use tokio::sync::Notify;
 use super::failures::Failures;
 use counterfoil_core::injected_bugs::{self, Bug};
 use counterfoil_store::backup::check::Depth;
-use counterfoil_store::backup::{Kind, new_id};
-use counterfoil_store::identity::NodeId;
+use counterfoil_store::backup::{Kind, id_suffix, new_id};
+use counterfoil_store::identity::{ClusterId, NodeId};
 
 /// The task that a backup job performs.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -103,8 +103,8 @@ pub enum DeclineReason {
 
 #[derive(Debug, Default)]
 struct QueueState {
-    /// This node's id, once a backup manager runs on it.
-    node_id: Option<NodeId>,
+    /// This node's id and cluster, once a backup manager runs on it.
+    identity: Option<(NodeId, ClusterId)>,
     lanes: [LaneQueue; 2],
 }
 
@@ -129,8 +129,8 @@ impl BackupJobs {
     }
 
     /// Starts accepting jobs.
-    pub fn open(&self, node: NodeId) {
-        self.lock().node_id = Some(node);
+    pub fn open(&self, node: NodeId, cluster: ClusterId) {
+        self.lock().identity = Some((node, cluster));
     }
 
     /// Queues a job. `now_ms` is cluster time in milliseconds since the Unix epoch, if it is known. Returns the id of
@@ -140,7 +140,7 @@ impl BackupJobs {
     /// Returns [`DeclineReason`] if the job cannot be queued.
     pub fn put(&self, work: Work, trigger: Trigger, now_ms: Option<u64>) -> Result<String, DeclineReason> {
         let (mut state, lane) = (self.lock(), work.lane());
-        let node = state.node_id.ok_or(DeclineReason::NoTarget)?;
+        let (node, cluster) = state.identity.ok_or(DeclineReason::NoTarget)?;
         let waiting = &mut state.lanes[lane as usize];
         let may_have_started = trigger == Trigger::Schedule || injected_bugs::is_active(Bug::RunningBackupReused);
         let running = waiting.running.iter().filter(|_| may_have_started);
@@ -151,7 +151,9 @@ impl BackupJobs {
             return Err(DeclineReason::Busy);
         }
         let backup = match &work {
-            Work::BackUp(kind) => new_id(*kind, node, now_ms.ok_or(DeclineReason::TimeUnknown)?),
+            Work::BackUp(kind) => {
+                new_id(*kind, node, now_ms.ok_or(DeclineReason::TimeUnknown)?) + id_suffix(cluster).as_str()
+            }
             Work::Check(id, _) => id.clone(),
         };
         waiting.queue.push_back(Job { work, backup: backup.clone() });
@@ -189,7 +191,7 @@ mod tests {
     #[tokio::test]
     async fn a_request_shares_a_queued_job_but_not_a_running_one() {
         let jobs = BackupJobs::default();
-        jobs.open(NodeId(3));
+        jobs.open(NodeId(3), ClusterId(1));
         let request = |now_ms| jobs.put(Work::BackUp(Kind::Full), Trigger::Request, Some(now_ms));
         let first = request(1).expect("accepted");
         assert_eq!(request(2), Err(DeclineReason::Duplicate { backup: first.clone() }));
@@ -202,7 +204,7 @@ mod tests {
         let jobs = BackupJobs::default();
         let full = Work::BackUp(Kind::Full);
         assert_eq!(jobs.put(full.clone(), Trigger::Schedule, Some(1)), Err(DeclineReason::NoTarget));
-        jobs.open(NodeId(3));
+        jobs.open(NodeId(3), ClusterId(1));
         assert_eq!(jobs.put(full.clone(), Trigger::Schedule, None), Err(DeclineReason::TimeUnknown));
         let backup = jobs.put(full.clone(), Trigger::Schedule, Some(1)).expect("accepted");
         let duplicate = Err(DeclineReason::Duplicate { backup: backup.clone() });

@@ -6,7 +6,8 @@ use super::check::Finding;
 use super::manifest::Manifest;
 use super::plan::Catalogue;
 use super::vault::{CHECKS, MANIFESTS, PARTS, PENDING, Vault, read_intact};
-use super::{BackupError, Lineage, begun_ms, ids_in, is_id, pending};
+use super::{BackupError, Lineage, begun_ms, ids_in, is_foreign, is_id, pending};
+use crate::identity::ClusterId;
 use counterfoil_core::rules::TIMELINES_SINCE;
 
 /// Reads all backups in a vault that only one ledger uses. See [`Inventory::select`].
@@ -21,6 +22,8 @@ pub fn read_catalogue(vault: &dyn Vault) -> Result<(Catalogue, Vec<BackupError>)
 #[derive(Debug, Default)]
 pub struct Inventory {
     ids: BTreeSet<String>,
+    /// The backups of other clusters with other encryption settings, which are not read again.
+    undecryptable: BTreeSet<String>,
     backups: Vec<Manifest>,
     /// The damaged manifests, each with its lineage if a check result has it.
     problems: Vec<(BackupError, Option<Lineage>)>,
@@ -32,17 +35,36 @@ impl Inventory {
     /// # Errors
     /// Returns [`BackupError::Target`], or [`BackupError::Key`] if no manifest can be decrypted.
     pub fn read(vault: &dyn Vault, cached: &Self) -> Result<Self, BackupError> {
+        Self::read_for(vault, cached, None)
+    }
+
+    /// Like [`Self::read`], but ignores the backups of clusters other than `own` that cannot be decrypted.
+    ///
+    /// # Errors
+    /// Same as [`Self::read`].
+    pub fn read_for(vault: &dyn Vault, cached: &Self, own: Option<ClusterId>) -> Result<Self, BackupError> {
+        let mut undecryptable = cached.undecryptable.clone();
         let cached: BTreeMap<&str, &Manifest> = cached.backups.iter().map(|it| (it.id.as_str(), it)).collect();
         let known = cached.values().filter(|manifest| has_markers(manifest)).map(|manifest| manifest.id.clone());
         let ids = backup_ids(vault, known.collect())?;
         let mut backups = Vec::new();
         let mut problems = Vec::new();
         let mut key_error = None;
+        undecryptable.retain(|id| ids.contains(id));
         for id in &ids {
+            if undecryptable.contains(id) {
+                continue;
+            }
             match cached.get(id.as_str()).map_or_else(|| read_manifest(vault, id), |manifest| Ok((*manifest).clone())) {
                 Ok(manifest) => backups.push(manifest),
                 Err(error @ BackupError::Target { .. }) => return Err(error),
                 Err(BackupError::Missing { .. }) if pending::is_withdrawn(vault, id)? => {}
+                // With a key, an unencrypted manifest reads as corrupt. Its check result is then unreadable too.
+                Err(BackupError::Key { .. } | BackupError::Corrupt { .. })
+                    if own.is_some_and(|own| is_foreign(id, own)) && Finding::load(vault, id)?.is_none() =>
+                {
+                    undecryptable.insert(id.clone());
+                }
                 Err(BackupError::Key { reason }) => {
                     let part = Manifest::object(id);
                     problems.push((BackupError::Unreadable { part, reason: reason.clone() }, None));
@@ -55,7 +77,7 @@ impl Inventory {
         if let Some(error) = key_error.filter(|_| backups.is_empty()) {
             return Err(error);
         }
-        Ok(Self { ids, backups, problems })
+        Ok(Self { ids, undecryptable, backups, problems })
     }
 
     /// Returns the selected backups, and an error for each damaged or lost manifest that may be one of theirs.
@@ -95,6 +117,13 @@ fn has_markers(manifest: &Manifest) -> bool {
 }
 
 impl Catalogue {
+    /// Returns whether the manifest that [`Inventory::read`] failed to read is of another cluster than these backups.
+    #[must_use]
+    pub fn is_unrelated(&self, problem: &BackupError) -> bool {
+        let cluster = self.newest().and_then(|newest| newest.cluster_after_forks(newest.timelines.len()));
+        problem.object().zip(cluster).is_some_and(|(object, cluster)| is_foreign(object, cluster))
+    }
+
     /// Returns the problem if a backup after the newest one has lost everything but its parts.
     ///
     /// # Errors
@@ -127,5 +156,39 @@ impl Catalogue {
         // A backup that was requested later has all that the other one promised, unless its clock was ahead.
         let newest_ms = begun_ms(&newest.id).filter(|requested| *requested <= counterfoil_machine::unix_ms());
         begun_ms(id).zip(newest_ms).is_none_or(|(requested, newest)| requested >= newest)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::sync::Arc;
+
+    use super::super::encryption::{EncryptedVault, EncryptionKey};
+    use super::super::manifest::{hex128, sample};
+    use super::super::testing::MemoryVault;
+    use super::super::{Kind, id_suffix, new_id};
+    use super::*;
+    use crate::identity::NodeId;
+
+    fn store(vault: &dyn Vault, cluster: u128) {
+        let id = new_id(Kind::Full, NodeId(1), 0) + id_suffix(ClusterId(cluster)).as_str();
+        let manifest = Manifest { cluster: hex128(cluster), ..sample(&id) };
+        vault.put(&Manifest::object(&id), manifest.encode().into()).expect("written");
+    }
+
+    #[test]
+    fn only_a_clusters_own_backups_require_its_key() {
+        let plain = Arc::new(MemoryVault::default());
+        let own = EncryptedVault::new(plain.clone(), EncryptionKey::generate());
+        store(plain.as_ref(), 1);
+        store(&EncryptedVault::new(plain.clone(), EncryptionKey::generate()), 2);
+        let read = |cluster: u128| Inventory::read_for(&own, &Inventory::default(), Some(ClusterId(cluster)));
+        assert!(read(3).expect("read").problems.is_empty());
+        assert!(matches!(read(2), Err(BackupError::Key { .. })));
+
+        store(&own, 3);
+        let (catalogue, problems) = read_catalogue(&own).expect("read");
+        assert_eq!(problems.iter().filter(|problem| catalogue.is_unrelated(problem)).count(), 2);
+        assert!(!catalogue.is_unrelated(&BackupError::Missing { part: Manifest::object(&catalogue.backups[0].id) }));
     }
 }

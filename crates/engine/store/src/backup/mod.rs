@@ -69,7 +69,7 @@ pub use lineage::Lineage;
 pub use manifest::{Kind, Manifest};
 pub use part::Entry;
 
-use crate::identity::NodeId;
+use crate::identity::{ClusterId, NodeId};
 use counterfoil_core::types::Timestamp;
 use counterfoil_machine as machine;
 
@@ -85,6 +85,17 @@ const READ_BYTES: usize = 4 << 20;
 pub fn new_id(kind: Kind, node: NodeId, now_ms: u64) -> String {
     let time = date(now_ms).format("%Y%m%dT%H%M%S%3fZ");
     format!("{time}-{kind}-n{node}-{:08x}", machine::random() as u32)
+}
+
+/// Returns the suffix of a cluster's backup ids. It shows whose a backup is without the encryption key.
+#[must_use]
+pub fn id_suffix(cluster: ClusterId) -> String {
+    format!("x{}", &blake3::hash(&cluster.0.to_le_bytes()).to_hex().as_str()[..8])
+}
+
+/// Returns whether a backup id has the [suffix](id_suffix) of another cluster. The ids of earlier releases have none.
+fn is_foreign(id: &str, cluster: ClusterId) -> bool {
+    id.rsplit('-').next().is_some_and(|last| last.contains('x') && !last.ends_with(&id_suffix(cluster)))
 }
 
 /// Returns whether a name has the form that [`new_id`] gives it.

@@ -104,7 +104,7 @@ impl BackupManager {
     /// Starts accepting jobs. The node must run [`Self::poll_target`], [`Self::work`] and [`Self::purge_log_loop`].
     #[must_use]
     pub fn new(options: BackupManagerOptions, cluster: ClusterId, replica: Replica, readers: Readers) -> Self {
-        replica.backup_jobs().open(identity::NodeId(replica.status().node));
+        replica.backup_jobs().open(identity::NodeId(replica.status().node), cluster);
         let suspects = Suspects::default();
         let inner = ManagerInner {
             hold: Hold::new(options.log_bytes_max),
@@ -253,7 +253,7 @@ impl BackupManager {
 
     fn read_inventory(&self) -> Result<Inventory, BackupError> {
         let cached = Arc::clone(&self.manager_state().inventory);
-        Inventory::read(self.shared.options.vault.as_ref(), &cached)
+        Inventory::read_for(self.shared.options.vault.as_ref(), &cached, Some(self.shared.cluster))
     }
 
     /// Selects the backups of this timeline. An earlier restore or recovery may have had the same cluster name.

@@ -130,7 +130,8 @@ impl BackupManager {
     /// Test-restores a backup. Like a real restore, it uses nothing that this node has cached.
     fn test_restore(&self, id: &str, control: &Control) -> Result<bool, BackupError> {
         let BackupManagerOptions { vault, scratch, disk, trial_state_bytes_max, .. } = &self.shared.options;
-        let (catalogue, _) = self.own_backups(&Inventory::read(vault.as_ref(), &Inventory::default())?);
+        let inventory = Inventory::read_for(vault.as_ref(), &Inventory::default(), Some(self.shared.cluster))?;
+        let (catalogue, _) = self.own_backups(&inventory);
         let archive = &self.shared.readers.archive;
         let scratch = Scratch { scratch_dir: scratch, disk, archive, state_bytes_max: *trial_state_bytes_max };
         trial(vault.as_ref(), &catalogue, id, scratch, control)
