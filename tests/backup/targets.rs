@@ -66,7 +66,19 @@ async fn no_backup_builds_on_a_part_that_is_listed_but_unreadable() {
         wait_for_scrub_problem(&cluster, &full).await;
         let (next, _) = pay_and_back_up(&cluster, payment + 1, "incremental").await;
         cluster.ctl_json(&["backup", "verify", &next, "--trial", "--wait", "60"]);
+        assert_eq!(cluster.ctl_json(&["backup", "status"])["test_restore_incomplete"], false);
     }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_test_restore_that_does_not_build_the_state_does_not_pass() {
+    let dir = tempfile::tempdir().unwrap();
+    let (cluster, _) = cluster_of(1, &format!("{UNSCHEDULED}target = {:?}\ntrial_state_mib = 0\n", dir.path())).await;
+    let (id, _) = pay_and_back_up(&cluster, 100, "full").await;
+    let (_, out, error) =
+        run(&["ctl", "--endpoint", &cluster.running_endpoints(), "backup", "verify", &id, "--trial", "--wait", "60"]);
+    assert!(out.contains("test restore incomplete"), "{out}{error}");
+    assert_eq!(cluster.ctl_json(&["backup", "status"])["test_restore_incomplete"], true);
 }
 
 #[tokio::test(flavor = "multi_thread")]

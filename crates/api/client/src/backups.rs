@@ -102,3 +102,17 @@ pub fn describe_scrub(scrub: &api::ScrubStatus) -> String {
     };
     format!("{pass}; {} object(s) repaired; {health}", scrub.repaired_objects)
 }
+
+/// The warning about a test restore that did not build the state.
+pub const TEST_RESTORE_INCOMPLETE: &str = "the last test restore was incomplete: it did not build the state; raise \
+    `backup.trial_state_mib`, or run `counterfoil backup verify --trial` on another machine";
+
+/// Describes the result of a test restore. Only one that has built the state has passed.
+#[must_use]
+pub fn describe_test_restore(check: &api::BackupCheck) -> &str {
+    match check.problem.as_str() {
+        "" if check.log_applied => "passed",
+        "" => "incomplete (log not replayed)",
+        problem => problem,
+    }
+}

@@ -54,7 +54,7 @@ pub struct Observation<'a> {
     pub all_queried: bool,
     /// Statuses from the previous observation. Error rates are checked only for the nodes listed here.
     pub previous: Vec<&'a Status>,
-    /// The `alarm` field of the backup status; empty if there is no alarm or it is unknown.
+    /// The alarm of the backup status, or else a warning about the test restore; empty if there is none or it is unknown.
     pub backup_alarm: &'a str,
     /// Whether the backup status shows that no backup target is configured.
     pub backups_unconfigured: bool,
@@ -81,6 +81,9 @@ impl<'a> Observation<'a> {
     /// Sets the backup status; `None` if it is unknown, for example without the permission to read it.
     pub fn set_backup_status(&mut self, status: Option<&'a api::GetBackupStatusResponse>) {
         self.backup_alarm = status.map_or("", |status| status.alarm.as_str());
+        if self.backup_alarm.is_empty() && status.is_some_and(|status| status.test_restore_incomplete) {
+            self.backup_alarm = crate::backups::TEST_RESTORE_INCOMPLETE;
+        }
         self.backups_unconfigured = status.is_some_and(|status| status.target.is_empty());
     }
 
@@ -348,6 +351,16 @@ mod tests {
         let mut nodes = cluster();
         leaderless(&mut nodes[0], LEADERLESS_PER_HOUR_MAX);
         assert!(Observation::new(&nodes[0], &nodes).findings().is_empty());
+    }
+
+    #[test]
+    fn an_incomplete_test_restore_is_a_warning() {
+        let nodes = cluster();
+        let target = "/backups".to_owned();
+        let status = api::GetBackupStatusResponse { target, test_restore_incomplete: true, ..Default::default() };
+        let mut observation = Observation::new(&nodes[0], &nodes);
+        observation.set_backup_status(Some(&status));
+        assert!(messages(&observation)[0].contains("did not build the state"));
     }
 
     #[test]

@@ -191,6 +191,7 @@ impl Backups {
             second_target: status.second_target,
             scrub: Some(scrub_status(&status.scrub)),
             backups: status.backups as u64,
+            test_restore_incomplete: status.test_restore_incomplete,
             newest_good_id,
             newest_good_age_ms: millis(age),
             alarm: status.alarm.unwrap_or_default(),

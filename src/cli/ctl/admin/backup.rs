@@ -5,7 +5,9 @@ use std::time::Duration;
 use crate::cli::ctl::base::words::{BackupKind, or_none};
 use crate::cli::ctl::base::{CliError, Context, print, warn};
 use crate::cli::table::{Facts, Table, nonzero, time, time_ms};
-use crate::client::backups::{PendingVerification, WaitError, describe_scrub};
+use crate::client::backups::{
+    PendingVerification, TEST_RESTORE_INCOMPLETE, WaitError, describe_scrub, describe_test_restore,
+};
 use crate::client::{api, notation};
 
 #[derive(Debug, clap::Subcommand)]
@@ -105,8 +107,7 @@ async fn print_backups(context: &mut Context, backups: &[api::Backup]) -> Result
         None => "no".to_owned(),
         Some(check) if !check.problem.is_empty() => check.problem.clone(),
         Some(check) if check.trial => {
-            let but = if check.log_applied { "" } else { " (log not replayed)" };
-            format!("good, test restore passed{but}, {} recovered", check.recovery_rate)
+            format!("good, test restore {}, {} recovered", describe_test_restore(check), check.recovery_rate)
         }
         Some(_) => "good".to_owned(),
     };
@@ -135,6 +136,7 @@ fn print_status(response: &api::GetBackupStatusResponse) -> Result<(), CliError>
     facts.add("second target", nonzero(response.second_target.as_str()));
     facts.add("scrub", response.scrub.as_ref().map(describe_scrub));
     facts.add("alarm", or_none(&response.alarm));
+    facts.add_if(response.test_restore_incomplete, "warning", TEST_RESTORE_INCOMPLETE);
     let work = format!("{}, {} bytes", response.work, response.work_bytes);
     facts.add("in progress", if response.work.is_empty() { "no" } else { &work });
     facts.add("last problem", or_none(&response.last_problem));

@@ -262,6 +262,8 @@ fn backups(page: &mut Page, status: &BackupStatus) {
         let help = "Fraction of events recovered by the last test restore: 1 - lost / total";
         page.gauges("backup_recovery_rate", help, [(vec![], Value::Real(rate))]);
     }
+    let incomplete = u64::from(status.test_restore_incomplete);
+    page.gauge("backup_test_restore_incomplete", "1 if the last test restore did not build the state", incomplete);
     let alarm = u64::from(status.alarm.is_some());
     page.gauge("backup_alarm", "1 if a backup is overdue, unreadable or failed verification", alarm);
     page.gauge("backup_working", "1 if this node is running a backup job", u64::from(status.work.is_some()));

@@ -24,6 +24,8 @@ pub struct BackupStatus {
     pub newest_good: Option<(String, Duration)>,
     /// The fraction of events that the last test restore recovered.
     pub recovery_rate: Option<f64>,
+    /// Whether the last test restore found no problem, but did not build the state.
+    pub test_restore_incomplete: bool,
     /// A problem that needs an operator's attention.
     pub alarm: Option<String>,
     /// The jobs running on this node, and the bytes that they have transferred.
@@ -48,6 +50,7 @@ impl BackupManager {
         let newest_good = past.rfind(|manifest| verified.contains(manifest.id.as_str()));
         let age = |begun_ms: u64| Duration::from_millis(now_ms.saturating_sub(begun_ms));
         let trials = findings.iter().filter(|finding| finding.depth == Depth::Trial && seen.is_past(finding.at_ms));
+        let trial = trials.max_by_key(|finding| finding.at_ms);
         // No backup can be overdue before the first event.
         let begun = manager_state.seen && self.shared.replica.published().borrow().sequence > Sequence(0);
         let alarm = begun.then(|| self.shared.options.schedule.alarm(&seen)).flatten();
@@ -58,7 +61,8 @@ impl BackupManager {
             scrub: self.shared.scrub.status(&|_, _| false),
             backups: catalogue.backups.len(),
             newest_good: newest_good.map(|manifest| (manifest.id.clone(), age(manifest.begun_ms))),
-            recovery_rate: trials.max_by_key(|finding| finding.at_ms).map(Finding::recovery_rate),
+            recovery_rate: trial.map(Finding::recovery_rate),
+            test_restore_incomplete: trial.is_some_and(|finding| finding.problem.is_none() && !finding.log_applied),
             alarm: manager_state
                 .target_alarm(self.shared.options.schedule.grace)
                 .or(problems.first().cloned())

@@ -2,6 +2,7 @@
 
 mod archive;
 
+use counterfoil_client::backups::describe_test_restore;
 use counterfoil_proto::v1 as pb;
 use maud::{Markup, html};
 use tokio::time::{Duration, timeout};
@@ -179,10 +180,10 @@ fn restore(ranges: &[Range], backups: &[pb::Backup], entered: &str, now: u64) ->
                         " UTC, took "
                         (span(check.took_ms))
                         ": "
-                        @if check.problem.is_empty() {
+                        @if check.problem.is_empty() && check.log_applied {
                             span.good { "passed" }
                         } @else {
-                            span.bad { (check.problem) }
+                            span.bad { (describe_test_restore(check)) }
                         }
                     }
                     None => span.bad { "Never" },
@@ -284,7 +285,7 @@ fn checked(check: Option<&pb::BackupCheck>) -> Markup {
         @match check {
             None => "Not verified",
             Some(check) if !check.problem.is_empty() => span.bad { (check.problem) },
-            Some(check) if check.trial => "Test restore passed",
+            Some(check) if check.trial => (format!("Test restore {}", describe_test_restore(check))),
             Some(_) => "Verified",
         }
     }

@@ -3,6 +3,7 @@
 mod leaders;
 pub mod load;
 
+use counterfoil_client::backups::describe_test_restore;
 use counterfoil_client::health::{DISK_FREE_MIN, Observation, SILENCE_MAX_MS, schedule_finding};
 use counterfoil_proto::v1 as pb;
 use maud::{Markup, html};
@@ -194,7 +195,7 @@ fn happenings(view: &ClusterView<'_>) -> Vec<ClusterEvent> {
         ));
         if let Some(check) = backup.check.as_ref().filter(|check| check.trial || !check.problem.is_empty()) {
             let what = if check.trial { "Test restore" } else { "Verification" };
-            let found = if check.problem.is_empty() { "passed" } else { &check.problem };
+            let found = describe_test_restore(check);
             list.push((check.at_ms, format!("{what} of the backup from {} UTC: {found}.", time_ms(backup.begun_ms))));
         }
     }
