@@ -18,8 +18,13 @@ async fn pay_and_back_up(cluster: &Cluster, payment: u128, kind: &str) -> (Strin
 }
 
 async fn wait_for_scrub_problem(cluster: &Cluster, text: &str) {
+    let status = || cluster.ctl_json(&["backup", "status"]);
+    wait_until(cluster, || status()["scrub"]["problem"].as_str().unwrap().contains(text)).await;
+}
+
+async fn wait_until(cluster: &Cluster, is_reached: impl Fn() -> bool) {
     let deadline = Instant::now() + TIMEOUT;
-    while !cluster.ctl_json(&["backup", "status"])["scrub"]["problem"].as_str().unwrap().contains(text) {
+    while !is_reached() {
         assert!(Instant::now() < deadline, "{}", cluster.logs());
         tokio::time::sleep(Duration::from_millis(200)).await;
     }
@@ -144,6 +149,32 @@ async fn two_restores_under_one_name_keep_their_backups_apart() {
     let mut ends: Vec<u64> = timelines.map(|id| restored_event(dir.path(), &["--of-cluster", id])).collect();
     ends.sort_unstable();
     assert_eq!(ends, [fork + 1, fork + 3], "{error}");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_ancestors_backups_are_copied_and_scrubbed_and_expire_once_retired() {
+    let first = tempfile::tempdir().unwrap();
+    let second = tempfile::tempdir().unwrap();
+    let settings = format!("{UNSCHEDULED}target = {:?}\nkeep_full = 1\nkeep_days = 0\n", first.path());
+    let (mut original, _) = cluster_of(1, &settings).await;
+    let (inherited, _) = pay_and_back_up(&original, 100, "full").await;
+    let timeline = format!("{}-original", original.status(0).await.unwrap().cluster_id);
+    original.kill(&[0]);
+    let settings = format!("{settings}second_target = {:?}\nretired_timelines = [{timeline:?}]\n", second.path());
+    let mut new = Cluster::prepare("successor", 1, &settings);
+    restore(first.path(), &new, &[]);
+    new.start_node(0);
+    new.leader().await;
+    let copies = |name: String| [first.path().join(&name), second.path().join(&name)];
+    let manifests = copies(format!("manifests/{inherited}"));
+    let parts = copies(format!("parts/{inherited}/log-000001"));
+    wait_until(&new, || manifests[1].exists() && parts[1].exists()).await;
+    assert_eq!(new.ctl_json(&["backup", "status"])["earlier_timelines"][0]["name"], timeline);
+
+    std::fs::write(&parts[0], "rot").unwrap();
+    wait_until(&new, || std::fs::read(&parts[0]).unwrap() != b"rot").await;
+    pay_and_back_up(&new, 101, "full").await;
+    wait_until(&new, || !manifests.iter().any(|path| path.exists())).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]

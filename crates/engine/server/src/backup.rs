@@ -192,6 +192,7 @@ impl Backups {
             scrub: Some(scrub_status(&status.scrub)),
             backups: status.backups as u64,
             test_restore_incomplete: status.test_restore_incomplete,
+            earlier_timelines: status.earlier_timelines,
             newest_good_id,
             newest_good_age_ms: millis(age),
             alarm: status.alarm.unwrap_or_default(),

@@ -133,6 +133,10 @@ fn print_status(response: &api::GetBackupStatusResponse) -> Result<(), CliError>
     facts.add("newest good", or_none(&response.newest_good_id));
     let age = Duration::from_millis(response.newest_good_age_ms);
     facts.add_if(!response.newest_good_id.is_empty(), "started", format!("{age:?} ago"));
+    for api::EarlierTimeline { name, backups, bytes, problem } in &response.earlier_timelines {
+        facts.add("earlier timeline", format!("{name}: {backups} backup(s), {bytes} bytes"));
+        facts.add("its problem", nonzero(problem.as_str()));
+    }
     facts.add("second target", nonzero(response.second_target.as_str()));
     facts.add("scrub", response.scrub.as_ref().map(describe_scrub));
     facts.add("alarm", or_none(&response.alarm));

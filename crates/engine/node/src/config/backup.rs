@@ -47,6 +47,8 @@ pub struct BackupConfig {
     pub keep_full: u64,
     /// Backups younger than this many days are never removed.
     pub keep_days: u64,
+    /// The ledger's earlier timelines whose backups may expire.
+    pub retired_timelines: Vec<String>,
     /// The rate limit of backups, in MiB per second; 0 means unlimited. The limit is lifted while the log that is
     /// retained for the next backup is close to `log_mib`.
     pub mib_per_second: u64,
@@ -72,6 +74,7 @@ impl Default for BackupConfig {
             alarm_minutes: 60,
             keep_full: 4,
             keep_days: 30,
+            retired_timelines: Vec::new(),
             mib_per_second: 8,
             log_mib: 4_096,
         }

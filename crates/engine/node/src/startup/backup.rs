@@ -44,6 +44,7 @@ pub async fn open_backup_manager(
         log_bytes_max: backup.log_mib << 20,
         scratch: config.node.data_dir.join(TRIAL),
         trial_state_bytes_max: backup.trial_state_mib << 20,
+        retired_timelines: backup.retired_timelines.clone(),
         disk: Disk::real(),
     };
     Ok(Some(BackupManager::new(options, cluster, replica.clone(), readers.clone())))

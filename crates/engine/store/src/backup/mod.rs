@@ -19,6 +19,7 @@
 //!
 //! All calls block, and a failed backup does not by itself stop the node.
 
+pub mod ancestors;
 pub mod base;
 mod catalogue;
 pub mod check;

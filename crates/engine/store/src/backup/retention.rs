@@ -9,12 +9,13 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use super::ancestors::Ancestor;
 use super::inspect::{Extent, Inspector, Suspects};
 use super::manifest::{Kind, Manifest};
 use super::ownership::{Owner, owner};
 use super::plan::{Catalogue, Goal};
 use super::vault::{MANIFESTS, PARTS, Vault};
-use super::{BackupError, Control, pending};
+use super::{BackupError, Control, Lineage, pending};
 use crate::Readers;
 use crate::archive::verify::inspect_volume;
 use crate::identity::ClusterId;
@@ -69,11 +70,7 @@ impl Retention<'_> {
         // Decide the ages once, so that no backup becomes a candidate after the checks.
         let young = catalogue.backups.iter().filter(|manifest| !(self.has_age)(manifest, self.policy.ms));
         let mut pinned: BTreeSet<&str> = young.map(|manifest| manifest.id.as_str()).collect();
-        // A backup may have the last copy of events whose loss was accepted, even if no repair can use it.
-        for lost in self.readers.archive.lost() {
-            let has_events = |it: &&Manifest| it.journal_after < lost.last.0 && lost.first.0 <= it.end.sequence;
-            pinned.extend(catalogue.backups.iter().filter(has_events).map(|manifest| manifest.id.as_str()));
-        }
+        pinned.extend(catalogue.backups.iter().filter(|it| self.has_lost_events(it)).map(|it| it.id.as_str()));
         let mut blocked = Ok(());
         // The first listing avoids reading in vain. The second covers what was deleted during the reading.
         for extent in [Extent::Listing, Extent::Contents, Extent::Listing] {
@@ -98,6 +95,74 @@ impl Retention<'_> {
             pending::remove(self.vault, manifest)?;
         }
         blocked
+    }
+
+    /// Removes all backups of an ancestor that an operator has retired, once the backups in `own` satisfy the policy
+    /// alone. An ancestor that still takes backups keeps them all, because its newest one is too young.
+    ///
+    /// # Errors
+    /// Same as [`Self::run`].
+    pub fn retire(&self, own: &Catalogue, ancestor: &Ancestor) -> Result<(), BackupError> {
+        let has_age = |manifest: &Manifest, ms: u64| (self.has_age)(&ancestor.until_fork(manifest), ms);
+        let candidates: Vec<&Manifest> = ancestor.catalogue.backups.iter().rev().collect();
+        let full_count = own.backups.iter().filter(|it| it.kind == Kind::Full && (self.is_verified)(it)).count();
+        if full_count < self.policy.full.max(1) || !candidates.iter().all(|it| has_age(it, self.policy.ms)) {
+            return Ok(());
+        }
+        if !candidates.is_empty() {
+            self.check_retirement(own, ancestor, &candidates)?;
+        }
+        for manifest in candidates {
+            self.control.check()?;
+            tracing::info!(backup = manifest.id, "removing a backup of a retired timeline");
+            pending::remove(self.vault, manifest)?;
+        }
+        pending::remove_abandoned(self.vault, &|it| {
+            Ok(Lineage::of(it) == ancestor.lineage && has_age(it, UNFINISHED_MS))
+        })?;
+        Ok(())
+    }
+
+    fn check_retirement(
+        &self,
+        own: &Catalogue,
+        ancestor: &Ancestor,
+        candidates: &[&Manifest],
+    ) -> Result<(), BackupError> {
+        let blocked = |cause: &str| {
+            let reason = format!("timeline {} is in backup.retired_timelines, but {cause}", ancestor.lineage);
+            Err(BackupError::RetentionBlocked { reason })
+        };
+        if candidates.iter().any(|it| self.has_lost_events(it)) {
+            return blocked("its backups may have the last copy of lost events");
+        }
+        if !self.descends_from(ancestor)? {
+            return blocked("its backups cannot be matched with this ledger's events");
+        }
+        for extent in [Extent::Listing, Extent::Contents, Extent::Listing] {
+            let archived = self.check_remaining(own, candidates, extent)?;
+            if let Some((_, damage)) = self.last_damaged_volume(candidates, archived, extent)? {
+                return blocked(&damage);
+            }
+        }
+        Ok(())
+    }
+
+    /// An original timeline has no random id, so its backups may be those of another ledger with the same name.
+    fn descends_from(&self, ancestor: &Ancestor) -> Result<bool, BackupError> {
+        if ancestor.lineage.timeline.is_some() {
+            return Ok(true);
+        }
+        let cluster = ClusterId(ancestor.fork.timeline.parent_cluster);
+        let shared = ancestor.catalogue.backups.iter().filter(|it| it.end.sequence() <= ancestor.fork.sequence);
+        let owners = shared.map(|it| owner(it, cluster, &[], &self.readers.journal)).collect::<Result<Vec<_>, _>>()?;
+        Ok(!owners.is_empty() && owners.iter().all(|it| *it == Owner::ThisLedger))
+    }
+
+    /// A backup may have the last copy of events whose loss was accepted, even if no repair can use it.
+    fn has_lost_events(&self, manifest: &Manifest) -> bool {
+        let ranges = self.readers.archive.lost();
+        ranges.iter().any(|lost| manifest.journal_after < lost.last.0 && lost.first.0 <= manifest.end.sequence)
     }
 
     fn is_own(&self, manifest: &Manifest) -> Result<bool, BackupError> {

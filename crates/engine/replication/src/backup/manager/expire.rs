@@ -71,6 +71,13 @@ impl BackupManager {
             has_age: &has_age,
             control,
         };
-        retention.run(&catalogue)
+        retention.run(&catalogue)?;
+        let mut retired = self.manager_state().ancestors.clone();
+        retired.retain(|ancestor| options.retired_timelines.contains(&ancestor.lineage.to_string()));
+        if retired.is_empty() {
+            return Ok(());
+        }
+        let remaining = self.read_catalogue()?;
+        retired.iter().try_for_each(|ancestor| retention.retire(&remaining, ancestor))
     }
 }

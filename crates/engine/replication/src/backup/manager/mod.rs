@@ -31,6 +31,7 @@ use crate::scrub::{Scrub, ScrubOptions};
 use crate::types::NodeId;
 use counterfoil_machine::{self as machine, Instant};
 use counterfoil_store::Disk;
+use counterfoil_store::backup::ancestors::Ancestor;
 use counterfoil_store::backup::check::Finding;
 use counterfoil_store::backup::inspect::Suspects;
 use counterfoil_store::backup::pending::abandon;
@@ -61,6 +62,8 @@ pub struct BackupManagerOptions {
     pub schedule: Schedule,
     /// The retention policy.
     pub keep: RetentionPolicy,
+    /// The earlier timelines whose backups may expire.
+    pub retired_timelines: Vec<String>,
     /// Rate limit for all jobs together, in bytes per second; zero means unlimited.
     pub bytes_per_second_max: u64,
     /// Maximum size of the log retained for a backup, in bytes.
@@ -212,11 +215,13 @@ impl BackupManager {
             }
         }
         self.clear_abandoned(&catalogue);
+        let ancestors = Ancestor::all(&inventory, &self.shared.readers.timelines.forks());
         let mut manager_state = self.manager_state();
         manager_state.follow_timeline(&self.lineage());
         manager_state.compare(&catalogue);
         manager_state.compare_retained(&catalogue, self.shared.options.keep, self.clock().best_effort_ms());
         manager_state.inventory = Arc::new(inventory);
+        manager_state.ancestors = ancestors;
         manager_state.unreadable = None;
         manager_state.problems = problems.iter().map(ToString::to_string).collect();
         let verified =
@@ -288,13 +293,8 @@ impl BackupManager {
         let vault = self.shared.options.vault.as_ref();
         let inventory = Arc::clone(&self.manager_state().inventory);
         let mut backups = self.own_backups(&inventory).0.backups;
-        let forks = self.shared.readers.timelines.forks();
-        for (index, fork) in forks.iter().enumerate() {
-            let parent = Lineage::new(ClusterId(fork.timeline.parent_cluster), &forks[..index]);
-            for mut manifest in inventory.select(|lineage| *lineage == parent).0.backups {
-                manifest.end.sequence = manifest.end.sequence.min(fork.sequence.0);
-                backups.push(manifest);
-            }
+        for ancestor in Ancestor::all(&inventory, &self.shared.readers.timelines.forks()) {
+            backups.extend(ancestor.catalogue.backups.iter().map(|manifest| ancestor.until_fork(manifest)));
         }
         Ok((vault, Catalogue::new(backups)))
     }

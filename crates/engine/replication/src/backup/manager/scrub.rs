@@ -1,11 +1,15 @@
 //! The backups as a subject of the [scrub](crate::scrub). Damage that cannot be repaired becomes the backup's check
 //! result, so that the schedule, retention and restores avoid the backup.
+//!
+//! An inherited backup belongs to an [`Ancestor`], which may still be running. The scrub reports its damage and copies
+//! its objects between the targets, but leaves its check result unchanged.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, PoisonError};
 
 use super::BackupManager;
 use crate::scrub::Subject;
+use counterfoil_store::backup::ancestors::Ancestor;
 use counterfoil_store::backup::check::{Depth, Finding, check_parts};
 use counterfoil_store::backup::inspect::{Damage, Extent, Inspector};
 use counterfoil_store::backup::pending::is_withdrawn;
@@ -28,6 +32,35 @@ impl Backups {
     fn find(&self, id: &str) -> Option<(Manifest, Option<Finding>)> {
         let state = self.manager.manager_state();
         Some((state.catalogue.find(id)?.clone(), state.finding(id).cloned()))
+    }
+
+    fn inspect_inherited(
+        &self,
+        inspector: &mut Inspector<'_>,
+        id: &str,
+        extent: Extent,
+    ) -> Result<Vec<Damage>, BackupError> {
+        let found = self.manager.manager_state().ancestors.iter().find_map(|it| it.catalogue.find(id).cloned());
+        let Some(manifest) = found else { return Ok(Vec::new()) };
+        let mut damage = inspector.check(&manifest.objects(), extent)?;
+        if damage.is_empty() || is_withdrawn(inspector.vault(), id)? {
+            return Ok(Vec::new());
+        }
+        // The ancestor may use only the first target. A backup that has expired there must not return.
+        if let Some(first) = inspector.vault().copies().into_iter().next()
+            && !first.is_down()
+            && is_withdrawn(first, id)?
+        {
+            damage.retain(Damage::is_total);
+        }
+        Ok(damage)
+    }
+
+    /// Returns the ids of the inherited backups, and then of this timeline's.
+    fn ids(&self) -> Vec<String> {
+        let state = self.manager.manager_state();
+        let inherited = state.ancestors.iter().flat_map(Ancestor::inherited);
+        inherited.chain(&state.catalogue.backups).map(|manifest| manifest.id.clone()).collect()
     }
 
     /// Returns whether a failed check may pass now. Reading cannot refute a test restore, unless that named a damaged
@@ -67,13 +100,13 @@ impl Subject for Backups {
     fn units(&self, inspector: &mut Inspector<'_>) -> Result<Vec<String>, BackupError> {
         // A backup that is known before the listing must be in it.
         self.manager.refresh()?;
-        let ids = self.manager.manager_state().catalogue.backups.iter().map(|it| it.id.clone()).collect();
+        let ids = self.ids();
         inspector.list(&[MANIFESTS, PARTS, CHECKS])?;
         Ok(ids)
     }
 
     fn inspect(&self, inspector: &mut Inspector<'_>, id: &str, extent: Extent) -> Result<Vec<Damage>, BackupError> {
-        let Some((manifest, finding)) = self.find(id) else { return Ok(Vec::new()) };
+        let Some((manifest, finding)) = self.find(id) else { return self.inspect_inherited(inspector, id, extent) };
         let mut damage = inspector.check(&manifest.objects(), extent)?;
         if let Some(finding) = finding {
             if damage.is_empty() && self.may_be_outdated(&finding) {
@@ -91,7 +124,10 @@ impl Subject for Backups {
     }
 
     fn repair(&self, inspector: &mut Inspector<'_>, id: &str) -> Result<Vec<Damage>, BackupError> {
-        let Some((manifest, finding)) = self.find(id) else { return Ok(Vec::new()) };
+        let Some((manifest, finding)) = self.find(id) else {
+            let damage = self.inspect_inherited(inspector, id, Extent::Listing)?;
+            return inspector.repair_from_copies(damage);
+        };
         let from_memory = |damage: &Damage| match damage.object.name.split('/').next()? {
             MANIFESTS => Some(manifest.encode().into()),
             CHECKS => finding.as_ref().map(Finding::encode),

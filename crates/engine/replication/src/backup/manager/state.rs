@@ -8,6 +8,7 @@ use crate::backup::work::{Lane, Work};
 use crate::types::NodeId;
 use counterfoil_core::types::LogIndex;
 use counterfoil_machine::Instant;
+use counterfoil_store::backup::ancestors::Ancestor;
 use counterfoil_store::backup::check::Finding;
 use counterfoil_store::backup::plan::Catalogue;
 use counterfoil_store::backup::retention::RetentionPolicy;
@@ -46,6 +47,8 @@ pub struct ManagerState {
     pub removed_early: Vec<Manifest>,
     /// The backups of all clusters and timelines in the target.
     pub inventory: Arc<Inventory>,
+    /// The ledger's earlier timelines.
+    pub ancestors: Vec<Ancestor>,
 }
 
 impl ManagerState {

@@ -7,6 +7,9 @@ use super::state::ManagerState;
 use crate::backup::schedule::ScheduleInput;
 use crate::scrub::ScrubStatus;
 use counterfoil_core::types::Sequence;
+use counterfoil_proto::v1::EarlierTimeline;
+use counterfoil_store::backup::Manifest;
+use counterfoil_store::backup::ancestors::Ancestor;
 use counterfoil_store::backup::check::{Depth, Finding};
 
 /// The status of the backups, as seen by one node.
@@ -20,6 +23,8 @@ pub struct BackupStatus {
     pub scrub: ScrubStatus,
     /// Number of complete backups in the target.
     pub backups: usize,
+    /// The ledger's earlier timelines that have backups in the target.
+    pub earlier_timelines: Vec<EarlierTimeline>,
     /// The id of the newest verified backup, and the time since it started.
     pub newest_good: Option<(String, Duration)>,
     /// The fraction of events that the last test restore recovered.
@@ -60,6 +65,7 @@ impl BackupManager {
             second_target: self.shared.options.second_target.clone(),
             scrub: self.shared.scrub.status(&|_, _| false),
             backups: catalogue.backups.len(),
+            earlier_timelines: manager_state.ancestors.iter().filter_map(earlier_timeline).collect(),
             newest_good: newest_good.map(|manifest| (manifest.id.clone(), age(manifest.begun_ms))),
             recovery_rate: trial.map(Finding::recovery_rate),
             test_restore_incomplete: trial.is_some_and(|finding| finding.problem.is_none() && !finding.log_applied),
@@ -74,4 +80,14 @@ impl BackupManager {
             held_from: self.shared.hold.from().map(|from| from.0),
         }
     }
+}
+
+fn earlier_timeline(ancestor: &Ancestor) -> Option<EarlierTimeline> {
+    let backups = &ancestor.catalogue.backups;
+    (!backups.is_empty() || !ancestor.problems.is_empty()).then(|| EarlierTimeline {
+        name: ancestor.lineage.to_string(),
+        backups: backups.len() as u64,
+        bytes: backups.iter().map(Manifest::bytes).sum(),
+        problem: ancestor.problems.first().map(ToString::to_string).unwrap_or_default(),
+    })
 }
