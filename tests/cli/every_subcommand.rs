@@ -7,6 +7,7 @@
 //! | `ctl ...` | A command. With `--output csv` it must fail without any effect; with `--output json` it must print JSON |
 //! | `! ctl ...` | A command that ignores `--output` |
 //! | `? ctl ...` | A query. It must print a table and JSON, and either print or refuse CSV and XLSX |
+//! | `NAME=/pointer ~ ctl ...` | A query that is repeated until its JSON output has the value |
 //! | `NAME=/pointer ...` | Also stores a value from the JSON output in a variable |
 //! | `& ...` | A command that runs in the background. The script continues once it has printed that it runs |
 //! | `stop` | Stops the background commands |
@@ -31,10 +32,21 @@ use crate::support::dev::{TIMEOUT, free_ports};
 
 const SCRIPT: &str = include_str!("every_subcommand.txt");
 
+/// The settings of the nodes that the script starts with `serve`.
+const NODE_SETTINGS: &str = r#"
+telemetry.metrics_listen = ""
+console.listen = ""
+[tls]
+certificate_file = "dev/certificates/node2.pem"
+key_file = "dev/certificates/node2-key.pem"
+node_ca_file = "dev/certificates/node-ca.pem"
+client_ca_file = "dev/certificates/client-ca.pem"
+"#;
+
 struct Line {
     /// The name of a variable, and the JSON pointer to its value.
     capture: Option<(&'static str, &'static str)>,
-    /// `!`, `?`, `&` or nothing.
+    /// `!`, `?`, `~`, `&` or nothing.
     marker: &'static str,
     words: Vec<&'static str>,
 }
@@ -43,7 +55,7 @@ fn lines() -> impl Iterator<Item = Line> {
     SCRIPT.lines().filter(|line| !line.is_empty() && !line.starts_with('#')).map(|line| {
         let mut words = line.split_whitespace().peekable();
         let capture = words.next_if(|word| word.contains('=')).and_then(|word| word.split_once('='));
-        let marker = words.next_if(|word| ["!", "?", "&"].contains(word)).unwrap_or_default();
+        let marker = words.next_if(|word| ["!", "?", "~", "&"].contains(word)).unwrap_or_default();
         Line { capture, marker, words: words.collect() }
     })
 }
@@ -66,8 +78,6 @@ fn the_script_covers_every_subcommand() {
     missing.retain(|leaf| !["export postgres", "export webhook"].contains(&leaf.as_str()));
     // The gateway requires a FIX client, so tests/fix_gateway runs it.
     missing.retain(|leaf| leaf != "fix");
-    // This requires a damaged archive, so tests/backup/damage.rs runs it.
-    missing.retain(|leaf| leaf != "ctl archive accept-loss");
     assert!(missing.is_empty(), "add these subcommands to tests/cli/every_subcommand.txt: {missing:#?}");
 }
 
@@ -125,6 +135,29 @@ impl Drop for Background {
     }
 }
 
+/// Creates released backups and `lost.toml`, for a node that has lost their archive. This is much quicker than filling
+/// a journal segment.
+fn prepare_lost_archive(dir: &Path, client: &str, raft: &str) {
+    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/released/86b1b5a/archive.zip");
+    let mut released = zip::ZipArchive::new(File::open(path).expect("the file exists")).expect("a zip file");
+    for index in 0..released.len() {
+        let mut file = released.by_index(index).expect("an entry");
+        let name = file.enclosed_name().expect("a relative path");
+        if name.starts_with("backups") && !file.is_dir() {
+            let path = dir.join("released").join(name);
+            std::fs::create_dir_all(path.parent().expect("a directory")).expect("a writable directory");
+            std::io::copy(&mut file, &mut File::create(path).expect("a writable directory")).expect("it unpacks");
+        }
+    }
+    let config = format!(
+        r#"node = {{ id = 2, data_dir = "lost", client_listen = "{client}", raft_listen = "{raft}" }}
+        cluster = {{ name = "lost", members = [{{ id = 2, client_endpoint = "{client}", raft_endpoint = "{raft}" }}] }}
+        archive = {{ target = "empty-archive", scrub_seconds = 1 }}
+        {NODE_SETTINGS}"#
+    );
+    std::fs::write(dir.join("lost.toml"), config).expect("a writable directory");
+}
+
 struct Runner<'a> {
     dir: &'a Path,
     endpoint: String,
@@ -141,17 +174,12 @@ impl<'a> Runner<'a> {
             let config = format!(
                 r#"node = {{ id = {id}, data_dir = "node-{id}", client_listen = "{client}", raft_listen = "{raft}" }}
                 cluster = {{ name = "dev", join = true }}
-                telemetry.metrics_listen = ""
-                console.listen = ""
-                [tls]
-                certificate_file = "dev/certificates/node2.pem"
-                key_file = "dev/certificates/node2-key.pem"
-                node_ca_file = "dev/certificates/node-ca.pem"
-                client_ca_file = "dev/certificates/client-ca.pem""#
+                {NODE_SETTINGS}"#
             );
             std::fs::write(dir.join(format!("node-{id}.toml")), config).expect("a writable directory");
             variables.extend([(format!("CLIENT_{id}"), client), (format!("RAFT_{id}"), raft)]);
         }
+        prepare_lost_archive(dir, &format!("127.0.0.1:{port}"), &variables["RAFT_2"]);
         for file in ["lamp-bom.csv", "lamp-stock.csv"] {
             let source = Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/production").join(file);
             std::fs::copy(source, dir.join(file)).expect("the example exists");
@@ -190,6 +218,17 @@ impl<'a> Runner<'a> {
         // A stream prints one value per line.
         let values: Result<Vec<Value>, _> = serde_json::Deserializer::from_slice(&printed).into_iter().collect();
         values.ok().and_then(|mut values| values.pop()).unwrap_or_else(|| panic!("{line}: the output is not JSON"))
+    }
+
+    fn poll(&self, words: &[&str], pointer: &str) -> Value {
+        let deadline = Instant::now() + TIMEOUT;
+        loop {
+            let json = self.json(words);
+            if json.pointer(pointer).is_some() || Instant::now() > deadline {
+                return json;
+            }
+            std::thread::sleep(Duration::from_millis(100));
+        }
     }
 
     fn query(&self, words: &[&str]) -> Value {
@@ -261,6 +300,7 @@ async fn every_subcommand_succeeds_and_honours_or_refuses_each_output_format() {
         let line = words.join(" ");
         let json = match (marker, words[0]) {
             ("?", _) => runner.query(&words),
+            ("~", _) => runner.poll(&words, capture.expect("a variable").1),
             ("", "ctl") => {
                 let client: &Client = client.get_or_insert_with(|| runner.administrator());
                 let before = state(client).await;
@@ -274,6 +314,8 @@ async fn every_subcommand_succeeds_and_honours_or_refuses_each_output_format() {
             }
             (_, "stop") => {
                 drop(std::mem::take(&mut background));
+                // A client refuses any cluster but the first that it has used.
+                client = None;
                 continue;
             }
             _ => {
