@@ -385,4 +385,41 @@ mod tests {
         let problem = scrub.status(&|_, lost| lost == [1]).problem();
         assert_eq!(problem.as_deref(), Some("1 damaged object(s): in the second target, kept is missing"));
     }
+
+    /// One unit whose only object is missing, and whose repair fails.
+    struct Unrepairable;
+
+    impl Subject for Unrepairable {
+        fn units(&self, _: &mut Inspector<'_>) -> Result<Vec<String>, BackupError> {
+            Ok(vec!["unit".to_owned()])
+        }
+
+        fn inspect(
+            &self,
+            inspector: &mut Inspector<'_>,
+            unit: &str,
+            extent: Extent,
+        ) -> Result<Vec<Damage>, BackupError> {
+            let object = ObjectSpec { name: unit.to_owned(), bytes: None, content: Content::Digest([0; 32]) };
+            inspector.check(&[object], extent)
+        }
+
+        fn repair(&self, _: &mut Inspector<'_>, _: &str) -> Result<Vec<Damage>, BackupError> {
+            Err(BackupError::Missing { part: "the copy".to_owned() })
+        }
+    }
+
+    #[test]
+    fn a_failed_repair_stays_in_the_status_and_waits_for_a_new_copy() {
+        let options = ScrubOptions { interval: REPAIR_INTERVAL, bytes_per_second_max: 0 };
+        let scrub = Scrub::new(options, Arc::new(MemoryVault::default()), Suspects::default());
+        for _ in 0..2 {
+            scrub.survey(&Unrepairable).expect("the target works");
+            let damage = scrub.status(&|_, _| false).first_damage;
+            assert_eq!(damage.as_deref(), Some("unit is missing; the repair failed: the copy is missing"));
+            assert!(!scrub.is_repair_due("unit"));
+        }
+        scrub.retry_repairs();
+        assert!(scrub.is_repair_due("unit"));
+    }
 }

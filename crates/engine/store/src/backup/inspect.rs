@@ -383,3 +383,50 @@ impl<'a> Inspector<'a> {
         Ok(Some(damage).filter(|damage| !damage.problems.is_empty()))
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::super::mirror::Mirror;
+    use super::super::testing::{Harm, MemoryVault};
+    use super::*;
+
+    const NAME: &str = "parts/a";
+
+    /// Returns two targets whose second copy of an object is corrupt, the first target, and the object.
+    fn corrupt_second_copy() -> (Arc<dyn Vault>, Arc<MemoryVault>, [ObjectSpec; 1]) {
+        let first = Arc::new(MemoryVault::default());
+        let second = Arc::new(MemoryVault::default());
+        let vault = Mirror::of(first.clone(), Some(second.clone()));
+        vault.put(NAME, "x".into()).expect("written");
+        second.harm(NAME, Harm::Corrupt);
+        let content = Content::Digest(blake3::hash(b"x").into());
+        (vault, first, [ObjectSpec { name: NAME.to_owned(), bytes: Some(1), content }])
+    }
+
+    fn survey(inspector: &mut Inspector<'_>, objects: &[ObjectSpec]) -> Vec<Damage> {
+        inspector.list(&["parts"]).expect("listed");
+        inspector.check(objects, Extent::Listing).expect("checked")
+    }
+
+    #[test]
+    fn reading_one_copy_does_not_clear_a_suspect() {
+        let (vault, _, objects) = corrupt_second_copy();
+        let control = Control::default();
+        let suspects = Suspects::default();
+        suspects.add(NAME);
+        assert!(survey(&mut Inspector::combined(vault.as_ref(), &suspects, &control), &objects).is_empty());
+        assert_eq!(survey(&mut Inspector::new(vault.as_ref(), &suspects, &control), &objects).len(), 1);
+    }
+
+    #[test]
+    fn a_repair_that_finds_the_other_copy_corrupt_reveals_a_total_loss() {
+        let (vault, first, objects) = corrupt_second_copy();
+        first.harm(NAME, Harm::Delete);
+        let control = Control::default();
+        let mut inspector = Inspector::new(vault.as_ref(), &Suspects::default(), &control);
+        let damage = survey(&mut inspector, &objects);
+        assert!(!damage[0].is_total(), "a listing does not show corruption");
+        assert_eq!(inspector.repair_from_copies(damage).expect("the targets work").len(), 1);
+        assert!(survey(&mut inspector, &objects)[0].is_total());
+    }
+}

@@ -169,4 +169,28 @@ mod tests {
             assert_eq!(state.removal_alarm().is_some(), has_alarm, "{full} {now_ms}");
         }
     }
+
+    #[test]
+    fn the_newest_backup_is_missed_only_on_its_own_timeline() {
+        let own = Lineage::of(&sample("old"));
+        let mut state = ManagerState {
+            catalogue: Catalogue::new(vec![sample("old")]),
+            furthest: Some(("new".to_owned(), 21)),
+            ..ManagerState::default()
+        };
+        state.follow_timeline(&own);
+        assert!(state.target_alarm(Duration::MAX).is_some_and(|alarm| alarm.contains("the newest backup, new,")));
+        state.follow_timeline(&Lineage { timeline: Some("next".to_owned()), ..own });
+        state.compare(&Catalogue::default());
+        assert_eq!(state.target_alarm(Duration::MAX), None);
+    }
+
+    #[tokio::test]
+    async fn blocked_retention_raises_an_alarm_at_once_but_an_outage_does_not() {
+        let outage = BackupError::Target { what: "list", name: String::new(), reason: String::new() };
+        for (error, has_alarm) in [(BackupError::RetentionBlocked { reason: String::new() }, true), (outage, false)] {
+            let state = ManagerState { retention_failure: Some((Instant::now(), error)), ..ManagerState::default() };
+            assert_eq!(state.retention_alarm(Duration::MAX).is_some(), has_alarm);
+        }
+    }
 }
