@@ -205,7 +205,7 @@ pub enum StoreError {
         /// The cause.
         reason: String,
     },
-    /// An archived object is damaged, and an operator has accepted the loss of its volume.
+    /// An archived object is damaged, and an operator has accepted its loss.
     #[error("archived history is lost within {events}")]
     HistoryLost {
         /// The adjacent lost volumes.

@@ -287,7 +287,7 @@ fn a_restore_records_a_lost_volume_at_every_level() {
             bench.propose_step(ArchiveStep::AddLostVolume(Box::new(volume(number))));
         }
         let restored = Bench::restored_from(&bench).ledger;
-        assert_eq!(restored.lost_volumes(), [volume(0).events()]);
+        assert_eq!(restored.lost_volumes(), [AcceptedLoss::whole(volume(0).events())]);
         assert_eq!((restored.feature_level(), restored.horizons().records), (level, volume(0).last));
     }
 }

@@ -120,7 +120,7 @@ impl Catalogue {
     /// Returns whether the manifest that [`Inventory::read`] failed to read is of another cluster than these backups.
     #[must_use]
     pub fn is_unrelated(&self, problem: &BackupError) -> bool {
-        let cluster = self.newest().and_then(|newest| newest.cluster_after_forks(newest.timelines.len()));
+        let cluster = self.newest().and_then(Manifest::cluster);
         problem.object().zip(cluster).is_some_and(|(object, cluster)| is_foreign(object, cluster))
     }
 

@@ -59,7 +59,7 @@ impl Lineage {
 }
 
 /// Returns the time of the ledger's first event, if the backup has it.
-fn first_time(vault: &dyn Vault, manifest: &Manifest) -> Result<Option<Timestamp>, BackupError> {
+pub(super) fn first_time(vault: &dyn Vault, manifest: &Manifest) -> Result<Option<Timestamp>, BackupError> {
     Ok(match manifest.first_time {
         Some(time) => Some(Timestamp(time)),
         None if manifest.journal_after == 0 => {

@@ -11,8 +11,9 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::ancestors::Ancestor;
 use super::inspect::{Extent, Inspector, Suspects};
+use super::lineage::first_time;
 use super::manifest::{Kind, Manifest};
-use super::ownership::{Owner, owner};
+use super::ownership::{Owner, owner, time_of};
 use super::plan::{Catalogue, Goal};
 use super::vault::{MANIFESTS, PARTS, Vault};
 use super::{BackupError, Control, Lineage, pending};
@@ -20,6 +21,7 @@ use crate::Readers;
 use crate::archive::verify::inspect_volume;
 use crate::identity::ClusterId;
 use counterfoil_core::injected_bugs::{self, Bug};
+use counterfoil_core::types::Sequence;
 
 /// The time after its last upload for which a backup without a manifest is assumed to be in progress.
 const UNFINISHED_MS: u64 = 24 * 3_600_000;
@@ -156,7 +158,10 @@ impl Retention<'_> {
         let cluster = ClusterId(ancestor.fork.timeline.parent_cluster);
         let shared = ancestor.catalogue.backups.iter().filter(|it| it.end.sequence() <= ancestor.fork.sequence);
         let owners = shared.map(|it| owner(it, cluster, &[], &self.readers.journal)).collect::<Result<Vec<_>, _>>()?;
-        Ok(!owners.is_empty() && owners.iter().all(|it| *it == Owner::ThisLedger))
+        if let Some(oldest) = ancestor.catalogue.backups.first().filter(|_| owners.is_empty()) {
+            return Ok(first_time(self.vault, oldest)? == Some(time_of(&self.readers.journal, Sequence(1))?));
+        }
+        Ok(owners.iter().all(|it| *it == Owner::ThisLedger))
     }
 
     /// A backup may have the last copy of events whose loss was accepted, even if no repair can use it.

@@ -2,8 +2,10 @@
 
 use super::*;
 use crate::archive::repair::{RecordSources, RepairSources, repair};
+use crate::backup::Lineage;
+use crate::backup::ancestors::Ancestor;
 use crate::backup::restore::Gaps;
-use counterfoil_core::archive::AcceptedLoss;
+use counterfoil_core::archive::{AcceptedLoss, Fork, Timeline};
 
 /// Returns the first object whose name contains `kind`.
 pub fn object_of(vault: &MemoryVault, kind: &str) -> String {
@@ -147,6 +149,44 @@ fn retention_reads_the_backup_that_remains_and_spares_another_ledgers() {
     }
     node.expire(&vault).expect("removed");
     assert_eq!(catalogue(&vault).backups, [foreign, newest]);
+}
+
+#[test]
+fn a_retired_timeline_stays_while_it_is_young_or_its_successor_is_damaged() {
+    let (mut node, _store, vault) = started();
+    let old = node.back_up(&vault, Kind::Full);
+    node.work();
+    let new = node.back_up(&vault, Kind::Full);
+    let cluster = options().cluster;
+    let ancestor = Ancestor {
+        lineage: Lineage::of(&old),
+        fork: Fork { timeline: Timeline { id: 1, parent_cluster: cluster.0 }, sequence: Sequence(1) },
+        catalogue: Catalogue::new(vec![old]),
+        problems: Vec::new(),
+    };
+    let readers = node.engine().readers();
+    let retire = |is_old: bool| {
+        let retention = Retention {
+            vault: &vault,
+            suspects: &Suspects::default(),
+            cluster,
+            readers: &readers,
+            policy: RetentionPolicy { full: 1, ms: 0 },
+            is_verified: &|_| true,
+            has_age: &|_, _| is_old,
+            control: &Control::default(),
+        };
+        retention.retire(&Catalogue::new(vec![new.clone()]), &ancestor)
+    };
+    retire(false).expect("nothing is due");
+    let name = new.part_object(&new.parts[0]);
+    let intact = vault.get(&name).expect("readable").expect("present");
+    vault.harm(&name, Harm::Corrupt);
+    assert!(matches!(retire(true), Err(BackupError::RetentionBlocked { .. })));
+    assert_eq!(catalogue(&vault).backups.len(), 2);
+    vault.put(&name, intact).expect("written");
+    retire(true).expect("removed");
+    assert_eq!(catalogue(&vault).backups, [new]);
 }
 
 #[test]
