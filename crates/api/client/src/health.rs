@@ -54,7 +54,7 @@ pub struct Observation<'a> {
     pub all_queried: bool,
     /// Statuses from the previous observation. Error rates are checked only for the nodes listed here.
     pub previous: Vec<&'a Status>,
-    /// The alarm of the backup status, or else a warning about the test restore; empty if there is none or it is unknown.
+    /// The backup alarm, or else a warning about the test restore; empty if there is none or it is unknown.
     pub backup_alarm: &'a str,
     /// Whether the backup status shows that no backup target is configured.
     pub backups_unconfigured: bool,
