@@ -24,7 +24,10 @@ async fn an_order_accounts_only_for_the_products_that_it_made() {
     shop.expect(&format!("{DISASSEMBLE} 5 --work-order {order}"), 2, &["exceeds what the selected orders made"]);
     // A part's lot identifies the order too.
     shop.json(&format!("{DISASSEMBLE} 1 --recovered GLUE=1,lot=GOOD"));
+    let above_stock = format!("{DISASSEMBLE} 9 --lot B-1 --recovered PIN=1");
+    shop.expect(&above_stock, 3, &[]);
     let shop = shop.upgrade().await;
+    shop.expect(&above_stock, 3, &[]);
     let of_order = format!("{DISASSEMBLE} 1 --work-order {order}");
     shop.json(&of_order);
     shop.expect(&of_order, 2, &["no BOX left"]);

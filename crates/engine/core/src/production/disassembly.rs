@@ -129,6 +129,12 @@ impl Ledger {
         self.is_tracked(part.component) && !part.lot.is_some_and(is_free)
     }
 
+    /// Returns the reason why a disassembly cannot take its products, whatever parts it recovers.
+    #[must_use]
+    pub fn product_rejection(&self, disassemble: &Disassemble) -> Option<Rejection> {
+        self.check_disassembly(&Disassemble { recovered: Vec::new(), ..disassemble.clone() }, false).err()
+    }
+
     /// Validates a disassembly and returns its movements.
     fn check_disassembly(&self, disassemble: &Disassemble, has_draws: bool) -> Result<Vec<StockMoved>, Rejection> {
         let Disassemble { location, product, ref recovered, .. } = *disassemble;

@@ -141,8 +141,14 @@ impl Products {
         let (portions, totals) = self.provenance.portions(ledger, &self.lots, options.as_made_on);
         let product_lots = self.lots.iter().copied().filter(|it| it.lot.is_some() && self.only_lot.is_none()).collect();
         let mut resolution = LotResolution { lot: self.only_lot, product_lots, ..LotResolution::default() };
-        let mut batches = portions.iter().flat_map(|portion| &portion.batches);
-        if batches.any(|batch| options.work_order.is_some() || totals.units_left(batch) > 0) {
+        let batches = portions.iter().flat_map(|portion| &portion.batches);
+        let units_left = batches.map(|batch| totals.units_left(batch)).reduce(u64::saturating_add);
+        if units_left.is_some_and(|left| left < self.product().quantity.0)
+            && let Some(reason) = ledger.product_rejection(&self.disassembly.command)
+        {
+            // A stock shortage is a rejection, not an invalid request.
+            resolution.rejection = Some(reason);
+        } else if units_left.is_some_and(|left| left > 0 || options.work_order.is_some()) {
             (resolution.parts, resolution.draws) = allocate(&portions, &totals, &self.request(ledger))
                 .map_err(|conflict| self.explain(ledger, conflict))?;
             self.check_size(ledger, &resolution)?;

@@ -88,7 +88,15 @@ async fn execute(operation: Operation, id: Bytes, mut body: Body) -> Result<(pb:
         },
     };
     if attempt.is_some() || operation.level() < LOT_RESOLUTION_SINCE {
-        make_explicit(&mut body, resolution.as_ref(), attempt.is_some());
+        match &mut body {
+            // The ledger reports the shortage first. If stock has arrived since, it rejects the product as its own
+            // part, so the products are never consumed without their parts.
+            Body::Disassemble(it) if selection.resolution.rejection.is_some() => {
+                it.options = None;
+                it.recovered = vec![it.product];
+            }
+            other => make_explicit(other, resolution.as_ref(), attempt.is_some()),
+        }
     }
     Ok((submit(operation, id, body).await?, selection))
 }
