@@ -166,6 +166,8 @@ impl<'a> RedactedRecord<'a> {
             }
             Some(Body::Trade(trade)) => hide_others(trade, viewer),
             Some(Body::DemandDelivered(it)) => it.lines.retain(|line| viewer.reads(Owner::Plan(PlanId(line.plan_id)))),
+            // A draw may name a work order of any plant.
+            Some(Body::LotsResolved(it)) if !viewer.reads_everything() => it.draws.clear(),
             Some(Body::LotsMoved(it)) => {
                 it.moves.retain_mut(|moved| redact_lot_move(moved, visible.knows_counterparties, viewer));
             }
