@@ -167,3 +167,12 @@ fn serial_numbers_share_the_lots_of_their_order() {
     shop.batches[0].lot = Code::new("S-2");
     assert_eq!(shop.take(1, &listed(1, "FRESH")), Err(Conflict::AboveSource(terms("FRESH").number)));
 }
+
+#[test]
+fn the_batches_of_an_order_recover_at_most_what_was_issued() {
+    let contents = BTreeMap::from([(GLUE, Content { quantity: 2, issued: 3, sources: Vec::new() })]);
+    let mut shop = Shop::new(vec![Batch { contents, ..batch(1, 1, &[]) }]);
+    shop.take(1, &listed(2, "")).unwrap();
+    shop.batches[0].lot = Code::new("S-2");
+    assert_eq!(shop.take(1, &listed(2, "")), Err(Conflict::TooFewParts(GLUE, 1)));
+}
