@@ -29,7 +29,9 @@ two_way! {
     LotResolution {
         rejection, lot, product_lots = list(usize::MAX), parts = list(usize::MAX), draws = list(usize::MAX),
     };
-    BatchDraw { work_order_id: work_order, lot, units, parts = list(usize::MAX) };
+    BatchDraw {
+        work_order_id: work_order, lot, units, parts = list(usize::MAX), newest_candidate_id: newest_candidate,
+    };
     RecoveredPart { material, expires_day: expires, source_lots = list(usize::MAX) };
     Salvage { disassemble, reason };
 

@@ -64,13 +64,19 @@ pub fn allocate(
     let mut wanted = wanted_parts(&batches, request)?;
     let mut after = before.clone();
     let mut draws = Vec::new();
-    let mut candidates = Vec::new();
+    let mut candidates: Vec<&Batch> = Vec::new();
     for portion in portions {
         let mut units = portion.units;
-        for batch in select_batches(portion, &after, request)? {
+        let selected = select_batches(portion, &after, request)?;
+        let swapped = swapped_batches(portion, &selected, before, request);
+        let left = selected.iter().map(|batch| after.units_left(batch)).fold(0, u64::saturating_add);
+        let is_guess = left > units && selected.windows(2).any(|pair| parts_of(pair[0], 0) != parts_of(pair[1], 0));
+        let newest_candidate = selected.iter().map(|batch| batch.order).max().filter(|_| is_guess);
+        candidates.extend(swapped);
+        for batch in selected {
             candidates.push(batch);
             if units > 0 {
-                let draw = after.draw(batch, units, &mut wanted, request.rounding);
+                let draw = BatchDraw { newest_candidate, ..after.draw(batch, units, &mut wanted, request.rounding) };
                 units -= draw.units.0;
                 after.add(&draw);
                 draws.push(draw);
@@ -178,6 +184,24 @@ fn select_batches<'a>(
     }
     sort_batches(&mut batches, &request.listed);
     Ok(batches)
+}
+
+/// Returns the batches that only a guess has used up. The products may still contain their lots, unless the caller's
+/// work order or lots rule them out.
+fn swapped_batches<'a>(
+    portion: &'a Portion,
+    selected: &[&Batch],
+    totals: &DrawTotals,
+    request: &Request,
+) -> Vec<&'a Batch> {
+    let has_lot = |batch: &Batch, part: &Material| batch.source(part.component, part.lot).is_some();
+    let identifying: Vec<&Material> =
+        request.listed.iter().filter(|part| selected.iter().any(|batch| has_lot(batch, part))).collect();
+    let is_allowed =
+        |batch: &Batch| request.work_order.is_none() && identifying.iter().all(|part| has_lot(batch, part));
+    let used_up = portion.batches.iter().filter(|batch| totals.units_left(batch) == 0);
+    let allowed = used_up.filter(|batch| portion.is_mixed || is_allowed(batch));
+    allowed.filter(|batch| selected.iter().any(|other| totals.may_be_swapped(batch, other))).collect()
 }
 
 /// Returns each item in `units` products, with its quantity and its lots.

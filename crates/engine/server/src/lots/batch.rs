@@ -67,10 +67,13 @@ enum Counter {
 pub struct DrawTotals {
     by_batch: BTreeMap<(WorkOrderId, Option<Code>, Counter), u64>,
     by_order: BTreeMap<(WorkOrderId, Counter), u64>,
+    newest_candidates: BTreeMap<(WorkOrderId, Option<Code>), Option<WorkOrderId>>,
 }
 
 impl DrawTotals {
     pub fn add(&mut self, draw: &BatchDraw) {
+        let newest = self.newest_candidates.entry((draw.work_order, draw.lot)).or_default();
+        *newest = draw.newest_candidate.max(*newest);
         self.count(draw, Counter::Products, draw.units);
         for part in &draw.parts {
             self.count(draw, Counter::Item(part.component), part.quantity);
@@ -92,6 +95,11 @@ impl DrawTotals {
         let of_batch = self.by_batch.get(&(batch.order, batch.lot, counter)).copied().unwrap_or(0);
         let of_order = self.by_order.get(&(batch.order, counter)).copied().unwrap_or(0);
         batch_limit.saturating_sub(of_batch).min(order_limit.saturating_sub(of_order))
+    }
+
+    /// Returns whether a guess may have charged `batch` for products of `other`.
+    pub fn may_be_swapped(&self, batch: &Batch, other: &Batch) -> bool {
+        self.newest_candidates.get(&(batch.order, batch.lot)).is_some_and(|newest| *newest >= Some(other.order))
     }
 
     pub fn units_left(&self, batch: &Batch) -> u64 {
@@ -127,6 +135,6 @@ impl DrawTotals {
                 parts.extend((quantity > 0).then_some(Material { component: item, quantity: Quantity(quantity), lot }));
             }
         }
-        BatchDraw { work_order: batch.order, lot: batch.lot, units: Quantity(units), parts }
+        BatchDraw { work_order: batch.order, lot: batch.lot, units: Quantity(units), parts, newest_candidate: None }
     }
 }

@@ -75,6 +75,7 @@ impl Parser<'_, '_> {
                         work_order,
                         lot: product.lot,
                         units: product.quantity,
+                        newest_candidate: None,
                         parts: Vec::new(),
                     });
                 }

@@ -176,3 +176,13 @@ fn the_batches_of_an_order_recover_at_most_what_was_issued() {
     shop.batches[0].lot = Code::new("S-2");
     assert_eq!(shop.take(1, &listed(2, "")), Err(Conflict::TooFewParts(GLUE, 1)));
 }
+
+#[test]
+fn a_guessed_order_does_not_escape_a_later_quarantine() {
+    let mut shop = Shop::new(vec![batch(1, 1, &[("A", 1)]), batch(2, 1, &[("B", 1)])]);
+    shop.take(1, &listed(1, "")).unwrap();
+    shop.batches[0].contents.get_mut(&GLUE).unwrap().sources[0].terms.quarantined = true;
+    assert!(matches!(shop.take(1, &all_parts("")), Err(Conflict::SeveralLots(..))));
+    assert_eq!(shop.take(1, &listed(1, "NEW")), Err(Conflict::FromBlocked(GLUE, terms("A").number)));
+    shop.take(1, &Request { work_order: Some(WorkOrderId(2)), ..all_parts("") }).unwrap();
+}
