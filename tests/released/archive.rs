@@ -12,6 +12,8 @@ use crate::support::cluster::{TIMEOUT, channel};
 
 /// The state digest of the level 3 cluster that has an archive, and of its last backup.
 const LEVEL_3_DIGEST: &str = "abfa44a4478e57b586b33464a27d266d";
+/// The ledger id that the release reports for that cluster, and so the id of its original timeline.
+const LEVEL_3_LEDGER_ID: &str = "4a8e11e9896a144b6a9279c12572bbca";
 /// The last event in that archive.
 const LEVEL_3_ARCHIVED: u64 = 4_340;
 
@@ -92,7 +94,9 @@ fn level_3_backup_restores_with_its_archive() {
     let directory = unpack_archive(LEVEL_3);
     let restore = "restore --from backups --set node.data_dir=restored --set cluster.name=restored --set node.id=1 \
                    --set archive.target=history";
-    let report = run(directory.path(), LEVEL_3_ENDPOINTS, restore).unwrap();
+    let restore_of = |id: &str| run(directory.path(), LEVEL_3_ENDPOINTS, &format!("{restore} --of-cluster {id}"));
+    restore_of(&"0".repeat(32)).expect_err("no timeline has this id");
+    let report = restore_of(LEVEL_3_LEDGER_ID).unwrap();
     assert_eq!(report[0]["archived_sequence"], LEVEL_3_ARCHIVED);
     assert_verifies(directory.path(), "restored", LEVEL_3_DIGEST);
 }
