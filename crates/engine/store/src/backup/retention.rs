@@ -13,15 +13,14 @@ use super::ancestors::Ancestor;
 use super::inspect::{Extent, Inspector, Suspects};
 use super::lineage::first_time;
 use super::manifest::{Kind, Manifest};
-use super::ownership::{Owner, owner, time_of};
+use super::ownership::{Owner, owner};
 use super::plan::{Catalogue, Goal};
 use super::vault::{MANIFESTS, PARTS, Vault};
-use super::{BackupError, Control, Lineage, pending};
+use super::{BackupError, Control, Inventory, Lineage, pending};
 use crate::Readers;
 use crate::archive::verify::inspect_volume;
 use crate::identity::ClusterId;
 use counterfoil_core::injected_bugs::{self, Bug};
-use counterfoil_core::types::Sequence;
 
 /// The time after its last upload for which a backup without a manifest is assumed to be in progress.
 const UNFINISHED_MS: u64 = 24 * 3_600_000;
@@ -147,6 +146,12 @@ impl Retention<'_> {
                 return blocked(&damage);
             }
         }
+        // The checks can take hours, in which the ancestor may have restarted.
+        let inventory = Inventory::read_for(self.vault, &Inventory::default(), Some(self.cluster))?;
+        let (current, _) = inventory.select(|lineage| *lineage == ancestor.lineage);
+        if current.backups.iter().any(|it| ancestor.catalogue.find(&it.id).is_none() && ancestor.has_parent_of(it)) {
+            return blocked("its cluster still takes backups");
+        }
         Ok(())
     }
 
@@ -156,12 +161,18 @@ impl Retention<'_> {
             return Ok(true);
         }
         let cluster = ClusterId(ancestor.fork.timeline.parent_cluster);
-        let shared = ancestor.catalogue.backups.iter().filter(|it| it.end.sequence() <= ancestor.fork.sequence);
-        let owners = shared.map(|it| owner(it, cluster, &[], &self.readers.journal)).collect::<Result<Vec<_>, _>>()?;
-        if let Some(oldest) = ancestor.catalogue.backups.first().filter(|_| owners.is_empty()) {
-            return Ok(first_time(self.vault, oldest)? == Some(time_of(&self.readers.journal, Sequence(1))?));
+        let journal = &self.readers.journal;
+        for manifest in &ancestor.catalogue.backups {
+            let is_related = if manifest.end.sequence() <= ancestor.fork.sequence {
+                owner(manifest, cluster, &[], journal)? == Owner::ThisLedger
+            } else {
+                ancestor.has_parent_of(manifest) || first_time(self.vault, manifest)? == journal.first_time()?
+            };
+            if !is_related {
+                return Ok(false);
+            }
         }
-        Ok(owners.iter().all(|it| *it == Owner::ThisLedger))
+        Ok(true)
     }
 
     /// A backup may have the last copy of events whose loss was accepted, even if no repair can use it.

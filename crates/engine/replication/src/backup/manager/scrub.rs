@@ -9,7 +9,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 
 use super::BackupManager;
 use crate::scrub::Subject;
-use counterfoil_store::backup::ancestors::Ancestor;
+use counterfoil_store::backup::ancestors::{Ancestor, inherited_damage};
 use counterfoil_store::backup::check::{Depth, Finding, check_parts};
 use counterfoil_store::backup::inspect::{Damage, Extent, Inspector};
 use counterfoil_store::backup::pending::is_withdrawn;
@@ -41,19 +41,7 @@ impl Backups {
         extent: Extent,
     ) -> Result<Vec<Damage>, BackupError> {
         let found = self.manager.manager_state().ancestors.iter().find_map(|it| it.catalogue.find(id).cloned());
-        let Some(manifest) = found else { return Ok(Vec::new()) };
-        let mut damage = inspector.check(&manifest.objects(), extent)?;
-        if damage.is_empty() || is_withdrawn(inspector.vault(), id)? {
-            return Ok(Vec::new());
-        }
-        // The ancestor may use only the first target. A backup that has expired there must not return.
-        if let Some(first) = inspector.vault().copies().into_iter().next()
-            && !first.is_down()
-            && is_withdrawn(first, id)?
-        {
-            damage.retain(Damage::is_total);
-        }
-        Ok(damage)
+        found.map_or_else(|| Ok(Vec::new()), |manifest| inherited_damage(inspector, &manifest, extent))
     }
 
     /// Returns the ids of the inherited backups, and then of this timeline's.

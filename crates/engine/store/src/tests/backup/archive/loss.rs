@@ -152,7 +152,7 @@ fn retention_reads_the_backup_that_remains_and_spares_another_ledgers() {
 }
 
 #[test]
-fn a_retired_timeline_stays_while_it_is_young_or_its_successor_is_damaged() {
+fn a_retired_timeline_is_removed_only_if_every_check_passes() {
     let (mut node, _store, vault) = started();
     let old = node.back_up(&vault, Kind::Full);
     node.work();
@@ -161,11 +161,11 @@ fn a_retired_timeline_stays_while_it_is_young_or_its_successor_is_damaged() {
     let ancestor = Ancestor {
         lineage: Lineage::of(&old),
         fork: Fork { timeline: Timeline { id: 1, parent_cluster: cluster.0 }, sequence: Sequence(1) },
-        catalogue: Catalogue::new(vec![old]),
+        catalogue: Catalogue::new(vec![old.clone()]),
         problems: Vec::new(),
     };
     let readers = node.engine().readers();
-    let retire = |is_old: bool| {
+    let retire = |ancestor: &Ancestor, is_old: bool| {
         let retention = Retention {
             vault: &vault,
             suspects: &Suspects::default(),
@@ -176,16 +176,26 @@ fn a_retired_timeline_stays_while_it_is_young_or_its_successor_is_damaged() {
             has_age: &|_, _| is_old,
             control: &Control::default(),
         };
-        retention.retire(&Catalogue::new(vec![new.clone()]), &ancestor)
+        retention.retire(&Catalogue::new(vec![new.clone()]), ancestor)
     };
-    retire(false).expect("nothing is due");
+    retire(&ancestor, false).expect("nothing is due");
     let name = new.part_object(&new.parts[0]);
     let intact = vault.get(&name).expect("readable").expect("present");
     vault.harm(&name, Harm::Corrupt);
-    assert!(matches!(retire(true), Err(BackupError::RetentionBlocked { .. })));
+    assert!(matches!(retire(&ancestor, true), Err(BackupError::RetentionBlocked { .. })));
     assert_eq!(catalogue(&vault).backups.len(), 2);
     vault.put(&name, intact).expect("written");
-    retire(true).expect("removed");
+
+    let later = Manifest { id: format!("{}0", new.id), ..new.clone() };
+    let other_ledgers = Manifest { first_time: Some(1), ..later.clone() };
+    let mixed = Ancestor { catalogue: Catalogue::new(vec![old.clone(), other_ledgers]), ..ancestor.clone() };
+    assert!(retire(&mixed, true).expect_err("blocked").to_string().contains("cannot be matched"));
+
+    let child = Manifest { kind: Kind::Incremental, parent: Some(old.id), ..later };
+    vault.put(&Manifest::object(&child.id), child.encode().into()).expect("written");
+    assert!(retire(&ancestor, true).expect_err("blocked").to_string().contains("still takes backups"));
+    vault.harm(&Manifest::object(&child.id), Harm::Delete);
+    retire(&ancestor, true).expect("removed");
     assert_eq!(catalogue(&vault).backups, [new]);
 }
 
