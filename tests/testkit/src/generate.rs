@@ -38,6 +38,8 @@ pub struct Generator {
     pub now: Timestamp,
     /// Every command that was generated.
     pub sent: Vec<Command>,
+    /// Whether commands may carry a request hash. Only a leader can send such commands.
+    pub hashes_requests: bool,
     next_id: u128,
     /// The current tick and lot size of each market, which an amendment may have changed.
     sizes: BTreeMap<MarketId, (Price, Quantity)>,
@@ -58,7 +60,14 @@ impl Generator {
 
     /// Creates a generator with this configuration.
     pub fn with(swarm: Swarm) -> Self {
-        Self { swarm, now: Timestamp(1_000), sent: Vec::new(), next_id: 1, sizes: BTreeMap::new() }
+        Self {
+            swarm,
+            now: Timestamp(1_000),
+            sent: Vec::new(),
+            hashes_requests: false,
+            next_id: 1,
+            sizes: BTreeMap::new(),
+        }
     }
 
     /// Returns the setup commands.
@@ -145,16 +154,16 @@ impl Generator {
                 return;
             }
             Kind::Chain => return self.chain(rng, fold, commands),
-            Kind::Resend => return commands.push(rng.pick(&self.sent).clone()),
+            Kind::Resend => return commands.push(self.with_request_hash(rng.pick(&self.sent).clone(), fold)),
             Kind::ReuseId => {
                 let id = rng.pick(&self.sent).id;
                 let body = if rng.chance(50) { self.limit(rng) } else { self.transfer(rng, TransferMode::Immediate) };
-                return commands.push(Command { id, linked: false, body, annotations: None });
+                return commands.push(self.with_request_hash(Command::new(id, body), fold));
             }
         };
         let body = self.with_venue_terms(rng, fold, body);
         let command = self.annotated_command(rng, fold, body);
-        commands.push(command);
+        commands.push(self.with_request_hash(command, fold));
     }
 
     fn chain(&mut self, rng: &mut Rng, fold: &Fold, commands: &mut Vec<Command>) {

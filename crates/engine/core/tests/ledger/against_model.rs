@@ -145,6 +145,7 @@ fn bodies(record: &Record) -> Vec<EventBody> {
 
 fn run(seed: u64, Features { access_control: has_access_control, accounting, venue }: Features) -> Coverage {
     let mut generator = Generator::with(if venue { Swarm::trading(seed) } else { Swarm::new(seed) });
+    generator.hashes_requests = !has_access_control;
     if accounting {
         generator.swarm.add_accounting();
     }

@@ -104,7 +104,11 @@ impl Access {
 impl Model {
     pub(super) fn earlier_denial(&self, command: &Command) -> Option<u64> {
         let mut denials = self.access.denials.iter();
-        denials.find(|(denied, by, _)| denied == command && *by == self.caller).map(|(.., sequence)| *sequence)
+        denials
+            .find(|(denied, by, _)| {
+                denied.key() == command.key() && super::is_same_request(denied, command) && *by == self.caller
+            })
+            .map(|(.., sequence)| *sequence)
     }
 
     /// Returns the results of a command or chain that the caller may not send, or `None` if the caller may.
@@ -125,7 +129,7 @@ impl Model {
         let is_private = self.level >= PRIVATE_DENIALS;
         match self.results_by_key.get(&command.key()) {
             Some((_, sequence, _)) if !is_private => return Expected::IdReused(*sequence),
-            Some((first, sequence, by)) if first == command && *by == self.caller => {
+            Some((first, sequence, by)) if super::is_same_request(first, command) && *by == self.caller => {
                 return Expected::Duplicate(*sequence);
             }
             _ => {}

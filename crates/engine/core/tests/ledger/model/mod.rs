@@ -189,6 +189,14 @@ enum Due {
     Report(Sequence),
 }
 
+/// Compares two commands that have the same key: by their request hashes, if either has one.
+fn is_same_request(first: &Command, second: &Command) -> bool {
+    match [first, second].map(|command| command.annotations.as_ref().and_then(|it| it.request_hash)) {
+        [None, None] => first == second,
+        [first, second] => first == second,
+    }
+}
+
 /// The model's prediction for one command.
 #[derive(Debug, Clone)]
 pub enum Expected {
@@ -296,7 +304,11 @@ impl Model {
             return Some(Expected::Duplicate(sequence));
         }
         let (first, sequence, _) = self.results_by_key.get(&command.key())?;
-        Some(if first == command { Expected::Duplicate(*sequence) } else { Expected::IdReused(*sequence) })
+        Some(if is_same_request(first, command) {
+            Expected::Duplicate(*sequence)
+        } else {
+            Expected::IdReused(*sequence)
+        })
     }
 
     fn reject_chain(&mut self, commands: &[Command], cause: Option<(usize, Vec<Rejection>)>) -> Vec<Expected> {
@@ -325,7 +337,7 @@ impl Model {
             Ok(mut events) => {
                 self.trigger_reached_stops(&mut events);
                 self.finish_record(&mut events);
-                events.extend(command.annotations.clone().map(EventBody::Annotated));
+                events.extend(command.annotations.as_ref().and_then(|it| it.recorded()).map(EventBody::Annotated));
                 self.store_result(command, events.len());
                 Expected::Applied(events)
             }
