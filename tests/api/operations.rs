@@ -219,14 +219,16 @@ async fn an_operation_is_a_retry_of_the_commands_that_an_older_client_sent() {
     let refund = pb::RefundTransferRequest { id, transfer_id, amount: 0 };
     assert!(is_duplicate(ok(operations(node).refund_transfer(refund).await).result));
 
-    // The client was interrupted between the definition and the exact cost.
+    // The client was interrupted between the definition and the exact cost. Only its own retry may add the cost.
     let id = node.accept(command(Body::DefineItem(item(node, WHEEL).await.definition()))).await.id;
     let cost_id = id_to_bytes(derived_id(&[b"fine cost", &id]));
     let fine_cost = Some(150_250_000);
     let save = pb::SaveItemRequest { id, asset_id: WHEEL, currency_asset_id: USD, fine_cost, ..Default::default() };
-    assert!(is_duplicate(ok(operations(node).save_item(save).await).result));
+    let reused = ok(operations(node).save_item(save.clone()).await).result.expect("a result");
+    assert_eq!((reused.rejection(), item(node, WHEEL).await.fine_cost), (pb::Rejection::IdReused, 0));
     let describe = Body::DescribeItem(Box::new(pb::DescribeItem { asset_id: WHEEL, fine_cost, ..Default::default() }));
-    assert!(node.accept(pb::Command { id: cost_id, ..command(describe) }).await.duplicate);
+    assert!(!node.accept(pb::Command { id: cost_id, ..command(describe) }).await.duplicate);
+    assert!(is_duplicate(ok(operations(node).save_item(save).await).result));
     cluster.stop().await;
 }
 

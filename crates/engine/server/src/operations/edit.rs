@@ -3,7 +3,7 @@
 use bytes::Bytes;
 use tonic::{Request, Status};
 
-use super::operation::Operation;
+use super::operation::{Attempt, Operation};
 use super::service::{Operations, RpcResult};
 use counterfoil_proto::rpc::UnaryRequest;
 use counterfoil_proto::v1 as pb;
@@ -60,8 +60,11 @@ where
     let operation = operation.identified_by(request.command_id(), &request);
     // This query precedes the lock, because it checks the caller and may wait for the archive.
     let attempt = operation.earlier(pb::CommandScope::Production, 0, request.command_id()).await?;
+    let is_id_used = attempt.as_ref().is_some_and(Attempt::uses_id);
     if let Some(attempt) = attempt.filter(|attempt| attempt.is_same_request && attempt.result.rejection != 0) {
         return Ok(Q::rejected(pb::CommandResult { duplicate: true, ..attempt.result }));
     }
-    run(operation.exclusive().await?, request).await
+    // A used id cannot write back an outdated read, and its archived record must not delay other commands.
+    let operation = if is_id_used { operation } else { operation.exclusive().await? };
+    run(operation, request).await
 }

@@ -116,12 +116,17 @@ async fn define(
         lot_tracked: request.lot_tracked.unwrap_or(before.lot_tracked),
         phantom: request.phantom.unwrap_or(before.phantom),
     };
-    let defined = operation.execute(request.id.clone(), Body::DefineItem(command)).await?;
+    let id = step_id(b"fine cost", &request.id, &[]);
+    // An identical plain `DefineItem` does not show that its sender also requested this exact cost.
+    let defined = if fine_cost.is_some() && operation.earlier(pb::CommandScope::Production, 0, &id).await?.is_none() {
+        operation.execute_strictly(request.id.clone(), Body::DefineItem(command)).await?
+    } else {
+        operation.execute(request.id.clone(), Body::DefineItem(command)).await?
+    };
     if defined.rejection != 0 || fine_cost.is_none() {
         return Ok(defined);
     }
     let describe = pb::DescribeItem { asset_id: request.asset_id, fine_cost, ..Default::default() };
-    let id = step_id(b"fine cost", &request.id, &[]);
     let described = operation.execute(id, Body::DescribeItem(Box::new(describe))).await?;
     Ok(if described.rejection == 0 { defined } else { described })
 }

@@ -6,7 +6,7 @@
 use bytes::Bytes;
 use tonic::{Request, Status};
 
-use super::operation::Operation;
+use super::operation::{Attempt, Operation};
 use super::service::{Operations, RpcResult};
 use crate::errors::ApiError;
 use crate::lots::{Failure, LotCommand, Selection};
@@ -69,8 +69,7 @@ async fn withdraw(
 async fn execute(operation: Operation, id: Bytes, mut body: Body) -> Result<(pb::CommandResult, Selection), Status> {
     let operation = &if operation.level() < LOT_RESOLUTION_SINCE { operation.exclusive().await? } else { operation };
     let attempt = operation.earlier(pb::CommandScope::Production, 0, &id).await?;
-    // A denial does not use up its id.
-    let attempt = attempt.filter(|attempt| attempt.result.rejection() != pb::Rejection::NotAllowed);
+    let attempt = attempt.filter(Attempt::uses_id);
     let mut selection = Selection::default();
     if let Some(resolution) = attempt.as_ref().and_then(|attempt| recorded_resolution(&attempt.events)) {
         return Ok((retry_resolved(operation, id, body, resolution).await?, selection));

@@ -129,8 +129,7 @@ impl Operation {
 
     /// Executes a command as the caller.
     pub async fn execute(&self, id: Bytes, body: pb::command::Body) -> Result<pb::CommandResult, Status> {
-        let command = pb::Command { id, linked: false, body: Some(body) };
-        convert::command::command(&command).map_err(in_request)?;
+        let command = validated(id, body)?;
         if let Some(hash) = self.request_hash(&command.id) {
             let result = self.submit(command.clone(), Some(hash)).await?;
             // A used id may belong to a first attempt without a hash, from an older client or from before an upgrade.
@@ -139,6 +138,12 @@ impl Operation {
             }
         }
         self.submit(command, None).await
+    }
+
+    /// Like [`Self::execute`], but if the command has a request hash, only the same request counts as a first attempt.
+    pub async fn execute_strictly(&self, id: Bytes, body: pb::command::Body) -> Result<pb::CommandResult, Status> {
+        let hash = self.request_hash(&id);
+        self.submit(validated(id, body)?, hash).await
     }
 
     fn submit(&self, command: pb::Command, hash: Option<u64>) -> BoxFuture<'_, Result<pb::CommandResult, Status>> {
@@ -186,6 +191,19 @@ impl Operation {
         let response = self.get_asset(pb::GetAssetRequest { key, consistency: None }).await?;
         Ok(response.asset.expect("the asset was found").code)
     }
+}
+
+impl Attempt {
+    /// Returns whether no other command can have the id. A denial does not use up its id.
+    pub fn uses_id(&self) -> bool {
+        self.result.rejection() != pb::Rejection::NotAllowed
+    }
+}
+
+fn validated(id: Bytes, body: pb::command::Body) -> Result<pb::Command, ApiError> {
+    let command = pb::Command { id, linked: false, body: Some(body) };
+    convert::command::command(&command).map_err(in_request)?;
+    Ok(command)
 }
 
 /// Converts a `NOT_FOUND` error to `None`.

@@ -10,7 +10,7 @@ use bytes::Bytes;
 use futures::future::join_all;
 use tonic::{Code, Request, Response, Status};
 
-use super::operation::Operation;
+use super::operation::{Attempt, Operation};
 use super::service::{Operations, RpcResult};
 use crate::errors::ApiError;
 use counterfoil_core::types::{self, CommandId};
@@ -46,7 +46,8 @@ async fn quarantine_all(
 ) -> Result<pb::QuarantineRecallResponse, Status> {
     let pb::QuarantineRecallRequest { id, asset_id, lot, reason } = request;
     types::Code::from_wire(&reason, "reason").map_err(ApiError::from)?;
-    let has_ended = operation.earlier(pb::CommandScope::Production, 0, &id).await?.is_some();
+    let has_ended =
+        operation.earlier(pb::CommandScope::Production, 0, &id).await?.as_ref().is_some_and(Attempt::uses_id);
     let mut done = BTreeSet::new();
     let recall = loop {
         let recall =
