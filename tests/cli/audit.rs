@@ -221,7 +221,13 @@ fn an_expiry_with_a_unit_means_the_same_for_tokens_and_transfers() {
     cluster.ctl(&format!("{order} --id a1 --expires-in 1h"));
     for command in [hold, order] {
         assert!(cluster.ctl(&format!("{command} --id a1 --expires-in 1h")).contains("duplicate request"));
-        assert_eq!(cluster.run(None, &format!("ctl {command} --id a1 --expires-in 2h")).status.code(), Some(3));
+        assert_eq!(cluster.run(None, &format!("ctl {command} --id a1 --expires-in 3601")).status.code(), Some(3));
+    }
+    let unfunded = format!("ctl {} --id c1 --expires-in 1h", order.replace("--quantity 1", "--quantity 1000000000"));
+    for _ in 0..2 {
+        let output = cluster.run(None, &unfunded);
+        assert_eq!(output.status.code(), Some(3));
+        assert!(!format!("{output:?}").contains("ID_REUSED"), "{output:?}");
     }
 }
 

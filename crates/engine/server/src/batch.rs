@@ -11,9 +11,9 @@ use counterfoil_core::command::{Body, OrderRef, Scope, SetAccess, Transaction};
 use counterfoil_core::event::Right;
 use counterfoil_core::history::Original;
 use counterfoil_core::rules::RUNNING_CALENDARS_SINCE;
-use counterfoil_core::types::{AccountId, Over, PrincipalId, Role};
+use counterfoil_core::types::{AccountId, Over, PrincipalId, Role, Timestamp};
 use counterfoil_proto::convert::command::command;
-use counterfoil_proto::convert::{Invalid, Reason};
+use counterfoil_proto::convert::{Invalid, Reason, lifetime};
 use counterfoil_proto::text::hidden_characters;
 use counterfoil_proto::v1 as pb;
 
@@ -97,7 +97,12 @@ fn may_reverse(body: &Body, caller: &Caller) -> bool {
 /// # Errors
 /// Returns an error for the first command that is invalid or not allowed, or if the caller is over its rate limit. No
 /// command is executed in that case.
-pub fn batch(wire: Vec<pb::Command>, commands_max: usize, caller: &Caller) -> Result<(Batch, RequestMeta), ApiError> {
+pub fn batch(
+    wire: Vec<pb::Command>,
+    commands_max: usize,
+    caller: &Caller,
+    now: impl Fn() -> Option<Timestamp>,
+) -> Result<(Batch, RequestMeta), ApiError> {
     if wire.is_empty() {
         return Err(Invalid::missing("commands").into());
     }
@@ -121,7 +126,7 @@ pub fn batch(wire: Vec<pb::Command>, commands_max: usize, caller: &Caller) -> Re
     let mut offsets = 0;
     for (command_index, item) in wire.into_iter().enumerate() {
         let in_list = |invalid: Invalid| invalid.within_item("commands", command_index);
-        let mut command = command(&item).map_err(in_list)?;
+        let mut command = convert(&item, &now, in_list)?;
         admit_offsets(&mut command, level, &mut offsets)?;
         check_new_name(&command, caller).map_err(in_list)?;
         if chained && !command.body.is_linkable() {
@@ -147,9 +152,10 @@ pub fn single(
     wire: Option<pb::Command>,
     request_hash: Option<u64>,
     caller: &Caller,
+    now: impl Fn() -> Option<Timestamp>,
 ) -> Result<(Batch, RequestMeta), ApiError> {
     let wire = wire.ok_or_else(|| Invalid::missing("command"))?;
-    let mut command = command(&wire).map_err(|invalid| invalid.within("command"))?;
+    let mut command = convert(&wire, now, |invalid| invalid.within("command"))?;
     if request_hash.is_some() {
         command.annotations.get_or_insert_default().request_hash = request_hash;
     }
@@ -165,6 +171,22 @@ pub fn single(
     let mut batch = Batch::of(meta.by, 1);
     meta.push(wire.id, &command, &mut batch, caller);
     Ok((batch, meta))
+}
+
+/// Converts a command. `now` returns cluster time, and `locate` adds the command's path to an error.
+#[inline]
+fn convert(
+    wire: &pb::Command,
+    now: impl Fn() -> Option<Timestamp>,
+    locate: impl Fn(Invalid) -> Invalid,
+) -> Result<Command, ApiError> {
+    let converted = if lifetime::has_lifetime(wire) {
+        // Cluster time is unknown only briefly. After this error, a session keeps its requests in order.
+        lifetime::command_at(wire, now().ok_or(ApiError::Overloaded("commands waiting for cluster time"))?)
+    } else {
+        command(wire)
+    };
+    converted.map_err(|invalid| locate(invalid).into())
 }
 
 /// Removes the time zone offsets that the conversion added to a command if older nodes could not read them, and limits
@@ -277,7 +299,7 @@ mod tests {
 
     #[test]
     fn batch_errors_name_the_offending_field() {
-        let refused = |commands: Vec<pb::Command>, max| match batch(commands, max, &Caller::anonymous()) {
+        let refused = |commands: Vec<pb::Command>, max| match batch(commands, max, &Caller::anonymous(), || None) {
             Err(ApiError::Invalid(invalid)) => (invalid.field, invalid.reason),
             other => panic!("{other:?}"),
         };
@@ -291,20 +313,25 @@ mod tests {
         assert_eq!(refused(vec![good(); 6], 5), ("commands".to_owned(), Reason::TooMany));
         let field = "commands[2].transfer.asset_id".to_owned();
         assert_eq!(refused(vec![good(), good(), bad], 5), (field, Reason::Missing));
+        let both = pb::Transfer { pending: true, expires_at: 1, expires_after_seconds: 1, ..transfer.clone() };
+        let invalid = command(&of(Body::Transfer(both))).expect_err("two expiries");
+        assert_eq!(invalid.field, "transfer.expires_after_seconds");
         let reversal = pb::ReverseTransaction { original_id: id(8), amounts: vec![1; 1_000], ..Default::default() };
         let reversals = vec![of(Body::ReverseTransaction(Box::new(reversal))); LEG_AMOUNTS_MAX / 1_000 + 1];
         assert_eq!(refused(reversals, 500), ("commands".to_owned(), Reason::TooMany));
         let dangling = pb::Command { linked: true, ..good() };
         assert_eq!(refused(vec![good(), dangling.clone()], 5), ("commands[1].linked".to_owned(), Reason::NotAllowed));
 
-        let Err(ApiError::Invalid(invalid)) = single(Some(dangling), None, &Caller::anonymous()) else {
+        let Err(ApiError::Invalid(invalid)) = single(Some(dangling), None, &Caller::anonymous(), || None) else {
             panic!("not refused")
         };
         assert_eq!(invalid.field, "command.linked");
-        let Err(ApiError::Invalid(invalid)) = single(None, None, &Caller::anonymous()) else { panic!("not refused") };
+        let Err(ApiError::Invalid(invalid)) = single(None, None, &Caller::anonymous(), || None) else {
+            panic!("not refused")
+        };
         assert_eq!((invalid.field.as_str(), invalid.reason), ("command", Reason::Missing));
 
-        let (batch, meta) = batch(vec![good(), good()], 5, &Caller::anonymous()).expect("valid batch");
+        let (batch, meta) = batch(vec![good(), good()], 5, &Caller::anonymous(), || None).expect("valid batch");
         let transfer = CommandMeta { id: id(7), kind: 10 };
         assert_eq!((batch.len(), meta.commands), (2, vec![transfer.clone(), transfer]));
     }

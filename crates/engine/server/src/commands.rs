@@ -74,7 +74,7 @@ impl Commands {
 
     async fn execute_here(&self, message: pb::ExecuteRequest, caller: &Caller) -> RpcResult<pb::ExecuteResponse> {
         self.admit(message.command.as_slice(), caller).await?;
-        self.propose(single(message.command, None, caller)?, caller).await
+        self.propose(single(message.command, None, caller, || self.sequencer.now())?, caller).await
     }
 
     /// Executes a command of an operation that runs on this node, which must be the leader.
@@ -86,7 +86,7 @@ impl Commands {
         caller: &Caller,
     ) -> RpcResult<pb::ExecuteResponse> {
         self.admit(std::slice::from_ref(&command), caller).await?;
-        let (batch, meta) = single(Some(command), request_hash, caller)?;
+        let (batch, meta) = single(Some(command), request_hash, caller, || self.sequencer.now())?;
         let Some(lock) = lock else { return self.propose((batch, meta), caller).await };
         let span = caller.span("commit", batch.len());
         let parts = self.sequencer.execute_locked(batch, lock).await?;
@@ -136,7 +136,8 @@ impl Commands {
 
     async fn submit_here(&self, message: pb::SubmitRequest, caller: &Caller) -> RpcResult<pb::SubmitResponse> {
         self.admit(&message.commands, caller).await?;
-        self.propose(batch(message.commands, self.config.batch_commands_max, caller)?, caller).await
+        self.propose(batch(message.commands, self.config.batch_commands_max, caller, || self.sequencer.now())?, caller)
+            .await
     }
 
     /// Returns whether to forward this request: this node is not the leader, and the request was not already forwarded.

@@ -277,7 +277,7 @@ impl Session {
                 refuse_unknown(field, self.caller.access_policy().level)?;
             }
             let timers = self.timers.prepare(&mut request.commands, || self.caller.access_policy().level)?;
-            Ok((batch(request.commands, commands_max, &self.caller)?, timers))
+            Ok((batch(request.commands, commands_max, &self.caller, || self.commands.sequencer.now())?, timers))
         });
         let (meta, timers, answer) = match validated {
             Ok(((batch, meta), timers)) => {
@@ -365,7 +365,7 @@ impl Renewal<'_> {
         }
         // The rate limit must not drop a renewal, because that would cancel the orders of a connected client.
         let caller = self.caller.prepaid(commands.len());
-        if batch(commands, usize::MAX, &caller)
+        if batch(commands, usize::MAX, &caller, || self.commands.sequencer.now())
             .and_then(|(batch, _)| self.commands.sequencer.submit(batch, None))
             .is_ok()
         {

@@ -133,16 +133,15 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
     match verb {
         Verb::Create(create) => {
             let asset = context.names.asset(&create.asset).await?;
+            let (expires_at, expires_after_seconds) = create.expiry.fields(&context.client).await?;
             let transfer = api::Transfer {
                 debit_account_id: context.account(&create.debit).await?,
                 credit_account_id: context.account(&create.credit).await?,
                 asset_id: asset.asset_id,
                 amount: positive("--amount", &create.amount, asset.scale)?,
                 pending: create.pending,
-                expires_at: create
-                    .expiry
-                    .nanoseconds(&context.client, &create.key, api::CommandScope::Transfer, 0)
-                    .await?,
+                expires_at,
+                expires_after_seconds,
                 user_data: create.user_data.unwrap_or_default(),
                 code: create.code,
             };

@@ -2,20 +2,15 @@
 
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
-use super::keys::Key;
 use crate::cli::args::choices;
 use crate::cli::error::CliError;
 use crate::client::amounts::{self, AmountError};
-use crate::client::{Client, ClientError, api, dates, notation};
+use crate::client::{Client, api, dates, notation};
+use crate::core::Command;
 use crate::core::decimal::DecimalError;
-use crate::core::types::CommandId;
 
 /// The scale that converts seconds to nanoseconds.
 const NANOSECOND_SCALE: u32 = 9;
-
-/// The maximum difference between the time from which a first attempt computed its expiry and the time of its record.
-/// It covers clock skew and a failover. Beyond it, the attempt had another `--expires-in`.
-const ATTEMPT_DELAY_MAX: Duration = Duration::from_secs(30);
 
 /// The consistency option shared by all reads.
 #[derive(Debug, Clone, Copy, clap::Args)]
@@ -70,55 +65,30 @@ pub struct Expiry {
     /// Unix time in seconds; 0 means no expiry
     #[arg(long, value_name = "TIME", value_parser = expiry_time)]
     expires_at: Option<u64>,
-    /// Time until the expiry, such as 1h; a bare number is in seconds. A retry of an accepted command keeps the
-    /// original expiry time
+    /// Time until the expiry, such as 1h; a bare number is in seconds. A retry keeps the original expiry time. Below
+    /// feature level 4, the retry is rejected: use --expires-at
     #[arg(long, value_name = "DURATION", value_parser = notation::seconds::<u64>, conflicts_with = "expires_at")]
     expires_in: Option<u64>,
 }
 
 impl Expiry {
-    /// Returns the expiry in nanoseconds since the Unix epoch, or 0 for none. `scope` and `account_id` locate `key`.
-    pub async fn nanoseconds(
-        &self,
-        client: &Client,
-        key: &Key,
-        scope: api::CommandScope,
-        account_id: u64,
-    ) -> Result<u64, CliError> {
-        let Some(seconds) = self.expires_in else { return Ok(self.expires_at.unwrap_or(0)) };
-        let lifetime = Duration::from_secs(seconds);
-        if let Some(id) = key.id() {
-            match original_expiry(client, scope, account_id, id, lifetime).await {
-                Ok(Some(expires_at)) => return Ok(expires_at),
-                // The caller may be permitted to send the command, but not to read its record.
-                Ok(None) | Err(ClientError::Refused(_)) => {}
-                Err(error) => return Err(key.send_error(error, &key.or_random())),
-            }
+    /// Returns the command's `expires_at` and `expires_after_seconds`. At most one is above 0.
+    pub async fn fields(&self, client: &Client) -> Result<(u64, u32), CliError> {
+        if let Some(Ok(seconds @ 1..)) = self.expires_in.map(u32::try_from)
+            && client.get_status(api::GetStatusRequest::default()).await?.feature_level >= Command::REQUEST_HASH_SINCE
+        {
+            return Ok((0, seconds));
         }
+        Ok((self.nanoseconds()?, 0))
+    }
+
+    /// Returns the expiry in nanoseconds since the Unix epoch, or 0 for none.
+    fn nanoseconds(&self) -> Result<u64, CliError> {
+        let Some(seconds) = self.expires_in else { return Ok(self.expires_at.unwrap_or(0)) };
         let now = SystemTime::now().duration_since(UNIX_EPOCH).map_err(CliError::failed)?;
-        let then = now.saturating_add(lifetime);
+        let then = now.saturating_add(Duration::from_secs(seconds));
         u64::try_from(then.as_nanos()).map_err(|_| CliError::usage("--expires-in", "is too large"))
     }
-}
-
-/// Returns the expiry time of the accepted command with this id, if it had this lifetime.
-async fn original_expiry(
-    client: &Client,
-    scope: api::CommandScope,
-    account_id: u64,
-    id: CommandId,
-    lifetime: Duration,
-) -> Result<Option<u64>, ClientError> {
-    let Some(result) = client.find_command_result(scope, account_id, id).await? else { return Ok(None) };
-    let Some(position) = result.position.filter(|_| result.rejection == 0) else { return Ok(None) };
-    let events = client.record_events(position.sequence).await?;
-    let expires_at = events.into_iter().find_map(|event| match event.body? {
-        api::event::Body::Transferred(it) => Some(it.transfer?.expires_at),
-        api::event::Body::OrderAccepted(it) => Some(it.order?.expires_at),
-        _ => None,
-    });
-    let expected = Duration::from_nanos(result.time).saturating_add(lifetime);
-    Ok(expires_at.filter(|at| Duration::from_nanos(*at).abs_diff(expected) <= ATTEMPT_DELAY_MAX))
 }
 
 /// Parses a time, or Unix time in seconds. A date alone is an error: it could mean the start or the end of that day.

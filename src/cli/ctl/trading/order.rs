@@ -270,12 +270,11 @@ async fn place_order(context: &mut Context, place: Place) -> Result<(), CliError
             return Err(CliError::usage("--limit", "an order requires one of --limit, --worst or --budget"));
         }
     };
-    let account_id = context.account(&place.account).await?;
     // An expiry time makes good-till-date the default time in force of a limit or stop order. This does not apply to a
     // plain market order, which never rests in the book.
-    let expires_at =
-        place.expiry.nanoseconds(&context.client, &place.key, api::CommandScope::Trading, account_id).await?;
-    let ends = expires_at != 0 && (place.limit.is_some() || place.stop.is_some() || place.trail.is_some());
+    let (expires_at, expires_after_seconds) = place.expiry.fields(&context.client).await?;
+    let ends = (expires_at != 0 || expires_after_seconds != 0)
+        && (place.limit.is_some() || place.stop.is_some() || place.trail.is_some());
     let time_in_force = place.tif.or(ends.then_some(TimeInForce::Gtd));
     let price = |option, text: Option<String>| text.map_or(Ok(0), |text| positive(option, &text, market.quote.scale));
     let (trail, trail_rate) = match place.trail {
@@ -283,13 +282,14 @@ async fn place_order(context: &mut Context, place: Place) -> Result<(), CliError
         distance => (price("--trail", distance)?, 0),
     };
     let order = api::NewOrder {
-        account_id,
+        account_id: context.account(&place.account).await?,
         market_id: market.market.market_id,
         side: place.side.into(),
         quantity: positive("--quantity", &place.quantity, market.base.scale)?,
         pricing: Some(pricing),
         time_in_force: time_in_force.map_or(0, Into::into),
         expires_at,
+        expires_after_seconds,
         post_only: place.post_only,
         self_trade_prevention: place.stp.map_or(0, Into::into),
         display_quantity: optional("--display", place.display.as_deref(), market.base.scale)?.unwrap_or(0),

@@ -1,15 +1,18 @@
 //! Conversion of whole commands. The mapping of each body is in the module of its subject.
 
 use super::prelude::*;
-use super::{accounting, keys, orders};
+use super::{accounting, keys, lifetime, orders};
 use counterfoil_core::codec::Form as _;
 use pb::command::Body as Wire;
 
-/// Validates and converts a command.
+/// Validates and converts a command. A lifetime begins at time 0 here; the leader uses [`lifetime::command_at`].
 ///
 /// # Errors
 /// Returns [`Invalid`] for the first invalid field.
 pub fn command(wire: &pb::Command) -> Validated<Command> {
+    if lifetime::has_lifetime(wire) {
+        return lifetime::command_at(wire, counterfoil_core::types::Timestamp(0));
+    }
     let id = keys::command_id(&wire.id, "id")?;
     let wire_body = wire.body.as_ref().ok_or_else(|| Invalid::missing("body"))?;
     let body = body(wire_body)?;

@@ -19,7 +19,8 @@ two_way! {
 
     Transfer { debit_account_id: debit, credit_account_id: credit, asset_id: asset, amount, user_data, code }
     incoming { mode: transfer_mode(wire)? }
-    outgoing { pending: it.mode != TransferMode::Immediate, expires_at: expiry(it.mode).to_wire() };
+    outgoing { pending: it.mode != TransferMode::Immediate, expires_at: expiry(it.mode).to_wire() }
+    unmapped { expires_after_seconds };
 
     PostPending { transfer_id: transfer, amount };
     VoidPending { transfer_id: transfer };

@@ -14,6 +14,7 @@ mod figures;
 mod hours;
 mod inventory;
 mod ledger;
+pub mod lifetime;
 pub mod lots;
 mod mapping;
 mod market;

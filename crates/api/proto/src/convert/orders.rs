@@ -20,10 +20,10 @@ two_way! {
         market_id: market,
         quantity,
     }
-    // These are the order's terms. See `order_body`.
+    // These are the order's terms (see `order_body`) and its lifetime (see `lifetime.rs`).
     unmapped {
         stop_price, display_quantity, trail, stop_limit_price, stop_worst_price, trail_rate, activation_price,
-        session_id,
+        session_id, expires_after_seconds,
     }
     check order_is_consistent;
 

@@ -41,7 +41,7 @@ use counterfoil_core::command::Ticket;
 use counterfoil_core::rules::CALLERS_SINCE;
 use counterfoil_core::types::{Term, Timestamp};
 use counterfoil_machine::Instant;
-use counterfoil_replication::{Applied, AppliedPosition, Leadership, NodeId, Pending, Principals, Replica};
+use counterfoil_replication::{Applied, AppliedPosition, Clock, Leadership, NodeId, Pending, Principals, Replica};
 
 /// The longest interval between an idle leader's checks of the ledger's next deadline.
 const DEADLINE_CHECK_INTERVAL: Duration = Duration::from_secs(1);
@@ -103,6 +103,7 @@ pub struct Sequencer {
     me: NodeId,
     leadership: watch::Receiver<Leadership>,
     endings: EndedOrders,
+    clock: Clock,
 }
 
 /// The number of command bytes that one queue permit covers. Most commands are smaller.
@@ -116,6 +117,11 @@ impl Sequencer {
     #[must_use]
     pub fn endings(&self) -> EndedOrders {
         self.endings.clone()
+    }
+
+    /// Returns cluster time, if it is known.
+    pub(crate) fn now(&self) -> Option<Timestamp> {
+        self.clock.now()
     }
 
     /// Returns the resolver of commands' lots.
@@ -241,6 +247,7 @@ pub(crate) fn sequencer(
         me,
         leadership: leadership.clone(),
         endings: endings.clone(),
+        clock: replica.clock().clone(),
     };
     let task = SequencerTask {
         me,
