@@ -175,7 +175,7 @@ impl<S: Sink> Exporter<'_, S> {
         }
         let exported = stored.as_ref().map_or(0, Cursor::last_sent);
         let timeline = stored.as_ref().and_then(|cursor| cursor.timelines.last()).cloned();
-        let (cursor, fork) = self.source.resume(stored, &mut self.sink).await?;
+        let (cursor, fork) = self.source.resume(stored, self.sink.first_sequence()).await?;
         let unnamed_accounts = match fork {
             Some(fork) => self.source.unnamed_accounts(&mut self.sink, &cursor, fork, exported).await?,
             None => BTreeSet::new(),

@@ -25,5 +25,5 @@ pub use error::ExportError;
 pub use exporter::{Options, export};
 pub use metrics::Metrics;
 pub use rows::{Rows, Value};
-pub use sink::{Batch, Cursor, EarlyNames, RecordMark, Rewind, RowMark, Sink, SinkError};
+pub use sink::{Batch, Cursor, EarlyNames, RecordMark, Rewind, Sink, SinkError};
 pub use timeline::{ForkPoint, Timeline};

@@ -39,11 +39,6 @@ pub trait Sink: Send {
         async { Ok(BTreeMap::new()) }
     }
 
-    /// Returns the last stored row that is not after the event `sequence`.
-    fn last_row(&mut self, _sequence: u64) -> impl Future<Output = Result<Option<RowMark>, SinkError>> + Send {
-        async { Ok(None) }
-    }
-
     /// Moves the cursor back and removes the rows after it. The exporter calls it before any `write`. After a crash,
     /// `open` must find the rewind either not started or complete.
     fn rewind(&mut self, rewind: &Rewind) -> impl Future<Output = Result<(), SinkError>> + Send;
@@ -206,15 +201,6 @@ pub struct RecordMark {
     /// Version 0.2.0 did not store it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub command: Option<u64>,
-}
-
-/// The event and the time of a stored row.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub struct RowMark {
-    /// The event's sequence.
-    pub sequence: u64,
-    /// The time, in microseconds since the Unix epoch.
-    pub micros: i64,
 }
 
 #[cfg(test)]

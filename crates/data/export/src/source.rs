@@ -3,7 +3,7 @@
 //! One task receives and decodes records, a second converts them, and the sink writes concurrently with both. The queues
 //! between them are bounded, so a slow sink slows the stream.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::time::Duration;
 
 use counterfoil_client::api::right::Over;
@@ -19,7 +19,7 @@ use crate::exporter::Options;
 use crate::metrics::Metrics;
 use crate::schema::SCHEMA_VERSION;
 use crate::sink::{Batch, Cursor, RecordMark, Sink};
-use crate::timeline::{Ancestry, ForkPoint, Timeline};
+use crate::timeline::{Ancestry, ForkPoint, Timeline, first_retimed};
 
 /// The number of `Watch` messages that may wait for conversion.
 const MESSAGES_QUEUED_MAX: usize = 8;
@@ -29,8 +29,6 @@ const BATCH_EVENTS: usize = 8_192;
 
 /// The pause before a read that timed out is retried.
 const RETRY_PAUSE: Duration = Duration::from_secs(1);
-
-const NANOSECONDS_PER_MICROSECOND: u64 = 1_000;
 
 /// The multiplier of the FNV-1a hash.
 const FNV_PRIME: u64 = 0x0100_0000_01b3;
@@ -83,12 +81,9 @@ impl Source {
     }
 
     /// Checks that the export may continue from the stored cursor. Returns the cursor to start from, which is earlier
-    /// if the sink must be rewound, and the fork point if the ledger is on a new timeline.
-    pub async fn resume(
-        &self,
-        stored: Option<Cursor>,
-        sink: &mut impl Sink,
-    ) -> Result<(Cursor, Option<u64>), ExportError> {
+    /// if the sink must be rewound, and the fork point if the ledger is on a new timeline. The sink skips the events
+    /// before `first`.
+    pub async fn resume(&self, stored: Option<Cursor>, first: u64) -> Result<(Cursor, Option<u64>), ExportError> {
         let (end, ledger_id) = loop {
             let end = retry!(self, self.end().await)?;
             let id = retry!(self, self.client.get_status(api::GetStatusRequest::default()).await)?.ledger_id;
@@ -113,7 +108,8 @@ impl Source {
             if is_ancestor && self.options.rewind_to.as_ref() != Some(&fork) {
                 return Err(ExportError::Superseded(fork));
             }
-            self.change_timeline(&mut cursor, fork, sink).await?;
+            let retimed = first_retimed(&known, &cursor.timelines);
+            self.change_timeline(&mut cursor, fork, retimed, first).await?;
         }
         check_cursor(&cursor, &ledger_id, end)?;
         if cursor.scope != scope {
@@ -128,74 +124,35 @@ impl Source {
         &self,
         cursor: &mut Cursor,
         mut point: ForkPoint,
-        sink: &mut impl Sink,
+        retimed: Option<u64>,
+        first: u64,
     ) -> Result<(), ExportError> {
         let kept = point.sequence;
-        self.check_fork(cursor, kept).await?;
+        let unchanged = retimed.map_or(kept, |sequence| kept.min(sequence.saturating_sub(1)));
+        self.check_fork(cursor, unchanged).await?;
+        if let Some(mark) = cursor.record.filter(|mark| unchanged < mark.sequence && mark.sequence <= kept) {
+            cursor.record = self.retimed_record(cursor, mark).await?;
+        }
         // Deliveries are not repeated for a new time, because their events and ids have not changed.
-        if let Some(record) = self.rewound_record(cursor, kept, sink).await?
-            && cursor.attempted.is_none()
-        {
-            point.sequence = self.last_event_before(record).await?;
+        if cursor.attempted.is_none() && unchanged < kept.min(cursor.sequence) {
+            point.sequence = unchanged;
             if self.options.rewind_to.as_ref() != Some(&point) {
                 return Err(ExportError::TimeRewound { point, kept });
             }
         }
         follow_fork(cursor, &point, self.options.rewind_to.as_ref())?;
-        if sink.first_sequence().saturating_sub(1) > kept {
+        if first.saturating_sub(1) > kept {
             return Err(ExportError::StartAfterFork { fork: kept });
         }
         tracing::info!(timeline_id = point.timeline_id, shared_sequence = kept, "following a restore or recovery");
         Ok(())
     }
 
-    /// Returns the last exported record that a restore kept, if the restore set its time back. If that is the cursor's
-    /// record, the cursor gets the new time.
-    async fn rewound_record(
-        &self,
-        cursor: &mut Cursor,
-        fork: u64,
-        sink: &mut impl Sink,
-    ) -> Result<Option<RecordMark>, ExportError> {
-        if let Some(mark) = cursor.record.filter(|mark| mark.sequence <= fork) {
-            let found = self.first_record(mark.sequence, mark.sequence).await?;
-            let rewound = found.filter(|found| is_rewound(mark, *found));
-            cursor.record = rewound.or(cursor.record);
-            return Ok(rewound);
-        }
-        let Some(row) = sink.last_row(fork).await? else { return Ok(None) };
-        let found = self.first_record(row.sequence, row.sequence).await?;
-        Ok(found.filter(|found| (found.time / NANOSECONDS_PER_MICROSECOND).cast_signed() < row.micros))
-    }
-
-    /// Returns the last event with an earlier time than a record. A restore gives one time to all records that it sets back.
-    async fn last_event_before(&self, record: RecordMark) -> Result<u64, ClientError> {
-        let mut earlier = 0;
-        let mut same = record.sequence;
-        while earlier + 1 < same {
-            let middle = u64::midpoint(earlier, same);
-            match self.first_record(middle, record.sequence).await? {
-                Some(found) if found.time >= record.time => same = middle,
-                // Lost records were archived, and the times of archived records never change.
-                _ => earlier = middle,
-            }
-        }
-        Ok(earlier)
-    }
-
-    /// Returns the first visible record with an event in `first..=last`, or `None` if there is none or it is lost.
-    async fn first_record(&self, first: u64, last: u64) -> Result<Option<RecordMark>, ClientError> {
-        let mut watch = self.client.watch(first, None);
-        loop {
-            let response = match retry!(self, watch.next().await) {
-                Err(ClientError::Refused(error)) if error.reason == "HISTORY_LOST" => return Ok(None),
-                response => response?,
-            };
-            let record = response.records.first().filter(|it| it.events.iter().any(|event| event.sequence <= last));
-            if record.is_some() || response.through_sequence >= last {
-                return Ok(record.and_then(mark_of));
-            }
-        }
+    /// Returns the cursor's record with its new time, or `None` if it is lost. Fails if it is of another command.
+    async fn retimed_record(&self, cursor: &Cursor, mark: RecordMark) -> Result<Option<RecordMark>, ExportError> {
+        let Some(response) = self.read_at(cursor, mark.sequence).await? else { return Ok(None) };
+        let found = response.records.first().and_then(mark_of).filter(|found| is_same_command(mark, *found));
+        found.map(Some).ok_or(ExportError::Diverged(mark.sequence))
     }
 
     /// Returns the ledger's timelines, if the cluster reports them.
@@ -361,9 +318,9 @@ fn mark_of(record: &api::Record) -> Option<RecordMark> {
     Some(RecordMark { sequence: record.events.last()?.sequence, time: record.time, command: Some(command) })
 }
 
-/// Returns whether `found` is the exported record with an earlier time.
-fn is_rewound(exported: RecordMark, found: RecordMark) -> bool {
-    found.sequence == exported.sequence && found.command == exported.command && found.time < exported.time
+/// Returns whether `found` is the exported record, whatever its time.
+fn is_same_command(exported: RecordMark, found: RecordMark) -> bool {
+    found.sequence == exported.sequence && (exported.command.is_none() || found.command == exported.command)
 }
 
 /// Gives a stored cursor the ledger's timelines. Returns the fork point if the cursor was on another timeline.
@@ -461,10 +418,19 @@ mod tests {
     }
 
     #[test]
-    fn only_the_same_command_with_an_earlier_time_counts_as_rewound() {
+    fn only_the_same_command_may_have_a_new_time() {
         let exported = RecordMark { sequence: 9, time: 5, command: Some(1) };
-        for (time, command, expected) in [(4, 1, true), (4, 2, false), (5, 1, false), (6, 1, false)] {
-            assert_eq!(is_rewound(exported, RecordMark { sequence: 9, time, command: Some(command) }), expected);
+        for (time, command, expected) in [(4, 1, true), (4, 2, false), (6, 1, true)] {
+            assert_eq!(is_same_command(exported, RecordMark { sequence: 9, time, command: Some(command) }), expected);
+        }
+    }
+
+    #[test]
+    fn times_differ_from_the_first_rewind_that_only_one_history_has() {
+        let mut all = timelines(&[("a", 0), ("b", 8), ("c", 9)]);
+        all[1].first_retimed_sequence = Some(5);
+        for (exported, current, expected) in [(1, 3, Some(5)), (2, 1, Some(5)), (2, 3, None)] {
+            assert_eq!(first_retimed(&all[..exported], &all[..current]), expected);
         }
     }
 
@@ -472,6 +438,7 @@ mod tests {
         let timeline = |&(id, fork_sequence): &(&str, u64)| Timeline {
             timeline_id: id.into(),
             fork_sequence,
+            first_retimed_sequence: None,
             ledger_id: id.into(),
         };
         forks.iter().map(timeline).collect()

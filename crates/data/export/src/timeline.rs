@@ -16,17 +16,30 @@ pub struct Timeline {
     pub fork_sequence: u64,
     /// The ledger id of the cluster that runs or ran this timeline.
     pub ledger_id: String,
+    /// The first event whose time the restore set back, if any.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub first_retimed_sequence: Option<u64>,
 }
 
 impl From<api::Timeline> for Timeline {
     fn from(it: api::Timeline) -> Self {
-        Self { timeline_id: it.timeline_id, fork_sequence: it.fork_sequence, ledger_id: it.ledger_id }
+        Self {
+            timeline_id: it.timeline_id,
+            fork_sequence: it.fork_sequence,
+            ledger_id: it.ledger_id,
+            first_retimed_sequence: it.first_retimed_sequence,
+        }
     }
 }
 
 impl From<Timeline> for api::Timeline {
     fn from(it: Timeline) -> Self {
-        Self { timeline_id: it.timeline_id, fork_sequence: it.fork_sequence, ledger_id: it.ledger_id }
+        Self {
+            timeline_id: it.timeline_id,
+            fork_sequence: it.fork_sequence,
+            ledger_id: it.ledger_id,
+            first_retimed_sequence: it.first_retimed_sequence,
+        }
     }
 }
 
@@ -51,6 +64,16 @@ impl Ancestry {
             Err(error) => Err(error),
         }
     }
+}
+
+/// Returns the first event whose time was set back in only one of two related histories.
+pub fn first_retimed(exported: &[Timeline], current: &[Timeline]) -> Option<u64> {
+    let common = match exported {
+        // A cursor of version 0.2.0 has only a ledger id.
+        [only] if only.timeline_id.is_empty() => current.iter().position(|it| it.ledger_id == only.ledger_id)? + 1,
+        _ => exported.iter().zip(current).take_while(|(old, new)| old.timeline_id == new.timeline_id).count(),
+    };
+    exported.iter().skip(common).chain(current.iter().skip(common)).filter_map(|it| it.first_retimed_sequence).min()
 }
 
 /// Where a restored ledger leaves an export's history, written as `SEQUENCE@TIMELINE`. The timeline limits an

@@ -144,6 +144,8 @@ record! {
         pub id: u128,
         /// The id of the cluster that ran the previous timeline.
         pub parent_cluster: u128,
+        /// The first event whose time the restore set back, if any.
+        pub first_retimed: Option<Sequence>,
     }
 }
 

@@ -38,7 +38,13 @@ fn describe(cluster: ClusterId, first_time: Option<Timestamp>, forks: &[Fork]) -
     let timeline = |(cluster, start): (ClusterId, Option<&Fork>)| {
         let ledger_id = first_time.map_or_else(|| ORIGINAL.to_owned(), |time| cluster.ledger_id(time));
         let timeline_id = start.map_or_else(|| ledger_id.clone(), |fork| format!("{:032x}", fork.timeline.id));
-        pb::Timeline { timeline_id, fork_sequence: start.map_or(0, |fork| fork.sequence.0), ledger_id }
+        let first_retimed_sequence = start.and_then(|fork| fork.timeline.first_retimed).map(|first| first.0);
+        pb::Timeline {
+            timeline_id,
+            fork_sequence: start.map_or(0, |fork| fork.sequence.0),
+            ledger_id,
+            first_retimed_sequence,
+        }
     };
     clusters.zip(starts).map(timeline).collect()
 }
@@ -69,7 +75,7 @@ mod tests {
     /// Returns the timelines of cluster 1 after restores at these events. Each restore has the next cluster id.
     fn history(restores: &[u64]) -> Vec<pb::Timeline> {
         let fork = |(parent_cluster, at): (u128, &u64)| Fork {
-            timeline: Timeline { id: (*at).into(), parent_cluster },
+            timeline: Timeline { id: (*at).into(), parent_cluster, first_retimed: None },
             sequence: Sequence(*at),
         };
         let forks: Vec<Fork> = (1..).zip(restores).map(fork).collect();

@@ -72,7 +72,7 @@ fn parse_entry(entry: &str) -> Option<pb::Timeline> {
     let (fork, id) = entry.split_once('-').unwrap_or(("0", entry));
     let fork_sequence = fork.parse().ok()?;
     let is_valid = id == ORIGINAL || (!id.is_empty() && id.bytes().all(|digit| digit.is_ascii_hexdigit()));
-    is_valid.then(|| pb::Timeline { timeline_id: id.to_owned(), fork_sequence, ledger_id: String::new() })
+    is_valid.then(|| pb::Timeline { timeline_id: id.to_owned(), fork_sequence, ..pb::Timeline::default() })
 }
 
 #[cfg(test)]

@@ -10,7 +10,6 @@ use parquet::record::{Field, Row};
 use super::encode::TableEncoder;
 use crate::rows::{Rows, Value};
 use crate::schema::{Table, Type};
-use crate::sink::RowMark;
 
 /// Returns a file without the rows after `fork` and the names of `unnamed_accounts`, or `None` if it has neither. At
 /// least one row must remain.
@@ -46,8 +45,6 @@ pub struct Summary {
     pub names: BTreeMap<u64, String>,
     /// The accounts that were created after `fork`.
     pub created: BTreeSet<u64>,
-    /// The last row that is not after `fork`.
-    pub last_kept: Option<RowMark>,
 }
 
 pub fn summarize(table: Table, contents: Bytes, after: u64, fork: u64) -> Result<Summary> {
@@ -59,11 +56,6 @@ pub fn summarize(table: Table, contents: Bytes, after: u64, fork: u64) -> Result
             && is_after(&values, fork)
         {
             summary.created.insert(id);
-        }
-        if let [Value::Integer(sequence), _, Value::Timestamp(micros), ..] = values[..]
-            && !is_after(&values, fork)
-        {
-            summary.last_kept = summary.last_kept.max(Some(RowMark { sequence: sequence.cast_unsigned(), micros }));
         }
         for pair in values.windows(2) {
             if let [Value::AccountId(id), Value::Text(name)] = *pair

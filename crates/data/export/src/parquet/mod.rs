@@ -28,7 +28,7 @@ use self::commit::{Destination, STAGING};
 use self::encode::{File, TableEncoder};
 use crate::rows::Rows;
 use crate::schema::Table;
-use crate::sink::{Batch, Cursor, Rewind, RowMark, Sink, SinkError};
+use crate::sink::{Batch, Cursor, Rewind, Sink, SinkError};
 
 /// The amount of memory, in bytes, at which buffered rows are encoded. They become one row group in each table.
 const ROW_GROUP_BYTES: usize = 64 << 20;
@@ -138,10 +138,6 @@ impl Sink for ParquetSink {
 
     async fn names_after(&mut self, after: u64, fork: u64) -> Result<BTreeMap<u64, String>, SinkError> {
         self.destination.names_after(after, fork).await
-    }
-
-    async fn last_row(&mut self, sequence: u64) -> Result<Option<RowMark>, SinkError> {
-        self.destination.last_row(sequence).await
     }
 
     async fn rewind(&mut self, rewind: &Rewind) -> Result<(), SinkError> {

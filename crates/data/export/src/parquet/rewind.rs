@@ -18,7 +18,7 @@ use super::commit::{Destination, FILES_IN_FLIGHT, STAGING, is_cold};
 use super::decode::{self, Summary};
 use super::encode::VERSION_KEY;
 use crate::schema::Table;
-use crate::sink::{RowMark, SinkError};
+use crate::sink::SinkError;
 
 /// The length of the sequence in a file's name.
 const NAME_DIGITS: usize = 20;
@@ -47,20 +47,6 @@ impl Destination {
         }
         names.retain(|id, _| !created.contains(id));
         Ok(names)
-    }
-
-    /// Implements [`Sink::last_row`](crate::Sink::last_row), for the files that the exporter wrote.
-    pub async fn last_row(&self, fork: u64) -> Result<Option<RowMark>, SinkError> {
-        let mut files = self.describe_all(fork).await?;
-        files.retain(|file| file.is_own && first_sequence(&file.path) <= Some(fork));
-        files.sort_by_key(|file| file.last);
-        let mut last: Option<RowMark> = None;
-        for file in files.into_iter().rev() {
-            if last.is_none_or(|row| row.sequence < file.last) {
-                last = last.max(self.summarize(&file, fork, fork).await?.last_kept);
-            }
-        }
-        Ok(last)
     }
 
     /// Fails if a rewind would have to change a file that the exporter did not write.

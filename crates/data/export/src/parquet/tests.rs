@@ -281,7 +281,6 @@ async fn a_rewind_reads_every_table_but_no_hidden_files() {
     }
     assert_eq!(sink.names_after(5, LAST).await.unwrap()[&u64::MAX], "bank");
     assert!(sink.names_after(LAST, LAST).await.unwrap().is_empty());
-    assert_eq!(sink.last_row(5).await.unwrap().map(|row| (row.sequence, row.micros)), Some((5, 108_000_000_000)));
 }
 
 #[tokio::test]

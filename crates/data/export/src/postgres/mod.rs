@@ -24,7 +24,7 @@ use tokio_postgres::{Client, IsolationLevel, Transaction};
 use self::server::Connection;
 pub use self::server::Server;
 use crate::schema::{SCHEMA_VERSION, Table};
-use crate::{Batch, Cursor, Rewind, RowMark, Rows, Sink, SinkError};
+use crate::{Batch, Cursor, Rewind, Rows, Sink, SinkError};
 
 /// The table whose only row holds the cursor.
 const CURSOR_TABLE: &str = "export_cursor";
@@ -269,13 +269,6 @@ impl Sink for PostgresSink {
         let names = self.read_names(&connection.client, after, fork).await?;
         self.connection = Some(connection);
         Ok(names)
-    }
-
-    async fn last_row(&mut self, sequence: u64) -> Result<Option<RowMark>, SinkError> {
-        let connection = self.take_connection()?;
-        let row = self.attempt("read", self.query_last_row(&connection.client, sequence)).await?;
-        self.connection = Some(connection);
-        Ok(row)
     }
 
     async fn rewind(&mut self, rewind: &Rewind) -> Result<(), SinkError> {

@@ -7,7 +7,7 @@ use tokio_postgres::{Client, Transaction};
 
 use super::{Failure, PostgresSink, quote};
 use crate::schema::{Table, Type};
-use crate::{Rewind, RowMark, Sink as _, SinkError};
+use crate::{Rewind, Sink as _, SinkError};
 
 /// The number of events that one statement covers. Each statement has its own timeout, so a rewind can be of any size.
 const STATEMENT_EVENTS: u64 = 100_000;
@@ -51,23 +51,6 @@ impl PostgresSink {
             names.insert(id, row.try_get(1)?);
         }
         Ok(names)
-    }
-
-    pub(super) async fn query_last_row(&self, client: &Client, sequence: u64) -> Result<Option<RowMark>, Failure> {
-        let mut last: Option<RowMark> = None;
-        for table in Table::ALL {
-            let query = format!(
-                "SELECT sequence, (extract(epoch FROM \"time\") * 1000000)::bigint FROM {}.{} \
-                 WHERE sequence <= {sequence} ORDER BY sequence DESC LIMIT 1",
-                self.schema,
-                table.name()
-            );
-            if let Some(row) = client.query_opt(&query, &[]).await? {
-                let sequence: i64 = row.try_get(0)?;
-                last = last.max(Some(RowMark { sequence: sequence.cast_unsigned(), micros: row.try_get(1)? }));
-            }
-        }
-        Ok(last)
     }
 
     pub(super) async fn commit_rewind(&self, client: &mut Client, rewind: &Rewind) -> Result<(), SinkError> {

@@ -88,7 +88,7 @@ fn any_step(rng: &mut Rng, bench: &Bench) -> Option<ArchiveStep> {
             Some(match rng.below(3) {
                 0 => ArchiveStep::AcceptLoss(AcceptedLoss::new(range, &[range.last.0 as usize])),
                 1 => ArchiveStep::AcceptLoss(AcceptedLoss::new(range, &[])),
-                _ => ArchiveStep::Fork(Timeline { id: range.last.0.into(), parent_cluster: 1 }),
+                _ => ArchiveStep::Fork(Timeline { id: range.last.0.into(), parent_cluster: 1, first_retimed: None }),
             })
         }
         _ => None,
@@ -266,7 +266,7 @@ fn losses_require_their_level_and_timelines_only_a_newer_program() {
     for level in [ARCHIVE_SINCE, LEVEL_NEWEST] {
         let mut bench = with_events(level, 4);
         assert_eq!(bench.ledger.format_level(), level);
-        let fork = ArchiveStep::Fork(Timeline { id: 7, parent_cluster: 1 });
+        let fork = ArchiveStep::Fork(Timeline { id: 7, parent_cluster: 1, first_retimed: None });
         for step in
             [add(volume(0)), ArchiveStep::AcceptLoss(AcceptedLoss::whole(volume(0).events())), fork.clone(), fork]
         {

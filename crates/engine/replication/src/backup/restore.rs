@@ -17,7 +17,7 @@ use crate::types::{Membership, Node, ProposalBytes, Vote};
 use counterfoil_core::archive::{ArchiveStep, Timeline};
 use counterfoil_core::codec::Encode as _;
 use counterfoil_core::command::Proposal;
-use counterfoil_core::types::{LogIndex, Term, Timestamp};
+use counterfoil_core::types::{LogIndex, Sequence, Term, Timestamp};
 use counterfoil_store::backup::restore::{Restored, finish};
 use counterfoil_store::identity::{ClusterId, DataDir, DiskId, NodeId, random_u128};
 use counterfoil_store::log::{Done, Log, LogEntry, LogOptions, LogWriter};
@@ -50,7 +50,7 @@ pub fn create_cluster(
         let options = LogOptions { segment_bytes, disk: disk.clone(), ..LogOptions::default() };
         let (log, writer) = Log::open(&log_dir, options)?;
         let me = (id.0, Node { disk: Some(disk_id), ..node });
-        begin_log(&log, writer, restored.position, me, parent)?;
+        begin_log(&log, writer, restored, me, parent)?;
         locked_dir.claim(cluster, id, disk_id)?;
     }
     Ok(finish(&disk, dir)?)
@@ -60,14 +60,15 @@ pub fn create_cluster(
 fn begin_log(
     log: &Log,
     writer: LogWriter,
-    position: Option<Position>,
+    restored: &Restored,
     me: (u64, Node),
     parent: ClusterId,
 ) -> Result<(), Fault> {
+    let position = restored.position;
     let term = position.map_or(0, |position| position.term.0) + 1;
     let next = LogIndex(position.map_or(0, |position| position.index.0 + 1));
     let vote = codec::encode_vote(&Vote { leader_id: RaftLeaderId::new(term, me.0), committed: true });
-    let entries = founding_entries(Position { term: Term(term), index: next }, me, parent)?;
+    let entries = founding_entries(Position { term: Term(term), index: next }, me, parent, restored.first_retimed)?;
     write_log(log, writer, |log| {
         if let Some(position) = position {
             wait(|done| log.purge_to(position, done))?;
@@ -79,10 +80,15 @@ fn begin_log(
 
 /// Returns the first entries of a cluster that continues the history of the cluster `parent`: its membership, and the
 /// start of its timeline.
-pub(crate) fn founding_entries(first: Position, me: (u64, Node), parent: ClusterId) -> Result<Vec<LogEntry>, Fault> {
+pub(crate) fn founding_entries(
+    first: Position,
+    me: (u64, Node),
+    parent: ClusterId,
+    first_retimed: Option<Sequence>,
+) -> Result<Vec<LogEntry>, Fault> {
     let membership = Membership::new(vec![BTreeSet::from([me.0])], BTreeMap::from([me]));
     let membership = membership.map_err(|error| Fault::Raft(error.to_string()))?;
-    let timeline = Timeline { id: random_u128(), parent_cluster: parent.0 };
+    let timeline = Timeline { id: random_u128(), parent_cluster: parent.0, first_retimed };
     // The ledger's time never decreases, so this proposal leaves it unchanged.
     let fork = Proposal { archive: Some(ArchiveStep::Fork(timeline)), ..Proposal::new(Timestamp(0), Vec::new()) };
     let payloads = [EntryPayload::Membership(membership), EntryPayload::Normal(ProposalBytes::new(&fork.to_bytes()))];

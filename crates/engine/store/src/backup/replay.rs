@@ -66,6 +66,7 @@ impl Replay<'_> {
             records,
             administrator: administrator(self.engine.ledger()),
             forks: self.engine.ledger().forks().len(),
+            first_retimed: None,
             gaps,
         };
         if applied.position.is_some() && self.engine.snapshots().latest().map(|meta| meta.position) != applied.position

@@ -105,6 +105,8 @@ pub struct Restored {
     pub administrator: Option<PrincipalName>,
     /// The number of forks in the restored history.
     pub forks: usize,
+    /// The first event whose time was set back, if any.
+    pub first_retimed: Option<Sequence>,
     /// What the ledger lacks.
     pub gaps: Gaps,
 }
@@ -149,13 +151,14 @@ pub fn restore(
         remove_output(disk, dir)?;
         finish(disk, dir)?;
     }
-    let (restored, lost) = restored?;
+    let (mut restored, lost) = restored?;
     if let Some(volume) = lost {
         salvage::prune(disk, &DataDirs::of(dir), &volume, restored.sequence, control)?;
         with_engine(dir, options, restored.position, |engine| Ok(engine.close()?))?;
     }
     if options.rewind_to == Some(restored.time) {
-        cap_timestamps(disk, &DataDirs::of(dir).journal, restored.sequence, restored.time, control)?;
+        restored.first_retimed =
+            cap_timestamps(disk, &DataDirs::of(dir).journal, restored.sequence, restored.time, control)?;
     }
     Ok(restored)
 }

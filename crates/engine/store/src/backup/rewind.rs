@@ -4,6 +4,7 @@
 //! ledger's time is set back, every record with a later timestamp must be set back too. The backups keep the original
 //! records. Archived records cannot be changed, so the time cannot be set back to before the end of a volume.
 
+use std::cell::Cell;
 use std::path::Path;
 
 use super::control::Control;
@@ -22,13 +23,20 @@ pub(super) fn check_volumes(volumes: &[Volume], time: Timestamp) -> Result<(), B
 }
 
 /// Replaces the journal in `dir`, which ends at the event `last`, with a copy in which every timestamp after `time` is
-/// replaced by `time`. An interruption leaves the directory unusable.
+/// replaced by `time`. Returns the first changed event. An interruption leaves the directory unusable.
 pub(super) fn cap_timestamps(
     disk: &Disk,
     dir: &Path,
     last: Sequence,
     time: Timestamp,
     control: &Control,
-) -> Result<(), BackupError> {
-    rewrite(disk, dir, (None, last), control, &|record| record.stamp.time = record.stamp.time.min(time))
+) -> Result<Option<Sequence>, BackupError> {
+    let first = Cell::new(None::<Sequence>);
+    rewrite(disk, dir, (None, last), control, &|record| {
+        if record.stamp.time > time {
+            record.stamp.time = time;
+            first.set(first.get().or(Some(record.sequence)));
+        }
+    })?;
+    Ok(first.get())
 }

@@ -150,7 +150,7 @@ mod tests {
     const RESTORED: &[(&str, u64)] = &[("a", 0), ("b", 8)];
 
     fn timeline(&(id, fork_sequence): &(&str, u64)) -> api::Timeline {
-        api::Timeline { timeline_id: id.into(), fork_sequence, ledger_id: id.into() }
+        api::Timeline { timeline_id: id.into(), fork_sequence, ledger_id: id.into(), first_retimed_sequence: None }
     }
 
     fn head(forks: &[(&str, u64)], shared_sequence: Option<u64>) -> LedgerHead {

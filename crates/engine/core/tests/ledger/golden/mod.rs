@@ -181,7 +181,7 @@ impl Transcript {
 
     fn fork(&mut self) {
         let id = self.bench.ledger.forks().len() as u128 + 1;
-        self.bench.propose_step(ArchiveStep::Fork(Timeline { id, parent_cluster: id }));
+        self.bench.propose_step(ArchiveStep::Fork(Timeline { id, parent_cluster: id, first_retimed: None }));
         for fork in self.bench.ledger.forks() {
             let _ = writeln!(self.out, "  timeline {} starts after #{}", fork.timeline.id, fork.sequence);
         }

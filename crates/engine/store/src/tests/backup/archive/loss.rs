@@ -160,7 +160,10 @@ fn a_retired_timeline_is_removed_only_if_every_check_passes() {
     let cluster = options().cluster;
     let ancestor = Ancestor {
         lineage: Lineage::of(&old),
-        fork: Fork { timeline: Timeline { id: 1, parent_cluster: cluster.0 }, sequence: Sequence(1) },
+        fork: Fork {
+            timeline: Timeline { id: 1, parent_cluster: cluster.0, first_retimed: None },
+            sequence: Sequence(1),
+        },
         catalogue: Catalogue::new(vec![old.clone()]),
         problems: Vec::new(),
     };
