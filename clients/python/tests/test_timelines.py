@@ -30,6 +30,14 @@ def test_a_saved_position_resumes_only_if_the_ledger_still_has_it(binary: str, t
             next(iter(saved))
         cluster.stop()
         shutil.rmtree(data)
+        shutil.copytree(tmp_path / "copy", data)
+        cluster.start()
+        create_account(cluster, 4)
+        create_account(cluster, 5)
+        with Client(cluster.endpoint(1)) as client, pytest.raises(RequestRefused, match=r"old data.*TIMELINE_DIVERGED"):
+            next(iter(client.watch(from_sequence=saved.next_sequence, timeline=saved.timeline)))
+        cluster.stop()
+        shutil.rmtree(data)
         (tmp_path / "copy").rename(data)
         name = "cluster.name=recovered"
         subprocess.run([binary, "recover", "--i-accept-data-loss", f"--config={cluster.config(1)}", "--set", name], check=True)

@@ -45,7 +45,14 @@ class StreamTimeline:
 
     def receive(self, metadata: Iterable[tuple[str, str]]) -> None:
         """Adopts the timeline of a stream that a node has accepted. Nodes before version 0.3.0 report none."""
-        self.text = next((value for key, value in metadata if key == _TIMELINE_METADATA), self.text)
+        text = next((value for key, value in metadata if key == _TIMELINE_METADATA), self.text)
+        if text != self.text.partition("@")[0]:
+            self.text = text
+
+    def mark(self, record: Any) -> None:
+        """Appends the last received record, by which a node detects that it was started from old data."""
+        if self.text and record.events:
+            self.text = f"{self.text.partition('@')[0]}@{record.events[-1].sequence}-{record.time}"
 
 
 async def _connect(core: Core) -> tuple[Node, Any]:
@@ -139,6 +146,8 @@ async def records(
     async for response in responses(core, core.stubs.event.Watch, next_request, timeline):
         resume = response.through_sequence + 1
         whole = list(response.records)
+        if whole:
+            timeline.mark(whole[-1])
         if begun is not None and whole and whole[0].position == begun.position:
             begun.events.extend(whole[0].events)
             begun.continues = whole[0].continues

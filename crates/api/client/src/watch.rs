@@ -68,6 +68,11 @@ impl Watch {
             let refusal = match stream.message().await {
                 Ok(Some(response)) => {
                     self.from_sequence = response.through_sequence.saturating_add(1);
+                    if let Some(record) = response.records.last()
+                        && let Some(event) = record.events.last()
+                    {
+                        self.timeline.mark(event.sequence, record.time);
+                    }
                     return Ok(reassemble(&mut self.partial, response));
                 }
                 Ok(None) => None,

@@ -195,9 +195,11 @@ fn describe_fork(fork: Option<u64>) -> String {
              sequence {}",
             fork.saturating_add(1)
         ),
-        None => "its timeline was discarded by a restore, or belongs to another ledger; undo that timeline's events, \
-                 and resume from an earlier position"
-            .to_owned(),
+        None => {
+            "its events were discarded by a restore or by a start from old data, or belong to another ledger; undo \
+                 them, and resume from an earlier position with the timeline that was saved with it"
+                .to_owned()
+        }
     }
 }
 

@@ -3,11 +3,19 @@
 //! A resumable stream reports its timeline, and the reader sends that text back with its position. The text also lists
 //! the timeline's ancestors, as `ID.FORK-ID.FORK-ID`, so that a ledger that never had the reader's timeline can still
 //! find the fork point. A single id is valid too.
+//!
+//! A start from old copies of the data directories creates no timeline. To detect it, a reader of `Watch` appends
+//! `@SEQUENCE-TIME` of the last record that it received.
+
+use std::time::Duration;
 
 use tonic::metadata::{AsciiMetadataValue, MetadataMap};
 
 use crate::ancestry::{Ancestry, ORIGINAL, shared_sequence};
 use crate::errors::ApiError;
+use crate::history::{History, HistoryReader};
+use crate::progress::first_event;
+use crate::reads::Reads;
 use counterfoil_core::types::Sequence;
 use counterfoil_proto::convert::{Invalid, Reason};
 use counterfoil_proto::v1 as pb;
@@ -17,6 +25,48 @@ pub const TIMELINE_METADATA: &str = "counterfoil-timeline";
 
 /// The number of timelines in the text. Older ones are omitted, because clients limit the size of metadata.
 const LISTED_MAX: usize = 32;
+
+/// The time for which a stream waits for the archive to supply the reader's last record.
+const ARCHIVE_TIMEOUT: Duration = Duration::from_secs(1);
+
+/// The last record that a reader received.
+#[derive(Debug, Clone, Copy)]
+pub struct LastRecord {
+    sequence: u64,
+    time: u64,
+}
+
+impl LastRecord {
+    fn parse(text: &str) -> Option<Self> {
+        let (sequence, time) = text.split_once('-')?;
+        Some(Self { sequence: sequence.parse().ok().filter(|sequence: &u64| *sequence > 0)?, time: time.parse().ok()? })
+    }
+
+    /// Returns whether every restore since the reader's timeline kept this record and its time.
+    fn is_unchanged(self, own: &[pb::Timeline], known: &[pb::Timeline]) -> bool {
+        let Some(theirs) = known.last() else { return false };
+        let index =
+            own.iter().position(|ours| theirs.timeline_id == ORIGINAL || ours.timeline_id == theirs.timeline_id);
+        let keeps = |later: &pb::Timeline| {
+            self.sequence <= later.fork_sequence
+                && later.first_retimed_sequence.is_none_or(|first| self.sequence < first)
+        };
+        index.is_some_and(|index| own.iter().skip(index + 1).all(keeps))
+    }
+
+    /// Checks that the ledger has this record. A lost or unavailable record passes, because the stream starts after it.
+    pub async fn check(self, reads: &Reads, history: &History) -> Result<(), ApiError> {
+        first_event(reads, Sequence(self.sequence.saturating_add(1)), "from_sequence").await?;
+        let read = move |reader: &HistoryReader| reader.records(Sequence(self.sequence), 1, 1);
+        match history.read_within(ARCHIVE_TIMEOUT, read).await {
+            Ok(records) if records.first().is_some_and(|record| record.stamp.time.0 != self.time) => {
+                Err(ApiError::TimelineDiverged { position: self.sequence, fork: None })
+            }
+            Ok(_) | Err(ApiError::HistoryLost(_) | ApiError::ArchiveUnavailable) => Ok(()),
+            Err(error) => Err(error),
+        }
+    }
+}
 
 /// The timeline that a reader sent with its position.
 #[derive(Debug)]
@@ -28,16 +78,25 @@ impl ReaderTimeline {
     }
 
     /// Checks that a ledger that ends at `end` has the reader's events before `from`, and returns the stream's
-    /// timeline. The node must have caught up, as it has when a stream is admitted.
-    pub async fn check(self, ancestry: &Ancestry, end: Sequence, from: u64) -> Result<AsciiMetadataValue, ApiError> {
+    /// timeline and the record to compare. The node must have caught up, as it has when a stream is admitted.
+    pub async fn check(
+        self,
+        ancestry: &Ancestry,
+        end: Sequence,
+        from: u64,
+    ) -> Result<(AsciiMetadataValue, Option<LastRecord>), ApiError> {
         let own = ancestry.timelines_at(end).await;
+        let mut last = None;
         if let Some(text) = self.0 {
             let invalid =
                 || Invalid::new(TIMELINE_METADATA, Reason::Malformed, "is not a timeline that a stream reported");
-            let known = text.to_str().ok().and_then(parse).ok_or_else(invalid)?;
+            let mut parts = text.to_str().map_err(|_| invalid())?.splitn(2, '@');
+            let known = parts.next().and_then(parse).ok_or_else(invalid)?;
+            let record = parts.next().map(|part| LastRecord::parse(part).ok_or_else(invalid)).transpose()?;
+            last = record.filter(|record| from > 1 && record.is_unchanged(&own, &known));
             check_position(&own, known, from.saturating_sub(1))?;
         }
-        to_text(&own).parse().map_err(|_| ApiError::Faulty)
+        Ok((to_text(&own).parse().map_err(|_| ApiError::Faulty)?, last))
     }
 }
 
@@ -96,6 +155,17 @@ mod tests {
             let position = fork.unwrap_or(0) + 1;
             assert_eq!(check(position - 1), Ok(()), "{reader}");
             assert_eq!(check(position), Err(ApiError::TimelineDiverged { position, fork }), "{reader}");
+        }
+    }
+
+    #[test]
+    fn a_record_is_compared_unless_a_restore_changed_it() {
+        let mut own = parse("a.10-b.20-c").unwrap();
+        own[1].first_retimed_sequence = Some(5);
+        for (reader, record, expected) in
+            [("a", "4-1", true), ("a", "5-1", false), ("b", "20-1", true), ("b", "21-1", false), ("c", "21-1", true)]
+        {
+            assert_eq!(LastRecord::parse(record).unwrap().is_unchanged(&own, &parse(reader).unwrap()), expected);
         }
     }
 

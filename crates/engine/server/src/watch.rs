@@ -110,7 +110,10 @@ impl Events {
     ) -> Result<Response<ResponseStream<pb::WatchResponse>>, Status> {
         let reader = ReaderTimeline::of(request.metadata());
         let call = Authorized::of(request)?;
-        let timeline = reader.check(&self.ancestry, self.reads.last(), call.req.from_sequence).await?;
+        let (timeline, last) = reader.check(&self.ancestry, self.reads.last(), call.req.from_sequence).await?;
+        if let Some(last) = last {
+            Box::pin(last.check(&self.reads, &self.history)).await?;
+        }
         Ok(self.records(call).await?.into_resumable_response(timeline))
     }
 }

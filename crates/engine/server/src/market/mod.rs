@@ -167,7 +167,7 @@ impl MarketData {
     ) -> Result<Response<ResponseStream<pb::StreamTradesResponse>>, Status> {
         let reader = ReaderTimeline::of(request.metadata());
         let call = Authorized::of(request)?;
-        let timeline = reader.check(&self.ancestry, self.reads.last(), call.req.from_sequence).await?;
+        let (timeline, _) = reader.check(&self.ancestry, self.reads.last(), call.req.from_sequence).await?;
         Ok(self.trade_stream(call).await?.into_resumable_response(timeline))
     }
 
