@@ -69,9 +69,7 @@ pub fn allocate(
         let mut units = portion.units;
         let selected = select_batches(portion, &after, request)?;
         let swapped = swapped_batches(portion, &selected, before, request);
-        let left = selected.iter().map(|batch| after.units_left(batch)).fold(0, u64::saturating_add);
-        let is_guess = left > units && selected.windows(2).any(|pair| parts_of(pair[0], 0) != parts_of(pair[1], 0));
-        let newest_candidate = selected.iter().map(|batch| batch.order).max().filter(|_| is_guess);
+        let newest_candidate = newest_if_guessed(&selected, &after, units);
         candidates.extend(swapped);
         for batch in selected {
             candidates.push(batch);
@@ -106,12 +104,21 @@ pub fn allocate(
     Ok((parts, draws))
 }
 
+/// Returns the newest order of `batches`, if taking `units` products from them is a guess among different part lots.
+fn newest_if_guessed(batches: &[&Batch], totals: &DrawTotals, units: u64) -> Option<WorkOrderId> {
+    let left = batches.iter().map(|batch| totals.units_left(batch)).fold(0, u64::saturating_add);
+    let is_guess = left > units && batches.windows(2).any(|pair| parts_of(pair[0], 0) != parts_of(pair[1], 0));
+    batches.iter().map(|batch| batch.order).max().filter(|_| is_guess)
+}
+
 /// Counts a disassembly that recorded no draws, because it ran below feature level 4.
 pub fn count_unrecorded(totals: &mut DrawTotals, mut batches: Vec<&Batch>, mut units: u64, parts: &[Material]) {
+    batches.retain(|batch| totals.units_left(batch) > 0);
     sort_batches(&mut batches, parts);
+    let newest_candidate = newest_if_guessed(&batches, totals, units);
     let mut wanted = parts.to_vec();
     for batch in batches {
-        let mut draw = totals.draw(batch, units, &mut wanted, Rounding::Up);
+        let mut draw = BatchDraw { newest_candidate, ..totals.draw(batch, units, &mut wanted, Rounding::Up) };
         for drawn in &mut draw.parts {
             if !parts.iter().any(|part| (part.component, part.lot) == (drawn.component, drawn.lot)) {
                 drawn.lot = None;
@@ -201,7 +208,7 @@ fn swapped_batches<'a>(
         |batch: &Batch| request.work_order.is_none() && identifying.iter().all(|part| has_lot(batch, part));
     let used_up = portion.batches.iter().filter(|batch| totals.units_left(batch) == 0);
     let allowed = used_up.filter(|batch| portion.is_mixed || is_allowed(batch));
-    allowed.filter(|batch| selected.iter().any(|other| totals.may_be_swapped(batch, other))).collect()
+    allowed.filter(|batch| totals.may_be_swapped(batch)).collect()
 }
 
 /// Returns each item in `units` products, with its quantity and its lots.

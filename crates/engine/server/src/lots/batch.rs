@@ -1,6 +1,6 @@
 //! What work orders built into their products, and what disassemblies have drawn from it.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use counterfoil_core::command::{BatchDraw, Material};
 use counterfoil_core::production::records::LotTerms;
@@ -67,13 +67,14 @@ enum Counter {
 pub struct DrawTotals {
     by_batch: BTreeMap<(WorkOrderId, Option<Code>, Counter), u64>,
     by_order: BTreeMap<(WorkOrderId, Counter), u64>,
-    newest_candidates: BTreeMap<(WorkOrderId, Option<Code>), Option<WorkOrderId>>,
+    guessed: BTreeSet<(WorkOrderId, Option<Code>)>,
 }
 
 impl DrawTotals {
     pub fn add(&mut self, draw: &BatchDraw) {
-        let newest = self.newest_candidates.entry((draw.work_order, draw.lot)).or_default();
-        *newest = draw.newest_candidate.max(*newest);
+        if draw.newest_candidate.is_some() {
+            self.guessed.insert((draw.work_order, draw.lot));
+        }
         self.count(draw, Counter::Products, draw.units);
         for part in &draw.parts {
             self.count(draw, Counter::Item(part.component), part.quantity);
@@ -97,9 +98,9 @@ impl DrawTotals {
         batch_limit.saturating_sub(of_batch).min(order_limit.saturating_sub(of_order))
     }
 
-    /// Returns whether a guess may have charged `batch` for products of `other`.
-    pub fn may_be_swapped(&self, batch: &Batch, other: &Batch) -> bool {
-        self.newest_candidates.get(&(batch.order, batch.lot)).is_some_and(|newest| *newest >= Some(other.order))
+    /// Returns whether a guess may have charged `batch` for products of another batch.
+    pub fn may_be_swapped(&self, batch: &Batch) -> bool {
+        self.guessed.contains(&(batch.order, batch.lot))
     }
 
     pub fn units_left(&self, batch: &Batch) -> u64 {

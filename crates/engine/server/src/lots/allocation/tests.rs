@@ -186,3 +186,37 @@ fn a_guessed_order_does_not_escape_a_later_quarantine() {
     assert_eq!(shop.take(1, &listed(1, "NEW")), Err(Conflict::FromBlocked(GLUE, terms("A").number)));
     shop.take(1, &Request { work_order: Some(WorkOrderId(2)), ..all_parts("") }).unwrap();
 }
+
+#[test]
+fn no_sequence_of_guesses_escapes_a_later_quarantine() {
+    for seed in 0..500 {
+        let rng = &mut Rng::new(seed);
+        let mut shop = Shop::default();
+        // The true part lot of each product in stock.
+        let mut products: Vec<&str> = Vec::new();
+        let mut quarantined = None;
+        let upgrade = rng.between(0, 6);
+        for order in 1..=12 {
+            let made = *rng.pick(&LOTS[..4]);
+            shop.batches.push(batch(order, 1, &[(made, 1)]));
+            products.push(made);
+            if rng.chance(30) {
+                quarantined = Code::new(LOTS[rng.between(0, 4) as usize]);
+                continue;
+            }
+            for content in shop.batches.iter_mut().flat_map(|it| it.contents.values_mut()) {
+                content.sources[0].terms.quarantined = Some(content.sources[0].terms.number) == quarantined;
+            }
+            let taken = products.swap_remove(rng.between(1, products.len() as u64) as usize - 1);
+            let request = listed(1, "NEW");
+            if order < upgrade {
+                count_unrecorded(&mut shop.totals, shop.batches.iter().collect(), 1, &request.listed);
+            } else if shop.take(1, &request).is_ok() {
+                assert_ne!(Code::new(taken), quarantined, "seed {seed}");
+                assert!(shop.parts.last().unwrap().source_lots.contains(&terms(taken).number), "seed {seed}");
+            } else {
+                products.push(taken);
+            }
+        }
+    }
+}
