@@ -166,8 +166,7 @@ impl<'a> RedactedRecord<'a> {
             }
             Some(Body::Trade(trade)) => hide_others(trade, viewer),
             Some(Body::DemandDelivered(it)) => it.lines.retain(|line| viewer.reads(Owner::Plan(PlanId(line.plan_id)))),
-            // A draw may name a work order of any plant.
-            Some(Body::LotsResolved(it)) if !viewer.reads_everything() => it.draws.clear(),
+            Some(Body::LotsResolved(it)) if !viewer.reads_everything() => hide_provenance(it),
             Some(Body::LotsMoved(it)) => {
                 it.moves.retain_mut(|moved| redact_lot_move(moved, visible.knows_counterparties, viewer));
             }
@@ -192,4 +191,26 @@ fn redact_lot_move(moved: &mut pb::LotMove, knows_counterparties: bool, viewer: 
         (moved.to_account_id, moved.to_hidden) = (0, true);
     }
     reads_from || reads_to
+}
+
+/// Hides the work orders and source lots, which may be those of any plant. `TraceLot` requires the same permission.
+fn hide_provenance(resolution: &mut pb::LotResolution) {
+    resolution.draws.clear();
+    for part in &mut resolution.parts {
+        part.source_lots.clear();
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_redacted_resolution_has_no_draws_or_source_lots() {
+        let part = pb::RecoveredPart { expires_day: Some(1), ..Default::default() };
+        let parts = vec![pb::RecoveredPart { source_lots: vec!["A".to_owned()], ..part.clone() }];
+        let mut resolution = pb::LotResolution { parts, draws: vec![pb::BatchDraw::default()], ..Default::default() };
+        hide_provenance(&mut resolution);
+        assert_eq!(resolution, pb::LotResolution { parts: vec![part], ..Default::default() });
+    }
 }
