@@ -52,7 +52,7 @@ impl Ancestor {
 }
 
 /// Returns the damage of an inherited backup. The ancestor may use only the first target, and a repair must not bring
-/// back a backup that has expired there.
+/// back a backup that has expired there. A retired ancestor expires nothing, so its missing backups are damage.
 ///
 /// # Errors
 /// Returns [`BackupError::Target`] or [`BackupError::Stopped`].
@@ -60,6 +60,7 @@ pub fn inherited_damage(
     inspector: &mut Inspector<'_>,
     manifest: &Manifest,
     extent: Extent,
+    is_retired: bool,
 ) -> Result<Vec<Damage>, BackupError> {
     let mut damage = inspector.check(&manifest.objects(), extent)?;
     if damage.is_empty() || is_withdrawn(inspector.vault(), &manifest.id)? {
@@ -68,7 +69,7 @@ pub fn inherited_damage(
     let Some(first) = inspector.vault().copies().into_iter().next() else { return Ok(damage) };
     if first.is_down() {
         damage.retain(Damage::is_unavailable);
-    } else if is_withdrawn(first, &manifest.id)? {
+    } else if !is_retired && is_withdrawn(first, &manifest.id)? {
         damage.retain(Damage::is_total);
     }
     Ok(damage)
@@ -97,16 +98,18 @@ mod tests {
         vault.put(&part, "x".into()).expect("written");
         vault.put(&Manifest::object(&manifest.id), manifest.encode().into()).expect("written");
         let control = Control::default();
-        let unrepaired = || {
+        let unrepaired = |is_retired: bool| {
             let mut inspector = Inspector::new(vault.as_ref(), &Suspects::default(), &control);
-            let damage = inherited_damage(&mut inspector, &manifest, Extent::Contents).expect("checked");
+            let damage = inherited_damage(&mut inspector, &manifest, Extent::Contents, is_retired).expect("checked");
             inspector.repair_from_copies(damage).expect("the targets work").len()
         };
         first.harm(&part, Harm::Delete);
-        assert_eq!((unrepaired(), first.names().len()), (0, 2));
+        assert_eq!((unrepaired(false), first.names().len()), (0, 2));
         pending::remove(first.as_ref(), &manifest).expect("removed");
-        assert_eq!((unrepaired(), first.names().len()), (0, 0));
+        assert_eq!((unrepaired(false), first.names().len()), (0, 0));
+        assert_eq!((unrepaired(true), first.names().len()), (0, 2));
+        pending::remove(first.as_ref(), &manifest).expect("removed");
         second.harm(&part, Harm::Corrupt);
-        assert_eq!((unrepaired(), first.names().len()), (1, 0));
+        assert_eq!((unrepaired(false), first.names().len()), (1, 0));
     }
 }

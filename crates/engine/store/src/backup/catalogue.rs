@@ -80,6 +80,13 @@ impl Inventory {
         Ok(Self { ids, undecryptable, backups, problems })
     }
 
+    /// Returns a manifest that may belong to `cluster`, and whose timeline is unknown because it cannot be read.
+    pub(super) fn unidentified(&self, cluster: ClusterId) -> Option<&str> {
+        let unknown = self.problems.iter().filter(|(_, lineage)| lineage.is_none());
+        let objects = unknown.filter_map(|(error, _)| error.object());
+        self.undecryptable.iter().map(String::as_str).chain(objects).find(|name| !is_foreign(name, cluster))
+    }
+
     /// Returns the selected backups, and an error for each damaged or lost manifest that may be one of theirs.
     pub fn select(&self, is_selected: impl Fn(&Lineage) -> bool) -> (Catalogue, Vec<BackupError>) {
         let catalogue =
@@ -184,6 +191,8 @@ mod tests {
         store(&EncryptedVault::new(plain.clone(), EncryptionKey::generate()), 2);
         let read = |cluster: u128| Inventory::read_for(&own, &Inventory::default(), Some(ClusterId(cluster)));
         assert!(read(3).expect("read").problems.is_empty());
+        assert!(read(3).expect("read").unidentified(ClusterId(2)).is_some());
+        assert!(read(3).expect("read").unidentified(ClusterId(4)).is_none());
         assert!(matches!(read(2), Err(BackupError::Key { .. })));
 
         store(&own, 3);

@@ -148,6 +148,9 @@ impl Retention<'_> {
         }
         // The checks can take hours, in which the ancestor may have restarted.
         let inventory = Inventory::read_for(self.vault, &Inventory::default(), Some(self.cluster))?;
+        if let Some(name) = inventory.unidentified(ClusterId(ancestor.fork.timeline.parent_cluster)) {
+            return blocked(&format!("{name} cannot be read, so its cluster may still take backups with another key"));
+        }
         let (current, _) = inventory.select(|lineage| *lineage == ancestor.lineage);
         if current.backups.iter().any(|it| ancestor.catalogue.find(&it.id).is_none() && ancestor.has_parent_of(it)) {
             return blocked("its cluster still takes backups");

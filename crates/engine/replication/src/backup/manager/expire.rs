@@ -53,12 +53,17 @@ impl BackupManager {
         let catalogue = self.manager_state().catalogue.clone();
         let findings = self.manager_state().findings();
         let verified: BTreeSet<_> = findings.iter().filter(|it| it.problem.is_none()).map(|it| &it.backup).collect();
+        let state = self.manager_state();
+        let mut retired = state.ancestors.clone();
+        let first_seen = state.first_seen.clone();
+        drop(state);
         let last = replica.published().borrow().sequence;
         // A backup has the current state until the next event, so its real age counts from there.
         let has_age = |manifest: &Manifest, age_ms: u64| {
             let end = manifest.end.sequence();
             let next = if end == last { end } else { end.plus(1) };
             manifest.ended_ms.saturating_add(age_ms) <= now_ms
+                && first_seen.get(&manifest.id).is_none_or(|seen| seen.elapsed() >= Duration::from_millis(age_ms))
                 && replica.shared.ages.has_age(next, Duration::from_millis(age_ms))
         };
         let retention = Retention {
@@ -72,7 +77,6 @@ impl BackupManager {
             control,
         };
         retention.run(&catalogue)?;
-        let mut retired = self.manager_state().ancestors.clone();
         retired.retain(|ancestor| options.retired_timelines.contains(&ancestor.lineage.to_string()));
         if retired.is_empty() {
             return Ok(());

@@ -221,7 +221,7 @@ impl BackupManager {
         manager_state.compare(&catalogue);
         manager_state.compare_retained(&catalogue, self.shared.options.keep, self.clock().best_effort_ms());
         manager_state.inventory = Arc::new(inventory);
-        manager_state.ancestors = ancestors;
+        manager_state.set_ancestors(ancestors);
         manager_state.unreadable = None;
         manager_state.problems = problems.iter().map(ToString::to_string).collect();
         let verified =

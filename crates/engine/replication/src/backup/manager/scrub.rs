@@ -40,8 +40,11 @@ impl Backups {
         id: &str,
         extent: Extent,
     ) -> Result<Vec<Damage>, BackupError> {
-        let found = self.manager.manager_state().ancestors.iter().find_map(|it| it.catalogue.find(id).cloned());
-        found.map_or_else(|| Ok(Vec::new()), |manifest| inherited_damage(inspector, &manifest, extent))
+        let find = |it: &Ancestor| Some((it.catalogue.find(id)?.clone(), it.lineage.to_string()));
+        let found = self.manager.manager_state().ancestors.iter().find_map(find);
+        let Some((manifest, timeline)) = found else { return Ok(Vec::new()) };
+        let is_retired = self.manager.shared.options.retired_timelines.contains(&timeline);
+        inherited_damage(inspector, &manifest, extent, is_retired)
     }
 
     /// Returns the ids of the inherited backups, and then of this timeline's.

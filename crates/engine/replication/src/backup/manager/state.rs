@@ -49,9 +49,21 @@ pub struct ManagerState {
     pub inventory: Arc<Inventory>,
     /// The ledger's earlier timelines.
     pub ancestors: Vec<Ancestor>,
+    /// When this process first saw each ancestor's backup that ends after the fork. No event of this ledger dates it.
+    pub first_seen: BTreeMap<String, Instant>,
 }
 
 impl ManagerState {
+    pub fn set_ancestors(&mut self, ancestors: Vec<Ancestor>) {
+        let before = std::mem::take(&mut self.first_seen);
+        for ancestor in &ancestors {
+            for backup in ancestor.catalogue.backups.iter().filter(|it| it.end.sequence() > ancestor.fork.sequence) {
+                self.first_seen.insert(backup.id.clone(), before.get(&backup.id).copied().unwrap_or_else(Instant::now));
+            }
+        }
+        self.ancestors = ancestors;
+    }
+
     pub fn findings(&self) -> Vec<Finding> {
         self.findings.values().map(|(_, finding)| finding.clone()).collect()
     }
@@ -192,5 +204,24 @@ mod tests {
             let state = ManagerState { retention_failure: Some((Instant::now(), error)), ..ManagerState::default() };
             assert_eq!(state.retention_alarm(Duration::MAX).is_some(), has_alarm);
         }
+    }
+
+    #[test]
+    fn a_backup_after_the_fork_ages_from_when_it_was_first_seen() {
+        let before = sample("before");
+        let mut after = sample("after");
+        after.end.sequence += 1;
+        let timeline = counterfoil_core::archive::Timeline { id: 1, parent_cluster: 1, first_retimed: None };
+        let ancestors = vec![Ancestor {
+            lineage: counterfoil_store::backup::Lineage::of(&before),
+            fork: counterfoil_core::archive::Fork { timeline, sequence: before.end.sequence() },
+            catalogue: Catalogue::new(vec![before, after]),
+            problems: Vec::new(),
+        }];
+        let mut state = ManagerState::default();
+        state.set_ancestors(ancestors.clone());
+        let first = state.first_seen["after"];
+        state.set_ancestors(ancestors);
+        assert_eq!(state.first_seen, BTreeMap::from([("after".to_owned(), first)]));
     }
 }

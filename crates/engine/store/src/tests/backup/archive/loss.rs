@@ -197,6 +197,8 @@ fn a_retired_timeline_is_removed_only_if_every_check_passes() {
     let child = Manifest { kind: Kind::Incremental, parent: Some(old.id), ..later };
     vault.put(&Manifest::object(&child.id), child.encode().into()).expect("written");
     assert!(retire(&ancestor, true).expect_err("blocked").to_string().contains("still takes backups"));
+    vault.put(&Manifest::object(&child.id), "unreadable".into()).expect("written");
+    assert!(retire(&ancestor, true).expect_err("blocked").to_string().contains("another key"));
     vault.harm(&Manifest::object(&child.id), Harm::Delete);
     retire(&ancestor, true).expect("removed");
     assert_eq!(catalogue(&vault).backups, [new]);
