@@ -128,11 +128,19 @@ pub struct TimelineFacts {
     pub parent_cluster: String,
     /// The last event that both timelines have.
     pub fork_sequence: u64,
+    /// The first event whose time the restore set back, if any.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub first_retimed: Option<u64>,
 }
 
 impl From<&Fork> for TimelineFacts {
     fn from(Fork { timeline, sequence }: &Fork) -> Self {
-        Self { id: hex128(timeline.id), parent_cluster: hex128(timeline.parent_cluster), fork_sequence: sequence.0 }
+        Self {
+            id: hex128(timeline.id),
+            parent_cluster: hex128(timeline.parent_cluster),
+            fork_sequence: sequence.0,
+            first_retimed: timeline.first_retimed.map(|first| first.0),
+        }
     }
 }
 
@@ -325,6 +333,12 @@ impl Manifest {
     #[must_use]
     pub fn cluster_after_forks(&self, forks: usize) -> Option<ClusterId> {
         parse_hex128(self.timelines.get(forks).map_or(&self.cluster, |next| &next.parent_cluster)).map(ClusterId)
+    }
+
+    /// Returns the first event whose time was set back after this many forks. A restore that stops before such a fork
+    /// still gets the changed times.
+    pub(super) fn first_retimed_after_forks(&self, forks: usize) -> Option<Sequence> {
+        self.timelines.iter().skip(forks).filter_map(|it| it.first_retimed).min().map(Sequence)
     }
 
     /// Returns the oldest format that can hold this manifest.
@@ -580,5 +594,14 @@ mod tests {
         let newer = String::from_utf8(good.encode()).expect("text").replacen("manifest 1", "manifest 4", 1);
         let decoded = Manifest::decode(&object, newer.as_bytes());
         assert!(matches!(decoded, Err(BackupError::OtherFormat { found: 4, .. })));
+    }
+
+    #[test]
+    fn a_restore_that_stops_before_a_fork_inherits_its_changed_times() {
+        let first_retimed = Some(Sequence(5));
+        let timeline = counterfoil_core::archive::Timeline { id: 1, parent_cluster: 1, first_retimed };
+        let timelines = vec![TimelineFacts::from(&Fork { timeline, sequence: Sequence(20) })];
+        let manifest = Manifest { timelines, ..sample("rewound") };
+        assert_eq!([0, 1].map(|forks| manifest.first_retimed_after_forks(forks)), [first_retimed, None]);
     }
 }

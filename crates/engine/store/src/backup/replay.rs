@@ -58,6 +58,7 @@ impl Replay<'_> {
         }
         let applied = self.engine.applied();
         let (digest, records) = self.engine.sums();
+        let forks = self.engine.ledger().forks().len();
         let restored = Restored {
             position: applied.position,
             sequence: applied.sequence,
@@ -65,8 +66,8 @@ impl Replay<'_> {
             digest,
             records,
             administrator: administrator(self.engine.ledger()),
-            forks: self.engine.ledger().forks().len(),
-            first_retimed: None,
+            forks,
+            first_retimed: self.plan.image.and_then(|manifest| manifest.first_retimed_after_forks(forks)),
             gaps,
         };
         if applied.position.is_some() && self.engine.snapshots().latest().map(|meta| meta.position) != applied.position

@@ -157,8 +157,8 @@ pub fn restore(
         with_engine(dir, options, restored.position, |engine| Ok(engine.close()?))?;
     }
     if options.rewind_to == Some(restored.time) {
-        restored.first_retimed =
-            cap_timestamps(disk, &DataDirs::of(dir).journal, restored.sequence, restored.time, control)?;
+        let capped = cap_timestamps(disk, &DataDirs::of(dir).journal, restored.sequence, restored.time, control)?;
+        restored.first_retimed = capped.into_iter().chain(restored.first_retimed).min();
     }
     Ok(restored)
 }
