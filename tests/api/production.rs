@@ -129,15 +129,15 @@ pub async fn act(node: &TestNode, body: Body) {
     node.accept(command(body)).await;
 }
 
-fn release(work_order_id: u64) -> Body {
+pub fn release(work_order_id: u64) -> Body {
     Body::ReleaseWorkOrder(pb::ReleaseWorkOrder { work_order_id, partial: false })
 }
 
-fn issue(work_order_id: u64) -> Body {
+pub fn issue(work_order_id: u64) -> Body {
     Body::IssueMaterials(pb::IssueMaterials { work_order_id, materials: Vec::new() })
 }
 
-fn complete(work_order_id: u64, good: u64, lot: &str) -> Body {
+pub fn complete(work_order_id: u64, good: u64, lot: &str) -> Body {
     let lot = lot.to_owned();
     Body::CompleteWorkOrder(pb::CompleteWorkOrder { work_order_id, good, lot, ..Default::default() })
 }

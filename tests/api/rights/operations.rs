@@ -10,7 +10,7 @@ use crate::api::certificates::TestPki;
 use crate::api::node::{ANN, BOB, MARKET, USD, buy, by_order_id, command, fresh_id, set_up, transfer};
 use crate::api::operations::{firming, purchase};
 use crate::api::planning::{line, plan};
-use crate::api::production::{CART, GLUE, SHELF, stock};
+use crate::api::production::{CART, GLUE, SHELF, complete, create, issue, release, stock};
 
 #[tokio::test(flavor = "multi_thread")]
 async fn operations_require_the_permissions_of_their_queries_and_commands() {
@@ -71,5 +71,23 @@ async fn operations_require_the_permissions_of_their_queries_and_commands() {
         let response = operations(name).quarantine_recall(recall.clone()).await.expect(name).into_inner();
         assert_eq!(response.rejection(), expected);
     }
+
+    // No lot is left to quarantine, so the denied command has the recall's own id. That does not end the recall.
+    let denied = pb::QuarantineRecallRequest { id: fresh_id(), ..recall };
+    let response = operations("reader").quarantine_recall(denied.clone()).await.expect("a response").into_inner();
+    assert_eq!(response.rejection(), pb::Rejection::NotAllowed);
+    grant(node, "reader", pb::Role::Planner, Over::Everything(true)).await;
+    let change = Some(pb::set_lot::Change::Release("OK".to_owned()));
+    node.accept(command(Body::SetLot(pb::SetLot { asset_id: GLUE, lot: "G-1".to_owned(), change }))).await;
+    let work_order = create(node, CART, 1, SHELF).await;
+    let report = |operation| {
+        Body::ReportOperation(pb::ReportOperation { work_order_id: work_order, operation, good: 1, scrap: 0 })
+    };
+    for body in [release(work_order), issue(work_order), report(0), report(1), complete(work_order, 1, "C-1")] {
+        node.accept(command(body)).await;
+    }
+    let response = operations("reader").quarantine_recall(denied).await.expect("a response").into_inner();
+    let lots = response.recall.expect("a recall").lots;
+    assert!(lots.iter().filter_map(|lot| lot.terms.as_ref()).any(|terms| terms.lot == "C-1" && terms.quarantined));
     cluster.stop().await;
 }
