@@ -656,11 +656,11 @@ class AsyncCalls:
         return await self._ask(self.stubs.cluster.GetArchiveStatus, "")
 
     async def accept_archive_loss(self, *, first_sequence: int = 0, last_sequence: int = 0) -> Sequence[m.EventRange]:
-        """Accepts that damaged volumes of the archive are lost.
+        """Accepts the loss of the objects of damaged volumes that the leader's scrub has found without an intact copy.
 
-        They then no longer raise an alarm, or block restores and retention. Reading a missing event fails with
-        HISTORY_LOST. Nothing is deleted from the archive, and the acceptance ends if a volume becomes intact again.
-        Requires feature level 4.
+        They then no longer raise an alarm, or block restores and retention; a later loss does. Reading a missing event
+        fails with HISTORY_LOST. Nothing is deleted from the archive, and the acceptance ends for an object that becomes
+        intact again. Requires feature level 4.
         """
         return await self._ask(
             self.stubs.cluster.AcceptArchiveLoss,
@@ -968,12 +968,19 @@ class AsyncCalls:
         asset_id: int | str = 0,
         lot: str = "",
         reason: str = "",
+        id: Id = b"",
+        key: str = "",
     ) -> m.QuarantineRecallResponse:
-        """Quarantines a lot and every lot made from it.
-
-        It has no id, because a repeated call continues from the state.
-        """
-        return await self._ask(self.stubs.operation.QuarantineRecall, "", asset_id=asset_id, lot=lot, reason=reason)
+        """Quarantines a lot and every lot made from it."""
+        return await self._ask(
+            self.stubs.operation.QuarantineRecall,
+            "",
+            asset_id=asset_id,
+            lot=lot,
+            reason=reason,
+            id=id,
+            key=key,
+        )
 
     async def reprice_order(
         self,
@@ -2258,11 +2265,11 @@ class Calls:
         return self._ask(self.stubs.cluster.GetArchiveStatus, "")
 
     def accept_archive_loss(self, *, first_sequence: int = 0, last_sequence: int = 0) -> Sequence[m.EventRange]:
-        """Accepts that damaged volumes of the archive are lost.
+        """Accepts the loss of the objects of damaged volumes that the leader's scrub has found without an intact copy.
 
-        They then no longer raise an alarm, or block restores and retention. Reading a missing event fails with
-        HISTORY_LOST. Nothing is deleted from the archive, and the acceptance ends if a volume becomes intact again.
-        Requires feature level 4.
+        They then no longer raise an alarm, or block restores and retention; a later loss does. Reading a missing event
+        fails with HISTORY_LOST. Nothing is deleted from the archive, and the acceptance ends for an object that becomes
+        intact again. Requires feature level 4.
         """
         return self._ask(
             self.stubs.cluster.AcceptArchiveLoss,
@@ -2559,12 +2566,19 @@ class Calls:
         asset_id: int | str = 0,
         lot: str = "",
         reason: str = "",
+        id: Id = b"",
+        key: str = "",
     ) -> m.QuarantineRecallResponse:
-        """Quarantines a lot and every lot made from it.
-
-        It has no id, because a repeated call continues from the state.
-        """
-        return self._ask(self.stubs.operation.QuarantineRecall, "", asset_id=asset_id, lot=lot, reason=reason)
+        """Quarantines a lot and every lot made from it."""
+        return self._ask(
+            self.stubs.operation.QuarantineRecall,
+            "",
+            asset_id=asset_id,
+            lot=lot,
+            reason=reason,
+            id=id,
+            key=key,
+        )
 
     def reprice_order(
         self,

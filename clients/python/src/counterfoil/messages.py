@@ -500,7 +500,8 @@ class Rejection(OpenEnum):
     # zone.
     NO_CALENDAR = 171
     # The closing auction fills the last period, the opening auction overlaps another session, clocks skip an opening or
-    # closing time within a year, the market would never open, or there would be over 512 holidays or early closes.
+    # closing time within a year, the market would never open, or there would be over 512 holidays or early closes. A
+    # calendar with a fixed schedule also cannot replace a calendar that has no last date.
     INVALID_CALENDAR = 172
     # An early close must be on a trading date and within the usual hours, and must leave time for the closing auction.
     INVALID_EARLY_CLOSE = 173
@@ -2589,9 +2590,26 @@ class LotResolution:
     rejection: Rejection = Rejection.UNSPECIFIED
     # The lot that the goods are taken from.
     lot: str = ""
-    # For a disassembly without `lot`: the lots of the products.
-    product_lots: Sequence[str] = ()
+    # For a disassembly without `lot`: the quantity of each lot of the products.
+    product_lots: Sequence[Material] = ()
     parts: Sequence[RecoveredPart] = ()
+    # The origin of a disassembly's products and parts. Empty if no work order made the products. Only callers who may
+    # read everything receive this field.
+    draws: Sequence[BatchDraw] = ()
+
+
+@dataclass(frozen=True, kw_only=True)
+class BatchDraw:
+    """The products and parts that a disassembly takes from a batch: the units that one work order made of one lot."""
+
+    work_order_id: int = 0
+    # The lot that the order made, if the product is lot-tracked.
+    lot: str = ""
+    units: Exact = Exact()
+    # The recovered parts, each with the lot that it came from, if that is known.
+    parts: Sequence[Material] = ()
+    # Set if `work_order_id` is a guess among orders that used different part lots: the newest of those orders.
+    newest_candidate_id: int = 0
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -2601,6 +2619,8 @@ class RecoveredPart:
     material: Material | None = None
     # The expiry day that the part keeps, if it does not return to a lot that it came from.
     expires_day: int | None = None
+    # The other lots that the units may have come from.
+    source_lots: Sequence[str] = ()
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -3586,6 +3606,9 @@ class Transfer:
     user_data: Bytes = Bytes()
     # An application-defined reason code.
     code: int = 0
+    # Sets `expires_at` to this long after the leader receives the command; 0 for none. A retry keeps the original
+    # expiry time. Events and queries report only `expires_at`.
+    expires_after_seconds: Lifetime = Lifetime()
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -3676,6 +3699,9 @@ class NewOrder:
     # A tag below 2^63 that the client chooses; 0 for none. CancelSessionAfter with the same `session_id` cancels the
     # order when its timer fires. Requires feature level 3.
     session_id: int = 0
+    # Sets `expires_at` to this long after the leader receives the command; 0 for none. A retry keeps the original
+    # expiry time. Events and queries report only `expires_at`.
+    expires_after_seconds: Lifetime = Lifetime()
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -3897,6 +3923,8 @@ class Timeline:
     fork_sequence: int = 0
     # The ledger id of the cluster that runs or ran this timeline.
     ledger_id: str = ""
+    # The first event whose time `restore --rewind-time` set back when it started this timeline. Unset if there is none.
+    first_retimed_sequence: int | None = None
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -4843,6 +4871,25 @@ class GetBackupStatusResponse:
     second_target: str = ""
     # This node's scrub of the backups; unset if it has no target.
     scrub: ScrubStatus | None = None
+    # Whether the last test restore found no problem, but did not build the state because of `backup.trial_state_mib`.
+    # It then does not show that a real restore succeeds.
+    test_restore_incomplete: bool = False
+    # The timelines from which this ledger was restored or recovered, if the target has backups of them; oldest first.
+    earlier_timelines: Sequence[EarlierTimeline] = ()
+
+
+@dataclass(frozen=True, kw_only=True)
+class EarlierTimeline:
+    """The backups of an earlier timeline. They expire only if `backup.retired_timelines` has its name."""
+
+    # The timeline, as `backup.retired_timelines` and `--of-cluster` accept it.
+    name: str = ""
+    # The number of its backups.
+    backups: int = 0
+    # Their total size, in bytes.
+    bytes: int = 0
+    # The first error from reading their manifests; empty if there is none.
+    problem: str = ""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -5316,10 +5363,12 @@ class QuarantineRecallResponse:
 
     # The final recall, unless `more` or `rejection` is set. If it is truncated, some affected lots are not quarantined.
     recall: GetRecallResponse | None = None
-    # True if the call reached its time limit or the caller's rate limit. Repeat it to continue.
+    # True if the call stopped after about 512 lots, or at the caller's rate limit. Repeat it to continue.
     more: bool = False
     # The reason why the ledger rejected a quarantine, if it did.
     rejection: Rejection = Rejection.UNSPECIFIED
+    # True if the recall had already ended. Nothing was changed, and `recall` shows the lots' present status.
+    duplicate: bool = False
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -5726,7 +5775,7 @@ class AddPlanLinesResponse:
     """Add plan lines response."""
 
     result: CommandResult | None = None
-    # The number of each line of the request.
+    # The number of each line of the request. Empty after a rejection.
     line_ids: Sequence[int] = ()
 
 

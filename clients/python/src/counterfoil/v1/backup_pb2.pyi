@@ -125,7 +125,7 @@ class GetBackupStatusRequest(_message.Message):
     def __init__(self) -> None: ...
 
 class GetBackupStatusResponse(_message.Message):
-    __slots__ = ("target", "backups", "newest_good_id", "newest_good_age_ms", "alarm", "work", "work_bytes", "last_problem", "held_from_index", "failures", "second_target", "scrub")
+    __slots__ = ("target", "backups", "newest_good_id", "newest_good_age_ms", "alarm", "work", "work_bytes", "last_problem", "held_from_index", "failures", "second_target", "scrub", "test_restore_incomplete", "earlier_timelines")
     TARGET_FIELD_NUMBER: _ClassVar[int]
     BACKUPS_FIELD_NUMBER: _ClassVar[int]
     NEWEST_GOOD_ID_FIELD_NUMBER: _ClassVar[int]
@@ -138,6 +138,8 @@ class GetBackupStatusResponse(_message.Message):
     FAILURES_FIELD_NUMBER: _ClassVar[int]
     SECOND_TARGET_FIELD_NUMBER: _ClassVar[int]
     SCRUB_FIELD_NUMBER: _ClassVar[int]
+    TEST_RESTORE_INCOMPLETE_FIELD_NUMBER: _ClassVar[int]
+    EARLIER_TIMELINES_FIELD_NUMBER: _ClassVar[int]
     target: str
     backups: int
     newest_good_id: str
@@ -150,7 +152,21 @@ class GetBackupStatusResponse(_message.Message):
     failures: _containers.RepeatedCompositeFieldContainer[BackupFailure]
     second_target: str
     scrub: ScrubStatus
-    def __init__(self, target: _Optional[str] = ..., backups: _Optional[int] = ..., newest_good_id: _Optional[str] = ..., newest_good_age_ms: _Optional[int] = ..., alarm: _Optional[str] = ..., work: _Optional[str] = ..., work_bytes: _Optional[int] = ..., last_problem: _Optional[str] = ..., held_from_index: _Optional[int] = ..., failures: _Optional[_Iterable[_Union[BackupFailure, _Mapping]]] = ..., second_target: _Optional[str] = ..., scrub: _Optional[_Union[ScrubStatus, _Mapping]] = ...) -> None: ...
+    test_restore_incomplete: bool
+    earlier_timelines: _containers.RepeatedCompositeFieldContainer[EarlierTimeline]
+    def __init__(self, target: _Optional[str] = ..., backups: _Optional[int] = ..., newest_good_id: _Optional[str] = ..., newest_good_age_ms: _Optional[int] = ..., alarm: _Optional[str] = ..., work: _Optional[str] = ..., work_bytes: _Optional[int] = ..., last_problem: _Optional[str] = ..., held_from_index: _Optional[int] = ..., failures: _Optional[_Iterable[_Union[BackupFailure, _Mapping]]] = ..., second_target: _Optional[str] = ..., scrub: _Optional[_Union[ScrubStatus, _Mapping]] = ..., test_restore_incomplete: bool = ..., earlier_timelines: _Optional[_Iterable[_Union[EarlierTimeline, _Mapping]]] = ...) -> None: ...
+
+class EarlierTimeline(_message.Message):
+    __slots__ = ("name", "backups", "bytes", "problem")
+    NAME_FIELD_NUMBER: _ClassVar[int]
+    BACKUPS_FIELD_NUMBER: _ClassVar[int]
+    BYTES_FIELD_NUMBER: _ClassVar[int]
+    PROBLEM_FIELD_NUMBER: _ClassVar[int]
+    name: str
+    backups: int
+    bytes: int
+    problem: str
+    def __init__(self, name: _Optional[str] = ..., backups: _Optional[int] = ..., bytes: _Optional[int] = ..., problem: _Optional[str] = ...) -> None: ...
 
 class ScrubStatus(_message.Message):
     __slots__ = ("damaged_objects", "repaired_objects", "problem", "pass_count", "pass_age_ms", "transferred_bytes")

@@ -149,9 +149,10 @@ class ClusterServiceServicer(object):
         raise NotImplementedError('Method not implemented!')
 
     def AcceptArchiveLoss(self, request, context):
-        """Accepts that damaged volumes of the archive are lost. They then no longer raise an alarm, or block restores and
-        retention. Reading a missing event fails with HISTORY_LOST. Nothing is deleted from the archive, and the acceptance
-        ends if a volume becomes intact again. Requires feature level 4.
+        """Accepts the loss of the objects of damaged volumes that the leader's scrub has found without an intact copy. They
+        then no longer raise an alarm, or block restores and retention; a later loss does. Reading a missing event fails
+        with HISTORY_LOST. Nothing is deleted from the archive, and the acceptance ends for an object that becomes intact
+        again. Requires feature level 4.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')

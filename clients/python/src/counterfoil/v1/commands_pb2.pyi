@@ -428,7 +428,7 @@ class TradingLimits(_message.Message):
     def __init__(self, order_max: _Optional[int] = ..., open_max: _Optional[int] = ..., position_max: _Optional[int] = ...) -> None: ...
 
 class Transfer(_message.Message):
-    __slots__ = ("debit_account_id", "credit_account_id", "asset_id", "amount", "pending", "expires_at", "user_data", "code")
+    __slots__ = ("debit_account_id", "credit_account_id", "asset_id", "amount", "pending", "expires_at", "user_data", "code", "expires_after_seconds")
     DEBIT_ACCOUNT_ID_FIELD_NUMBER: _ClassVar[int]
     CREDIT_ACCOUNT_ID_FIELD_NUMBER: _ClassVar[int]
     ASSET_ID_FIELD_NUMBER: _ClassVar[int]
@@ -437,6 +437,7 @@ class Transfer(_message.Message):
     EXPIRES_AT_FIELD_NUMBER: _ClassVar[int]
     USER_DATA_FIELD_NUMBER: _ClassVar[int]
     CODE_FIELD_NUMBER: _ClassVar[int]
+    EXPIRES_AFTER_SECONDS_FIELD_NUMBER: _ClassVar[int]
     debit_account_id: int
     credit_account_id: int
     asset_id: int
@@ -445,7 +446,8 @@ class Transfer(_message.Message):
     expires_at: int
     user_data: bytes
     code: int
-    def __init__(self, debit_account_id: _Optional[int] = ..., credit_account_id: _Optional[int] = ..., asset_id: _Optional[int] = ..., amount: _Optional[int] = ..., pending: bool = ..., expires_at: _Optional[int] = ..., user_data: _Optional[bytes] = ..., code: _Optional[int] = ...) -> None: ...
+    expires_after_seconds: int
+    def __init__(self, debit_account_id: _Optional[int] = ..., credit_account_id: _Optional[int] = ..., asset_id: _Optional[int] = ..., amount: _Optional[int] = ..., pending: bool = ..., expires_at: _Optional[int] = ..., user_data: _Optional[bytes] = ..., code: _Optional[int] = ..., expires_after_seconds: _Optional[int] = ...) -> None: ...
 
 class PostPending(_message.Message):
     __slots__ = ("transfer_id", "amount")
@@ -470,7 +472,7 @@ class ReverseTransfer(_message.Message):
     def __init__(self, original_id: _Optional[bytes] = ..., transfer: _Optional[_Union[Transfer, _Mapping]] = ...) -> None: ...
 
 class NewOrder(_message.Message):
-    __slots__ = ("account_id", "market_id", "side", "quantity", "limit_price", "worst_price", "quote_budget", "time_in_force", "expires_at", "post_only", "self_trade_prevention", "stop_price", "display_quantity", "trail", "stop_limit_price", "stop_worst_price", "trail_rate", "activation_price", "session_id")
+    __slots__ = ("account_id", "market_id", "side", "quantity", "limit_price", "worst_price", "quote_budget", "time_in_force", "expires_at", "post_only", "self_trade_prevention", "stop_price", "display_quantity", "trail", "stop_limit_price", "stop_worst_price", "trail_rate", "activation_price", "session_id", "expires_after_seconds")
     ACCOUNT_ID_FIELD_NUMBER: _ClassVar[int]
     MARKET_ID_FIELD_NUMBER: _ClassVar[int]
     SIDE_FIELD_NUMBER: _ClassVar[int]
@@ -490,6 +492,7 @@ class NewOrder(_message.Message):
     TRAIL_RATE_FIELD_NUMBER: _ClassVar[int]
     ACTIVATION_PRICE_FIELD_NUMBER: _ClassVar[int]
     SESSION_ID_FIELD_NUMBER: _ClassVar[int]
+    EXPIRES_AFTER_SECONDS_FIELD_NUMBER: _ClassVar[int]
     account_id: int
     market_id: int
     side: _types_pb2.Side
@@ -509,7 +512,8 @@ class NewOrder(_message.Message):
     trail_rate: int
     activation_price: int
     session_id: int
-    def __init__(self, account_id: _Optional[int] = ..., market_id: _Optional[int] = ..., side: _Optional[_Union[_types_pb2.Side, str]] = ..., quantity: _Optional[int] = ..., limit_price: _Optional[int] = ..., worst_price: _Optional[int] = ..., quote_budget: _Optional[int] = ..., time_in_force: _Optional[_Union[_types_pb2.TimeInForce, str]] = ..., expires_at: _Optional[int] = ..., post_only: bool = ..., self_trade_prevention: _Optional[_Union[_types_pb2.SelfTradePrevention, str]] = ..., stop_price: _Optional[int] = ..., display_quantity: _Optional[int] = ..., trail: _Optional[int] = ..., stop_limit_price: _Optional[int] = ..., stop_worst_price: _Optional[int] = ..., trail_rate: _Optional[int] = ..., activation_price: _Optional[int] = ..., session_id: _Optional[int] = ...) -> None: ...
+    expires_after_seconds: int
+    def __init__(self, account_id: _Optional[int] = ..., market_id: _Optional[int] = ..., side: _Optional[_Union[_types_pb2.Side, str]] = ..., quantity: _Optional[int] = ..., limit_price: _Optional[int] = ..., worst_price: _Optional[int] = ..., quote_budget: _Optional[int] = ..., time_in_force: _Optional[_Union[_types_pb2.TimeInForce, str]] = ..., expires_at: _Optional[int] = ..., post_only: bool = ..., self_trade_prevention: _Optional[_Union[_types_pb2.SelfTradePrevention, str]] = ..., stop_price: _Optional[int] = ..., display_quantity: _Optional[int] = ..., trail: _Optional[int] = ..., stop_limit_price: _Optional[int] = ..., stop_worst_price: _Optional[int] = ..., trail_rate: _Optional[int] = ..., activation_price: _Optional[int] = ..., session_id: _Optional[int] = ..., expires_after_seconds: _Optional[int] = ...) -> None: ...
 
 class CancelAllAfter(_message.Message):
     __slots__ = ("account_id", "seconds", "while_connected")

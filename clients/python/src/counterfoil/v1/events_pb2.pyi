@@ -46,14 +46,16 @@ class WatchResponse(_message.Message):
     def __init__(self, records: _Optional[_Iterable[_Union[Record, _Mapping]]] = ..., through_sequence: _Optional[int] = ..., timeline_id: _Optional[str] = ...) -> None: ...
 
 class Timeline(_message.Message):
-    __slots__ = ("timeline_id", "fork_sequence", "ledger_id")
+    __slots__ = ("timeline_id", "fork_sequence", "ledger_id", "first_retimed_sequence")
     TIMELINE_ID_FIELD_NUMBER: _ClassVar[int]
     FORK_SEQUENCE_FIELD_NUMBER: _ClassVar[int]
     LEDGER_ID_FIELD_NUMBER: _ClassVar[int]
+    FIRST_RETIMED_SEQUENCE_FIELD_NUMBER: _ClassVar[int]
     timeline_id: str
     fork_sequence: int
     ledger_id: str
-    def __init__(self, timeline_id: _Optional[str] = ..., fork_sequence: _Optional[int] = ..., ledger_id: _Optional[str] = ...) -> None: ...
+    first_retimed_sequence: int
+    def __init__(self, timeline_id: _Optional[str] = ..., fork_sequence: _Optional[int] = ..., ledger_id: _Optional[str] = ..., first_retimed_sequence: _Optional[int] = ...) -> None: ...
 
 class GetAncestryRequest(_message.Message):
     __slots__ = ("known",)

@@ -20,7 +20,7 @@ from counterfoil.v1 import supply_pb2 as counterfoil_dot_v1_dot_supply__pb2
 from counterfoil.v1 import types_pb2 as counterfoil_dot_v1_dot_types__pb2
 
 
-DESCRIPTOR = _descriptor_pool.Default().AddSerializedFile(b'\n#counterfoil/v1/lot_operations.proto\x12\x0e\x63ounterfoil.v1\x1a\x1d\x63ounterfoil/v1/commands.proto\x1a counterfoil/v1/lot_queries.proto\x1a\x1c\x63ounterfoil/v1/options.proto\x1a\x1f\x63ounterfoil/v1/production.proto\x1a\x1b\x63ounterfoil/v1/supply.proto\x1a\x1a\x63ounterfoil/v1/types.proto\"\x86\x02\n\x1a\x44isassembleProductsRequest\x12\x10\n\x02id\x18\x01 \x01(\x0c\x42\x04\xe8\xf3\x18\x10\x12\x19\n\x0blocation_id\x18\x02 \x01(\x04\x42\x04\xe0\xf3\x18\x01\x12)\n\x07product\x18\x03 \x01(\x0b\x32\x18.counterfoil.v1.Material\x12+\n\trecovered\x18\x04 \x03(\x0b\x32\x18.counterfoil.v1.Material\x12\x33\n\x07options\x18\x05 \x01(\x0b\x32\".counterfoil.v1.DisassemblyOptions\x12\x1b\n\x0erelease_reason\x18\x06 \x01(\tH\x00\x88\x01\x01\x42\x11\n\x0f_release_reason\"\x85\x01\n\x1b\x44isassembleProductsResponse\x12-\n\x06result\x18\x01 \x01(\x0b\x32\x1d.counterfoil.v1.CommandResult\x12\x1d\n\x0fmerged_item_ids\x18\x02 \x03(\rB\x04\xe0\xf3\x18\x02\x12\x18\n\x10search_truncated\x18\x03 \x01(\x08\"\xac\x01\n\x14WithdrawGoodsRequest\x12\x10\n\x02id\x18\x01 \x01(\x0c\x42\x04\xe8\xf3\x18\x10\x12\x39\n\x0fundo_completion\x18\x02 \x01(\x0b\x32\x1e.counterfoil.v1.UndoCompletionH\x00\x12\x39\n\x0freturn_purchase\x18\x03 \x01(\x0b\x32\x1e.counterfoil.v1.ReturnPurchaseH\x00\x42\x0c\n\nwithdrawal\"F\n\x15WithdrawGoodsResponse\x12-\n\x06result\x18\x01 \x01(\x0b\x32\x1d.counterfoil.v1.CommandResult\"N\n\x17QuarantineRecallRequest\x12\x16\n\x08\x61sset_id\x18\x01 \x01(\rB\x04\xe0\xf3\x18\x02\x12\x0b\n\x03lot\x18\x02 \x01(\t\x12\x0e\n\x06reason\x18\x03 \x01(\t\"\x89\x01\n\x18QuarantineRecallResponse\x12\x31\n\x06recall\x18\x01 \x01(\x0b\x32!.counterfoil.v1.GetRecallResponse\x12\x0c\n\x04more\x18\x02 \x01(\x08\x12,\n\trejection\x18\x03 \x01(\x0e\x32\x19.counterfoil.v1.Rejection\"\xd6\x01\n\x15\x41mendWorkOrderRequest\x12\x10\n\x02id\x18\x01 \x01(\x0c\x42\x04\xe8\xf3\x18\x10\x12\x1b\n\rwork_order_id\x18\x02 \x01(\x04\x42\x04\xe0\xf3\x18\t\x12-\n\x08quantity\x18\x03 \x01(\x04\x42\x16\xd2\xf3\x18\x12work_order_id.madeH\x00\x88\x01\x01\x12\x1c\n\tstart_day\x18\x04 \x01(\x05\x42\x04\xc8\xf3\x18\x08H\x01\x88\x01\x01\x12\x1a\n\x07\x64ue_day\x18\x05 \x01(\x05\x42\x04\xc8\xf3\x18\x08H\x02\x88\x01\x01\x42\x0b\n\t_quantityB\x0c\n\n_start_dayB\n\n\x08_due_day\"G\n\x16\x41mendWorkOrderResponse\x12-\n\x06result\x18\x01 \x01(\x0b\x32\x1d.counterfoil.v1.CommandResultB \n\x0e\x63ounterfoil.v1Z\x0e\x63ounterfoil/v1b\x06proto3')
+DESCRIPTOR = _descriptor_pool.Default().AddSerializedFile(b'\n#counterfoil/v1/lot_operations.proto\x12\x0e\x63ounterfoil.v1\x1a\x1d\x63ounterfoil/v1/commands.proto\x1a counterfoil/v1/lot_queries.proto\x1a\x1c\x63ounterfoil/v1/options.proto\x1a\x1f\x63ounterfoil/v1/production.proto\x1a\x1b\x63ounterfoil/v1/supply.proto\x1a\x1a\x63ounterfoil/v1/types.proto\"\x86\x02\n\x1a\x44isassembleProductsRequest\x12\x10\n\x02id\x18\x01 \x01(\x0c\x42\x04\xe8\xf3\x18\x10\x12\x19\n\x0blocation_id\x18\x02 \x01(\x04\x42\x04\xe0\xf3\x18\x01\x12)\n\x07product\x18\x03 \x01(\x0b\x32\x18.counterfoil.v1.Material\x12+\n\trecovered\x18\x04 \x03(\x0b\x32\x18.counterfoil.v1.Material\x12\x33\n\x07options\x18\x05 \x01(\x0b\x32\".counterfoil.v1.DisassemblyOptions\x12\x1b\n\x0erelease_reason\x18\x06 \x01(\tH\x00\x88\x01\x01\x42\x11\n\x0f_release_reason\"\x85\x01\n\x1b\x44isassembleProductsResponse\x12-\n\x06result\x18\x01 \x01(\x0b\x32\x1d.counterfoil.v1.CommandResult\x12\x1d\n\x0fmerged_item_ids\x18\x02 \x03(\rB\x04\xe0\xf3\x18\x02\x12\x18\n\x10search_truncated\x18\x03 \x01(\x08\"\xac\x01\n\x14WithdrawGoodsRequest\x12\x10\n\x02id\x18\x01 \x01(\x0c\x42\x04\xe8\xf3\x18\x10\x12\x39\n\x0fundo_completion\x18\x02 \x01(\x0b\x32\x1e.counterfoil.v1.UndoCompletionH\x00\x12\x39\n\x0freturn_purchase\x18\x03 \x01(\x0b\x32\x1e.counterfoil.v1.ReturnPurchaseH\x00\x42\x0c\n\nwithdrawal\"F\n\x15WithdrawGoodsResponse\x12-\n\x06result\x18\x01 \x01(\x0b\x32\x1d.counterfoil.v1.CommandResult\"`\n\x17QuarantineRecallRequest\x12\x16\n\x08\x61sset_id\x18\x01 \x01(\rB\x04\xe0\xf3\x18\x02\x12\x0b\n\x03lot\x18\x02 \x01(\t\x12\x0e\n\x06reason\x18\x03 \x01(\t\x12\x10\n\x02id\x18\x04 \x01(\x0c\x42\x04\xe8\xf3\x18\x10\"\x9c\x01\n\x18QuarantineRecallResponse\x12\x31\n\x06recall\x18\x01 \x01(\x0b\x32!.counterfoil.v1.GetRecallResponse\x12\x0c\n\x04more\x18\x02 \x01(\x08\x12,\n\trejection\x18\x03 \x01(\x0e\x32\x19.counterfoil.v1.Rejection\x12\x11\n\tduplicate\x18\x04 \x01(\x08\"\xd6\x01\n\x15\x41mendWorkOrderRequest\x12\x10\n\x02id\x18\x01 \x01(\x0c\x42\x04\xe8\xf3\x18\x10\x12\x1b\n\rwork_order_id\x18\x02 \x01(\x04\x42\x04\xe0\xf3\x18\t\x12-\n\x08quantity\x18\x03 \x01(\x04\x42\x16\xd2\xf3\x18\x12work_order_id.madeH\x00\x88\x01\x01\x12\x1c\n\tstart_day\x18\x04 \x01(\x05\x42\x04\xc8\xf3\x18\x08H\x01\x88\x01\x01\x12\x1a\n\x07\x64ue_day\x18\x05 \x01(\x05\x42\x04\xc8\xf3\x18\x08H\x02\x88\x01\x01\x42\x0b\n\t_quantityB\x0c\n\n_start_dayB\n\n\x08_due_day\"G\n\x16\x41mendWorkOrderResponse\x12-\n\x06result\x18\x01 \x01(\x0b\x32\x1d.counterfoil.v1.CommandResultB \n\x0e\x63ounterfoil.v1Z\x0e\x63ounterfoil/v1b\x06proto3')
 
 _globals = globals()
 _builder.BuildMessageAndEnumDescriptors(DESCRIPTOR, _globals)
@@ -38,6 +38,8 @@ if _descriptor._USE_C_DESCRIPTORS == False:
   _globals['_WITHDRAWGOODSREQUEST'].fields_by_name['id']._serialized_options = b'\350\363\030\020'
   _globals['_QUARANTINERECALLREQUEST'].fields_by_name['asset_id']._options = None
   _globals['_QUARANTINERECALLREQUEST'].fields_by_name['asset_id']._serialized_options = b'\340\363\030\002'
+  _globals['_QUARANTINERECALLREQUEST'].fields_by_name['id']._options = None
+  _globals['_QUARANTINERECALLREQUEST'].fields_by_name['id']._serialized_options = b'\350\363\030\020'
   _globals['_AMENDWORKORDERREQUEST'].fields_by_name['id']._options = None
   _globals['_AMENDWORKORDERREQUEST'].fields_by_name['id']._serialized_options = b'\350\363\030\020'
   _globals['_AMENDWORKORDERREQUEST'].fields_by_name['work_order_id']._options = None
@@ -57,11 +59,11 @@ if _descriptor._USE_C_DESCRIPTORS == False:
   _globals['_WITHDRAWGOODSRESPONSE']._serialized_start=816
   _globals['_WITHDRAWGOODSRESPONSE']._serialized_end=886
   _globals['_QUARANTINERECALLREQUEST']._serialized_start=888
-  _globals['_QUARANTINERECALLREQUEST']._serialized_end=966
-  _globals['_QUARANTINERECALLRESPONSE']._serialized_start=969
-  _globals['_QUARANTINERECALLRESPONSE']._serialized_end=1106
-  _globals['_AMENDWORKORDERREQUEST']._serialized_start=1109
-  _globals['_AMENDWORKORDERREQUEST']._serialized_end=1323
-  _globals['_AMENDWORKORDERRESPONSE']._serialized_start=1325
-  _globals['_AMENDWORKORDERRESPONSE']._serialized_end=1396
+  _globals['_QUARANTINERECALLREQUEST']._serialized_end=984
+  _globals['_QUARANTINERECALLRESPONSE']._serialized_start=987
+  _globals['_QUARANTINERECALLRESPONSE']._serialized_end=1143
+  _globals['_AMENDWORKORDERREQUEST']._serialized_start=1146
+  _globals['_AMENDWORKORDERREQUEST']._serialized_end=1360
+  _globals['_AMENDWORKORDERRESPONSE']._serialized_start=1362
+  _globals['_AMENDWORKORDERRESPONSE']._serialized_end=1433
 # @@protoc_insertion_point(module_scope)

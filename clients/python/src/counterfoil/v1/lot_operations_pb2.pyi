@@ -54,24 +54,28 @@ class WithdrawGoodsResponse(_message.Message):
     def __init__(self, result: _Optional[_Union[_commands_pb2.CommandResult, _Mapping]] = ...) -> None: ...
 
 class QuarantineRecallRequest(_message.Message):
-    __slots__ = ("asset_id", "lot", "reason")
+    __slots__ = ("asset_id", "lot", "reason", "id")
     ASSET_ID_FIELD_NUMBER: _ClassVar[int]
     LOT_FIELD_NUMBER: _ClassVar[int]
     REASON_FIELD_NUMBER: _ClassVar[int]
+    ID_FIELD_NUMBER: _ClassVar[int]
     asset_id: int
     lot: str
     reason: str
-    def __init__(self, asset_id: _Optional[int] = ..., lot: _Optional[str] = ..., reason: _Optional[str] = ...) -> None: ...
+    id: bytes
+    def __init__(self, asset_id: _Optional[int] = ..., lot: _Optional[str] = ..., reason: _Optional[str] = ..., id: _Optional[bytes] = ...) -> None: ...
 
 class QuarantineRecallResponse(_message.Message):
-    __slots__ = ("recall", "more", "rejection")
+    __slots__ = ("recall", "more", "rejection", "duplicate")
     RECALL_FIELD_NUMBER: _ClassVar[int]
     MORE_FIELD_NUMBER: _ClassVar[int]
     REJECTION_FIELD_NUMBER: _ClassVar[int]
+    DUPLICATE_FIELD_NUMBER: _ClassVar[int]
     recall: _lot_queries_pb2.GetRecallResponse
     more: bool
     rejection: _types_pb2.Rejection
-    def __init__(self, recall: _Optional[_Union[_lot_queries_pb2.GetRecallResponse, _Mapping]] = ..., more: bool = ..., rejection: _Optional[_Union[_types_pb2.Rejection, str]] = ...) -> None: ...
+    duplicate: bool
+    def __init__(self, recall: _Optional[_Union[_lot_queries_pb2.GetRecallResponse, _Mapping]] = ..., more: bool = ..., rejection: _Optional[_Union[_types_pb2.Rejection, str]] = ..., duplicate: bool = ...) -> None: ...
 
 class AmendWorkOrderRequest(_message.Message):
     __slots__ = ("id", "work_order_id", "quantity", "start_day", "due_day")

@@ -137,7 +137,7 @@ class OperationServiceServicer(object):
         raise NotImplementedError('Method not implemented!')
 
     def QuarantineRecall(self, request, context):
-        """Quarantines a lot and every lot made from it. It has no id, because a repeated call continues from the state.
+        """Quarantines a lot and every lot made from it.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')

@@ -190,21 +190,39 @@ class DisassemblyOptions(_message.Message):
     def __init__(self, all_parts: bool = ..., work_order_id: _Optional[int] = ..., as_made_on_day: _Optional[int] = ..., part_lots: _Optional[_Iterable[str]] = ...) -> None: ...
 
 class LotResolution(_message.Message):
-    __slots__ = ("rejection", "lot", "product_lots", "parts")
+    __slots__ = ("rejection", "lot", "product_lots", "parts", "draws")
     REJECTION_FIELD_NUMBER: _ClassVar[int]
     LOT_FIELD_NUMBER: _ClassVar[int]
     PRODUCT_LOTS_FIELD_NUMBER: _ClassVar[int]
     PARTS_FIELD_NUMBER: _ClassVar[int]
+    DRAWS_FIELD_NUMBER: _ClassVar[int]
     rejection: _types_pb2.Rejection
     lot: str
-    product_lots: _containers.RepeatedScalarFieldContainer[str]
+    product_lots: _containers.RepeatedCompositeFieldContainer[_production_pb2.Material]
     parts: _containers.RepeatedCompositeFieldContainer[RecoveredPart]
-    def __init__(self, rejection: _Optional[_Union[_types_pb2.Rejection, str]] = ..., lot: _Optional[str] = ..., product_lots: _Optional[_Iterable[str]] = ..., parts: _Optional[_Iterable[_Union[RecoveredPart, _Mapping]]] = ...) -> None: ...
+    draws: _containers.RepeatedCompositeFieldContainer[BatchDraw]
+    def __init__(self, rejection: _Optional[_Union[_types_pb2.Rejection, str]] = ..., lot: _Optional[str] = ..., product_lots: _Optional[_Iterable[_Union[_production_pb2.Material, _Mapping]]] = ..., parts: _Optional[_Iterable[_Union[RecoveredPart, _Mapping]]] = ..., draws: _Optional[_Iterable[_Union[BatchDraw, _Mapping]]] = ...) -> None: ...
+
+class BatchDraw(_message.Message):
+    __slots__ = ("work_order_id", "lot", "units", "parts", "newest_candidate_id")
+    WORK_ORDER_ID_FIELD_NUMBER: _ClassVar[int]
+    LOT_FIELD_NUMBER: _ClassVar[int]
+    UNITS_FIELD_NUMBER: _ClassVar[int]
+    PARTS_FIELD_NUMBER: _ClassVar[int]
+    NEWEST_CANDIDATE_ID_FIELD_NUMBER: _ClassVar[int]
+    work_order_id: int
+    lot: str
+    units: int
+    parts: _containers.RepeatedCompositeFieldContainer[_production_pb2.Material]
+    newest_candidate_id: int
+    def __init__(self, work_order_id: _Optional[int] = ..., lot: _Optional[str] = ..., units: _Optional[int] = ..., parts: _Optional[_Iterable[_Union[_production_pb2.Material, _Mapping]]] = ..., newest_candidate_id: _Optional[int] = ...) -> None: ...
 
 class RecoveredPart(_message.Message):
-    __slots__ = ("material", "expires_day")
+    __slots__ = ("material", "expires_day", "source_lots")
     MATERIAL_FIELD_NUMBER: _ClassVar[int]
     EXPIRES_DAY_FIELD_NUMBER: _ClassVar[int]
+    SOURCE_LOTS_FIELD_NUMBER: _ClassVar[int]
     material: _production_pb2.Material
     expires_day: int
-    def __init__(self, material: _Optional[_Union[_production_pb2.Material, _Mapping]] = ..., expires_day: _Optional[int] = ...) -> None: ...
+    source_lots: _containers.RepeatedScalarFieldContainer[str]
+    def __init__(self, material: _Optional[_Union[_production_pb2.Material, _Mapping]] = ..., expires_day: _Optional[int] = ..., source_lots: _Optional[_Iterable[str]] = ...) -> None: ...
