@@ -2608,8 +2608,8 @@ class BatchDraw:
     units: Exact = Exact()
     # The recovered parts, each with the lot that it came from, if that is known.
     parts: Sequence[Material] = ()
-    # Set if `work_order_id` is a guess among orders that used different part lots: the newest of those orders.
-    newest_candidate_id: int = 0
+    # Whether `work_order_id` is a guess among orders that used different part lots.
+    is_guess: bool = False
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -51,13 +51,8 @@ impl Generator {
         let lot = pick_any(rng, fold.lots_of(location, component).into_iter());
         let product = Material { component, quantity: Quantity(1), lot: lot.filter(|_| rng.chance(50)) };
         let parts = (0..rng.between(1, 3)).filter_map(|_| self.recovered_part(rng, fold, location)).collect();
-        let draw = BatchDraw {
-            work_order: WorkOrderId(1),
-            lot,
-            units: product.quantity,
-            newest_candidate: None,
-            parts: Vec::new(),
-        };
+        let draw =
+            BatchDraw { work_order: WorkOrderId(1), lot, units: product.quantity, is_guess: false, parts: Vec::new() };
         let draws = Vec::from_iter(rng.chance(80).then_some(draw));
         let release_reason = Code::new("TESTED").filter(|_| rng.chance(20));
         let command = Disassemble { location, product, recovered: Vec::new(), options: None, release_reason };

@@ -204,18 +204,18 @@ class LotResolution(_message.Message):
     def __init__(self, rejection: _Optional[_Union[_types_pb2.Rejection, str]] = ..., lot: _Optional[str] = ..., product_lots: _Optional[_Iterable[_Union[_production_pb2.Material, _Mapping]]] = ..., parts: _Optional[_Iterable[_Union[RecoveredPart, _Mapping]]] = ..., draws: _Optional[_Iterable[_Union[BatchDraw, _Mapping]]] = ...) -> None: ...
 
 class BatchDraw(_message.Message):
-    __slots__ = ("work_order_id", "lot", "units", "parts", "newest_candidate_id")
+    __slots__ = ("work_order_id", "lot", "units", "parts", "is_guess")
     WORK_ORDER_ID_FIELD_NUMBER: _ClassVar[int]
     LOT_FIELD_NUMBER: _ClassVar[int]
     UNITS_FIELD_NUMBER: _ClassVar[int]
     PARTS_FIELD_NUMBER: _ClassVar[int]
-    NEWEST_CANDIDATE_ID_FIELD_NUMBER: _ClassVar[int]
+    IS_GUESS_FIELD_NUMBER: _ClassVar[int]
     work_order_id: int
     lot: str
     units: int
     parts: _containers.RepeatedCompositeFieldContainer[_production_pb2.Material]
-    newest_candidate_id: int
-    def __init__(self, work_order_id: _Optional[int] = ..., lot: _Optional[str] = ..., units: _Optional[int] = ..., parts: _Optional[_Iterable[_Union[_production_pb2.Material, _Mapping]]] = ..., newest_candidate_id: _Optional[int] = ...) -> None: ...
+    is_guess: bool
+    def __init__(self, work_order_id: _Optional[int] = ..., lot: _Optional[str] = ..., units: _Optional[int] = ..., parts: _Optional[_Iterable[_Union[_production_pb2.Material, _Mapping]]] = ..., is_guess: bool = ...) -> None: ...
 
 class RecoveredPart(_message.Message):
     __slots__ = ("material", "expires_day", "source_lots")

@@ -30,7 +30,7 @@ two_way! {
         rejection, lot, product_lots = list(usize::MAX), parts = list(usize::MAX), draws = list(usize::MAX),
     };
     BatchDraw {
-        work_order_id: work_order, lot, units, parts = list(usize::MAX), newest_candidate_id: newest_candidate,
+        work_order_id: work_order, lot, units, parts = list(usize::MAX), is_guess,
     };
     RecoveredPart { material, expires_day: expires, source_lots = list(usize::MAX) };
     Salvage { disassemble, reason };

@@ -34,8 +34,8 @@ record! {
         pub units: Quantity,
         /// The recovered parts, each with the lot that it came from, if that is known.
         pub parts: Vec<Material>,
-        /// Set if `work_order` is a guess among orders that used different part lots: the newest of those orders.
-        pub newest_candidate: Option<WorkOrderId>,
+        /// Whether `work_order` is a guess among orders that used different part lots.
+        pub is_guess: bool,
     }
 }
 

@@ -167,7 +167,7 @@ impl TransferProgress {
 
 /// The stage of a transfer.
 enum Stage {
-    Begin(pb::OfferSnapshotRequest),
+    Begin(Box<pb::OfferSnapshotRequest>),
     File(OpenSnapshot, u64),
     Base,
     /// Sending index runs. Holds the number of the current run and the offset in its file.
@@ -185,7 +185,7 @@ fn parts(
     history: Weak<HistorySource>,
     progress: TransferProgress,
 ) -> impl Stream<Item = InstallSnapshotRequest> + Send + 'static {
-    let stages = unfold(Stage::Begin(offer), move |stage| {
+    let stages = unfold(Stage::Begin(Box::new(offer)), move |stage| {
         let (local, history, progress) = (local.clone(), history.upgrade(), progress.clone());
         async move {
             match next_part(stage, &local, history?).await {
@@ -233,7 +233,7 @@ async fn next_part(
         Stage::Begin(offer) => {
             let copy = local.clone();
             let outbox = off_runtime(move || copy.snapshots.send(&copy.meta)).await?;
-            Ok(Some((Part::Begin(offer), Stage::File(OpenSnapshot(Some(Arc::new(outbox))), 0))))
+            Ok(Some((Part::Begin(*offer), Stage::File(OpenSnapshot(Some(Arc::new(outbox))), 0))))
         }
         Stage::File(outbox, offset) => {
             let reader = outbox.0.clone().ok_or(StoreError::Closed)?;

@@ -69,12 +69,12 @@ pub fn allocate(
         let mut units = portion.units;
         let selected = select_batches(portion, &after, request)?;
         let swapped = swapped_batches(portion, &selected, before, request);
-        let newest_candidate = newest_if_guessed(&selected, &after, units);
+        let is_guess = requires_guess(&selected, &after, units);
         candidates.extend(swapped);
         for batch in selected {
             candidates.push(batch);
             if units > 0 {
-                let draw = BatchDraw { newest_candidate, ..after.draw(batch, units, &mut wanted, request.rounding) };
+                let draw = BatchDraw { is_guess, ..after.draw(batch, units, &mut wanted, request.rounding) };
                 units -= draw.units.0;
                 after.add(&draw);
                 draws.push(draw);
@@ -104,21 +104,20 @@ pub fn allocate(
     Ok((parts, draws))
 }
 
-/// Returns the newest order of `batches`, if taking `units` products from them is a guess among different part lots.
-fn newest_if_guessed(batches: &[&Batch], totals: &DrawTotals, units: u64) -> Option<WorkOrderId> {
+/// Returns whether taking `units` products from `batches` is a guess among different part lots.
+fn requires_guess(batches: &[&Batch], totals: &DrawTotals, units: u64) -> bool {
     let left = batches.iter().map(|batch| totals.units_left(batch)).fold(0, u64::saturating_add);
-    let is_guess = left > units && batches.windows(2).any(|pair| parts_of(pair[0], 0) != parts_of(pair[1], 0));
-    batches.iter().map(|batch| batch.order).max().filter(|_| is_guess)
+    left > units && batches.windows(2).any(|pair| parts_of(pair[0], 0) != parts_of(pair[1], 0))
 }
 
 /// Counts a disassembly that recorded no draws, because it ran below feature level 4.
 pub fn count_unrecorded(totals: &mut DrawTotals, mut batches: Vec<&Batch>, mut units: u64, parts: &[Material]) {
     batches.retain(|batch| totals.units_left(batch) > 0);
     sort_batches(&mut batches, parts);
-    let newest_candidate = newest_if_guessed(&batches, totals, units);
+    let is_guess = requires_guess(&batches, totals, units);
     let mut wanted = parts.to_vec();
     for batch in batches {
-        let mut draw = BatchDraw { newest_candidate, ..totals.draw(batch, units, &mut wanted, Rounding::Up) };
+        let mut draw = BatchDraw { is_guess, ..totals.draw(batch, units, &mut wanted, Rounding::Up) };
         for drawn in &mut draw.parts {
             if !parts.iter().any(|part| (part.component, part.lot) == (drawn.component, drawn.lot)) {
                 drawn.lot = None;

@@ -72,7 +72,7 @@ pub struct DrawTotals {
 
 impl DrawTotals {
     pub fn add(&mut self, draw: &BatchDraw) {
-        if draw.newest_candidate.is_some() {
+        if draw.is_guess {
             self.guessed.insert((draw.work_order, draw.lot));
         }
         self.count(draw, Counter::Products, draw.units);
@@ -136,6 +136,6 @@ impl DrawTotals {
                 parts.extend((quantity > 0).then_some(Material { component: item, quantity: Quantity(quantity), lot }));
             }
         }
-        BatchDraw { work_order: batch.order, lot: batch.lot, units: Quantity(units), parts, newest_candidate: None }
+        BatchDraw { work_order: batch.order, lot: batch.lot, units: Quantity(units), parts, is_guess: false }
     }
 }

@@ -90,7 +90,7 @@ fn verification_names_every_corrupt_or_missing_object() {
     let control = Control::default();
     let check_volume = |volume: &Volume| {
         let damage = inspect_volume(&mut archive.inspector(&control).expect("a target"), volume, Extent::Listing);
-        damage.expect("the target works").pop().map_or(Ok(()), Err)
+        damage.expect("the target works").pop().map(Box::new).map_or(Ok(()), Err)
     };
     let check_chunks = || archive.volumes().iter().try_for_each(check_volume);
     for name in vault.names() {

@@ -75,7 +75,7 @@ impl Parser<'_, '_> {
                         work_order,
                         lot: product.lot,
                         units: product.quantity,
-                        newest_candidate: None,
+                        is_guess: false,
                         parts: Vec::new(),
                     });
                 }
