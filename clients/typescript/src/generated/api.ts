@@ -2735,9 +2735,24 @@ export interface LotResolution {
   rejection?: Rejection;
   /** The lot that the goods are taken from. */
   lot: string;
-  /** For a disassembly without `lot`: the lots of the products. */
-  productLots: string[];
+  /** For a disassembly without `lot`: the quantity of each lot of the products. */
+  productLots: Material[];
   parts: RecoveredPart[];
+  /** The origin of a disassembly's products and parts. Empty if no work order made the products.
+   * Only callers who may read everything receive this field. */
+  draws: BatchDraw[];
+}
+
+/** The products and parts that a disassembly takes from a batch: the units that one work order made of one lot. */
+export interface BatchDraw {
+  workOrderId: bigint;
+  /** The lot that the order made, if the product is lot-tracked. */
+  lot: string;
+  units: bigint;
+  /** The recovered parts, each with the lot that it came from, if that is known. */
+  parts: Material[];
+  /** Whether `work_order_id` is a guess among orders that used different part lots. */
+  isGuess: boolean;
 }
 
 /** A part that a disassembly recovers. */
@@ -2745,6 +2760,8 @@ export interface RecoveredPart {
   material?: Material;
   /** The expiry day that the part keeps, if it does not return to a lot that it came from. */
   expiresDay?: number;
+  /** The other lots that the units may have come from. */
+  sourceLots: string[];
 }
 
 /** Receives goods together with their expiry date or price, atomically. */
@@ -4173,6 +4190,9 @@ export interface Transfer {
   userData: string;
   /** An application-defined reason code. */
   code: number;
+  /** Sets `expires_at` to this long after the leader receives the command; 0 for none. A retry keeps the original
+   * expiry time. Events and queries report only `expires_at`. */
+  expiresAfterSeconds: number;
 }
 
 /** Moves an amount of one asset from the debit account to the credit account. */
@@ -4191,6 +4211,9 @@ export interface TransferInput {
   userData?: string;
   /** An application-defined reason code. */
   code?: number;
+  /** Sets `expires_at` to this long after the leader receives the command; 0 for none. A retry keeps the original
+   * expiry time. Events and queries report only `expires_at`. */
+  expiresAfterSeconds?: number;
 }
 
 /** Settles a pending transfer. */
@@ -4292,6 +4315,9 @@ export interface NewOrder {
   /** A tag below 2^63 that the client chooses; 0 for none. CancelSessionAfter with the same `session_id` cancels the
    * order when its timer fires. Requires feature level 3. */
   sessionId: bigint;
+  /** Sets `expires_at` to this long after the leader receives the command; 0 for none. A retry keeps the original
+   * expiry time. Events and queries report only `expires_at`. */
+  expiresAfterSeconds: number;
 }
 
 /** Enters an order (FIX NewOrderSingle). The command id is the client order id. */
@@ -4343,6 +4369,9 @@ export interface NewOrderInput {
   /** A tag below 2^63 that the client chooses; 0 for none. CancelSessionAfter with the same `session_id` cancels the
    * order when its timer fires. Requires feature level 3. */
   sessionId?: bigint;
+  /** Sets `expires_at` to this long after the leader receives the command; 0 for none. A retry keeps the original
+   * expiry time. Events and queries report only `expires_at`. */
+  expiresAfterSeconds?: number;
 }
 
 /** Sets a dead man's switch: all open orders of the account are cancelled after a timeout, unless a new CancelAllAfter
@@ -4628,6 +4657,8 @@ export interface Timeline {
   forkSequence: bigint;
   /** The ledger id of the cluster that runs or ran this timeline. */
   ledgerId: string;
+  /** The first event whose time `restore --rewind-time` set back when it started this timeline. Unset if there is none. */
+  firstRetimedSequence?: bigint;
 }
 
 /** A branch of the ledger's history. Each restore and each recovery starts a new one. */
@@ -4638,6 +4669,8 @@ export interface TimelineInput {
   forkSequence?: bigint;
   /** The ledger id of the cluster that runs or ran this timeline. */
   ledgerId?: string;
+  /** The first event whose time `restore --rewind-time` set back when it started this timeline. Unset if there is none. */
+  firstRetimedSequence?: bigint;
 }
 
 export interface GetAncestryRequestInput {
@@ -5470,7 +5503,7 @@ export interface Token {
  * or empty and still have a next page. */
 export interface ListAuditTrailRequestInput {
   page?: PageInput;
-  /** Lists only the actions of the principal with this name. */
+  /** Lists only the actions of the principal with this name. `anonymous` also matches callers without a name. */
   principal?: string;
   /** The start of the period (inclusive), in nanoseconds since the Unix epoch; 0 means unbounded. */
   fromTime?: bigint | Date | string;
@@ -5927,6 +5960,23 @@ export interface GetBackupStatusResponse {
   secondTarget: string;
   /** This node's scrub of the backups; unset if it has no target. */
   scrub?: ScrubStatus;
+  /** Whether the last test restore found no problem, but did not build the state because of `backup.trial_state_mib`.
+   * It then does not show that a real restore succeeds. */
+  testRestoreIncomplete: boolean;
+  /** The timelines from which this ledger was restored or recovered, if the target has backups of them; oldest first. */
+  earlierTimelines: EarlierTimeline[];
+}
+
+/** The backups of an earlier timeline. They expire only if `backup.retired_timelines` has its name. */
+export interface EarlierTimeline {
+  /** The timeline, as `backup.retired_timelines` and `--of-cluster` accept it. */
+  name: string;
+  /** The number of its backups. */
+  backups: bigint;
+  /** Their total size, in bytes. */
+  bytes: bigint;
+  /** The first error from reading their manifests; empty if there is none. */
+  problem: string;
 }
 
 /** The results of one node's continuous check of the backups or the archive. The counts start with the node. */
@@ -6485,15 +6535,21 @@ export interface QuarantineRecallRequestInput {
   lot?: string;
   /** The reason: 1 to 24 printable ASCII characters without spaces. */
   reason?: string;
+  /** The idempotency key, as in Command. It is in use once the recall has ended. */
+  id?: string;
+  /** A text key, instead of `id`. */
+  key?: string;
 }
 
 export interface QuarantineRecallResponse {
   /** The final recall, unless `more` or `rejection` is set. If it is truncated, some affected lots are not quarantined. */
   recall?: GetRecallResponse;
-  /** True if the call reached its time limit or the caller's rate limit. Repeat it to continue. */
+  /** True if the call stopped after about 512 lots, or at the caller's rate limit. Repeat it to continue. */
   more: boolean;
   /** The reason why the ledger rejected a quarantine, if it did. */
   rejection?: Rejection;
+  /** True if the recall had already ended. Nothing was changed, and `recall` shows the lots' present status. */
+  duplicate: boolean;
 }
 
 /** See ReplanWorkOrder for the fields. */
@@ -7141,7 +7197,7 @@ export interface AddPlanLinesRequestInput {
 
 export interface AddPlanLinesResponse {
   result?: CommandResult;
-  /** The number of each line of the request. */
+  /** The number of each line of the request. Empty after a rejection. */
   lineIds: number[];
 }
 
@@ -8156,9 +8212,10 @@ export interface Calls {
   SetLogFilter: { request: SetLogFilterRequestInput; response: SetLogFilterResponse };
   /** Returns the status of the archive, as seen by the responding node. */
   GetArchiveStatus: { request: GetArchiveStatusRequestInput; response: GetArchiveStatusResponse };
-  /** Accepts that damaged volumes of the archive are lost. They then no longer raise an alarm, or block restores and
-   * retention. Reading a missing event fails with HISTORY_LOST. Nothing is deleted from the archive, and the acceptance
-   * ends if a volume becomes intact again. Requires feature level 4. */
+  /** Accepts the loss of the objects of damaged volumes that the leader's scrub has found without an intact copy. They
+   * then no longer raise an alarm, or block restores and retention; a later loss does. Reading a missing event fails
+   * with HISTORY_LOST. Nothing is deleted from the archive, and the acceptance ends for an object that becomes intact
+   * again. Requires feature level 4. */
   AcceptArchiveLoss: { request: AcceptArchiveLossRequestInput; response: AcceptArchiveLossResponse };
   /** Returns the order book aggregated by price: the best `depth` levels of each side. */
   GetBook: { request: GetBookRequestInput; response: GetBookResponse };
@@ -8187,7 +8244,7 @@ export interface Calls {
   DisassembleProducts: { request: DisassembleProductsRequestInput; response: DisassembleProductsResponse };
   /** Executes UndoCompletion or ReturnPurchase, with the same differences as DisassembleProducts. */
   WithdrawGoods: { request: WithdrawGoodsRequestInput; response: WithdrawGoodsResponse };
-  /** Quarantines a lot and every lot made from it. It has no id, because a repeated call continues from the state. */
+  /** Quarantines a lot and every lot made from it. */
   QuarantineRecall: { request: QuarantineRecallRequestInput; response: QuarantineRecallResponse };
   /** Changes only an order's limit price. Unlike AmendOrder, it also works below feature level 3. */
   RepriceOrder: { request: RepriceOrderRequestInput; response: RepriceOrderResponse };
