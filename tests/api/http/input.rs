@@ -25,6 +25,18 @@ async fn ambiguous_requests_are_rejected_and_have_no_effect() {
         assert_eq!((status, &error["path"]), (StatusCode::BAD_REQUEST, &json!(field)), "{error}");
         assert!(error["message"].as_str().is_some_and(|message| message.contains(words)), "{error}");
     }
+    let asset = json!({ "assetId": 77, "code": USD.to_string(), "kind": "CURRENCY" });
+    web.post(0, EXECUTE, &json!({ "command": { "id": "c0de", "createAsset": asset } }).to_string()).await;
+    let transfer = json!({ "debitAccountId": ANN, "creditAccountId": BOB, "assetId": USD.to_string(), "amount": 1 });
+    let (_, error) = web.post(0, EXECUTE, &json!({ "command": { "id": "4", "transfer": transfer } }).to_string()).await;
+    assert!(error["message"].as_str().is_some_and(|message| message.contains("is ambiguous")), "{error}");
+    for (reference, id) in [(json!(USD), USD), (json!(format!("code:{USD}")), 77), (json!("77"), 77)] {
+        let (_, response) =
+            web.post(0, "/v1/QueryService/GetAsset", &json!({ "assetId": reference }).to_string()).await;
+        assert_eq!(response["asset"]["assetId"], id, "{response}");
+    }
+    let (_, response) = web.get(0, &format!("/v1/QueryService/GetAsset?assetId={USD}")).await;
+    assert_eq!(response["asset"]["code"], "USD", "{response}");
     let (_, account) = web.get(0, &format!("/v1/QueryService/GetAccount?accountId={ANN}")).await;
     assert_eq!(account["balances"][0]["posted"], json!(FUNDS.to_string()), "{account}");
     cluster.stop().await;

@@ -26,6 +26,9 @@ pub struct StreamTicket {
     pub expires_at: u64,
 }
 
+/// The prefix that marks text as a [`Symbol`], even if the text is a number: `code:7203`.
+pub const CODE_PREFIX: &str = "code:";
+
 /// A name that a request uses in place of a numeric id.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Symbol {

@@ -5,7 +5,7 @@ use crate::reads::Reads;
 use counterfoil_core::Ledger;
 use counterfoil_core::types::Code;
 use counterfoil_proto::convert::request::Consistency;
-use counterfoil_proto::gateway::Symbol;
+use counterfoil_proto::gateway::{CODE_PREFIX, Symbol};
 
 /// Looks up symbols in this node's state. Cheap to clone.
 ///
@@ -19,19 +19,32 @@ impl SymbolResolver {
     /// # Errors
     /// Returns an error if a symbol is unknown and the node cannot confirm that it is up to date.
     pub async fn resolve(&self, symbols: Vec<Symbol>) -> Result<Vec<Option<u32>>, ApiError> {
+        let are_ids: Vec<bool> = symbols.iter().map(|symbol| text_of(symbol).parse::<u32>().is_ok()).collect();
         let find = move |ledger: &Ledger| symbols.iter().map(|symbol| id_of(ledger, symbol)).collect::<Vec<_>>();
         // A symbol never changes its id, so only a missing symbol requires a linearizable read.
         let ids = self.0.inspect(Consistency::Stale, find.clone()).await?.value;
         if ids.iter().all(Option::is_some) {
             return Ok(ids);
         }
-        Ok(self.0.inspect(Consistency::Linearizable, find).await?.value)
+        let latest = self.0.inspect(Consistency::Linearizable, find).await;
+        // A stale read with quoted ids must succeed without a quorum.
+        if latest.is_err() && ids.iter().zip(are_ids).all(|(id, is_id)| is_id || id.is_some()) {
+            return Ok(ids);
+        }
+        Ok(latest?.value)
     }
 }
 
+fn text_of(symbol: &Symbol) -> &str {
+    let (Symbol::Market(text) | Symbol::Asset(text)) = symbol;
+    text
+}
+
 fn id_of(ledger: &Ledger, symbol: &Symbol) -> Option<u32> {
-    match symbol {
-        Symbol::Market(symbol) => Some(ledger.market_by_symbol(Code::new(symbol)?)?.id.0),
-        Symbol::Asset(code) => Some(ledger.asset_by_code(Code::new(code)?)?.id.0),
-    }
+    let find = |text: &str| match symbol {
+        Symbol::Market(_) => Some(ledger.market_by_symbol(Code::new(text)?)?.id.0),
+        Symbol::Asset(_) => Some(ledger.asset_by_code(Code::new(text)?)?.id.0),
+    };
+    // A code may itself start with the prefix.
+    find(text_of(symbol)).or_else(|| find(text_of(symbol).strip_prefix(CODE_PREFIX)?))
 }

@@ -67,6 +67,7 @@ impl ApiClient {
         let (encoded, symbols) = self.reader.encode(&input, (json, reservation), symbols, &self.accounts).await?;
         if symbols.is_cacheable() {
             *cache = symbols;
+            cache.forget_missing();
         }
         Ok(encoded.into())
     }

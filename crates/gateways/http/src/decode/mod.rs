@@ -18,7 +18,7 @@ mod tests;
 use std::borrow::Cow;
 use std::fmt;
 
-use counterfoil_proto::gateway::Symbol;
+use counterfoil_proto::gateway::{CODE_PREFIX, Symbol};
 use prost::encoding as wire;
 use prost_reflect::{EnumDescriptor, FieldDescriptor, Kind, MessageDescriptor};
 use serde::de::{Deserialize, Deserializer, MapAccess, Visitor};
@@ -119,7 +119,10 @@ fn integer<T: TryFrom<i128>>(field: &FieldDescriptor, json: &RawValue, symbols: 
     let number = if json.get().starts_with('"') {
         let Text(text) = parse(json, "an integer")?;
         match number::from_quoted(&text) {
-            Some(number) => number,
+            Some(number) => {
+                check_quoted_id(field, &text, symbols)?;
+                number
+            }
             None => match Notation::of(field).filter(|_| !text.is_empty()) {
                 Some(Notation::Time) => number::from_rfc3339(&text).map_err(|why| unexpected(json, why))?,
                 Some(Notation::MarketSymbol) => symbols.id(Symbol::Market(text.into_owned()))?.into(),
@@ -132,6 +135,20 @@ fn integer<T: TryFrom<i128>>(field: &FieldDescriptor, json: &RawValue, symbols: 
         number::from_literal(json.get()).ok_or_else(|| unexpected(json, "an integer"))?
     };
     T::try_from(number).map_err(|_| malformed(&format!("{} is out of range", shortened(json.get()))))
+}
+
+/// Refuses the quoted id of a market or an asset if that text is the symbol or code of another one.
+fn check_quoted_id(field: &FieldDescriptor, text: &str, symbols: &mut Symbols) -> Result<(), HttpError> {
+    let (Kind::Uint32, Ok(id)) = (field.kind(), text.parse::<u32>()) else { return Ok(()) };
+    let (kind, symbol) = match Notation::of(field) {
+        Some(Notation::MarketSymbol) => ("market", Symbol::Market(text.to_owned())),
+        Some(Notation::AssetCode) => ("asset", Symbol::Asset(text.to_owned())),
+        _ => return Ok(()),
+    };
+    let Some(other) = symbols.find(&symbol)?.filter(|other| ![0, id].contains(other)) else { return Ok(()) };
+    Err(malformed(&format!(
+        "'{text}' is ambiguous: send the number {id} for that id, or '{CODE_PREFIX}{text}' for {kind} {other}"
+    )))
 }
 
 /// Decodes an enum value from its number or its name. The prefix of the name is optional: `BUY` means `SIDE_BUY`.

@@ -32,9 +32,19 @@ impl Symbols {
         self.codes.0.len() + self.accounts.0.len() <= CACHED_MAX
     }
 
+    /// Forgets the symbols that did not exist, because they may be created before the next request.
+    pub(crate) fn forget_missing(&mut self) {
+        self.codes.0.retain(|_, resolution| *resolution != Resolution::Missing);
+    }
+
+    /// Like [`Self::id`], but returns `None` if the symbol does not exist.
+    pub(super) fn find(&mut self, symbol: &Symbol) -> Result<Option<u32>, HttpError> {
+        self.codes.get(symbol, SYMBOLS_MAX, "symbols")
+    }
+
     /// Returns the id of a market or an asset, or 0 if the symbol has not been looked up yet.
     pub(super) fn id(&mut self, symbol: Symbol) -> Result<u32, HttpError> {
-        self.codes.get(&symbol, SYMBOLS_MAX, "symbols")?.ok_or_else(|| match &symbol {
+        self.find(&symbol)?.ok_or_else(|| match &symbol {
             Symbol::Market(symbol) => HttpError::no_symbol("market", symbol),
             Symbol::Asset(code) => HttpError::no_symbol("asset", code),
         })
