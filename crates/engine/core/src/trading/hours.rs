@@ -54,7 +54,9 @@ impl Ledger {
             return self.run_calendar(market, calendar.clone(), None, effects);
         }
         // An older client edits a calendar by sending it with a year of changes, after which the market would close.
-        if set.calendar.is_some() && self.running_calendar(set.market).is_some_and(|it| it.last_day.is_none()) {
+        if set.calendar.is_some()
+            && self.running_calendar(set.market).is_some_and(|it| it.outlasts(&set.changes, self.time()))
+        {
             return Err(Rejection::InvalidCalendar);
         }
         if set.older_form

@@ -21,8 +21,11 @@ impl Model {
             }
             Body::SetTradingHours(set) if set.calendar.is_some() => {
                 let stored = self.trading_calendars.get(&set.market)?;
-                let is_endless = !stored.offsets.is_empty() && stored.last_day.is_none();
-                is_endless.then(|| (set.market, Err(vec![Rejection::InvalidCalendar])))
+                let end = Day::of(Timestamp(set.changes.last()?.at.0.saturating_sub(1))).0;
+                let first = end.max(Day::of(self.time).0 + TradingCalendar::HORIZON_DAYS) + 1;
+                let is_longer =
+                    stored.last_day.is_none_or(|last| (first..=last.0).any(|day| trades_on(stored, Day(day))));
+                (is_longer && !stored.offsets.is_empty()).then(|| (set.market, Err(vec![Rejection::InvalidCalendar])))
             }
             Body::EditTradingCalendar(edit) => Some((edit.market, self.edited_calendar(edit))),
             _ => None,
