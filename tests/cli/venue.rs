@@ -176,6 +176,8 @@ fn hours_take_effect_at_once_and_the_stored_calendar_is_edited() {
     let (_, dashboard, _) = venue.dev.run(&["top", "--every", "0.2"]);
     assert!(dashboard.contains("the schedule of AAPL/USD runs out in"), "{dashboard}");
 
+    let warnings = ["2020-01-06 is in the past", "2020-01-07 is in the past"];
+    hours(0, "--add-holiday 2020-01-06 --early-close 2020-01-07=11:00", &warnings);
     let [added, half] = [day(5), day(6)];
     hours(0, &format!("--add-holiday {added} --early-close {half}=11:00"), &[]);
     let closes = [format!("{half} 11:00:00.000 UTC closed"), format!("{last} 17:00:00.000 UTC closed hours")];
