@@ -18,6 +18,7 @@ async fn ambiguous_requests_are_rejected_and_have_no_effect() {
         ("order-2026-12-26-00002", "1", "command.id", "Send a UUID"),
         ("1", r#"1,"amount":2"#, "command.transfer.amount", "twice"),
         ("2", r#"1,"asset_id":2"#, "command.transfer.assetId", "twice"),
+        ("5", r#"1,"expiresAfterSeconds":60"#, "command.transfer.expiresAfterSeconds", "only for pending"),
         ("3", "1.00000000000000001", "command.transfer.amount", "an integer"),
     ] {
         let text = format!(r#"{{"command":{{"id":"{id}","transfer":{{{accounts},"amount":{amount}}}}}}}"#);

@@ -44,7 +44,15 @@ fn with_expiry_time(wire: &pb::Command, start: Timestamp) -> Result<Command, Inv
         }
         *expires_at = start.0.saturating_add(u64::from(std::mem::take(seconds)) * NANOSECONDS_PER_SECOND);
     }
-    command(&wire)
+    command(&wire).map_err(name_lifetime_field)
+}
+
+/// Attributes an error in the computed `expires_at` to the field that the client sent.
+fn name_lifetime_field(mut invalid: Invalid) -> Invalid {
+    if let Some(parent) = invalid.field.strip_suffix(".expires_at") {
+        invalid.field = format!("{parent}.expires_after_seconds");
+    }
+    invalid
 }
 
 /// Returns the path of the message that has the expiry, its `expires_after_seconds` and its `expires_at`.
