@@ -110,3 +110,15 @@ async fn a_retry_matches_an_explicit_or_rejected_first_attempt() {
     shop.json(&format!("production work-order replan {order} --due 2099-01-09"));
     shop.expect(&too_few, 3, &["duplicate request"]);
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 1)]
+async fn a_part_lot_identifies_the_order_of_listed_parts() {
+    let shop = Shop::start(LEVEL_NEWEST).await;
+    shop.receive("GLUE", 5, "--lot A --expires 2099-01-31");
+    shop.receive("GLUE", 5, "--lot B --expires 2099-12-31");
+    build(&shop, 5, "B-1");
+    build(&shop, 5, "B-1");
+    shop.json(&format!("{DISASSEMBLE} 5 --recovered GLUE=5 --part-lot A"));
+    shop.json(&format!("{DISASSEMBLE} 5"));
+    assert_eq!(shop.stock(), ["PIN,,10", "GLUE,A,5,2099-01-31", "GLUE,B,5,2099-12-31"]);
+}

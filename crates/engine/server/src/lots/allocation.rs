@@ -62,6 +62,8 @@ pub fn allocate(
 ) -> Result<(Vec<RecoveredPart>, Vec<BatchDraw>), Conflict> {
     let batches: Vec<&Batch> = portions.iter().flat_map(|portion| &portion.batches).collect();
     let mut wanted = wanted_parts(&batches, request)?;
+    // A lot identifies a batch in the same way, whether it is listed with its part or in `part_lots`.
+    let request = &Request { listed: wanted[..request.listed.len()].to_vec(), ..request.clone() };
     let mut after = before.clone();
     let mut draws = Vec::new();
     let mut candidates: Vec<&Batch> = Vec::new();
