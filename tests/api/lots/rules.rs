@@ -227,6 +227,11 @@ async fn an_interrupted_recall_is_completed_by_the_next_call() {
         operations.quarantine_recall(invalid).await.expect_err("no reason").code(),
         tonic::Code::InvalidArgument
     );
+    let plain = command(set_lot(GLUE, "G-1", Change::Quarantine(request.reason.clone())));
+    let reused = pb::QuarantineRecallRequest { id: plain.id.clone(), ..request.clone() };
+    node.accept(plain).await;
+    let response = operations.quarantine_recall(reused).await.expect("the call succeeds").into_inner();
+    assert_eq!(response.rejection(), pb::Rejection::IdReused);
     for more in [true, false] {
         let response = operations.quarantine_recall(request.clone()).await.expect("the call succeeds").into_inner();
         assert_eq!((response.more, response.duplicate), (more, false));

@@ -72,7 +72,7 @@ async fn operations_require_the_permissions_of_their_queries_and_commands() {
         assert_eq!(response.rejection(), expected);
     }
 
-    // No lot is left to quarantine, so the denied command has the recall's own id. That does not end the recall.
+    // No lot is left to quarantine, so the denied command is the recall's marker. That does not end the recall.
     let denied = pb::QuarantineRecallRequest { id: fresh_id(), ..recall };
     let response = operations("reader").quarantine_recall(denied.clone()).await.expect("a response").into_inner();
     assert_eq!(response.rejection(), pb::Rejection::NotAllowed);

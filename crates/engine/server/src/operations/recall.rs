@@ -3,6 +3,7 @@
 //! Products can be made in the meantime, so the recall repeats until it finds no further lot. The lots' status is the
 //! only record of progress, so any node can continue an interrupted call. The last command quarantines the recalled lot
 //! again under the caller's id. A result for that id means that the recall has ended, so a late retry changes nothing.
+//! A plain quarantine is the same command, so a marker with a derived id precedes it and identifies the recall.
 
 use std::collections::BTreeSet;
 
@@ -10,7 +11,7 @@ use bytes::Bytes;
 use futures::future::join_all;
 use tonic::{Code, Request, Response, Status};
 
-use super::operation::{Attempt, Operation};
+use super::operation::{Attempt, Operation, step_id};
 use super::service::{Operations, RpcResult};
 use crate::errors::ApiError;
 use counterfoil_core::types::{self, CommandId};
@@ -46,8 +47,12 @@ async fn quarantine_all(
 ) -> Result<pb::QuarantineRecallResponse, Status> {
     let pb::QuarantineRecallRequest { id, asset_id, lot, reason } = request;
     types::Code::from_wire(&reason, "reason").map_err(ApiError::from)?;
-    let has_ended =
-        operation.earlier(pb::CommandScope::Production, 0, &id).await?.as_ref().is_some_and(Attempt::uses_id);
+    let has_ended = is_used(operation, &id).await?;
+    let marker = step_id(b"recall", &id, &[]);
+    let has_marker = is_used(operation, &marker).await?;
+    if has_ended && !has_marker {
+        return Ok(rejected(pb::Rejection::IdReused.into()));
+    }
     let mut done = BTreeSet::new();
     let recall = loop {
         let recall =
@@ -68,12 +73,18 @@ async fn quarantine_all(
             for result in join_all(commands).await {
                 let rejection = result?.rejection;
                 if rejection != 0 {
-                    return Ok(pb::QuarantineRecallResponse { rejection, ..Default::default() });
+                    return Ok(rejected(rejection));
                 }
             }
             *quarantined += step.iter().filter(|terms| !terms.quarantined).count();
         }
     };
+    if !has_marker {
+        let rejection = operation.execute(marker, quarantine(asset_id, &lot, &reason)).await?.rejection;
+        if rejection != 0 {
+            return Ok(rejected(rejection));
+        }
+    }
     let result = operation.execute(id, quarantine(asset_id, &lot, &reason)).await?;
     Ok(pb::QuarantineRecallResponse {
         recall: (result.rejection == 0).then_some(recall),
@@ -81,6 +92,14 @@ async fn quarantine_all(
         rejection: result.rejection,
         duplicate: result.duplicate,
     })
+}
+
+async fn is_used(operation: &Operation, id: &Bytes) -> Result<bool, Status> {
+    Ok(operation.earlier(pb::CommandScope::Production, 0, id).await?.as_ref().is_some_and(Attempt::uses_id))
+}
+
+fn rejected(rejection: i32) -> pb::QuarantineRecallResponse {
+    pb::QuarantineRecallResponse { rejection, ..Default::default() }
 }
 
 fn unfinished() -> pb::QuarantineRecallResponse {
