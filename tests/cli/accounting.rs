@@ -160,6 +160,8 @@ fn names_and_text_keys_work_for_transfers_orders_and_stock() {
     let firm = "production plan firm TINS --on 2030-01-02 --location works:store --key firm-tins";
     let (first, retry) = (books.json(firm), books.json(firm));
     assert_eq!((&retry["key"], &retry["position"]), (&json!("firm-tins"), &first["position"]));
+    let printed = books.text(firm);
+    assert!(printed.contains("duplicate request") && printed.contains(" to buy"), "{printed}");
 }
 
 #[test]

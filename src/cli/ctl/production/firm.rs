@@ -39,7 +39,10 @@ pub async fn run(context: &mut Context, firm: Firm) -> Result<(), CliError> {
     if let Some(id) = firm.key.id()
         && let Some(result) = firming::earlier_result(&context.client, &firm.plan, id).await?
     {
-        return context.report(&result, None).await;
+        let Some(plan_id) = firmed_plan(context, &firm.key).await?.filter(|_| result.rejection == 0) else {
+            return context.report(&result, None).await;
+        };
+        return send(context, &firm.key, api::FirmPlannedOrdersRequest { plan_id, ..Default::default() }).await;
     }
     let over_issue = if firm.allow_over_issue { api::OverIssue::Warn } else { api::OverIssue::Refuse };
     let request = api::FirmPlannedOrdersRequest {
@@ -55,7 +58,20 @@ pub async fn run(context: &mut Context, firm: Firm) -> Result<(), CliError> {
         substituted: firm.assumptions.substituted,
         ..Default::default()
     };
-    let outcome = context.operate(&firm.key, request, &[]).await?;
+    send(context, &firm.key, request).await
+}
+
+/// Returns the id of the plan that was firmed with this key.
+async fn firmed_plan(context: &Context, key: &Key) -> Result<Option<u64>, CliError> {
+    let Some((_, events)) = context.earlier_record(key).await? else { return Ok(None) };
+    Ok(events.into_iter().find_map(|event| match event {
+        api::event::Body::PlanFirmed(firmed) => firmed.plan.map(|plan| plan.plan_id),
+        _ => None,
+    }))
+}
+
+async fn send(context: &mut Context, key: &Key, request: api::FirmPlannedOrdersRequest) -> Result<(), CliError> {
+    let outcome = context.operate(key, request, &[]).await?;
     if context.prints_json() {
         return Ok(());
     }
