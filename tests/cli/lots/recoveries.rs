@@ -122,3 +122,41 @@ async fn a_part_lot_identifies_the_order_of_listed_parts() {
     shop.json(&format!("{DISASSEMBLE} 5"));
     assert_eq!(shop.stock(), ["PIN,,10", "GLUE,A,5,2099-01-31", "GLUE,B,5,2099-12-31"]);
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 1)]
+async fn recovered_parts_cannot_be_returned() {
+    let shop = Shop::start(LEVEL_NEWEST).await;
+    shop.receive("PIN", 20, "");
+    shop.receive("GLUE", 5, "--lot A --expires 2099-01-31");
+    shop.receive("GLUE", 5, "--lot B --expires 2099-12-31");
+    let order = shop.order("--product BOX --quantity 10", &["release", "issue", "complete --good 5 --lot B-1"]);
+    let return_material = format!("production work-order return {order} --material");
+    shop.json(&format!("{return_material} PIN=4"));
+    shop.json(&format!("{DISASSEMBLE} 1 --part-lot B"));
+    shop.expect(&format!("{return_material} GLUE=5"), 3, &["LOT_REQUIRED"]);
+    shop.json(&format!("{DISASSEMBLE} 4 --part-lot B"));
+    for material in ["PIN=7", "GLUE=6", "GLUE=1,lot=B"] {
+        shop.expect(&format!("{return_material} {material}"), 3, &["RETURN_ABOVE_ISSUED"]);
+    }
+    shop.all(&[&format!("{return_material} PIN=6"), &format!("{return_material} GLUE=5")]);
+    let mut stock = shop.stock();
+    stock.sort();
+    assert_eq!(stock, ["GLUE,A,5,2099-01-31", "GLUE,B,5,2099-12-31", "PIN,,20"]);
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 1)]
+async fn a_product_is_either_disassembled_or_undone() {
+    let shop = Shop::start(LEVEL_NEWEST).await;
+    shop.receive("PIN", 12, "");
+    shop.receive("GLUE", 12, "--lot A");
+    for (product, complete) in [("BOX", "complete --good 3 --lot B-1"), ("TRAY", "complete --good 3")] {
+        let options = format!("--product {product} --quantity 3 --backflush");
+        let order = shop.order(&options, &["release", complete]);
+        shop.order(&options, &["release", complete]);
+        let disassemble = format!("inventory disassemble --location 20 --asset {product} --work-order {order}");
+        shop.json(&format!("{disassemble} --quantity 2"));
+        shop.expect(&format!("production work-order undo {order} --good 2"), 2, &["the rest was disassembled"]);
+        shop.json(&format!("production work-order undo {order} --good 1"));
+        shop.expect(&format!("{disassemble} --quantity 1"), 2, &["left to disassemble"]);
+    }
+}

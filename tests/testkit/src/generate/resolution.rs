@@ -35,8 +35,9 @@ impl Generator {
     }
 
     fn resolved_withdrawal(&self, rng: &mut Rng, fold: &Fold) -> Option<(Body, LotResolution)> {
-        let earlier =
-            self.sent.iter().filter(|it| matches!(it.body, Body::UndoCompletion(_) | Body::ReturnPurchase(_)));
+        let earlier = self.sent.iter().filter(|it| {
+            matches!(it.body, Body::UndoCompletion(_) | Body::ReturnPurchase(_) | Body::ReturnMaterials(_))
+        });
         let body = pick_any(rng, earlier)?.body.clone();
         let lot = pick_any(rng, fold.production.lots.keys().map(|key| key.2)).filter(|_| rng.chance(60));
         Some((body, LotResolution { lot, ..LotResolution::default() }))

@@ -7,7 +7,7 @@ use crate::rejection::Rejection;
 use crate::types::{Code, Day, Quantity, WorkOrderId};
 
 record! {
-    /// The lots of a disassembly, an undone completion or a return to a supplier.
+    /// The lots of a disassembly, an undone completion, a material return or a return to a supplier.
     #[derive(Default)]
     pub struct LotResolution {
         /// The reason why the history does not allow the command. The other fields are then empty.

@@ -167,6 +167,7 @@ impl Ledger {
         let asset = self.known_asset(component)?;
         let amount = quantity.0 as i64;
         self.check_spend(production, asset, amount)?;
+        let lot = self.resolved_lot(lot, effects)?;
         let lots = self.lots_to_return(slot, component, lot, quantity)?;
 
         let (kept, issued) = (i128::from(line.issued.0 - quantity.0), i128::from(line.issued.0));
@@ -183,6 +184,7 @@ impl Ledger {
         self.put_order(slot, order);
         let material = MaterialMoved { component, quantity, over: Quantity(0), lot, cost };
         self.emit(EventBody::MaterialsReturned(Box::new(MaterialsReturned { order, material })), effects);
+        self.emit_resolution(effects);
         Ok(())
     }
 

@@ -55,8 +55,9 @@ impl Batch {
     }
 }
 
+/// The goods that a total counts.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-enum Counter {
+pub enum Counter {
     Products,
     Item(AssetId),
     Lot(AssetId, Code),
@@ -93,9 +94,18 @@ impl DrawTotals {
 
     /// Returns the quantity that can still be drawn, given the limits of the batch and of its work order.
     fn left(&self, batch: &Batch, counter: Counter, batch_limit: u64, order_limit: u64) -> u64 {
-        let of_batch = self.by_batch.get(&(batch.order, batch.lot, counter)).copied().unwrap_or(0);
-        let of_order = self.by_order.get(&(batch.order, counter)).copied().unwrap_or(0);
-        batch_limit.saturating_sub(of_batch).min(order_limit.saturating_sub(of_order))
+        let in_batch = batch_limit.saturating_sub(self.drawn(batch.order, batch.lot, counter));
+        in_batch.min(self.left_in_order(batch.order, counter, order_limit))
+    }
+
+    /// Returns the quantity drawn from the units that an order made of one lot.
+    pub fn drawn(&self, order: WorkOrderId, lot: Option<Code>, counter: Counter) -> u64 {
+        self.by_batch.get(&(order, lot, counter)).copied().unwrap_or(0)
+    }
+
+    /// Returns the part of `total` that a disassembly, a material return or an undone completion can still take.
+    pub fn left_in_order(&self, order: WorkOrderId, counter: Counter, total: u64) -> u64 {
+        total.saturating_sub(self.by_order.get(&(order, counter)).copied().unwrap_or(0))
     }
 
     /// Returns whether a guess may have charged `batch` for products of another batch.

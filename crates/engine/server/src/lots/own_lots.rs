@@ -1,10 +1,12 @@
 //! Selects the lot of a return to a supplier or of an undone completion: a lot that the purchase or the work order
-//! brought into stock.
+//! brought into stock. Products that were disassembled no longer count.
 
 use std::collections::BTreeMap;
 use std::fmt;
 
+use super::batch::{Counter, DrawTotals};
 use super::outcome::Failure;
+use super::provenance::draws_from;
 use crate::history::{EventReader, HistoryReader, ReadFault, Scan};
 use crate::limits::LIST_EVENTS_MAX;
 use crate::query::PostingChain;
@@ -73,6 +75,8 @@ pub(super) struct Source {
     total: Quantity,
     balance: Option<Balance>,
     in_stock: Quantities,
+    is_untracked: bool,
+    draws: DrawTotals,
 }
 
 impl Withdrawal {
@@ -85,7 +89,7 @@ impl Withdrawal {
         item.and_then(|item| ledger.item(item)).is_some_and(|item| !item.lot_tracked)
     }
 
-    /// Returns `None` if there is no lot to select: no lots move, or the ledger will reject the source or the quantity.
+    /// Returns `None` if there is nothing to check: no goods move, or the ledger will reject the source or the quantity.
     pub(super) fn source(self, ledger: &Ledger) -> Option<Source> {
         let (plant, item, location, total) = match self.from {
             SourceId::WorkOrder(id) => {
@@ -97,7 +101,7 @@ impl Withdrawal {
                 (purchase.plant, purchase.item, purchase.location, purchase.received)
             }
         };
-        if self.is_untracked(ledger) || self.quantity == Quantity(0) || self.quantity > total {
+        if self.quantity == Quantity(0) || self.quantity > total {
             return None;
         }
         Some(Source {
@@ -106,6 +110,8 @@ impl Withdrawal {
             item: *ledger.asset(item).expect("an item is an asset"),
             location,
             total,
+            is_untracked: self.is_untracked(ledger),
+            draws: DrawTotals::default(),
             balance: ledger.balance(location, item).copied(),
             in_stock: ledger.lots(location, item).map(|lot| (lot.number, lot.quantity.0.into())).collect(),
         })
@@ -114,8 +120,27 @@ impl Withdrawal {
 
 impl Source {
     /// Returns the lot to take, according to the history through event `last`.
-    pub fn select(&self, reader: &HistoryReader, last: Sequence) -> Result<Result<Option<Code>, Failure>, ReadFault> {
+    pub fn select(
+        mut self,
+        reader: &HistoryReader,
+        last: Sequence,
+    ) -> Result<Result<Option<Code>, Failure>, ReadFault> {
         let Withdrawal { from, quantity, lot } = self.withdrawal;
+        if let SourceId::WorkOrder(id) = from {
+            self.draws = match draws_from(reader, id, last)? {
+                Ok(draws) => draws,
+                Err(failure) => return Ok(Err(failure)),
+            };
+            self.total.0 = self.draws.left_in_order(id, Counter::Products, self.total.0);
+            if quantity > self.total {
+                let left = decimal::format(self.total.0.into(), self.item.scale);
+                let message = format!("{from} has {left} {} left; the rest was disassembled", self.item.code);
+                return Ok(Err(Failure::rule(Rejection::LotNotFromOrder, "good", &message)));
+            }
+        }
+        if self.is_untracked {
+            return Ok(Ok(lot));
+        }
         // A lot's own history is usually the shortest, and suffices to accept the lot.
         if let Some(lot) = lot
             && let Some(own) = self.lots_indexed_by(HistoryKey::Lot(self.item.id, lot.into()), reader, last)?
@@ -196,6 +221,11 @@ impl Source {
             let record = events.record(event)?;
             if previous.replace(record.sequence) != Some(record.sequence) {
                 self.add_movements(record, &mut lots);
+            }
+        }
+        if let SourceId::WorkOrder(id) = self.withdrawal.from {
+            for (&lot, quantity) in &mut lots {
+                *quantity -= i128::from(self.draws.drawn(id, Some(lot), Counter::Products));
             }
         }
         lots.retain(|_, quantity| *quantity > 0);

@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::allocation::{Portion, count_unrecorded};
 use super::batch::{Batch, DrawTotals};
+use super::outcome::Failure;
 use crate::history::{EventReader, HistoryReader, ReadFault, Scan};
 use crate::query::{OrderHistory, ProductFilter, is_exhausted};
 use counterfoil_core::command::{LotResolution, Material};
@@ -12,7 +13,7 @@ use counterfoil_core::production::records::WorkOrder;
 use counterfoil_core::types::{
     AssetId, Code, Day, PlantId, Sequence, StockCause, StockMoveKind, ValueStage, WorkOrderId,
 };
-use counterfoil_core::{Ledger, Record};
+use counterfoil_core::{Ledger, Record, Rejection};
 use counterfoil_store::index::HistoryKey;
 
 /// The maximum number of work orders that are read for one product lot.
@@ -79,7 +80,7 @@ impl Search<'_> {
         let mut orders: Vec<WorkOrderId> = provenance.orders().into_keys().rev().collect();
         orders.sort_by_key(|id| Some(*id) != self.work_order);
         for id in orders {
-            if !self.read_draws(&mut reserve, id, &mut provenance.recorded)? {
+            if !read_draws(&mut reserve, id, self.last, &mut provenance.recorded)? {
                 provenance.is_truncated = true;
                 for history in provenance.lots.values_mut() {
                     history.orders.remove(&id);
@@ -163,24 +164,38 @@ impl Search<'_> {
         history.orders.insert(order.id, OrderHistory::read(events, order.id, products, self.last)?);
         Ok(())
     }
+}
 
-    /// Adds the draws from an order to `totals`. Returns whether it read them all.
-    fn read_draws(
-        &self,
-        events: &mut EventReader<'_>,
-        id: WorkOrderId,
-        totals: &mut DrawTotals,
-    ) -> Result<bool, ReadFault> {
-        for sequence in Scan::forward(events.reading(), HistoryKey::DrawsFrom(id), Sequence(id.0)..=self.last) {
-            if is_exhausted(events) {
-                return Ok(false);
-            }
-            if let EventBody::LotsResolved(resolution) = events.event(sequence?)?.1 {
-                resolution.draws.iter().filter(|draw| draw.work_order == id).for_each(|draw| totals.add(draw));
-            }
+/// Adds the draws from an order to `totals`. Returns whether it read them all.
+fn read_draws(
+    events: &mut EventReader<'_>,
+    id: WorkOrderId,
+    last: Sequence,
+    totals: &mut DrawTotals,
+) -> Result<bool, ReadFault> {
+    for sequence in Scan::forward(events.reading(), HistoryKey::DrawsFrom(id), Sequence(id.0)..=last) {
+        if is_exhausted(events) {
+            return Ok(false);
         }
-        Ok(true)
+        if let EventBody::LotsResolved(resolution) = events.event(sequence?)?.1 {
+            resolution.draws.iter().filter(|draw| draw.work_order == id).for_each(|draw| totals.add(draw));
+        }
     }
+    Ok(true)
+}
+
+/// Returns the recorded draws from one order.
+pub fn draws_from(
+    reader: &HistoryReader,
+    id: WorkOrderId,
+    last: Sequence,
+) -> Result<Result<DrawTotals, Failure>, ReadFault> {
+    let mut totals = DrawTotals::default();
+    if read_draws(&mut EventReader::new(reader), id, last, &mut totals)? {
+        return Ok(Ok(totals));
+    }
+    let message = "the order has too many disassemblies to read; use a stock adjustment";
+    Ok(Err(Failure::rule(Rejection::PartsUnknown, "work_order_id", message)))
 }
 
 impl LotHistory {

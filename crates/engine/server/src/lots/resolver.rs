@@ -3,14 +3,16 @@
 use futures::future::BoxFuture;
 
 use super::disassembly::Disassembly;
+use super::material_return::MaterialReturn;
 use super::outcome::{Failure, Selection, has_role};
 use super::own_lots::{SourceId, Withdrawal};
+use super::provenance::draws_from;
 use crate::errors::ApiError;
 use crate::history::History;
 use crate::limits::ARCHIVE_RESULT_TIMEOUT;
 use crate::reads::Reads;
-use counterfoil_core::command::{Body, CommandKey, LotResolution};
-use counterfoil_core::types::{PrincipalId, Role, Sequence};
+use counterfoil_core::command::{Body, CommandKey, LotResolution, Material, ReturnMaterials};
+use counterfoil_core::types::{PrincipalId, Role, Sequence, WorkOrderId};
 use counterfoil_core::{Ledger, Rejection};
 use counterfoil_proto::convert::request::Consistency;
 
@@ -19,6 +21,7 @@ use counterfoil_proto::convert::request::Consistency;
 pub enum LotCommand {
     Disassembly(Disassembly),
     Withdrawal(Withdrawal),
+    MaterialReturn(WorkOrderId, Material),
 }
 
 impl LotCommand {
@@ -36,8 +39,14 @@ impl LotCommand {
                 quantity: it.quantity,
                 lot: it.lot,
             }),
+            Body::ReturnMaterials(it) => Self::MaterialReturn(it.work_order, it.material),
             _ => return None,
         })
+    }
+
+    /// Returns whether the ledger requires `resolution`. Otherwise the command applies as it was sent.
+    pub fn depends_on(&self, resolution: &LotResolution) -> bool {
+        matches!(self, Self::Disassembly(_)) || resolution.rejection.is_some() || resolution.lot.is_some()
     }
 }
 
@@ -49,10 +58,10 @@ pub struct LotResolver {
 }
 
 impl LotResolver {
-    /// Returns whether a command requires a resolution. A retry does not, nor does a withdrawal of goods without lots.
+    /// Returns whether a command requires a resolution. A retry does not, nor does a supplier return without lots.
     pub async fn is_required(&self, key: CommandKey, command: LotCommand) -> Result<bool, ApiError> {
         let inspect = move |ledger: &Ledger| {
-            let is_untracked = matches!(command, LotCommand::Withdrawal(it) if it.is_untracked(ledger));
+            let is_untracked = matches!(command, LotCommand::Withdrawal(it @ Withdrawal { from: SourceId::Purchase(_), .. }) if it.is_untracked(ledger));
             (!is_untracked).then(|| ledger.horizons().keys)
         };
         let state = self.reads.inspect(Consistency::Stale, inspect).await?;
@@ -87,7 +96,31 @@ impl LotResolver {
         match command {
             LotCommand::Disassembly(disassembly) => Box::pin(self.select_parts(disassembly, by)),
             LotCommand::Withdrawal(withdrawal) => Box::pin(self.select_lot(withdrawal, by)),
+            LotCommand::MaterialReturn(order, material) => Box::pin(self.select_issued_lot(order, material, by)),
         }
+    }
+
+    async fn select_issued_lot(
+        &self,
+        work_order: WorkOrderId,
+        material: Material,
+        by: PrincipalId,
+    ) -> Result<Selection, Failure> {
+        let inspect = move |ledger: &Ledger| match MaterialReturn::of(&ReturnMaterials { work_order, material }, ledger)
+        {
+            Some(request) if !has_role(ledger, by, Role::Planner, request.plant) => Err(Failure::Denied),
+            request => Ok(request),
+        };
+        let state = self.reads.inspect(Consistency::Stale, inspect).await?;
+        let last = state.sequence;
+        let Some(request) = state.value? else { return Ok(Selection::default()) };
+        let draws =
+            self.history.read_within(ARCHIVE_RESULT_TIMEOUT, move |reader| draws_from(reader, work_order, last));
+        let resolution = match request.select(&draws.await??) {
+            Ok(lot) => LotResolution { lot, ..LotResolution::default() },
+            Err(reason) => LotResolution { rejection: Some(reason), ..LotResolution::default() },
+        };
+        Ok(Selection { resolution, ..Selection::default() })
     }
 
     async fn select_parts(&self, disassembly: Disassembly, by: PrincipalId) -> Result<Selection, Failure> {

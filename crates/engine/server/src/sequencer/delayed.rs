@@ -102,7 +102,9 @@ impl Intake {
             let resolution = self.resolver.resolve(&unresolved.command, batch.by()).await?;
             next_unit = unresolved.unit + 1;
             let mut step = batch.slice(unresolved.unit..next_unit);
-            step.resolved = Some(Box::new(ResolvedCommand { fingerprint: unresolved.fingerprint, resolution }));
+            if unresolved.command.depends_on(&resolution) {
+                step.resolved = Some(Box::new(ResolvedCommand { fingerprint: unresolved.fingerprint, resolution }));
+            }
             let resolved = self.queue_step(step, &lane).await;
             drop(exclusive);
             parts.extend(outcome_of(resolved).await?);

@@ -20,6 +20,7 @@ impl Model {
         match &mut command.body {
             Body::UndoCompletion(it) => it.lot = resolution.lot,
             Body::ReturnPurchase(it) => it.lot = resolution.lot,
+            Body::ReturnMaterials(it) => it.material.lot = resolution.lot,
             Body::Disassemble(it) => {
                 it.product.lot = resolution.lot;
                 it.recovered = resolution.parts.iter().map(|part| part.material).collect();
