@@ -2,7 +2,7 @@
 
 use protox::prost_reflect::{DescriptorPool, EnumDescriptor, FieldDescriptor, Kind, MessageDescriptor};
 
-use crate::options::{PACKAGE, option, request_messages, since};
+use crate::options::{option, request_messages, since};
 
 pub fn generate(pool: &DescriptorPool) -> String {
     let mut code = String::new();
@@ -15,36 +15,7 @@ pub fn generate(pool: &DescriptorPool) -> String {
             impl Shaped for crate::v1::{name} {{ const SHAPE: &'static Shape = &{name}; }}\n"
         );
     }
-    code + &command_level_max(pool)
-}
-
-/// Generates `Command::level_max`.
-fn command_level_max(pool: &DescriptorPool) -> String {
-    let command = pool.get_message_by_name(&format!("{PACKAGE}.Command")).expect("the API has commands");
-    let (bodies, others): (Vec<_>, Vec<_>) = command.fields().partition(|it| it.containing_oneof().is_some());
-    let common = others.iter().map(level_max).fold(1, u32::max);
-    let mut arms = String::new();
-    for body in bodies {
-        let mut variant = body.json_name().to_owned();
-        variant[..1].make_ascii_uppercase();
-        arms += &format!("Some(crate::v1::command::Body::{variant}(_)) => {},", level_max(&body).max(common));
-    }
-    format!(
-        "impl crate::v1::Command {{
-            /// Returns the highest level that a field of this kind of command can require.
-            #[must_use]
-            pub fn level_max(&self) -> u32 {{ match self.body {{ {arms} None => {common} }} }}
-        }}"
-    )
-}
-
-/// Returns the highest level that any value of a field can require.
-fn level_max(field: &FieldDescriptor) -> u32 {
-    match field.kind() {
-        Kind::Message(message) => message.fields().map(|it| level_max(&it)).fold(since(field), u32::max),
-        Kind::Enum(values) => added_values(&values).into_iter().map(|(_, level)| level).fold(since(field), u32::max),
-        _ => since(field),
-    }
+    code
 }
 
 fn field(field: &FieldDescriptor) -> String {

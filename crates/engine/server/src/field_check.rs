@@ -14,6 +14,7 @@ use crate::auth::authenticate::{Caller, Permission};
 use crate::auth::freshness::{CatchUp, Freshness};
 use crate::errors::ApiError;
 use crate::session::session_error;
+use counterfoil_core::rules::LEVEL_NEWEST;
 use counterfoil_proto::convert::{Invalid, Reason};
 use counterfoil_proto::rpc::{Incoming, UnknownField};
 use counterfoil_proto::shape::Shaped as _;
@@ -73,8 +74,10 @@ pub async fn check_fields(commands: &[pb::Command], caller: &Caller, freshness: 
 
 /// Returns the level of the first field that is newer than `level`.
 fn level_above(level: u32, commands: &[pb::Command]) -> Option<u32> {
-    let mut candidates = commands.iter().filter(|command| command.level_max() > level);
-    candidates.find_map(|command| pb::Command::SHAPE.first_unsupported(&command.encode_to_vec(), level)?.since)
+    if level >= LEVEL_NEWEST {
+        return None;
+    }
+    commands.iter().find_map(|command| pb::Command::SHAPE.first_unsupported(&command.encode_to_vec(), level)?.since)
 }
 
 /// Returns the cluster's level. A level below `needed` is confirmed first, because it may have been raised in an entry

@@ -69,10 +69,6 @@ fn protobuf_options_and_the_core_agree_on_levels() {
         let Ok(converted) = command(&wire) else { continue };
         let encoded = wire.encode_to_vec();
         let is_supported = |level: &u32| pb::Command::SHAPE.first_unsupported(&encoded, *level).is_none();
-        assert!(is_supported(&wire.level_max()), "{wire:?}");
-        if let Body::Transfer(_) = converted.body {
-            assert_eq!(wire.level_max(), LEVEL_FIRST, "a follower forwards a transfer without inspecting it");
-        }
         let from_options = (level_of_omitted_id(&wire)..=LEVEL_NEWEST).find(is_supported);
         if from_options != Some(converted.since()) {
             disagreements.insert((converted.body.name(), converted.since(), from_options));
