@@ -72,7 +72,7 @@ async fn operations_require_the_permissions_of_their_queries_and_commands() {
         assert_eq!(response.rejection(), expected);
     }
 
-    // No lot is left to quarantine, so the denied command is the recall's marker. That does not end the recall.
+    // No lot is left to quarantine, so the denied command is the recall's marker. A retry must not report success.
     let denied = pb::QuarantineRecallRequest { id: fresh_id(), ..recall };
     let response = operations("reader").quarantine_recall(denied.clone()).await.expect("a response").into_inner();
     assert_eq!(response.rejection(), pb::Rejection::NotAllowed);
@@ -86,7 +86,10 @@ async fn operations_require_the_permissions_of_their_queries_and_commands() {
     for body in [release(work_order), issue(work_order), report(0), report(1), complete(work_order, 1, "C-1")] {
         node.accept(command(body)).await;
     }
-    let response = operations("reader").quarantine_recall(denied).await.expect("a response").into_inner();
+    let response = operations("reader").quarantine_recall(denied.clone()).await.expect("a response").into_inner();
+    assert_eq!(response.rejection(), pb::Rejection::NotAllowed);
+    let allowed = pb::QuarantineRecallRequest { id: fresh_id(), ..denied };
+    let response = operations("reader").quarantine_recall(allowed).await.expect("a response").into_inner();
     let lots = response.recall.expect("a recall").lots;
     assert!(lots.iter().filter_map(|lot| lot.terms.as_ref()).any(|terms| terms.lot == "C-1" && terms.quarantined));
     cluster.stop().await;
