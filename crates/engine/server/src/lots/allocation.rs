@@ -169,16 +169,23 @@ fn select_batches<'a>(
     if !portion.is_mixed {
         batches.retain(|batch| request.work_order.is_none_or(|order| order == batch.order));
         // The released `ctl` does not send the work order, so the listed parts and lots must identify it.
+        for part in &request.listed {
+            let mut matching = batches.clone();
+            matching.retain(|batch| batch.source(part.component, part.lot).is_some());
+            if left(&matching) >= units {
+                batches = matching;
+            }
+        }
+        // The bill and the quantities are weaker evidence, and never rule out a specified lot.
         let mut narrow = |matches: &dyn Fn(&Batch) -> bool| {
             let matching: Vec<&Batch> = batches.iter().copied().filter(|batch| matches(batch)).collect();
-            if left(&matching) >= units {
+            if left(&matching) >= units && specified_lots(&matching, request) == specified_lots(&batches, request) {
                 batches = matching;
             }
         };
         narrow(&|batch| batch.is_preferred);
         for part in &request.listed {
             narrow(&|batch| batch.share(part.component, units, Rounding::Up) >= part.quantity.0);
-            narrow(&|batch| batch.source(part.component, part.lot).is_some());
         }
     }
     if left(&batches) < units {
@@ -192,6 +199,14 @@ fn select_batches<'a>(
     }
     sort_batches(&mut batches, &request.listed);
     Ok(batches)
+}
+
+/// Returns the lots that the request specifies and that `batches` used.
+fn specified_lots(batches: &[&Batch], request: &Request) -> BTreeSet<(AssetId, Code)> {
+    let contents = batches.iter().flat_map(|batch| &batch.contents);
+    let lots = contents.flat_map(|(&item, content)| content.sources.iter().map(move |it| (item, it.terms.number)));
+    let is_listed = |item, lot| request.listed.iter().any(|part| (part.component, part.lot) == (item, Some(lot)));
+    lots.filter(|&(item, lot)| request.part_lots.contains(&lot) || is_listed(item, lot)).collect()
 }
 
 /// Returns the batches that only a guess has used up. The products may still contain their lots, unless the caller's

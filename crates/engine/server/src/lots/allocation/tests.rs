@@ -220,3 +220,13 @@ fn no_sequence_of_guesses_escapes_a_later_quarantine() {
         }
     }
 }
+
+#[test]
+fn a_specified_lot_outranks_the_bill_and_the_quantity() {
+    let preferred = Batch { is_preferred: true, ..batch(2, 1, &[("FRESH", 2)]) };
+    let mut shop = Shop::new(vec![batch(1, 1, &[("SOON", 1)]), preferred]);
+    assert_eq!(shop.take(1, &listed(2, "SOON")), Err(Conflict::TooFewParts(GLUE, 1)));
+    assert_eq!(shop.take(1, &all_parts("SOON")), Err(Conflict::BatchesDiffer));
+    shop.take(1, &listed(1, "SOON")).unwrap();
+    assert_eq!(shop.totals.units_left(&shop.batches[0]), 0);
+}
