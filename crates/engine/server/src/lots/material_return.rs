@@ -13,6 +13,7 @@ pub(super) struct MaterialReturn {
     material: Material,
     issued: u64,
     lots: Vec<(Code, u64)>,
+    blocked: Vec<Code>,
 }
 
 impl MaterialReturn {
@@ -22,20 +23,28 @@ impl MaterialReturn {
         let view = ledger.work_order(order).filter(|view| view.order.completed > Quantity(0))?;
         let issued = view.lines.iter().find(|line| line.component == material.component)?.issued.0;
         let lots = ledger.issued_lots(order).filter(|lot| lot.component == material.component);
-        let lots = lots.map(|lot| (lot.number, lot.quantity.0)).collect();
-        Some(Self { plant: view.order.plant, order, material, issued, lots })
+        let lots: Vec<(Code, u64)> = lots.map(|lot| (lot.number, lot.quantity.0)).collect();
+        let numbers = lots.iter().map(|(number, _)| *number);
+        let blocked = numbers.filter(|&number| ledger.lot_terms(material.component, number).is_blocked()).collect();
+        Some(Self { plant: view.order.plant, order, material, issued, lots, blocked })
     }
 
     /// Returns the lot to return to, or `None` if the command applies as it was sent.
     pub fn select(&self, draws: &DrawTotals) -> Result<Option<Code>, Rejection> {
         let Material { component, quantity, lot } = self.material;
-        if quantity.0 > draws.left_in_order(self.order, Counter::Item(component), self.issued) {
+        let item_left = draws.left_in_order(self.order, Counter::Item(component), self.issued);
+        if quantity.0 > item_left {
             return Err(Rejection::ReturnAboveIssued);
         }
+        let lot_left = |number, issued| draws.left_in_order(self.order, Counter::Lot(component, number), issued);
+        // A draw with a guessed lot reduces no lot, so every blocked unit may still be in the order.
+        let blocked = self.lots.iter().filter(|(number, _)| self.blocked.contains(number));
+        let usable = blocked.map(|&(number, issued)| lot_left(number, issued)).fold(item_left, u64::saturating_sub);
         let mut is_drawn = false;
         let mut candidates = Vec::new();
         for &(number, issued) in self.lots.iter().filter(|(number, _)| lot.is_none_or(|lot| lot == *number)) {
-            let left = draws.left_in_order(self.order, Counter::Lot(component, number), issued);
+            let limit = if self.blocked.contains(&number) { item_left } else { usable };
+            let left = lot_left(number, issued).min(limit);
             is_drawn |= left < issued;
             candidates.extend((left > 0).then_some((number, left)));
         }
@@ -45,5 +54,30 @@ impl MaterialReturn {
             [] | [_] => Err(Rejection::ReturnAboveIssued),
             _ => Err(Rejection::LotRequired),
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use counterfoil_core::command::BatchDraw;
+    use counterfoil_core::types::AssetId;
+
+    #[test]
+    fn a_return_after_a_guess_frees_no_blocked_units() {
+        let good = Code::new("GOOD").unwrap();
+        let bad = Code::new("BAD").unwrap();
+        let order = WorkOrderId(1);
+        let glue = |quantity, lot| Material { component: AssetId(1), quantity: Quantity(quantity), lot };
+        let mut draws = DrawTotals::default();
+        let parts = vec![glue(3, None)];
+        draws.add(&BatchDraw { work_order: order, lot: None, units: Quantity(3), parts, is_guess: false });
+        let select = |material| {
+            let lots = vec![(good, 5), (bad, 5)];
+            MaterialReturn { plant: PlantId(1), order, material, issued: 10, lots, blocked: vec![bad] }.select(&draws)
+        };
+        assert_eq!(select(glue(3, Some(good))), Err(Rejection::ReturnAboveIssued));
+        assert_eq!(select(glue(2, Some(good))), Ok(Some(good)));
+        assert_eq!(select(glue(5, Some(bad))), Ok(None));
     }
 }
