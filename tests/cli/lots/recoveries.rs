@@ -28,6 +28,9 @@ async fn an_order_accounts_only_for_the_products_that_it_made() {
     shop.expect(&above_stock, 3, &[]);
     let shop = shop.upgrade().await;
     shop.expect(&above_stock, 3, &[]);
+    // The disassembly at level 3 recorded no draw, but it counts.
+    shop.expect(&format!("production work-order undo {order} --good 2"), 2, &["the rest was disassembled"]);
+    shop.expect(&format!("production work-order return {order} --material GLUE=2"), 3, &["RETURN_ABOVE_ISSUED"]);
     let of_order = format!("{DISASSEMBLE} 1 --work-order {order}");
     shop.json(&of_order);
     shop.expect(&of_order, 2, &["no BOX left"]);

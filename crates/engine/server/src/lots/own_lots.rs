@@ -6,7 +6,6 @@ use std::fmt;
 
 use super::batch::{Counter, DrawTotals};
 use super::outcome::Failure;
-use super::provenance::draws_from;
 use crate::history::{EventReader, HistoryReader, ReadFault, Scan};
 use crate::limits::LIST_EVENTS_MAX;
 use crate::query::PostingChain;
@@ -122,15 +121,13 @@ impl Source {
     /// Returns the lot to take, according to the history through event `last`.
     pub fn select(
         mut self,
+        draws: DrawTotals,
         reader: &HistoryReader,
         last: Sequence,
     ) -> Result<Result<Option<Code>, Failure>, ReadFault> {
         let Withdrawal { from, quantity, lot } = self.withdrawal;
         if let SourceId::WorkOrder(id) = from {
-            self.draws = match draws_from(reader, id, last)? {
-                Ok(draws) => draws,
-                Err(failure) => return Ok(Err(failure)),
-            };
+            self.draws = draws;
             self.total.0 = self.draws.left_in_order(id, Counter::Products, self.total.0);
             if quantity > self.total {
                 let left = decimal::format(self.total.0.into(), self.item.scale);

@@ -4,7 +4,6 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::allocation::{Portion, count_unrecorded};
 use super::batch::{Batch, DrawTotals};
-use super::outcome::Failure;
 use crate::history::{EventReader, HistoryReader, ReadFault, Scan};
 use crate::query::{OrderHistory, ProductFilter, is_exhausted};
 use counterfoil_core::command::{LotResolution, Material};
@@ -13,7 +12,7 @@ use counterfoil_core::production::records::WorkOrder;
 use counterfoil_core::types::{
     AssetId, Code, Day, PlantId, Sequence, StockCause, StockMoveKind, ValueStage, WorkOrderId,
 };
-use counterfoil_core::{Ledger, Record, Rejection};
+use counterfoil_core::{Ledger, Record};
 use counterfoil_store::index::HistoryKey;
 
 /// The maximum number of work orders that are read for one product lot.
@@ -88,6 +87,37 @@ impl Search<'_> {
             }
         }
         Ok(provenance)
+    }
+
+    /// Reads the history that determines the draws from one order, recorded or not.
+    pub fn read_for_order(&self, reader: &HistoryReader, id: WorkOrderId) -> Result<Provenance, ReadFault> {
+        let mut events = EventReader::new(reader);
+        let lots = self.unrecorded_lots(&mut events, Sequence(id.0))?;
+        let mut provenance = self.read(reader, lots)?;
+        provenance.is_truncated |= is_exhausted(&events);
+        if !provenance.orders().contains_key(&id) {
+            provenance.is_truncated |= !read_draws(&mut events, id, self.last, &mut provenance.recorded)?;
+        }
+        Ok(provenance)
+    }
+
+    /// Returns the product lots that were disassembled below feature level 4, from event `first` on.
+    fn unrecorded_lots(&self, events: &mut EventReader<'_>, first: Sequence) -> Result<Vec<Option<Code>>, ReadFault> {
+        let mut lots = Vec::new();
+        for &plant in self.plants {
+            let key = HistoryKey::Value(plant, self.item, ValueStage::Stock, StockCause::Disassembled);
+            for sequence in Scan::forward(events.reading(), key, first..=self.last) {
+                let is_at_limit = is_exhausted(events);
+                let record = events.record(sequence?)?;
+                if is_at_limit || resolution_in(record).is_some() {
+                    break;
+                }
+                if disassembly_in(record).is_some_and(|(product, _)| product.component == self.item) {
+                    lots.extend(lots_in(record, self.item));
+                }
+            }
+        }
+        Ok(lots)
     }
 
     fn read_lot(&self, events: &mut EventReader<'_>, lot: Code) -> Result<LotHistory, ReadFault> {
@@ -184,20 +214,6 @@ fn read_draws(
     Ok(true)
 }
 
-/// Returns the recorded draws from one order.
-pub fn draws_from(
-    reader: &HistoryReader,
-    id: WorkOrderId,
-    last: Sequence,
-) -> Result<Result<DrawTotals, Failure>, ReadFault> {
-    let mut totals = DrawTotals::default();
-    if read_draws(&mut EventReader::new(reader), id, last, &mut totals)? {
-        return Ok(Ok(totals));
-    }
-    let message = "the order has too many disassemblies to read; use a stock adjustment";
-    Ok(Err(Failure::rule(Rejection::PartsUnknown, "work_order_id", message)))
-}
-
 impl LotHistory {
     fn is_at_limit(&self, events: &EventReader<'_>) -> bool {
         self.orders.len() > ORDERS_MAX || is_exhausted(events)
@@ -282,6 +298,16 @@ fn disassembly_in(record: &Record) -> Option<(Material, Vec<Material>)> {
         _ => None,
     });
     Some((materials.next()?, materials.collect()))
+}
+
+/// Returns the lots of an item that a record moved, or one `None` if the item is not lot-tracked.
+fn lots_in(record: &Record, item: AssetId) -> Vec<Option<Code>> {
+    let movements = record.events.iter().filter_map(|event| match &event.body {
+        EventBody::LotsMoved(moved) => Some(moved.moves.iter()),
+        _ => None,
+    });
+    let lots: Vec<_> = movements.flatten().filter(|it| it.asset == item).map(|it| Some(it.lot)).collect();
+    if lots.is_empty() { vec![None] } else { lots }
 }
 
 fn resolution_in(record: &Record) -> Option<&LotResolution> {

@@ -2,11 +2,12 @@
 
 use futures::future::BoxFuture;
 
+use super::batch::DrawTotals;
 use super::disassembly::Disassembly;
 use super::material_return::MaterialReturn;
 use super::outcome::{Failure, Selection, has_role};
 use super::own_lots::{SourceId, Withdrawal};
-use super::provenance::draws_from;
+use super::provenance::Search;
 use crate::errors::ApiError;
 use crate::history::History;
 use crate::limits::ARCHIVE_RESULT_TIMEOUT;
@@ -114,13 +115,32 @@ impl LotResolver {
         let state = self.reads.inspect(Consistency::Stale, inspect).await?;
         let last = state.sequence;
         let Some(request) = state.value? else { return Ok(Selection::default()) };
-        let draws =
-            self.history.read_within(ARCHIVE_RESULT_TIMEOUT, move |reader| draws_from(reader, work_order, last));
-        let resolution = match request.select(&draws.await??) {
+        let draws = self.draws_from(work_order, last).await?;
+        let resolution = match request.select(&draws) {
             Ok(lot) => LotResolution { lot, ..LotResolution::default() },
             Err(reason) => LotResolution { rejection: Some(reason), ..LotResolution::default() },
         };
         Ok(Selection { resolution, ..Selection::default() })
+    }
+
+    /// Returns the draws from an order, as a disassembly counts them.
+    async fn draws_from(&self, id: WorkOrderId, last: Sequence) -> Result<DrawTotals, Failure> {
+        let scope = move |ledger: &Ledger| {
+            let plants: Vec<_> = ledger.plants().map(|plant| plant.id).collect();
+            ledger.work_order(id).map(|view| (view.order.product, plants))
+        };
+        let state = self.reads.inspect(Consistency::Stale, scope).await?;
+        let Some((item, plants)) = state.value else { return Ok(DrawTotals::default()) };
+        let search = self.history.read_within(ARCHIVE_RESULT_TIMEOUT, move |reader| {
+            Search { item, plants: &plants, work_order: Some(id), last }.read_for_order(reader, id)
+        });
+        let provenance = search.await?;
+        if provenance.is_truncated {
+            let message = "the history of the order's products is too long to read; use a stock adjustment";
+            return Err(Failure::rule(Rejection::PartsUnknown, "work_order_id", message));
+        }
+        let count = move |ledger: &Ledger| provenance.portions(ledger, &[], None).1;
+        Ok(self.reads.inspect(Consistency::Stale, count).await?.value)
     }
 
     async fn select_parts(&self, disassembly: Disassembly, by: PrincipalId) -> Result<Selection, Failure> {
@@ -143,7 +163,13 @@ impl LotResolver {
         let last = state.sequence;
         let lot = match state.value? {
             Some(source) => {
-                self.history.read_within(ARCHIVE_RESULT_TIMEOUT, move |reader| source.select(reader, last)).await??
+                let draws = match withdrawal.from {
+                    SourceId::WorkOrder(id) => self.draws_from(id, last).await?,
+                    SourceId::Purchase(_) => DrawTotals::default(),
+                };
+                self.history
+                    .read_within(ARCHIVE_RESULT_TIMEOUT, move |reader| source.select(draws, reader, last))
+                    .await??
             }
             None => withdrawal.lot,
         };
