@@ -47,13 +47,9 @@ async fn quarantine_all(
 ) -> Result<pb::QuarantineRecallResponse, Status> {
     let pb::QuarantineRecallRequest { id, asset_id, lot, reason } = request;
     types::Code::from_wire(&reason, "reason").map_err(ApiError::from)?;
-    let has_ended = earlier(operation, &id).await?.as_ref().is_some_and(Attempt::uses_id);
+    let has_ended = is_used(operation, &id).await?;
     let marker = step_id(b"recall", &id, &[]);
-    let has_marker = match earlier(operation, &marker).await? {
-        // A denial is final, so this recall could never end.
-        Some(attempt) if !attempt.uses_id() => return Ok(rejected(attempt.result.rejection)),
-        attempt => attempt.is_some(),
-    };
+    let has_marker = is_used(operation, &marker).await?;
     if has_ended && !has_marker {
         return Ok(rejected(pb::Rejection::IdReused.into()));
     }
@@ -98,8 +94,8 @@ async fn quarantine_all(
     })
 }
 
-async fn earlier(operation: &Operation, id: &Bytes) -> Result<Option<Attempt>, Status> {
-    operation.earlier(pb::CommandScope::Production, 0, id).await
+async fn is_used(operation: &Operation, id: &Bytes) -> Result<bool, Status> {
+    Ok(operation.earlier(pb::CommandScope::Production, 0, id).await?.as_ref().is_some_and(Attempt::uses_id))
 }
 
 fn rejected(rejection: i32) -> pb::QuarantineRecallResponse {
