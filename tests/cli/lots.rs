@@ -226,6 +226,27 @@ async fn a_recall_reaches_finished_open_and_untracked_products() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 1)]
+async fn a_recall_reaches_parts_recovered_from_untracked_products() {
+    let shop = Shop::start(LEVEL_NEWEST).await;
+    let [bad, good, _] = ["BAD", "GOOD", "OTHER"].map(|lot| {
+        shop.receive("GLUE", 5, &format!("--lot {lot}"));
+        shop.order("--product TRAY --quantity 5 --backflush", &["release", "complete --good 5"])
+    });
+    let disassemble = "inventory disassemble --location 20 --asset TRAY --quantity 1 --recovered GLUE=1";
+    shop.all(&[
+        &format!("{disassemble},lot=FROM-1 --work-order {bad}"),
+        &format!("{disassemble},lot=FROM-2 --work-order {good}"),
+        // The order is a guess, so the new lot may contain any of the three lots.
+        disassemble,
+    ]);
+    let recall = "inventory recall --asset GLUE --lot BAD --quarantine CRACKS";
+    shop.expect(recall, 0, &[&format!("blocked: 4 TRAY from order {bad}")]);
+    assert_eq!(shop.stock(), ["GLUE,FROM-1,1,,yes", "GLUE,FROM-2,1", "GLUE,new,1,,yes", "TRAY,,12"]);
+    assert_eq!(shop.json("inventory trace --asset GLUE --lot OTHER")["lots"].as_array().map(Vec::len), Some(2));
+    assert_eq!(shop.json("inventory trace --asset GLUE --lot FROM-2 --backward")["lots"][1]["lot"], "GOOD");
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 1)]
 async fn a_recall_follows_serial_numbers_and_fails_if_it_is_incomplete() {
     let shop = Shop::start(LEVEL_NEWEST).await;
     shop.receive("PIN", 2_400, "");

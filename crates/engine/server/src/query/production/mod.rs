@@ -8,6 +8,7 @@ mod mrp_request;
 mod plans;
 mod policies;
 mod recall;
+mod recoveries;
 mod reference;
 mod requirements;
 mod schedule;

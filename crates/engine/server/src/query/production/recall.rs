@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::known_plant;
-use super::trace::Trace;
+use super::trace::{Trace, plant_ids};
 use crate::errors::ApiError;
 use crate::history::HistoryReader;
 use crate::limits::TRACE_MOVES_MAX;
@@ -26,11 +26,14 @@ impl Queries {
         let consistency = request::consistency(req.consistency.as_ref())?;
         let asset = request::asset_id(req.asset_id, "asset_id")?;
         let number = request::lot_number(&req.lot, "lot")?;
-        let find = move |ledger: &Ledger| super::known_item(ledger, asset).map(|()| account_roles(ledger));
+        let find = move |ledger: &Ledger| {
+            super::known_item(ledger, asset).map(|()| (account_roles(ledger), plant_ids(ledger)))
+        };
         let state_read = self.reads.inspect(consistency, find).await?;
-        let (account_roles, last) = (state_read.value?, state_read.sequence);
+        let (account_roles, plants) = state_read.value?;
+        let last = state_read.sequence;
         let read = move |reading: &HistoryReader| {
-            let mut trace = Trace::new(reading, last, pb::TraceDirection::Forward);
+            let mut trace = Trace::new(reading, plants, last, pb::TraceDirection::Forward);
             // Allow as many lots as movements, because one lot can go into thousands of serial numbers. The response
             // stays small, because a recall does not return the movements.
             trace.follow(asset, number, TRACE_MOVES_MAX)?;

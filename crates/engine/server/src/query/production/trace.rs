@@ -3,7 +3,7 @@
 //! The journal records each movement of a lot's units, and the preceding event gives the cause. A work order links
 //! lots: units that it takes from its location are consumed, and the other units that it moves are its yield. Returned
 //! materials and undone completions count as neither. A disassembly also links lots, and has all of its movements in
-//! one record.
+//! one record. If its product is not lot-tracked, it links each part's lot to the recorded source lots.
 //!
 //! Links are followed in time order. A disassembly can return parts to their original lot, and products that were made
 //! from that lot earlier do not contain those parts.
@@ -11,13 +11,16 @@
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use super::known_item;
+use super::recoveries::{Recoveries, source_lots, untracked_disassembly};
 use crate::errors::ApiError;
 use crate::history::{EventReader, HistoryReader, ReadFault, Scan};
 use crate::limits::{LIST_EVENTS_MAX, TRACE_LOTS_MAX, TRACE_MOVES_MAX};
 use crate::query::Queries;
 use counterfoil_core::Ledger;
 use counterfoil_core::event::{EventBody, LotMove, Record};
-use counterfoil_core::types::{AccountId, AssetId, Code, PlantId, Sequence, StockMoveKind, WorkOrderId};
+use counterfoil_core::types::{
+    AccountId, AssetId, Code, PlantId, Sequence, StockCause, StockMoveKind, ValueStage, WorkOrderId,
+};
 use counterfoil_proto::convert::{Invalid, lots, request};
 use counterfoil_proto::v1 as pb;
 use counterfoil_store::index::HistoryKey;
@@ -31,12 +34,12 @@ impl Queries {
             pb::TraceDirection::Unspecified => return Err(Invalid::missing("direction").into()),
             direction => direction,
         };
-        let find = move |ledger: &Ledger| known_item(ledger, asset).map(drop);
+        let find = move |ledger: &Ledger| known_item(ledger, asset).map(|()| plant_ids(ledger));
         let state_read = self.reads.inspect(consistency, find).await?;
-        state_read.value?;
+        let plants = state_read.value?;
         let last = state_read.sequence;
         let read = move |reading: &HistoryReader| {
-            let mut trace = Trace::new(reading, last, direction);
+            let mut trace = Trace::new(reading, plants, last, direction);
             trace.follow(asset, number, TRACE_LOTS_MAX)?;
             Ok((trace.lots, trace.truncated))
         };
@@ -52,6 +55,9 @@ impl Queries {
 pub(super) struct Trace<'a> {
     reading: &'a HistoryReader,
     events: EventReader<'a>,
+    plants: Vec<PlantId>,
+    /// The earliest movement of the lots traced so far.
+    first: Sequence,
     last: Sequence,
     direction: pb::TraceDirection,
     pub(super) lots: Vec<pb::TracedLot>,
@@ -62,6 +68,7 @@ pub(super) struct Trace<'a> {
     pub(super) untracked: BTreeMap<(AssetId, Option<WorkOrderId>), i128>,
     /// The records of the disassemblies that `untracked` includes.
     disassemblies: BTreeSet<Sequence>,
+    recoveries: Recoveries,
     moves: usize,
     pub(super) truncated: bool,
 }
@@ -100,17 +107,25 @@ enum MoveRole {
 }
 
 impl<'a> Trace<'a> {
-    pub(super) fn new(reading: &'a HistoryReader, last: Sequence, direction: pb::TraceDirection) -> Self {
+    pub(super) fn new(
+        reading: &'a HistoryReader,
+        plants: Vec<PlantId>,
+        last: Sequence,
+        direction: pb::TraceDirection,
+    ) -> Self {
         let events = EventReader::new(reading);
         Self {
             reading,
             events,
+            plants,
+            first: last,
             last,
             direction,
             lots: Vec::new(),
             orders: BTreeSet::new(),
             untracked: BTreeMap::new(),
             disassemblies: BTreeSet::new(),
+            recoveries: Recoveries::default(),
             moves: 0,
             truncated: false,
         }
@@ -141,6 +156,9 @@ impl<'a> Trace<'a> {
                     next.extend(self.other_side(order, plant)?.into_iter().map(linked(Some(order))));
                 }
             }
+            let targets = self.recoveries.targets.get(&(found.asset, found.number)).into_iter().flatten();
+            let later = targets.filter(|(_, event)| self.counts(found.reached, *event));
+            next.extend(later.map(|&(lot, event)| (found.asset, lot, event)).map(linked(None)));
             for lot in next {
                 let key = (lot.asset, lot.number);
                 // Trace a lot again if the new link reaches it earlier (later, in a backward trace), because more of
@@ -184,6 +202,7 @@ impl<'a> Trace<'a> {
                 self.truncated = true;
                 break;
             }
+            self.first = self.first.min(sequence);
             let (record, body, _) = self.events.event(sequence)?;
             let time = record.stamp.time.0;
             let EventBody::LotsMoved(lots) = body else { continue };
@@ -199,6 +218,10 @@ impl<'a> Trace<'a> {
                 && (it.from == it.location) == forward
             {
                 onward.disassembled.extend(lots_sent_by(record, it.to).map(|(asset, lot)| (asset, lot, before)));
+                if !forward && let Some((_, resolution)) = untracked_disassembly(record) {
+                    let sources = source_lots(resolution, found.asset, found.number);
+                    onward.disassembled.extend(sources.map(|lot| (found.asset, lot, before)));
+                }
                 if forward && self.disassemblies.insert(record.sequence) {
                     for (asset, quantity) in untracked_parts(record) {
                         *self.untracked.entry((asset, None)).or_default() += quantity;
@@ -227,12 +250,13 @@ impl<'a> Trace<'a> {
     fn other_side(&mut self, order: WorkOrderId, plant: PlantId) -> Result<Vec<(AssetId, Code, Sequence)>, ReadFault> {
         let forward = self.is_forward();
         let (mut found, mut positions) = (Vec::new(), BTreeMap::new());
+        let mut untracked: BTreeMap<AssetId, i128> = BTreeMap::new();
         for sequence in self.sequences(HistoryKey::WorkOrder(order), Sequence(order.0))? {
             let (record, cause, _) = self.events.event(sequence)?;
             let moves = moves_after(record, sequence);
             for (asset, quantity) in yields(cause).into_iter().filter(|_| forward) {
                 if !moves.iter().any(|moved| moved.asset == asset) {
-                    *self.untracked.entry((asset, Some(order))).or_default() += quantity;
+                    *untracked.entry(asset).or_default() += quantity;
                 }
             }
             for moved in moves {
@@ -252,7 +276,35 @@ impl<'a> Trace<'a> {
                 }
             }
         }
+        for (asset, made) in untracked {
+            self.read_recoveries(asset)?;
+            let drawn = self.recoveries.drawn.get(&(asset, order)).copied().unwrap_or(0);
+            self.untracked.insert((asset, Some(order)), made - drawn);
+        }
         Ok(found)
+    }
+
+    /// Reads the disassemblies of an untracked product in every plant, once. One order's draws would not suffice: a
+    /// disassembly that guessed another order may have recovered this order's parts.
+    fn read_recoveries(&mut self, product: AssetId) -> Result<(), ReadFault> {
+        if !self.recoveries.products.insert(product) {
+            return Ok(());
+        }
+        // The product is valued as scrap if no recovered part can carry its value.
+        let causes = [StockCause::Disassembled, StockCause::Scrapped];
+        let keys_of =
+            |&plant: &PlantId| causes.map(|cause| HistoryKey::Value(plant, product, ValueStage::Stock, cause));
+        let keys: Vec<HistoryKey> = self.plants.iter().flat_map(keys_of).collect();
+        for key in keys {
+            for sequence in self.sequences(key, self.first)? {
+                if self.is_long() {
+                    self.truncated = true;
+                    return Ok(());
+                }
+                self.recoveries.add(self.events.record(sequence)?);
+            }
+        }
+        Ok(())
     }
 
     /// Returns the sequences indexed under `key`, from `first` up to the last event that the response reflects. Marks
@@ -264,6 +316,10 @@ impl<'a> Trace<'a> {
         all.truncate(TRACE_MOVES_MAX);
         Ok(all)
     }
+}
+
+pub(super) fn plant_ids(ledger: &Ledger) -> Vec<PlantId> {
+    ledger.plants().map(|plant| plant.id).collect()
 }
 
 /// Returns the lot movements that event `cause` of a record caused.
