@@ -141,7 +141,8 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
 /// Undoes a completion or returns goods to a supplier.
 pub async fn withdraw(context: &mut Context, key: &Key, withdrawal: Withdrawal) -> Result<(), CliError> {
     let request = api::WithdrawGoodsRequest { withdrawal: Some(withdrawal), ..Default::default() };
-    context.operate(key, request, &[("lot", "--lot")]).await.map(drop)
+    let options = [("lot", "--lot"), ("good", "--good"), ("work_order_id", "the work order")];
+    context.operate(key, request, &options).await.map(drop)
 }
 
 impl From<LotError> for CliError {
