@@ -1,5 +1,6 @@
 //! A disassembly returns no more to a lot than that lot supplied, and operations recognise their retries.
 
+use counterfoil::client::api;
 use counterfoil::core::rules::LEVEL_NEWEST;
 
 use super::{DISASSEMBLE, Shop};
@@ -162,4 +163,42 @@ async fn a_product_is_either_disassembled_or_undone() {
         shop.json(&format!("production work-order undo {order} --good 1"));
         shop.expect(&format!("{disassemble} --quantity 1"), 2, &["left to disassemble"]);
     }
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 1)]
+async fn a_disassembly_without_parts_limits_an_undo() {
+    let disassemble = |component_id| {
+        let product = Some(api::Material { component_id, quantity: 1, lot: String::new() });
+        api::command::Body::Disassemble(api::Disassemble { location_id: 20, product, ..Default::default() })
+    };
+    let box_and_tray = [5, 6];
+    let shop = Shop::start(3).await;
+    shop.receive("GLUE", 6, "--lot A");
+    let boxes = build(&shop, 3, "B-1");
+    let trays = shop.order("--product TRAY --quantity 3 --backflush", &["release", "complete --good 3"]);
+    shop.submit(box_and_tray.into_iter().map(disassemble)).await;
+    let shop = shop.upgrade().await;
+    shop.submit(box_and_tray.into_iter().map(disassemble)).await;
+    shop.expect(&format!("production work-order undo {boxes} --good 2"), 2, &["has 1 BOX left"]);
+    shop.expect(&format!("production work-order undo {trays} --good 2"), 2, &["has 1 TRAY left"]);
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 1)]
+async fn bought_products_can_be_disassembled_after_made_ones_were_shipped() {
+    let shop = Shop::start(LEVEL_NEWEST).await;
+    shop.all(&[
+        "asset create --asset-id 9 --code KIT --scale 0 --kind material",
+        "production item define --currency USD --asset KIT --source make",
+        "production bom define --product KIT --line PIN=2",
+    ]);
+    shop.receive("PIN", 4, "");
+    let disassemble = "inventory disassemble --location 20 --asset KIT --quantity 5";
+    for parts in ["--recovered PIN=10", "--as-made-on 2099-01-05"] {
+        shop.order("--product KIT --quantity 1 --backflush", &["release", "complete --good 1"]);
+        shop.json("inventory issue --location 20 --asset KIT --quantity 1 --to 40");
+        shop.receive("KIT", 5, "");
+        shop.expect(&format!("{disassemble} --recovered PIN=11"), 2, &["at most 1 KIT left"]);
+        shop.json(&format!("{disassemble} {parts}"));
+    }
+    assert_eq!(shop.stock(), ["PIN,,20"]);
 }

@@ -112,12 +112,18 @@ fn requires_guess(batches: &[&Batch], totals: &DrawTotals, units: u64) -> bool {
     left > units && batches.windows(2).any(|pair| parts_of(pair[0], 0) != parts_of(pair[1], 0))
 }
 
-/// Counts a disassembly that recorded no draws, because it ran below feature level 4.
-pub fn count_unrecorded(totals: &mut DrawTotals, mut batches: Vec<&Batch>, mut units: u64, parts: &[Material]) {
+/// Draws as much of `units` and `parts` as `batches` have left, for a disassembly whose parts are already decided.
+pub fn draw_available(
+    totals: &mut DrawTotals,
+    mut batches: Vec<&Batch>,
+    mut units: u64,
+    parts: &[Material],
+) -> Vec<BatchDraw> {
     batches.retain(|batch| totals.units_left(batch) > 0);
     sort_batches(&mut batches, parts);
     let is_guess = requires_guess(&batches, totals, units);
     let mut wanted = parts.to_vec();
+    let mut draws = Vec::new();
     for batch in batches {
         let mut draw = BatchDraw { is_guess, ..totals.draw(batch, units, &mut wanted, Rounding::Up) };
         for drawn in &mut draw.parts {
@@ -127,10 +133,12 @@ pub fn count_unrecorded(totals: &mut DrawTotals, mut batches: Vec<&Batch>, mut u
         }
         totals.add(&draw);
         units -= draw.units.0;
+        draws.push(draw);
         if units == 0 {
-            return;
+            break;
         }
     }
+    draws
 }
 
 /// Returns the largest quantity to recover of each item, with the lot that the caller specified.

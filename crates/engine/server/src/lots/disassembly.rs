@@ -2,13 +2,13 @@
 
 use std::collections::BTreeSet;
 
-use super::allocation::{Conflict, Request, allocate};
-use super::batch::Rounding;
+use super::allocation::{Conflict, Portion, Request, allocate, draw_available};
+use super::batch::{DrawTotals, Rounding};
 use super::outcome::{Failure, Selection, has_role};
 use super::provenance::{Provenance, Search};
 use crate::history::{HistoryReader, ReadFault};
 use crate::query::{components, name_of};
-use counterfoil_core::command::{Disassemble, DisassemblyOptions, LotResolution, Material, RecoveredPart};
+use counterfoil_core::command::{BatchDraw, Disassemble, DisassemblyOptions, LotResolution, Material, RecoveredPart};
 use counterfoil_core::production::EXPLOSION_MAX;
 use counterfoil_core::rules::LOT_RESOLUTION_SINCE;
 use counterfoil_core::types::{AssetId, Code, PlantId, PrincipalId, Quantity, Role, Sequence};
@@ -64,11 +64,10 @@ impl Disassembly {
             Some(plant) if !has_role(ledger, by, Role::Planner, plant) => return Err(Failure::Denied),
             // The ledger rejects the command.
             Some(_) if repeats_item(self.command.recovered.iter()) => {}
-            Some(_) if self.options.all_parts || !self.command.recovered.is_empty() => {
+            Some(_) => {
                 plants.extend(ledger.plants().map(|plant| plant.id));
                 plants.sort_unstable_by_key(|plant| (Some(*plant) != own_plant, *plant));
             }
-            Some(_) => {}
             None if ledger.access_control_enabled()
                 && !ledger.plants().any(|it| has_role(ledger, by, Role::Planner, it.id)) =>
             {
@@ -148,20 +147,70 @@ impl Products {
         {
             // A stock shortage is a rejection, not an invalid request.
             resolution.rejection = Some(reason);
-        } else if units_left.is_some_and(|left| left > 0 || options.work_order.is_some()) {
-            (resolution.parts, resolution.draws) = allocate(&portions, &totals, &self.request(ledger))
-                .map_err(|conflict| self.explain(ledger, conflict))?;
-            self.check_size(ledger, &resolution)?;
+        } else if !options.all_parts && self.disassembly.command.recovered.is_empty() {
+            resolution.draws = self.draws_for(ledger, &portions, totals, &[])?;
+        } else if let Some(left) = units_left.filter(|&left| left > 0 || options.work_order.is_some()) {
+            if let Some(materials) = self.partly_external_parts(ledger, &portions, left) {
+                resolution.draws = self.draws_for(ledger, &portions, totals, &materials)?;
+                resolution.parts = without_sources(materials);
+            } else {
+                (resolution.parts, resolution.draws) = allocate(&portions, &totals, &self.request(ledger))
+                    .map_err(|conflict| self.explain(ledger, conflict))?;
+            }
+            self.require_parts(ledger, &resolution.parts)?;
         } else {
             let materials = self.without_history(ledger)?;
             self.check_untraced(ledger, &materials)?;
-            let part = |material| RecoveredPart { material, expires: None, source_lots: Vec::new() };
-            resolution.parts = materials.into_iter().map(part).collect();
+            resolution.parts = without_sources(materials);
+        }
+        if !resolution.draws.is_empty() {
+            check_size(ledger, &resolution)?;
         }
         let merged = resolution.parts.iter().filter(|part| part.material.lot.is_none() && part.source_lots.len() > 1);
         let merged = merged.map(|part| part.material.component).collect();
         let is_search_truncated = self.provenance.is_truncated && resolution.draws.is_empty();
         Ok(Selection { resolution, merged, is_search_truncated })
+    }
+
+    /// Returns the parts of more products than their work orders have `left`, so that some came from elsewhere.
+    /// The ledger does not bound a resolution with draws, so listed parts must fit one order's content per product.
+    fn partly_external_parts(&self, ledger: &Ledger, portions: &[Portion], left: u64) -> Option<Vec<Material>> {
+        let [portion] = portions else { return None };
+        if portion.units <= left {
+            return None;
+        }
+        let parts = self.without_history(ledger).ok()?;
+        self.check_untraced(ledger, &parts).ok()?;
+        let listed = &self.disassembly.command.recovered;
+        let fits = portion.batches.iter().any(|batch| {
+            listed.iter().all(|part| part.quantity.0 <= batch.share(part.component, portion.units, Rounding::Down))
+        });
+        fits.then_some(parts)
+    }
+
+    /// Returns the draws of a disassembly that recovers `parts`, none of them lot-tracked, from each portion.
+    fn draws_for(
+        &self,
+        ledger: &Ledger,
+        portions: &[Portion],
+        mut totals: DrawTotals,
+        parts: &[Material],
+    ) -> Result<Vec<BatchDraw>, Failure> {
+        let options = &self.disassembly.options;
+        if let Some(&lot) = options.part_lots.first() {
+            return Err(self.explain(ledger, Conflict::NotASource(lot)));
+        }
+        let mut draws = Vec::new();
+        for portion in portions {
+            let order = options.work_order.filter(|_| !portion.is_mixed);
+            let batches = portion.batches.iter().filter(|batch| order.is_none_or(|id| id == batch.order)).collect();
+            draws.extend(draw_available(&mut totals, batches, portion.units, parts));
+        }
+        let units: u64 = draws.iter().map(|draw| draw.units.0).sum();
+        if options.work_order.is_some() && units < self.product().quantity.0 {
+            return Err(self.explain(ledger, Conflict::TooFewProducts(units)));
+        }
+        Ok(draws)
     }
 
     /// Requires that the search found the specified work order, or else every order that made a lot.
@@ -225,21 +274,11 @@ impl Products {
         Ok(())
     }
 
-    /// Rejects a resolution without parts, or with more lots than one command can move.
-    fn check_size(&self, ledger: &Ledger, resolution: &LotResolution) -> Result<(), Failure> {
-        let LotResolution { parts, draws, .. } = resolution;
+    fn require_parts(&self, ledger: &Ledger, parts: &[RecoveredPart]) -> Result<(), Failure> {
         if parts.is_empty() {
             let orders = self.describe_orders(ledger);
             let message = format!("this quantity has no recoverable parts, according to {orders}; scrap it instead");
             return Err(Failure::rule(Rejection::NotBuiltIn, QUANTITY, &message));
-        }
-        let entries = draws.iter().map(|it| 1 + it.parts.len()).chain(parts.iter().map(|it| it.source_lots.len()));
-        if entries.sum::<usize>() > ENTRIES_MAX
-            || parts.len() > EXPLOSION_MAX
-            || (ledger.feature_level() < LOT_RESOLUTION_SINCE && repeats_item(parts.iter().map(|part| &part.material)))
-        {
-            let message = "the parts came from too many lots; disassemble fewer products, and specify the parts' lots";
-            return Err(Failure::rule(Rejection::LotsAboveMax, PART_LOTS, message));
         }
         Ok(())
     }
@@ -308,6 +347,24 @@ impl Products {
         }
         format!("work order{} {}", if orders.len() == 1 { "" } else { "s" }, list(orders.keys().rev()))
     }
+}
+
+/// Rejects a resolution with more lots than one command can move.
+fn check_size(ledger: &Ledger, resolution: &LotResolution) -> Result<(), Failure> {
+    let LotResolution { parts, draws, .. } = resolution;
+    let entries = draws.iter().map(|it| 1 + it.parts.len()).chain(parts.iter().map(|it| it.source_lots.len()));
+    if entries.sum::<usize>() > ENTRIES_MAX
+        || parts.len() > EXPLOSION_MAX
+        || (ledger.feature_level() < LOT_RESOLUTION_SINCE && repeats_item(parts.iter().map(|part| &part.material)))
+    {
+        let message = "the parts came from too many lots; disassemble fewer products, and specify the parts' lots";
+        return Err(Failure::rule(Rejection::LotsAboveMax, PART_LOTS, message));
+    }
+    Ok(())
+}
+
+fn without_sources(materials: Vec<Material>) -> Vec<RecoveredPart> {
+    materials.into_iter().map(|material| RecoveredPart { material, expires: None, source_lots: Vec::new() }).collect()
 }
 
 fn untraceable() -> Failure {

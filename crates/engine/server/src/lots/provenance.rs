@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::allocation::{Portion, count_unrecorded};
+use super::allocation::{Portion, draw_available};
 use super::batch::{Batch, DrawTotals};
 use crate::history::{EventReader, HistoryReader, ReadFault, Scan};
 use crate::query::{OrderHistory, ProductFilter, is_exhausted};
@@ -105,19 +105,34 @@ impl Search<'_> {
     fn unrecorded_lots(&self, events: &mut EventReader<'_>, first: Sequence) -> Result<Vec<Option<Code>>, ReadFault> {
         let mut lots = Vec::new();
         for &plant in self.plants {
-            let key = HistoryKey::Value(plant, self.item, ValueStage::Stock, StockCause::Disassembled);
+            self.visit_unrecorded(events, plant, first, |record, _, _| lots.extend(lots_in(record, self.item)))?;
+        }
+        Ok(lots)
+    }
+
+    /// Visits a plant's disassemblies below feature level 4, from event `first` on, with their units and parts.
+    fn visit_unrecorded(
+        &self,
+        events: &mut EventReader<'_>,
+        plant: PlantId,
+        first: Sequence,
+        mut visit: impl FnMut(&Record, u64, Vec<Material>),
+    ) -> Result<(), ReadFault> {
+        // A product is valued as scrap if no part receives its value.
+        for cause in [StockCause::Disassembled, StockCause::Scrapped] {
+            let key = HistoryKey::Value(plant, self.item, ValueStage::Stock, cause);
             for sequence in Scan::forward(events.reading(), key, first..=self.last) {
                 let is_at_limit = is_exhausted(events);
                 let record = events.record(sequence?)?;
                 if is_at_limit || resolution_in(record).is_some() {
                     break;
                 }
-                if disassembly_in(record).is_some_and(|(product, _)| product.component == self.item) {
-                    lots.extend(lots_in(record, self.item));
+                if let Some((product, parts)) = disassembly_in(record).filter(|(it, _)| it.component == self.item) {
+                    visit(record, product.quantity.0, parts);
                 }
             }
         }
-        Ok(lots)
+        Ok(())
     }
 
     fn read_lot(&self, events: &mut EventReader<'_>, lot: Code) -> Result<LotHistory, ReadFault> {
@@ -157,17 +172,9 @@ impl Search<'_> {
     fn read_untracked(&self, events: &mut EventReader<'_>) -> Result<LotHistory, ReadFault> {
         let mut history = LotHistory::default();
         for &plant in self.plants {
-            let key = HistoryKey::Value(plant, self.item, ValueStage::Stock, StockCause::Disassembled);
-            for sequence in Scan::forward(events.reading(), key, Sequence(1)..=self.last) {
-                let is_at_limit = is_exhausted(events);
-                let record = events.record(sequence?)?;
-                if is_at_limit || resolution_in(record).is_some() {
-                    break;
-                }
-                if let Some((product, parts)) = disassembly_in(record).filter(|(it, _)| it.component == self.item) {
-                    history.unrecorded.insert(record.sequence, (product.quantity.0, parts));
-                }
-            }
+            self.visit_unrecorded(events, plant, Sequence(1), |record, units, parts| {
+                history.unrecorded.insert(record.sequence, (units, parts));
+            })?;
             for sequence in Scan::backward(events.reading(), HistoryKey::WorkOrdersOf(plant), Sequence(1)..=self.last) {
                 if history.is_at_limit(events) {
                     return Ok(history);
@@ -250,7 +257,7 @@ impl Provenance {
             let orders = history.orders.values().flatten();
             let batches: Vec<Batch> = orders.map(|order| batch_of(ledger, order, lot, as_made_on)).collect();
             for (sequence, (units, parts)) in &history.unrecorded {
-                count_unrecorded(
+                draw_available(
                     &mut totals,
                     batches.iter().filter(|it| it.order.0 < sequence.0).collect(),
                     *units,

@@ -210,7 +210,7 @@ fn no_sequence_of_guesses_escapes_a_later_quarantine() {
             let taken = products.swap_remove(rng.between(1, products.len() as u64) as usize - 1);
             let request = listed(1, "NEW");
             if order < upgrade {
-                count_unrecorded(&mut shop.totals, shop.batches.iter().collect(), 1, &request.listed);
+                draw_available(&mut shop.totals, shop.batches.iter().collect(), 1, &request.listed);
             } else if shop.take(1, &request).is_ok() {
                 assert_ne!(Code::new(taken), quarantined, "seed {seed}");
                 assert!(shop.parts.last().unwrap().source_lots.contains(&terms(taken).number), "seed {seed}");
