@@ -55,7 +55,9 @@ async fn operations_require_the_permissions_of_their_queries_and_commands() {
     requires!("trader", reprice_order, reprice);
 
     let product = Some(pb::Material { component_id: GLUE, quantity: 1, lot: String::new() });
-    let disassemble = pb::DisassembleProductsRequest { location_id: SHELF, product, ..Default::default() };
+    // The ledger checks the permission before it rejects the product as its own part.
+    let recovered = Vec::from_iter(product.clone());
+    let disassemble = pb::DisassembleProductsRequest { location_id: SHELF, product, recovered, ..Default::default() };
     let recall = pb::QuarantineRecallRequest {
         id: "recall".into(),
         asset_id: GLUE,
@@ -67,7 +69,8 @@ async fn operations_require_the_permissions_of_their_queries_and_commands() {
     for (name, expected) in [("reader", pb::Rejection::NotAllowed), ("planner", pb::Rejection::Unspecified)] {
         let request = pb::DisassembleProductsRequest { id: fresh_id(), ..disassemble.clone() };
         let response = operations(name).disassemble_products(request).await.expect(name).into_inner();
-        assert_eq!(response.result.expect("a result").rejection(), expected);
+        let rejection = if name == "planner" { pb::Rejection::ComponentTwice } else { expected };
+        assert_eq!(response.result.expect("a result").rejection(), rejection);
         let response = operations(name).quarantine_recall(recall.clone()).await.expect(name).into_inner();
         assert_eq!(response.rejection(), expected);
     }

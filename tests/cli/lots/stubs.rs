@@ -36,8 +36,7 @@ async fn stubs_disassemble_and_recall_like_ctl() {
     let channel = Channel::from_shared(format!("http://{}", by_stubs.endpoint)).expect("a URI").connect_lazy();
     let product = Some(pb::Material { component_id: BOX, quantity: 1, lot: String::new() });
     let options = Some(pb::DisassemblyOptions { all_parts: true, ..Default::default() });
-    let disassemble =
-        pb::Disassemble { location_id: 20, product: product.clone(), recovered: Vec::new(), options: options.clone() };
+    let disassemble = pb::Disassemble { location_id: 20, product: product.clone(), recovered: Vec::new(), options };
     let command = Some(pb::Command {
         id: "first".into(),
         linked: false,
@@ -48,8 +47,9 @@ async fn stubs_disassemble_and_recall_like_ctl() {
         .await
         .expect("the call succeeds");
     let mut operations = OperationServiceClient::new(channel);
+    // The operation recovers all parts by default.
     let request =
-        pb::DisassembleProductsRequest { id: "second".into(), location_id: 20, product, options, ..Default::default() };
+        pb::DisassembleProductsRequest { id: "second".into(), location_id: 20, product, ..Default::default() };
     operations.disassemble_products(request).await.expect("the call succeeds");
     let request = pb::QuarantineRecallRequest {
         id: "recall".into(),

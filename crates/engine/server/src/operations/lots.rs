@@ -40,7 +40,9 @@ async fn disassemble(
     request: pb::DisassembleProductsRequest,
 ) -> Result<pb::DisassembleProductsResponse, Status> {
     let pb::DisassembleProductsRequest { id, location_id, product, recovered, options, release_reason } = request;
-    let options = options.filter(|options| *options != pb::DisassemblyOptions::default());
+    let mut options = options.unwrap_or_default();
+    options.all_parts |= recovered.is_empty();
+    let options = Some(options).filter(|options| *options != pb::DisassemblyOptions::default());
     let wire = pb::Disassemble { location_id, product, recovered, options };
     let disassemble = Disassemble::from_wire(&wire, "").map_err(ApiError::from)?;
     let release_reason = Option::<Code>::from_wire(&release_reason, "release_reason").map_err(ApiError::from)?;
