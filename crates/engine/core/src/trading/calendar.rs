@@ -162,12 +162,13 @@ impl TradingCalendar {
         self.changes(day, day).last().map(|change| change.at)
     }
 
-    /// Returns whether the calendar has a session after both the horizon and the end of a fixed schedule.
-    pub(crate) fn outlasts(&self, schedule: &[PhaseChange], now: Timestamp) -> bool {
+    /// Returns whether a fixed schedule that trades on `weekdays` ends before this calendar's last date. Holidays count
+    /// as trading dates, because an edit can remove them.
+    pub(crate) fn outlasts(&self, schedule: &[PhaseChange], weekdays: u8, now: Timestamp) -> bool {
         let Some(last) = self.last_day else { return true };
         let end = schedule.last().map_or(now, |change| Timestamp(change.at.0.saturating_sub(1)));
-        let covered = self.date_at(end).0.max(self.date_at(now).0 + Self::HORIZON_DAYS);
-        self.trading_days(Day(covered + 1), last).next().is_some()
+        let first = self.date_at(now).0.max(self.date_at(end).0 + 1);
+        (first..=last.0).take(7).any(|day| weekdays & (1 << Day(day).weekday()) != 0)
     }
 
     /// Returns the changes from a time to the next close.

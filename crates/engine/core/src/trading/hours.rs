@@ -53,9 +53,11 @@ impl Ledger {
             calendar.check_opens(self.time())?;
             return self.run_calendar(market, calendar.clone(), None, effects);
         }
-        // An older client edits a calendar by sending it with a year of changes, after which the market would close.
-        if set.calendar.is_some()
-            && self.running_calendar(set.market).is_some_and(|it| it.outlasts(&set.changes, self.time()))
+        // An older client cannot see the last date, so its fixed schedule must never move that date earlier.
+        if let Some(calendar) = &set.calendar
+            && self
+                .running_calendar(set.market)
+                .is_some_and(|it| it.outlasts(&set.changes, calendar.weekdays, self.time()))
         {
             return Err(Rejection::InvalidCalendar);
         }

@@ -22,9 +22,10 @@ impl Model {
             Body::SetTradingHours(set) if set.calendar.is_some() => {
                 let stored = self.trading_calendars.get(&set.market)?;
                 let end = Day::of(Timestamp(set.changes.last()?.at.0.saturating_sub(1))).0;
-                let first = end.max(Day::of(self.time).0 + TradingCalendar::HORIZON_DAYS) + 1;
+                let first = Day::of(self.time).0.max(end + 1);
+                let weekly = TradingCalendar { holidays: Vec::new(), ..set.calendar.clone()? };
                 let is_longer =
-                    stored.last_day.is_none_or(|last| (first..=last.0).any(|day| trades_on(stored, Day(day))));
+                    stored.last_day.is_none_or(|last| (first..=last.0).any(|day| trades_on(&weekly, Day(day))));
                 (is_longer && !stored.offsets.is_empty()).then(|| (set.market, Err(vec![Rejection::InvalidCalendar])))
             }
             Body::EditTradingCalendar(edit) => Some((edit.market, self.edited_calendar(edit))),
