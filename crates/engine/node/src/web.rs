@@ -40,9 +40,9 @@ pub(crate) fn service<L: Listener, F: Future<Output = ()> + Send + 'static>(
     let names: Box<http::Names> = Box::new(move || [hosts().unwrap_or_default(), configured.clone()].concat());
     let api = BoxCloneSyncService::new(MapRequest::new(server.api(), ignore_ambient_certificate));
     let symbols = server.symbols();
-    let resolver: Arc<http::Resolver> = Arc::new(move |names| {
+    let resolver: Arc<http::Resolver> = Arc::new(move |names, consistency| {
         let symbols = symbols.clone();
-        async move { symbols.resolve(names).await.map_err(Status::from) }.boxed()
+        async move { symbols.resolve(names, consistency).await.map_err(Status::from) }.boxed()
     });
     let principals = server.principals();
     let websockets_max = config.console.websockets_max.min(open_files / 8);

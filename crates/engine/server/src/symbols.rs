@@ -18,7 +18,11 @@ impl SymbolResolver {
     ///
     /// # Errors
     /// Returns an error if a symbol is unknown and the node cannot confirm that it is up to date.
-    pub async fn resolve(&self, symbols: Vec<Symbol>) -> Result<Vec<Option<u32>>, ApiError> {
+    pub async fn resolve(
+        &self,
+        symbols: Vec<Symbol>,
+        requested: Option<Consistency>,
+    ) -> Result<Vec<Option<u32>>, ApiError> {
         let are_ids: Vec<bool> = symbols.iter().map(|symbol| text_of(symbol).parse::<u32>().is_ok()).collect();
         let find = move |ledger: &Ledger| symbols.iter().map(|symbol| id_of(ledger, symbol)).collect::<Vec<_>>();
         // A symbol never changes its id, so only a missing symbol requires a linearizable read.
@@ -26,9 +30,12 @@ impl SymbolResolver {
         if ids.iter().all(Option::is_some) {
             return Ok(ids);
         }
-        let latest = self.0.inspect(Consistency::Linearizable, find).await;
-        // A stale read with quoted ids must succeed without a quorum.
-        if latest.is_err() && ids.iter().zip(are_ids).all(|(id, is_id)| is_id || id.is_some()) {
+        // A quoted id is only checked for ambiguity, so it requires no newer state than the request itself reads.
+        let only_ids_missing = ids.iter().zip(are_ids).all(|(id, is_id)| is_id || id.is_some());
+        let level = requested.filter(|_| only_ids_missing).unwrap_or(Consistency::Linearizable);
+        let latest = self.0.inspect(level, find).await;
+        // A request with quoted ids may not require a quorum.
+        if latest.is_err() && only_ids_missing {
             return Ok(ids);
         }
         Ok(latest?.value)

@@ -37,6 +37,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
+use counterfoil_proto::convert::request::Consistency;
 use counterfoil_proto::gateway::Symbol;
 use futures::future::BoxFuture;
 use futures::{Stream, StreamExt as _};
@@ -79,8 +80,10 @@ pub type Upgrade = dyn Fn(Request<Incoming>, ApiClient) -> Result<Response<Body>
 /// Returns the host names by which a node may be addressed.
 pub type Names = dyn Fn() -> Vec<String> + Send + Sync;
 
-/// Returns the id of each market symbol or asset code, or `None` for one that does not exist.
-pub type Resolver = dyn Fn(Vec<Symbol>) -> BoxFuture<'static, Result<Vec<Option<u32>>, Status>> + Send + Sync;
+/// Returns the id of each market symbol or asset code, or `None` for one that does not exist. The second argument is
+/// the request's consistency level.
+pub type Resolver =
+    dyn Fn(Vec<Symbol>, Option<Consistency>) -> BoxFuture<'static, Result<Vec<Option<u32>>, Status>> + Send + Sync;
 
 /// The configuration of the HTTP server.
 pub struct Config {

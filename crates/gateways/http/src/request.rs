@@ -114,7 +114,7 @@ impl RequestReader {
                 return Ok((encoded, symbols));
             }
             if !codes.is_empty() {
-                symbols.codes.resolve((self.resolver)(codes).await?);
+                symbols.codes.resolve((self.resolver)(codes, symbols.consistency).await?);
             }
             // Boxed, because a session creates the enclosing future for every request.
             symbols.accounts.resolve(Box::pin(accounts.resolve(&names)).await?);

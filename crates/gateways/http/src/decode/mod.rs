@@ -18,7 +18,10 @@ mod tests;
 use std::borrow::Cow;
 use std::fmt;
 
+use counterfoil_proto::convert::request::consistency;
 use counterfoil_proto::gateway::{CODE_PREFIX, Symbol};
+use counterfoil_proto::v1 as pb;
+use prost::Message as _;
 use prost::encoding as wire;
 use prost_reflect::{EnumDescriptor, FieldDescriptor, Kind, MessageDescriptor};
 use serde::de::{Deserialize, Deserializer, MapAccess, Visitor};
@@ -39,6 +42,7 @@ const MEMBERS_TYPICAL: usize = 8;
 /// Returns an error that names the field if the text is not a valid message.
 pub fn message(descriptor: &MessageDescriptor, text: &[u8], symbols: &mut Symbols) -> Result<Vec<u8>, HttpError> {
     let json: &RawValue = serde_json::from_slice(text).map_err(|error| malformed(&error.to_string()))?;
+    symbols.consistency = None;
     object(descriptor, json, symbols)
 }
 
@@ -74,6 +78,10 @@ fn object(descriptor: &MessageDescriptor, json: &RawValue, symbols: &mut Symbols
         };
         written.map_err(|error| error.within(member.name()))?;
         set.push(member);
+    }
+    if descriptor.name() == "Consistency" {
+        let level = pb::Consistency::decode(message.as_slice()).ok();
+        symbols.consistency = consistency(level.as_ref()).ok();
     }
     Ok(message)
 }

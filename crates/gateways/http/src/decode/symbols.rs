@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use counterfoil_proto::convert::accounting::new_account_name;
+use counterfoil_proto::convert::request::Consistency;
 use counterfoil_proto::gateway::Symbol;
 
 use crate::error::{HttpError, shortened};
@@ -24,6 +25,8 @@ pub struct Symbols {
     pub(crate) accounts: Lookups<String, u64>,
     /// Whether the request's credential is a stream ticket, which cannot run the query that resolves account names.
     pub(crate) has_ticket: bool,
+    /// The consistency level of the current request, if it specifies a valid one.
+    pub(crate) consistency: Option<Consistency>,
 }
 
 impl Symbols {

@@ -4,6 +4,7 @@ use std::collections::HashMap;
 
 use base64::Engine as _;
 use base64::prelude::{BASE64_STANDARD, BASE64_STANDARD_NO_PAD, BASE64_URL_SAFE, BASE64_URL_SAFE_NO_PAD};
+use counterfoil_proto::convert::request::Consistency;
 use counterfoil_proto::gateway::Symbol;
 use counterfoil_proto::v1 as pb;
 use counterfoil_rng::Rng;
@@ -182,6 +183,19 @@ fn numbers_are_read_exactly_or_rejected() {
     }
     assert_eq!(["0.0", "-0", "0e999"].map(read_amount), [Some(0); 3]);
     assert_eq!(["18446744073709551616", "true", "false", "\"\"", "\"1.5\"", "[1]"].map(read_amount), [None; 6]);
+}
+
+#[test]
+fn lookups_use_the_consistency_of_the_current_request() {
+    let descriptor = pool().get_message_by_name(&format!("{PACKAGE}.GetMarketRequest")).expect("known message type");
+    let mut symbols = Symbols::default();
+    for (request, expected) in [
+        (json!({ "marketId": "2", "consistency": { "stale": true } }), Some(Consistency::Stale)),
+        (json!({ "marketId": "2" }), None),
+    ] {
+        assert!(message(&descriptor, request.to_string().as_bytes(), &mut symbols).is_ok(), "{request}");
+        assert_eq!(symbols.consistency, expected, "{request}");
+    }
 }
 
 #[test]
