@@ -230,7 +230,7 @@ mod tests {
         let pages = Some(Pages::new(tower::service_fn(page)));
         Arc::new(Handler::new(Config {
             api,
-            resolver: Arc::new(|_| futures::FutureExt::boxed(async { Ok(Vec::new()) })),
+            resolver: Arc::new(|_, _| futures::FutureExt::boxed(async { Ok(Vec::new()) })),
             cors_origins: Vec::new(),
             issue_ticket: Box::new(|_| None),
             request_bytes_max: 1,
