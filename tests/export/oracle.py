@@ -74,8 +74,11 @@ class Schema:
         return {it: [self.parse(it, row) for row in self.postgres.rows(query.format(self.name, it))] for it in self.types}
 
     def read_parquet(self, directory: Path) -> Tables:
-        tables = {}
+        tables: Tables = {table: [] for table in self.types}
         for table, types in self.types.items():
+            # A table without rows has no files.
+            if not any(directory.glob(f"{table}/*/*.parquet")):
+                continue
             # DuckDB needs another package to return a timestamp with a time zone.
             columns = ", ".join(f'"{name}"' + "::varchar" * kind.startswith("timestamp") for name, kind in types.items())
             rows = query_duckdb(f"SELECT {columns} FROM {parquet_table(directory, table)} ORDER BY sequence, line")
