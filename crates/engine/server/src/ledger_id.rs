@@ -2,7 +2,6 @@
 //! other. Two clusters that were formed separately under one name by mistake therefore share a cluster id. The ledger
 //! id distinguishes them by the timestamp of their first record.
 
-use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
@@ -25,8 +24,6 @@ pub struct LedgerId(Arc<LedgerIdState>);
 
 #[derive(Debug, Default)]
 struct LedgerIdState {
-    /// The first event exists, whether or not it could be read.
-    has_begun: AtomicBool,
     id: OnceLock<HeaderValue>,
     /// The result of the last attempt to read the time of the first event.
     first_time: watch::Sender<Option<Option<Timestamp>>>,
@@ -46,10 +43,13 @@ impl LedgerId {
     }
 
     /// Returns whether a client that expects ledger `theirs` has reached the wrong ledger: this node's ledger has
-    /// another id, or has no events yet.
+    /// another id, or none yet. A node that cannot read its first event accepts any id, so that it keeps serving.
     #[must_use]
     pub fn is_other(&self, theirs: &HeaderValue) -> bool {
-        self.0.id.get().map_or_else(|| !self.0.has_begun.load(Ordering::Relaxed), |ours| ours != theirs)
+        match self.0.id.get() {
+            Some(ours) => ours != theirs,
+            None => *self.0.first_time.borrow() != Some(None),
+        }
     }
 
     /// Waits for the first event, and returns its time, or `None` if it is unreadable.
@@ -64,7 +64,6 @@ impl LedgerId {
         if published.wait_for(|now| now.sequence >= Sequence(1)).await.is_err() {
             return;
         }
-        self.0.has_begun.store(true, Ordering::Relaxed);
         while self.0.id.get().is_none() {
             let journal = journal.clone();
             // Read errors are ignored here. Corruption is reported by the readers that need the data.
