@@ -5,7 +5,6 @@ import json
 import random
 import re
 import shutil
-import signal
 import socket
 import subprocess
 import time
@@ -60,28 +59,27 @@ def test_running_exporters_follow_a_restore_unless_it_discarded_their_rows(clust
     # Version 0.2.0 wrote no timelines.
     postgres.execute(f"UPDATE {schema}.export_cursor SET state = state::jsonb - 'timelines'")
     pay(cluster, "ann", "900")
-    # These exporters read the payments that are discarded, but commit only when they stop.
-    files = {name: export("parquet", "--to", tmp_path / name) for name in ("polling", "paused")}
-    for exporter in files.values():
-        exporter.catch_up("--timeout=3")
 
-    # A paused exporter has no retry delay to wait for, so its stream reaches the restored cluster before its poll does.
-    files["paused"].process.send_signal(signal.SIGSTOP)
-    restore_to(cluster, fork)
-    end = pay(cluster, "ann", "7")
-    files["paused"].process.send_signal(signal.SIGCONT)
+    def restore_and_follow(directory):
+        # This exporter reads the payments that are discarded, but commits only when it stops.
+        files = export("parquet", "--to", directory)
+        files.catch_up("--timeout=3")
+        restore_to(cluster, fork)
+        end = pay(cluster, "ann", "7")
+        files.wait_until(lambda: files.log().count("exporting") > 1, "the exporter to follow")
+        files.process.terminate()
+        assert files.wait() == 0
+        files.run()
+        assert_balances(cluster, query_duckdb, parquet_table(directory, "postings"))
+        return end
+
+    end = restore_and_follow(tmp_path / "new-ledger-id")
     database.start()
     database.wait_until(lambda: postgres.cursor(schema) == end, "the new payment")
     assert_balances(cluster, postgres.rows, f"{schema}.postings")
-    for name, exporter in files.items():
-        exporter.wait_until(lambda it=exporter: it.log().count("exporting") > 1, "the exporter to follow")
-        exporter.process.terminate()
-        assert exporter.wait() == 0
-        exporter.run()
-        assert_balances(cluster, query_duckdb, parquet_table(tmp_path / name, "postings"))
 
-    restore_to(cluster, fork)
-    pay(cluster, "bob", "1")
+    # Under the same ledger id, the exporter's stream can find the restore before its poll does.
+    restore_and_follow(tmp_path / "same-ledger-id")
     pay(cluster, "bob", "2")
     assert database.wait() == 1
     assert database.offered_rewind().startswith(f"--rewind-to={fork}@")
