@@ -100,7 +100,8 @@ impl Ledger {
         }
         // A trade, a transfer or an expiry may have changed the location's lots since the resolution.
         let Disassemble { location, product, .. } = *disassemble;
-        if product.lot.is_none() && !resolution.parts.is_empty() {
+        let depends_on_lots = !resolution.parts.is_empty() || !resolution.draws.is_empty();
+        if product.lot.is_none() && depends_on_lots {
             let taken = self.next_lots(location, product.component, product.quantity);
             if taken != resolution.product_lots {
                 return Err(Rejection::LotRequired);
