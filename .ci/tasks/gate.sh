@@ -70,7 +70,7 @@ task_released-rust() { nice -n 19 cargo clippy --locked --package counterfoil-cl
 # A seed has a real-time limit, which it could exceed at low priority during `cargo test`.
 ## Runs a short simulation, which must apply every kind of command.
 ## after: tests
-task_sim() { nice cargo sim --seeds 6 --seconds 60 --cover commands; }
+task_sim() { nice cargo sim --seeds 8 --seconds 60 --cover commands; }
 
 ## Checks the Python client, with the newest grpcio.
 ## after: tests

@@ -8,12 +8,12 @@ use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use counterfoil_client::{Client, ClientError, api};
-use counterfoil_core::command::Command;
-use counterfoil_core::types::Timestamp;
+use counterfoil_core::command::{Body, BuyPurchase, Command, NewOrder, Transfer, TransferMode};
+use counterfoil_core::types::{Amount, Side, Timestamp};
 use counterfoil_proto::convert;
 use counterfoil_rng::Rng;
 use counterfoil_testkit::generate::Generator;
-use counterfoil_testkit::swarm::{Kind, Swarm};
+use counterfoil_testkit::swarm::{BANK, Kind, Swarm};
 
 use crate::lockstep;
 use crate::mirror::{Mirror, log_index};
@@ -30,6 +30,8 @@ const BATCH_MAX: u64 = 24;
 const UNCOVERED_DRAWS: u64 = 100;
 /// The number of those commands that are sent for one kind. The ledger rejects most attempts at a rare kind.
 const UNCOVERED_ATTEMPTS: usize = 4;
+/// The money that a location receives to buy one lot at the lowest price.
+const PURCHASE_FUNDS: Amount = Amount(1_000_000);
 /// The probability, in percent, that a request starts a new command mix. Each mix omits many kinds.
 const NEW_MIX_PERCENT: u64 = 20;
 /// The probability, in percent, that accounting commands and text keys are added to a mix. The generator starts to
@@ -83,6 +85,9 @@ impl Workload<'_> {
             }
             let mut commands: Vec<_> = (0..self.random.between(1, BATCH_MAX)).flat_map(|_| self.generate()).collect();
             commands.extend(self.generate_uncovered());
+            if !self.mirror.applied.contains_key("BuyPurchase") {
+                commands.extend(self.buy_purchases());
+            }
             if !commands.is_empty() {
                 self.submit(&commands).await?;
             }
@@ -131,6 +136,30 @@ impl Workload<'_> {
         }
         let attempts = by_kind.values().flat_map(|commands| commands.iter().take(UNCOVERED_ATTEMPTS));
         attempts.filter_map(|command| self.to_wire(command)).collect()
+    }
+
+    /// Returns funded orders for planned purchases. Random orders rarely meet all the conditions of `BuyPurchase`.
+    fn buy_purchases(&mut self) -> Vec<api::Command> {
+        let fold = &self.mirror.fold;
+        let mut attempts = Vec::new();
+        for purchase in fold.planning.purchases.values().filter(|it| !fold.planning.terms.contains_key(&it.id)) {
+            for (market, ..) in fold.markets.values().filter(|(market, ..)| market.base == purchase.item) {
+                let funds = Transfer {
+                    debit: BANK,
+                    credit: purchase.location,
+                    asset: market.quote,
+                    amount: PURCHASE_FUNDS,
+                    mode: TransferMode::Immediate,
+                    user_data: 0,
+                    code: 0,
+                };
+                let order = NewOrder::limit(purchase.location, market.market, Side::Buy, market.lot, market.tick);
+                attempts.push([Body::Transfer(funds), Body::BuyPurchase(BuyPurchase { purchase: purchase.id, order })]);
+            }
+        }
+        let bodies = attempts.into_iter().rev().take(UNCOVERED_ATTEMPTS).flatten();
+        let commands: Vec<_> = bodies.map(|body| self.generator.command(body)).collect();
+        commands.iter().filter_map(|command| self.to_wire(command)).collect()
     }
 
     /// Draws one command or one linked chain from the generator.
