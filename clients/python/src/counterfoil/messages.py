@@ -501,7 +501,7 @@ class Rejection(OpenEnum):
     NO_CALENDAR = 171
     # The closing auction fills the last period, the opening auction overlaps another session, clocks skip an opening or
     # closing time within a year, the market would never open, or there would be over 512 holidays or early closes. A
-    # calendar with a fixed schedule also cannot remove a running calendar's sessions more than 366 days ahead.
+    # calendar with a fixed schedule also cannot end before the last date of a running calendar.
     INVALID_CALENDAR = 172
     # An early close must be on a trading date and within the usual hours, and must leave time for the closing auction.
     INVALID_EARLY_CLOSE = 173
@@ -5254,7 +5254,7 @@ class GetRecallResponse:
     position: Position | None = None
     # The recalled lots that were issued to work orders with units still to make.
     issued_lots: Sequence[IssuedLot] = ()
-    # The goods that came from these lots but are not lot-tracked. They cannot be traced further or blocked.
+    # The goods that came from these lots but are not lot-tracked. They cannot be located or blocked.
     untracked: Sequence[UntrackedGoods] = ()
 
 

@@ -6411,7 +6411,7 @@ export interface GetRecallResponse {
   position?: Position;
   /** The recalled lots that were issued to work orders with units still to make. */
   issuedLots: IssuedLot[];
-  /** The goods that came from these lots but are not lot-tracked. They cannot be traced further or blocked. */
+  /** The goods that came from these lots but are not lot-tracked. They cannot be located or blocked. */
   untracked: UntrackedGoods[];
 }
 
@@ -6503,6 +6503,7 @@ export interface DisassembleProductsRequestInput {
   key?: string;
   locationId?: bigint | string;
   product?: MaterialInput;
+  /** Empty recovers all parts. */
   recovered?: ReadonlyArray<MaterialInput>;
   options?: DisassemblyOptionsInput;
   /** Releases the parts of a blocked product with this reason, as Salvage does. */
