@@ -16,6 +16,7 @@ use self::fold::Fold;
 use self::traffic::{ACCOUNTS, ANN_SAVINGS, OLD_CUSTOMERS, Traffic, UNNAMED, accept_all, describe, leg, open_books};
 use super::certificates::{TestPki, dial};
 use super::node::{AAPL, ANN, BOB, FEES, FUNDS, ISSUER, TestCluster, TestNode, USD, account, command, transfer};
+use super::partition::slow_elections;
 use super::production::{SHELF, act, shop};
 use super::rights::{grant, grant_all_roles};
 
@@ -101,7 +102,7 @@ async fn write(node: &TestNode, traffic: &mut Traffic, count: usize) -> u64 {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn reports_match_the_event_stream_across_nodes_and_writes() {
-    let cluster = TestCluster::start(3).await;
+    let cluster = TestCluster::start_with(3, slow_elections).await;
     let node = &cluster.nodes[cluster.leader().await];
     let clients: Vec<Client> = cluster.nodes.iter().map(client).collect();
     let mut traffic = Traffic::new(1);
@@ -149,7 +150,7 @@ async fn reports_match_the_event_stream_across_nodes_and_writes() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn later_pages_ignore_new_names_and_periods_on_every_node() {
-    let cluster = TestCluster::start(3).await;
+    let cluster = TestCluster::start_with(3, slow_elections).await;
     let node = &cluster.nodes[cluster.leader().await];
     let clients: Vec<Client> = cluster.nodes.iter().map(client).collect();
     open_books(node).await;

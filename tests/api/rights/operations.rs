@@ -9,13 +9,14 @@ use super::{allowed, channel, grant, grant_all_roles};
 use crate::api::certificates::TestPki;
 use crate::api::node::{ANN, BOB, MARKET, USD, buy, by_order_id, command, fresh_id, set_up, transfer};
 use crate::api::operations::{firming, purchase};
+use crate::api::partition::slow_elections;
 use crate::api::planning::{line, plan};
 use crate::api::production::{CART, GLUE, SHELF, complete, create, issue, release, stock};
 
 #[tokio::test(flavor = "multi_thread")]
 async fn operations_require_the_permissions_of_their_queries_and_commands() {
     let pki = TestPki::new();
-    let cluster = pki.with_access_control(3).await;
+    let cluster = pki.with_access_control_and(3, slow_elections).await;
     let node = &cluster.nodes[(cluster.leader().await + 1) % 3];
     grant_all_roles(node).await;
     set_up(node).await;
