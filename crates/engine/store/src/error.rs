@@ -205,7 +205,7 @@ pub enum StoreError {
         /// The cause.
         reason: String,
     },
-    /// An archived object is damaged, and an operator has accepted its loss.
+    /// An archived object is corrupt or missing, and an operator has accepted its loss.
     #[error("archived history is lost within {events}")]
     HistoryLost {
         /// The adjacent lost volumes.

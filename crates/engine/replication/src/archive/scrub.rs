@@ -15,7 +15,7 @@ pub(super) fn unit_name(volume: &Volume) -> String {
     format!("{:020}", volume.first.0)
 }
 
-/// Returns the part of an accepted loss that is still damaged.
+/// Returns the part of an accepted loss that is still corrupt or missing.
 fn remainder(accepted: &AcceptedLoss, damage: &[Damage]) -> AcceptedLoss {
     // Without the manifest, the other objects were not checked.
     if damage.iter().any(|it| it.number == AcceptedLoss::MANIFEST) {

@@ -163,7 +163,7 @@ pub enum BackupError {
         /// The digest in the backup's manifest.
         expected: String,
     },
-    /// The replay has another result because it lacks command ids.
+    /// The replay has another result because command ids are missing.
     #[error(
         "{mismatch}: a command probably retried or referred to a lost command. Nothing was restored. To restore the \
          last state that could be verified, at event {sequence}, use `--allow-missing-ids {point}`"
