@@ -94,11 +94,15 @@ fn the_architecture_page_lists_every_crate() {
     }
 }
 
+/// The site's navigation is built from these lists. A page such as `api.md` lists the directory of the same name.
 #[test]
 fn the_index_lists_every_page() {
     let docs = root().join("docs");
-    let index = include_str!("../../docs/README.md");
-    for page in pages().iter().filter_map(|page| page.strip_prefix(&docs).ok()).filter(|page| *page != "README.md") {
-        assert!(index.contains(&format!("]({}", page.display())), "{}", page.display());
+    let main_index = docs.join("README.md");
+    for page in pages().iter().filter(|page| page.starts_with(&docs) && **page != main_index) {
+        let section_index = page.parent().expect("a directory").with_extension("md");
+        let index = if section_index.exists() { &section_index } else { &main_index };
+        let link = page.strip_prefix(index.parent().expect("a directory")).expect("a page below its index");
+        assert!(prose(index).concat().contains(&format!("]({}", link.display())), "{}", page.display());
     }
 }
