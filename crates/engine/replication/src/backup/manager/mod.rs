@@ -37,12 +37,12 @@ use counterfoil_store::backup::inspect::Suspects;
 use counterfoil_store::backup::pending::abandon;
 use counterfoil_store::backup::plan::Catalogue;
 use counterfoil_store::backup::ranges::RestorableRange;
-use counterfoil_store::backup::retention::RetentionPolicy;
+use counterfoil_store::backup::retention::{RetentionPolicy, has_lost_events};
 use counterfoil_store::backup::vault::{CHECKS, Vault};
 use counterfoil_store::backup::{BackupError, Inventory, Lineage, Manifest, RateLimit};
 use counterfoil_store::engine::Readers;
 use counterfoil_store::identity::{self, ClusterId};
-use state::ManagerState;
+use state::{ManagerState, RetentionView};
 
 /// Interval between polls of the target.
 const POLL_INTERVAL: Duration = Duration::from_secs(5);
@@ -219,7 +219,14 @@ impl BackupManager {
         let mut manager_state = self.manager_state();
         manager_state.follow_timeline(&self.lineage());
         manager_state.compare(&catalogue);
-        manager_state.compare_retained(&catalogue, self.shared.options.keep, self.clock().best_effort_ms());
+        manager_state.compare_retained(&RetentionView {
+            own: &catalogue,
+            ancestors: &ancestors,
+            retired_timelines: &self.shared.options.retired_timelines,
+            policy: self.shared.options.keep,
+            now_ms: self.clock().best_effort_ms(),
+            has_lost_events: &|manifest| has_lost_events(&self.shared.readers, manifest),
+        });
         manager_state.inventory = Arc::new(inventory);
         manager_state.set_ancestors(ancestors);
         manager_state.unreadable = None;

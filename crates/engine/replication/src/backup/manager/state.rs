@@ -17,6 +17,42 @@ use counterfoil_store::backup::{BackupError, Control, Inventory, Kind, Lineage, 
 /// How far the clock of the node that ran retention may be ahead, in milliseconds.
 const CLOCK_TOLERANCE_MS: u64 = 60_000;
 
+/// The target's current backups, and the settings that decide whether a missing backup may have expired.
+pub(super) struct RetentionView<'a> {
+    pub own: &'a Catalogue,
+    pub ancestors: &'a [Ancestor],
+    pub retired_timelines: &'a [String],
+    pub policy: RetentionPolicy,
+    pub now_ms: u64,
+    pub has_lost_events: &'a dyn Fn(&Manifest) -> bool,
+}
+
+impl RetentionView<'_> {
+    /// Returns whether retention would have kept a backup that is missing.
+    fn retains(&self, missing: &Manifest) -> bool {
+        let is_young =
+            |it: &Manifest| it.ended_ms.saturating_add(self.policy.ms) > self.now_ms.saturating_add(CLOCK_TOLERANCE_MS);
+        let has_too_few_full = |catalogue: &Catalogue, from: u64| {
+            let full = catalogue.backups.iter().filter(|it| it.kind == Kind::Full && it.end.sequence >= from);
+            full.count() < self.policy.full.max(1)
+        };
+        if is_young(missing) {
+            return true;
+        }
+        let lineage = Lineage::of(missing);
+        let Some(Ancestor { catalogue, .. }) = self.ancestors.iter().find(|it| it.lineage == lineage) else {
+            return missing.kind == Kind::Full && has_too_few_full(self.own, 0);
+        };
+        let is_unexpired = if self.retired_timelines.contains(&lineage.to_string()) {
+            has_too_few_full(self.own, 0) || catalogue.backups.iter().any(is_young)
+        } else {
+            // Only the ancestor's own cluster expires the backup, after it has taken enough later full backups.
+            has_too_few_full(catalogue, missing.end.sequence)
+        };
+        is_unexpired || (self.has_lost_events)(missing) || catalogue.missing().any(|(parent, _)| parent == missing.id)
+    }
+}
+
 /// The cached contents of the target, and the jobs in progress.
 #[derive(Debug, Default)]
 pub struct ManagerState {
@@ -43,7 +79,7 @@ pub struct ManagerState {
     pub retention_failure: Option<(Instant, BackupError)>,
     /// The id and the last event of the furthest backup that was ever seen verified.
     pub furthest: Option<(String, u64)>,
-    /// The verified backups that have disappeared, for as long as retention would have kept them.
+    /// The verified or inherited backups that have disappeared, for as long as retention would have kept them.
     pub removed_early: Vec<Manifest>,
     /// The backups of all clusters and timelines in the target.
     pub inventory: Arc<Inventory>,
@@ -95,17 +131,14 @@ impl ManagerState {
         }
     }
 
-    /// Detects backups that something other than retention has removed.
-    pub fn compare_retained(&mut self, found: &Catalogue, policy: RetentionPolicy, now_ms: u64) {
-        let ids: BTreeSet<&str> = found.backups.iter().map(|manifest| manifest.id.as_str()).collect();
-        let lacks_full = found.backups.iter().filter(|manifest| manifest.kind == Kind::Full).count() < policy.full;
-        let is_retained = |manifest: &&Manifest| {
-            let is_young = manifest.ended_ms.saturating_add(policy.ms) > now_ms.saturating_add(CLOCK_TOLERANCE_MS);
-            is_young || lacks_full && manifest.kind == Kind::Full
-        };
+    /// Detects backups, of this timeline or inherited, that something other than retention has removed.
+    pub(super) fn compare_retained(&mut self, found: &RetentionView<'_>) {
+        let all = found.ancestors.iter().flat_map(|it| &it.catalogue.backups).chain(&found.own.backups);
+        let ids: BTreeSet<&str> = all.map(|manifest| manifest.id.as_str()).collect();
         let is_verified = |manifest: &&Manifest| self.finding(&manifest.id).is_some_and(|it| it.problem.is_none());
-        let known = self.removed_early.iter().chain(self.catalogue.backups.iter().filter(is_verified));
-        self.removed_early = known.filter(|it| !ids.contains(it.id.as_str())).filter(is_retained).cloned().collect();
+        let own = self.catalogue.backups.iter().filter(is_verified);
+        let known = self.removed_early.iter().chain(own).chain(self.ancestors.iter().flat_map(Ancestor::inherited));
+        self.removed_early = known.filter(|it| !ids.contains(it.id.as_str()) && found.retains(it)).cloned().collect();
     }
 
     /// Detects lost backups. Retention always keeps at least one backup, so a target that became empty was replaced or
@@ -158,9 +191,55 @@ mod tests {
     use counterfoil_store::backup::check::Depth;
     use counterfoil_store::backup::manifest::sample;
 
+    const DAY_MS: u64 = 86_400_000;
+
+    fn view(own: &Catalogue, full: usize, now_ms: u64) -> RetentionView<'_> {
+        let policy = RetentionPolicy { full, ms: DAY_MS };
+        RetentionView { own, ancestors: &[], retired_timelines: &[], policy, now_ms, has_lost_events: &|_| false }
+    }
+
+    /// Returns one ancestor, whose fork is at the end of a sample backup.
+    fn ancestors_with(backups: Vec<Manifest>) -> Vec<Ancestor> {
+        let timeline = counterfoil_core::archive::Timeline { id: 1, parent_cluster: 1, first_retimed: None };
+        vec![Ancestor {
+            lineage: Lineage::of(&sample("any")),
+            fork: counterfoil_core::archive::Fork { timeline, sequence: sample("any").end.sequence() },
+            catalogue: Catalogue::new(backups),
+            problems: Vec::new(),
+        }]
+    }
+
+    #[test]
+    fn a_deleted_inherited_backup_raises_an_alarm_unless_it_may_have_expired() {
+        let own = Catalogue::new(vec![Manifest { cluster: "restored".to_owned(), ..sample("own") }]);
+        let retired = [Lineage::of(&sample("old")).to_string()];
+        let late = || view(&own, 1, 2 * DAY_MS);
+        let retiring = |full: usize| RetentionView { retired_timelines: &retired, ..view(&own, full, 2 * DAY_MS) };
+        for (case, settings, remaining, has_alarm) in [
+            ("present", late(), vec![sample("old")], false),
+            ("wiped", late(), vec![], true),
+            ("expired by its cluster", late(), vec![sample("new")], false),
+            ("young", view(&own, 1, 0), vec![sample("new")], true),
+            ("last copy", RetentionView { has_lost_events: &|_| true, ..late() }, vec![sample("new")], true),
+            ("retired", retiring(1), vec![], false),
+            ("retired, but not replaced", retiring(2), vec![], true),
+            ("retired, but active", retiring(1), vec![Manifest { ended_ms: 2 * DAY_MS, ..sample("new") }], true),
+        ] {
+            let mut state = ManagerState { ancestors: ancestors_with(vec![sample("old")]), ..ManagerState::default() };
+            let ancestors = ancestors_with(remaining);
+            let found = RetentionView { ancestors: &ancestors, ..settings };
+            for _ in 0..2 {
+                state.compare_retained(&found);
+                state.set_ancestors(ancestors.clone());
+                assert_eq!(state.removal_alarm().is_some(), has_alarm, "{case}");
+            }
+            state.compare_retained(&RetentionView { ancestors: &ancestors_with(vec![sample("old")]), ..retiring(1) });
+            assert!(state.removed_early.iter().all(|it| it.id != "old"), "{case}: the backup has returned");
+        }
+    }
+
     #[test]
     fn a_deleted_backup_raises_an_alarm_only_while_retention_would_keep_it() {
-        const DAY_MS: u64 = 86_400_000;
         let finding = Finding {
             backup: "old".to_owned(),
             depth: Depth::Parts,
@@ -176,7 +255,7 @@ mod tests {
         state.findings.insert("old".to_owned(), (0, finding));
         let found = Catalogue::new(vec![sample("new")]);
         for (full, now_ms, has_alarm) in [(1, 0, true), (2, 2 * DAY_MS, true), (1, 2 * DAY_MS, false)] {
-            state.compare_retained(&found, RetentionPolicy { full, ms: DAY_MS }, now_ms);
+            state.compare_retained(&view(&found, full, now_ms));
             state.catalogue = found.clone();
             assert_eq!(state.removal_alarm().is_some(), has_alarm, "{full} {now_ms}");
         }
@@ -211,13 +290,7 @@ mod tests {
         let before = sample("before");
         let mut after = sample("after");
         after.end.sequence += 1;
-        let timeline = counterfoil_core::archive::Timeline { id: 1, parent_cluster: 1, first_retimed: None };
-        let ancestors = vec![Ancestor {
-            lineage: counterfoil_store::backup::Lineage::of(&before),
-            fork: counterfoil_core::archive::Fork { timeline, sequence: before.end.sequence() },
-            catalogue: Catalogue::new(vec![before, after]),
-            problems: Vec::new(),
-        }];
+        let ancestors = ancestors_with(vec![before, after]);
         let mut state = ManagerState::default();
         state.set_ancestors(ancestors.clone());
         let first = state.first_seen["after"];
