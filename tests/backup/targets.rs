@@ -22,7 +22,7 @@ async fn wait_for_scrub_problem(cluster: &Cluster, text: &str) {
     wait_until(cluster, || status()["scrub"]["problem"].as_str().unwrap().contains(text)).await;
 }
 
-async fn wait_until(cluster: &Cluster, is_reached: impl Fn() -> bool) {
+pub(super) async fn wait_until(cluster: &Cluster, is_reached: impl Fn() -> bool) {
     let deadline = Instant::now() + TIMEOUT;
     while !is_reached() {
         assert!(Instant::now() < deadline, "{}", cluster.logs());

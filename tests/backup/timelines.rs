@@ -3,6 +3,7 @@
 use counterfoil::client::{Client, ClientError, ClientOptions};
 use counterfoil::proto::v1::{GetAncestryRequest, GetAncestryResponse, StreamTradesRequest, Timeline};
 
+use super::targets::wait_until;
 use super::*;
 
 fn client(cluster: &Cluster) -> Client {
@@ -111,7 +112,7 @@ async fn a_saved_position_resumes_only_if_the_restore_kept_it() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_node_left_over_from_an_earlier_restore_does_not_stop_the_restored_node() {
+async fn a_node_left_over_from_an_earlier_restore_stops_neither_the_restored_node_nor_a_joining_one() {
     let dir = tempfile::tempdir().unwrap();
     let (original, _) = cluster_of(1, &settings(dir.path())).await;
     original.back_up("full");
@@ -123,9 +124,19 @@ async fn a_node_left_over_from_an_earlier_restore_does_not_stop_the_restored_nod
     cluster.wait_until_started(leftover).await;
     let member = &cluster.members[leftover];
     cluster.ctl_json(&["cluster", "add", "2", "--client", &member.client_endpoint, "--raft", &member.raft_endpoint]);
+    let joining = cluster.start_joining(3);
+    cluster.wait_until_started(joining).await;
+    let client_endpoint = cluster.members[joining].client_endpoint.clone();
+    let raft_endpoint = cluster.members[joining].raft_endpoint.clone();
+    let add_joining = ["cluster", "add", "3", "--client", &client_endpoint, "--raft", &raft_endpoint];
+    cluster.ctl_json(&add_joining);
     cluster.wait_for_same_digest().await;
 
-    cluster.kill(&[0]);
+    cluster.kill(&[0, joining]);
+    std::fs::remove_dir_all(&cluster.members[joining].dir).unwrap();
+    cluster.start_node(joining);
+    let log = cluster.log_file(joining);
+    wait_until(&cluster, || std::fs::read_to_string(&log).unwrap().contains("refusing the requests of node 2")).await;
     std::fs::remove_dir_all(&cluster.members[0].dir).unwrap();
     restore(dir.path(), &cluster, &[]);
     cluster.start_node(0);
@@ -138,4 +149,10 @@ async fn a_node_left_over_from_an_earlier_restore_does_not_stop_the_restored_nod
     pay(&cluster, 102).await;
     assert_balance(&cluster, &cluster.channel(0), 2).await;
     assert_balance(&cluster, &cluster.channel(leftover), 1).await;
+
+    let (succeeded, out, error) = run(&[&ctl[..], &add_joining[..]].concat());
+    assert!(succeeded, "{out}{error}");
+    cluster.kill(&[leftover]);
+    cluster.wait_for_same_digest().await;
+    assert_balance(&cluster, &cluster.channel(joining), 2).await;
 }

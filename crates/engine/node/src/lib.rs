@@ -165,6 +165,7 @@ impl Node {
             sync_slow: Duration::from_millis(config.store.sync_slow_ms),
             sync_hung: Duration::from_millis(config.store.sync_hung_ms),
             hold_log: config.backup.is_on(),
+            join: config.cluster.join,
             predecessors: fencing::predecessors(&disk, &config.node.data_dir)?,
             ..configured
         };

@@ -102,6 +102,8 @@ pub struct ReplicationConfig {
     /// The old clusters that this node was recovered from. This node makes their nodes stop when they contact it
     /// (fencing).
     pub predecessors: Vec<ClusterId>,
+    /// Whether this node waits to be added to a cluster, and never forms one.
+    pub join: bool,
     /// Maximum number of entries in one message.
     pub append_entries_max: u64,
     /// Maximum number of reads queued for the apply thread.
@@ -134,6 +136,7 @@ impl Default for ReplicationConfig {
             keep_entries: 10_000,
             hold_log: false,
             predecessors: Vec::new(),
+            join: false,
             append_entries_max: 1024,
             reads_max: 4096,
             level_known: LEVEL_NEWEST,

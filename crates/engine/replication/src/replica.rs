@@ -215,6 +215,7 @@ impl Replica {
             ages: self.shared.ages.clone(),
             repair: self.shared.repair.clone(),
             serves_peers: self.shared.serves_peers.subscribe(),
+            other_disk_warning: Arc::new(std::sync::Once::new()),
         }
     }
 

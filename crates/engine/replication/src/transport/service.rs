@@ -1,7 +1,7 @@
 //! The gRPC service on the Raft port, which handles requests from peers.
 
 use std::pin::Pin;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex, Once, PoisonError};
 use std::time::Duration;
 
 use futures::stream::unfold;
@@ -57,6 +57,7 @@ pub struct Service {
     pub(crate) ages: Arc<EventAges>,
     pub(crate) repair: Repair,
     pub(crate) serves_peers: watch::Receiver<bool>,
+    pub(crate) other_disk_warning: Arc<Once>,
 }
 
 impl std::fmt::Debug for Service {
@@ -92,14 +93,15 @@ impl Service {
     }
 
     /// Refuses a request that is addressed to another node, or whose sender fails the identity check. Stops this node
-    /// if the sender has recorded a different disk id for this node.
+    /// if the sender has recorded a different disk id for this node, unless the sender may be from another restore.
     fn check(&self, header: Option<&pb::Header>) -> Result<NodeId, Status> {
         if !*self.serves_peers.borrow() {
             return Err(Status::unavailable("the node is stopping"));
         }
         self.peers.check_not_predecessor(header)?;
         let route = check_header(header, self.peers.cluster(), self.peers.me())?;
-        check_timeline(&route, &self.peers.timelines(), self.peers.disk())?;
+        let timelines = self.peers.timelines();
+        check_timeline(&route, &timelines, self.peers.disk())?;
         let Route { source, source_disk, target_disk, .. } = route;
         if injected_bugs::is_active(Bug::DiskUnchecked) {
             return Ok(source);
@@ -107,7 +109,19 @@ impl Service {
         if let Some(recorded) = target_disk.filter(|disk| *disk != self.peers.disk()) {
             let reason =
                 IdentityError::OtherDisk { node: self.peers.me(), recorded, found: self.peers.disk() }.to_string();
-            self.peers.faults().report(Fault::IdentityRefused { by: source, reason: reason.clone() });
+            // Until a joining node has applied its cluster's last fork, it cannot distinguish a leftover node from a
+            // peer of its lost disk. Refusing is safe in both cases: a member is added with its disk id, so every peer
+            // names the lost disk, and gets neither a vote nor an acknowledgement.
+            if self.config.join && route.timelines != timelines {
+                self.other_disk_warning.call_once(|| {
+                    tracing::warn!(
+                        "refusing the requests of node {source}. If that node is left over from another restore, stop \
+                         it. Otherwise, {reason}"
+                    );
+                });
+            } else {
+                self.peers.faults().report(Fault::IdentityRefused { by: source, reason: reason.clone() });
+            }
             return Err(Status::failed_precondition(reason));
         }
         let removed = self.receiver.apply().removed(source).then_some(IdentityError::Removed(source));
