@@ -50,7 +50,7 @@ use counterfoil_store::log::Log;
 /// Runs closures on the live state, between proposals.
 #[derive(Debug, Clone)]
 pub struct StateReader {
-    apply: ApplyHandle,
+    replica: Replica,
 }
 
 impl StateReader {
@@ -63,7 +63,7 @@ impl StateReader {
         &self,
         read_fn: impl FnOnce(&Ledger) -> T + Send + 'static,
     ) -> Result<T, ReadError> {
-        self.apply.read(read_fn).await
+        self.replica.shared.apply.read(read_fn).await
     }
 }
 
@@ -333,6 +333,9 @@ impl Replica {
             if injected_bugs::is_active(Bug::ReadTooEarly) {
                 return Ok(());
             }
+            if self.shared.apply.position().index >= index {
+                return Ok(());
+            }
             let mut published = self.shared.apply.published();
             let reached = published.wait_for(|now| now.index >= index).await;
             reached.map(drop).map_err(|_| ReadError::ShuttingDown)
@@ -427,7 +430,7 @@ impl Replica {
     /// Returns a reader of the live state.
     #[must_use]
     pub fn state(&self) -> StateReader {
-        StateReader { apply: self.shared.apply.clone() }
+        StateReader { replica: self.clone() }
     }
 
     /// Shuts down gracefully: transfers leadership if this node has it, lets in-flight proposals finish, then stops

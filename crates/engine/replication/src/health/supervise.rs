@@ -42,13 +42,14 @@ impl Replica {
     pub async fn supervise(&self) -> Result<(), Fault> {
         let shared = &self.shared;
         let config = shared.peers.config();
+        let metrics = shared.raft.metrics();
         let mut servers = shared.raft.server_metrics();
         let mut data = shared.raft.data_metrics();
         let mut tick = interval(config.heartbeat);
         tick.set_missed_tick_behavior(MissedTickBehavior::Delay);
         loop {
             let server = servers.borrow_watched().clone();
-            let membership = status::metrics(&shared.raft).membership_config;
+            let membership = metrics.borrow_watched().membership_config.clone();
             shared.peers.roster().set_members(membership.membership());
             self.clock().tick(membership.membership().get_joint_config());
             shared.repair.release(&shared.raft);
@@ -77,7 +78,8 @@ impl Replica {
                 // A new leader sends its first heartbeat at once.
                 tick.reset_immediately();
             }
-            if let Err(fatal) = status::metrics(&shared.raft).running_state {
+            let running_state = metrics.borrow_watched().running_state.clone();
+            if let Err(fatal) = running_state {
                 return self.raft_ended(&fatal);
             }
             if shared.apply.bytes_since_snapshot() >= config.snapshot_bytes

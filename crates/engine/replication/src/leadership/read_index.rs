@@ -4,9 +4,10 @@
 //! early, and a lease depends on clocks.
 //!
 //! Callers that arrive while a round is in flight share the next round. Sharing is correct because that round starts
-//! after all of them arrived.
+//! after all of them arrived. A caller that finds no round in flight runs a private round, which saves a task and a
+//! channel. No other caller waits for a private round, because its future may be dropped or no longer polled.
 
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use futures::future::BoxFuture;
 use openraft::ReadPolicy;
@@ -36,12 +37,34 @@ struct RoundState {
     busy: bool,
     /// The callers waiting for the next round.
     waiting: Option<watch::Sender<Option<ReadIndexResult>>>,
+    /// Whether a caller is running a private round. If that caller is dropped, the flag stays set until the shared
+    /// rounds end, so that cancelled reads cannot fill Raft's queue.
+    has_private: bool,
+}
+
+impl RoundState {
+    fn try_begin_private(&mut self) -> bool {
+        !self.busy && !std::mem::replace(&mut self.has_private, true)
+    }
 }
 
 impl Rounds {
+    fn state(&self) -> MutexGuard<'_, RoundState> {
+        self.state.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
     async fn join(self: &Arc<Self>) -> ReadIndexResult {
+        if !self.state().try_begin_private() {
+            return self.join_shared().await;
+        }
+        let reply = (self.fetch_index)().await;
+        self.state().has_private = false;
+        reply
+    }
+
+    async fn join_shared(self: &Arc<Self>) -> ReadIndexResult {
         let mut reply = {
-            let mut state = self.state.lock().unwrap_or_else(PoisonError::into_inner);
+            let mut state = self.state();
             let waiting = state.waiting.get_or_insert_with(|| watch::Sender::new(None));
             if waiting.receiver_count() >= BARRIER_CALLERS_MAX {
                 return Err(ReadError::Overloaded);
@@ -64,11 +87,11 @@ impl Rounds {
     async fn serve(self: Arc<Self>) {
         loop {
             let round = {
-                let mut state = self.state.lock().unwrap_or_else(PoisonError::into_inner);
+                let mut state = self.state();
                 match state.waiting.take() {
                     Some(round) => round,
                     None => {
-                        state.busy = false;
+                        *state = RoundState::default();
                         return;
                     }
                 }
@@ -139,5 +162,29 @@ async fn confirm_anywhere(raft: Raft, here: Arc<Rounds>, peers: Peers) -> ReadIn
                 Ok(Err(_)) | Err(_) => Err(ReadError::NoLeader),
             }
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::future::{pending, ready};
+    use std::sync::atomic::{AtomicU64, Ordering};
+
+    use futures::FutureExt as _;
+
+    use super::*;
+
+    #[tokio::test]
+    async fn a_lone_caller_needs_no_task_and_never_blocks_other_callers() {
+        let started = AtomicU64::new(0);
+        let rounds = rounds(move || match started.fetch_add(1, Ordering::Relaxed) {
+            0 => pending::<ReadIndexResult>().boxed(),
+            round => ready::<ReadIndexResult>(Ok(LogIndex(round))).boxed(),
+        });
+        assert!(rounds.join().now_or_never().is_none());
+        let shared = futures::future::join(rounds.join(), rounds.join()).await;
+        assert!(matches!(shared, (Ok(LogIndex(1)), Ok(LogIndex(1)))));
+        assert!(matches!(rounds.join().now_or_never(), Some(Ok(LogIndex(2)))));
+        assert!(matches!(rounds.join().now_or_never(), Some(Ok(LogIndex(3)))));
     }
 }

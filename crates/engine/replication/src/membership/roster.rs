@@ -81,7 +81,9 @@ impl Roster {
     /// Replaces the membership, and drops the state of former members.
     pub fn set_members(&self, membership: &Membership) {
         let mut inner = self.lock();
-        inner.members = membership.nodes().map(|(id, node)| (*id, node.clone())).collect();
+        if !membership.nodes().eq(&inner.members) {
+            inner.members = membership.nodes().map(|(id, node)| (*id, node.clone())).collect();
+        }
         let RosterState { members, observed_disks, acknowledged, under_repair } = &mut *inner;
         observed_disks.retain(|id, _| members.contains_key(id));
         acknowledged.retain(|id, _| members.contains_key(id));
