@@ -67,9 +67,15 @@ impl ResponseBuilder {
         let own = self.with_original_results(parts, &meta).await.map_err(explain)?;
         let parts = own.as_deref().unwrap_or(parts);
         let past = past_sequences(parts);
-        let past = if past.is_empty() { HashMap::new() } else { self.past_summaries(past).await.map_err(explain)? };
+        // Boxing keeps the rare reads of the history out of the future that every request allocates and copies.
+        let past = if past.is_empty() {
+            HashMap::new()
+        } else {
+            Box::pin(self.past_summaries(past)).await.map_err(explain)?
+        };
         let late = too_late(parts, &past, &meta.orders);
-        let mut ended = if late.is_empty() { Vec::new() } else { self.endings(late).await? }.into_iter().peekable();
+        let mut ended =
+            if late.is_empty() { Vec::new() } else { Box::pin(self.endings(late)).await? }.into_iter().peekable();
         let mut results = ResultWriter::new(&head, meta.commands.len());
         let mut run = self.request_counters.run(meta.by, meta.commands.len());
         let mut cost = meta.commands.len();

@@ -29,9 +29,11 @@ impl Deadline {
 /// and reports the call as cancelled. Without this margin the two timers would race.
 const TRANSPORT_LEAD: Duration = Duration::from_millis(2);
 
+static TIMEOUT_HEADER: http::HeaderName = http::HeaderName::from_static("grpc-timeout");
+
 /// Returns the timeout that the client set on its request, if any.
 pub(super) fn requested_timeout(request: &http::Request<Body>) -> Option<Duration> {
-    let time = grpc_timeout(request.headers().get("grpc-timeout")?.as_bytes())?;
+    let time = grpc_timeout(request.headers().get(&TIMEOUT_HEADER)?.as_bytes())?;
     Some(time.saturating_sub(TRANSPORT_LEAD))
 }
 

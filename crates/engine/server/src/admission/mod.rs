@@ -53,6 +53,10 @@ pub const CLUSTER_METADATA: &str = "counterfoil-cluster-id";
 /// gets the id in its response.
 pub const LEDGER_METADATA: &str = "counterfoil-ledger-id";
 
+// A lookup by string would parse the name for every request.
+static CLUSTER_HEADER: http::HeaderName = http::HeaderName::from_static(CLUSTER_METADATA);
+static LEDGER_HEADER: http::HeaderName = http::HeaderName::from_static(LEDGER_METADATA);
+
 /// The concurrency permits of a call, if it needs any.
 type CallPermits = Option<Permits>;
 
@@ -146,7 +150,7 @@ where
         Box::pin(async move {
             let _in_use = request.extensions().get::<Link>().map(|link| link.activity.begin());
             // A client that sends the ledger id does not need it in the response.
-            let id = if request.headers().contains_key(LEDGER_METADATA) { None } else { gate.ledger.header() };
+            let id = if request.headers().contains_key(&LEDGER_HEADER) { None } else { gate.ledger.header() };
             let AdmissionOutcome { admission, counted, audited, span, pause } = gate.admit(&mut request).await;
             let mut response = match admission {
                 Err(status) => status.into_http(),
@@ -175,7 +179,7 @@ where
                 audited.end(&response);
             }
             if let Some(id) = id {
-                response.headers_mut().insert(LEDGER_METADATA, id);
+                response.headers_mut().insert(&LEDGER_HEADER, id);
             }
             // Delay a quota error, so that a client that retries immediately cannot overload the node. The call has
             // already released its permits.
@@ -339,10 +343,10 @@ impl Gate {
 
     /// Refuses requests that are addressed to another cluster or ledger.
     fn check_cluster_and_ledger(&self, headers: &http::HeaderMap) -> Result<(), ApiError> {
-        if headers.get(LEDGER_METADATA).is_some_and(|theirs| self.ledger.is_other(theirs)) {
+        if headers.get(&LEDGER_HEADER).is_some_and(|theirs| self.ledger.is_other(theirs)) {
             return Err(ApiError::WrongLedger);
         }
-        let Some(theirs) = headers.get(CLUSTER_METADATA) else { return Ok(()) };
+        let Some(theirs) = headers.get(&CLUSTER_HEADER) else { return Ok(()) };
         if theirs.as_bytes().eq_ignore_ascii_case(self.cluster.as_bytes()) {
             return Ok(());
         }

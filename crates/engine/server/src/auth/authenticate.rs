@@ -20,7 +20,6 @@ use crate::trace::{OpenSpan, SpanContext};
 use counterfoil_core::event::Right;
 use counterfoil_core::types::{AccountId, CommandId, Over, PlantId, PrincipalId, PrincipalName, Role};
 use counterfoil_net::Peer;
-use counterfoil_proto::gateway::TICKET_METADATA;
 use counterfoil_proto::keys::TOKEN_PREFIX;
 use counterfoil_replication::{AccessPolicy, Principals};
 
@@ -108,7 +107,7 @@ impl Caller {
                 return Err(ApiError::Unauthenticated(TLS_REQUIRED));
             }
             Some(by_token(token, principals)?)
-        } else if let Some(ticket) = headers.get(TICKET_METADATA) {
+        } else if let Some(ticket) = headers.get(&ticket::TICKET_HEADER) {
             if identity.is_none() {
                 return Err(ApiError::Unauthenticated(TLS_REQUIRED));
             }

@@ -23,7 +23,7 @@ pub async fn authorized_read<T: Authorize, M, F: Future<Output = Result<M, ApiEr
     let (caller, req) = (Caller::of(&request)?, request.into_inner());
     let permission = req.required_permission();
     let read = read(req, caller.clone());
-    Ok(Response::new(freshness.serve_read(&caller, permission, read).await?))
+    Ok(Response::new(freshness.serve_read(&caller, permission, std::pin::pin!(read)).await?))
 }
 
 /// A request that has passed authorization. Use this type only for RPCs that the admission layer starts after the node

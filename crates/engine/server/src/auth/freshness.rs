@@ -121,7 +121,7 @@ impl Freshness {
 
     /// Runs `read` if the caller has `permission`, and returns its outcome if the caller still has it afterwards.
     /// `read` must also redact the response. If the caller has lost the permission, an error from `read` is withheld
-    /// too, because errors reveal state.
+    /// too, because errors reveal state. Pin `read` in place: a future that is passed by value is stored twice.
     ///
     /// # Errors
     /// Returns the error of `read`, a denial, or a retryable error if the node cannot confirm a denial.
@@ -129,7 +129,7 @@ impl Freshness {
         &self,
         caller: &Caller,
         permission: Permission,
-        read: impl Future<Output = Result<M, ApiError>>,
+        read: impl Future<Output = Result<M, ApiError>> + Unpin,
     ) -> Result<M, ApiError> {
         self.authorize(CatchUp::Never, caller, permission).await?;
         let outcome = read.await;

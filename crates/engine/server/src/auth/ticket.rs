@@ -25,6 +25,8 @@ const CLOCK_SKEW_MAX: Duration = Duration::from_secs(60);
 /// The BLAKE3 key derivation context. If it changes, nodes of different builds refuse each other's tickets.
 const KEY_CONTEXT: &str = "counterfoil stream ticket v1";
 
+pub(super) static TICKET_HEADER: http::HeaderName = http::HeaderName::from_static(TICKET_METADATA);
+
 const TICKET_INVALID: ApiError =
     ApiError::Unauthenticated("the stream ticket is invalid or has expired, or its token is no longer valid");
 
@@ -39,7 +41,7 @@ pub fn issue(headers: &http::HeaderMap, principals: &Principals) -> Option<Strea
 
 /// Checks that a request with a ticket came through the gateway and opens a read-only stream.
 pub(crate) fn check_scope<B>(request: &http::Request<B>, (_, purpose, kind): &Rpc) -> Result<(), ApiError> {
-    if !request.headers().contains_key(TICKET_METADATA) {
+    if !request.headers().contains_key(&TICKET_HEADER) {
         return Ok(());
     }
     let is_allowed = request.extensions().get::<TicketAllowed>().is_some();

@@ -40,8 +40,10 @@ impl Queries {
         let find = move |ledger: &Ledger| {
             ledger.account(account)?;
             let all: Vec<&Balance> = ledger.balances(account).collect();
-            let (listed, token) =
-                page.map_or_else(|| (all.clone(), String::new()), |page| page.slice(all.iter().copied()));
+            let (listed, token) = match page {
+                Some(page) => page.slice(all.into_iter()),
+                None => (all, String::new()),
+            };
             let with_lots = is_past && ledger.plants().any(|plant| plant.locations.contains(&account));
             let current = |balance: &Balance| {
                 let is_tracked = with_lots && ledger.item(balance.asset).is_some_and(|item| item.lot_tracked);

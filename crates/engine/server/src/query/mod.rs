@@ -29,6 +29,7 @@ pub use paging::{Cursor, PageQuery};
 pub(crate) use production::{Content, OrderHistory, ProductFilter, Source, components, is_exhausted, name_of};
 pub(crate) use trail::PostingChain;
 
+use std::pin::pin;
 use std::sync::Arc;
 
 use tokio::sync::Semaphore;
@@ -135,7 +136,7 @@ macro_rules! implement_service {
                 let req = request.into_inner();
                 let permission = self.0.authorize(&req, &caller).await?;
                 let read = async { redacted(run_query!($rpc, &self.0, req, caller.clone()).await?, &caller) };
-                Ok(Response::new(self.0.freshness.serve_read(&caller, permission, read).await?))
+                Ok(Response::new(self.0.freshness.serve_read(&caller, permission, pin!(read)).await?))
             }
         )*}
     };

@@ -22,12 +22,13 @@ pub use lane::Lane;
 
 use std::collections::VecDeque;
 use std::future::Future;
-use std::pin::Pin;
+use std::pin::{Pin, pin};
 use std::sync::Arc;
 use std::task::{Context, Poll, ready};
 use std::time::Duration;
 
 use tokio::sync::{mpsc, oneshot, watch};
+use tokio::time::{Sleep, sleep};
 
 use self::batching::{Batcher, Request, Shares};
 use self::delayed::Intake;
@@ -278,8 +279,9 @@ enum Wake {
 impl SequencerTask {
     /// Runs until every [`Sequencer`] is dropped.
     pub async fn run(mut self) {
+        let mut timer = pin!(sleep(DEADLINE_CHECK_INTERVAL));
         loop {
-            match self.wake().await {
+            match self.wake(timer.as_mut()).await {
                 Wake::Settled(outcome) => {
                     if let Some(flight) = self.in_flight.pop_front() {
                         self.broken |= outcome.is_err() && flight.ticket.run == self.ticket.run;
@@ -292,15 +294,22 @@ impl SequencerTask {
                 Wake::Leadership => self.check_leadership(),
                 Wake::Request(Some(request)) => self.batcher.push(request),
                 Wake::Request(None) => break,
-                Wake::Deadline => self.tick_if_due(),
+                Wake::Deadline => {
+                    timer.as_mut().reset(Instant::now() + DEADLINE_CHECK_INTERVAL);
+                    self.tick_if_due();
+                }
             }
             self.fill_window();
         }
         self.batcher.refuse_unproposed(&ApiError::ShuttingDown);
     }
 
-    async fn wake(&mut self) -> Wake {
-        let idle_until = self.next_check();
+    async fn wake(&mut self, mut timer: Pin<&mut Sleep>) -> Wake {
+        // The timer always fires within the interval, so most requests need not register it again.
+        let delay = self.next_check();
+        if delay < DEADLINE_CHECK_INTERVAL {
+            timer.as_mut().reset(Instant::now() + delay);
+        }
         let settled = async {
             match self.in_flight.front_mut() {
                 Some(flight) => (&mut flight.pending).await,
@@ -312,7 +321,7 @@ impl SequencerTask {
             outcome = settled => Wake::Settled(outcome.map_err(ApiError::from).and_then(not_void)),
             Ok(()) = self.leadership.changed() => Wake::Leadership,
             request = self.queue.recv() => Wake::Request(request),
-            () = tokio::time::sleep(idle_until) => Wake::Deadline,
+            () = timer => Wake::Deadline,
         }
     }
 
