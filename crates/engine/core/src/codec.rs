@@ -65,6 +65,7 @@ impl<'a> Reader<'a> {
     }
 
     /// Reads the next `count` bytes. `what` names the value in the error.
+    #[inline]
     pub fn take(&mut self, count: usize, what: &'static str) -> Result<&'a [u8], DecodeError> {
         if self.rest.len() < count {
             return Err(DecodeError::Truncated(what));
@@ -75,6 +76,7 @@ impl<'a> Reader<'a> {
     }
 
     /// Fails if any input remains unread.
+    #[inline]
     pub fn finish(self) -> Result<(), DecodeError> {
         match self.rest.len() {
             0 => Ok(()),

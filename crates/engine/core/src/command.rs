@@ -309,6 +309,7 @@ impl Command {
 
     /// Returns the idempotency key, which makes the command take effect once no matter how often it is retried.
     #[must_use]
+    #[inline]
     pub fn key(&self) -> CommandKey {
         let (scope, account) = self.body.key_space();
         CommandKey { scope, account, id: self.id }
@@ -317,6 +318,7 @@ impl Command {
     /// Returns the lowest level that supports this command. A command above the state's level must never enter the log,
     /// because nodes that do not support it could no longer read the log.
     #[must_use]
+    #[inline]
     pub fn since(&self) -> u32 {
         let level = self.body.since();
         match &self.annotations {

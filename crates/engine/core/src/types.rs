@@ -83,6 +83,7 @@ newtype! {
 impl Sequence {
     /// Returns the sequence `count` events later.
     #[must_use]
+    #[inline]
     pub const fn plus(self, count: u64) -> Self {
         Self(self.0 + count)
     }

@@ -173,6 +173,7 @@ pub fn take_turns(turns: Rc<dyn Turns>) {
 
 /// Returns the current thread's scheduler handle, if it is a simulated thread.
 #[must_use]
+#[inline]
 pub fn turns() -> Option<Rc<dyn Turns>> {
     TURNS.with(|cell| cell.borrow().clone())
 }

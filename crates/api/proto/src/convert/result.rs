@@ -67,6 +67,7 @@ pub fn id_reused(given: &[u8], sequence: Sequence) -> pb::CommandResult {
     }
 }
 
+#[inline]
 fn order(order: &OrderSummary) -> pb::OrderResult {
     pb::OrderResult {
         order_id: order.order.0,
@@ -81,6 +82,7 @@ fn order(order: &OrderSummary) -> pb::OrderResult {
     }
 }
 
+#[inline]
 fn balance(left: &BalanceLeft) -> pb::BalanceLeft {
     let blocked = i64::try_from(left.blocked.0).unwrap_or(i64::MAX);
     pb::BalanceLeft {
@@ -251,6 +253,7 @@ fn write_bytes(tag: u32, bytes: &[u8], out: &mut impl BufMut) {
 }
 
 /// Writes a non-negative integer field of any type. Zero is omitted.
+#[inline]
 fn write_number(tag: u32, number: u64, out: &mut impl BufMut) {
     if number != 0 {
         uint64::encode(tag, &number, out);

@@ -26,6 +26,7 @@ pub struct DenseOutput<'a> {
 
 impl<'a> DenseOutput<'a> {
     /// Creates an output that appends to `bytes`.
+    #[inline]
     pub fn at_end_of(bytes: &'a mut Vec<u8>) -> Self {
         let len = bytes.len();
         Self { bytes, len }
@@ -39,6 +40,7 @@ impl<'a> DenseOutput<'a> {
 }
 
 impl Drop for DenseOutput<'_> {
+    #[inline]
     fn drop(&mut self) {
         self.bytes.truncate(self.len);
     }

@@ -89,6 +89,7 @@ impl Effects {
     /// # Panics
     /// Panics if the index is out of range.
     #[must_use]
+    #[inline]
     pub fn record(&self, index: usize) -> RecordView<'_> {
         let record = &self.starts[index];
         let next = self.starts.get(index + 1);
@@ -129,6 +130,7 @@ impl Effects {
 
     /// Returns the record whose first event has this sequence, if any.
     #[must_use]
+    #[inline]
     pub fn record_starting_at(&self, sequence: Sequence) -> Option<RecordView<'_>> {
         let index = self.starts.binary_search_by_key(&sequence, |record| record.sequence).ok()?;
         Some(self.record(index))

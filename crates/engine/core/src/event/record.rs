@@ -170,6 +170,7 @@ impl<'a> RecordView<'a> {
 
     /// Returns the sequence of the last event.
     #[must_use]
+    #[inline]
     pub fn last_sequence(&self) -> Sequence {
         Sequence(self.sequence.0 + self.event_count() - 1)
     }
@@ -202,6 +203,7 @@ impl<'a> RecordView<'a> {
 
     /// Returns the annotations of the record's command. A rejected command's record has none.
     #[must_use]
+    #[inline]
     pub fn annotations(&self) -> Option<&'a Annotations> {
         match &self.events.last()?.body {
             EventBody::Annotated(annotations) => Some(annotations),
