@@ -170,8 +170,6 @@ def check_import(page: "Page", url: str, tabs: Tabs) -> None:
 
 
 def check_access_control(cluster: Cluster, tabs: Tabs, pictures: Pictures) -> None:
-    for role in ("operator", "trader", "planner"):
-        cluster.ctl("access", "grant", ADMINISTRATOR, role, "--everything")
     fill(cluster)
     for over in (("--account", str(ANN)), ("--market", "AAPL/USD")):
         cluster.ctl("access", "grant", "ann", "trader", *over)

@@ -21,7 +21,7 @@ from typing import TYPE_CHECKING
 
 sys.path.append(str(Path(__file__).resolve().parents[1] / "launcher"))
 from browser import main
-from cluster import ADMINISTRATOR, NODES, Cluster
+from cluster import NODES, Cluster
 from ports import free_port
 from sample import ANN, BOB, ledger
 from tabs import Tabs, shows
@@ -58,8 +58,6 @@ def place_order(page: "Page", node: str, token: str) -> None:
 
 def check(cluster: Cluster, tabs: Tabs, listed: str, unlisted: str) -> None:
     leader = cluster.leader()
-    for role in ("operator", "trader", "planner"):
-        cluster.ctl("access", "grant", ADMINISTRATOR, role, "--everything")
     cluster.submit(1, *ledger())
     for over in (("--account", str(ANN)), ("--market", "AAPL/USD")):
         cluster.ctl("access", "grant", "ann", "trader", *over)
