@@ -21,18 +21,32 @@ task_advisories() {
   cargo deny check advisories
 }
 
+# The gate runs the reference model in full.
 ## Runs the ledger's property tests with 10,000 cases.
-task_properties-ledger() { PROPTEST_CASES=10000 cargo_test '' --test ledger --; }
+task_properties-ledger() { PROPTEST_CASES=10000 cargo_test '' --test ledger -- --skip against_model::; }
 
-## Runs the unit tests with more power cuts, corruptions and fuzzed inputs.
-task_properties-units() { PROPTEST_CASES=10000 COUNTERFOIL_FUZZ_CASES=20000 cargo_test '' --lib --; }
+# Prints a test filter for each module whose unit tests read a case count.
+scalable_modules() {
+  grep -rlE --include '*.rs' 'proptest::|\bscale::|COUNTERFOIL_FUZZ_CASES' src crates/*/*/src |
+    sed -E 's|.*src/||; s|(/mod)?\.rs$|::|; s|/|::|g' | sort -u
+}
+
+## Runs the randomised unit tests with more power cuts, corruptions and fuzzed inputs.
+task_properties-units() {
+  local modules module failed=''
+  modules=$(scalable_modules)
+  for module in $modules; do
+    (PROPTEST_CASES=10000 COUNTERFOIL_FUZZ_CASES=20000 cargo_test "$module" --lib --) || failed+=" $module"
+  done
+  [ -z "$failed" ] || fail "tests failed in$failed"
+}
 
 ## Compares matching with two independent order books.
-task_oracles() { cargo_test '' --package counterfoil-oracles --; }
+task_oracles() { cargo_test '' --workspace --test order_books --; }
 
 ## Kills the store 300 times, and injects disk faults at 40 positions.
 task_storage() {
-  COUNTERFOIL_KILLS=300 cargo_test a_killed_process --tests --
+  COUNTERFOIL_KILLS=300 cargo_test a_killed_process --lib --test crash --
   COUNTERFOIL_FAULT_POSITIONS=40 cargo_test tests::faults --lib --
 }
 
@@ -161,7 +175,7 @@ task_installs-packages() {
 ## Installs from Git and from the packaged crates, and builds a Rust client program.
 task_installs-source() {
   build_debug
-  packaging/check-install --profile "${INSTALL_PROFILE:-dev}" "$binary" git crate client
+  CARGO_INCREMENTAL=0 packaging/check-install --profile "${INSTALL_PROFILE:-dev}" "$binary" git crate client
 }
 
 ## Packages the static binary with profile-guided optimisation, and trades with it.
