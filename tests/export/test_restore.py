@@ -315,8 +315,8 @@ def test_an_idle_export_continues_from_a_reloaded_dump(cluster, fork, postgres, 
     assert "another exporter has moved the cursor" in exporter.log()
 
 
-def open_watch(cluster, query, headers):
-    request = urllib.request.Request(f"{cluster.url(1)}/v1/EventService/Watch?{query}", headers=headers)
+def open_watch(cluster, query, headers, method="EventService/Watch"):
+    request = urllib.request.Request(f"{cluster.url(1)}/v1/{method}?{query}", headers=headers)
     return urllib.request.build_opener(urllib.request.ProxyHandler({})).open(request, timeout=WAIT_SECONDS)
 
 
@@ -333,14 +333,14 @@ def test_an_event_id_resumes_only_if_the_restore_kept_its_event(cluster, fork):
 
     kept = str(fork)
     discarded = str(pay(cluster, "ann", "900"))
-    for reader in readers(kept):
-        assert first_ids(2, reader) == [kept, discarded]
-    for cause in (f"forked the ledger after sequence {fork};", "discarded by a restore"):
+    assert first_ids(2, readers(kept)[2]) == [kept, discarded]
+    for _ in range(2):
         restore_to(cluster, fork)
         number = str(pay(cluster, "ann", "7"))
         restored = first_ids(2, readers(kept)[0])[1]
         end = str(pay(cluster, "ann", "8"))
-        end_id = f"{end}-{restored.split('-')[1]}"
+        end_id = first_ids(2, readers(restored)[0])[1]
+        assert end_id.startswith(f"{end}-")
         parameter, header, event_source = readers(restored)
         assert first_ids(2, parameter) == first_ids(2, header) == [restored, end_id]
         assert first_ids(3, event_source) == [restored, end, end_id]
@@ -348,7 +348,7 @@ def test_an_event_id_resumes_only_if_the_restore_kept_its_event(cluster, fork):
         for reader in readers(discarded):
             with pytest.raises(urllib.error.HTTPError, match="400") as refusal:
                 open_watch(cluster, *reader)
-            assert cause in json.load(refusal.value)["message"]
+            assert f"forked the ledger after sequence {fork};" in json.load(refusal.value)["message"]
         discarded = restored
 
 
@@ -413,3 +413,36 @@ def test_a_fix_session_follows_a_restore_unless_it_discarded_a_report(cluster):
     restore_to(cluster, fork)
     with drop_copy(cluster) as receive:
         assert f"discarded the events after sequence {fork}," in receive(58)
+
+
+def test_readers_without_records_detect_a_start_from_old_data(cluster, tmp_path):
+    def restart_and_grow():
+        cluster.start()
+        cluster.leader()
+        cluster.submit(1, {"newOrder": {"accountId": BOB, "marketId": 1, "side": "BUY", "quantity": 1, "limitPrice": 100}})
+
+    def trade_ids(last, count):
+        with open_watch(cluster, f"marketId=1&lastEventId={last}", {}, "MarketDataService/StreamTrades") as stream:
+            ids = (line[3:].decode().strip() for line in stream if line.startswith(b"id:"))
+            return [next(ids) for _ in range(count)]
+
+    prepare(cluster)
+    copied = last_sequence(cluster)
+    data = cluster.directory / "node-1"
+    cluster.stop()
+    shutil.copytree(data, tmp_path / "copy")
+    restart_and_grow()
+    [at_start] = trade_ids("", 1)
+    [_, after_progress] = trade_ids(copied, 2)
+    with drop_copy(cluster) as receive:
+        assert receive(35) == "A"
+    cluster.stop()
+    shutil.rmtree(data)
+    (tmp_path / "copy").rename(data)
+    restart_and_grow()
+    for last in (at_start, after_progress):
+        with pytest.raises(urllib.error.HTTPError) as refusal:
+            trade_ids(last, 1)
+        assert b"TIMELINE_DIVERGED" in refusal.value.read()
+    with drop_copy(cluster) as receive:
+        assert "started from old data" in receive(58)

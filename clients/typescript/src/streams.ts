@@ -42,17 +42,16 @@ export class Subscriber {
           for await (const message of this.#subscribe(path, params, timeline, attempt, retry.signal)) {
             let data: unknown;
             if (message.open) {
-              if (message.open.timeline !== timeline?.split("@")[0]) timeline = message.open.timeline ?? timeline;
-              if (timeline) options.onTimeline?.(timeline);
               data = await cursor.open(message);
               retry.stopDeadline();
             } else if (message.data) {
               data = cursor.advance(decode(output, message.data), message);
-              if (timeline && name === "Watch") {
-                timeline = withLastRecord(timeline, data as Streams["Watch"]["response"]);
-                options.onTimeline?.(timeline);
-              }
               retry.succeeded();
+            }
+            const reported = message.open?.timeline ?? (data as { timeline?: string } | undefined)?.timeline;
+            if (reported) {
+              timeline = reported;
+              options.onTimeline?.(reported);
             }
             if (data) yield data as Streams[Name]["response"];
           }
@@ -133,13 +132,6 @@ export class Subscriber {
       call.cancel();
     }
   }
-}
-
-/** Appends the last received record, by which a node detects that it was started from old data. */
-function withLastRecord(timeline: string, { records }: Streams["Watch"]["response"]): string {
-  const record = records.at(-1);
-  const event = record?.events.at(-1);
-  return record && event ? `${timeline.split("@")[0]}@${event.sequence}-${record.time}` : timeline;
 }
 
 /** Tracks the position of a stream. Both methods return the message to yield, if any. */

@@ -147,10 +147,11 @@ test("a saved position resumes only on its own timeline", async () => {
     };
     const timelines = [];
     await read({ onTimeline: (timeline) => timelines.push(timeline) });
-    const [timeline] = timelines;
+    assert.match(timelines.at(-1), /@/);
+    const [timeline] = timelines[0].split("@");
     assert.ok(timeline && (await read({ timeline })));
     assert.ok(await read({ timeline: timelines.at(-1) }));
-    if (name === "Watch") await assert.rejects(read({ timeline: `${timeline}@1-1` }), { message: /old data/ });
+    await assert.rejects(read({ timeline: `${timeline}@1-1` }), { message: /old data/ });
     const refusal = { reason: "TIMELINE_DIVERGED", message: /forked the ledger after sequence 3;/, isRetryable: false };
     await assert.rejects(read({ timeline: `${timeline}.3-ab` }), refusal);
   }

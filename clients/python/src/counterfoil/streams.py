@@ -45,14 +45,7 @@ class StreamTimeline:
 
     def receive(self, metadata: Iterable[tuple[str, str]]) -> None:
         """Adopts the timeline of a stream that a node has accepted. Nodes before version 0.3.0 report none."""
-        text = next((value for key, value in metadata if key == _TIMELINE_METADATA), self.text)
-        if text != self.text.partition("@")[0]:
-            self.text = text
-
-    def mark(self, record: Any) -> None:
-        """Appends the last received record, by which a node detects that it was started from old data."""
-        if self.text and record.events:
-            self.text = f"{self.text.partition('@')[0]}@{record.events[-1].sequence}-{record.time}"
+        self.text = next((value for key, value in metadata if key == _TIMELINE_METADATA), self.text)
 
 
 async def _connect(core: Core) -> tuple[Node, Any]:
@@ -95,6 +88,7 @@ async def responses(
             await core.ledger.read_id(call)
             async for response in call:
                 failing_since, backoff = None, Backoff()
+                timeline.text = getattr(response, "timeline", "") or timeline.text
                 yield response
                 fork.check()
             refusal = Refusal(grpc.StatusCode.UNAVAILABLE, "the node ended the stream")
@@ -146,8 +140,6 @@ async def records(
     async for response in responses(core, core.stubs.event.Watch, next_request, timeline):
         resume = response.through_sequence + 1
         whole = list(response.records)
-        if whole:
-            timeline.mark(whole[-1])
         if begun is not None and whole and whole[0].position == begun.position:
             begun.events.extend(whole[0].events)
             begun.continues = whole[0].continues

@@ -31,6 +31,11 @@ pub trait Subscription: Clone {
         None
     }
 
+    /// Returns a message's timeline, which is empty if it has none.
+    fn timeline(_message: &Self::Message) -> &str {
+        ""
+    }
+
     /// Returns the RPC and the encoded request, so that the client can check that the node supports its fields.
     fn encoded(&self) -> Option<(Rpc, Bytes)> {
         None
@@ -60,6 +65,10 @@ macro_rules! subscriptions {
             $(
                 fn start_sequence(&mut self) -> Option<&mut u64> {
                     Some(&mut self.$start)
+                }
+
+                fn timeline(message: &Self::Message) -> &str {
+                    &message.timeline
                 }
             )?
         }
@@ -128,6 +137,7 @@ impl<S: Subscription> Feed<S> {
             let refusal = match stream.message().await {
                 Ok(Some(message)) => {
                     self.request.resume_after(&message);
+                    self.timeline.adopt(S::timeline(&message));
                     return Ok(message);
                 }
                 Ok(None) => None,

@@ -69,17 +69,13 @@ impl StreamTimeline {
 
     /// Adopts the timeline of a stream that a node has accepted. Nodes before version 0.3.0 report none.
     pub fn receive<T>(&mut self, response: &Response<T>) {
-        if let Some(text) = response.metadata().get(TIMELINE_METADATA).and_then(|text| text.to_str().ok())
-            && self.0.split('@').next() != Some(text)
-        {
-            text.clone_into(&mut self.0);
-        }
+        self.adopt(response.metadata().get(TIMELINE_METADATA).and_then(|text| text.to_str().ok()).unwrap_or_default());
     }
 
-    /// Appends the last received record, by which a node detects that it was started from old data.
-    pub fn mark(&mut self, sequence: u64, time: u64) {
-        if let Some(timeline) = self.0.split('@').next().filter(|timeline| !timeline.is_empty()) {
-            self.0 = format!("{timeline}@{sequence}-{time}");
+    /// Adopts the timeline of a message, if it has one.
+    pub fn adopt(&mut self, text: &str) {
+        if !text.is_empty() {
+            text.clone_into(&mut self.0);
         }
     }
 }

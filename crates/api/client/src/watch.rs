@@ -44,6 +44,25 @@ impl Watch {
         &self.timeline.0
     }
 
+    /// Opens the stream unless it is open, so that a node checks the position. [`Self::next`] does this too.
+    ///
+    /// # Errors
+    /// Returns the same errors as [`Self::next`].
+    pub async fn connect(&mut self) -> Result<(), ClientError> {
+        if self.from_sequence == 0 {
+            // Choose the start sequence on the client. If the node chose it and the stream broke before its first
+            // message, the client would not know where to resume, and events would be lost.
+            self.from_sequence = self.client.next_sequence().await?;
+            self.timeline = StreamTimeline::default();
+        }
+        if self.stream.is_none() {
+            let (endpoint, response) = self.open().await?;
+            self.timeline.receive(&response);
+            self.stream = Some((endpoint, self.client.metadata.receive(response)));
+        }
+        Ok(())
+    }
+
     /// Waits, without a timeout, for the next complete records or for a progress update in `through_sequence`. This
     /// method is cancel safe.
     ///
@@ -53,26 +72,12 @@ impl Watch {
     pub async fn next(&mut self) -> Result<api::WatchResponse, ClientError> {
         let mut reconnect = Reconnect::new();
         loop {
-            if self.from_sequence == 0 {
-                // Choose the start sequence on the client. If the node chose it and the stream broke before its first
-                // message, the client would not know where to resume, and events would be lost.
-                self.from_sequence = self.client.next_sequence().await?;
-                self.timeline = StreamTimeline::default();
-            }
-            if self.stream.is_none() {
-                let (endpoint, response) = self.open().await?;
-                self.timeline.receive(&response);
-                self.stream = Some((endpoint, self.client.metadata.receive(response)));
-            }
+            self.connect().await?;
             let Some((endpoint, stream)) = &mut self.stream else { continue };
             let refusal = match stream.message().await {
                 Ok(Some(response)) => {
                     self.from_sequence = response.through_sequence.saturating_add(1);
-                    if let Some(record) = response.records.last()
-                        && let Some(event) = record.events.last()
-                    {
-                        self.timeline.mark(event.sequence, record.time);
-                    }
+                    self.timeline.adopt(&response.timeline);
                     return Ok(reassemble(&mut self.partial, response));
                 }
                 Ok(None) => None,

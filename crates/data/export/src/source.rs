@@ -471,7 +471,7 @@ mod tests {
         for (through_sequence, id, is_accepted) in
             [(8, "a", true), (8, "c", true), (9, "c", true), (9, "", true), (9, "a", false), (9, "b", false)]
         {
-            let message = api::WatchResponse { records: Vec::new(), through_sequence, timeline_id: id.into() };
+            let message = api::WatchResponse { through_sequence, timeline_id: id.into(), ..Default::default() };
             assert_eq!(check_timeline(&cursor, &message).is_ok(), is_accepted, "{message:?}");
         }
     }

@@ -4,8 +4,8 @@
 //! the timeline's ancestors, as `ID.FORK-ID.FORK-ID`, so that a ledger that never had the reader's timeline can still
 //! find the fork point. A single id is valid too.
 //!
-//! A start from old copies of the data directories creates no timeline. To detect it, a reader of `Watch` appends
-//! `@SEQUENCE-TIME` of the last record that it received.
+//! A start from old copies of the data directories creates no timeline. To detect it, the text ends with
+//! `@SEQUENCE-TIME` of the last record that the stream scanned.
 
 use std::time::Duration;
 
@@ -16,6 +16,7 @@ use crate::errors::ApiError;
 use crate::history::{History, HistoryReader};
 use crate::progress::first_event;
 use crate::reads::Reads;
+use counterfoil_core::Record;
 use counterfoil_core::types::Sequence;
 use counterfoil_proto::convert::{Invalid, Reason};
 use counterfoil_proto::v1 as pb;
@@ -29,7 +30,7 @@ const LISTED_MAX: usize = 32;
 /// The time for which a stream waits for the archive to supply the reader's last record.
 const ARCHIVE_TIMEOUT: Duration = Duration::from_secs(1);
 
-/// The last record that a reader received.
+/// The last record that a stream scanned, whether or not its reader received it.
 #[derive(Debug, Clone, Copy)]
 pub struct LastRecord {
     sequence: u64,
@@ -37,6 +38,15 @@ pub struct LastRecord {
 }
 
 impl LastRecord {
+    pub fn of(record: &Record) -> Self {
+        Self { sequence: record.view().last_sequence().0, time: record.stamp.time.0 }
+    }
+
+    async fn read(history: &History, event: u64) -> Result<Option<Self>, ApiError> {
+        let read = move |reader: &HistoryReader| reader.records(Sequence(event), 1, 1);
+        Ok(history.read_within(ARCHIVE_TIMEOUT, read).await?.first().map(Self::of))
+    }
+
     fn parse(text: &str) -> Option<Self> {
         let (sequence, time) = text.split_once('-')?;
         Some(Self { sequence: sequence.parse().ok().filter(|sequence: &u64| *sequence > 0)?, time: time.parse().ok()? })
@@ -55,16 +65,38 @@ impl LastRecord {
     }
 
     /// Checks that the ledger has this record. A lost or unavailable record passes, because the stream starts after it.
-    pub async fn check(self, reads: &Reads, history: &History) -> Result<(), ApiError> {
+    async fn check(self, reads: &Reads, history: &History) -> Result<(), ApiError> {
         first_event(reads, Sequence(self.sequence.saturating_add(1)), "from_sequence").await?;
-        let read = move |reader: &HistoryReader| reader.records(Sequence(self.sequence), 1, 1);
-        match history.read_within(ARCHIVE_TIMEOUT, read).await {
-            Ok(records) if records.first().is_some_and(|record| record.stamp.time.0 != self.time) => {
+        match Self::read(history, self.sequence).await {
+            Ok(Some(found)) if found.time != self.time => {
                 Err(ApiError::TimelineDiverged { position: self.sequence, fork: None })
             }
             Ok(_) | Err(ApiError::HistoryLost(_) | ApiError::ArchiveUnavailable) => Ok(()),
             Err(error) => Err(error),
         }
+    }
+}
+
+/// The position at which a stream starts.
+#[derive(Debug)]
+pub struct StreamStart {
+    pub from: Sequence,
+    timelines: String,
+    last: Option<LastRecord>,
+}
+
+impl StreamStart {
+    /// Returns the text with which a reader resumes once the stream has scanned up to a record.
+    pub fn timeline(&self, scanned: Option<LastRecord>) -> String {
+        match scanned.or(self.last) {
+            Some(LastRecord { sequence, time }) => format!("{}@{sequence}-{time}", self.timelines),
+            None => self.timelines.clone(),
+        }
+    }
+
+    /// Returns the text with which a reader resumes before the first message.
+    pub fn metadata(&self) -> Result<AsciiMetadataValue, ApiError> {
+        self.timeline(None).parse().map_err(|_| ApiError::Faulty)
     }
 }
 
@@ -77,14 +109,16 @@ impl ReaderTimeline {
         Self(metadata.get(TIMELINE_METADATA).filter(|text| !text.is_empty()).cloned())
     }
 
-    /// Checks that a ledger that ends at `end` has the reader's events before `from`, and returns the stream's
-    /// timeline and the record to compare. The node must have caught up, as it has when a stream is admitted.
+    /// Checks that the ledger has the reader's events before `from`. The node must have caught up, as it has when a
+    /// stream is admitted.
     pub async fn check(
         self,
         ancestry: &Ancestry,
-        end: Sequence,
+        reads: &Reads,
+        history: &History,
         from: u64,
-    ) -> Result<(AsciiMetadataValue, Option<LastRecord>), ApiError> {
+    ) -> Result<StreamStart, ApiError> {
+        let end = reads.last();
         let own = ancestry.timelines_at(end).await;
         let mut last = None;
         if let Some(text) = self.0 {
@@ -96,7 +130,16 @@ impl ReaderTimeline {
             last = record.filter(|record| from > 1 && record.is_unchanged(&own, &known));
             check_position(&own, known, from.saturating_sub(1))?;
         }
-        Ok((to_text(&own).parse().map_err(|_| ApiError::Faulty)?, last))
+        let from = first_event(reads, Sequence(from), "from_sequence").await?;
+        if let Some(last) = last {
+            last.check(reads, history).await?;
+        }
+        // A stream that starts at the ledger's end may never send a message. It opens even if this read fails.
+        let position = from.0 - 1;
+        if from > end && position > last.map_or(0, |last| last.sequence) {
+            last = LastRecord::read(history, position).await.ok().flatten().or(last);
+        }
+        Ok(StreamStart { from, timelines: to_text(&own), last })
     }
 }
 

@@ -10,6 +10,7 @@ use tonic::Status;
 use crate::errors::ApiError;
 use crate::feed::Feed;
 use crate::limits::STREAM_MESSAGE_BYTES_MAX;
+use crate::position::{LastRecord, StreamStart};
 use crate::reads::Reads;
 use crate::stream::Resume;
 use counterfoil_core::Record;
@@ -55,6 +56,8 @@ pub struct Progress<T, P> {
     feed: Feed,
     pick: P,
     resume: Resume,
+    start: StreamStart,
+    scanned: Option<LastRecord>,
     last_sent: Instant,
     /// Items that were selected but not yet sent.
     picked: VecDeque<Item<T>>,
@@ -66,24 +69,24 @@ where
     P: Pick<T>,
 {
     /// Creates a stream of the items that `pick` selects from the records of `feed`.
-    pub fn new(feed: Feed, pick: P) -> Self {
+    pub fn new(feed: Feed, start: StreamStart, pick: P) -> Self {
         let resume = Resume::default();
         resume.set(feed.position());
-        Self { feed, pick, resume, last_sent: Instant::now(), picked: VecDeque::new() }
+        Self { feed, pick, resume, start, scanned: None, last_sent: Instant::now(), picked: VecDeque::new() }
     }
 
-    /// Returns the response stream and its resume position. `response` builds each response from the items and the last
-    /// scanned sequence.
+    /// Returns the response stream and its resume position. `response` builds each response from the items, the last
+    /// scanned sequence and its timeline.
     pub fn responses<A: Send + 'static>(
         self,
-        response: impl Fn(Vec<T>, Sequence) -> A + Send + 'static,
+        response: impl Fn(Vec<T>, Sequence, String) -> A + Send + 'static,
     ) -> (impl Stream<Item = Result<A, Status>> + Send + 'static, Resume) {
         let resume = self.resume.clone();
         let responses = futures::stream::unfold((Some(self), response), async |(progress, response)| {
             let mut progress = progress?;
             match progress.next().await {
                 Ok((items, through)) => {
-                    let item = response(items, through);
+                    let item = response(items, through, progress.start.timeline(progress.scanned));
                     Some((Ok(item), (Some(progress), response)))
                 }
                 Err(api_error) => Some((Err(api_error.into()), (None, response))),
@@ -105,6 +108,7 @@ where
                     Err(_) => break,
                 }
             };
+            self.scanned = records.last().map(LastRecord::of);
             self.pick.pick(records, &mut self.picked).await?;
             if self.last_sent.elapsed() >= PROGRESS_INTERVAL {
                 break;

@@ -16,8 +16,8 @@ use crate::feed::Feed;
 use crate::filter::{Filter, filter};
 use crate::history::History;
 use crate::limits::{STREAM_MESSAGE_BYTES_MAX, ServerConfig, TIMELINES_MAX};
-use crate::position::ReaderTimeline;
-use crate::progress::{Item, Pick, Progress, first_event};
+use crate::position::{ReaderTimeline, StreamStart};
+use crate::progress::{Item, Pick, Progress};
 use crate::reads::Reads;
 use crate::stream::ResponseStream;
 use counterfoil_core::Record;
@@ -63,20 +63,19 @@ impl Events {
         Ok(pb::GetAncestryResponse { shared_sequence: shared_sequence(&timelines, end, &request.known), timelines })
     }
 
-    async fn records(
+    fn records(
         &self,
         mut call: Authorized<pb::WatchRequest>,
+        start: StreamStart,
     ) -> Result<ResponseStream<pb::WatchResponse>, ApiError> {
         let filter = filter(call.req.filter.take())?;
-        let from = first_event(&self.reads, Sequence(call.req.from_sequence), "from_sequence").await?;
+        let from = start.from;
         let feed = Feed::new(self.history.clone(), self.reads.published(), from, self.config.stream_step_bytes);
         let (reads, history, caller) = (self.reads.clone(), self.history.clone(), call.caller.clone());
         let pick = Selection { reads, history, caller, filter, from };
         pick.check_filter()?;
-        let (responses, resume) = Progress::new(feed, pick).responses(|records, through| pb::WatchResponse {
-            records,
-            through_sequence: through.0,
-            timeline_id: String::new(),
+        let (responses, resume) = Progress::new(feed, start, pick).responses(|records, through, timeline| {
+            pb::WatchResponse { records, through_sequence: through.0, timeline_id: String::new(), timeline }
         });
         let ancestry = self.ancestry.clone();
         let responses = responses.and_then(move |response| with_timeline(ancestry.clone(), response));
@@ -110,11 +109,9 @@ impl Events {
     ) -> Result<Response<ResponseStream<pb::WatchResponse>>, Status> {
         let reader = ReaderTimeline::of(request.metadata());
         let call = Authorized::of(request)?;
-        let (timeline, last) = reader.check(&self.ancestry, self.reads.last(), call.req.from_sequence).await?;
-        if let Some(last) = last {
-            Box::pin(last.check(&self.reads, &self.history)).await?;
-        }
-        Ok(self.records(call).await?.into_resumable_response(timeline))
+        let start = Box::pin(reader.check(&self.ancestry, &self.reads, &self.history, call.req.from_sequence)).await?;
+        let timeline = start.metadata()?;
+        Ok(self.records(call, start)?.into_resumable_response(timeline))
     }
 }
 

@@ -1,9 +1,10 @@
-//! The ids of server-sent events: `SEQUENCE`, or `SEQUENCE-TIMELINE` after a restore or a recovery.
+//! The ids of server-sent events: `SEQUENCE`, or `SEQUENCE-TIMELINE` with the text that the stream reported.
 
 use std::borrow::Cow;
 
 use hyper::Request;
 use hyper::header::{ACCEPT, CACHE_CONTROL, HeaderName, HeaderValue};
+use prost::Message as _;
 
 use crate::error::HttpError;
 
@@ -52,7 +53,8 @@ pub enum IdStyle {
     /// In every id. The reader has sent [`PARAMETER`].
     Timelines,
     /// In an id without data after each message. An `EventSource` reconnects with that id, but dispatches no event for
-    /// it, so its program sees only numbers (HTML Standard, 9.2.6).
+    /// it, so its program sees only numbers (HTML Standard, 9.2.6). Only a restored ledger sends that id, because a
+    /// node of version 0.2.0 would refuse it during a rolling upgrade.
     EventSource,
 }
 
@@ -69,6 +71,13 @@ impl IdStyle {
     }
 }
 
+/// The field that the messages of all resumable streams share. Decoding skips their records.
+#[derive(prost::Message)]
+struct ResumableMessage {
+    #[prost(string, tag = "4")]
+    timeline: String,
+}
+
 /// Writes the ids of one stream.
 pub struct IdWriter {
     style: IdStyle,
@@ -79,8 +88,21 @@ pub struct IdWriter {
 impl IdWriter {
     /// `timeline` is the stream's [`TIMELINE_METADATA`].
     pub fn new(style: IdStyle, timeline: &str) -> Self {
-        let timeline = if style == IdStyle::Numbers { "" } else { timeline };
+        let timeline = match style {
+            IdStyle::Timelines => timeline,
+            IdStyle::EventSource if timeline.contains('.') => timeline,
+            IdStyle::EventSource | IdStyle::Numbers => "",
+        };
         Self { style, timeline: timeline.to_owned(), position: 0 }
+    }
+
+    /// Uses the timeline of an encoded message for the next id.
+    pub fn adopt_timeline(&mut self, encoded: &[u8]) {
+        if !self.timeline.is_empty()
+            && let Ok(message) = ResumableMessage::decode(encoded)
+        {
+            self.timeline = message.timeline;
+        }
     }
 
     /// Returns an id without data, for the position after which the stream starts.
@@ -105,28 +127,28 @@ fn parameter<B>(request: &Request<B>) -> Option<Cow<'_, str>> {
     parameters.find(|(name, _)| name == PARAMETER).map(|(_, id)| id)
 }
 
-/// Returns the id of an event in a stream whose [`TIMELINE_METADATA`] is `timeline`: `ID.FORK-ID.FORK-ID`.
 fn format(timeline: &str, sequence: u64) -> String {
-    let mut id = None;
-    // If old timelines are omitted, the oldest listed one also identifies their events.
-    for entry in timeline.rsplit('.') {
-        let fork = entry.split_once('-');
-        id = fork.map(|(_, id)| id);
-        if fork.is_some_and(|(fork, _)| fork.parse().is_ok_and(|fork: u64| fork < sequence)) {
-            break;
-        }
-    }
-    id.map_or_else(|| sequence.to_string(), |id| format!("{sequence}-{id}"))
+    if timeline.is_empty() { sequence.to_string() } else { format!("{sequence}-{timeline}") }
 }
 
 #[cfg(test)]
 mod tests {
+    use counterfoil_proto::v1 as pb;
+
     use super::*;
 
     #[test]
-    fn an_id_names_the_timeline_that_created_the_event() {
-        assert_eq!([5, 6, 8, 9].map(|sequence| format("a.5-b.8-c", sequence)), ["5", "6-b", "8-b", "9-c"]);
-        assert_eq!(["", "a", "5-b.8-c"].map(|timeline| format(timeline, 3)), ["3", "3", "3-b"]);
+    fn an_id_has_the_timeline_of_its_message() {
+        let records = pb::WatchResponse { timeline: "a@6-7".into(), ..Default::default() };
+        let trades = pb::StreamTradesResponse { timeline: "a@6-7".into(), ..Default::default() };
+        for encoded in [prost::Message::encode_to_vec(&records), prost::Message::encode_to_vec(&trades)] {
+            for (style, id) in [(IdStyle::Timelines, "id: 6-a@6-7\n"), (IdStyle::EventSource, "id: 6\n")] {
+                let mut ids = IdWriter::new(style, "a@4-5");
+                ids.adopt_timeline(&encoded);
+                assert_eq!(ids.around(Some(6)), [id, ""]);
+            }
+        }
+        assert_eq!(EventId::parse("6-a@6-7", IdStyle::Timelines).unwrap().timeline.unwrap(), "a@6-7");
         assert!(["-1", "1-", "x"].into_iter().all(|text| EventId::parse(text, IdStyle::Timelines).is_none()));
     }
 
@@ -136,11 +158,9 @@ mod tests {
         let request = request.header(LAST_EVENT_ID, "4").body(()).unwrap();
         assert_eq!(EventId::of(&request).ok().flatten().unwrap().timeline.unwrap(), ORIGINAL);
         let mut ids = IdWriter::new(IdStyle::of(&request), "a.5-b");
-        assert_eq!(ids.start(4), "id: 4\n\n");
-        assert_eq!(ids.around(None), ["", ""]);
-        assert_eq!(ids.around(Some(5)), ["id: 5\n", ""]);
+        assert_eq!(ids.start(4), "id: 4-a.5-b\n\n");
         for sequence in [Some(6), None] {
-            assert_eq!(ids.around(sequence), ["id: 6\n", "id: 6-b\n\n"]);
+            assert_eq!(ids.around(sequence), ["id: 6\n", "id: 6-a.5-b\n\n"]);
         }
         assert_eq!(IdWriter::new(IdStyle::Numbers, "a.5-b").around(Some(6)), ["id: 6\n", ""]);
     }

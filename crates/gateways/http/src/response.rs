@@ -134,6 +134,7 @@ async fn event(
     ids: &mut IdWriter,
     budget: &Budget,
 ) -> Result<Bytes, HttpError> {
+    ids.adopt_timeline(&encoded);
     let (text, id) = read(descriptor, encoded, budget).await?;
     let [before, after] = ids.around(id);
     budget.keep([before.as_bytes(), b"data: ", &text, b"\n\n", after.as_bytes()].concat(), None)

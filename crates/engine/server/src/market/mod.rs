@@ -167,8 +167,9 @@ impl MarketData {
     ) -> Result<Response<ResponseStream<pb::StreamTradesResponse>>, Status> {
         let reader = ReaderTimeline::of(request.metadata());
         let call = Authorized::of(request)?;
-        let (timeline, _) = reader.check(&self.ancestry, self.reads.last(), call.req.from_sequence).await?;
-        Ok(self.trade_stream(call).await?.into_resumable_response(timeline))
+        let start = Box::pin(reader.check(&self.ancestry, &self.reads, &self.history, call.req.from_sequence)).await?;
+        let timeline = start.metadata()?;
+        Ok(self.trade_stream(call, start).await?.into_resumable_response(timeline))
     }
 
     pub(crate) async fn get_statistics(

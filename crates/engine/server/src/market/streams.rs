@@ -12,7 +12,8 @@ use crate::auth::authorized::Authorized;
 use crate::errors::ApiError;
 use crate::feed::Feed;
 use crate::limits::{SCAN_ORDERS_MAX, STREAM_MESSAGE_ITEMS_MAX};
-use crate::progress::{Item, Progress, first_event};
+use crate::position::StreamStart;
+use crate::progress::{Item, Progress};
 use crate::reads::StateRead;
 use crate::stream::{ResponseStream, Resume};
 use counterfoil_core::event::EventBody;
@@ -189,14 +190,15 @@ impl MarketData {
     pub(super) async fn trade_stream(
         &self,
         call: Authorized<pb::StreamTradesRequest>,
+        start: StreamStart,
     ) -> Result<ResponseStream<pb::StreamTradesResponse>, ApiError> {
         let market = request::market_id(call.req.market_id, "market_id")?;
         self.check_market_exists(market).await?;
-        let from = first_event(&self.reads, Sequence(call.req.from_sequence), "from_sequence").await?;
+        let from = start.from;
         let feed = Feed::new(self.history.clone(), self.reads.published(), from, self.config.stream_step_bytes);
         let pick =
             move |record: &Record, items: &mut VecDeque<Item<TradeUpdate>>| pick_trades(record, market, from, items);
-        let (responses, resume) = Progress::new(feed, pick).responses(trades_response);
+        let (responses, resume) = Progress::new(feed, start, pick).responses(trades_response);
         Ok(call.answer(responses).with_read_timeout(self.config.slow_reader_timeout, resume))
     }
 }
@@ -223,8 +225,8 @@ fn pick_trades(record: &Record, market: MarketId, from: Sequence, items: &mut Ve
     }
 }
 
-fn trades_response(updates: Vec<TradeUpdate>, through: Sequence) -> pb::StreamTradesResponse {
-    let mut response = pb::StreamTradesResponse { through_sequence: through.0, ..pb::StreamTradesResponse::default() };
+fn trades_response(updates: Vec<TradeUpdate>, through: Sequence, timeline: String) -> pb::StreamTradesResponse {
+    let mut response = pb::StreamTradesResponse { through_sequence: through.0, timeline, ..Default::default() };
     for update in updates {
         match update {
             TradeUpdate::Trade(trade) => response.trades.push(trade),

@@ -31,6 +31,9 @@ pub struct Cursor {
     /// The last event that version 0.2.0 may have reported, with no timeline in its ExecID.
     #[prost(uint64, tag = "7")]
     pub bare_ids_through: u64,
+    /// The text with which `Watch` resumes; empty if no node has reported one.
+    #[prost(string, tag = "8")]
+    pub stream_timeline: String,
 }
 
 /// The ledger as a logon finds it.
@@ -71,6 +74,12 @@ impl Cursor {
     pub fn id_suffix(&self, sequence: u64) -> Option<&str> {
         let timeline = self.timelines.iter().skip(1).rfind(|timeline| timeline.fork_sequence < sequence)?;
         (sequence > self.bare_ids_through).then_some(timeline.timeline_id.as_str())
+    }
+
+    /// Returns the OrderID by which to look up a request's order. A restore reuses the ids after its fork point, so
+    /// for those the ClOrdID has priority.
+    pub fn lookup_id(&self, order_id: Option<u64>, cl_ord_id: Option<&str>) -> Option<u64> {
+        order_id.filter(|id| cl_ord_id.is_none() || self.timelines.iter().skip(1).all(|it| *id <= it.fork_sequence))
     }
 
     /// Moves a stored cursor to the ledger's timeline. Fails if the client may have an event that the ledger does not.
@@ -182,6 +191,14 @@ mod tests {
     }
 
     #[test]
+    fn a_reusable_order_id_does_not_override_a_cl_ord_id() {
+        let restored = Cursor::at(head(RESTORED, None), 0);
+        assert_eq!([8, 9].map(|id| restored.lookup_id(Some(id), Some("x"))), [Some(8), None]);
+        assert_eq!(restored.lookup_id(Some(9), None), Some(9));
+        assert_eq!(Cursor::at(head(ORIGINAL, None), 0).lookup_id(Some(9), Some("x")), Some(9));
+    }
+
+    #[test]
     fn exec_ids_that_were_sent_do_not_change() {
         for (ledger_id, reported, last_bare) in [("a", 5, 8), ("b", 12, 12)] {
             let mut cursor = Cursor { reported, ledger_id: ledger_id.into(), ..Cursor::default() };
@@ -198,7 +215,7 @@ mod tests {
         for (through_sequence, id, is_accepted) in
             [(8, "a", true), (8, "b", true), (9, "", true), (9, "a", false), (9, "c", false)]
         {
-            let message = api::WatchResponse { records: Vec::new(), through_sequence, timeline_id: id.into() };
+            let message = api::WatchResponse { through_sequence, timeline_id: id.into(), ..Default::default() };
             assert_eq!(check_timeline(&timelines, &message).is_ok(), is_accepted, "{message:?}");
         }
     }

@@ -116,9 +116,10 @@ impl Orders {
     ) -> Result<Self, Error> {
         let lookup = Lookup { client: client.clone(), config: Arc::clone(&config) };
         let (table, head) = Box::pin(recover(&lookup, &recovery)).await?;
+        let events = Box::pin(Events::after(&client, &table.cursor, config.accounts.clone())).await?;
         Ok(Self {
             names: Names::new(client.clone()),
-            events: Events::after(&client, &table.cursor, config.accounts.clone()),
+            events,
             reporter: Reporter {
                 table,
                 instruments: Instruments::new(client.clone()),
@@ -244,6 +245,7 @@ impl Orders {
     }
 
     pub fn checkpoint(&mut self, is_snapshot: bool) -> Vec<u8> {
+        self.reporter.table.cursor.stream_timeline.clone_from(&self.events.stream_timeline);
         self.reporter.table.checkpoint(is_snapshot)
     }
 

@@ -101,9 +101,11 @@ impl Orders {
 
     async fn cancel_or_replace(&mut self, request: &mut Request) -> Result<Body, RequestError> {
         let message = &request.message;
+        let table = &self.reporter.table;
+        let order_id = table.cursor.lookup_id(message.number(tags::ORDER_ID), message.get(tags::ORIG_CL_ORD_ID));
         // A retry skips this check, because its first execution may be what ended the order.
         if !is_retry(message)
-            && let Some(status) = message.number(tags::ORDER_ID).and_then(|id| self.reporter.table.evicted_status(id))
+            && let Some(status) = order_id.and_then(|id| table.evicted_status(id))
         {
             return Err(Failure::Ended(status).into());
         }
@@ -166,7 +168,7 @@ impl Orders {
         let recent = cl_ord_id.and_then(|cl_ord_id| self.recent_order(cl_ord_id));
         // If a resent request was executed before, the order now has the request's own ClOrdID.
         let recent = recent.or_else(|| self.recent_order(request.get(tags::CL_ORD_ID)?).filter(|_| is_retry(request)));
-        let order = match (recent, order_id, cl_ord_id) {
+        let order = match (recent, self.reporter.table.cursor.lookup_id(order_id, cl_ord_id), cl_ord_id) {
             (Some(order), ..) => Some(order.clone()),
             (None, Some(id), _) => self.order_by_id(id, cl_ord_id).await?,
             (None, None, Some(cl_ord_id)) => {

@@ -79,29 +79,46 @@ pub struct Events {
     pub records: VecDeque<api::Record>,
     /// The position of the stream after `records`.
     pub through: u64,
+    /// The text with which the stream resumes.
+    pub stream_timeline: String,
     timelines: Vec<api::Timeline>,
     _task: AbortOnDropHandle<()>,
 }
 
 impl Events {
     /// Opens the stream. It runs in its own task, so that other activity does not interrupt a reconnection.
-    pub fn after(client: &Client, cursor: &Cursor, account_ids: Vec<u64>) -> Self {
-        let mut watch = client.watch(cursor.reported + 1, Some(api::EventFilter { account_ids, ..Default::default() }));
+    pub async fn after(client: &Client, cursor: &Cursor, account_ids: Vec<u64>) -> Result<Self, Error> {
+        let filter = api::EventFilter { account_ids, ..Default::default() };
+        let mut watch = client.watch(cursor.reported + 1, Some(filter)).with_timeline(cursor.stream_timeline.as_str());
+        // A session of another history must not enter orders. The task retries and reports other errors.
+        if let Err(ClientError::Refused(refusal)) = watch.connect().await
+            && matches!(refusal.reason.as_str(), "TIMELINE_DIVERGED" | "SEQUENCE_OUT_OF_RANGE")
+        {
+            return Err(Error::session(
+                "the cluster was started from old data, without events that this session may have reported; \
+                 reconcile the reports, and have the operator remove the session's store",
+            ));
+        }
+        let stream_timeline = watch.timeline().to_owned();
         let (sender, responses) = mpsc::channel(RESPONSES_AHEAD);
         let task = tokio::spawn(async move { while sender.send(watch.next().await).await.is_ok() {} });
-        Self {
+        Ok(Self {
             responses,
+            stream_timeline,
             records: VecDeque::new(),
             through: cursor.reported,
             timelines: cursor.timelines.clone(),
             _task: AbortOnDropHandle::new(task),
-        }
+        })
     }
 
     /// Waits for more records, or for progress without any. This method is cancel safe.
     pub async fn receive(&mut self) -> Result<(), Error> {
         let response = self.responses.recv().await.ok_or(ClientError::SessionEnded)??;
         check_timeline(&self.timelines, &response)?;
+        if !response.timeline.is_empty() {
+            self.stream_timeline = response.timeline;
+        }
         self.records.extend(response.records);
         self.through = self.through.max(response.through_sequence);
         Ok(())
