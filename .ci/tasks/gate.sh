@@ -36,6 +36,13 @@ task_build() {
 ## after: tools
 task_lint-python() { .ci/lint-python; }
 
+## Builds the manual's site into target/manual/site, and checks its links and anchors.
+task_manual() {
+  command -v mdbook >/dev/null || install_from_conda mdbook mdbook || install_cargo_tool mdbook
+  require python3
+  packaging/build-manual "$target/manual"
+}
+
 ## Validates and tests the Prometheus alert rules.
 ## after: tools
 task_alerts() {
