@@ -1,4 +1,4 @@
-# Prometheus alert rules for certificates. List this file under `rule_files`. See docs/operations/cluster.md.
+# Prometheus alert rules for certificates. List this file under `rule_files`. See docs/operations/tls.md.
 groups:
   - name: counterfoil-certificates
     rules:
