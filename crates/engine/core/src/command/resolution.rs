@@ -34,7 +34,7 @@ record! {
         pub units: Quantity,
         /// The recovered parts, each with the lot that it came from, if that is known.
         pub parts: Vec<Material>,
-        /// Whether `work_order` is a guess among orders that used different part lots.
+        /// Whether `work_order` is a guess among orders whose part lots may differ.
         pub is_guess: bool,
     }
 }

@@ -109,7 +109,12 @@ pub fn allocate(
 /// Returns whether taking `units` products from `batches` is a guess among different part lots.
 fn requires_guess(batches: &[&Batch], totals: &DrawTotals, units: u64) -> bool {
     let left = batches.iter().map(|batch| totals.units_left(batch)).fold(0, u64::saturating_add);
-    left > units && batches.windows(2).any(|pair| parts_of(pair[0], 0) != parts_of(pair[1], 0))
+    // Orders that used the same lots can still have different ones left.
+    let has_several_lots = |batch: &Batch| batch.contents.values().any(|content| content.sources.len() > 1);
+    let may_differ = |one: &Batch, other: &Batch| {
+        parts_of(one, 0) != parts_of(other, 0) || (one.order != other.order && has_several_lots(one))
+    };
+    left > units && batches.windows(2).any(|pair| may_differ(pair[0], pair[1]))
 }
 
 /// Draws as much of `units` and `parts` as `batches` have left, for a disassembly whose parts are already decided.

@@ -69,12 +69,17 @@ pub struct DrawTotals {
     by_batch: BTreeMap<(WorkOrderId, Option<Code>, Counter), u64>,
     by_order: BTreeMap<(WorkOrderId, Counter), u64>,
     guessed: BTreeSet<(WorkOrderId, Option<Code>)>,
+    guessed_parts: BTreeMap<(AssetId, WorkOrderId), u64>,
 }
 
 impl DrawTotals {
     pub fn add(&mut self, draw: &BatchDraw) {
         if draw.is_guess {
             self.guessed.insert((draw.work_order, draw.lot));
+            for part in &draw.parts {
+                let total = self.guessed_parts.entry((part.component, draw.work_order)).or_default();
+                *total = total.saturating_add(part.quantity.0);
+            }
         }
         self.count(draw, Counter::Products, draw.units);
         for part in &draw.parts {
@@ -111,6 +116,12 @@ impl DrawTotals {
     /// Returns whether a guess may have charged `batch` for products of another batch.
     pub fn may_be_swapped(&self, batch: &Batch) -> bool {
         self.guessed.contains(&(batch.order, batch.lot))
+    }
+
+    /// Returns the quantity of an item that guesses have charged to each order.
+    pub fn guessed_parts(&self, item: AssetId) -> impl Iterator<Item = (WorkOrderId, u64)> + '_ {
+        let totals = self.guessed_parts.range((item, WorkOrderId(0))..=(item, WorkOrderId(u64::MAX)));
+        totals.map(|(&(_, order), &quantity)| (order, quantity))
     }
 
     pub fn units_left(&self, batch: &Batch) -> u64 {

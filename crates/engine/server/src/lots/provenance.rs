@@ -18,6 +18,9 @@ use counterfoil_store::index::HistoryKey;
 /// The maximum number of work orders that are read for one product lot.
 const ORDERS_MAX: usize = 1_024;
 
+/// The causes under which a disassembly is indexed. A product is valued as scrap if no part receives its value.
+const DISASSEMBLY_CAUSES: [StockCause; 2] = [StockCause::Disassembled, StockCause::Scrapped];
+
 /// The scope of a search.
 #[derive(Debug)]
 pub struct Search<'a> {
@@ -101,6 +104,38 @@ impl Search<'_> {
         Ok(provenance)
     }
 
+    /// Adds the draws that guesses have charged to other orders of the product since order `id` was created.
+    pub fn add_guesses(
+        &self,
+        reader: &HistoryReader,
+        id: WorkOrderId,
+        provenance: &mut Provenance,
+    ) -> Result<(), ReadFault> {
+        let mut events = EventReader::new(reader);
+        let counted = provenance.orders();
+        let mut visited = BTreeSet::new();
+        for (plant, cause) in self.plants.iter().flat_map(|&plant| DISASSEMBLY_CAUSES.map(|cause| (plant, cause))) {
+            let key = HistoryKey::Value(plant, self.item, ValueStage::Stock, cause);
+            for sequence in Scan::forward(events.reading(), key, Sequence(id.0)..=self.last) {
+                if is_exhausted(&events) {
+                    provenance.is_truncated = true;
+                    return Ok(());
+                }
+                let record = events.record(sequence?)?;
+                let is_product = disassembly_in(record).is_some_and(|(product, _)| product.component == self.item);
+                if !is_product || !visited.insert(record.sequence) {
+                    continue;
+                }
+                for draw in resolution_in(record).into_iter().flat_map(|resolution| &resolution.draws) {
+                    if draw.is_guess && draw.work_order != id && !counted.contains_key(&draw.work_order) {
+                        provenance.recorded.add(draw);
+                    }
+                }
+            }
+        }
+        Ok(())
+    }
+
     /// Returns the product lots that were disassembled below feature level 4, from event `first` on.
     fn unrecorded_lots(&self, events: &mut EventReader<'_>, first: Sequence) -> Result<Vec<Option<Code>>, ReadFault> {
         let mut lots = Vec::new();
@@ -118,8 +153,7 @@ impl Search<'_> {
         first: Sequence,
         mut visit: impl FnMut(&Record, u64, Vec<Material>),
     ) -> Result<(), ReadFault> {
-        // A product is valued as scrap if no part receives its value.
-        for cause in [StockCause::Disassembled, StockCause::Scrapped] {
+        for cause in DISASSEMBLY_CAUSES {
             let key = HistoryKey::Value(plant, self.item, ValueStage::Stock, cause);
             for sequence in Scan::forward(events.reading(), key, first..=self.last) {
                 let is_at_limit = is_exhausted(events);

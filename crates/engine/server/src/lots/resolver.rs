@@ -115,7 +115,7 @@ impl LotResolver {
         let state = self.reads.inspect(Consistency::Stale, inspect).await?;
         let last = state.sequence;
         let Some(request) = state.value? else { return Ok(Selection::default()) };
-        let draws = self.draws_from(work_order, last).await?;
+        let draws = self.draws_from(work_order, last, request.has_several_lots()).await?;
         let resolution = match request.select(&draws) {
             Ok(lot) => LotResolution { lot, ..LotResolution::default() },
             Err(reason) => LotResolution { rejection: Some(reason), ..LotResolution::default() },
@@ -123,8 +123,9 @@ impl LotResolver {
         Ok(Selection { resolution, ..Selection::default() })
     }
 
-    /// Returns the draws from an order, as a disassembly counts them.
-    async fn draws_from(&self, id: WorkOrderId, last: Sequence) -> Result<DrawTotals, Failure> {
+    /// Returns the draws from an order, as a disassembly counts them. `with_guesses` adds those of other orders that
+    /// may belong to this one.
+    async fn draws_from(&self, id: WorkOrderId, last: Sequence, with_guesses: bool) -> Result<DrawTotals, Failure> {
         let scope = move |ledger: &Ledger| {
             let plants: Vec<_> = ledger.plants().map(|plant| plant.id).collect();
             ledger.work_order(id).map(|view| (view.order.product, plants))
@@ -132,7 +133,12 @@ impl LotResolver {
         let state = self.reads.inspect(Consistency::Stale, scope).await?;
         let Some((item, plants)) = state.value else { return Ok(DrawTotals::default()) };
         let search = self.history.read_within(ARCHIVE_RESULT_TIMEOUT, move |reader| {
-            Search { item, plants: &plants, work_order: Some(id), last }.read_for_order(reader, id)
+            let search = Search { item, plants: &plants, work_order: Some(id), last };
+            let mut provenance = search.read_for_order(reader, id)?;
+            if with_guesses {
+                search.add_guesses(reader, id, &mut provenance)?;
+            }
+            Ok(provenance)
         });
         let provenance = search.await?;
         if provenance.is_truncated {
@@ -164,7 +170,7 @@ impl LotResolver {
         let lot = match state.value? {
             Some(source) => {
                 let draws = match withdrawal.from {
-                    SourceId::WorkOrder(id) => self.draws_from(id, last).await?,
+                    SourceId::WorkOrder(id) => self.draws_from(id, last, false).await?,
                     SourceId::Purchase(_) => DrawTotals::default(),
                 };
                 self.history

@@ -188,6 +188,13 @@ fn a_guessed_order_does_not_escape_a_later_quarantine() {
 }
 
 #[test]
+fn a_choice_between_orders_with_the_same_two_lots_is_a_guess() {
+    let mut shop = Shop::new((1..=2).map(|order| batch(order, 2, &[("A", 1), ("BAD-1", 1)])).collect());
+    shop.take(1, &listed(1, "BAD-1")).unwrap();
+    assert_eq!(Vec::from_iter(shop.totals.guessed_parts(GLUE)), [(WorkOrderId(1), 1)]);
+}
+
+#[test]
 fn no_sequence_of_guesses_escapes_a_later_quarantine() {
     for seed in 0..500 {
         let rng = &mut Rng::new(seed);
