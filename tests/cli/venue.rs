@@ -217,11 +217,13 @@ async fn generated_stubs_set_and_edit_a_calendar_like_ctl() {
         weekdays: (1..=7).collect(),
         periods: vec![pb::TradingPeriod { open_minute: 540, close_minute: 1_050 }],
         closing_auction_minutes: 5,
-        holidays,
+        holidays: [vec!["2020-01-06".to_owned()], holidays].concat(),
         ..Default::default()
     });
     let set = Body::SetTradingHours(Box::new(pb::SetTradingHours { market_id, changes: Vec::new(), calendar }));
-    assert_eq!(venue.execute("set", set.clone()).await.rejection, 0);
+    let first = venue.execute("set", set.clone()).await;
+    assert_eq!(first.rejection, 0);
+    assert_eq!(first.past_dates, ["2020-01-06"]);
     let assert_equal = |phase: &str| {
         let [by_ctl, by_stub] = ["AAPL/USD", "AMZN/USD"].map(|symbol| venue.market(symbol));
         assert_eq!(by_ctl["calendar"], by_stub["calendar"]);
@@ -242,7 +244,7 @@ async fn generated_stubs_set_and_edit_a_calendar_like_ctl() {
         venue.execute(day, Body::EditTradingCalendar(Box::new(edit)))
     });
     assert!(futures::future::join_all(concurrent).await.iter().all(|result| result.rejection == 0));
-    assert!(venue.execute("set", set).await.duplicate);
+    assert_eq!(venue.execute("set", set).await, pb::CommandResult { duplicate: true, ..first });
     assert_equal("AUCTION");
 }
 

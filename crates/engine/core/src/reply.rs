@@ -13,7 +13,7 @@ use crate::production::Shortage;
 use crate::production::records::WorkOrder;
 use crate::rejection::Rejection;
 use crate::types::{
-    AccountId, Amount, AssetId, CancelReason, MarketId, OrderId, OrderStatus, PlantId, Quantity, Sequence, Stamp,
+    AccountId, Amount, AssetId, CancelReason, Day, MarketId, OrderId, OrderStatus, PlantId, Quantity, Sequence, Stamp,
 };
 
 /// The result of one command.
@@ -52,6 +52,8 @@ pub struct Summary {
     pub capture: Option<Box<CaptureSummary>>,
     /// The lots that the command quarantined, up to [`Self::QUARANTINED_MAX`].
     pub quarantined: Vec<LotSet>,
+    /// The command's holidays and early closes that were not stored, because they are in the past.
+    pub past_dates: Box<[Day]>,
 }
 
 /// The result of a command on a trade report, or of a trade correction.
@@ -159,6 +161,7 @@ impl Summary {
             rejected_leg: None,
             capture: None,
             quarantined: Vec::new(),
+            past_dates: Box::default(),
         };
         let mut own = None;
         for (sequence, body, _) in record.events() {
@@ -171,6 +174,11 @@ impl Summary {
                 EventBody::AssetCreated(new) => summary.created = Some(NewId::Asset(new.asset)),
                 EventBody::MarketCreated(new) => summary.created = Some(NewId::Market(new.market)),
                 EventBody::PlantDefined(new) => summary.created = Some(NewId::Plant(new.plant)),
+                EventBody::TradingHoursSet(set) => {
+                    if let Some(running) = set.calendar.as_ref().filter(|calendar| !calendar.offsets.is_empty()) {
+                        summary.past_dates = running.past_dates(record.stamp.time);
+                    }
+                }
                 EventBody::LegRejected(leg) => summary.rejected_leg = Some(*leg),
                 // A write-off can void transactions too, but its result does not report them.
                 EventBody::LegChanged(leg) if record.origin.is_some_and(|it| it.key.scope == Scope::Transfer) => {

@@ -81,6 +81,9 @@ impl Context {
     ) -> Result<(), CliError> {
         let printed = self.print_outcome(result).await;
         lot_notes::note_quarantined(self, result, body).await;
+        for date in &result.past_dates {
+            warn(&format!("{date} is in the past and was not stored; check the year"));
+        }
         match printed {
             Err(CliError::Client(error)) => {
                 let sequence = result.position.map_or(0, |position| position.sequence);

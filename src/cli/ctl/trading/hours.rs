@@ -129,7 +129,6 @@ pub async fn run(context: &mut Context, args: Args) -> Result<(), CliError> {
         }
         false => command(&args, &basis, level).map_err(usage_error)?,
     };
-    let added = [args.holiday, args.add_holiday, args.early_close.iter().map(|early| early.0).collect()].concat();
     match body {
         // Level 2 has only plain schedules, which would start a break but never end it.
         Body::SetTradingHours(set) if level < 3 && args.breaks.is_empty() => {
@@ -145,20 +144,8 @@ pub async fn run(context: &mut Context, args: Args) -> Result<(), CliError> {
     // The command has succeeded, so a failure of this read is not an error.
     if let Ok(response) = context.names.get_market(&args.market, None).await {
         response.market.iter().for_each(warn_of_expiry);
-        if let Some(stored) = response.market.and_then(|market| market.calendar) {
-            warn_of_past_dates(&added, &stored, TimeZone::UTC.to_datetime(basis.now()).date());
-        }
     }
     Ok(())
-}
-
-/// Warns of added dates that the calendar has dropped. They are not errors, because a list for a whole year has some.
-fn warn_of_past_dates(added: &[Date], stored: &api::TradingCalendar, today: Date) {
-    for day in added.iter().filter(|day| **day < today).map(ToString::to_string) {
-        if !stored.holidays.contains(&day) && stored.early_closes.iter().all(|early| early.date != day) {
-            warn(&format!("{day} is in the past and was not stored; check the year"));
-        }
-    }
 }
 
 /// Returns the command that sets the new hours, or that changes the stored calendar if no hours are given.

@@ -235,12 +235,27 @@ impl TradingCalendar {
         if is_after_open && is_before_close { Ok(()) } else { Err(InvalidCalendar::EarlyClose(early.day)) }
     }
 
+    fn yesterday(&self, now: Timestamp) -> Day {
+        Day(self.date_at(now).0 - 1)
+    }
+
+    /// Returns the dates that [`Self::drop_past_dates`] drops, in date order.
+    #[cold]
+    pub(crate) fn past_dates(&self, now: Timestamp) -> Box<[Day]> {
+        let yesterday = self.yesterday(now);
+        let all = self.holidays.iter().copied().chain(self.early_closes.iter().map(|early| early.day));
+        let mut past: Vec<Day> = all.filter(|day| *day < yesterday).collect();
+        past.sort_unstable();
+        past.dedup();
+        past.into()
+    }
+
     /// Drops the dates before yesterday, so that the calendar does not fill up over the years.
     ///
     /// # Errors
     /// Returns an error if too many dates remain.
     pub fn drop_past_dates(&mut self, now: Timestamp) -> Result<(), InvalidCalendar> {
-        let yesterday = Day(self.date_at(now).0 - 1);
+        let yesterday = self.yesterday(now);
         self.holidays.retain(|day| *day >= yesterday);
         self.early_closes.retain(|early| early.day >= yesterday);
         let fits = self.holidays.len().max(self.early_closes.len()) <= Self::DATES_MAX;

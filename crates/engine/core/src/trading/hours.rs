@@ -106,6 +106,7 @@ impl Ledger {
         }
         let phase_before = running_phase.unwrap_or_else(|| calendar.phase_at(now));
         calendar.check_removals(edit)?;
+        calendar.drop_past_dates(now)?;
         let calendar = calendar.edited(edit)?;
         if edit.last_day.is_some() {
             calendar.check_opens(now)?;
@@ -124,13 +125,15 @@ impl Ledger {
     ) -> Result<(), Rejection> {
         let id = self.markets[market].market.id;
         let now = self.time();
+        // The event keeps the command's past dates, so that the result can report them.
+        let requested = calendar.clone();
         calendar.drop_past_dates(now)?;
         calendar.check(now)?;
         let phase = calendar.phase_at(now);
         let changes = calendar.next_session(now);
         self.set_trading_calendar(market, Some(&calendar));
         self.replace_schedule(market, &changes);
-        let set = SetTradingHours { market: id, changes, calendar: Some(calendar), older_form: false };
+        let set = SetTradingHours { market: id, changes, calendar: Some(requested), older_form: false };
         self.emit(EventBody::TradingHoursSet(Box::new(set)), effects);
         if phase_before != Some(phase) {
             self.enter_scheduled_phase(market, phase, effects);

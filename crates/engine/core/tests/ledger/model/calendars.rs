@@ -47,6 +47,8 @@ impl Model {
         {
             return Err(vec![Rejection::DateNotInCalendar]);
         }
+        calendar = self.without_past_dates(calendar);
+        closes.retain(|day, _| calendar.early_closes.iter().any(|early| early.day == *day));
         calendar.last_day = edit.last_day.or(match self.last_change(edit.market) {
             _ if edit.remove_last_day => None,
             _ if !calendar.offsets.is_empty() => calendar.last_day,
@@ -67,10 +69,16 @@ impl Model {
         self.validated_calendar(calendar, edit.last_day.is_some())
     }
 
-    fn validated_calendar(&self, mut calendar: TradingCalendar, must_open: bool) -> CalendarResult {
+    fn without_past_dates(&self, mut calendar: TradingCalendar) -> TradingCalendar {
         let today = Day::of(self.time).0;
         calendar.holidays.retain(|day| day.0 >= today - 1);
         calendar.early_closes.retain(|early| early.day.0 >= today - 1);
+        calendar
+    }
+
+    fn validated_calendar(&self, requested: TradingCalendar, must_open: bool) -> CalendarResult {
+        let today = Day::of(self.time).0;
+        let calendar = self.without_past_dates(requested.clone());
         let is_open = |day: i32| trades_on(&calendar, Day(day)) && calendar.last_day.is_none_or(|last| day <= last.0);
         let mut rejections = Vec::new();
         for early in calendar.early_closes.iter().filter(|early| is_open(early.day.0)) {
@@ -85,7 +93,7 @@ impl Model {
         if overlaps || (must_open && outlook(&calendar, self.time).1.is_empty()) {
             rejections.push(Rejection::InvalidCalendar);
         }
-        if rejections.is_empty() { Ok(calendar) } else { Err(rejections) }
+        if rejections.is_empty() { Ok(requested) } else { Err(rejections) }
     }
 
     pub(super) fn run_calendar(
@@ -98,8 +106,11 @@ impl Model {
         let in_force = self.last_change(market).and(self.trading_calendars.get(&market));
         let old = in_force.map(|it| TradingCalendar { offsets: calendar.offsets.clone(), ..it.clone() });
         let before = old.map_or(Phase::Closed, |old| outlook(&old, self.time).0);
+        let stored = self.without_past_dates(calendar.clone());
         let set = SetTradingHours { market, changes, calendar: Some(calendar), older_form: false };
-        self.apply_hours(&set, &set.changes, (!is_edit || before != phase).then_some(phase))
+        let events = self.apply_hours(&set, &set.changes, (!is_edit || before != phase).then_some(phase));
+        self.trading_calendars.insert(market, stored);
+        events
     }
 
     /// Schedules the changes that a market's calendar gives from a time to the next close.
