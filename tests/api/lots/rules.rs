@@ -87,6 +87,29 @@ async fn recovered_parts_keep_their_lot_expiry_and_quarantine() {
     // The bill of materials has wheels, but none were issued to this order.
     Order::release(node, 1, false).await.complete(1, 0, "C-2").await;
     expect(node, vec![(disassemble("C-2", material(WHEEL, 1, "")), Rejection::NotBuiltIn)]).await;
+
+    // Two orders make one lot, so the recovered glue may be one of the second order's 2 units of lot A.
+    for body in [receive(WHEEL, 100, ""), receive(GLUE, 3, "A"), receive(GLUE, 10, "B"), quarantine(GLUE, "G-2")] {
+        act(node, body).await;
+    }
+    Order::release(node, 1, true).await.complete(1, 0, "C-3").await;
+    let second = Order::release(node, 4, false).await;
+    second.issue().await;
+    let give_back = |quantity, lot| {
+        Body::ReturnMaterials(pb::ReturnMaterials {
+            work_order_id: second.id,
+            material: Some(material(GLUE, quantity, lot)),
+        })
+    };
+    let steps = vec![
+        (complete(&second, 2, "C-3"), ACCEPTED),
+        (disassemble("C-3", material(GLUE, 1, "A")), ACCEPTED),
+        (quarantine(GLUE, "B"), ACCEPTED),
+        (give_back(1, ""), Rejection::LotRequired),
+        (give_back(2, "A"), Rejection::ReturnAboveIssued),
+        (give_back(1, "A"), ACCEPTED),
+    ];
+    expect(node, steps).await;
     cluster.stop().await;
 }
 
