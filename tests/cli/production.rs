@@ -85,6 +85,10 @@ fn ids_are_used_once(dev: &Dev) {
     ctl_json(dev, "production plan create --plant WORKS --name OTHER --id a3");
     let other = ctl_error(dev, "production plan firm OTHER --on 2027-01-04 --location 20 --id a2");
     assert!(other.contains("ID_REUSED"), "{other}");
+    for _ in 0..2 {
+        let rejected = ctl_error(dev, "production plan firm OTHER --on 2027-01-04 --location 999 --key rejected");
+        assert!(rejected.contains("UNKNOWN_ACCOUNT"), "{rejected}");
+    }
 }
 
 fn purchase(dev: &Dev) -> Value {

@@ -111,11 +111,11 @@ impl Firming {
     }
 }
 
-/// Returns the result for `id` if that id has been used: the original result if it firmed `plan` (a name or id) or was
-/// rejected, or else the ledger's rejection of the reused id. Nothing is ordered in either case.
+/// Returns the result for `id` if that id has been used: the original result if it belongs to a firming of `plan` (a
+/// name or id), or else `ID_REUSED`. Below feature level 4, a rejected firming also gets `ID_REUSED`. Nothing is ordered.
 ///
 /// # Errors
-/// Returns a [`LookupError`] if a request fails or `plan` is ambiguous.
+/// Returns a [`LookupError`] if a request fails or `plan` is unknown or ambiguous.
 pub async fn earlier_result(
     client: &Client,
     plan: &str,
@@ -125,8 +125,9 @@ pub async fn earlier_result(
     if is_firming_of(client, plan, &result).await? {
         return Ok(Some(result));
     }
-    // No plan has this id, so the node returns the stored rejection or that of a reused id.
-    let request = api::FirmPlannedOrdersRequest { id: id_to_bytes(id), plan_id: u64::MAX, ..Default::default() };
+    // The node identifies a rejected firming by its plan. No plan has the id `u64::MAX`.
+    let plan_id = if result.rejection == 0 { u64::MAX } else { Names::new(client.clone()).plan_id(plan).await? };
+    let request = api::FirmPlannedOrdersRequest { id: id_to_bytes(id), plan_id, ..Default::default() };
     Ok(client.firm_planned_orders(request).await?.result)
 }
 
