@@ -111,6 +111,8 @@ async fn a_failed_restore_names_the_newest_point_that_the_intact_parts_reach() {
         execute(&[cluster.channel(0)], transfer(payment + 100)).await;
         backups.push(pay_and_back_up(&cluster, payment, "incremental").await);
     }
+    // Listing makes the node record the last backup.
+    cluster.ctl_json(&["backup", "list"]);
     cluster.kill(&[0]);
     for (index, kind) in [(1, "journal"), (3, "log")] {
         let parts = dir.path().join("parts").join(&backups[index].0).read_dir().unwrap();
@@ -122,6 +124,20 @@ async fn a_failed_restore_names_the_newest_point_that_the_intact_parts_reach() {
     assert!(error.contains(&format!("point is event {last} ")), "{error}");
     for event in [backups[1].1, last - 1, last] {
         assert_eq!(restored_event(dir.path(), &["--to-sequence", &event.to_string()]), event);
+    }
+
+    // The node notices backups that were deleted while it was down, and remembers them after another restart.
+    for (id, _) in &backups[1..] {
+        std::fs::remove_dir_all(dir.path().join("parts").join(id)).unwrap();
+        std::fs::remove_file(dir.path().join("manifests").join(id)).unwrap();
+    }
+    for _ in 0..2 {
+        cluster.start_node(0);
+        cluster.leader().await;
+        cluster.ctl_json(&["backup", "list"]);
+        let status = cluster.ctl_json(&["backup", "status"]);
+        assert!(status["alarm"].as_str().unwrap().contains("deleted before they expired"), "{status}");
+        cluster.kill(&[0]);
     }
 }
 

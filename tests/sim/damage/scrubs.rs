@@ -78,7 +78,7 @@ fn check_backups(target: &BackupTarget, status: &api::GetBackupStatusResponse) -
     for backup in &backups {
         if !buckets.is_intact(&Manifest::object(&backup.id)) {
             // Without the manifest, a node may not know the parts.
-            if status.alarm.is_empty() {
+            if status.alarm.is_empty() || status.alarm.starts_with("the points between") {
                 return Err(format!("raises no alarm about the manifest of backup {}", backup.id));
             }
             continue;

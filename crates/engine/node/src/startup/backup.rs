@@ -42,6 +42,7 @@ pub async fn open_backup_manager(
         keep: RetentionPolicy { full: backup.keep_full as usize, ms: backup.keep_days * DAY_MS },
         bytes_per_second_max: backup.mib_per_second << 20,
         log_bytes_max: backup.log_mib << 20,
+        data_dir: config.node.data_dir.clone(),
         scratch: config.node.data_dir.join(TRIAL),
         trial_state_bytes_max: backup.trial_state_mib << 20,
         retired_timelines: backup.retired_timelines.clone(),

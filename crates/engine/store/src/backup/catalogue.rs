@@ -80,6 +80,12 @@ impl Inventory {
         Ok(Self { ids, undecryptable, backups, problems })
     }
 
+    /// Returns the ids of the backups whose manifests were read.
+    #[must_use]
+    pub fn readable_ids(&self) -> BTreeSet<&str> {
+        self.backups.iter().map(|manifest| manifest.id.as_str()).collect()
+    }
+
     /// Returns a manifest that may belong to `cluster`, and whose timeline is unknown because it cannot be read.
     pub(super) fn unidentified(&self, cluster: ClusterId) -> Option<&str> {
         let unknown = self.problems.iter().filter(|(_, lineage)| lineage.is_none());

@@ -15,7 +15,7 @@
 //! | Writing and removing | [`write`](mod@write), [`pending`], [`retention`] |
 //! | Choosing backups | [`plan`], [`ranges`], [`point`], [`fallback`] |
 //! | Restoring | [`preflight`](mod@preflight), [`mod@restore`] |
-//! | Checking | [`check`], [`trial`](mod@trial), [`verify`] |
+//! | Checking | [`check`], [`expected`], [`trial`](mod@trial), [`verify`] |
 //!
 //! All calls block, and a failed backup does not by itself stop the node.
 
@@ -27,6 +27,7 @@ mod control;
 mod directory;
 pub mod encryption;
 mod error;
+pub mod expected;
 pub mod fallback;
 #[cfg(any(test, feature = "testing"))]
 pub mod fuzzing;

@@ -10,6 +10,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::ancestors::Ancestor;
+use super::expected::BackupSummary;
 use super::inspect::{Extent, Inspector, Suspects};
 use super::lineage::first_time;
 use super::manifest::{Kind, Manifest};
@@ -71,7 +72,13 @@ impl Retention<'_> {
         // Decide the ages once, so that no backup becomes a candidate after the checks.
         let young = catalogue.backups.iter().filter(|manifest| !(self.has_age)(manifest, self.policy.ms));
         let mut pinned: BTreeSet<&str> = young.map(|manifest| manifest.id.as_str()).collect();
-        pinned.extend(catalogue.backups.iter().filter(|it| has_lost_events(self.readers, it)).map(|it| it.id.as_str()));
+        pinned.extend(
+            catalogue
+                .backups
+                .iter()
+                .filter(|it| has_lost_events(self.readers, &BackupSummary::of(it)))
+                .map(|it| it.id.as_str()),
+        );
         let mut blocked = Ok(());
         // The first listing avoids reading in vain. The second covers what was deleted during the reading.
         for extent in [Extent::Listing, Extent::Contents, Extent::Listing] {
@@ -134,7 +141,7 @@ impl Retention<'_> {
             let reason = format!("timeline {} is in backup.retired_timelines, but {cause}", ancestor.lineage);
             Err(BackupError::RetentionBlocked { reason })
         };
-        if candidates.iter().any(|it| has_lost_events(self.readers, it)) {
+        if candidates.iter().any(|it| has_lost_events(self.readers, &BackupSummary::of(it))) {
             return blocked("its backups may have the last copy of lost events");
         }
         if !self.descends_from(ancestor)? {
@@ -247,9 +254,9 @@ impl Retention<'_> {
 
 /// Returns whether a backup may have the last copy of events whose loss was accepted, even if no repair can use it.
 #[must_use]
-pub fn has_lost_events(readers: &Readers, manifest: &Manifest) -> bool {
+pub fn has_lost_events(readers: &Readers, backup: &BackupSummary) -> bool {
     let ranges = readers.archive.lost();
-    ranges.iter().any(|lost| manifest.journal_after < lost.last.0 && lost.first.0 <= manifest.end.sequence)
+    ranges.iter().any(|lost| backup.journal_after < lost.last.0 && lost.first.0 <= backup.last_event)
 }
 
 /// Returns the expired backups in removal order: dependents before the backups that they depend on. `good` returns

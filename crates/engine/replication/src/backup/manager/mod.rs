@@ -33,6 +33,7 @@ use counterfoil_machine::{self as machine, Instant};
 use counterfoil_store::Disk;
 use counterfoil_store::backup::ancestors::Ancestor;
 use counterfoil_store::backup::check::Finding;
+use counterfoil_store::backup::expected::ExpectedBackups;
 use counterfoil_store::backup::inspect::Suspects;
 use counterfoil_store::backup::pending::abandon;
 use counterfoil_store::backup::plan::Catalogue;
@@ -68,12 +69,14 @@ pub struct BackupManagerOptions {
     pub bytes_per_second_max: u64,
     /// Maximum size of the log retained for a backup, in bytes.
     pub log_bytes_max: u64,
+    /// The node's data directory, which has the list of expected backups.
+    pub data_dir: PathBuf,
     /// A scratch directory for test restores, removed after each one.
     pub scratch: PathBuf,
     /// The approximate size limit, in bytes, for the state that a test restore builds in memory. A larger state is not
     /// built.
     pub trial_state_bytes_max: u64,
-    /// The disk that holds the scratch directory.
+    /// The disk that holds the scratch directory and the list of expected backups.
     pub disk: Disk,
 }
 
@@ -91,8 +94,9 @@ struct ManagerInner {
     limit: RateLimit,
     suspects: Suspects,
     scrub: Arc<Scrub>,
-    /// Held while the cache is refreshed, so that an older view cannot replace a newer one.
-    refreshing: Mutex<()>,
+    /// Held while the cache is refreshed, so that an older view cannot replace a newer one. The first refresh
+    /// loads the list.
+    refreshing: Mutex<Option<ExpectedBackups>>,
     /// Held while the target is read for a client's request.
     listing: Arc<tokio::sync::Mutex<()>>,
 }
@@ -198,7 +202,7 @@ impl BackupManager {
     /// Refreshes the cached contents of the target. Blocks.
     fn refresh(&self) -> Result<(), BackupError> {
         let vault = self.shared.options.vault.as_ref();
-        let _refreshing = machine::lock(&self.shared.refreshing);
+        let mut refreshing = machine::lock(&self.shared.refreshing);
         let inventory = self.read_inventory()?;
         let (catalogue, problems) = self.own_backups(&inventory);
         let mut findings = self.manager_state().findings.clone();
@@ -216,7 +220,15 @@ impl BackupManager {
         }
         self.clear_abandoned(&catalogue);
         let ancestors = Ancestor::all(&inventory, &self.shared.readers.timelines.forks());
+        let BackupManagerOptions { disk, data_dir, target, .. } = &self.shared.options;
+        let file = refreshing.get_or_insert_with(|| ExpectedBackups::load(disk, data_dir, target));
         let mut manager_state = self.manager_state();
+        if !manager_state.seen {
+            // Search all timelines, because the node may not have applied its last fork yet.
+            let present = inventory.readable_ids();
+            manager_state.removed_early =
+                file.saved().iter().filter(|it| !present.contains(it.id.as_str())).cloned().collect();
+        }
         manager_state.follow_timeline(&self.lineage());
         manager_state.compare(&catalogue);
         manager_state.compare_retained(&RetentionView {
@@ -225,7 +237,7 @@ impl BackupManager {
             retired_timelines: &self.shared.options.retired_timelines,
             policy: self.shared.options.keep,
             now_ms: self.clock().best_effort_ms(),
-            has_lost_events: &|manifest| has_lost_events(&self.shared.readers, manifest),
+            has_lost_events: &|backup| has_lost_events(&self.shared.readers, backup),
         });
         manager_state.inventory = Arc::new(inventory);
         manager_state.set_ancestors(ancestors);
@@ -238,6 +250,9 @@ impl BackupManager {
         manager_state.catalogue = catalogue;
         manager_state.findings = findings;
         manager_state.seen = true;
+        let expected = manager_state.expected();
+        drop(manager_state);
+        file.save(expected);
         Ok(())
     }
 

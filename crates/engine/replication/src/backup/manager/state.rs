@@ -10,12 +10,18 @@ use counterfoil_core::types::LogIndex;
 use counterfoil_machine::Instant;
 use counterfoil_store::backup::ancestors::Ancestor;
 use counterfoil_store::backup::check::Finding;
+use counterfoil_store::backup::expected::BackupSummary;
 use counterfoil_store::backup::plan::Catalogue;
 use counterfoil_store::backup::retention::RetentionPolicy;
 use counterfoil_store::backup::{BackupError, Control, Inventory, Kind, Lineage, Manifest};
 
 /// How far the clock of the node that ran retention may be ahead, in milliseconds.
 const CLOCK_TOLERANCE_MS: u64 = 60_000;
+
+/// Returns whether a backup that ended at `ended_ms` is too recent for any node to have expired it.
+fn is_recent(ended_ms: u64, policy: RetentionPolicy, now_ms: u64) -> bool {
+    ended_ms.saturating_add(policy.ms) > now_ms.saturating_add(CLOCK_TOLERANCE_MS)
+}
 
 /// The target's current backups, and the settings that decide whether a missing backup may have expired.
 pub(super) struct RetentionView<'a> {
@@ -24,30 +30,29 @@ pub(super) struct RetentionView<'a> {
     pub retired_timelines: &'a [String],
     pub policy: RetentionPolicy,
     pub now_ms: u64,
-    pub has_lost_events: &'a dyn Fn(&Manifest) -> bool,
+    pub has_lost_events: &'a dyn Fn(&BackupSummary) -> bool,
 }
 
 impl RetentionView<'_> {
     /// Returns whether retention would have kept a backup that is missing.
-    fn retains(&self, missing: &Manifest) -> bool {
-        let is_young =
-            |it: &Manifest| it.ended_ms.saturating_add(self.policy.ms) > self.now_ms.saturating_add(CLOCK_TOLERANCE_MS);
+    fn retains(&self, missing: &BackupSummary) -> bool {
+        let is_young = |it: &Manifest| is_recent(it.ended_ms, self.policy, self.now_ms);
         let has_too_few_full = |catalogue: &Catalogue, from: u64| {
             let full = catalogue.backups.iter().filter(|it| it.kind == Kind::Full && it.end.sequence >= from);
             full.count() < self.policy.full.max(1)
         };
-        if is_young(missing) {
+        if is_recent(missing.ended_ms, self.policy, self.now_ms) {
             return true;
         }
-        let lineage = Lineage::of(missing);
-        let Some(Ancestor { catalogue, .. }) = self.ancestors.iter().find(|it| it.lineage == lineage) else {
-            return missing.kind == Kind::Full && has_too_few_full(self.own, 0);
+        let Some(Ancestor { catalogue, .. }) = self.ancestors.iter().find(|it| it.lineage == missing.lineage) else {
+            let was_newest = self.own.newest().is_none_or(|newest| newest.end.sequence < missing.last_event);
+            return was_newest || (missing.kind == Kind::Full && has_too_few_full(self.own, 0));
         };
-        let is_unexpired = if self.retired_timelines.contains(&lineage.to_string()) {
+        let is_unexpired = if self.retired_timelines.contains(&missing.lineage.to_string()) {
             has_too_few_full(self.own, 0) || catalogue.backups.iter().any(is_young)
         } else {
             // Only the ancestor's own cluster expires the backup, after it has taken enough later full backups.
-            has_too_few_full(catalogue, missing.end.sequence)
+            has_too_few_full(catalogue, missing.last_event)
         };
         is_unexpired || (self.has_lost_events)(missing) || catalogue.missing().any(|(parent, _)| parent == missing.id)
     }
@@ -80,7 +85,7 @@ pub struct ManagerState {
     /// The id and the last event of the furthest backup that was ever seen verified.
     pub furthest: Option<(String, u64)>,
     /// The verified or inherited backups that have disappeared, for as long as retention would have kept them.
-    pub removed_early: Vec<Manifest>,
+    pub removed_early: Vec<BackupSummary>,
     /// The backups of all clusters and timelines in the target.
     pub inventory: Arc<Inventory>,
     /// The ledger's earlier timelines.
@@ -135,10 +140,16 @@ impl ManagerState {
     pub(super) fn compare_retained(&mut self, found: &RetentionView<'_>) {
         let all = found.ancestors.iter().flat_map(|it| &it.catalogue.backups).chain(&found.own.backups);
         let ids: BTreeSet<&str> = all.map(|manifest| manifest.id.as_str()).collect();
+        let missing = self.expected().into_iter().filter(|it| !ids.contains(it.id.as_str()));
+        self.removed_early = missing.filter(|it| found.retains(it)).collect();
+    }
+
+    /// Returns the verified and the inherited backups, including those that have disappeared before they expired.
+    pub fn expected(&self) -> BTreeSet<BackupSummary> {
         let is_verified = |manifest: &&Manifest| self.finding(&manifest.id).is_some_and(|it| it.problem.is_none());
         let own = self.catalogue.backups.iter().filter(is_verified);
-        let known = self.removed_early.iter().chain(own).chain(self.ancestors.iter().flat_map(Ancestor::inherited));
-        self.removed_early = known.filter(|it| !ids.contains(it.id.as_str()) && found.retains(it)).cloned().collect();
+        let present = own.chain(self.ancestors.iter().flat_map(Ancestor::inherited));
+        present.map(BackupSummary::of).chain(self.removed_early.iter().cloned()).collect()
     }
 
     /// Detects lost backups. Retention always keeps at least one backup, so a target that became empty was replaced or
@@ -160,9 +171,29 @@ impl ManagerState {
 
     /// Reports the backups that have disappeared before their time.
     pub fn removal_alarm(&self) -> Option<String> {
-        let Manifest { id, .. } = self.removed_early.first()?;
+        let BackupSummary { id, .. } = self.removed_early.first()?;
         let count = self.removed_early.len();
         Some(format!("{count} backup(s), including {id}, were deleted before they expired: check for lifecycle rules"))
+    }
+
+    /// Reports the latest gap between restorable ranges, until a full backup follows the backup that ended the gap.
+    pub fn gap_alarm(&self, policy: RetentionPolicy, now_ms: u64) -> Option<String> {
+        let intact = self.intact();
+        let ranges = intact.ranges();
+        let pair = ranges.windows(2).rfind(|pair| pair[0].last.sequence + 1 < pair[1].first.sequence)?;
+        let from = pair[0].last.sequence;
+        let to = pair[1].first.sequence;
+        let previous = intact.backups.iter().rfind(|it| it.end.sequence <= from)?;
+        let mut later = intact.backups.iter().filter(|it| it.end.sequence >= to);
+        // Retention leaves gaps too, but only before a full backup.
+        let may_have_expired = later.next()?.kind == Kind::Full && !is_recent(previous.ended_ms, policy, now_ms);
+        if may_have_expired || later.any(|it| it.kind == Kind::Full) {
+            return None;
+        }
+        Some(format!(
+            "the points between events {from} and {to} cannot be restored: check the archive and the backup target, \
+             then take a full backup to clear this alarm"
+        ))
     }
 
     /// Returns a problem with the target itself that needs an operator's attention.
@@ -189,7 +220,7 @@ impl ManagerState {
 mod tests {
     use super::*;
     use counterfoil_store::backup::check::Depth;
-    use counterfoil_store::backup::manifest::sample;
+    use counterfoil_store::backup::manifest::{ImageFacts, LogPosition, Mark, sample};
 
     const DAY_MS: u64 = 86_400_000;
 
@@ -258,6 +289,29 @@ mod tests {
             state.compare_retained(&view(&found, full, now_ms));
             state.catalogue = found.clone();
             assert_eq!(state.removal_alarm().is_some(), has_alarm, "{full} {now_ms}");
+        }
+    }
+
+    #[test]
+    fn lost_restore_points_raise_an_alarm_until_the_next_full_backup() {
+        let from_image = |kind: Kind, index: u64| {
+            let at = Mark { entry: Some(LogPosition { term: 1, index }), sequence: index, time: index };
+            let image = Some(ImageFacts { at, digest: String::new(), records: 0, bytes: 0 });
+            Manifest { kind, image, log_after: at, end: at, ..sample(&index.to_string()) }
+        };
+        let after_gap = from_image(Kind::Differential, 40);
+        let next_full = Manifest { log_after: after_gap.end, ..from_image(Kind::Full, 50) };
+        for (case, mut backups, now_ms, has_alarm) in [
+            ("no gap", vec![Manifest { log_after: sample("old").end, ..after_gap.clone() }], 0, false),
+            ("gap", vec![after_gap.clone()], 2 * DAY_MS, true),
+            ("cleared", vec![after_gap, next_full], 0, false),
+            ("gap before a full backup", vec![from_image(Kind::Full, 40)], 0, true),
+            ("expired", vec![from_image(Kind::Full, 40)], 2 * DAY_MS, false),
+        ] {
+            backups.push(sample("old"));
+            let state = ManagerState { catalogue: Catalogue::new(backups), ..ManagerState::default() };
+            let alarm = state.gap_alarm(RetentionPolicy { full: 1, ms: DAY_MS }, now_ms);
+            assert_eq!(alarm.is_some(), has_alarm, "{case}: {alarm:?}");
         }
     }
 

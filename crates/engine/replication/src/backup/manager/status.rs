@@ -74,7 +74,12 @@ impl BackupManager {
                 .or(problems.first().cloned())
                 .or(alarm)
                 .or_else(|| manager_state.retention_alarm(self.shared.options.schedule.grace))
-                .or_else(|| manager_state.removal_alarm()),
+                .or_else(|| manager_state.removal_alarm())
+                .or_else(|| {
+                    // Without a schedule, the log between two backups is not retained, so gaps are normal.
+                    let options = &self.shared.options;
+                    if options.schedule.is_empty() { None } else { manager_state.gap_alarm(options.keep, now_ms) }
+                }),
             work: jobs.reduce(|(one, bytes), (other, more)| (format!("{one} and {other}"), bytes + more)),
             last_problem: self.shared.replica.backup_jobs().failures.unresolved().map(|failure| failure.text()),
             held_from: self.shared.hold.from().map(|from| from.0),
