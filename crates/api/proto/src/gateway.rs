@@ -29,9 +29,6 @@ pub struct StreamTicket {
 /// The prefix that marks text as a [`Symbol`], even if the text is a number: `code:7203`.
 pub const CODE_PREFIX: &str = "code:";
 
-/// The prefix that marks a number as an id, even if the number is also a code: `id:7203`.
-pub const ID_PREFIX: &str = "id:";
-
 /// A name that a request uses in place of a numeric id.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Symbol {

@@ -5,7 +5,7 @@ use crate::reads::Reads;
 use counterfoil_core::Ledger;
 use counterfoil_core::types::Code;
 use counterfoil_proto::convert::request::Consistency;
-use counterfoil_proto::gateway::{CODE_PREFIX, ID_PREFIX, Symbol};
+use counterfoil_proto::gateway::{CODE_PREFIX, Symbol};
 
 /// Looks up symbols in this node's state. Cheap to clone.
 ///
@@ -52,7 +52,6 @@ fn id_of(ledger: &Ledger, symbol: &Symbol) -> Option<u32> {
         Symbol::Market(_) => Some(ledger.market_by_symbol(Code::new(text)?)?.id.0),
         Symbol::Asset(_) => Some(ledger.asset_by_code(Code::new(text)?)?.id.0),
     };
-    let text = text_of(symbol);
-    // A code may itself start with a prefix.
-    find(text).or_else(|| find(text.strip_prefix(CODE_PREFIX)?)).or_else(|| text.strip_prefix(ID_PREFIX)?.parse().ok())
+    // A code may itself start with the prefix.
+    find(text_of(symbol)).or_else(|| find(text_of(symbol).strip_prefix(CODE_PREFIX)?))
 }

@@ -3,7 +3,7 @@
 use prost_reflect::{Kind, MessageDescriptor};
 use serde_json::{Map, Value};
 
-use crate::decode::Member;
+use crate::decode::{Member, Notation};
 use crate::error::HttpError;
 use crate::{event_id, ticket};
 
@@ -49,6 +49,7 @@ fn put(
             let value = match (kind, value) {
                 (Kind::Bool, "true" | "1" | "") => Value::Bool(true),
                 (Kind::Bool, "false" | "0") => Value::Bool(false),
+                (Kind::Uint32, _) if Notation::of(field).is_some() => id_or_code(value),
                 // The JSON mapping accepts numbers and enum names as strings.
                 _ => Value::from(value),
             };
@@ -63,6 +64,12 @@ fn put(
             Ok(())
         }
     }
+}
+
+/// Converts a reference to a market or an asset. A URL has no quotes, so an id as responses spell it is a number.
+fn id_or_code(text: &str) -> Value {
+    let id = text.parse::<u32>().ok().filter(|id| id.to_string() == text);
+    id.map_or_else(|| Value::from(text), Value::from)
 }
 
 #[cfg(test)]

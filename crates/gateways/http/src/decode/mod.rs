@@ -19,7 +19,7 @@ use std::borrow::Cow;
 use std::fmt;
 
 use counterfoil_proto::convert::request::consistency;
-use counterfoil_proto::gateway::{CODE_PREFIX, ID_PREFIX, Symbol};
+use counterfoil_proto::gateway::{CODE_PREFIX, Symbol};
 use counterfoil_proto::v1 as pb;
 use prost::Message as _;
 use prost::encoding as wire;
@@ -155,7 +155,7 @@ fn check_quoted_id(field: &FieldDescriptor, text: &str, symbols: &mut Symbols) -
     };
     let Some(other) = symbols.find(&symbol)?.filter(|other| ![0, id].contains(other)) else { return Ok(()) };
     Err(malformed(&format!(
-        "'{text}' is ambiguous: send '{ID_PREFIX}{id}' for that id, or '{CODE_PREFIX}{text}' for {kind} {other}"
+        "'{text}' is ambiguous: send the number {id} for that id, or '{CODE_PREFIX}{text}' for {kind} {other}"
     )))
 }
 
