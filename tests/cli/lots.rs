@@ -412,12 +412,6 @@ async fn level_2_names_the_missing_level_and_its_commands_can_be_retried_after_a
         "production item describe PIN --set-supplier 33,price=2 --id a4",
     ];
     shop.all(&lines);
-    shop.json("production item define --asset PIN --cost 1 --id a5");
-    shop.expect("production item define --asset PIN --cost 1.00001 --id a5", 3, &["ID_REUSED"]);
-    shop.json("production plan create --plant WORKS --name PINS");
-    shop.expect("production plan firm PINS --on 2099-01-05 --location 999 --id a6", 3, &["UNKNOWN_ACCOUNT"]);
-    shop.json("production plan create --plant WORKS --name OTHER");
-    shop.expect("production plan firm OTHER --on 2099-01-05 --location 20 --id a6", 3, &["ID_REUSED"]);
     let shop = shop.upgrade().await;
     shop.json("production item define --asset PIN --lot-multiple 3 --cost 0.0042");
     shop.json("production item describe PIN --set-supplier 40,price=0.001");

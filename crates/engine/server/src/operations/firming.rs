@@ -85,7 +85,9 @@ async fn repeat(operation: &Operation, request: &FirmRequest, attempt: Attempt) 
         Event::PlanFirmed(firmed) if firmed.plan.as_ref()?.plan_id == request.plan_id => Some(firmed.computed_at),
         _ => None,
     });
-    if computed_at.is_none() && !attempt.is_same_request {
+    // Below feature level 4, a rejected command's record does not identify its request.
+    let may_be_own_rejection = attempt.result.rejection != 0 && operation.request_hash(&request.id).is_none();
+    if computed_at.is_none() && !attempt.is_same_request && !may_be_own_rejection {
         // The ledger rejects a reused id before it examines the command, so any well-formed command will do.
         let placeholder = pb::FirmPlan { plan_id: 1, computed_at: 1, location_id: 1, ..Default::default() };
         let result = operation.execute(request.id.clone(), Body::FirmPlan(placeholder)).await?;

@@ -140,17 +140,10 @@ impl Operation {
         self.submit(command, None).await
     }
 
-    /// Like [`Self::execute`], but only the same request counts as a first attempt. Without a request hash, an accepted
-    /// command cannot be attributed to a request, so its id counts as reused.
+    /// Like [`Self::execute`], but if the command has a request hash, only the same request counts as a first attempt.
     pub async fn execute_strictly(&self, id: Bytes, body: pb::command::Body) -> Result<pb::CommandResult, Status> {
         let hash = self.request_hash(&id);
-        let result = self.submit(validated(id.clone(), body)?, hash).await?;
-        Ok(match result.position {
-            Some(first) if hash.is_none() && result.duplicate && result.rejection == 0 => {
-                convert::result::id_reused(&id, Sequence(first.sequence))
-            }
-            _ => result,
-        })
+        self.submit(validated(id, body)?, hash).await
     }
 
     fn submit(&self, command: pb::Command, hash: Option<u64>) -> BoxFuture<'_, Result<pb::CommandResult, Status>> {
