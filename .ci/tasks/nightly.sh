@@ -21,25 +21,11 @@ task_advisories() {
   cargo deny check advisories
 }
 
-# The gate runs the reference model in full.
 ## Runs the ledger's property tests with 10,000 cases.
-task_properties-ledger() { PROPTEST_CASES=10000 cargo_test '' --test ledger -- --skip against_model::; }
+task_properties-ledger() { PROPTEST_CASES=10000 cargo_test '' --test ledger --; }
 
-# Prints a test filter for each module whose unit tests read a case count.
-scalable_modules() {
-  grep -rlE --include '*.rs' 'proptest::|\bscale::|COUNTERFOIL_FUZZ_CASES' src crates/*/*/src |
-    sed -E 's|.*src/||; s|(/mod)?\.rs$|::|; s|/|::|g' | sort -u
-}
-
-## Runs the randomised unit tests with more power cuts, corruptions and fuzzed inputs.
-task_properties-units() {
-  local modules module failed=''
-  modules=$(scalable_modules)
-  for module in $modules; do
-    (PROPTEST_CASES=10000 COUNTERFOIL_FUZZ_CASES=20000 cargo_test "$module" --lib --) || failed+=" $module"
-  done
-  [ -z "$failed" ] || fail "tests failed in$failed"
-}
+## Runs the unit tests with more power cuts, corruptions and fuzzed inputs.
+task_properties-units() { PROPTEST_CASES=10000 COUNTERFOIL_FUZZ_CASES=20000 cargo_test '' --lib --; }
 
 ## Compares matching with two independent order books.
 task_oracles() { cargo_test '' --workspace --test order_books --; }
