@@ -656,7 +656,7 @@ class AsyncCalls:
         return await self._ask(self.stubs.cluster.GetArchiveStatus, "")
 
     async def accept_archive_loss(self, *, first_sequence: int = 0, last_sequence: int = 0) -> Sequence[m.EventRange]:
-        """Accepts the loss of the objects of damaged volumes that the leader's scrub has found without an intact copy.
+        """Accepts the loss of the objects of corrupt volumes that the leader's scrub has found without an intact copy.
 
         They then no longer raise an alarm, or block restores and retention; a later loss does. Reading a missing event
         fails with HISTORY_LOST. Nothing is deleted from the archive, and the acceptance ends for an object that becomes
@@ -2265,7 +2265,7 @@ class Calls:
         return self._ask(self.stubs.cluster.GetArchiveStatus, "")
 
     def accept_archive_loss(self, *, first_sequence: int = 0, last_sequence: int = 0) -> Sequence[m.EventRange]:
-        """Accepts the loss of the objects of damaged volumes that the leader's scrub has found without an intact copy.
+        """Accepts the loss of the objects of corrupt volumes that the leader's scrub has found without an intact copy.
 
         They then no longer raise an alarm, or block restores and retention; a later loss does. Reading a missing event
         fails with HISTORY_LOST. Nothing is deleted from the archive, and the acceptance ends for an object that becomes

@@ -2608,7 +2608,7 @@ class BatchDraw:
     units: Exact = Exact()
     # The recovered parts, each with the lot that it came from, if that is known.
     parts: Sequence[Material] = ()
-    # Whether `work_order_id` is a guess among orders that used different part lots.
+    # Whether `work_order_id` is a guess among orders whose part lots may differ.
     is_guess: bool = False
 
 
@@ -3051,7 +3051,8 @@ class EditTradingCalendar:
     """Changes the dates of a market's calendar atomically.
 
     Dates are YYYY-MM-DD. The market changes its phase only if the edit changes the phase that is scheduled now. The
-    event `trading_hours_set` reports the resulting calendar, and its changes up to the next close.
+    event `trading_hours_set` reports the resulting calendar, and its changes up to the next close. The event's calendar
+    also has the result's `past_dates`.
     """
 
     market_id: int = 0
@@ -3856,6 +3857,9 @@ class CommandResult:
     market_id: int = 0
     # For DefinePlant: the plant's id.
     plant_id: int = 0
+    # For a command that sets or edits a calendar without a fixed schedule: its holidays and early closes that were not
+    # stored because they are before yesterday, as YYYY-MM-DD. Check them for a mistyped year.
+    past_dates: Sequence[str] = ()
     # For a rejection that a balance or a limit caused: the values that the ledger compared. Below feature level 4, only
     # the first response has them.
     figures: RejectionFigures | None = None
@@ -4900,7 +4904,7 @@ class ScrubStatus:
     damaged_objects: int = 0
     # The number of objects that this node has repaired.
     repaired_objects: int = 0
-    # The first damaged object, or why a target cannot be checked; empty if all is well.
+    # The first corrupt or missing object, or why a target cannot be checked; empty if all is well.
     problem: str = ""
     # The number of completed passes, each of which has read every object.
     pass_count: int = 0

@@ -149,7 +149,7 @@ class ClusterServiceServicer(object):
         raise NotImplementedError('Method not implemented!')
 
     def AcceptArchiveLoss(self, request, context):
-        """Accepts the loss of the objects of damaged volumes that the leader's scrub has found without an intact copy. They
+        """Accepts the loss of the objects of corrupt volumes that the leader's scrub has found without an intact copy. They
         then no longer raise an alarm, or block restores and retention; a later loss does. Reading a missing event fails
         with HISTORY_LOST. Nothing is deleted from the archive, and the acceptance ends for an object that becomes intact
         again. Requires feature level 4.

@@ -586,7 +586,7 @@ class MassCancel(_message.Message):
     def __init__(self, account_id: _Optional[int] = ..., market_id: _Optional[int] = ..., side: _Optional[_Union[_types_pb2.Side, str]] = ...) -> None: ...
 
 class CommandResult(_message.Message):
-    __slots__ = ("id", "rejection", "duplicate", "position", "time", "order", "cancelled_count", "balances", "conflicting_sequence", "work_order", "lacking", "right_missing", "key", "account_id", "leg_amounts", "rejected_leg", "report", "trade_id", "quarantined", "asset_id", "market_id", "plant_id", "figures")
+    __slots__ = ("id", "rejection", "duplicate", "position", "time", "order", "cancelled_count", "balances", "conflicting_sequence", "work_order", "lacking", "right_missing", "key", "account_id", "leg_amounts", "rejected_leg", "report", "trade_id", "quarantined", "asset_id", "market_id", "plant_id", "past_dates", "figures")
     ID_FIELD_NUMBER: _ClassVar[int]
     REJECTION_FIELD_NUMBER: _ClassVar[int]
     DUPLICATE_FIELD_NUMBER: _ClassVar[int]
@@ -609,6 +609,7 @@ class CommandResult(_message.Message):
     ASSET_ID_FIELD_NUMBER: _ClassVar[int]
     MARKET_ID_FIELD_NUMBER: _ClassVar[int]
     PLANT_ID_FIELD_NUMBER: _ClassVar[int]
+    PAST_DATES_FIELD_NUMBER: _ClassVar[int]
     FIGURES_FIELD_NUMBER: _ClassVar[int]
     id: bytes
     rejection: _types_pb2.Rejection
@@ -632,8 +633,9 @@ class CommandResult(_message.Message):
     asset_id: int
     market_id: int
     plant_id: int
+    past_dates: _containers.RepeatedScalarFieldContainer[str]
     figures: _rejection_figures_pb2.RejectionFigures
-    def __init__(self, id: _Optional[bytes] = ..., rejection: _Optional[_Union[_types_pb2.Rejection, str]] = ..., duplicate: bool = ..., position: _Optional[_Union[_types_pb2.Position, _Mapping]] = ..., time: _Optional[int] = ..., order: _Optional[_Union[OrderResult, _Mapping]] = ..., cancelled_count: _Optional[int] = ..., balances: _Optional[_Iterable[_Union[BalanceLeft, _Mapping]]] = ..., conflicting_sequence: _Optional[int] = ..., work_order: _Optional[_Union[_production_pb2.WorkOrder, _Mapping]] = ..., lacking: _Optional[_Iterable[_Union[_production_pb2.MaterialShortage, _Mapping]]] = ..., right_missing: _Optional[_Union[_access_pb2.Right, _Mapping]] = ..., key: _Optional[str] = ..., account_id: _Optional[int] = ..., leg_amounts: _Optional[_Iterable[int]] = ..., rejected_leg: _Optional[int] = ..., report: _Optional[_Union[_venue_pb2.TradeReport, _Mapping]] = ..., trade_id: _Optional[int] = ..., quarantined: _Optional[_Iterable[_Union[_lots_pb2.LotSet, _Mapping]]] = ..., asset_id: _Optional[int] = ..., market_id: _Optional[int] = ..., plant_id: _Optional[int] = ..., figures: _Optional[_Union[_rejection_figures_pb2.RejectionFigures, _Mapping]] = ...) -> None: ...
+    def __init__(self, id: _Optional[bytes] = ..., rejection: _Optional[_Union[_types_pb2.Rejection, str]] = ..., duplicate: bool = ..., position: _Optional[_Union[_types_pb2.Position, _Mapping]] = ..., time: _Optional[int] = ..., order: _Optional[_Union[OrderResult, _Mapping]] = ..., cancelled_count: _Optional[int] = ..., balances: _Optional[_Iterable[_Union[BalanceLeft, _Mapping]]] = ..., conflicting_sequence: _Optional[int] = ..., work_order: _Optional[_Union[_production_pb2.WorkOrder, _Mapping]] = ..., lacking: _Optional[_Iterable[_Union[_production_pb2.MaterialShortage, _Mapping]]] = ..., right_missing: _Optional[_Union[_access_pb2.Right, _Mapping]] = ..., key: _Optional[str] = ..., account_id: _Optional[int] = ..., leg_amounts: _Optional[_Iterable[int]] = ..., rejected_leg: _Optional[int] = ..., report: _Optional[_Union[_venue_pb2.TradeReport, _Mapping]] = ..., trade_id: _Optional[int] = ..., quarantined: _Optional[_Iterable[_Union[_lots_pb2.LotSet, _Mapping]]] = ..., asset_id: _Optional[int] = ..., market_id: _Optional[int] = ..., plant_id: _Optional[int] = ..., past_dates: _Optional[_Iterable[str]] = ..., figures: _Optional[_Union[_rejection_figures_pb2.RejectionFigures, _Mapping]] = ...) -> None: ...
 
 class OrderResult(_message.Message):
     __slots__ = ("order_id", "status", "filled", "filled_notional", "fees", "open", "trade_count", "cancelled", "end_reason")

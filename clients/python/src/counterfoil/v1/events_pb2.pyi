@@ -36,14 +36,16 @@ class EventFilter(_message.Message):
     def __init__(self, account_ids: _Optional[_Iterable[int]] = ..., market_ids: _Optional[_Iterable[int]] = ..., asset_ids: _Optional[_Iterable[int]] = ...) -> None: ...
 
 class WatchResponse(_message.Message):
-    __slots__ = ("records", "through_sequence", "timeline_id")
+    __slots__ = ("records", "through_sequence", "timeline_id", "timeline")
     RECORDS_FIELD_NUMBER: _ClassVar[int]
     THROUGH_SEQUENCE_FIELD_NUMBER: _ClassVar[int]
     TIMELINE_ID_FIELD_NUMBER: _ClassVar[int]
+    TIMELINE_FIELD_NUMBER: _ClassVar[int]
     records: _containers.RepeatedCompositeFieldContainer[Record]
     through_sequence: int
     timeline_id: str
-    def __init__(self, records: _Optional[_Iterable[_Union[Record, _Mapping]]] = ..., through_sequence: _Optional[int] = ..., timeline_id: _Optional[str] = ...) -> None: ...
+    timeline: str
+    def __init__(self, records: _Optional[_Iterable[_Union[Record, _Mapping]]] = ..., through_sequence: _Optional[int] = ..., timeline_id: _Optional[str] = ..., timeline: _Optional[str] = ...) -> None: ...
 
 class Timeline(_message.Message):
     __slots__ = ("timeline_id", "fork_sequence", "ledger_id", "first_retimed_sequence")

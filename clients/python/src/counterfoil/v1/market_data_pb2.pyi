@@ -160,14 +160,16 @@ class StreamTradesRequest(_message.Message):
     def __init__(self, market_id: _Optional[int] = ..., from_sequence: _Optional[int] = ...) -> None: ...
 
 class StreamTradesResponse(_message.Message):
-    __slots__ = ("trades", "through_sequence", "cancelled_trade_ids")
+    __slots__ = ("trades", "through_sequence", "cancelled_trade_ids", "timeline")
     TRADES_FIELD_NUMBER: _ClassVar[int]
     THROUGH_SEQUENCE_FIELD_NUMBER: _ClassVar[int]
     CANCELLED_TRADE_IDS_FIELD_NUMBER: _ClassVar[int]
+    TIMELINE_FIELD_NUMBER: _ClassVar[int]
     trades: _containers.RepeatedCompositeFieldContainer[_events_pb2.Trade]
     through_sequence: int
     cancelled_trade_ids: _containers.RepeatedScalarFieldContainer[int]
-    def __init__(self, trades: _Optional[_Iterable[_Union[_events_pb2.Trade, _Mapping]]] = ..., through_sequence: _Optional[int] = ..., cancelled_trade_ids: _Optional[_Iterable[int]] = ...) -> None: ...
+    timeline: str
+    def __init__(self, trades: _Optional[_Iterable[_Union[_events_pb2.Trade, _Mapping]]] = ..., through_sequence: _Optional[int] = ..., cancelled_trade_ids: _Optional[_Iterable[int]] = ..., timeline: _Optional[str] = ...) -> None: ...
 
 class MarketStatistics(_message.Message):
     __slots__ = ("market_id", "phase", "last_price", "best_bid", "best_ask", "day", "previous_close", "auction", "last_24_hours", "day_starts_at", "details_unavailable")
