@@ -267,8 +267,9 @@ async fn hours_become_a_plain_schedule_at_feature_level_2() {
         String::from_utf8_lossy(&[output.stdout, output.stderr].concat()).into_owned()
     };
     counterfoil_devcluster::demo::fill_exchange(&client).await.expect("the demo data loads");
-    let set = format!("market hours AAPL/USD --open 18:00 --close 17:00 {EVERY_DAY} --id 1f");
+    let set = format!("market hours AAPL/USD --open 18:00 --close 17:00 {EVERY_DAY} --holiday 2020-01-06 --id 1f");
     let printed = ctl(&set);
+    assert!(printed.contains("2020-01-06 is in the past"), "{printed}");
     assert!(printed.contains("AAPL/USD is continuous until"), "{printed}");
     assert!(ctl("market hours AAPL/USD").contains(&format!("{} 18:00:00.000 UTC", day(2))));
     assert!(ctl(&set).contains("duplicate request"));

@@ -24,3 +24,10 @@ pub use self::output::Output;
 pub use self::pages::{ListArgs, PageArgs};
 pub use crate::cli::error::CliError;
 pub use crate::cli::terminal::{print, warn};
+
+/// Warns of calendar dates that were dropped.
+pub fn warn_of_past_dates(dates: &[String]) {
+    for date in dates {
+        warn(&format!("{date} is in the past and was not stored; check the year"));
+    }
+}

@@ -81,9 +81,7 @@ impl Context {
     ) -> Result<(), CliError> {
         let printed = self.print_outcome(result).await;
         lot_notes::note_quarantined(self, result, body).await;
-        for date in &result.past_dates {
-            warn(&format!("{date} is in the past and was not stored; check the year"));
-        }
+        super::warn_of_past_dates(&result.past_dates);
         match printed {
             Err(CliError::Client(error)) => {
                 let sequence = result.position.map_or(0, |position| position.sequence);

@@ -4,7 +4,7 @@ use jiff::civil::{Date, Time, Weekday};
 use jiff::tz::TimeZone;
 
 use super::market_display::{print_hours, show, warn_of_expiry};
-use crate::cli::ctl::base::{CliError, ConsistencyArgs, Context, Key, warn, words};
+use crate::cli::ctl::base::{CliError, ConsistencyArgs, Context, Key, warn, warn_of_past_dates, words};
 use crate::cli::table::time;
 use crate::client::api::{self, command::Body};
 use crate::client::calendar::{self, CalendarEdit, CalendarError, HoursBasis, TradingHours};
@@ -129,6 +129,7 @@ pub async fn run(context: &mut Context, args: Args) -> Result<(), CliError> {
         }
         false => command(&args, &basis, level).map_err(usage_error)?,
     };
+    let dropped = dropped_dates(&args, &body);
     match body {
         // Level 2 has only plain schedules, which would start a break but never end it.
         Body::SetTradingHours(set) if level < 3 && args.breaks.is_empty() => {
@@ -141,11 +142,22 @@ pub async fn run(context: &mut Context, args: Args) -> Result<(), CliError> {
         }
         body => context.execute(args.key, body).await?,
     }
+    warn_of_past_dates(&dropped);
     // The command has succeeded, so a failure of this read is not an error.
     if let Ok(response) = context.names.get_market(&args.market, None).await {
         response.market.iter().for_each(warn_of_expiry);
     }
     Ok(())
+}
+
+/// Returns the past dates that the client omitted from a fixed schedule. The command's result cannot list them.
+fn dropped_dates(args: &Args, body: &Body) -> Vec<String> {
+    let Body::SetTradingHours(set) = body else { return Vec::new() };
+    let Some(sent) = &set.calendar else { return Vec::new() };
+    let holidays = args.holiday.iter().chain(&args.add_holiday).filter(|day| !args.remove_holiday.contains(day));
+    let closes = args.early_close.iter().map(|early| &early.0).filter(|day| !args.remove_early_close.contains(day));
+    let added = holidays.chain(closes).map(ToString::to_string);
+    added.filter(|day| !sent.holidays.contains(day) && sent.early_closes.iter().all(|it| it.date != *day)).collect()
 }
 
 /// Returns the command that sets the new hours, or that changes the stored calendar if no hours are given.
