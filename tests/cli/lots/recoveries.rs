@@ -125,6 +125,19 @@ async fn a_part_lot_identifies_the_order_of_listed_parts() {
     shop.json(&format!("{DISASSEMBLE} 5 --recovered GLUE=5 --part-lot A"));
     shop.json(&format!("{DISASSEMBLE} 5"));
     assert_eq!(shop.stock(), ["PIN,,10", "GLUE,A,5,2099-01-31", "GLUE,B,5,2099-12-31"]);
+
+    // A guessed order affects a return only if the returning order supplied the product's lot.
+    shop.receive("PIN", 10, "");
+    let order = shop.order("--product BOX --quantity 10", &["release", "issue", "complete --good 1 --lot B-2"]);
+    for lot in ["--lot C", "--lot D"] {
+        shop.receive("GLUE", 1, lot);
+        build(&shop, 1, "B-3");
+    }
+    shop.json(&format!("{DISASSEMBLE} 1 --lot B-3 --recovered GLUE=1"));
+    let return_glue = format!("production work-order return {order} --material GLUE=1");
+    shop.json(&return_glue);
+    shop.json(&format!("production work-order complete {order} --good 1 --lot B-3"));
+    shop.expect(&return_glue, 3, &["LOT_REQUIRED"]);
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 1)]

@@ -104,7 +104,7 @@ impl Search<'_> {
         Ok(provenance)
     }
 
-    /// Adds the draws that guesses have charged to other orders of the product since order `id` was created.
+    /// Adds the draws that guesses have charged to other orders, but that may belong to order `id`.
     pub fn add_guesses(
         &self,
         reader: &HistoryReader,
@@ -114,6 +114,7 @@ impl Search<'_> {
         let mut events = EventReader::new(reader);
         let counted = provenance.orders();
         let mut visited = BTreeSet::new();
+        let mut guesses: BTreeMap<_, Vec<_>> = BTreeMap::new();
         for (plant, cause) in self.plants.iter().flat_map(|&plant| DISASSEMBLY_CAUSES.map(|cause| (plant, cause))) {
             let key = HistoryKey::Value(plant, self.item, ValueStage::Stock, cause);
             for sequence in Scan::forward(events.reading(), key, Sequence(id.0)..=self.last) {
@@ -128,12 +129,37 @@ impl Search<'_> {
                 }
                 for draw in resolution_in(record).into_iter().flat_map(|resolution| &resolution.draws) {
                     if draw.is_guess && draw.work_order != id && !counted.contains_key(&draw.work_order) {
-                        provenance.recorded.add(draw);
+                        guesses.entry(lots_in(record, self.item)).or_default().push(draw.clone());
                     }
                 }
             }
         }
+        for (lots, draws) in guesses {
+            if self.may_have_made(&mut events, id, &lots)? {
+                for draw in &draws {
+                    provenance.recorded.add(draw);
+                }
+            }
+        }
         Ok(())
+    }
+
+    /// Returns `false` only if it is certain that `lots` contain no product of order `id`.
+    fn may_have_made(
+        &self,
+        events: &mut EventReader<'_>,
+        id: WorkOrderId,
+        lots: &[Option<Code>],
+    ) -> Result<bool, ReadFault> {
+        for &lot in lots {
+            let Some(lot) = lot else { return Ok(true) };
+            let history = self.read_lot(events, lot)?;
+            let is_mixed = history.has_unknown_source || !history.source_lots.is_empty();
+            if is_mixed || history.orders.contains_key(&id) || history.is_at_limit(events) {
+                return Ok(true);
+            }
+        }
+        Ok(false)
     }
 
     /// Returns the product lots that were disassembled below feature level 4, from event `first` on.
