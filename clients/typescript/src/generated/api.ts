@@ -2751,7 +2751,7 @@ export interface BatchDraw {
   units: bigint;
   /** The recovered parts, each with the lot that it came from, if that is known. */
   parts: Material[];
-  /** Whether `work_order_id` is a guess among orders that used different part lots. */
+  /** Whether `work_order_id` is a guess among orders whose part lots may differ. */
   isGuess: boolean;
 }
 
@@ -3306,7 +3306,7 @@ export interface TradingCalendarInput {
 
 /** Changes the dates of a market's calendar atomically. Dates are YYYY-MM-DD. The market changes its phase only if the
  * edit changes the phase that is scheduled now. The event `trading_hours_set` reports the resulting calendar, and its
- * changes up to the next close. */
+ * changes up to the next close. The event's calendar also has the result's `past_dates`. */
 export interface EditTradingCalendar {
   marketId: number;
   /** The dates that become holidays. */
@@ -3328,7 +3328,7 @@ export interface EditTradingCalendar {
 
 /** Changes the dates of a market's calendar atomically. Dates are YYYY-MM-DD. The market changes its phase only if the
  * edit changes the phase that is scheduled now. The event `trading_hours_set` reports the resulting calendar, and its
- * changes up to the next close. */
+ * changes up to the next close. The event's calendar also has the result's `past_dates`. */
 export interface EditTradingCalendarInput {
   marketId?: number | string;
   /** The dates that become holidays. */
@@ -4573,6 +4573,9 @@ export interface CommandResult {
   marketId: number;
   /** For DefinePlant: the plant's id. */
   plantId: number;
+  /** For a command that sets or edits a calendar without a fixed schedule: its holidays and early closes that were not
+   * stored because they are before yesterday, as YYYY-MM-DD. Check them for a mistyped year. */
+  pastDates: string[];
   /** For a rejection that a balance or a limit caused: the values that the ledger compared. Below feature level 4, only
    * the first response has them. */
   figures?: RejectionFigures;
@@ -4645,8 +4648,10 @@ export interface WatchResponse {
   /** The last sequence that the server has scanned. Resume from the next sequence, even if it is in the middle of a
    * record. */
   throughSequence: bigint;
-  /** The timeline of the event at `through_sequence`. Store both: after a restore, a sequence alone can mean two events. */
+  /** The timeline of the event at `through_sequence`. After a restore, a sequence alone can mean two events. */
   timelineId: string;
+  /** Opaque text to save with `through_sequence`. Send it as the metadata `counterfoil-timeline` when you resume. */
+  timeline: string;
 }
 
 /** A branch of the ledger's history. Each restore and each recovery starts a new one. */
@@ -5985,7 +5990,7 @@ export interface ScrubStatus {
   damagedObjects: bigint;
   /** The number of objects that this node has repaired. */
   repairedObjects: bigint;
-  /** The first damaged object, or why a target cannot be checked; empty if all is well. */
+  /** The first corrupt or missing object, or why a target cannot be checked; empty if all is well. */
   problem: string;
   /** The number of completed passes, each of which has read every object. */
   passCount: bigint;
@@ -6690,6 +6695,8 @@ export interface StreamTradesResponse {
   throughSequence: bigint;
   /** Trades that were cancelled, or replaced by a correction in `trades`. Apply `trades` first. */
   cancelledTradeIds: bigint[];
+  /** Opaque text to save with `through_sequence`. Send it as the metadata `counterfoil-timeline` when you resume. */
+  timeline: string;
 }
 
 /** A market's statistics for the current trading day. The day starts at midnight in the time zone of the market's
@@ -8213,7 +8220,7 @@ export interface Calls {
   SetLogFilter: { request: SetLogFilterRequestInput; response: SetLogFilterResponse };
   /** Returns the status of the archive, as seen by the responding node. */
   GetArchiveStatus: { request: GetArchiveStatusRequestInput; response: GetArchiveStatusResponse };
-  /** Accepts the loss of the objects of damaged volumes that the leader's scrub has found without an intact copy. They
+  /** Accepts the loss of the objects of corrupt volumes that the leader's scrub has found without an intact copy. They
    * then no longer raise an alarm, or block restores and retention; a later loss does. Reading a missing event fails
    * with HISTORY_LOST. Nothing is deleted from the archive, and the acceptance ends for an object that becomes intact
    * again. Requires feature level 4. */
