@@ -129,6 +129,7 @@ async fn a_failed_restore_names_the_newest_point_that_the_intact_parts_reach() {
     // The node notices backups that were deleted while it was down, and remembers them after another restart.
     for (id, _) in &backups[1..] {
         std::fs::remove_dir_all(dir.path().join("parts").join(id)).unwrap();
+        std::fs::remove_file(dir.path().join("checks").join(id)).unwrap();
         std::fs::remove_file(dir.path().join("manifests").join(id)).unwrap();
     }
     for _ in 0..2 {
