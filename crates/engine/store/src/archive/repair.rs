@@ -118,8 +118,8 @@ struct Repair<'a, 'b> {
 impl Repair<'_, '_> {
     fn run(&mut self, backups: Option<RecordSources<'_>>) -> Result<(), BackupError> {
         self.use_directories()?;
-        let lacks_events = self.manifest.is_none() || self.damage.iter().any(holds_events);
-        let Some(backups) = backups.filter(|_| lacks_events) else { return Ok(()) };
+        let needs_backups = self.manifest.is_none() || self.is_missing_events();
+        let Some(backups) = backups.filter(|_| needs_backups) else { return Ok(()) };
         let Volume { first, last, .. } = *self.volume;
         if !backups
             .catalogue
@@ -137,6 +137,11 @@ impl Repair<'_, '_> {
         self.use_directories()
     }
 
+    /// Returns whether some events have no intact copy in any target. One target is enough to rebuild from.
+    fn is_missing_events(&self) -> bool {
+        self.damage.iter().any(|damage| holds_events(damage) && damage.is_total())
+    }
+
     fn check_room(&self) -> Result<(), StoreError> {
         if self.disk.free_bytes(self.scratch)? < self.volume.bytes.saturating_mul(SCRATCH_FACTOR) {
             return Err(StoreError::Full { what: "rebuild a volume in", path: self.scratch.to_owned(), at: None });
@@ -146,7 +151,8 @@ impl Repair<'_, '_> {
 
     fn use_directories(&mut self) -> Result<(), BackupError> {
         self.upload_chunks()?;
-        if self.damage.is_empty() || self.damage.iter().any(holds_events) {
+        let needs_rebuild = self.damage.iter().any(|damage| !holds_events(damage));
+        if !needs_rebuild || self.is_missing_events() {
             return Ok(());
         }
         self.check_room()?;

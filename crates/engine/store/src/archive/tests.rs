@@ -178,6 +178,57 @@ fn two_targets_are_read_and_repaired_as_one() {
     assert_eq!(scrub(&archive, pruned.path()), (0, 0));
 }
 
+/// A target that acknowledges the writes of one object without storing them, so that a repair of it has no effect.
+#[derive(Debug)]
+struct StuckObject {
+    below: Arc<MemoryVault>,
+    name: String,
+}
+
+impl Vault for StuckObject {
+    fn put(&self, name: &str, bytes: Bytes) -> Result<(), BackupError> {
+        if name == self.name { Ok(()) } else { self.below.put(name, bytes) }
+    }
+
+    fn get(&self, name: &str) -> Result<Option<Bytes>, BackupError> {
+        self.below.get(name)
+    }
+
+    fn list(&self, directory: &str) -> Result<Vec<Listed>, BackupError> {
+        self.below.list(directory)
+    }
+
+    fn remove(&self, name: &str) -> Result<(), BackupError> {
+        self.below.remove(name)
+    }
+}
+
+#[test]
+fn an_index_is_rebuilt_from_events_that_only_one_target_can_read() {
+    let pruned = tempfile::tempdir().expect("temp dir");
+    for harm in Harm::ALL {
+        for stuck in 0..2 {
+            let targets = [Arc::new(MemoryVault::default()), Arc::new(MemoryVault::default())];
+            let written = Node::new().archive(Mirror::of(targets[0].clone(), Some(targets[1].clone())));
+            let directory = manifest::directory(&written.volumes()[1]);
+            let names = targets[0].names();
+            let find = |kind: &str| names.iter().find(|name| name.starts_with(&directory) && name.contains(kind));
+            let segment = find(".journal.").expect("a segment");
+            let index = find(".run.").expect("an index");
+            targets[stuck].harm(segment, harm);
+            targets.iter().for_each(|target| target.harm(index, Harm::Corrupt));
+
+            let mut vaults: [Arc<dyn Vault>; 2] = [targets[0].clone(), targets[1].clone()];
+            vaults[stuck] = Arc::new(StuckObject { below: targets[stuck].clone(), name: segment.clone() });
+            let [first, second] = vaults;
+            let archive = Archive::new(Mirror::of(first, Some(second)), 1 << 20);
+            archive.set_volumes(&written.volumes());
+            assert_eq!(scrub(&archive, pruned.path()), (2, 1), "{harm:?} in target {stuck}");
+            verify(&archive).expect("each object has an intact copy");
+        }
+    }
+}
+
 #[test]
 fn a_node_with_the_wrong_encryption_setting_overwrites_nothing() {
     let node = Node::new();
