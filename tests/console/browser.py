@@ -219,7 +219,7 @@ def check_access_control(cluster: Cluster, tabs: Tabs, pictures: Pictures) -> No
     pictures.check_layout("principals", page)
 
     audit = tabs.open(f"{url}/audit", certificate=cluster.credentials())
-    shows(audit, [f"{ADMINISTRATOR} Created a token for ann", f"Created asset {SCRIPT}"])
+    shows(audit, [f"{ADMINISTRATOR} Created a token for ann", f'Asset created: asset id 3, code "{SCRIPT}"'])
     pictures.check_layout("audit", audit)
     print("the administrator received stock, and read the audit trail with a client certificate")
     check_import(page, url, tabs)
