@@ -178,31 +178,6 @@ fn two_targets_are_read_and_repaired_as_one() {
     assert_eq!(scrub(&archive, pruned.path()), (0, 0));
 }
 
-/// A target that acknowledges the writes of one object without storing them, so that a repair of it has no effect.
-#[derive(Debug)]
-struct StuckObject {
-    below: Arc<MemoryVault>,
-    name: String,
-}
-
-impl Vault for StuckObject {
-    fn put(&self, name: &str, bytes: Bytes) -> Result<(), BackupError> {
-        if name == self.name { Ok(()) } else { self.below.put(name, bytes) }
-    }
-
-    fn get(&self, name: &str) -> Result<Option<Bytes>, BackupError> {
-        self.below.get(name)
-    }
-
-    fn list(&self, directory: &str) -> Result<Vec<Listed>, BackupError> {
-        self.below.list(directory)
-    }
-
-    fn remove(&self, name: &str) -> Result<(), BackupError> {
-        self.below.remove(name)
-    }
-}
-
 #[test]
 fn an_index_is_rebuilt_from_events_that_only_one_target_can_read() {
     let pruned = tempfile::tempdir().expect("temp dir");
@@ -219,7 +194,10 @@ fn an_index_is_rebuilt_from_events_that_only_one_target_can_read() {
             targets.iter().for_each(|target| target.harm(index, Harm::Corrupt));
 
             let mut vaults: [Arc<dyn Vault>; 2] = [targets[0].clone(), targets[1].clone()];
-            vaults[stuck] = Arc::new(StuckObject { below: targets[stuck].clone(), name: segment.clone() });
+            // The segment stays damaged in this target, because its repair is truncated.
+            let truncated_object = Some(segment.clone());
+            vaults[stuck] =
+                Arc::new(LyingVault { below: targets[stuck].clone(), truncated_object, ..LyingVault::default() });
             let [first, second] = vaults;
             let archive = Archive::new(Mirror::of(first, Some(second)), 1 << 20);
             archive.set_volumes(&written.volumes());
@@ -244,17 +222,19 @@ fn a_node_with_the_wrong_encryption_setting_overwrites_nothing() {
     }
 }
 
-/// A vault that acknowledges one write, counted from zero, but stores it truncated.
+/// A vault that acknowledges one write, counted from zero, or every write of one object, but stores it truncated.
 #[derive(Debug, Default)]
 struct LyingVault {
-    below: MemoryVault,
+    below: Arc<MemoryVault>,
     writes: AtomicU64,
-    truncated_write: u64,
+    truncated_write: Option<u64>,
+    truncated_object: Option<String>,
 }
 
 impl Vault for LyingVault {
     fn put(&self, name: &str, bytes: Bytes) -> Result<(), BackupError> {
-        let truncates = self.writes.fetch_add(1, Ordering::Relaxed) == self.truncated_write;
+        let write = self.writes.fetch_add(1, Ordering::Relaxed);
+        let truncates = self.truncated_write == Some(write) || self.truncated_object.as_deref() == Some(name);
         self.below.put(name, bytes.slice(..bytes.len() - usize::from(truncates)))
     }
 
@@ -276,7 +256,7 @@ fn an_upload_fails_and_leaves_nothing_if_any_object_reads_back_wrong() {
     let node = Node::new();
     // Two segments, their block indexes, the index run and the manifest.
     for truncated_write in 0..6 {
-        let vault = Arc::new(LyingVault { truncated_write, ..LyingVault::default() });
+        let vault = Arc::new(LyingVault { truncated_write: Some(truncated_write), ..LyingVault::default() });
         let archive = Archive::new(vault.clone(), 1 << 20);
         let error = node.upload(&archive, None, 2).expect_err("not verified");
         assert!(matches!(error, StoreError::Archive { .. }), "write {truncated_write}: {error}");
