@@ -25,6 +25,8 @@ FROM scratch
 COPY --from=build /etc/ssl/certs/ca-certificates.crt /etc/ssl/certs/ca-certificates.crt
 COPY --from=build /image/counterfoil /counterfoil
 COPY --from=build --chown=65532:65532 /image/data /data
+# A volume that is mounted here inherits the owner.
+COPY --from=build --chown=65532:65532 /image/data /backups
 USER 65532:65532
 VOLUME /data
 ENTRYPOINT ["/counterfoil"]

@@ -1,4 +1,4 @@
-# Adds mutual TLS and access control to docker-compose.yml. To create ./certificates, see docs/operations/security.md.
+# Adds mutual TLS and access control to docker-compose.yml. To create ./certificates, see docs/getting-started/compose.md.
 #
 #   docker compose -f docker-compose.yml -f docker-compose.secure.yml up --build
 #
@@ -6,10 +6,12 @@
 # directory and must be readable only by their owner.
 x-settings: &settings
   # A different name makes the nodes refuse the insecure cluster's data directories, in which access control is off.
-  COUNTERFOIL_CLUSTER_NAME: compose-secure
+  COUNTERFOIL_CLUSTER_NAME: ${CLUSTER_NAME:-compose-secure}
   COUNTERFOIL_CLUSTER_ADMINISTRATOR: admin
   COUNTERFOIL_TLS_NODE_CA_FILE: /certificates/node-ca.pem
   COUNTERFOIL_TLS_CLIENT_CA_FILE: /certificates/client-ca.pem
+  COUNTERFOIL_TLS_ADMIT_TOKENS: "true"
+  COUNTERFOIL_SERVER_STRICT_AUTHORIZATION: "true"
   # For the health check, which authenticates with the node's own certificate.
   COUNTERFOIL_CA_FILE: /certificates/node-ca.pem
 

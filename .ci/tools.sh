@@ -46,7 +46,7 @@ pip_install() {
 # install_from_conda PACKAGE PROGRAM: returns false if micromamba or the package is unavailable.
 install_from_conda() {
   command -v micromamba >/dev/null &&
-    micromamba create -y -q -p "$tools/$1" -c conda-forge "$1" &&
+    { [ -e "$tools/$1/bin/$2" ] || micromamba create -y -q -p "$tools/$1" -c conda-forge "$1"; } &&
     mkdir -p "$tools/bin" &&
     ln -sf "$tools/$1/bin/$2" "$tools/bin/"
 }

@@ -90,13 +90,20 @@ spec:
         fsGroup: 65532
         fsGroupChangePolicy: OnRootMismatch
         seccompProfile: {type: RuntimeDefault}
-      topologySpreadConstraints:
-        - topologyKey: kubernetes.io/hostname
-          maxSkew: 1
-          whenUnsatisfiable: DoNotSchedule
-          nodeTaintsPolicy: Honor
-          labelSelector:
-            matchLabels: {app.kubernetes.io/name: counterfoil}
+      affinity:
+        podAntiAffinity:
+          # A pod stays pending rather than share a machine, whose failure would then stop the ledger.
+          requiredDuringSchedulingIgnoredDuringExecution:
+            - topologyKey: kubernetes.io/hostname
+              labelSelector:
+                matchLabels: {app.kubernetes.io/name: counterfoil}
+          # Only a preference, because many clusters have fewer than three zones, or no zone labels.
+          preferredDuringSchedulingIgnoredDuringExecution:
+            - weight: 100
+              podAffinityTerm:
+                topologyKey: topology.kubernetes.io/zone
+                labelSelector:
+                  matchLabels: {app.kubernetes.io/name: counterfoil}
       containers:
         - name: counterfoil
           image: counterfoil:latest
@@ -156,6 +163,9 @@ spec:
             matchLabels: {app.kubernetes.io/name: counterfoil}
     - from:
         - namespaceSelector:
+            matchLabels: {counterfoil-client: "true"}
+        # The FIX gateway and the exporter.
+        - podSelector:
             matchLabels: {counterfoil-client: "true"}
       ports: [{port: grpc}, {port: http}]
     - ports: [{port: metrics}]

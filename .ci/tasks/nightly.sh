@@ -123,12 +123,22 @@ task_browser() {
   clients/typescript/check-browser "$binary"
 }
 
-## Tests the Compose cluster and the Kubernetes node configuration in Docker.
+## Follows the Compose guide, and tests the Kubernetes node configuration in Docker.
 task_containers() {
   require_docker
+  install_packages curl jq
   build_debug
-  .ci/compose-smoke "$binary"
+  .ci/compose-guide "$binary"
   packaging/check-pods "$binary"
+}
+
+## Applies the Kubernetes manifests to an API server and a scheduler: those on the PATH, or else conda-forge's.
+task_kubernetes() {
+  local program
+  for program in kubernetes-server:kube-{apiserver,controller-manager,scheduler} kubernetes-client:kubectl etcd:etcd; do
+    command -v "${program#*:}" >/dev/null || install_from_conda "${program%:*}" "${program#*:}" || not_run "${program#*:} is not installed"
+  done
+  packaging/check-kubernetes
 }
 
 ## Checks that the stripped release binary is at most 50 MB.

@@ -13,7 +13,7 @@ use crate::config::Config;
 use crate::machine;
 use crate::net::tls::{Credentials, TlsFiles, dial_tls, dial_uncertified};
 use crate::net::{Dial, dial_tcp};
-use crate::proto::keys::TOKEN_PREFIX;
+use crate::proto::keys::{TOKEN_PREFIX, parse_hex};
 
 /// Declares the values of an option, and their conversion to the library enum that has the same variants.
 macro_rules! choices {
@@ -53,23 +53,8 @@ pub struct Connection {
     /// Node endpoints, comma-separated; list every node for failover [default: the nodes of `counterfoil dev`]
     #[arg(long, global = true, help_heading = CONNECTION, value_delimiter = ',', env = "COUNTERFOIL_ENDPOINT", value_name = "URL")]
     pub endpoint: Vec<String>,
-    /// CA certificate (PEM) used to verify the nodes; enables TLS
-    #[arg(long, global = true, help_heading = CONNECTION, env = "COUNTERFOIL_CA_FILE", value_name = "FILE")]
-    pub ca_file: Option<PathBuf>,
-    /// Client certificate (PEM) for mutual TLS
-    #[arg(long, global = true, help_heading = CONNECTION, env = "COUNTERFOIL_CERTIFICATE_FILE", value_name = "FILE")]
-    pub certificate_file: Option<PathBuf>,
-    /// Private key (PEM) of the client certificate
-    #[arg(long, global = true, help_heading = CONNECTION, env = "COUNTERFOIL_KEY_FILE", value_name = "FILE")]
-    #[arg(visible_alias = "tls-key-file")]
-    pub key_file: Option<PathBuf>,
-    /// Access token to authenticate with instead of a client certificate
-    #[arg(long, global = true, help_heading = CONNECTION, env = "COUNTERFOIL_TOKEN", hide_env_values = true, value_name = "TOKEN")]
-    pub token: Option<String>,
-    /// Read omitted connection options from this profile in counterfoil/profiles.toml, under `$XDG_CONFIG_HOME` or
-    /// ~/.config
-    #[arg(long, global = true, help_heading = CONNECTION, env = "COUNTERFOIL_PROFILE", value_name = "NAME")]
-    pub profile: Option<String>,
+    #[command(flatten)]
+    pub identity: IdentityOptions,
     /// Request timeout including retries, such as 2m; a bare number is in seconds
     #[arg(long, global = true, help_heading = CONNECTION, default_value_t = 15, value_name = "DURATION")]
     #[arg(value_parser = notation::within(TimeUnit::Seconds, 1..=86_400_u64))]
@@ -95,51 +80,97 @@ impl Connection {
 
     /// Returns the endpoints to connect to.
     pub fn endpoints(&self) -> Result<Vec<String>, CliError> {
-        let given = self.with_profile()?.endpoint;
+        let given = self.given_endpoints()?;
         Ok(if given.is_empty() { DEFAULT_ENDPOINTS.map(str::to_owned).to_vec() } else { given })
     }
 
     /// Describes the endpoints in use and how to choose others.
     pub fn describe(&self) -> Result<String, CliError> {
-        let connection = self.with_profile()?;
-        let note = if connection.endpoint.is_empty() { " (the nodes of `counterfoil dev`)" } else { "" };
-        let how = if connection.ca_file.is_some() { "with" } else { "without" };
-        let nodes = connection.endpoints()?.join(", ");
+        let note = if self.given_endpoints()?.is_empty() { " (the nodes of `counterfoil dev`)" } else { "" };
+        let how = if self.identity.with_profile()?.ca_file.is_some() { "with" } else { "without" };
+        let nodes = self.endpoints()?.join(", ");
         Ok(format!("{nodes}{note} {how} TLS; use --endpoint, COUNTERFOIL_ENDPOINT or --profile to choose other nodes"))
+    }
+
+    fn given_endpoints(&self) -> Result<Vec<String>, CliError> {
+        let profile = self.identity.profile.as_deref().map(profiles::load).transpose()?.unwrap_or_default();
+        Ok(if self.endpoint.is_empty() { profile.endpoint } else { self.endpoint.clone() })
     }
 
     /// Creates a client for the given endpoints.
     pub fn client_of<S: AsRef<str>>(&self, endpoints: &[S], options: ClientOptions) -> Result<Client, CliError> {
-        let connection = self.with_profile()?;
+        let identity = self.identity.with_profile()?;
         let timeouts = ConnectionOptions { connect_timeout: self.connect_timeout(), ..ConnectionOptions::default() };
-        let client = Client::over_with(connection.dial()?, endpoints, options, timeouts)?;
-        Ok(match &connection.token {
-            Some(token) if !token.starts_with(TOKEN_PREFIX) => {
-                let reason = format!("invalid token: it must start with {TOKEN_PREFIX}");
-                return Err(CliError::usage("--token", reason));
-            }
-            Some(token) => client.with_token(token)?,
-            None => client,
-        })
+        let client = Client::over_with(identity.dial()?, endpoints, options, timeouts)?;
+        let client = identity.parsed_cluster_id()?.into_iter().fold(client, Client::with_cluster_id);
+        let client = identity.parsed_ledger_id()?.into_iter().fold(client, Client::with_ledger_id);
+        Ok(identity.checked_token()?.into_iter().try_fold(client, Client::with_token)?)
     }
+}
 
+/// The options that identify the caller and the cluster to each other.
+#[derive(Debug, Clone, Default, Args)]
+pub struct IdentityOptions {
+    /// CA certificate (PEM) used to verify the nodes; enables TLS
+    #[arg(long, global = true, help_heading = CONNECTION, env = "COUNTERFOIL_CA_FILE", value_name = "FILE")]
+    pub ca_file: Option<PathBuf>,
+    /// Client certificate (PEM) for mutual TLS
+    #[arg(long, global = true, help_heading = CONNECTION, env = "COUNTERFOIL_CERTIFICATE_FILE", value_name = "FILE")]
+    pub certificate_file: Option<PathBuf>,
+    /// Private key (PEM) of the client certificate
+    #[arg(long, global = true, help_heading = CONNECTION, env = "COUNTERFOIL_KEY_FILE", value_name = "FILE")]
+    #[arg(visible_alias = "tls-key-file")]
+    pub key_file: Option<PathBuf>,
+    /// Access token to authenticate with instead of a client certificate
+    #[arg(long, global = true, help_heading = CONNECTION, env = "COUNTERFOIL_TOKEN", hide_env_values = true, value_name = "TOKEN")]
+    pub token: Option<String>,
+    /// Id of the cluster, as `ctl cluster status` shows it; a node of any other cluster then refuses every request
+    #[arg(long, global = true, help_heading = CONNECTION, env = "COUNTERFOIL_CLUSTER_ID", value_name = "ID")]
+    pub cluster_id: Option<String>,
+    /// Id of the ledger; like --cluster-id, but it also tells clusters of the same name apart
+    #[arg(long, global = true, help_heading = CONNECTION, env = "COUNTERFOIL_LEDGER_ID", value_name = "ID")]
+    pub ledger_id: Option<String>,
+    /// Read omitted connection options from this profile in counterfoil/profiles.toml, under `$XDG_CONFIG_HOME` or
+    /// ~/.config
+    #[arg(long, global = true, help_heading = CONNECTION, env = "COUNTERFOIL_PROFILE", value_name = "NAME")]
+    pub profile: Option<String>,
+}
+
+impl IdentityOptions {
     /// Returns these options with the missing ones filled in from the profile.
-    fn with_profile(&self) -> Result<Self, CliError> {
+    pub fn with_profile(&self) -> Result<Self, CliError> {
         let Some(name) = &self.profile else { return Ok(self.clone()) };
         let profile = profiles::load(name)?;
         let own = self.clone();
         Ok(Self {
-            endpoint: if own.endpoint.is_empty() { profile.endpoint } else { own.endpoint },
             ca_file: own.ca_file.or(profile.ca_file),
             certificate_file: own.certificate_file.or(profile.certificate_file),
             key_file: own.key_file.or(profile.key_file),
             token: own.token.or(profile.token),
+            cluster_id: own.cluster_id.or(profile.cluster_id),
+            ledger_id: own.ledger_id.or(profile.ledger_id),
             profile: None,
-            ..own
         })
     }
 
-    fn dial(&self) -> Result<Dial, CliError> {
+    pub fn checked_token(&self) -> Result<Option<&str>, CliError> {
+        match self.token.as_deref() {
+            Some(token) if !token.starts_with(TOKEN_PREFIX) => {
+                Err(CliError::usage("--token", format!("invalid token: it must start with {TOKEN_PREFIX}")))
+            }
+            token => Ok(token),
+        }
+    }
+
+    pub fn parsed_cluster_id(&self) -> Result<Option<u128>, CliError> {
+        parse_id("--cluster-id", self.cluster_id.as_deref())
+    }
+
+    pub fn parsed_ledger_id(&self) -> Result<Option<u128>, CliError> {
+        parse_id("--ledger-id", self.ledger_id.as_deref())
+    }
+
+    pub fn dial(&self) -> Result<Dial, CliError> {
         let credentials = match (&self.ca_file, &self.certificate_file, &self.key_file) {
             (None, None, None) => return Ok(dial_tcp()),
             (Some(authority), None, None) if self.token.is_some() => {
@@ -161,6 +192,11 @@ impl Connection {
     }
 }
 
+fn parse_id(option: &'static str, text: Option<&str>) -> Result<Option<u128>, CliError> {
+    let invalid = || CliError::usage(option, "expected hexadecimal digits, as `ctl cluster status` shows");
+    text.map(|text| parse_hex(text).ok_or_else(invalid)).transpose()
+}
+
 /// Options that specify a node's configuration.
 #[derive(Debug, Clone, clap::Args)]
 pub struct ConfigSource {
@@ -177,7 +213,7 @@ impl ConfigSource {
     /// Loads the configuration from the file, the environment and `--set`, in increasing order of precedence.
     pub fn load(&self) -> Result<Config, CliError> {
         // These variables configure clients. They are not node configuration keys.
-        let of_clients = ["COUNTERFOIL_ENDPOINT", "COUNTERFOIL_TOKEN", "COUNTERFOIL_PROFILE"];
+        let of_clients = ["COUNTERFOIL_ENDPOINT", "COUNTERFOIL_TOKEN", "COUNTERFOIL_PROFILE", "COUNTERFOIL_CLUSTER_ID"];
         let environment = machine::environment().filter(|(name, _)| !of_clients.contains(&name.as_str()));
         Ok(Config::load(self.config.as_deref(), environment, &self.set)?)
     }

@@ -1,5 +1,8 @@
 //! `counterfoil backup`: generates an encryption key, and lists and verifies backups without a running cluster.
 
+use std::fs::{File, Permissions};
+use std::os::fd::AsFd as _;
+use std::os::unix::fs::PermissionsExt as _;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
@@ -141,10 +144,21 @@ impl Target {
 
 pub fn run(args: Args) -> Result<(), CliError> {
     match args.verb {
-        Verb::Key => print_raw(EncryptionKey::generate().to_text().as_bytes()),
+        Verb::Key => print_key(),
         Verb::List { target, output } => list(&target, output),
         Verb::Verify(args) => verify(&args),
     }
+}
+
+/// Prints a new key. A file that receives it is made private first.
+fn print_key() -> Result<(), CliError> {
+    let output = File::from(std::io::stdout().as_fd().try_clone_to_owned()?);
+    if output.metadata()?.is_file()
+        && let Err(error) = output.set_permissions(Permissions::from_mode(0o600))
+    {
+        super::terminal::warn(&format!("warning: failed to make the key's file private: {error}"));
+    }
+    print_raw(EncryptionKey::generate().to_text().as_bytes())
 }
 
 fn list(target: &Target, output: Output) -> Result<(), CliError> {

@@ -1,12 +1,12 @@
-//! `counterfoil certs`: issues, renews and lists the TLS certificates of nodes and clients.
+//! `counterfoil certs`: issues, renews, revokes and lists the TLS certificates of nodes and clients.
 
 use std::path::PathBuf;
 
-use counterfoil_certs::{CA_DAYS, CertDir, CertError, Files, Kind};
+use counterfoil_certs::{CA_DAYS, CertDir, CertError, IssuedCertificate, Kind};
 
 use super::error::CliError;
 use super::table::Table;
-use super::terminal::print;
+use super::terminal::{print, warn};
 use crate::client::notation::{self, TimeUnit};
 use crate::config::Config;
 
@@ -39,13 +39,18 @@ enum Verb {
         /// Name that the client authenticates as (its principal), to which roles are granted; also names the files
         name: String,
     },
-    /// Renew the certificates that expire soon
+    /// Renew the certificates that expire soon; each keeps its key, if the directory has it
     Renew {
         /// Renew certificates that expire within this time, such as 30d; a bare number is in days
         #[arg(long, default_value_t = 30, value_name = "DURATION", value_parser = notation::days::<u64>)]
         within: u64,
     },
-    /// List the issued certificates
+    /// Revoke a certificate, and the earlier ones of its name. Then copy the CA file that this prints to every node
+    Revoke {
+        /// Name of the certificate, as `certs list` shows it
+        name: String,
+    },
+    /// List the issued certificates that are not revoked
     List,
 }
 
@@ -53,6 +58,7 @@ impl From<CertError> for CliError {
     fn from(error: CertError) -> Self {
         match error {
             CertError::Name(reason) => Self::Usage { option: "NAME", reason },
+            error @ CertError::Host(_) => Self::usage("--host", error),
             other => Self::Failed(Box::new(other)),
         }
     }
@@ -60,16 +66,36 @@ impl From<CertError> for CliError {
 
 pub fn run(args: &Args) -> Result<(), CliError> {
     let certs = CertDir::at(&args.dir);
-    if !matches!(args.verb, Verb::List) && certs.prepare()? {
+    if matches!(args.verb, Verb::Node { .. } | Verb::Client { .. }) && certs.prepare()? {
         print(&format!("certificate authorities: created in {}", args.dir.display()))?;
     }
     match &args.verb {
-        Verb::Node { name, host } => print_files(&certs.issue_new(Kind::Node, name, host, args.days)?)?,
-        Verb::Client { name } => print_files(&certs.issue_new(Kind::Client, name, &[], args.days)?)?,
+        Verb::Node { name, host } => print_files(&certs.issue(Kind::Node, name, host, args.days)?)?,
+        Verb::Client { name } => print_files(&certs.issue(Kind::Client, name, &[], args.days)?)?,
         Verb::Renew { within } => {
-            for old in certs.expiring(*within)? {
-                print_files(&certs.issue(old.kind, &old.name, &old.hosts, args.days)?)?;
+            if certs.list()?.is_empty() {
+                return Err(CliError::usage("--dir", format!("{} has no certificates", args.dir.display())));
             }
+            let outcomes = certs.renew(*within, args.days)?;
+            for issued in outcomes.iter().flatten() {
+                if issued.has_new_key {
+                    warn(&format!("warning: {} is a new key; install it too", issued.files.key.display()));
+                }
+                print_files(issued)?;
+            }
+            outcomes.into_iter().try_for_each(|outcome| outcome.map(drop))?;
+        }
+        Verb::Revoke { name } => {
+            let revoked = certs.revoke(name)?;
+            if !revoked.had_serials {
+                warn(
+                    &"warning: an earlier version recorded no serial numbers; certificates that this one renewed stay valid",
+                );
+            }
+            let file = revoked.ca_file.display();
+            print(&format!(
+                "revoked {name}. Copy {file} to every node and gateway; keep any other CA that their file has"
+            ))?;
         }
         Verb::List => {
             Table::of(&certs.list()?)
@@ -83,8 +109,12 @@ pub fn run(args: &Args) -> Result<(), CliError> {
     Ok(())
 }
 
-fn print_files(issued: &Files) -> Result<(), CliError> {
-    print(&format!("certificate: {}\nkey:         {}", issued.certificate.display(), issued.key.display()))
+fn print_files(IssuedCertificate { files, shortened_to, .. }: &IssuedCertificate) -> Result<(), CliError> {
+    if let Some(date) = shortened_to {
+        let file = files.certificate.display();
+        warn(&format!("warning: {file} is valid only until {date}, when its CA expires; rotate the CA before then"));
+    }
+    print(&format!("certificate: {}\nkey:         {}", files.certificate.display(), files.key.display()))
 }
 
 /// Returns instructions for the administrator `name` to regain access to a cluster that was restored or recovered with

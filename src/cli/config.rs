@@ -2,7 +2,8 @@
 
 use super::args::ConfigSource;
 use super::error::CliError;
-use super::terminal::{print, print_raw};
+use super::terminal::{print, print_raw, warn};
+use super::{serve, service};
 use crate::node;
 
 #[derive(Debug, clap::Subcommand)]
@@ -19,6 +20,9 @@ pub fn run(args: &Args) -> Result<(), CliError> {
             let config = source.load()?;
             if let Some(fault) = node::check(&config).map_err(CliError::failed)? {
                 eprintln!("counterfoil: the node would start, but the other nodes would reject it: {fault}");
+            }
+            for warning in service::exposed(serve::secret_files(&config)).into_iter().chain(node::warnings(&config)) {
+                warn(&format!("warning: {warning}"));
             }
             print("the configuration is valid")
         }

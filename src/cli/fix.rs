@@ -1,15 +1,15 @@
 //! `counterfoil fix`: runs a FIX gateway.
 
 use std::io::Write as _;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
+use std::time::Duration;
 
 use counterfoil_fix::{Config, DICTIONARY_XML, Gateway};
 use prometheus_client::registry::Registry;
 
 use super::error::CliError;
-use super::process::ShutdownSignal;
+use super::service::{self, Service, Signals};
 use crate::config::TelemetryConfig;
-use crate::telemetry;
 
 #[derive(Debug, clap::Args)]
 pub struct Args {
@@ -32,35 +32,38 @@ impl From<counterfoil_fix::Error> for CliError {
 
 pub fn run(args: &Args) -> Result<(), CliError> {
     let Some(path) = &args.config else { return Ok(std::io::stdout().write_all(DICTIONARY_XML.as_bytes())?) };
-    start_logging(args.log_messages)?;
-    counterfoil_machine::raise_open_files_limit();
     let config = Config::load(path)?;
-    let runtime = tokio::runtime::Builder::new_multi_thread()
-        .worker_threads(config.threads.get().into())
-        .enable_all()
-        .build()
-        .map_err(CliError::Start)?;
-    let result = runtime.block_on(serve(config));
-    // Do not wait for a write to a stalled disk.
-    runtime.shutdown_background();
-    result
-}
-
-pub fn start_logging(logs_messages: bool) -> Result<(), CliError> {
-    let mut config = TelemetryConfig::default();
-    if logs_messages {
-        config.log_filter.push_str(",counterfoil_fix=trace");
+    let mut telemetry = TelemetryConfig::default();
+    if args.log_messages {
+        telemetry.log_filter.push_str(",counterfoil_fix=trace");
     }
-    telemetry::start(&config).map_err(|error| CliError::Check(error.to_string()))?;
-    Ok(())
+    let own_key = config.tls.iter().map(|tls| tls.key_file.as_path());
+    let session_keys = config.sessions.iter().filter_map(|session| session.key_file.as_deref());
+    let service = Service {
+        telemetry: &telemetry,
+        threads: Some(config.threads.get().into()),
+        secret_files: own_key.chain(session_keys).collect(),
+        exit_timeout: Duration::ZERO,
+    };
+    service.run(async |signals| serve(path, &config, signals).await)
 }
 
-async fn serve(config: Config) -> Result<(), CliError> {
-    let mut shutdown = ShutdownSignal::listen()?;
-    let (metrics_address, mut registry) = (config.metrics_listen, Registry::default());
-    let gateway = Gateway::bind(config, &mut registry)?;
-    super::metrics::start(metrics_address, registry).await?;
+async fn serve(path: &Path, config: &Config, mut signals: Signals) -> Result<(), CliError> {
+    counterfoil_machine::raise_open_files_limit();
+    let mut registry = Registry::default();
+    let gateway = Gateway::bind(config.clone(), &mut registry)?;
+    super::metrics::start(config.metrics_listen, registry).await?;
     writeln!(std::io::stdout(), "ready: {}", gateway.address())?;
-    gateway.run(shutdown.recv()).await;
+    service::notify_ready();
+    let reload_certificates = gateway.reloader();
+    let reload = move || {
+        reload_certificates();
+        match Config::load(path) {
+            Ok(new) if new == *config => {}
+            Ok(_) => tracing::warn!("the configuration has changed; it applies after a restart"),
+            Err(error) => tracing::error!(%error, "the configuration is now invalid, so a restart would fail"),
+        }
+    };
+    gateway.run(signals.until_stop(reload)).await;
     Ok(())
 }

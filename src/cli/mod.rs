@@ -10,6 +10,7 @@ mod chaos;
 mod completions;
 mod config;
 mod ctl;
+mod demo;
 mod dev;
 mod error;
 mod export;
@@ -22,6 +23,7 @@ mod recover;
 mod replay;
 mod restore;
 mod serve;
+mod service;
 mod table;
 mod terminal;
 mod top;
@@ -59,9 +61,11 @@ pub struct Cli {
 enum Command {
     /// Run a local cluster with demo assets, accounts and markets
     Dev(dev::Args),
+    /// Load the demo data into a running cluster with an empty ledger
+    Demo(demo::Args),
     /// Run one node
     Serve(args::ConfigSource),
-    /// Issue and renew TLS certificates for nodes and clients
+    /// Issue, renew and revoke TLS certificates for nodes and clients
     Certs(certs::Args),
     /// Validate or print a node's configuration
     #[command(subcommand)]
@@ -91,8 +95,12 @@ enum Command {
 #[must_use]
 pub fn run(cli: Cli) -> ExitCode {
     build_info::set_commit(COMMIT);
+    if matches!(cli.command, Command::Backup(_) | Command::Restore(_) | Command::Recover(_)) {
+        service::keep_new_files_private();
+    }
     let done = match cli.command {
         Command::Dev(args) => dev::run(args),
+        Command::Demo(args) => demo::run(&args),
         Command::Serve(args) => serve::run(&args),
         Command::Certs(args) => certs::run(&args),
         Command::Config(args) => config::run(&args),

@@ -31,6 +31,8 @@ pub struct Profile {
     pub certificate_file: Option<PathBuf>,
     pub key_file: Option<PathBuf>,
     pub token: Option<String>,
+    pub cluster_id: Option<String>,
+    pub ledger_id: Option<String>,
 }
 
 /// Returns the path of `file` in Counterfoil's per-user configuration directory.

@@ -1,13 +1,12 @@
 //! `counterfoil serve`: runs one node until it receives a shutdown signal or hits a fatal fault.
 
 use std::backtrace::{Backtrace, BacktraceStatus};
+use std::path::Path;
 use std::time::Duration;
-
-use sd_notify::NotifyState;
 
 use super::args::ConfigSource;
 use super::error::CliError;
-use super::process::ShutdownSignal;
+use super::service::{self, Service, Signals};
 use crate::config::Config;
 use crate::node::Node;
 use crate::telemetry;
@@ -17,16 +16,19 @@ const LEAVE_AFTER: Duration = Duration::from_secs(5);
 
 pub fn run(source: &ConfigSource) -> Result<(), CliError> {
     let config = source.load()?;
-    telemetry::start(&config.telemetry).map_err(|error| CliError::Node(error.to_string()))?;
+    let service = Service {
+        telemetry: &config.telemetry,
+        threads: Some(config.node.runtime_threads),
+        secret_files: secret_files(&config),
+        exit_timeout: LEAVE_AFTER,
+    };
     end_on_panic();
-    let runtime = tokio::runtime::Builder::new_multi_thread()
-        .worker_threads(config.node.runtime_threads)
-        .enable_all()
-        .build()
-        .map_err(CliError::Start)?;
-    let served = runtime.block_on(serve(config));
-    runtime.shutdown_timeout(LEAVE_AFTER);
-    served
+    service.run(async |signals| serve(source, &config, signals).await)
+}
+
+/// Returns the files that hold a node's keys. A key that is not configured has an empty path.
+pub fn secret_files(config: &Config) -> Vec<&Path> {
+    vec![&config.tls.key_file, &config.backup.key_file, &config.archive.key_file]
 }
 
 /// Makes a panic abort the process. A panic means that an invariant is broken, so ending only the panicking task is not
@@ -47,26 +49,33 @@ fn end_on_panic() {
     }));
 }
 
-async fn serve(config: Config) -> Result<(), CliError> {
-    let mut shutdown_signal = ShutdownSignal::listen()?;
+async fn serve(source: &ConfigSource, config: &Config, mut signals: Signals) -> Result<(), CliError> {
     crate::client::time_zones::preload();
-    let node = Node::start(config).await.map_err(|error| CliError::Node(error.to_string()))?;
+    let node = Node::start(config.clone()).await.map_err(|error| CliError::Node(error.to_string()))?;
     // Report readiness without waiting for a leader. An election requires other nodes, and their startup may be waiting
     // for this node to become ready.
-    notify(NotifyState::Ready);
+    service::notify_ready();
+    let reload = || {
+        node.reload_certificates();
+        if let Err(error) = reload_config(source, config) {
+            tracing::error!(%error, "failed to reload the configuration; the previous one stays in use");
+        }
+    };
     tokio::select! {
         stopped = node.stopped() => return stopped.map_err(|error| CliError::Node(error.to_string())),
-        () = shutdown_signal.recv() => {}
+        () = signals.until_stop(reload) => {}
     }
-    tracing::info!("received a shutdown signal");
-    notify(NotifyState::Stopping);
     node.shutdown().await;
     Ok(())
 }
 
-/// Notifies systemd if it started the node with `Type=notify`.
-fn notify(state: NotifyState<'_>) {
-    if let Err(error) = sd_notify::notify(&[state]) {
-        tracing::warn!(%error, "failed to notify the service manager at NOTIFY_SOCKET");
+/// Applies the log filter of the configuration, and reports any other change.
+fn reload_config(source: &ConfigSource, running: &Config) -> Result<(), CliError> {
+    let mut config = source.load()?;
+    telemetry::reconfigure_filter(&config.telemetry.log_filter).map_err(CliError::failed)?;
+    config.telemetry.log_filter.clone_from(&running.telemetry.log_filter);
+    if config != *running {
+        tracing::warn!("the configuration has changed; keys other than telemetry.log_filter apply after a restart");
     }
+    Ok(())
 }

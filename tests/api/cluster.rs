@@ -72,9 +72,12 @@ async fn nodes_agree_after_a_leadership_transfer() {
     let leader = cluster.leader().await;
     set_up(&cluster.nodes[leader]).await;
     let target = (leader + 1) % 3;
-    let follower = ClusterServiceClient::new(cluster.nodes[target].channel.clone());
+    // The request goes to the third node, whose response must survive the leader change that it causes.
+    let mut follower = ClusterServiceClient::new(cluster.nodes[(leader + 2) % 3].channel.clone());
     let query = pb::TransferLeadershipRequest { node_id: target as u64 + 1 };
-    let failure = follower.clone().transfer_leadership(query).await.expect_err("a follower cannot transfer leadership");
+    let mut forwarded = tonic::Request::new(query);
+    counterfoil::server::mark_forwarded(&mut forwarded);
+    let failure = follower.transfer_leadership(forwarded).await.expect_err("a request is forwarded only once");
     assert_eq!(failure.code(), Code::Unavailable);
     let details = failure.get_error_details();
     let info = details.error_info().expect("every error has ErrorInfo");
@@ -83,8 +86,10 @@ async fn nodes_agree_after_a_leadership_transfer() {
         ("NOT_LEADER", Some(&cluster.nodes[leader].endpoint))
     );
 
-    let mut client = ClusterServiceClient::new(cluster.nodes[leader].channel.clone());
-    let moved = client.transfer_leadership(query).await.expect("the transfer succeeds").into_inner();
+    follower.upgrade_cluster(pb::UpgradeClusterRequest {}).await.expect("a follower forwards administration");
+    let unknown = follower.promote_member(pb::PromoteMemberRequest { node_id: 9 }).await.expect_err("not a member");
+    assert_eq!(unknown.code(), Code::FailedPrecondition, "the leader's error is passed through: {unknown}");
+    let moved = follower.transfer_leadership(query).await.expect("the transfer succeeds").into_inner();
     assert_eq!(moved.leader_id, target as u64 + 1);
     assert_eq!(cluster.leader().await, target);
     cluster.nodes[leader].accept(transfer_one()).await;

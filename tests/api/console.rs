@@ -148,7 +148,7 @@ async fn form_submitted_after_token_sign_in_applies_once() {
         grant(node, "ann", pb::Role::Trader, over).await;
     }
     let secret_hash = blake3::hash(b"secret").as_bytes().to_vec().into();
-    let add = pb::AddToken { principal: "ann".to_owned(), secret_hash, expires_at: 0 };
+    let add = pb::AddToken { principal: "ann".to_owned(), secret_hash, expires_at: 0, ..Default::default() };
     let id = fresh_id();
     node.accept(pb::Command { id: id.clone(), linked: false, body: Some(Body::AddToken(add)) }).await;
     let token = format!("cf_{}_secret", counterfoil::client::id_to_hex(&id));

@@ -194,7 +194,12 @@ async fn principals_are_listed_with_roles_groups_tokens_and_suspension() {
     grant(node, name, Role::Trader, Over::SameAsPrincipalId(2)).await;
     grant(node, name, Role::Reader, Over::AccountId(ANN)).await;
     let expires_at = 4_102_444_800 * 1_000_000_000;
-    let token = pb::AddToken { principal: name.to_owned(), secret_hash: vec![0xab; 32].into(), expires_at };
+    let token = pb::AddToken {
+        principal: name.to_owned(),
+        secret_hash: vec![0xab; 32].into(),
+        expires_at,
+        ..Default::default()
+    };
     let token_id = id_to_hex(&node.accept(command(Body::AddToken(token))).await.id);
     node.accept(command(Body::SuspendPrincipal(pb::SuspendPrincipal { principal: name.to_owned(), suspended: true })))
         .await;

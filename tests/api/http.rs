@@ -3,7 +3,7 @@
 mod accounting;
 pub mod client;
 mod input;
-mod origins;
+pub mod origins;
 mod streams;
 mod websocket;
 

@@ -42,6 +42,7 @@ mod console_accounting;
 mod console_forms;
 mod console_import;
 mod console_navigation;
+mod console_sessions;
 mod console_trading;
 mod end_reasons;
 mod fields;

@@ -475,6 +475,7 @@ async fn token_replaces_a_certificate_until_it_is_revoked() {
         principal: "ann".to_owned(),
         secret_hash: blake3::hash(b"secret").as_bytes().to_vec().into(),
         expires_at: 0,
+        ..Default::default()
     };
     let token_id = fresh_id();
     node.accept(pb::Command { id: token_id.clone(), linked: false, body: Some(Body::AddToken(add)) }).await;

@@ -155,8 +155,15 @@ fn bench_reports_why_its_cluster_cannot_start() {
     let output = counterfoil(&["bench", "--spawn", "--spawn-in", parent, "--seconds", "1"]);
     drop(taken);
     let printed = String::from_utf8_lossy(&output.stderr);
+    assert!(output.status.code() == Some(1) && printed.contains("17401") && printed.contains("in use"), "{printed}");
+
+    let dir = tempfile::tempdir().expect("a temporary directory");
+    let mut command = std::process::Command::new(env!("CARGO_BIN_EXE_counterfoil"));
+    command.args(["bench", "--spawn", "--seconds", "1", "--spawn-in"]).arg(dir.path());
+    let output = command.env("COUNTERFOIL_RAFT_MISSPELT", "1").output().expect("the binary runs");
+    let printed = String::from_utf8_lossy(&output.stderr);
     assert_eq!(output.status.code(), Some(1), "{printed}");
-    assert!(printed.contains("node 1 ended") && printed.contains("in use"), "{printed}");
+    assert!(printed.contains(" ended (") && printed.contains("COUNTERFOIL_RAFT_MISSPELT"), "{printed}");
     // The nodes' logs are kept.
     let kept = std::fs::read_dir(dir.path())
         .expect("a readable directory")

@@ -78,6 +78,8 @@ fn the_script_covers_every_subcommand() {
     missing.retain(|leaf| !["export postgres", "export webhook"].contains(&leaf.as_str()));
     // The gateway requires a FIX client, so tests/fix_gateway runs it.
     missing.retain(|leaf| leaf != "fix");
+    // The report fails for a cluster of one node, so services.rs runs it.
+    missing.retain(|leaf| leaf != "ctl cluster readiness");
     assert!(missing.is_empty(), "add these subcommands to tests/cli/every_subcommand.txt: {missing:#?}");
 }
 
@@ -197,7 +199,7 @@ impl<'a> Runner<'a> {
         command.args(arguments).current_dir(self.dir).stdin(Stdio::null());
         match words[0] {
             "dev" => command.env("COUNTERFOIL_BACKUP_TARGET", "backups"),
-            "ctl" | "top" | "export" | "replay" | "bench" => command.envs([
+            "ctl" | "top" | "export" | "replay" | "bench" | "demo" => command.envs([
                 ("COUNTERFOIL_ENDPOINT", self.endpoint.as_str()),
                 ("COUNTERFOIL_CA_FILE", "dev/certificates/node-ca.pem"),
                 ("COUNTERFOIL_CERTIFICATE_FILE", "dev/certificates/admin.pem"),

@@ -23,5 +23,6 @@ mod rejection_figures;
 mod replay;
 mod replenishment;
 mod returns;
+mod services;
 mod user_input;
 mod venue;

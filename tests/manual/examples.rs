@@ -123,6 +123,27 @@ fn run_page(path: &str) -> (usize, usize) {
     (commands, killed.len())
 }
 
+/// Runs the README's `counterfoil` commands in order. A `dev` command replaces the cluster, as Ctrl-C and a restart do.
+#[test]
+fn every_command_in_the_readme_runs_as_typed() {
+    let readme = std::fs::read_to_string(root().join("README.md")).expect("the README").replace("\\\n", " ");
+    let blocks = readme.split("```").skip(1).step_by(2);
+    let lines = blocks.flat_map(str::lines).map(|line| line.replace("cargo run --", "counterfoil"));
+    let (directory, port) = (tempfile::tempdir().expect("a temporary directory"), free_ports());
+    let (mut dev, mut count) = (None, 0);
+    for command in lines.filter(|line| line.starts_with("counterfoil ")) {
+        count += 1;
+        if let Some(options) = command.strip_prefix("counterfoil dev") {
+            drop(dev.take());
+            let options: Vec<&str> = options.split_whitespace().take_while(|word| *word != "#").collect();
+            dev = Some(Dev::start_with(directory.path(), port, &options));
+        } else {
+            execute(dev.as_ref().expect("a cluster is started first"), &Step { command, output: String::new() });
+        }
+    }
+    assert!(count >= 3, "only {count} commands were found");
+}
+
 #[test]
 fn the_tour_runs_as_shown() {
     assert!(matches!(run_page("docs/getting-started/tour.md"), (5.., 1)));

@@ -30,7 +30,7 @@ const API_SUBJECTS: &[Subject] = &[
 
 /// The pages of the command-line reference, with their subcommands.
 const CLI_SUBJECTS: &[Subject] = &[
-    ("Cluster", &["dev", "serve", "config", "top", "ctl cluster"]),
+    ("Cluster", &["dev", "demo", "serve", "config", "top", "ctl cluster"]),
     ("Security", &["certs", "ctl access"]),
     ("Backup and recovery", &["backup", "restore", "recover", "verify", "ctl backup", "ctl archive"]),
     ("Accounts", &["ctl asset", "ctl account", "ctl balance", "ctl posting"]),

@@ -77,7 +77,8 @@ pub async fn run_administrator(notes: Arc<SharedState>, nodes: u64, clients: u64
         // Never suspend the first client, which sets up the ledger and runs the generated workload.
         number = if number == clients { 2 } else { number + 1 };
         let secret_hash = Bytes::from(vec![number as u8; 32]);
-        let token = api::AddToken { principal: format!("client{number}"), secret_hash, expires_at: 0 };
+        let token =
+            api::AddToken { principal: format!("client{number}"), secret_hash, expires_at: 0, ..Default::default() };
         let token_id = warden.retry_until_ok(Body::AddToken(token)).await?;
         for suspended in [true, false] {
             let (principal, name_prefix) = (format!("client{number}"), format!("clients:{number}"));

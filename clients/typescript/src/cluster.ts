@@ -22,6 +22,9 @@ export class Cluster {
     if (!Array.isArray(options?.endpoints) || options.endpoints.length === 0) {
       throw new TypeError("endpoints must be a list of at least one URL");
     }
+    if (options.clusterId !== undefined && !/^[0-9a-f]{32}$/i.test(options.clusterId)) {
+      throw new TypeError("invalid clusterId: expected 32 hexadecimal digits");
+    }
     this.options = options;
     this.failoverMs = Math.min(checkDuration("failoverMs", options.failoverMs ?? FAILOVER_MS), DELAY_MAX_MS);
     this.#endpoints = [...new Set(options.endpoints.map((text) => parseEndpoint(text, options.token !== undefined)))];

@@ -61,6 +61,7 @@ async function post(
   const headers: Record<string, string> = { "content-type": "application/json" };
   if (attempt.token) headers.authorization = `Bearer ${attempt.token}`;
   if (cluster.ledgerId) headers["counterfoil-ledger-id"] = cluster.ledgerId;
+  if (cluster.options.clusterId) headers["counterfoil-cluster-id"] = cluster.options.clusterId;
   const send = cluster.options.fetch ?? fetch;
   const init: RequestInit = { method: "POST", headers, body, signal, redirect: "error" };
   const response = await send(`${attempt.endpoint}/v1/${path}`, init).catch((error: Error) => {

@@ -24,6 +24,8 @@ export interface ClientOptions extends Omit<CallOptions, "signal"> {
   endpoints: readonly string[];
   /** A bearer token, or a function that returns the current token. */
   token?: string | (() => string);
+  /** The id of the cluster, as `ctl cluster status` shows it. Nodes of any other cluster then refuse every request. */
+  clusterId?: string;
   /** The silence after which the client tries another node, in milliseconds. The default is 3,000. */
   failoverMs?: number;
   /** Replaces the global `fetch`, for example to present a client certificate. */

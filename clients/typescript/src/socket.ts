@@ -112,7 +112,8 @@ export class Socket {
 
   #authenticate(id: number, token: string | undefined): void {
     this.#token = token;
-    this.#send(JSON.stringify({ id, method: "Authenticate", params: { token, ledgerId: this.#cluster.ledgerId } }));
+    const params = { token, ledgerId: this.#cluster.ledgerId, clusterId: this.#cluster.options.clusterId };
+    this.#send(JSON.stringify({ id, method: "Authenticate", params }));
   }
 
   #send(text: string): void {

@@ -8,9 +8,9 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use clap::ValueEnum;
-use counterfoil_chaos::{ChaosError, Options, Outcome, OwnOptions, Pace, TargetOptions, Templates, Until};
+use counterfoil_chaos::{ChaosError, Connector, Options, Outcome, OwnOptions, Pace, TargetOptions, Templates, Until};
 
-use super::args::{ConfigSource, Output, choices};
+use super::args::{ConfigSource, IdentityOptions, Output, choices};
 use super::error::CliError;
 use super::process::ShutdownSignal;
 use crate::client::notation::{self, TimeUnit};
@@ -127,6 +127,8 @@ pub struct Args {
     endpoint: Vec<String>,
     #[command(flatten)]
     commands: NodeCommands,
+    #[command(flatten)]
+    identity: IdentityOptions,
     /// Output format
     #[arg(long, value_enum, default_value_t)]
     output: Output,
@@ -187,8 +189,10 @@ impl From<ChaosError> for CliError {
 }
 
 pub fn run(args: &Args) -> Result<(), CliError> {
+    let target = target(args)?;
     let options = Options {
-        target: target(args)?,
+        connector: connector(&target, &args.identity)?,
+        target,
         scenario: args.scenario.into(),
         until: args.kills.map_or(Until::Elapsed(Duration::from_secs(args.seconds)), Until::Faults),
         pace: Pace { calm: Duration::from_millis(args.calm_ms), hold: Duration::from_millis(args.hold_ms) },
@@ -211,6 +215,21 @@ async fn chaos(options: &Options) -> Result<Outcome, CliError> {
     let outcome = counterfoil_chaos::run(options, shutdown_signal.recv(), Arc::new(live.clone())).await;
     live.finish();
     Ok(outcome?)
+}
+
+/// The nodes that the test starts itself have no TLS, whatever the environment says about another cluster.
+fn connector(target: &TargetOptions, identity: &IdentityOptions) -> Result<Connector, CliError> {
+    if matches!(target, TargetOptions::Own(_)) {
+        return Ok(Connector::default());
+    }
+    let identity = identity.with_profile()?;
+    let token = identity.checked_token()?.map(str::to_owned);
+    Ok(Connector {
+        dial: identity.dial()?,
+        token,
+        cluster_id: identity.parsed_cluster_id()?,
+        ledger_id: identity.parsed_ledger_id()?,
+    })
 }
 
 fn target(args: &Args) -> Result<TargetOptions, CliError> {

@@ -131,7 +131,7 @@ pub fn run(args: Args, program: fn() -> clap::Command) -> Result<(), CliError> {
         ));
     }
     block_on(async {
-        let context = &mut Context::new(args.connection.client()?, args.output);
+        let context = &mut Context::new(args.connection, args.output)?;
         let done = match noun {
             Noun::Asset(verb) => asset::run(context, verb).await,
             Noun::Account(verb) => account::run(context, verb).await,

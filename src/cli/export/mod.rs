@@ -5,6 +5,7 @@ mod postgres;
 mod webhook;
 
 use std::net::SocketAddr;
+use std::time::Duration;
 
 use clap::Subcommand;
 use counterfoil_export::{ForkPoint, Metrics, Options, Sink, export};
@@ -12,10 +13,10 @@ use indicatif::ProgressFinish;
 
 use super::args::Connection;
 use super::error::CliError;
-use super::process::ShutdownSignal;
+use super::service::{self, Request, Service, Signals};
 use super::terminal::{REFRESH_INTERVAL, progress_bar};
+use crate::client::{ClientOptions, api};
 use crate::config::TelemetryConfig;
-use crate::telemetry;
 
 /// The help heading of the options that all sinks share.
 const EXPORT: &str = "Export";
@@ -56,23 +57,74 @@ enum Destination {
 }
 
 pub fn run(args: &Args) -> Result<(), CliError> {
-    telemetry::start(&TelemetryConfig::default()).map_err(CliError::failed)?;
-    let runtime = tokio::runtime::Builder::new_multi_thread().enable_all().build().map_err(CliError::Start)?;
-    let result = runtime.block_on(async {
-        match &args.destination {
-            Destination::Postgres(options) => run_with(args, options.sink()?).await,
-            Destination::Parquet(options) => run_with(args, options.sink()?).await,
-            Destination::Webhook(options) => run_with(args, options.sink()?).await,
-        }
-    });
-    // Do not wait for a write to a stalled disk.
-    runtime.shutdown_background();
-    result
+    let identity = args.connection.identity.with_profile()?;
+    let destination_secret = match &args.destination {
+        Destination::Postgres(options) => options.password_file.as_deref(),
+        Destination::Parquet(_) => None,
+        Destination::Webhook(options) => Some(options.secret_file.as_path()),
+    };
+    let service = Service {
+        telemetry: &TelemetryConfig::default(),
+        threads: None,
+        secret_files: identity.key_file.as_deref().into_iter().chain(destination_secret).collect(),
+        exit_timeout: Duration::ZERO,
+    };
+    service.run(async |signals| serve(args, signals).await)
 }
 
-async fn run_with(args: &Args, sink: impl Sink) -> Result<(), CliError> {
-    let (client, mut shutdown, metrics) = (args.connection.client()?, ShutdownSignal::listen()?, Metrics::default());
+/// Exports until it is stopped. A reload ends the export as a shutdown does, and resumes it with the files read again.
+async fn serve(args: &Args, mut signals: Signals) -> Result<(), CliError> {
+    let metrics = Metrics::default();
     super::metrics::start(args.metrics_listen, metrics.registry()).await?;
+    loop {
+        let mut is_reloading = false;
+        let stop = async { is_reloading = wait_for_request(args, &mut signals).await == Request::Reload };
+        match &args.destination {
+            Destination::Postgres(options) => export_to(args, options.sink()?, &metrics, stop).await?,
+            Destination::Parquet(options) => export_to(args, options.sink()?, &metrics, stop).await?,
+            Destination::Webhook(options) => export_to(args, options.sink()?, &metrics, stop).await?,
+        }
+        if !is_reloading {
+            tracing::info!(committed_sequence = metrics.committed_sequence.get(), "stopped");
+            return Ok(());
+        }
+    }
+}
+
+/// Waits for a shutdown signal, or for a reload with which the export could resume.
+async fn wait_for_request(args: &Args, signals: &mut Signals) -> Request {
+    while signals.next().await == Request::Reload {
+        match check_files(args).await {
+            Err(error) => tracing::error!(%error, "failed to reload; the previous credentials stay in use"),
+            Ok(()) if args.until_end => tracing::info!("an export with --until-end does not reload"),
+            Ok(()) => return Request::Reload,
+        }
+    }
+    Request::Stop
+}
+
+/// Checks that the files are usable, and that the cluster accepts the credentials in them.
+async fn check_files(args: &Args) -> Result<(), CliError> {
+    match &args.destination {
+        Destination::Postgres(options) => drop(options.sink()?),
+        // Its sink reads no file, and would fail on the lock of the running export.
+        Destination::Parquet(_) => {}
+        Destination::Webhook(options) => drop(options.sink()?),
+    }
+    let options = ClientOptions { deadline: ClientOptions::default().attempt, ..ClientOptions::default() };
+    let client = args.connection.client_of(&args.connection.endpoints()?, options)?;
+    client.get_status(api::GetStatusRequest {}).await?;
+    Ok(())
+}
+
+async fn export_to(
+    args: &Args,
+    sink: impl Sink,
+    metrics: &Metrics,
+    stop: impl Future<Output = ()>,
+) -> Result<(), CliError> {
+    let client = args.connection.client()?;
+    service::notify_ready();
     let options = Options {
         until_end: args.until_end,
         allow_restricted: args.allow_restricted,
@@ -82,12 +134,10 @@ async fn run_with(args: &Args, sink: impl Sink) -> Result<(), CliError> {
     let new_client =
         || args.connection.client().inspect_err(|error| tracing::warn!("failed to reconnect: {error}")).ok();
     let result = tokio::select! {
-        result = export(client, &new_client, sink, options, metrics.clone(), shutdown.recv()) => result,
-        never = show_progress(&metrics) => match never {},
+        result = export(client, &new_client, sink, options, metrics.clone(), stop) => result,
+        never = show_progress(metrics) => match never {},
     };
-    result.map_err(|error| CliError::Failed(error.into()))?;
-    tracing::info!(committed_sequence = metrics.committed_sequence.get(), "stopped");
-    Ok(())
+    result.map_err(|error| CliError::Failed(error.into()))
 }
 
 /// Shows a progress bar until the export has caught up, if standard error is a terminal.

@@ -19,7 +19,7 @@ pub struct Options {
     to: String,
     /// File that contains the password, if the URL has none [default: the environment variable PGPASSWORD]
     #[arg(long, value_name = "FILE")]
-    password_file: Option<PathBuf>,
+    pub password_file: Option<PathBuf>,
     /// Schema for the tables; it is created if it does not exist
     #[arg(long, value_name = "NAME", default_value = "counterfoil")]
     schema: String,

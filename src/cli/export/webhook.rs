@@ -18,7 +18,7 @@ pub struct Options {
     /// File with the secret that signs each request: `whsec_` followed by a Base64 key. During a rotation, list one
     /// secret per line
     #[arg(long, value_name = "FILE")]
-    secret_file: PathBuf,
+    pub secret_file: PathBuf,
     /// File that records the delivery progress, so that a restart resumes there; it is created if it does not exist
     #[arg(long, value_name = "FILE")]
     cursor_file: PathBuf,

@@ -14,6 +14,7 @@ use pb::right::Over;
 
 use super::client::{Events, HttpClient};
 use crate::api::certificates::TestPki;
+use crate::api::console::page;
 use crate::api::node::{ANN, BOB, TestNode, command, set_up};
 use crate::api::rights::{grant, grant_all_roles};
 
@@ -41,7 +42,12 @@ pub async fn add_reader(node: &TestNode) -> (Bytes, String) {
     set_up(node).await;
     grant(node, "ann", pb::Role::Reader, Over::AccountId(ANN)).await;
     let secret_hash = blake3::hash(b"secret").as_bytes().to_vec().into();
-    let add = command(Body::AddToken(pb::AddToken { principal: "ann".to_owned(), secret_hash, expires_at: 0 }));
+    let add = command(Body::AddToken(pb::AddToken {
+        principal: "ann".to_owned(),
+        secret_hash,
+        expires_at: 0,
+        ..Default::default()
+    }));
     let id = add.id.clone();
     node.accept(add).await;
     let token = format!("cf_{}_secret", counterfoil::client::id_to_hex(&id));
@@ -106,6 +112,29 @@ async fn page_from_another_origin_cannot_use_the_client_certificate() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn strict_authorization_never_falls_back_to_the_certificate() {
+    let pki = TestPki::new();
+    let strict = |config: &mut Config| config.server.strict_authorization = true;
+    let (cluster, web) = HttpClient::with_access_control_and(&pki, 1, strict).await;
+    let (_, token) = add_reader(cluster.only()).await;
+    let caller = async |token: Option<&str>| {
+        let (status, json) = web.as_client(&pki, Some("client"), token).get(0, "/v1/AccessService/GetCaller").await;
+        (status.as_u16(), json["principal"].as_str().map(str::to_owned))
+    };
+    assert_eq!(caller(None).await, (200, Some("client".to_owned())));
+    assert_eq!(caller(Some(&token)).await, (200, Some("ann".to_owned())));
+    for malformed in [&token[1..], &token.to_uppercase(), "eyJhbGciOiJub25lIn0.e30.c2ln"] {
+        assert_eq!(caller(Some(malformed)).await, (401, None), "{malformed}");
+        let console = web.as_client(&pki, Some("client"), Some(malformed));
+        assert_eq!(console.read(0, page("/principals", "")).await.0, StatusCode::UNAUTHORIZED, "{malformed}");
+        let (cookie, console) =
+            (format!("__Host-counterfoil-token={malformed}"), web.as_client(&pki, Some("client"), None));
+        assert_eq!(console.read(0, page("/principals", &cookie)).await.0, StatusCode::UNAUTHORIZED, "{malformed}");
+    }
+    cluster.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn ticket_opens_only_streams_on_any_node_while_its_token_is_valid() {
     let pki = TestPki::new();
     let (cluster, web) = HttpClient::with_access_control_and(&pki, 3, allow_app).await;
@@ -131,6 +160,8 @@ async fn ticket_opens_only_streams_on_any_node_while_its_token_is_valid() {
         (watch(BOB), 403),
         (format!("{MARKETS}?ticket={ticket}"), 401),
         (format!("{}0", watch(ANN)), 401),
+        // The token's hash, which a backup has, is enough to compute everything but the signature.
+        (watch(ANN).replace(ticket, ticket.split_once('.').expect("a signature").0), 401),
         (format!("{}&ticket={ticket}", watch(ANN)), 400),
     ] {
         let (status, error) = anonymous.get(leader, &path).await;

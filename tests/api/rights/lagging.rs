@@ -253,7 +253,7 @@ async fn first_trade(mut trades: Streaming<pb::StreamTradesResponse>) -> Result<
 /// Returns the id and the text of a new token for Ann, and the command that adds it.
 fn new_token() -> (Bytes, String, pb::Command) {
     let secret_hash = blake3::hash(b"secret").as_bytes().to_vec().into();
-    let add = pb::AddToken { principal: "ann".to_owned(), secret_hash, expires_at: 0 };
+    let add = pb::AddToken { principal: "ann".to_owned(), secret_hash, expires_at: 0, ..Default::default() };
     let id = fresh_id();
     let text = format!("cf_{}_secret", counterfoil::client::id_to_hex(&id));
     (id.clone(), text, pb::Command { id, linked: false, body: Some(Body::AddToken(add)) })

@@ -412,7 +412,7 @@ pub fn every_command(objects: &Objects) -> Vec<Body> {
         Body::LinkPurchase(pb::LinkPurchase { purchase_id, client_order_id: id(77) }),
         Body::SetRole(pb::SetRole { principal: grantee(), right, granted: true }),
         Body::SuspendPrincipal(pb::SuspendPrincipal { principal: grantee(), suspended: false }),
-        Body::AddToken(pb::AddToken { principal: grantee(), secret_hash: vec![1; 32].into(), expires_at: 0 }),
+        Body::AddToken(pb::AddToken { principal: grantee(), secret_hash: vec![1; 32].into(), ..Default::default() }),
         Body::RemoveToken(pb::RemoveToken { token_id: id(78) }),
         Body::SetKeyWindow(pb::SetKeyWindow { seconds: 0 }),
         Body::ReverseTransfer(pb::ReverseTransfer {

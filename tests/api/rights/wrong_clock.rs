@@ -52,7 +52,12 @@ fn client(pki: &TestPki, endpoints: &[String]) -> Client {
 async fn add_token(administrator: &Client, expiry: SystemTime) -> Option<String> {
     let expires_at = expiry.duration_since(UNIX_EPOCH).expect("a time after 1970").as_nanos() as u64;
     let secret_hash = blake3::hash(b"secret").as_bytes().to_vec().into();
-    let add = command(Body::AddToken(pb::AddToken { principal: "ann".to_owned(), secret_hash, expires_at }));
+    let add = command(Body::AddToken(pb::AddToken {
+        principal: "ann".to_owned(),
+        secret_hash,
+        expires_at,
+        ..Default::default()
+    }));
     let result = administrator.execute(add).await.expect("a result");
     (result.rejection == 0).then(|| format!("cf_{}_secret", id_to_hex(&result.id)))
 }

@@ -24,7 +24,8 @@ class AsyncClient(AsyncCalls):
     """An asyncio client for one cluster. Many tasks can share it cheaply, so a program needs only one.
 
     The client connects on first use. List every node in `endpoints`: the client does not fetch the cluster's members, so it
-    cannot rely on other nodes for failover. `token` requires `tls`.
+    cannot rely on other nodes for failover. `token` requires `tls`. With `cluster_id`, nodes of any other cluster refuse
+    every request.
     """
 
     def __init__(
@@ -34,12 +35,13 @@ class AsyncClient(AsyncCalls):
         tls: Tls | None = None,
         options: Options | None = None,
         token: str | None = None,
+        cluster_id: str | None = None,
     ) -> None:
         fork.check()
         if token is not None and tls is None:
             raise ValueError("a token requires TLS, because it would be sent in clear text: pass tls=Tls(ca=...)")
         options = options or Options()
-        self._core = Core(Nodes(endpoints, options, tls), options, token)
+        self._core = Core(Nodes(endpoints, options, tls), options, token, cluster_id)
         self.stubs = self._core.stubs
 
     async def __aenter__(self) -> AsyncClient:

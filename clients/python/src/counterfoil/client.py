@@ -32,7 +32,8 @@ class Client(Calls):
     """A blocking client for one cluster. It is thread-safe, so a program needs only one.
 
     The client connects on first use. List every node in `endpoints`: the client does not fetch the cluster's members, so it
-    cannot rely on other nodes for failover. `token` requires `tls`.
+    cannot rely on other nodes for failover. `token` requires `tls`. With `cluster_id`, nodes of any other cluster refuse
+    every request.
     """
 
     def __init__(
@@ -42,8 +43,9 @@ class Client(Calls):
         tls: Tls | None = None,
         options: Options | None = None,
         token: str | None = None,
+        cluster_id: str | None = None,
     ) -> None:
-        self._client = AsyncClient(endpoints, tls=tls, options=options, token=token)
+        self._client = AsyncClient(endpoints, tls=tls, options=options, token=token, cluster_id=cluster_id)
         self._core = self._client._core
         self.stubs = Stubs(lambda method, request: background.run(self._core.call(method, request)))
 

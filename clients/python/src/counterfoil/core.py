@@ -52,9 +52,9 @@ def _decoding_results(commands: Sequence[Command], results: Sequence[Any]) -> It
 class Core:
     """Makes calls, and converts between decimal amounts and the wire format."""
 
-    def __init__(self, nodes: Nodes, options: Options, token: str | None = None) -> None:
+    def __init__(self, nodes: Nodes, options: Options, token: str | None = None, cluster_id: str | None = None) -> None:
         self.nodes, self.options = nodes, options
-        self.ledger, self.facts = Ledger(token), Facts()
+        self.ledger, self.facts = Ledger(token, cluster_id), Facts()
         self.codec = Codec(self.facts)
         self.stubs = Stubs(self.call)
         self.levels = Levels(self.stubs, self.ledger)

@@ -1,4 +1,4 @@
-"""The metadata of every request: the bearer token, and the id that pins a client to one ledger.
+"""The metadata of every request: the bearer token, and the ids that pin a client to one cluster and one ledger.
 
 Separately created clusters can have the same name, and a client may be given endpoints of several by mistake. The first
 response carries the ledger id. Every later request includes that id, and nodes of another ledger return an error.
@@ -10,23 +10,29 @@ import re
 from typing import Any
 
 _METADATA = "counterfoil-ledger-id"
+_CLUSTER_METADATA = "counterfoil-cluster-id"
+_CLUSTER_ID = re.compile(r"[0-9A-Fa-f]{32}")
 # The characters are those of RFC 6750, section 2.1. A node may ignore a token without the prefix, and authenticate the
 # client by its certificate instead.
 _TOKEN = re.compile(r"cf_[A-Za-z0-9._~+/-]+=*")
 
 
 class Ledger:
-    """The ledger id, which is empty until a node has reported it, and the token."""
+    """The ledger id, which is empty until a node has reported it, the cluster id and the token."""
 
-    def __init__(self, token: str | None = None) -> None:
+    def __init__(self, token: str | None = None, cluster_id: str | None = None) -> None:
         if token is not None and not (isinstance(token, str) and _TOKEN.fullmatch(token)):
             raise ValueError("invalid token: it does not start with cf_, or contains an invalid character such as a line break")
+        if cluster_id is not None and not (isinstance(cluster_id, str) and _CLUSTER_ID.fullmatch(cluster_id)):
+            raise ValueError("invalid cluster_id: expected 32 hexadecimal digits, as `ctl cluster status` shows")
         self.id = ""
-        self._authorization = () if token is None else (("authorization", f"Bearer {token}"),)
+        authorization = () if token is None else (("authorization", f"Bearer {token}"),)
+        cluster = () if cluster_id is None else ((_CLUSTER_METADATA, cluster_id),)
+        self._fixed = (*authorization, *cluster)
 
     def metadata(self) -> tuple[tuple[str, str], ...]:
         """Returns the request metadata that identifies the caller and the ledger."""
-        return (*self._authorization, (_METADATA, self.id)) if self.id else self._authorization
+        return (*self._fixed, (_METADATA, self.id)) if self.id else self._fixed
 
     async def read_id(self, call: Any) -> None:
         """Reads the ledger id from a response's metadata, unless the id is already known."""

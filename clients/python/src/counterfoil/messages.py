@@ -898,11 +898,20 @@ class AddToken:
     secret_hash: Bytes = Bytes()
     # The expiry time, in nanoseconds since the Unix epoch. 0 means that the token never expires.
     expires_at: Timestamp = Timestamp()
+    # Makes the new token a session of this token, as the console's sign-in does. The caller must authenticate with the
+    # parent, and needs no administrator role. The command id must start with a zero byte and "session". A session ends
+    # with its parent, and a parent's 33rd session ends the one that expires first.
+    parent_token_id: Bytes = Bytes()
+    # A text key, in place of `parent_token_id`.
+    parent_token_key: str = ""
 
 
 @dataclass(frozen=True, kw_only=True)
 class RemoveToken:
-    """Revokes a token."""
+    """Revokes a token, and its sessions.
+
+    A principal may revoke its own session, with a command id of a session's form.
+    """
 
     token_id: Bytes = Bytes()
     # A text key, in place of `token_id`.
@@ -975,6 +984,8 @@ class TokenAdded:
     principal_id: int = 0
     expires_at: Timestamp = Timestamp()
     principal: str = ""
+    # The token of which this token is a session; empty if it is not one.
+    parent_token_id: Bytes = Bytes()
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -4520,6 +4531,8 @@ class Token:
 
     token_id: Bytes = Bytes()
     expires_at: Timestamp = Timestamp()
+    # The token of which this token is a session; empty if it is not one.
+    parent_token_id: Bytes = Bytes()
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -5128,6 +5141,25 @@ class GetStatusResponse:
     commit: str = ""
     # The responding node's cluster time. Nodes of version 0.1.0 do not set this field.
     clock: ClockStatus | None = None
+    # The responding node's security settings. Nodes before version 0.3.0 do not set this field.
+    security: SecurityStatus | None = None
+
+
+@dataclass(frozen=True, kw_only=True)
+class SecurityStatus:
+    """How a node authenticates its callers."""
+
+    # Whether the node requires TLS.
+    tls: bool = False
+    # Whether access control is enabled.
+    access_control: bool = False
+    # The node's `server.strict_authorization`.
+    strict_authorization: bool = False
+    # When the node's certificate or one of its two CAs expires, whichever is first, in nanoseconds since the Unix
+    # epoch; 0 without TLS.
+    certificate_expires_at: Timestamp = Timestamp()
+    # The number of certificates that the lists in the node's CA files revoke.
+    revoked_certificates: int = 0
 
 
 @dataclass(frozen=True, kw_only=True)

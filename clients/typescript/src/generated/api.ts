@@ -531,6 +531,10 @@ export interface AddToken {
   secretHash: string;
   /** The expiry time, in nanoseconds since the Unix epoch. 0 means that the token never expires. */
   expiresAt: bigint;
+  /** Makes the new token a session of this token, as the console's sign-in does. The caller must authenticate with the
+   * parent, and needs no administrator role. The command id must start with a zero byte and "session". A session ends
+   * with its parent, and a parent's 33rd session ends the one that expires first. */
+  parentTokenId: string;
 }
 
 /** Adds an access token for a principal that has a role. The command id becomes the token id. */
@@ -540,14 +544,20 @@ export interface AddTokenInput {
   secretHash?: string;
   /** The expiry time, in nanoseconds since the Unix epoch. 0 means that the token never expires. */
   expiresAt?: bigint | Date | string;
+  /** Makes the new token a session of this token, as the console's sign-in does. The caller must authenticate with the
+   * parent, and needs no administrator role. The command id must start with a zero byte and "session". A session ends
+   * with its parent, and a parent's 33rd session ends the one that expires first. */
+  parentTokenId?: string;
+  /** A text key, instead of `parentTokenId`. */
+  parentTokenKey?: string;
 }
 
-/** Revokes a token. */
+/** Revokes a token, and its sessions. A principal may revoke its own session, with a command id of a session's form. */
 export interface RemoveToken {
   tokenId: string;
 }
 
-/** Revokes a token. */
+/** Revokes a token, and its sessions. A principal may revoke its own session, with a command id of a session's form. */
 export interface RemoveTokenInput {
   tokenId?: string;
   /** A text key, instead of `tokenId`. */
@@ -631,6 +641,8 @@ export interface TokenAdded {
   principalId: number;
   expiresAt: bigint;
   principal: string;
+  /** The token of which this token is a session; empty if it is not one. */
+  parentTokenId: string;
 }
 
 /** A token was revoked. */
@@ -5502,6 +5514,8 @@ export interface Principal {
 export interface Token {
   tokenId: string;
   expiresAt: bigint;
+  /** The token of which this token is a session; empty if it is not one. */
+  parentTokenId: string;
 }
 
 /** A record must match every filter that is set. One request scans a bounded part of the trail, so a page may be short
@@ -6196,6 +6210,23 @@ export interface GetStatusResponse {
   commit: string;
   /** The responding node's cluster time. Nodes of version 0.1.0 do not set this field. */
   clock?: ClockStatus;
+  /** The responding node's security settings. Nodes before version 0.3.0 do not set this field. */
+  security?: SecurityStatus;
+}
+
+/** How a node authenticates its callers. */
+export interface SecurityStatus {
+  /** Whether the node requires TLS. */
+  tls: boolean;
+  /** Whether access control is enabled. */
+  accessControl: boolean;
+  /** The node's `server.strict_authorization`. */
+  strictAuthorization: boolean;
+  /** When the node's certificate or one of its two CAs expires, whichever is first, in nanoseconds since the Unix epoch;
+   * 0 without TLS. */
+  certificateExpiresAt: bigint;
+  /** The number of certificates that the lists in the node's CA files revoke. */
+  revokedCertificates: bigint;
 }
 
 /** The leader of a Raft term. A term has at most one leader. */

@@ -114,6 +114,20 @@ impl Client {
         Ok(Self { metadata, rejected: Arc::default(), ..self })
     }
 
+    /// Returns a client whose requests are for the cluster with this id, which `GetStatus` reports in hexadecimal. A
+    /// node of any other cluster refuses them with `WRONG_CLUSTER`.
+    #[must_use]
+    pub fn with_cluster_id(self, id: u128) -> Self {
+        Self { metadata: self.metadata.with_cluster_id(id), ..self }
+    }
+
+    /// Like [`Self::with_cluster_id`], for the ledger id, which also differs between clusters of the same name. A node
+    /// of another ledger returns the retryable error `WRONG_LEDGER`.
+    #[must_use]
+    pub fn with_ledger_id(self, id: u128) -> Self {
+        Self { metadata: self.metadata.with_ledger_id(id), ..self }
+    }
+
     /// Executes one command exactly once and returns its result. A rejection by the ledger is a result, not an error.
     ///
     /// # Errors

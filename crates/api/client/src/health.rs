@@ -1,4 +1,4 @@
-//! Cluster health rules, shared by `counterfoil top` and the web console.
+//! Cluster health rules, shared by `counterfoil top`, the web console and the readiness report.
 //!
 //! The caller collects the nodes' statuses. [`Observation::findings`] evaluates them without I/O or a clock.
 
@@ -31,6 +31,19 @@ pub enum Severity {
     Critical,
     /// An operator should investigate.
     Warning,
+}
+
+/// What a finding is about.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Subject {
+    Members,
+    State,
+    Disk,
+    Load,
+    Archive,
+    Clocks,
+    Versions,
+    Backups,
 }
 
 /// A problem that needs an operator's attention.
@@ -115,10 +128,16 @@ impl<'a> Observation<'a> {
     /// Evaluates every rule and returns the findings, most severe first. A healthy cluster has none.
     #[must_use]
     pub fn findings(&self) -> Vec<Finding> {
+        self.findings_by_subject().into_iter().map(|(_, finding)| finding).collect()
+    }
+
+    pub(crate) fn findings_by_subject(&self) -> Vec<(Subject, Finding)> {
         let mut findings = Findings::default();
         if self.reference.leader_id == 0 {
-            findings
-                .critical(format!("node {} knows of no leader: commands cannot be processed", self.reference.node_id));
+            findings.critical(
+                Subject::Members,
+                format!("node {} knows of no leader: commands cannot be processed", self.reference.node_id),
+            );
         }
         self.check_members(&mut findings);
         for status in &self.statuses {
@@ -130,11 +149,12 @@ impl<'a> Observation<'a> {
         self.check_versions(&mut findings);
         self.check_leaderless_periods(&mut findings);
         if self.backups_unconfigured {
-            findings.warning("backups are not configured: set `backup.target` on every node".to_owned());
+            findings
+                .warning(Subject::Backups, "backups are not configured: set `backup.target` on every node".to_owned());
         } else if !self.backup_alarm.is_empty() {
-            findings.warning(format!("backups: {}", self.backup_alarm.trim_end_matches('.')));
+            findings.warning(Subject::Backups, format!("backups: {}", self.backup_alarm.trim_end_matches('.')));
         }
-        findings.0.sort_by_key(|finding| finding.severity);
+        findings.0.sort_by_key(|(_, finding)| finding.severity);
         findings.0
     }
 
@@ -152,29 +172,35 @@ impl<'a> Observation<'a> {
             let is_silent = id != self.reference.node_id && member.silence_ms.is_some_and(|ms| ms > SILENCE_MAX_MS);
             if self.all_queried && status.is_none() {
                 let contact = silence.map(|silence| format!(", last contact {silence} ago")).unwrap_or_default();
-                findings.critical(format!("node {id} is not responding{contact}"));
+                findings.critical(Subject::Members, format!("node {id} is not responding{contact}"));
                 unreachable.insert(id);
             } else if is_silent {
-                findings.critical(format!("node {id} has been silent for {}", silence.unwrap_or_default()));
+                findings.critical(
+                    Subject::Members,
+                    format!("node {id} has been silent for {}", silence.unwrap_or_default()),
+                );
                 unreachable.insert(id);
             } else if let Some(lag) = self.lag(id).filter(|lag| *lag > LAG_MAX) {
-                findings.warning(format!("node {id} is {lag} log entries behind"));
+                findings.warning(Subject::Members, format!("node {id} is {lag} log entries behind"));
             }
             let repair = status.and_then(|status| status.repair.as_ref()).filter(|repair| repair.under_way);
             if member.under_repair || repair.is_some() {
                 let cause = repair.map(|repair| format!(" ({})", repair.damage)).unwrap_or_default();
-                findings.warning(format!("node {id} is under repair and cannot vote; do not stop another node{cause}"));
+                findings.warning(
+                    Subject::Members,
+                    format!("node {id} is under repair and cannot vote; do not stop another node{cause}"),
+                );
             }
         }
         for absent in self.reference.absent.iter().filter(|absent| !unreachable.contains(&absent.node_id)) {
             let api::AbsentNode { node_id, raft_endpoint, reason } = absent;
-            findings.warning(format!("node {node_id} at {raft_endpoint} is missing: {reason}"));
+            findings.warning(Subject::Members, format!("node {node_id} at {raft_endpoint} is missing: {reason}"));
         }
         // Report too few in-sync copies only if all members are reachable. An unreachable member has its own finding.
         let metrics = self.leader().and_then(|leader| leader.figures).unwrap_or_default();
         let (in_sync, wanted) = (metrics.copies_in_sync, metrics.copies_wanted);
         if unreachable.is_empty() && (1..wanted).contains(&in_sync) {
-            findings.warning(format!("only {in_sync} of {wanted} copies of the log are in sync"));
+            findings.warning(Subject::Members, format!("only {in_sync} of {wanted} copies of the log are in sync"));
         }
     }
 
@@ -182,12 +208,18 @@ impl<'a> Observation<'a> {
     fn check_state(&self, status: &Status, findings: &mut Findings) {
         let (id, ledger, expected) = (status.node_id, &status.ledger_id, &self.reference.ledger_id);
         if ledger != expected && !ledger.is_empty() && !expected.is_empty() {
-            findings.critical(format!("node {id} has a different ledger id: it belongs to another cluster"));
+            findings.critical(
+                Subject::State,
+                format!("node {id} has a different ledger id: it belongs to another cluster"),
+            );
         }
         for other in self.statuses.iter().filter(|other| other.node_id > id && other.ledger_id == *ledger) {
             if other.applied_index == status.applied_index && other.state_digest != status.state_digest {
                 let (other, index) = (other.node_id, other.applied_index);
-                findings.critical(format!("the states of nodes {id} and {other} have diverged at log index {index}"));
+                findings.critical(
+                    Subject::State,
+                    format!("the states of nodes {id} and {other} have diverged at log index {index}"),
+                );
             }
         }
     }
@@ -197,11 +229,11 @@ impl<'a> Observation<'a> {
         let Some(load) = &status.load else { return };
         let id = status.node_id;
         if let Some(free) = load.disk_free_bytes.filter(|free| *free < DISK_FREE_MIN) {
-            findings.critical(format!("node {id} has only {} of free disk space", bytes(free)));
+            findings.critical(Subject::Disk, format!("node {id} has only {} of free disk space", bytes(free)));
         }
         let usage = queue_usage(load);
         if usage > QUEUE_USAGE_MAX {
-            findings.warning(format!("the command queue of node {id} is {:.0}% full", usage * 100.0));
+            findings.warning(Subject::Load, format!("the command queue of node {id} is {:.0}% full", usage * 100.0));
         }
         let previous = self.previous.iter().find(|previous| previous.node_id == id);
         if let Some(previous) = previous.and_then(|previous| previous.load.as_ref()) {
@@ -209,7 +241,10 @@ impl<'a> Observation<'a> {
             let calls = load.calls.saturating_sub(previous.calls).max(1);
             let failed = load.failed_calls.saturating_sub(previous.failed_calls) as f64 / calls as f64;
             if failed > FAILED_CALLS_MAX {
-                findings.warning(format!("{:.0}% of the calls to node {id} fail with a server error", failed * 100.0));
+                findings.warning(
+                    Subject::Load,
+                    format!("{:.0}% of the calls to node {id} fail with a server error", failed * 100.0),
+                );
             }
         }
     }
@@ -220,10 +255,16 @@ impl<'a> Observation<'a> {
         let loads = || self.statuses.iter().filter_map(|status| Some((status.node_id, status.load.as_ref()?)));
         let lag = loads().map(|(_, load)| Duration::from_millis(load.archive_lag_ms)).max();
         if let Some(lag) = lag.filter(|lag| *lag > ARCHIVE_LAG_MAX) {
-            findings.warning(format!("archiving is {} behind, and the nodes' disks are filling", duration(lag)));
+            findings.warning(
+                Subject::Archive,
+                format!("archiving is {} behind, and the nodes' disks are filling", duration(lag)),
+            );
         }
         for (id, _) in loads().filter(|(_, load)| load.archive_failing) {
-            findings.warning(format!("archiving fails on node {id}: run `ctl archive status` against that node"));
+            findings.warning(
+                Subject::Archive,
+                format!("archiving fails on node {id}: run `ctl archive status` against that node"),
+            );
         }
     }
 
@@ -231,10 +272,13 @@ impl<'a> Observation<'a> {
     fn check_leaderless_periods(&self, findings: &mut Findings) {
         let counts = self.statuses.iter().filter_map(|it| Some((it.figures?.leaderless_last_hour, it.node_id)));
         if let Some((count, id)) = counts.max().filter(|(count, _)| *count > LEADERLESS_PER_HOUR_MAX) {
-            findings.warning(format!(
-                "node {id} was without a leader {count} times in the last hour: check for overload, a slow disk or \
+            findings.warning(
+                Subject::Load,
+                format!(
+                    "node {id} was without a leader {count} times in the last hour: check for overload, a slow disk or \
                  short Raft timeouts"
-            ));
+                ),
+            );
         }
     }
 
@@ -245,17 +289,24 @@ impl<'a> Observation<'a> {
             if let Some(offset_ms) = member.clock_offset_ms.filter(|ms| ms.unsigned_abs() > clock.offset_max_ms) {
                 let (id, offset) = (member.node_id, clock_offset(offset_ms.unsigned_abs()));
                 let direction = if offset_ms > 0 { "ahead of" } else { "behind" };
-                findings.warning(format!("the clock of node {id} is {offset} {direction} cluster time"));
+                findings
+                    .warning(Subject::Clocks, format!("the clock of node {id} is {offset} {direction} cluster time"));
             }
         }
         // Report disagreeing clocks only if there is a leader. Without one, the likely cause is unreachable voters.
         let is_disputed = matches!(clock.state(), api::ClockState::Holdover | api::ClockState::LowerBound);
         if is_disputed && self.reference.leader_id != 0 {
-            findings.critical("no majority of the voters' clocks agrees: timestamps may be inaccurate".to_owned());
+            findings.critical(
+                Subject::Clocks,
+                "no majority of the voters' clocks agrees: timestamps may be inaccurate".to_owned(),
+            );
         }
         if clock.ledger_ahead_ms > 0 {
             let ahead = clock_offset(clock.ledger_ahead_ms);
-            findings.critical(format!("the ledger's time is {ahead} in the future: earlier expiry times are rejected"));
+            findings.critical(
+                Subject::Clocks,
+                format!("the ledger's time is {ahead} in the future: earlier expiry times are rejected"),
+            );
         }
     }
 
@@ -263,11 +314,14 @@ impl<'a> Observation<'a> {
     fn check_versions(&self, findings: &mut Findings) {
         let versions: BTreeSet<&str> = self.statuses.iter().map(|status| status.version.as_str()).collect();
         if versions.len() > 1 {
-            findings.warning(format!("the nodes run different versions: {}", Vec::from_iter(versions).join(" and ")));
+            findings.warning(
+                Subject::Versions,
+                format!("the nodes run different versions: {}", Vec::from_iter(versions).join(" and ")),
+            );
         }
         let Status { node_id, feature_level, feature_level_known, .. } = self.reference;
         if feature_level < feature_level_known {
-            findings.warning(format!(
+            findings.warning(Subject::Versions, format!(
                 "the cluster runs at feature level {feature_level} but node {node_id} supports {feature_level_known}: \
                  run `counterfoil ctl cluster upgrade` once every node is upgraded"
             ));
@@ -293,15 +347,15 @@ pub fn queue_usage(load: &api::Load) -> f64 {
 }
 
 #[derive(Default)]
-struct Findings(Vec<Finding>);
+struct Findings(Vec<(Subject, Finding)>);
 
 impl Findings {
-    fn critical(&mut self, message: String) {
-        self.0.push(Finding { severity: Severity::Critical, message });
+    fn critical(&mut self, subject: Subject, message: String) {
+        self.0.push((subject, Finding { severity: Severity::Critical, message }));
     }
 
-    fn warning(&mut self, message: String) {
-        self.0.push(Finding { severity: Severity::Warning, message });
+    fn warning(&mut self, subject: Subject, message: String) {
+        self.0.push((subject, Finding { severity: Severity::Warning, message }));
     }
 }
 

@@ -26,6 +26,7 @@
 //! | [`membership`], [`backups`] | wait for a new node to catch up; wait for a backup to be verified |
 //! | [`load`] | computes throughput, latency and replication lag, and keeps their history |
 //! | [`polling`], [`health`], [`mod@format`] | poll all members; evaluate cluster health; format durations and sizes |
+//! | [`readiness`] | lists what makes a cluster unfit for production |
 //!
 //! This example buys four shares on the cluster that `counterfoil dev` runs:
 //!
@@ -83,6 +84,7 @@ pub mod notation;
 mod pager;
 pub mod polling;
 pub mod prices;
+pub mod readiness;
 mod recent_rejections;
 pub mod rejections;
 mod session;

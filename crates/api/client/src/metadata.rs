@@ -1,4 +1,4 @@
-//! The metadata that the client attaches to every request: the ledger id and the bearer token.
+//! The metadata that the client attaches to every request: the cluster id, the ledger id and the bearer token.
 //!
 //! Clusters that were formed separately under the same name look identical, and a client may be given nodes of several
 //! by mistake. The first response therefore pins the ledger id. Later requests carry that id, and a node with a
@@ -8,6 +8,9 @@ use std::sync::{Arc, OnceLock};
 
 use tonic::metadata::{Ascii, MetadataValue};
 use tonic::{Request, Response, Status};
+
+/// The metadata key of the id of the cluster that a request is for.
+const CLUSTER_METADATA: &str = "counterfoil-cluster-id";
 
 /// The metadata key of the ledger id, in requests and responses.
 const LEDGER_METADATA: &str = "counterfoil-ledger-id";
@@ -21,6 +24,7 @@ const TOKEN_METADATA: &str = "authorization";
 /// Request metadata. Clones share the pinned ledger id. Nodes of the first release do not report a ledger id.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct RequestMetadata {
+    cluster: Option<MetadataValue<Ascii>>,
     ledger: Arc<OnceLock<MetadataValue<Ascii>>>,
     token: Option<MetadataValue<Ascii>>,
 }
@@ -33,10 +37,19 @@ impl RequestMetadata {
         Some(Self { token: Some(token), ..self })
     }
 
-    /// Adds the ledger id and the token to a request.
+    pub fn with_cluster_id(self, id: u128) -> Self {
+        Self { cluster: Some(hexadecimal(id)), ..self }
+    }
+
+    /// Pins the ledger id now, instead of at the first response.
+    pub fn with_ledger_id(self, id: u128) -> Self {
+        Self { ledger: Arc::new(hexadecimal(id).into()), ..self }
+    }
+
+    /// Adds the ids and the token to a request.
     pub fn attach<T>(&self, mut request: Request<T>) -> Request<T> {
-        let (ledger, token) = (self.ledger.get().cloned(), self.token.clone());
-        for (name, value) in [(LEDGER_METADATA, ledger), (TOKEN_METADATA, token)] {
+        let (cluster, ledger, token) = (self.cluster.clone(), self.ledger.get().cloned(), self.token.clone());
+        for (name, value) in [(CLUSTER_METADATA, cluster), (LEDGER_METADATA, ledger), (TOKEN_METADATA, token)] {
             value.map(|value| request.metadata_mut().insert(name, value));
         }
         request
@@ -50,6 +63,10 @@ impl RequestMetadata {
         }
         response.into_inner()
     }
+}
+
+fn hexadecimal(id: u128) -> MetadataValue<Ascii> {
+    format!("{id:032x}").parse().expect("hexadecimal digits are valid metadata")
 }
 
 /// The timeline of a stream's position, which only nodes interpret. Empty if it is unknown.

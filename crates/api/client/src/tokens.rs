@@ -23,14 +23,22 @@ impl NewToken {
     pub fn generate(principal: String, lifetime: Option<Duration>) -> Self {
         let now = machine::time_of_day().duration_since(UNIX_EPOCH).unwrap_or_default();
         let end = lifetime.map(|lifetime| now.saturating_add(lifetime));
+        Self::generate_with_id(
+            random_id(),
+            principal,
+            end.map_or(0, |end| u64::try_from(end.as_nanos()).unwrap_or(u64::MAX)),
+        )
+    }
+
+    /// Like [`Self::generate`], with the token's id and its expiry time in nanoseconds since the Unix epoch, or 0.
+    #[must_use]
+    pub fn generate_with_id(id: CommandId, principal: String, expires_at: u64) -> Self {
         // The secret consists of two random ids.
         let secret = id_to_hex(&id_to_bytes(random_id())) + &id_to_hex(&id_to_bytes(random_id()));
-        let id = id_to_bytes(random_id());
-        let add = api::AddToken {
-            principal,
-            secret_hash: blake3::hash(secret.as_bytes()).as_bytes().to_vec().into(),
-            expires_at: end.map_or(0, |end| u64::try_from(end.as_nanos()).unwrap_or(u64::MAX)),
-        };
+        let secret_hash = blake3::hash(secret.as_bytes()).as_bytes().to_vec().into();
+        #[allow(clippy::needless_update, reason = "the feature api-4 adds a field")]
+        let add = api::AddToken { principal, secret_hash, expires_at, ..Default::default() };
+        let id = id_to_bytes(id);
         let text = format!("{TOKEN_PREFIX}{}_{secret}", id_to_hex(&id));
         Self { command: api::Command { id, linked: false, body: Some(Body::AddToken(add)) }, text }
     }

@@ -9,6 +9,7 @@ use bytes::Bytes;
 use crate::invalid::{Invalid, Reason};
 use counterfoil_core::command::Annotations;
 use counterfoil_core::event::RecordView;
+pub use counterfoil_core::rules::SESSIONS_SINCE;
 use counterfoil_core::types::{CommandId, TextKey};
 
 /// The length of a binary id. A text key of this length is its own id.
@@ -22,6 +23,22 @@ const UUID_LENGTH: usize = 36;
 
 /// The prefix of a token's text form. The token's id and secret follow, both in hexadecimal.
 pub const TOKEN_PREFIX: &str = "cf_";
+
+/// The first half of the id of every command with which a principal opens or ends its own session. Without this rule,
+/// any holder of a token could use up the ids of administrators' commands.
+const SESSION_ID_PREFIX: u64 = u64::from_be_bytes(*b"\0session");
+
+/// Returns the id of a session, or of the command that ends one.
+#[must_use]
+pub const fn session_id(random: u64) -> CommandId {
+    CommandId((SESSION_ID_PREFIX as u128) << u64::BITS | random as u128)
+}
+
+/// Returns whether an id has the form of [`session_id`].
+#[must_use]
+pub const fn is_session_id(id: CommandId) -> bool {
+    (id.0 >> u64::BITS) as u64 == SESSION_ID_PREFIX
+}
 
 /// Encodes a client's 128-bit id as 16 big-endian bytes.
 #[must_use]

@@ -36,6 +36,12 @@ pub const LOT_RESOLUTION_SINCE: u32 = Rule::LotsResolved.since();
 /// The first level whose programs can read timelines, and backups that have command ids.
 pub const TIMELINES_SINCE: u32 = 4;
 
+/// The first level at which a token can have sessions.
+pub const SESSIONS_SINCE: u32 = 4;
+
+/// The first level whose nodes sign stream tickets.
+pub const SIGNED_TICKETS_SINCE: u32 = 4;
+
 /// A rule that the first release did not have.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Rule {

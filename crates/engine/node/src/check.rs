@@ -6,6 +6,20 @@ use crate::links::Links;
 use counterfoil_net::tls::{Credentials, TlsError};
 use counterfoil_store::archive::describe;
 
+/// Returns the settings that are valid but unsafe, each with its remedy.
+#[must_use]
+pub fn warnings(config: &Config) -> Vec<String> {
+    let mut warnings = Vec::new();
+    if config.tls.is_on() && !config.server.strict_authorization {
+        warnings.push(
+            "a request with a malformed token gets the roles of its client certificate; set \
+             server.strict_authorization = true, unless a reverse proxy sends its own Authorization header"
+                .to_owned(),
+        );
+    }
+    warnings
+}
+
 /// Checks whether a new node could start with this configuration. Returns `Ok(Some(_))` if the node could start, but
 /// the other nodes would refuse its certificate.
 ///

@@ -43,9 +43,9 @@ use std::time::Duration;
 
 use futures::future::BoxFuture;
 use tokio::net::TcpListener;
-use tokio::sync::mpsc;
+use tokio::sync::{Notify, mpsc};
 
-pub use self::check::check;
+pub use self::check::{check, warnings};
 pub use self::cluster_id::{cluster_id, cluster_id_of};
 pub use self::error::NodeError;
 pub use self::links::Links;
@@ -106,6 +106,7 @@ pub struct Node {
     _locked_dir: DataDir,
     disk: Disk,
     data_dir: PathBuf,
+    reload_requested: Arc<Notify>,
 }
 
 impl Node {
@@ -221,6 +222,8 @@ impl Node {
             disk: disk_space,
             log_filter: telemetry::change_filter,
             tracer,
+            node_credentials: links.nodes.clone(),
+            client_credentials: links.clients.clone(),
         })?;
         // Give the certificate checks only weak references to the replica. The replica owns the connections that run
         // those checks, so a strong reference would form a cycle.
@@ -240,8 +243,9 @@ impl Node {
             let serving = web::service(&config, open_files, &links, sources, members, listener, stop);
             parts.infallible_task(WEB, async move { surveyor.run_while(serving).await });
         }
+        let reload_requested = Arc::new(Notify::new());
         if !credentials.is_empty() {
-            parts.infallible_task("certificate reloader", links::renew(credentials));
+            parts.infallible_task("certificate reloader", links::renew(credentials, Arc::clone(&reload_requested)));
         }
         if let Some(listener) = metrics {
             let (load, backup_manager) = (service.load.clone(), backup_manager.clone());
@@ -277,6 +281,7 @@ impl Node {
             _locked_dir: directory,
             disk,
             data_dir: config.node.data_dir,
+            reload_requested,
         })
     }
 
@@ -290,6 +295,11 @@ impl Node {
     #[must_use]
     pub fn replica(&self) -> &Replica {
         &self.replica
+    }
+
+    /// Reloads the certificates and revocation lists now, instead of at the next periodic check.
+    pub fn reload_certificates(&self) {
+        self.reload_requested.notify_one();
     }
 
     /// Waits until the node fails. Never completes while the node is healthy.

@@ -5,6 +5,8 @@ use std::path::PathBuf;
 use std::sync::{Arc, Weak};
 use std::time::{Duration, UNIX_EPOCH};
 
+use tokio::sync::Notify;
+
 use crate::config::{Config, MemberConfig};
 use counterfoil_core::types::Timestamp;
 use counterfoil_machine as machine;
@@ -92,18 +94,21 @@ pub(crate) fn member_hosts(config: &Config, replica: Weak<Replica>) -> Box<Hosts
 }
 
 /// Reloads the certificates when their files change, and logs upcoming expiries. Runs until the node stops.
-pub(crate) async fn renew(credentials: Vec<Credentials>) {
+pub(crate) async fn renew(credentials: Vec<Credentials>, requested: Arc<Notify>) {
     let (mut last, mut logged) = (None, BTreeMap::new());
-    for fault in credentials.iter().take(1).filter_map(Credentials::fault) {
-        tracing::error!(
-            %fault,
-            "other nodes and clients will refuse this node's certificate; replace the file, which is reloaded \
-             automatically"
-        );
-    }
+    let mut last_fault = None;
     loop {
+        let fault = credentials.first().and_then(Credentials::fault);
+        if let Some(fault) = fault.as_ref().filter(|_| fault != last_fault) {
+            tracing::error!(
+                %fault,
+                "other nodes and clients will refuse this node's certificate; replace the file, which is reloaded \
+                 automatically"
+            );
+        }
+        last_fault = fault;
         credentials.iter().for_each(|credentials| log_expiry(&credentials.expiries(), &mut logged));
-        tokio::time::sleep(RENEW_EVERY).await;
+        let _ = tokio::time::timeout(RENEW_EVERY, requested.notified()).await;
         let renewing = credentials.clone();
         let renewed = machine::blocking(move || {
             // Reload each set of credentials independently, so that an error in one set does not keep the other set

@@ -86,6 +86,20 @@ pub fn change_filter(text: &str) -> Result<(String, String), String> {
     Ok((text, before))
 }
 
+/// Replaces the configured log filter, and applies it. Does nothing if it is unchanged.
+///
+/// # Errors
+/// Returns the errors of [`change_filter`].
+pub fn reconfigure_filter(text: &str) -> Result<(), String> {
+    let Some(filters) = FILTERS.get() else { return Ok(()) };
+    let lock = || filters.lock().unwrap_or_else(PoisonError::into_inner);
+    if lock().configured != text {
+        let (applied, _) = change_filter(text)?;
+        lock().configured = applied;
+    }
+    Ok(())
+}
+
 /// Escapes the hidden characters in log lines, which may contain user-supplied text. Each write is one whole line.
 struct EscapingWriter<W> {
     inner: W,

@@ -8,7 +8,6 @@ use counterfoil_http as http;
 use counterfoil_net::tls::TlsListener;
 use counterfoil_net::{Identity, Listener, Peer};
 use counterfoil_replication::Replica;
-use counterfoil_server::auth::ticket;
 use counterfoil_server::connection::Link;
 use counterfoil_server::load::{Load, Pool};
 use counterfoil_server::{Server, connection};
@@ -44,7 +43,7 @@ pub(crate) fn service<L: Listener, F: Future<Output = ()> + Send + 'static>(
         let symbols = symbols.clone();
         async move { symbols.resolve(names, consistency).await.map_err(Status::from) }.boxed()
     });
-    let principals = server.principals();
+    let tickets = server.tickets();
     let websockets_max = config.console.websockets_max.min(open_files / 8);
     let gateway = Arc::new(Gateway::new(websocket::Config {
         connections_max: websockets_max,
@@ -65,7 +64,7 @@ pub(crate) fn service<L: Listener, F: Future<Output = ()> + Send + 'static>(
         api,
         resolver,
         cors_origins: config.console.cors_origins.clone(),
-        issue_ticket: Box::new(move |headers| ticket::issue(headers, &principals)),
+        issue_ticket: Box::new(move |headers| tickets.issue(headers)),
         request_bytes_max: config.server.message_mib << 20,
         names: links.clients.is_none().then_some(names),
     };

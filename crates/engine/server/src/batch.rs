@@ -14,6 +14,7 @@ use counterfoil_core::rules::RUNNING_CALENDARS_SINCE;
 use counterfoil_core::types::{AccountId, Over, PrincipalId, Role, Timestamp};
 use counterfoil_proto::convert::command::command;
 use counterfoil_proto::convert::{Invalid, Reason, lifetime};
+use counterfoil_proto::keys::is_session_id;
 use counterfoil_proto::text::hidden_characters;
 use counterfoil_proto::v1 as pb;
 
@@ -266,6 +267,27 @@ fn check(command: &Command, level: u32, caller: &Caller) -> Result<(), ApiError>
     }
     if matches!(command.body, Body::CarryOverValue(_)) && !caller.is_node() {
         return Err(ApiError::NotAllowed("carry over the value of stock: only nodes can"));
+    }
+    check_session(command, caller)
+}
+
+/// Checks what the ledger cannot know about a principal's own session: which token the caller presented. Otherwise a
+/// session could renew itself indefinitely, or outlive its revoked token as the session of another.
+#[inline]
+fn check_session(command: &Command, caller: &Caller) -> Result<(), ApiError> {
+    let is_self_service = match &command.body {
+        Body::AddToken(new) if new.parent.is_some() && new.parent != caller.token_id() => {
+            return Err(ApiError::NotAllowed("open a session of a token without presenting that token"));
+        }
+        Body::AddToken(_) if caller.token_id().is_some_and(is_session_id) => {
+            return Err(ApiError::NotAllowed("add a token from a session, because the token would outlive it"));
+        }
+        Body::AddToken(new) => new.parent.is_some(),
+        Body::RemoveToken(it) => is_session_id(it.token) && caller.check(Permission::TO_ADMINISTER).is_err(),
+        _ => false,
+    };
+    if is_self_service && !is_session_id(command.id) {
+        return Err(ApiError::NotAllowed("open or end a session with a command id that is not of a session's form"));
     }
     Ok(())
 }

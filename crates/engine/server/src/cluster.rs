@@ -10,6 +10,7 @@ use crate::archive::ArchiveMonitor;
 use crate::auth::audit::with_audit_subject;
 use crate::build_info;
 use crate::errors::ApiError;
+use crate::forward::Forwarder;
 use crate::ledger_id::LedgerId;
 use crate::limits::LOG_FILTER_BYTES_MAX;
 use crate::load::Load;
@@ -19,6 +20,7 @@ use counterfoil_core::Ledger;
 use counterfoil_core::archive::{ArchiveStep, EventRange};
 use counterfoil_core::rules::LEVEL_NEWEST;
 use counterfoil_core::types::{LogIndex, Sequence};
+use counterfoil_net::tls::Credentials;
 use counterfoil_proto::convert::request::Consistency;
 use counterfoil_proto::convert::{Invalid, Reason};
 use counterfoil_proto::v1 as pb;
@@ -40,18 +42,43 @@ pub struct Cluster {
     load: Load,
     archive: ArchiveMonitor,
     log_filter: ChangeLogFilter,
+    forwarder: Forwarder,
+    security: Security,
+}
+
+/// The security settings that a node reports.
+#[derive(Debug, Clone)]
+pub(crate) struct Security {
+    /// The credentials for connections from clients, if TLS is enabled.
+    pub credentials: Option<Credentials>,
+    pub strict_authorization: bool,
+}
+
+impl Security {
+    fn status(&self, access_control: bool) -> pb::SecurityStatus {
+        let expiry = self.credentials.iter().flat_map(Credentials::expiries).map(|(_, until)| until).min();
+        pb::SecurityStatus {
+            tls: self.credentials.is_some(),
+            access_control,
+            strict_authorization: self.strict_authorization,
+            certificate_expires_at: expiry.map_or(0, |seconds| seconds.saturating_mul(1_000_000_000)),
+            revoked_certificates: self.credentials.as_ref().map_or(0, Credentials::revoked_count) as u64,
+        }
+    }
 }
 
 impl Cluster {
     /// Creates the service for the cluster and ledger with these ids.
     #[must_use]
-    pub fn new(
+    pub(crate) fn new(
         (id, ledger): (ClusterId, LedgerId),
         replica: Replica,
         reads: Reads,
         (load, archive, log_filter): (Load, ArchiveMonitor, ChangeLogFilter),
+        forwarder: Forwarder,
+        security: Security,
     ) -> Self {
-        Self { id, ledger, replica, reads, load, archive, log_filter }
+        Self { id, ledger, replica, reads, load, archive, log_filter, forwarder, security }
     }
 
     /// Returns this node's status. Does not check permissions.
@@ -93,6 +120,7 @@ impl Cluster {
             load: Some(load(&self.load, &self.archive.status())),
             terms: status.measured.terms.iter().map(term_leader).collect(),
             clock: Some(clock(&status.measured.clock)),
+            security: Some(self.security.status(self.replica.principals().access_policy().enforced)),
         })
     }
 
@@ -104,6 +132,20 @@ impl Cluster {
         let to = (to != 0).then_some(to);
         let leader_id = self.replica.transfer_leadership(to).await?;
         Ok(pb::TransferLeadershipResponse { leader_id })
+    }
+
+    async fn accept_loss(&self, events: EventRange) -> Result<pb::AcceptArchiveLossResponse, ApiError> {
+        let check = move |ledger: &Ledger| crate::archive::check_loss(ledger, events).map(|()| ledger.time());
+        let time = self.reads.inspect(Consistency::Linearizable, check).await?.value?;
+        let status = self.replica.status();
+        if status.role != Role::Leader {
+            return Err(ApiError::NotLeader { leader: status.leader.clone().map(|(_, node)| node.client) });
+        }
+        for loss in self.archive.losses_within(events)? {
+            self.replica.propose_archive_step(ArchiveStep::AcceptLoss(loss), time).await?;
+        }
+        tracing::warn!(%events, "an operator has accepted the loss of archived history");
+        Ok(pb::AcceptArchiveLossResponse { lost: crate::archive::ranges(&self.archive.status().lost) })
     }
 }
 
@@ -259,8 +301,8 @@ fn member(id: NodeId, peer: &PeerStatus, measured: &ReplicaMetrics) -> pb::Membe
 const ENDPOINT_BYTES_MAX: usize = 300;
 
 /// Validates a member's Raft and client endpoints from a request.
-fn addresses(raft: String, client: String) -> Result<Node, ApiError> {
-    for (field, endpoint) in [("raft_endpoint", &raft), ("client_endpoint", &client)] {
+fn addresses(raft: &str, client: &str) -> Result<Node, ApiError> {
+    for (field, endpoint) in [("raft_endpoint", raft), ("client_endpoint", client)] {
         let good = endpoint.len() <= ENDPOINT_BYTES_MAX
             && endpoint.rsplit_once(':').is_some_and(|(host, port)| {
                 let plain = |c: char| c.is_ascii_graphic() && c != '/' && c != '@';
@@ -296,27 +338,17 @@ impl Cluster {
         &self,
         request: Request<pb::AcceptArchiveLossRequest>,
     ) -> Result<Response<pb::AcceptArchiveLossResponse>, Status> {
-        let request = request.into_inner();
-        let events = EventRange { first: Sequence(request.first_sequence), last: Sequence(request.last_sequence) };
-        let check = move |ledger: &Ledger| crate::archive::check_loss(ledger, events).map(|()| ledger.time());
-        let time = self.reads.inspect(Consistency::Linearizable, check).await?.value?;
-        let status = self.replica.status();
-        if status.role != Role::Leader {
-            return Err(ApiError::NotLeader { leader: status.leader.clone().map(|(_, node)| node.client) }.into());
-        }
-        for loss in self.archive.losses_within(events)? {
-            self.replica.propose_archive_step(ArchiveStep::AcceptLoss(loss), time).await.map_err(ApiError::from)?;
-        }
-        tracing::warn!(%events, "an operator has accepted the loss of archived history");
-        let lost = crate::archive::ranges(&self.archive.status().lost);
-        Ok(with_audit_subject(pb::AcceptArchiveLossResponse { lost }, events.to_string()))
+        let pb::AcceptArchiveLossRequest { first_sequence, last_sequence } = *request.get_ref();
+        let events = EventRange { first: Sequence(first_sequence), last: Sequence(last_sequence) };
+        let response = self.forwarder.administer(&request, || self.accept_loss(events)).await?;
+        Ok(with_audit_subject(response, events.to_string()))
     }
 
     pub(crate) async fn transfer_leadership(
         &self,
         request: Request<pb::TransferLeadershipRequest>,
     ) -> Result<Response<pb::TransferLeadershipResponse>, Status> {
-        let response = self.move_leadership(request.into_inner().node_id).await?;
+        let response = self.forwarder.administer(&request, || self.move_leadership(request.get_ref().node_id)).await?;
         let to = response.leader_id;
         Ok(with_audit_subject(response, format!("to node {to}")))
     }
@@ -325,59 +357,81 @@ impl Cluster {
         &self,
         request: Request<pb::AddMemberRequest>,
     ) -> Result<Response<pb::AddMemberResponse>, Status> {
-        let pb::AddMemberRequest { node_id, client_endpoint, raft_endpoint } = request.into_inner();
+        let pb::AddMemberRequest { node_id, client_endpoint, raft_endpoint } = request.get_ref();
         let node = addresses(raft_endpoint, client_endpoint)?;
-        let what = format!("node {node_id} at {}", node.raft);
-        self.replica.add_member(node_id, node).await.map_err(ApiError::from)?;
-        Ok(with_audit_subject(pb::AddMemberResponse { members: self.members() }, what))
+        let run = || async {
+            self.replica.add_member(*node_id, node.clone()).await?;
+            Ok(pb::AddMemberResponse { members: self.members() })
+        };
+        Ok(with_audit_subject(
+            self.forwarder.administer(&request, run).await?,
+            format!("node {node_id} at {}", node.raft),
+        ))
     }
 
     pub(crate) async fn promote_member(
         &self,
         request: Request<pb::PromoteMemberRequest>,
     ) -> Result<Response<pb::PromoteMemberResponse>, Status> {
-        let id = request.into_inner().node_id;
-        self.replica.promote(id).await.map_err(ApiError::from)?;
-        Ok(with_audit_subject(pb::PromoteMemberResponse { members: self.members() }, format!("node {id}")))
+        let id = request.get_ref().node_id;
+        let run = || async {
+            self.replica.promote(id).await?;
+            Ok(pb::PromoteMemberResponse { members: self.members() })
+        };
+        Ok(with_audit_subject(self.forwarder.administer(&request, run).await?, format!("node {id}")))
     }
 
     pub(crate) async fn remove_member(
         &self,
         request: Request<pb::RemoveMemberRequest>,
     ) -> Result<Response<pb::RemoveMemberResponse>, Status> {
-        let id = request.into_inner().node_id;
-        self.replica.remove(id).await.map_err(ApiError::from)?;
-        Ok(with_audit_subject(pb::RemoveMemberResponse { members: self.members() }, format!("node {id}")))
+        let id = request.get_ref().node_id;
+        let run = || async {
+            self.replica.remove(id).await?;
+            Ok(pb::RemoveMemberResponse { members: self.members() })
+        };
+        Ok(with_audit_subject(self.forwarder.administer(&request, run).await?, format!("node {id}")))
     }
 
     pub(crate) async fn replace_member(
         &self,
         request: Request<pb::ReplaceMemberRequest>,
     ) -> Result<Response<pb::ReplaceMemberResponse>, Status> {
-        let pb::ReplaceMemberRequest { old_node_id, new_node_id } = request.into_inner();
-        self.replica.replace(old_node_id, new_node_id).await.map_err(ApiError::from)?;
-        let what = format!("node {old_node_id} by node {new_node_id}");
-        Ok(with_audit_subject(pb::ReplaceMemberResponse { members: self.members() }, what))
+        let pb::ReplaceMemberRequest { old_node_id: old, new_node_id: new } = *request.get_ref();
+        let run = || async {
+            self.replica.replace(old, new).await?;
+            Ok(pb::ReplaceMemberResponse { members: self.members() })
+        };
+        Ok(with_audit_subject(self.forwarder.administer(&request, run).await?, format!("node {old} by node {new}")))
     }
 
     pub(crate) async fn set_member_address(
         &self,
         request: Request<pb::SetMemberAddressRequest>,
     ) -> Result<Response<pb::SetMemberAddressResponse>, Status> {
-        let pb::SetMemberAddressRequest { node_id, client_endpoint, raft_endpoint } = request.into_inner();
+        let pb::SetMemberAddressRequest { node_id, client_endpoint, raft_endpoint } = request.get_ref();
         let node = addresses(raft_endpoint, client_endpoint)?;
-        let what = format!("node {node_id} to {}", node.raft);
-        self.replica.set_address(node_id, node).await.map_err(ApiError::from)?;
-        Ok(with_audit_subject(pb::SetMemberAddressResponse { members: self.members() }, what))
+        let run = || async {
+            self.replica.set_address(*node_id, node.clone()).await?;
+            Ok(pb::SetMemberAddressResponse { members: self.members() })
+        };
+        Ok(with_audit_subject(
+            self.forwarder.administer(&request, run).await?,
+            format!("node {node_id} to {}", node.raft),
+        ))
     }
 
     pub(crate) async fn upgrade_cluster(
         &self,
-        _request: Request<pb::UpgradeClusterRequest>,
+        request: Request<pb::UpgradeClusterRequest>,
     ) -> Result<Response<pb::UpgradeClusterResponse>, Status> {
-        let LevelChange { from, to } = self.replica.upgrade().await.map_err(ApiError::from)?;
-        let response = pb::UpgradeClusterResponse { feature_level: to, previous_feature_level: from };
-        Ok(with_audit_subject(response, format!("level {from} to {to}")))
+        let run = || async {
+            let LevelChange { from, to } = self.replica.upgrade().await?;
+            Ok(pb::UpgradeClusterResponse { feature_level: to, previous_feature_level: from })
+        };
+        let response = self.forwarder.administer(&request, run).await?;
+        let what = format!("level {} to {}", response.previous_feature_level, response.feature_level);
+        Ok(with_audit_subject(response, what))
     }
 
     pub(crate) async fn set_log_filter(

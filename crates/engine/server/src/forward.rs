@@ -1,4 +1,4 @@
-//! Forwards commands from a follower to the leader, over at most one hop.
+//! Forwards commands and administration from a follower to the leader, over at most one hop.
 //!
 //! A forwarded request is marked, and a node that is not the leader refuses marked requests. If the leader changes
 //! while a request is in flight, the call fails immediately instead of timing out. Retrying the commands is safe.
@@ -9,16 +9,17 @@ use std::time::Duration;
 use bytes::Bytes;
 use futures::{FutureExt, Stream, StreamExt};
 use tokio::sync::{Semaphore, watch};
-use tokio::time::{Instant, timeout};
+use tokio::time::{Instant, sleep, timeout};
 use tonic::transport::{Channel, Endpoint};
 use tonic::{Code, Request, Status};
 use tonic_types::StatusExt as _;
 
+use crate::admission::Deadline;
 use crate::auth::authenticate::Caller;
 use crate::errors::{ApiError, is_deadline, not_leader};
 use crate::limits::ServerConfig;
 use counterfoil_net::Dial;
-use counterfoil_proto::rpc;
+use counterfoil_proto::rpc::{self, Payload as _, UnaryRequest};
 use counterfoil_proto::v1 as pb;
 use counterfoil_proto::v1::command_service_client::CommandServiceClient;
 use counterfoil_replication::{Leadership, Node, NodeId, Replica};
@@ -28,6 +29,9 @@ pub const FORWARDED_METADATA: &str = "counterfoil-forwarded";
 
 /// The pause before a retry. A leadership change ends it early.
 const RETRY_PAUSE: Duration = Duration::from_millis(20);
+
+/// How long an administrative call still awaits its response after the leader has changed.
+const ADMINISTRATION_GRACE: Duration = Duration::from_secs(1);
 
 /// A client for another node's command service.
 pub type Client = CommandServiceClient<Channel>;
@@ -82,7 +86,7 @@ impl Forwarder {
         deadline: Duration,
         call: impl AsyncFnOnce(Client, Request<T>) -> Result<R, Status>,
     ) -> Result<R, Status> {
-        self.forward(message, caller, deadline, |channel, request| call(self.client(channel), request)).await
+        self.forward(message, caller, deadline, None, |channel, request| call(self.client(channel), request)).await
     }
 
     /// Like [`Self::call`], for any unary RPC. Returns `None` if the leader is too old to have the RPC.
@@ -96,6 +100,50 @@ impl Forwarder {
         caller: &Caller,
         deadline: Duration,
     ) -> Result<Option<Bytes>, Status> {
+        self.forward_encoded(path, message, caller, deadline, None).await
+    }
+
+    /// Runs an administrative request on the leader: with `run` if no other node is known to lead, and otherwise by
+    /// forwarding it. Tries again after a leader change, such as the one that precedes the removal of the leader.
+    ///
+    /// # Errors
+    /// Returns the leader's error, or an error that explains why no response arrived.
+    pub async fn administer<Q: UnaryRequest, F: Future<Output = Result<Q::Response, ApiError>>>(
+        &self,
+        request: &Request<Q>,
+        run: impl Fn() -> F,
+    ) -> Result<Q::Response, Status> {
+        if Self::is_forwarded(request) {
+            return Ok(run().await?);
+        }
+        let caller = Caller::of(request)?;
+        let mut retries = self.retries(Deadline::of(request).map_or(self.config.call_timeout, Deadline::left));
+        loop {
+            let has_other_leader = self.leadership.borrow().leader.as_ref().is_some_and(|(id, _)| *id != self.me);
+            let response = if has_other_leader {
+                // The request itself may change the leader, so its response can still be on its way then.
+                let (message, grace) = (request.get_ref().to_bytes(), Some(ADMINISTRATION_GRACE));
+                let response = self.forward_encoded(Q::PATH, message, &caller, retries.left(), grace).await;
+                let too_old = || Status::unimplemented(format!("the leader has no method {}", Q::PATH));
+                response.and_then(|response| Q::Response::from_bytes(response.ok_or_else(too_old)?))
+            } else {
+                run().await.map_err(Status::from)
+            };
+            match response {
+                Ok(response) => return Ok(response),
+                Err(error) => retries.wait_to_retry(error).await?,
+            }
+        }
+    }
+
+    async fn forward_encoded(
+        &self,
+        path: &'static str,
+        message: Bytes,
+        caller: &Caller,
+        deadline: Duration,
+        grace: Option<Duration>,
+    ) -> Result<Option<Bytes>, Status> {
         let bytes_max = self.config.response_bytes_max;
         let call = |channel, request| async move {
             match rpc::call(channel, path, request, bytes_max).await {
@@ -103,14 +151,16 @@ impl Forwarder {
                 response => Ok(Some(response?.into_inner())),
             }
         };
-        self.forward(message, caller, deadline, call).await
+        self.forward(message, caller, deadline, grace, call).await
     }
 
+    /// Makes a call, which fails once the leader has changed and `grace` has passed.
     async fn forward<T, R, F: Future<Output = Result<R, Status>>>(
         &self,
         message: T,
         caller: &Caller,
         deadline: Duration,
+        grace: Option<Duration>,
         call: impl FnOnce(Channel, Request<T>) -> F,
     ) -> Result<R, Status> {
         let _permit = self.calls.try_acquire().map_err(|_| ApiError::Overloaded("forwarded calls"))?;
@@ -121,13 +171,20 @@ impl Forwarder {
         mark(&mut request);
         caller.pass_on(&mut request);
         request.set_timeout(deadline);
+        let leader_changed = async {
+            let api_error = changed(&mut leadership, leader).await;
+            if let Some(grace) = grace {
+                sleep(grace).await;
+            }
+            api_error
+        };
         tokio::select! {
             biased;
             response = timeout(deadline, call(channel, request)) => match response {
                 Ok(response) => response.map_err(explain),
                 Err(_) => Err(ApiError::DeadlineExceeded.into()),
             },
-            api_error = changed(&mut leadership, leader) => Err(api_error.into()),
+            api_error = leader_changed => Err(api_error.into()),
         }
     }
 

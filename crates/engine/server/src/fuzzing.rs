@@ -315,7 +315,7 @@ fn access_commands() -> Vec<Body> {
     vec![
         Body::SetRole(pb::SetRole { principal: principal(), right: Some(right), granted: true }),
         Body::SuspendPrincipal(pb::SuspendPrincipal { principal: principal(), suspended: true }),
-        Body::AddToken(pb::AddToken { principal: principal(), secret_hash, expires_at: 9 }),
+        Body::AddToken(pb::AddToken { principal: principal(), secret_hash, expires_at: 9, ..Default::default() }),
         Body::RemoveToken(pb::RemoveToken { token_id: vec![7; 16].into() }),
         Body::SetKeyWindow(pb::SetKeyWindow { seconds: 86_400 }),
         Body::SetAccess(pb::SetAccess { enabled: true }),

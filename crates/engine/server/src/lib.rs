@@ -77,11 +77,13 @@ use tower::Layer as _;
 use self::admission::AccessLayer;
 use self::ancestry::Ancestry;
 use self::auth::audit::{Audit, AuditTask};
+use self::auth::authenticate::Authenticator;
 use self::auth::freshness::Freshness;
 use self::auth::service::Access;
+use self::auth::ticket::Tickets;
 use self::backup::Backups;
 pub use self::backup::restorable_range;
-use self::cluster::Cluster;
+use self::cluster::{Cluster, Security};
 use self::commands::Commands;
 use self::forward::Forwarder;
 use self::history::History;
@@ -98,11 +100,12 @@ use self::symbols::SymbolResolver;
 use self::trace::Tracer;
 use self::watch::Events;
 use counterfoil_net::Listener;
+use counterfoil_net::tls::Credentials;
 use counterfoil_proto::rpc::{SizeLimits, add_routes};
 use counterfoil_proto::v1 as pb;
 use counterfoil_replication::archive::Archiver;
 use counterfoil_replication::backup::BackupManager;
-use counterfoil_replication::{FaultCell, Principals, Replica};
+use counterfoil_replication::{FaultCell, Replica};
 use counterfoil_store::engine::Readers;
 use counterfoil_store::identity::ClusterId;
 use counterfoil_store::journal::JournalReader;
@@ -130,6 +133,10 @@ pub struct Parts {
     pub log_filter: ChangeLogFilter,
     /// Traces calls, if tracing is enabled.
     pub tracer: Tracer,
+    /// The credentials for connections between nodes, if TLS is enabled.
+    pub node_credentials: Option<Credentials>,
+    /// The credentials for connections from clients, if TLS is enabled.
+    pub client_credentials: Option<Credentials>,
 }
 
 /// Changes the process's log filter. Returns the new and the previous filter, or a message if the filter is invalid.
@@ -205,8 +212,20 @@ impl Service {
     /// # Errors
     /// Returns [`ServeError::Descriptors`] if the protobuf descriptors cannot be read.
     pub fn new(parts: Parts) -> Result<Self, ServeError> {
-        let Parts { cluster, replica, backup_manager, archiver, readers, faults, config, disk, log_filter, tracer } =
-            parts;
+        let Parts {
+            cluster,
+            replica,
+            backup_manager,
+            archiver,
+            readers,
+            faults,
+            config,
+            disk,
+            log_filter,
+            tracer,
+            node_credentials,
+            client_credentials,
+        } = parts;
         let archive = ArchiveMonitor::new(archiver, readers.clone());
         let load = Load::new(&config, disk);
         let config = Arc::new(config);
@@ -262,6 +281,8 @@ impl Service {
             replica.clone(),
             reads.clone(),
             (load.clone(), archive.clone(), log_filter),
+            commands.forwarder.clone(),
+            Security { credentials: client_credentials, strict_authorization: config.strict_authorization },
         );
         // Commands use tonic's own server, because a session streams its requests.
         routes = routes.add_service(
@@ -284,7 +305,12 @@ impl Service {
             routes = add_routes(routes, methods, limits);
         }
         let (stopping, watchdog) = (CancellationToken::new(), SlowReaderWatchdog::default());
-        let (this, auth_parts) = ((cluster, ledger.clone()), (replica.principals(), freshness, audit.audit.clone()));
+        let authenticator = Authenticator {
+            principals: replica.principals(),
+            tickets: Tickets::new(replica.principals(), node_credentials),
+            is_strict: config.strict_authorization,
+        };
+        let (this, auth_parts) = ((cluster, ledger.clone()), (authenticator, freshness, audit.audit.clone()));
         let access =
             AccessLayer::new(this, auth_parts, (&config, load.clone(), tracer), stopping.clone(), watchdog.clone());
         let server = Server {
@@ -310,10 +336,10 @@ impl Server {
         self.access.layer(self.routes.clone().prepare())
     }
 
-    /// Returns the principals that the services authenticate, for other transports.
+    /// Returns the issuer of the stream tickets that the services accept.
     #[must_use]
-    pub fn principals(&self) -> Principals {
-        self.access.principals().clone()
+    pub fn tickets(&self) -> Tickets {
+        self.access.authenticator().tickets.clone()
     }
 
     /// Returns the resolver of market symbols and asset codes, for other transports.

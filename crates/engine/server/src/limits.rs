@@ -26,6 +26,8 @@ pub struct ServerConfig {
     pub streams_max: usize,
     /// The timeout of a unary call. The client's deadline applies if it is shorter.
     pub call_timeout: Duration,
+    /// Whether every `Authorization` header that is not a token of this cluster is refused, instead of ignored.
+    pub strict_authorization: bool,
     /// How long a read waits for the node to apply the requested sequence.
     pub read_timeout: Duration,
     /// How long a linearizable read waits for a leader, for example during a failover. It is short enough that a client
@@ -116,6 +118,7 @@ impl ServerConfig {
 impl Default for ServerConfig {
     fn default() -> Self {
         Self {
+            strict_authorization: false,
             request_bytes_max: 4 << 20,
             response_bytes_max: 64 << 20,
             batch_commands_max: 8_190,

@@ -7,7 +7,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::task::{Context, Poll, ready};
 use std::time::Duration;
 
-use futures::stream::BoxStream;
+use futures::stream::{BoxStream, FuturesUnordered};
 use futures::{FutureExt as _, Stream, StreamExt};
 use tonic::metadata::AsciiMetadataValue;
 use tonic::{Response, Status};
@@ -120,7 +120,9 @@ fn until_ended<T: Send + 'static>(
     responses: impl Stream<Item = Result<T, Status>> + Send + 'static,
     permit: StreamPermit,
 ) -> impl Stream<Item = Result<T, Status>> + Send + 'static {
-    let ended = permit.ended().boxed().shared();
+    // `FuturesUnordered` polls its future only after that future's own wakeup, and not for every response.
+    let ending = FuturesUnordered::from_iter([permit.ended()]).into_future();
+    let ended = ending.map(|(api_error, _)| api_error.expect("the set has one future")).boxed().shared();
     let why = ended.clone();
     // Append an error only if the permit ended the stream. Other endings need no extra status.
     let last = async move { why.now_or_never().map(|api_error| Err(Status::from(api_error))) };

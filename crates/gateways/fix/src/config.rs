@@ -22,6 +22,8 @@ const CANCEL_SECONDS_MAX: u32 = 86_400;
 pub struct Config {
     /// The address for FIX connections.
     pub listen: SocketAddr,
+    /// Whether a non-loopback address is allowed without TLS.
+    pub unprotected: bool,
     /// The address for Prometheus metrics.
     pub metrics_listen: Option<SocketAddr>,
     /// The number of threads that serve sessions.
@@ -51,6 +53,14 @@ pub struct ClusterConfig {
     pub endpoints: Vec<String>,
     /// The CA of the nodes' certificates. It enables TLS to the cluster.
     pub ca_file: Option<PathBuf>,
+    /// The id of the cluster, in hexadecimal. Nodes of any other cluster then refuse the gateway's requests.
+    pub id: Option<String>,
+}
+
+impl ClusterConfig {
+    pub(crate) fn parsed_id(&self) -> Option<u128> {
+        self.id.as_deref().and_then(counterfoil_proto::keys::parse_hex)
+    }
 }
 
 /// TLS for FIX connections.
@@ -115,6 +125,7 @@ impl Default for Config {
             store_retention_mib: 256,
             store_fsync: false,
             cluster: ClusterConfig::default(),
+            unprotected: false,
             tls: None,
             sessions: Vec::new(),
         }
@@ -166,9 +177,11 @@ impl Config {
         require(!self.store_dir.as_os_str().is_empty(), "store_dir is required")?;
         require(self.store_retention_mib > 0, "store_retention_mib must be at least 1")?;
         require(!self.cluster.endpoints.is_empty(), "cluster.endpoints is required")?;
+        require(self.cluster.id.is_none() || self.cluster.parsed_id().is_some(), "cluster.id must be hexadecimal")?;
         require(!self.sessions.is_empty(), "at least one [[session]] is required")?;
         if self.tls.is_none() {
-            require(self.listen.ip().is_loopback(), "without [tls], listen must be a loopback address")?;
+            let is_allowed = self.unprotected || self.listen.ip().is_loopback();
+            require(is_allowed, "without [tls], listen must be a loopback address, unless unprotected = true")?;
             require(self.cluster.ca_file.is_none(), "cluster.ca_file requires [tls], to authenticate clients")?;
         }
         let mut comp_ids = BTreeSet::new();

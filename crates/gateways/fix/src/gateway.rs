@@ -15,7 +15,7 @@ use prometheus_client::metrics::counter::Counter;
 use prometheus_client::registry::Registry;
 use tokio::io::AsyncWriteExt as _;
 use tokio::net::{TcpListener, TcpSocket};
-use tokio::sync::oneshot;
+use tokio::sync::{Notify, oneshot};
 use tokio::time::{interval, sleep, timeout};
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
@@ -61,6 +61,7 @@ pub struct Gateway {
     address: SocketAddr,
     credentials: Option<Credentials>,
     acceptor: Arc<Acceptor>,
+    reload_requested: Arc<Notify>,
 }
 
 /// The state that all connections share.
@@ -106,13 +107,25 @@ impl Gateway {
         let acceptor = Arc::new(Acceptor::new(config, registry.sub_registry_with_prefix("counterfoil_fix"))?);
         let listen_error = |error| Error::Listen(acceptor.config.listen, error);
         let listener = TlsListener::new(listen(acceptor.config.listen).map_err(listen_error)?, credentials.clone());
-        Ok(Self { address: listener.local_addr().map_err(listen_error)?, listener, credentials, acceptor })
+        Ok(Self {
+            address: listener.local_addr().map_err(listen_error)?,
+            listener,
+            credentials,
+            acceptor,
+            reload_requested: Arc::default(),
+        })
     }
 
     /// Returns the address for FIX connections.
     #[must_use]
     pub const fn address(&self) -> SocketAddr {
         self.address
+    }
+
+    /// Returns a function that makes the gateway reload its certificate files now, instead of at its next check.
+    pub fn reloader(&self) -> impl Fn() + Send + use<> {
+        let requested = Arc::clone(&self.reload_requested);
+        move || requested.notify_one()
     }
 
     /// Serves sessions until `shutdown` completes, and then logs them out.
@@ -145,6 +158,7 @@ impl Gateway {
                         sleep(ACCEPT_PAUSE).await;
                     }
                 },
+                () = self.reload_requested.notified() => reloads.reset_immediately(),
                 _ = reloads.tick() => {
                     if let Some(Err(error)) = self.credentials.as_ref().map(Credentials::renew) {
                         tracing::warn!(%error, "failed to reload the certificate; keeping the previous one");

@@ -55,5 +55,6 @@ pub fn client(cluster: &ClusterConfig, session: &SessionConfig, token: Option<&s
         })?),
     };
     let client = Client::over(dial, &cluster.endpoints, ClientOptions::default())?;
+    let client = cluster.parsed_id().into_iter().fold(client, Client::with_cluster_id);
     Ok(token.into_iter().try_fold(client, Client::with_token)?)
 }

@@ -12,6 +12,8 @@ use tokio_tungstenite::tungstenite::Message;
 pub const ID_MAX: u64 = (1 << 53) - 1;
 /// The metadata key of the ledger id.
 pub const LEDGER_METADATA: &str = "counterfoil-ledger-id";
+/// The metadata key of the cluster id.
+const CLUSTER_METADATA: &str = "counterfoil-cluster-id";
 /// The method that sets the credentials of later calls.
 const AUTHENTICATE: &str = "Authenticate";
 /// The maximum size of the `params` of [`AUTHENTICATE`], the same as that of gRPC's headers.
@@ -50,6 +52,7 @@ struct Envelope<'a> {
 struct Credentials {
     token: Option<String>,
     ledger_id: Option<String>,
+    cluster_id: Option<String>,
 }
 
 /// Parses a message.
@@ -73,8 +76,8 @@ pub fn parse(text: &str) -> Result<ClientMessage<'_>, HttpError> {
             // The error must not echo the input, which may contain a token.
             let error = || {
                 invalid(&format!(
-                    "the params of Authenticate may have only the strings token and ledgerId, with no control \
-                     characters and at most {CREDENTIALS_BYTES_MAX} bytes in total"
+                    "the params of Authenticate may have only the strings token, ledgerId and clusterId, with no \
+                     control characters and at most {CREDENTIALS_BYTES_MAX} bytes in total"
                 ))
             };
             ClientMessage::Authenticate { id, metadata: credentials(params.unwrap_or("{}")).ok_or_else(error)? }
@@ -92,7 +95,7 @@ fn credentials(params: &str) -> Option<HeaderMap> {
     if params.len() > CREDENTIALS_BYTES_MAX || !params.starts_with('{') {
         return None;
     }
-    let Credentials { token, ledger_id } = serde_json::from_str(params).ok()?;
+    let Credentials { token, ledger_id, cluster_id } = serde_json::from_str(params).ok()?;
     let mut metadata = HeaderMap::new();
     if let Some(token) = token {
         let mut value = HeaderValue::try_from(format!("Bearer {token}")).ok()?;
@@ -101,6 +104,9 @@ fn credentials(params: &str) -> Option<HeaderMap> {
     }
     if let Some(ledger_id) = ledger_id {
         metadata.insert(LEDGER_METADATA, ledger_id.try_into().ok()?);
+    }
+    if let Some(cluster_id) = cluster_id {
+        metadata.insert(CLUSTER_METADATA, cluster_id.try_into().ok()?);
     }
     Some(metadata)
 }

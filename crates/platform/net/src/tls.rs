@@ -2,12 +2,16 @@
 //! (CAs).
 //!
 //! Only TLS 1.3 (RFC 8446) is supported, because both sides are Counterfoil or gRPC libraries. Certificates are
-//! reloaded when their files change. Existing connections stay open, and new connections use the new certificates.
+//! reloaded when their files change. New connections use the new certificates. An existing connection stays open,
+//! unless a revocation list in a CA file names its peer's certificate.
 
-mod certificate;
+pub mod certificate;
 mod credentials;
+mod error;
 mod host_verifier;
 mod refusals;
+mod revocation;
+mod signature;
 
 use std::any::Any;
 use std::io;
@@ -30,10 +34,12 @@ use tonic::transport::server::{Connected, TcpConnectInfo};
 use tower::ServiceExt as _;
 
 use self::credentials::identity;
-pub use self::credentials::{Credentials, TlsError, TlsFiles};
+pub use self::credentials::{Credentials, TlsFiles};
+pub use self::error::TlsError;
 pub use self::host_verifier::Hosts;
 pub use self::refusals::OutgoingStream;
 use self::refusals::{HandshakeLog, log_failure};
+use self::revocation::{Revocable, Revocations};
 use crate::{Coalescing, Dial, Listener, Peer, tcp};
 
 /// Timeout of a TLS handshake on an incoming connection, and on an outgoing one without a connect timeout.
@@ -48,7 +54,7 @@ const HANDSHAKE_ROUND_TRIPS: u32 = 2;
 /// TLS. The TLS handshake then has twice that time.
 #[must_use]
 pub fn dial_tls(credentials: Credentials) -> Dial {
-    dial_by(move || credentials.client())
+    dial_by(credentials.revocations(), move || credentials.client())
 }
 
 /// Like [`dial_tls`], but without a client certificate. Trusts the CA in the file `authority`.
@@ -56,14 +62,16 @@ pub fn dial_tls(credentials: Credentials) -> Dial {
 /// # Errors
 /// Returns a [`TlsError`] if the file is unreadable or invalid.
 pub fn dial_uncertified(authority: &Path) -> Result<Dial, TlsError> {
-    let client = credentials::config_without_client_cert(authority)?;
-    Ok(dial_by(move || Arc::clone(&client)))
+    let revocations = Revocations::default();
+    let client = credentials::config_without_client_cert(authority, &revocations)?;
+    Ok(dial_by(revocations, move || Arc::clone(&client)))
 }
 
-fn dial_by(client: impl Fn() -> Arc<ClientConfig> + Clone + Send + Sync + 'static) -> Dial {
+fn dial_by(revocations: Revocations, client: impl Fn() -> Arc<ClientConfig> + Clone + Send + Sync + 'static) -> Dial {
     let refusals = HandshakeLog::default();
     Arc::new(move |endpoint| {
         let (tcp, client, refusals) = (tcp(&endpoint), client.clone(), refusals.clone());
+        let revocations = revocations.clone();
         let (limit, endpoint) = match endpoint.get_connect_timeout() {
             // tonic applies the endpoint's connect timeout to the TCP and TLS handshakes together, so extend it by the
             // time allowed for TLS.
@@ -75,12 +83,17 @@ fn dial_by(client: impl Fn() -> Arc<ClientConfig> + Clone + Send + Sync + 'stati
         };
         endpoint.connect_with_connector_lazy(tower::service_fn(move |uri: Uri| {
             let (tcp, client, refusals) = (tcp.clone(), client(), refusals.clone());
+            let revocations = revocations.clone();
             async move {
                 let host = uri.host().unwrap_or_default().trim_matches(['[', ']']).to_owned();
                 let name = ServerName::try_from(host.clone()).map_err(io::Error::other)?;
                 let stream = tcp.oneshot(uri).await.map_err(io::Error::other)?;
                 let connecting = TlsConnector::from(client).connect(name, stream.into_inner());
                 let connected = timeout(limit, connecting).await.unwrap_or_else(|late| Err(late.into()));
+                let connected = connected.and_then(|stream| {
+                    let presented = stream.get_ref().1.peer_certificates().unwrap_or_default().to_vec();
+                    revocations.watch(&presented, stream)
+                });
                 let stream = connected.inspect_err(|error| log_failure(&refusals, &host, error))?;
                 Ok::<_, io::Error>(TokioIo::new(Coalescing::new(OutgoingStream::new(stream, host, refusals))))
             }
@@ -133,7 +146,8 @@ impl<L: Listener> Listener for TlsListener<L> {
             Some(credentials) => {
                 let server = if self.is_web { credentials.web_server() } else { credentials.server() };
                 let acceptor = TlsAcceptor::from(server);
-                State::Handshake(Box::pin(timeout(HANDSHAKE_MAX, acceptor.accept(L::without_coalescing(stream)))))
+                let handshake = timeout(HANDSHAKE_MAX, acceptor.accept(L::without_coalescing(stream)));
+                State::Handshake(Box::pin(handshake), credentials.revocations())
             }
         };
         Ok(IncomingStream { state, info, peer, members, refusals: self.refusals.clone() })
@@ -162,8 +176,8 @@ fn from(info: &(impl std::fmt::Debug + 'static)) -> String {
 
 enum State<S> {
     Plain(S),
-    Handshake(Pin<Box<Timeout<Accept<S>>>>),
-    Open(Box<Coalescing<TlsStream<S>>>),
+    Handshake(Pin<Box<Timeout<Accept<S>>>>, Revocations),
+    Open(Box<Coalescing<Revocable<TlsStream<S>>>>),
     Failed,
 }
 
@@ -173,12 +187,15 @@ where
 {
     /// Drives the handshake to completion.
     fn poll_open(&mut self, context: &mut Context<'_>) -> Poll<io::Result<()>> {
-        let State::Handshake(handshake) = &mut self.state else { return Poll::Ready(Ok(())) };
+        let State::Handshake(handshake, revocations) = &mut self.state else { return Poll::Ready(Ok(())) };
         let outcome = ready!(handshake.as_mut().poll(context)).unwrap_or_else(|late| Err(late.into()));
+        let outcome = outcome.and_then(|stream| {
+            let presented = stream.get_ref().1.peer_certificates().unwrap_or_default().to_vec();
+            Ok((revocations.watch(&presented, stream)?, presented))
+        });
         match outcome {
-            Ok(stream) => {
-                let presented = stream.get_ref().1.peer_certificates().unwrap_or_default();
-                self.peer.set(identity(presented, self.members.as_ref(), from(&self.info)));
+            Ok((stream, presented)) => {
+                self.peer.set(identity(&presented, self.members.as_ref(), from(&self.info)));
                 self.state = State::Open(Box::new(Coalescing::new(stream)));
             }
             Err(error) => {
@@ -209,7 +226,7 @@ macro_rules! on_open {
         match &mut $self.state {
             State::Plain(stream) => Pin::new(stream).$call($context, $($argument),*),
             State::Open(stream) => Pin::new(stream).$call($context, $($argument),*),
-            State::Handshake(_) | State::Failed => Poll::Ready(Err(io::ErrorKind::NotConnected.into())),
+            State::Handshake(..) | State::Failed => Poll::Ready(Err(io::ErrorKind::NotConnected.into())),
         }
     }};
 }
@@ -259,7 +276,7 @@ where
             State::Plain(stream) => Pin::new(stream).poll_shutdown(context),
             State::Open(stream) => Pin::new(stream).poll_shutdown(context),
             // No application data was sent, so there is nothing to shut down.
-            State::Handshake(_) | State::Failed => Poll::Ready(Ok(())),
+            State::Handshake(..) | State::Failed => Poll::Ready(Ok(())),
         }
     }
 }

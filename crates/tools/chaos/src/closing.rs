@@ -37,6 +37,7 @@ pub struct Closing {
 /// Runs the final checks. The clients must have stopped. `level` is the cluster's feature level when they started.
 pub async fn close(
     members: &[Member],
+    connector: &crate::Connector,
     nodes: &Nodes,
     recorder: &Recorder,
     mut level: u32,
@@ -44,7 +45,7 @@ pub async fn close(
     let states = wait_until_idle(nodes).await?;
     let clients = members
         .iter()
-        .map(|member| Client::new(&[&member.endpoint], ClientOptions::default()))
+        .map(|member| connector.client(&[&member.endpoint], ClientOptions::default()))
         .collect::<Result<Vec<_>, _>>()?;
     let final_reads = read_all(&clients, recorder, level).await;
     let end = states.iter().map(|state| state.sequence.0).max().unwrap_or_default();

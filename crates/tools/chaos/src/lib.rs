@@ -7,6 +7,7 @@
 
 mod callers;
 mod closing;
+mod connector;
 mod drill;
 mod error;
 mod fixture;
@@ -24,10 +25,11 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use counterfoil_checker::{CoverageRequirements, LEVEL_ACCOUNTING};
-use counterfoil_client::{Client, ClientOptions};
+use counterfoil_client::{ClientOptions, api};
 use counterfoil_rng::Rng;
 
 use closing::Closing;
+pub use connector::Connector;
 use drill::Drill;
 pub use drill::{Pace, Until};
 pub use error::ChaosError;
@@ -55,6 +57,8 @@ const THROUGHPUT_PERIOD: Duration = Duration::from_millis(250);
 pub struct Options {
     /// The cluster under test.
     pub target: TargetOptions,
+    /// The way to reach an existing cluster.
+    pub connector: Connector,
     /// The faults to inject.
     pub scenario: Scenario,
     /// When the test ends. [`Scenario::Upgrade`] ignores this and runs its fixed sequence once.
@@ -165,11 +169,16 @@ async fn drill(
 ) -> Result<Outcome, ChaosError> {
     let members = target.members().to_vec();
     let endpoints: Vec<String> = members.iter().map(|member| member.endpoint.clone()).collect();
-    let nodes = Nodes::new(&members)?;
+    let connector =
+        Connector { cluster_id: options.connector.cluster_id.or(target.cluster_id()), ..options.connector.clone() };
+    let timeouts = ClientOptions { deadline: READY_TIMEOUT, ..ClientOptions::default() };
+    let client = connector.client(&endpoints, timeouts)?;
+    // Report why the cluster cannot be used, which the polling below would hide.
+    client.get_status(api::GetStatusRequest {}).await?;
+    let nodes = Nodes::new(&members, &connector)?;
     let all_nodes: Vec<usize> = (0..members.len()).collect();
     nodes.in_sync(&all_nodes).await?;
-    let timeouts = ClientOptions { deadline: READY_TIMEOUT, ..ClientOptions::default() };
-    let client = Client::new(&endpoints, timeouts)?;
+    nodes.require_one_ledger().await?;
     fixture::prepare(&client).await?;
     let level = nodes.leader().await?.1.feature_level;
     if level >= LEVEL_ACCOUNTING {
@@ -181,7 +190,7 @@ async fn drill(
     watchers.spawn(nodes.clone().watch());
     watchers.spawn(report_throughput(Arc::clone(live), recorder.clone()));
     let Options { workload, writers, rate, attempt, .. } = *options;
-    let load = Load::start(&endpoints, &recorder, LoadOptions { workload, writers, rate, attempt, level })?;
+    let load = Load::start(&endpoints, &connector, &recorder, LoadOptions { workload, writers, rate, attempt, level })?;
     live.stage("calm");
     let mut drill = Drill {
         target,
@@ -204,7 +213,7 @@ async fn drill(
     load.stop().await?;
     drop(watchers);
     live.stage("checking");
-    let closing = closing::close(&members, &nodes, &recorder, level).await?;
+    let closing = closing::close(&members, &connector, &nodes, &recorder, level).await?;
 
     let mut counts: BTreeMap<String, u64> = BTreeMap::new();
     for one in inflicted.iter().filter(|one| one.felt) {

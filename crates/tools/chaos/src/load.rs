@@ -130,13 +130,18 @@ struct Trader {
 
 impl Load {
     /// Starts all clients.
-    pub fn start(endpoints: &[String], recorder: &Recorder, options: LoadOptions) -> Result<Self, ChaosError> {
+    pub fn start(
+        endpoints: &[String],
+        connector: &crate::Connector,
+        recorder: &Recorder,
+        options: LoadOptions,
+    ) -> Result<Self, ChaosError> {
         let stop = Arc::new(AtomicBool::new(false));
         let timeouts = ClientOptions { deadline: DEADLINE, attempt: options.attempt };
         let mut tasks = JoinSet::new();
         let trader = || -> Result<Trader, ChaosError> {
             Ok(Trader {
-                client: Client::new(endpoints, timeouts)?,
+                client: connector.client(endpoints, timeouts)?,
                 recorder: recorder.clone(),
                 random: Rng::new(counterfoil_client::random_id().0 as u64),
                 level: options.level,
@@ -162,7 +167,7 @@ impl Load {
         tasks.spawn(trader()?.pipeline());
         for endpoint in endpoints {
             let timeouts = ClientOptions { deadline: READ_DEADLINE, attempt: options.attempt };
-            let client = Client::new(&[endpoint], timeouts)?;
+            let client = connector.client(&[endpoint], timeouts)?;
             tasks.spawn(Trader { client, ..trader()? }.read());
         }
         Ok(Self { stop, tasks })

@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 use futures::future::join_all;
 
 use super::target::Member;
-use crate::ChaosError;
+use crate::{ChaosError, Connector};
 use counterfoil_checker::NodeState;
 use counterfoil_client::{Client, ClientOptions, api};
 use counterfoil_core::types::{LogIndex, Sequence};
@@ -38,9 +38,9 @@ type Status = api::GetStatusResponse;
 
 impl Nodes {
     /// Creates one client per member.
-    pub fn new(members: &[Member]) -> Result<Self, ChaosError> {
+    pub fn new(members: &[Member], connector: &Connector) -> Result<Self, ChaosError> {
         let options = ClientOptions { deadline: TIMEOUT, attempt: TIMEOUT };
-        let clients = members.iter().map(|member| Client::new(&[&member.endpoint], options));
+        let clients = members.iter().map(|member| connector.client(&[&member.endpoint], options));
         Ok(Self { clients: Arc::new(clients.collect::<Result<_, _>>()?), leaders: Arc::default() })
     }
 
@@ -54,6 +54,17 @@ impl Nodes {
         let mut leaders = self.leaders.lock().unwrap_or_else(PoisonError::into_inner);
         leaders.extend(statuses.iter().flatten().filter(|s| s.leader_id == s.node_id).map(|s| (s.term, s.leader_id)));
         statuses
+    }
+
+    /// Fails if the endpoints belong to several clusters, because the test would write to each of them.
+    pub async fn require_one_ledger(&self) -> Result<(), ChaosError> {
+        let statuses = self.statuses().await;
+        let clusters: BTreeSet<_> = statuses.iter().flatten().map(|status| &status.cluster_id).collect();
+        let ledgers = statuses.iter().flatten().map(|status| &status.ledger_id).filter(|id| !id.is_empty());
+        if clusters.len() > 1 || ledgers.collect::<BTreeSet<_>>().len() > 1 {
+            return Err(ChaosError::Check("the endpoints belong to different clusters".to_owned()));
+        }
+        Ok(())
     }
 
     /// Returns whether each of these nodes failed to respond at least once within the time limit.

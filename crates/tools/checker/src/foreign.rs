@@ -185,6 +185,7 @@ fn from_event(event: &Event) -> Option<Body> {
             principal: it.principal,
             secret_hash: NO_HASH.to_vec().into(),
             expires_at: it.expires_at,
+            parent_token_id: it.parent_token_id,
         }),
         Event::TokenRemoved(it) => Body::RemoveToken(api::RemoveToken { token_id: it.token_id }),
         Event::AccessSet(it) => Body::SetAccess(it),

@@ -41,6 +41,19 @@ pub enum ClusterError {
         /// The cause.
         source: std::io::Error,
     },
+    /// A node's port is not available.
+    #[error(
+        "failed to listen on {address}: {source}. Stop the program that uses it, or give `dev` another --port and --dir"
+    )]
+    Listen {
+        /// The address.
+        address: std::net::SocketAddr,
+        /// The cause.
+        source: std::io::Error,
+    },
+    /// A ledger has data other than the demo's.
+    #[error("the ledger already has other data; the demo loads only into an empty ledger")]
+    NotEmpty,
     /// A node process could not be started.
     #[error("failed to start a node: {0}")]
     Start(std::io::Error),

@@ -6,6 +6,7 @@ use std::time::{Duration, Instant};
 
 use counterfoil_certs::{CertDir, Files, Kind};
 use counterfoil_client::{Client, ClientOptions};
+use counterfoil_net::dial_tcp;
 use counterfoil_net::tls::{Credentials, TlsFiles, dial_tls};
 use counterfoil_node::config::{Config, MemberConfig};
 use nix::sys::signal::Signal;
@@ -106,6 +107,7 @@ impl Layout {
             config.tls.node_ca_file = certs.ca_files(Kind::Node).certificate;
             config.tls.client_ca_file = certs.ca_files(Kind::Client).certificate;
             config.tls.admit_tokens = true;
+            config.server.strict_authorization = true;
             config.cluster.administrator = ADMINISTRATOR.to_owned();
         }
         config
@@ -135,13 +137,36 @@ impl Layout {
         self.secure.then(|| AdminFiles { ca: certs.ca_files(Kind::Node).certificate, certificate, key })
     }
 
-    /// Creates a client for `endpoints`. In a secure cluster it authenticates as the administrator.
+    /// Returns the cluster's id. Reads the configuration file, because its user may have renamed the cluster.
+    pub fn cluster_id(&self) -> Result<u128, ClusterError> {
+        Ok(counterfoil_node::cluster_id(&Config::load(Some(&self.config_file(1)), [], &[])?).0)
+    }
+
+    /// Fails if another program listens on a port of this cluster. It could be another cluster with the same name.
+    fn check_ports(&self) -> Result<(), ClusterError> {
+        for id in 1..=self.nodes {
+            let config = Config::load(Some(&self.config_file(id)), [], &[])?;
+            let optional = [config.telemetry.metrics_address(), config.console.address()].into_iter().flatten();
+            for address in [config.node.client_listen, config.node.raft_listen].into_iter().chain(optional) {
+                counterfoil_net::probe(address).map_err(|source| ClusterError::Listen { address, source })?;
+            }
+        }
+        Ok(())
+    }
+
+    /// Creates a client for `endpoints` that no other cluster serves. In a secure cluster it authenticates as the
+    /// administrator.
     pub fn client<S: AsRef<str>>(&self, endpoints: &[S], options: ClientOptions) -> Result<Client, ClusterError> {
-        let Some(AdminFiles { ca, certificate, key }) = self.admin_files() else {
-            return Ok(Client::new(endpoints, options)?);
+        let dial = match self.admin_files() {
+            None => dial_tcp(),
+            Some(AdminFiles { ca, certificate, key }) => dial_tls(Credentials::load(TlsFiles {
+                certificate,
+                key,
+                authorities: vec![ca],
+                ..TlsFiles::default()
+            })?),
         };
-        let files = TlsFiles { certificate, key, authorities: vec![ca], ..TlsFiles::default() };
-        Ok(Client::over(dial_tls(Credentials::load(files)?), endpoints, options)?)
+        Ok(Client::over(dial, endpoints, options)?.with_cluster_id(self.cluster_id()?))
     }
 
     /// Issues any certificates that are missing.
@@ -219,6 +244,7 @@ pub struct Nodes {
 impl Nodes {
     /// Starts every node, and reports starts and exits to `report`.
     pub fn start(layout: Layout, report: Reporter) -> Result<Self, ClusterError> {
+        layout.check_ports()?;
         let mut nodes = Self { nodes: Vec::new(), layout, report };
         for id in 1..=nodes.layout.nodes {
             let child = nodes.spawn(id)?;

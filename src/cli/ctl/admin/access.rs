@@ -232,7 +232,8 @@ async fn print_all(context: &mut Context, principals: &[api::Principal]) -> Resu
 }
 
 fn format_token(token: &api::Token) -> String {
-    let id = id_to_hex(&token.token_id);
+    let kind = if token.parent_token_id.is_empty() { "" } else { "session " };
+    let id = format!("{kind}{}", id_to_hex(&token.token_id));
     if token.expires_at == 0 { id } else { format!("{id} until {}", time(token.expires_at)) }
 }
 

@@ -6,4 +6,5 @@ mod audit;
 pub mod backup;
 pub mod cluster;
 pub mod command;
+mod readiness;
 pub mod watch;

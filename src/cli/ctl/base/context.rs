@@ -3,6 +3,7 @@
 use prost::Name;
 
 use super::output::Output;
+use crate::cli::args::Connection;
 use crate::cli::error::CliError;
 use crate::cli::table::Sheet;
 use crate::cli::terminal::print;
@@ -14,6 +15,7 @@ use crate::proto::rpc::{ApiRequest, UnaryRequest};
 /// The state shared by all subcommands.
 pub struct Context {
     pub client: Client,
+    pub connection: Connection,
     pub names: Names,
     pub output: Output,
     /// The table that is being printed incrementally, if any.
@@ -23,8 +25,9 @@ pub struct Context {
 }
 
 impl Context {
-    pub fn new(client: Client, output: Output) -> Self {
-        Self { names: Names::new(client.clone()), client, output, sheet: None, workbook: None }
+    pub fn new(connection: Connection, output: Output) -> Result<Self, CliError> {
+        let client = connection.client()?;
+        Ok(Self { names: Names::new(client.clone()), client, connection, output, sheet: None, workbook: None })
     }
 
     /// Makes a call, and prints the response as JSON or with `print`. CSV and XLSX are refused before the call.

@@ -4,7 +4,7 @@ use counterfoil_core::command::{
     AccountDescription, AddToken, Body, Command, DescribeAccount, RemoveToken, SetAccess, SetKeyWindow, SetRole,
     SuspendPrincipal,
 };
-use counterfoil_core::rules::ARCHIVE_SINCE;
+use counterfoil_core::rules::{ARCHIVE_SINCE, SESSIONS_SINCE};
 use counterfoil_core::types::{AccountId, Over, PlantId, PrefixId, PrincipalId, PrincipalName, Role, Timestamp};
 
 use super::Generator;
@@ -116,7 +116,14 @@ impl Generator {
             })),
             16 => {
                 let expires_at = rng.chance(50).then(|| self.deadline(rng));
-                Body::AddToken(Box::new(AddToken { principal: known_or_not, hash: [7; 32], expires_at }))
+                let mut tokens = self.sent.iter().rev().filter_map(|command| match &command.body {
+                    Body::AddToken(token) => Some((token.principal, Some(command.id))),
+                    _ => None,
+                });
+                let session =
+                    tokens.nth(rng.below(2) as usize).filter(|_| fold.level >= SESSIONS_SINCE && rng.chance(60));
+                let (principal, parent) = session.unwrap_or((known_or_not, None));
+                Body::AddToken(Box::new(AddToken { principal, hash: [7; 32], expires_at, parent }))
             }
             17 | 18 => {
                 let token = self.sent.iter().rfind(|command| matches!(command.body, Body::AddToken(_)));

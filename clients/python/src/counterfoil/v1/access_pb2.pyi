@@ -77,14 +77,16 @@ class SuspendPrincipal(_message.Message):
     def __init__(self, principal: _Optional[str] = ..., suspended: bool = ...) -> None: ...
 
 class AddToken(_message.Message):
-    __slots__ = ("principal", "secret_hash", "expires_at")
+    __slots__ = ("principal", "secret_hash", "expires_at", "parent_token_id")
     PRINCIPAL_FIELD_NUMBER: _ClassVar[int]
     SECRET_HASH_FIELD_NUMBER: _ClassVar[int]
     EXPIRES_AT_FIELD_NUMBER: _ClassVar[int]
+    PARENT_TOKEN_ID_FIELD_NUMBER: _ClassVar[int]
     principal: str
     secret_hash: bytes
     expires_at: int
-    def __init__(self, principal: _Optional[str] = ..., secret_hash: _Optional[bytes] = ..., expires_at: _Optional[int] = ...) -> None: ...
+    parent_token_id: bytes
+    def __init__(self, principal: _Optional[str] = ..., secret_hash: _Optional[bytes] = ..., expires_at: _Optional[int] = ..., parent_token_id: _Optional[bytes] = ...) -> None: ...
 
 class RemoveToken(_message.Message):
     __slots__ = ("token_id",)
@@ -145,16 +147,18 @@ class PrincipalSuspended(_message.Message):
     def __init__(self, principal_id: _Optional[int] = ..., suspended: bool = ..., cancelled: _Optional[int] = ..., left: _Optional[int] = ..., principal: _Optional[str] = ...) -> None: ...
 
 class TokenAdded(_message.Message):
-    __slots__ = ("token_id", "principal_id", "expires_at", "principal")
+    __slots__ = ("token_id", "principal_id", "expires_at", "principal", "parent_token_id")
     TOKEN_ID_FIELD_NUMBER: _ClassVar[int]
     PRINCIPAL_ID_FIELD_NUMBER: _ClassVar[int]
     EXPIRES_AT_FIELD_NUMBER: _ClassVar[int]
     PRINCIPAL_FIELD_NUMBER: _ClassVar[int]
+    PARENT_TOKEN_ID_FIELD_NUMBER: _ClassVar[int]
     token_id: bytes
     principal_id: int
     expires_at: int
     principal: str
-    def __init__(self, token_id: _Optional[bytes] = ..., principal_id: _Optional[int] = ..., expires_at: _Optional[int] = ..., principal: _Optional[str] = ...) -> None: ...
+    parent_token_id: bytes
+    def __init__(self, token_id: _Optional[bytes] = ..., principal_id: _Optional[int] = ..., expires_at: _Optional[int] = ..., principal: _Optional[str] = ..., parent_token_id: _Optional[bytes] = ...) -> None: ...
 
 class TokenRemoved(_message.Message):
     __slots__ = ("token_id", "principal_id")

@@ -81,12 +81,14 @@ class Principal(_message.Message):
     def __init__(self, principal_id: _Optional[int] = ..., name: _Optional[str] = ..., suspended: bool = ..., rights: _Optional[_Iterable[_Union[_access_pb2.Right, _Mapping]]] = ..., tokens: _Optional[_Iterable[_Union[Token, _Mapping]]] = ..., prefixes: _Optional[_Iterable[_Union[_access_pb2.NamePrefix, _Mapping]]] = ...) -> None: ...
 
 class Token(_message.Message):
-    __slots__ = ("token_id", "expires_at")
+    __slots__ = ("token_id", "expires_at", "parent_token_id")
     TOKEN_ID_FIELD_NUMBER: _ClassVar[int]
     EXPIRES_AT_FIELD_NUMBER: _ClassVar[int]
+    PARENT_TOKEN_ID_FIELD_NUMBER: _ClassVar[int]
     token_id: bytes
     expires_at: int
-    def __init__(self, token_id: _Optional[bytes] = ..., expires_at: _Optional[int] = ...) -> None: ...
+    parent_token_id: bytes
+    def __init__(self, token_id: _Optional[bytes] = ..., expires_at: _Optional[int] = ..., parent_token_id: _Optional[bytes] = ...) -> None: ...
 
 class ListAuditTrailRequest(_message.Message):
     __slots__ = ("page", "principal", "from_time", "until_time", "kind")

@@ -169,7 +169,7 @@ class TimesWithin(_message.Message):
     def __init__(self, up_to_us: _Optional[int] = ..., count: _Optional[int] = ...) -> None: ...
 
 class GetStatusResponse(_message.Message):
-    __slots__ = ("cluster_id", "node_id", "role", "term", "leader_id", "leader_endpoint", "last_log_index", "committed_index", "applied_index", "sequence", "state_digest", "snapshot_index", "purged_index", "members", "version", "time", "figures", "repair", "feature_level", "feature_level_known", "absent", "ledger_id", "terms", "load", "commit", "clock")
+    __slots__ = ("cluster_id", "node_id", "role", "term", "leader_id", "leader_endpoint", "last_log_index", "committed_index", "applied_index", "sequence", "state_digest", "snapshot_index", "purged_index", "members", "version", "time", "figures", "repair", "feature_level", "feature_level_known", "absent", "ledger_id", "terms", "load", "commit", "clock", "security")
     CLUSTER_ID_FIELD_NUMBER: _ClassVar[int]
     NODE_ID_FIELD_NUMBER: _ClassVar[int]
     ROLE_FIELD_NUMBER: _ClassVar[int]
@@ -196,6 +196,7 @@ class GetStatusResponse(_message.Message):
     LOAD_FIELD_NUMBER: _ClassVar[int]
     COMMIT_FIELD_NUMBER: _ClassVar[int]
     CLOCK_FIELD_NUMBER: _ClassVar[int]
+    SECURITY_FIELD_NUMBER: _ClassVar[int]
     cluster_id: str
     node_id: int
     role: NodeRole
@@ -222,7 +223,22 @@ class GetStatusResponse(_message.Message):
     load: Load
     commit: str
     clock: ClockStatus
-    def __init__(self, cluster_id: _Optional[str] = ..., node_id: _Optional[int] = ..., role: _Optional[_Union[NodeRole, str]] = ..., term: _Optional[int] = ..., leader_id: _Optional[int] = ..., leader_endpoint: _Optional[str] = ..., last_log_index: _Optional[int] = ..., committed_index: _Optional[int] = ..., applied_index: _Optional[int] = ..., sequence: _Optional[int] = ..., state_digest: _Optional[str] = ..., snapshot_index: _Optional[int] = ..., purged_index: _Optional[int] = ..., members: _Optional[_Iterable[_Union[Member, _Mapping]]] = ..., version: _Optional[str] = ..., time: _Optional[int] = ..., figures: _Optional[_Union[Figures, _Mapping]] = ..., repair: _Optional[_Union[Repair, _Mapping]] = ..., feature_level: _Optional[int] = ..., feature_level_known: _Optional[int] = ..., absent: _Optional[_Iterable[_Union[AbsentNode, _Mapping]]] = ..., ledger_id: _Optional[str] = ..., terms: _Optional[_Iterable[_Union[TermLeader, _Mapping]]] = ..., load: _Optional[_Union[Load, _Mapping]] = ..., commit: _Optional[str] = ..., clock: _Optional[_Union[ClockStatus, _Mapping]] = ...) -> None: ...
+    security: SecurityStatus
+    def __init__(self, cluster_id: _Optional[str] = ..., node_id: _Optional[int] = ..., role: _Optional[_Union[NodeRole, str]] = ..., term: _Optional[int] = ..., leader_id: _Optional[int] = ..., leader_endpoint: _Optional[str] = ..., last_log_index: _Optional[int] = ..., committed_index: _Optional[int] = ..., applied_index: _Optional[int] = ..., sequence: _Optional[int] = ..., state_digest: _Optional[str] = ..., snapshot_index: _Optional[int] = ..., purged_index: _Optional[int] = ..., members: _Optional[_Iterable[_Union[Member, _Mapping]]] = ..., version: _Optional[str] = ..., time: _Optional[int] = ..., figures: _Optional[_Union[Figures, _Mapping]] = ..., repair: _Optional[_Union[Repair, _Mapping]] = ..., feature_level: _Optional[int] = ..., feature_level_known: _Optional[int] = ..., absent: _Optional[_Iterable[_Union[AbsentNode, _Mapping]]] = ..., ledger_id: _Optional[str] = ..., terms: _Optional[_Iterable[_Union[TermLeader, _Mapping]]] = ..., load: _Optional[_Union[Load, _Mapping]] = ..., commit: _Optional[str] = ..., clock: _Optional[_Union[ClockStatus, _Mapping]] = ..., security: _Optional[_Union[SecurityStatus, _Mapping]] = ...) -> None: ...
+
+class SecurityStatus(_message.Message):
+    __slots__ = ("tls", "access_control", "strict_authorization", "certificate_expires_at", "revoked_certificates")
+    TLS_FIELD_NUMBER: _ClassVar[int]
+    ACCESS_CONTROL_FIELD_NUMBER: _ClassVar[int]
+    STRICT_AUTHORIZATION_FIELD_NUMBER: _ClassVar[int]
+    CERTIFICATE_EXPIRES_AT_FIELD_NUMBER: _ClassVar[int]
+    REVOKED_CERTIFICATES_FIELD_NUMBER: _ClassVar[int]
+    tls: bool
+    access_control: bool
+    strict_authorization: bool
+    certificate_expires_at: int
+    revoked_certificates: int
+    def __init__(self, tls: bool = ..., access_control: bool = ..., strict_authorization: bool = ..., certificate_expires_at: _Optional[int] = ..., revoked_certificates: _Optional[int] = ...) -> None: ...
 
 class TermLeader(_message.Message):
     __slots__ = ("term", "node_id", "from_ms", "until_ms")

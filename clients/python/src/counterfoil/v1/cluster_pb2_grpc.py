@@ -6,7 +6,7 @@ from counterfoil.v1 import cluster_pb2 as counterfoil_dot_v1_dot_cluster__pb2
 
 
 class ClusterServiceStub(object):
-    """Reports the cluster's status and manages its leadership and membership.
+    """Reports the cluster's status and manages its leadership and membership. A follower forwards changes to the leader.
     """
 
     def __init__(self, channel):
@@ -73,7 +73,7 @@ class ClusterServiceStub(object):
 
 
 class ClusterServiceServicer(object):
-    """Reports the cluster's status and manages its leadership and membership.
+    """Reports the cluster's status and manages its leadership and membership. A follower forwards changes to the leader.
     """
 
     def GetStatus(self, request, context):
@@ -224,7 +224,7 @@ def add_ClusterServiceServicer_to_server(servicer, server):
 
  # This class is part of an EXPERIMENTAL API.
 class ClusterService(object):
-    """Reports the cluster's status and manages its leadership and membership.
+    """Reports the cluster's status and manages its leadership and membership. A follower forwards changes to the leader.
     """
 
     @staticmethod

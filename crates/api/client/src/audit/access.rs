@@ -1,5 +1,7 @@
 //! Describes changes of access, whose verb depends on their fields.
 
+use counterfoil_proto::keys::{id_of, is_session_id};
+
 use crate::api::event::Body;
 use crate::api::right::Over;
 use crate::display::{Labels, Reference};
@@ -24,7 +26,14 @@ pub fn sentence(body: &Body, labels: &Labels) -> Option<String> {
                 0 => "never expires".to_owned(),
                 at => format!("expires {} UTC", dates::format_time_ms(at / 1_000_000)),
             };
-            format!("created a token for {} (id {}, {expiry})", it.principal, id_to_hex(&it.token_id))
+            let id = id_to_hex(&it.token_id);
+            match &it.parent_token_id[..] {
+                [] => format!("created a token for {} (id {id}, {expiry})", it.principal),
+                parent => format!("signed in with token {} (session {id}, {expiry})", id_to_hex(parent)),
+            }
+        }
+        Body::TokenRemoved(it) if is_session_id(id_of(&it.token_id)) => {
+            format!("ended session {} of {}", id_to_hex(&it.token_id), principal(it.principal_id, labels))
         }
         Body::TokenRemoved(it) => {
             format!("revoked token {} of {}", id_to_hex(&it.token_id), principal(it.principal_id, labels))

@@ -21,7 +21,7 @@ two_way! {
     check is_not_administrator;
 
     SuspendPrincipal { principal, suspended };
-    AddToken { principal, secret_hash: hash, expires_at };
+    AddToken { principal, secret_hash: hash, expires_at, parent_token_id: parent };
     RemoveToken { token_id: token };
     SetAccess { enabled };
     AddAuditEntry { act, principal, address, what, why, count, node_id: node };
@@ -33,10 +33,10 @@ one_way! {
     outgoing { right: Right { role: it.role, over: it.over }.to_wire() };
 
     PrincipalSuspended { principal_id: principal, principal: name, suspended, cancelled, left };
-    TokenAdded { token_id: token, principal_id: principal, principal: name, expires_at };
+    TokenAdded { token_id: token, principal_id: principal, principal: name, expires_at, parent_token_id: parent };
     TokenRemoved { token_id: token, principal_id: principal };
     SetAccess as AccessSet { enabled };
-    Token { token_id: id, expires_at };
+    Token { token_id: id, expires_at } unmapped { parent_token_id };
 
     Principal as PrincipalEntry { principal_id: principal.id, name: principal.name, suspended: principal.suspended }
     outgoing {

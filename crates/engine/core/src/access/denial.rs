@@ -86,7 +86,7 @@ impl Ledger {
                 self.orders.slot_by_client_id(account, id).is_some()
                     || self.production.purchases.by_order.contains_key(&(account, id))
             }
-            Scope::Admin => self.access.token_ids.contains(&id),
+            Scope::Admin => self.access.token_slots.contains_key(&id),
             Scope::Production => false,
         }
     }

@@ -18,13 +18,14 @@ mod persist;
 mod prefixes;
 pub mod records;
 mod roles;
+mod tokens;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::RangeInclusive;
 
 pub(crate) use persist::Rows;
 use prefixes::Prefixes;
-use records::{Grant, Principal, Token};
+use records::{Grant, Principal, Token, TokenSession};
 
 use crate::event::Right;
 use crate::injected_bugs::{self, Bug};
@@ -190,7 +191,9 @@ pub struct Access {
     pub(crate) principals: KeyedTable<PrincipalEntry>,
     grants: Slab<Grant>,
     tokens: Slab<Token>,
-    token_ids: BTreeSet<CommandId>,
+    token_slots: BTreeMap<CommandId, Slot>,
+    /// The tokens that are sessions.
+    pub(crate) sessions: BTreeMap<CommandId, TokenSession>,
     prefixes: Prefixes,
     /// The principals that changed since the last call to [`Ledger::take_changed_principals`].
     changed: BTreeSet<PrincipalId>,
@@ -199,8 +202,8 @@ pub struct Access {
 impl Access {
     pub(crate) fn new(seed: HashSeed) -> Self {
         let (grants, tokens, changed) = (Slab::default(), Slab::default(), BTreeSet::new());
-        let (token_ids, prefixes) = (BTreeSet::new(), Prefixes::default());
-        Self { principals: KeyedTable::new(seed), grants, tokens, token_ids, prefixes, changed }
+        let (token_slots, sessions, prefixes) = Default::default();
+        Self { principals: KeyedTable::new(seed), grants, tokens, token_slots, sessions, prefixes, changed }
     }
 
     /// Returns the principal with this id.
@@ -212,6 +215,12 @@ impl Access {
     /// Returns all principals, in id order.
     pub fn principals(&self) -> impl DoubleEndedIterator<Item = &PrincipalEntry> + ExactSizeIterator {
         self.principals.iter()
+    }
+
+    /// Returns the token of which this token is a session, if it is one.
+    #[must_use]
+    pub fn token_parent(&self, token: CommandId) -> Option<CommandId> {
+        self.sessions.get(&token).map(|session| session.parent)
     }
 
     /// Returns the principal with this name.
@@ -395,7 +404,7 @@ mod tests {
             assert_eq!(exchange.expect_rejection(body), reason);
         }
         let token = exchange.id_of_next(1);
-        let new = AddToken { principal: name("ann"), hash: [7; 32], expires_at: Some(Timestamp(9)) };
+        let new = AddToken { principal: name("ann"), hash: [7; 32], expires_at: Some(Timestamp(9)), parent: None };
         exchange.accept(Body::AddToken(Box::new(new)));
         assert!(exchange.ledger.access().by_name(name("ann")).is_some_and(|ann| ann.token(token).is_some()));
         let stored: Vec<(RecordKeyOf, Vec<u8>)> =

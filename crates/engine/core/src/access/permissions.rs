@@ -24,6 +24,8 @@ enum Required {
     Accounting,
     /// Permissions that depend on a trade or a trade report. See `capture.rs`.
     Capture,
+    /// The administrator role, unless the command is for a session of the caller. See `tokens.rs`.
+    TokenOwner,
 }
 
 /// The permissions that a command requires, all of which the caller must have.
@@ -58,6 +60,11 @@ impl Ledger {
         self.required(body).into_iter().flatten().find_map(|required| match required {
             Required::Accounting => self.missing_for_accounting(caller, body, history, effects),
             Required::Capture => self.missing_for_capture(caller, body, history, effects),
+            Required::TokenOwner => {
+                let right = Right { role: Role::Administrator, over: Over::Everything };
+                let is_allowed = caller.is_some_and(|it| it.may(right, self) || self.is_for_own_session(it, body));
+                (!is_allowed).then_some(right)
+            }
             Required::Named(right) => Some(right).filter(|right| !caller.is_some_and(|it| it.may(*right, self))),
             Required::Payer(id) => {
                 let accounts = self.pending(id).map(|pending| [pending.debit, pending.credit].map(Over::Account));
@@ -192,12 +199,10 @@ impl Ledger {
             Body::ReplanWorkOrder(it) => one(self.work_order_planner(it.work_order)),
             Body::ChangeMaterials(it) => one(self.work_order_planner(it.work_order)),
             Body::UndoCompletion(it) => one(self.work_order_planner(it.work_order)),
-            Body::SetRole(_)
-            | Body::SuspendPrincipal(_)
-            | Body::AddToken(_)
-            | Body::RemoveToken(_)
-            | Body::SetKeyWindow(_)
-            | Body::SetAccess(_) => one(over(Role::Administrator, Over::Everything)),
+            Body::AddToken(_) | Body::RemoveToken(_) => one(Some(Required::TokenOwner)),
+            Body::SetRole(_) | Body::SuspendPrincipal(_) | Body::SetKeyWindow(_) | Body::SetAccess(_) => {
+                one(over(Role::Administrator, Over::Everything))
+            }
             // The server verifies that these commands come from a node before they enter the log.
             Body::AddAuditEntry(_) | Body::CarryOverValue(_) => one(None),
         }

@@ -78,9 +78,13 @@ impl Ledger {
                 return Err(restore_error(Table::Token, *slot, "unknown principal or duplicate token"));
             }
             self.access.principals[token.principal.0 - 1].tokens.insert(token.id, *token);
-            self.access.token_ids.insert(token.id);
+            self.access.token_slots.insert(token.id, *slot);
         }
         self.access.tokens = Slab::with_rows(tokens.into_iter());
+        let is_known = |id| self.access.token_slots.contains_key(id);
+        if !self.access.sessions.iter().all(|(token, session)| is_known(token) && is_known(&session.parent)) {
+            return Err(restore_error(Table::Token, 0, "the token of a session, or its parent, is missing"));
+        }
         Ok(())
     }
 }

@@ -1,7 +1,7 @@
 //! The access control records, as stored in memory and on disk.
 
 use crate::codec::record;
-use crate::types::{CommandId, Over, PrincipalId, PrincipalName, Role, Timestamp};
+use crate::types::{CommandId, Over, PrincipalId, PrincipalName, Role, Sequence, Timestamp};
 
 record! {
     /// A principal that has, or once had, a role.
@@ -44,5 +44,16 @@ record! {
         pub hash: [u8; 32],
         /// The expiry time, if any.
         pub expires_at: Option<Timestamp>,
+    }
+}
+
+record! {
+    /// The facts that make a token a session.
+    #[derive(Copy)]
+    pub struct TokenSession {
+        /// The token of which it is a session.
+        pub parent: CommandId,
+        /// The event that added it.
+        pub added: Sequence,
     }
 }

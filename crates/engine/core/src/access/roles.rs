@@ -1,17 +1,17 @@
-//! Applies the commands that manage roles, tokens and suspensions.
+//! Applies the commands that manage roles and suspensions.
 
 use super::PrincipalEntry;
-use super::records::{Grant, Principal, Token};
-use crate::command::{AddToken, RemoveToken, SetAccess, SetRole, SuspendPrincipal};
-use crate::event::{AccessSet, Effects, EventBody, PrincipalSuspended, Right, RoleSet, TokenAdded, TokenRemoved};
+use super::records::{Grant, Principal};
+use crate::command::{SetAccess, SetRole, SuspendPrincipal};
+use crate::event::{AccessSet, Effects, EventBody, PrincipalSuspended, Right, RoleSet};
 use crate::ledger::Ledger;
 use crate::rejection::Rejection;
 use crate::state::Table;
 use crate::table::Slot;
-use crate::types::{CancelReason, CommandId, Over, PrincipalId, PrincipalName, Role};
+use crate::types::{CancelReason, Over, PrincipalId, PrincipalName, Role};
 
 /// The maximum number of roles per principal. The same limit applies to tokens.
-const ROLES_MAX: usize = 1 << 12;
+pub(super) const ROLES_MAX: usize = 1 << 12;
 /// The maximum number of principals.
 const PRINCIPALS_MAX: u32 = 1 << 20;
 
@@ -107,7 +107,7 @@ impl Ledger {
         self.access.principals.iter().any(|entry| entry.may(ADMIN_PERMISSION, self))
     }
 
-    fn require_principal(&self, name: PrincipalName) -> Result<Slot, Rejection> {
+    pub(super) fn require_principal(&self, name: PrincipalName) -> Result<Slot, Rejection> {
         self.access.principals.slot(name).ok_or(Rejection::UnknownPrincipal)
     }
 
@@ -140,42 +140,9 @@ impl Ledger {
         let (suspended, cancelled) = (suspend.suspended, open.len() as u32);
         let payload = PrincipalSuspended { principal, name: suspend.principal, suspended, cancelled, left };
         self.emit(EventBody::PrincipalSuspended(Box::new(payload)), effects);
-        Ok(())
-    }
-
-    pub(crate) fn add_token(&mut self, id: CommandId, new: &AddToken, effects: &mut Effects) -> Result<(), Rejection> {
-        let slot = self.require_principal(new.principal)?;
-        if let Some(at) = new.expires_at {
-            self.check_future(at)?;
+        if suspended {
+            self.end_sessions(slot, effects);
         }
-        let entry = &self.access.principals[slot];
-        if entry.tokens.len() >= ROLES_MAX {
-            return Err(Rejection::RolesAboveMax);
-        }
-        let (principal, expires_at) = (entry.principal.id, new.expires_at);
-        let at = self.put_token(slot, Token { id, principal, hash: new.hash, expires_at });
-        self.touch(Table::Token, at);
-        self.access.changed.insert(principal);
-        let payload = TokenAdded { token: id, principal, name: new.principal, expires_at };
-        self.emit(EventBody::TokenAdded(Box::new(payload)), effects);
-        Ok(())
-    }
-
-    pub(super) fn put_token(&mut self, slot: Slot, token: Token) -> Slot {
-        self.access.principals[slot].tokens.insert(token.id, token);
-        self.access.token_ids.insert(token.id);
-        self.access.tokens.insert(token)
-    }
-
-    pub(crate) fn remove_token(&mut self, remove: &RemoveToken, effects: &mut Effects) -> Result<(), Rejection> {
-        let found = self.access.tokens.iter().find(|(_, token)| token.id == remove.token).map(|(at, _)| at);
-        let at = found.ok_or(Rejection::UnknownToken)?;
-        let Token { id: token, principal, .. } = self.access.tokens.remove(at);
-        self.access.principals[principal.0 - 1].tokens.remove(&token);
-        self.access.token_ids.remove(&token);
-        self.touch(Table::Token, at);
-        self.access.changed.insert(principal);
-        self.emit(EventBody::TokenRemoved(TokenRemoved { token, principal }), effects);
         Ok(())
     }
 

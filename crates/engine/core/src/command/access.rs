@@ -22,7 +22,7 @@ record! {
 }
 
 record! {
-    /// Suspends or reinstates a principal. Suspension cancels the open orders that the principal entered, up to
+    /// Suspends or reinstates a principal. Suspension ends its token sessions, and cancels the open orders that the principal entered, up to
     /// [`SuspendPrincipal::ORDERS_MAX`] per command.
     pub struct SuspendPrincipal {
         /// The principal.
@@ -47,10 +47,22 @@ record! {
         /// The expiry time. `None` means no expiry.
         pub expires_at: Option<Timestamp>,
     }
+    optional {
+        /// Makes the new token a *session* of this token, which it does not outlive. A principal may add and remove its
+        /// own sessions without the administrator role.
+        1 => pub parent: Option<CommandId>,
+    }
+}
+
+impl AddToken {
+    /// The maximum number of sessions of one token. A further session ends the oldest.
+    pub const SESSIONS_MAX: usize = 32;
+    /// The longest lifetime of a session, in nanoseconds: 12 hours.
+    pub const SESSION_LIFETIME_MAX: u64 = 12 * 60 * 60 * 1_000_000_000;
 }
 
 record! {
-    /// Revokes a token.
+    /// Revokes a token, and its sessions.
     pub struct RemoveToken {
         /// The token id.
         pub token: CommandId,

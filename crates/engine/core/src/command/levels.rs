@@ -1,9 +1,10 @@
 //! The feature levels of commands that gained a field or a value after their introduction.
 
 use super::{
-    CreateAccount, CreateAsset, CreateMarket, DefinePlant, Disassemble, EnterOrder, NewOrder, OrderTerm, SetRole,
-    SetTradingHours,
+    AddToken, CreateAccount, CreateAsset, CreateMarket, DefinePlant, Disassemble, EnterOrder, NewOrder, OrderTerm,
+    SetRole, SetTradingHours,
 };
+use crate::rules::SESSIONS_SINCE;
 use crate::types::{Over, Phase, TimeInForce};
 
 /// The level from which the ledger assigns any id that is zero, and not only that of a named account.
@@ -69,6 +70,12 @@ impl EnterOrder {
 impl Disassemble {
     pub(super) const fn since(&self) -> u32 {
         if self.options.is_some() { 4 } else { 2 }
+    }
+}
+
+impl AddToken {
+    pub(super) const fn since(&self) -> u32 {
+        if self.parent.is_some() { SESSIONS_SINCE } else { 2 }
     }
 }
 

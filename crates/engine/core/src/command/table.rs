@@ -175,7 +175,7 @@ commands! {
     /// Suspends or reinstates a principal.
     71 => SuspendPrincipal(Box<SuspendPrincipal>), 2, ADMIN, suspend_principal(it);
     /// Adds a token for a principal.
-    72 => AddToken(Box<AddToken>), 2, ADMIN, add_token(id, it);
+    72 => AddToken(Box<AddToken>), it.since(), ADMIN, add_token(id, it);
     /// Revokes a token.
     73 => RemoveToken(RemoveToken), 2, ADMIN, remove_token(it);
     /// Enables or disables access control.

@@ -52,6 +52,10 @@ record! {
         /// The expiry time, if any.
         pub expires_at: Option<Timestamp>,
     }
+    optional {
+        /// The token of which this token is a session.
+        1 => pub parent: Option<CommandId>,
+    }
 }
 
 record! {

@@ -18,7 +18,7 @@ use crate::production::{OriginKey, ValueKey};
 use crate::state::{RestoreError, Table};
 use crate::table::Slot;
 use crate::trading::{ControlKey, TermsKey};
-use crate::types::{AccountId, AssetId, PrefixId, PurchaseId, Sequence, WorkOrderId};
+use crate::types::{AccountId, AssetId, CommandId, PrefixId, PurchaseId, Sequence, WorkOrderId};
 
 /// The payload size of a piece: the space left in a record after the longest [`PieceKey`].
 const PIECE_BYTES: usize = 88;
@@ -72,6 +72,8 @@ tagged! {
         15 => LostVolume(Sequence),
         /// The [`Fork`](crate::archive::Fork) with this index.
         16 => Fork(u32),
+        /// The [`TokenSession`](crate::access::records::TokenSession) of a token.
+        17 => TokenSession(CommandId),
     }
 }
 
@@ -163,6 +165,7 @@ impl Ledger {
             PieceKey::Retention(_) => self.archive.retention = read(bytes)?,
             PieceKey::LostVolume(_) => self.archive.lost.push(read(bytes)?),
             PieceKey::Fork(_) => self.archive.forks.push(read(bytes)?),
+            PieceKey::TokenSession(token) => _ = self.access.sessions.insert(token, read(bytes)?),
         }
         Ok(())
     }

@@ -31,6 +31,8 @@ pub struct ServerConfig {
     pub principal_commands_per_second: u64,
     /// Rate limit per principal for other requests, per second. 0 means unlimited.
     pub principal_reads_per_second: u64,
+    /// Whether every `Authorization` header that is not a token of this cluster is refused, instead of ignored.
+    pub strict_authorization: bool,
 }
 
 impl Default for ServerConfig {
@@ -48,6 +50,7 @@ impl Default for ServerConfig {
             principal_streams: 0,
             principal_commands_per_second: 0,
             principal_reads_per_second: 0,
+            strict_authorization: false,
         }
     }
 }

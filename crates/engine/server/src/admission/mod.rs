@@ -30,7 +30,7 @@ use self::deadline::requested_timeout;
 use self::methods::catch_up;
 use self::stream_permit::Permits;
 use crate::auth::audit::{Audit, CallAudit};
-use crate::auth::authenticate::{Caller, Permission};
+use crate::auth::authenticate::{Authenticator, Caller, Permission};
 use crate::auth::freshness::{CatchUp, Freshness};
 use crate::auth::quota::Quotas;
 use crate::connection::Link;
@@ -43,7 +43,6 @@ use crate::metrics::counters::CallGuard;
 use crate::slow_reader::SlowReaderWatchdog;
 use crate::trace::{OpenSpan, Tracer};
 use counterfoil_machine::Instant;
-use counterfoil_replication::Principals;
 use counterfoil_store::identity::ClusterId;
 
 /// The request metadata key for the id of the cluster that the client expects, in hexadecimal.
@@ -65,7 +64,7 @@ type CallPermits = Option<Permits>;
 struct Gate {
     cluster: String,
     ledger: LedgerId,
-    principals: Principals,
+    authenticator: Authenticator,
     freshness: Freshness,
     quotas: Quotas,
     audit: Audit,
@@ -87,7 +86,7 @@ impl AccessLayer {
     #[must_use]
     pub fn new(
         (cluster, ledger): (ClusterId, LedgerId),
-        (principals, freshness, audit): (Principals, Freshness, Audit),
+        (authenticator, freshness, audit): (Authenticator, Freshness, Audit),
         (config, load, tracer): (&ServerConfig, Load, Tracer),
         stopping: CancellationToken,
         watchdog: SlowReaderWatchdog,
@@ -95,7 +94,7 @@ impl AccessLayer {
         let gate = Gate {
             cluster: format!("{:032x}", cluster.0),
             ledger,
-            principals,
+            authenticator,
             freshness,
             quotas: Quotas::new(config.quota),
             audit,
@@ -108,9 +107,8 @@ impl AccessLayer {
         Self { gate: Arc::new(gate) }
     }
 
-    /// Returns the principals against which requests are checked.
-    pub(crate) fn principals(&self) -> &Principals {
-        &self.gate.principals
+    pub(crate) fn authenticator(&self) -> &Authenticator {
+        &self.gate.authenticator
     }
 }
 
@@ -258,7 +256,7 @@ impl Gate {
         }
         // Any client can set this header, so it is trusted only from cluster members.
         let is_forwarded = is_member(&link) && request.headers().contains_key(FORWARDED_METADATA);
-        let is_audited = self.principals.access_policy().enforced && !is_forwarded;
+        let is_audited = self.authenticator.principals.access_policy().enforced && !is_forwarded;
         let audited = is_audited.then(|| self.audit.call(rpc, &link.peer, caller.as_ref().ok()));
         let caller = caller.map(|caller| caller.within(span.as_ref().map(OpenSpan::within)));
         // Only the node that the client called delays a quota error. If the leader delayed a forwarded call, that call
@@ -282,7 +280,7 @@ impl Gate {
         headers: &http::HeaderMap,
         link: &Link,
     ) -> (Result<Caller, ApiError>, Result<(), ApiError>) {
-        let caller = Caller::identify(headers, &link.peer, &self.principals);
+        let caller = Caller::identify(headers, &link.peer, &self.authenticator);
         let verdict = match &caller {
             Err(api_error) => Err(api_error.clone()),
             Ok(_) if purpose == Purpose::ReadStatus && is_member(link) => Ok(()),

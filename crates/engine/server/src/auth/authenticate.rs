@@ -13,7 +13,7 @@ use tonic::codegen::http;
 use tonic::metadata::{BinaryMetadataValue, MetadataMap};
 
 use crate::auth::quota::Quota;
-use crate::auth::ticket;
+use crate::auth::ticket::{self, Tickets};
 use crate::errors::ApiError;
 use crate::forward::FORWARDED_METADATA;
 use crate::trace::{OpenSpan, SpanContext};
@@ -30,6 +30,17 @@ const CALLER_METADATA: &str = "counterfoil-caller-bin";
 /// The metadata key in which a forwarding node gives the id of the original caller's token, without its secret. The
 /// leader checks that the token is still valid, because the forwarding node may not have applied its revocation yet.
 const TOKEN_ID_METADATA: &str = "counterfoil-token-id-bin";
+
+/// What a node authenticates callers with.
+#[derive(Debug, Clone)]
+pub struct Authenticator {
+    /// The principals and their tokens.
+    pub principals: Principals,
+    /// Verifies stream tickets.
+    pub tickets: Tickets,
+    /// Whether an `Authorization` header of another service is refused, instead of ignored.
+    pub is_strict: bool,
+}
 
 /// The sender of a request.
 #[derive(Debug, Clone)]
@@ -100,7 +111,8 @@ impl Caller {
     /// # Errors
     /// Returns [`ApiError::Unauthenticated`] if the request has a token that is invalid or was sent without TLS, or if
     /// its `Authorization` header is malformed while access control is enabled.
-    pub fn identify(headers: &http::HeaderMap, peer: &Peer, principals: &Principals) -> Result<Self, ApiError> {
+    pub fn identify(headers: &http::HeaderMap, peer: &Peer, authenticator: &Authenticator) -> Result<Self, ApiError> {
+        let Authenticator { principals, tickets, is_strict } = authenticator;
         let identity = peer.identity();
         let identity_claim = if let Some(token) = bearer(headers) {
             if identity.is_none() {
@@ -111,7 +123,7 @@ impl Caller {
             if identity.is_none() {
                 return Err(ApiError::Unauthenticated(TLS_REQUIRED));
             }
-            Some(by_ticket(ticket, principals)?)
+            Some(by_ticket(ticket, tickets, principals)?)
         } else if identity.is_some_and(|identity| identity.is_member) && headers.contains_key(FORWARDED_METADATA) {
             let forwarded_name = forwarded_value(headers, CALLER_METADATA);
             if forwarded_name.as_ref().is_some_and(Bytes::is_empty) {
@@ -133,12 +145,13 @@ impl Caller {
             })
         };
         let is_anonymous_tls = identity_claim.is_none() && identity.is_some_and(|identity| !identity.is_certified);
+        let is_refused = |header| if *is_strict { bearer(headers).is_none() } else { is_malformed(header) };
         let caller = Self {
             principals: principals.clone(),
             identity_claim,
             is_anonymous_tls,
             has_credential: identity.is_some() && !is_anonymous_tls,
-            has_malformed_authorization: headers.get(http::header::AUTHORIZATION).is_some_and(is_malformed),
+            has_malformed_authorization: headers.get(http::header::AUTHORIZATION).is_some_and(is_refused),
             is_node: false,
             quota: None,
             within: None,
@@ -259,6 +272,15 @@ impl Caller {
         self.identity_claim.map(|identity_claim| identity_claim.name)
     }
 
+    /// Returns the id of the token that the caller presented.
+    #[must_use]
+    pub const fn token_id(&self) -> Option<CommandId> {
+        match self.identity_claim {
+            Some(Identity { credential: Credential::Token(id), .. }) => Some(id),
+            _ => None,
+        }
+    }
+
     /// Returns the caller's principal id, or zero if nothing was ever granted to the caller.
     #[must_use]
     pub fn id(&self) -> PrincipalId {
@@ -288,7 +310,7 @@ impl Caller {
             let value = BinaryMetadataValue::from_bytes(name.as_ref().map_or("", PrincipalName::as_str).as_bytes());
             request.metadata_mut().insert_bin(CALLER_METADATA, value);
         }
-        if let Some(Identity { credential: Credential::Token(id), .. }) = self.identity_claim {
+        if let Some(id) = self.token_id() {
             request.metadata_mut().insert_bin(TOKEN_ID_METADATA, BinaryMetadataValue::from_bytes(&id.0.to_be_bytes()));
         }
     }
@@ -442,7 +464,7 @@ pub(super) fn depends_on_access_state(api_error: &ApiError) -> bool {
 }
 
 /// Returns whether an `Authorization` header is a failed attempt to send a token. Any other header that does not hold
-/// one of our tokens is ignored, because it may be the credential of another service, such as a reverse proxy.
+/// one of our tokens may be the credential of another service, such as a reverse proxy.
 fn is_malformed(header: &http::HeaderValue) -> bool {
     /// What common languages print for a missing value.
     const PLACEHOLDERS: [&str; 6] = ["", "undefined", "null", "None", "nil", "[object Object]"];
@@ -475,8 +497,8 @@ fn by_token(token: &str, principals: &Principals) -> Result<Identity, ApiError> 
 }
 
 /// Authenticates a stream ticket as the token that it was issued for.
-fn by_ticket(ticket: &http::HeaderValue, principals: &Principals) -> Result<Identity, ApiError> {
-    let (name, id) = ticket::verify(ticket, principals)?;
+fn by_ticket(ticket: &http::HeaderValue, tickets: &Tickets, principals: &Principals) -> Result<Identity, ApiError> {
+    let (name, id) = tickets.verify(ticket)?;
     let identity_claim = Identity { name, credential: Credential::Token(id) };
     identity_claim.check_credential(principals).map(|()| identity_claim)
 }

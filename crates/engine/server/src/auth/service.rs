@@ -55,12 +55,20 @@ impl Access {
         let page = PageQuery::of(req.page.as_ref(), "principals", &[])?;
         let list = move |ledger: &Ledger| {
             let (principals, token) = page.slice(ledger.access().principals());
-            (principals.into_iter().map(|it| it.to_wire()).collect(), token)
+            (principals.into_iter().map(|it| principal(it, ledger)).collect(), token)
         };
         let state_read = self.reads.inspect(Consistency::Linearizable, list).await?;
         let (principals, next_page_token) = state_read.value;
         Ok(pb::ListPrincipalsResponse { principals, next_page_token, position: Some(state_read.position) })
     }
+}
+
+fn principal(entry: &PrincipalEntry, ledger: &Ledger) -> pb::Principal {
+    let mut principal: pb::Principal = entry.to_wire();
+    for (wire, token) in principal.tokens.iter_mut().zip(entry.tokens()) {
+        wire.parent_token_id = ledger.access().token_parent(token.id).to_wire();
+    }
+    principal
 }
 
 /// Returns the permissions that a principal has through its groups, and the name prefixes that these or its own

@@ -1,20 +1,24 @@
 //! Stream tickets: short-lived credentials for clients that cannot send a header, such as a browser's `EventSource`.
 //!
-//! A ticket is `TOKEN-ID_EXPIRY_MAC`. The MAC's key is derived from the hash of the token's secret. Every node stores
-//! that hash, so a ticket is valid on every node and needs no state of its own. A valid ticket authenticates the caller
-//! as its token, so revocation, suspension and role changes apply to both alike.
+//! A ticket is `TOKEN-ID_EXPIRY_MAC.SIGNATURE`. It is valid on every node and needs no state of its own. It
+//! authenticates the caller as its token, so revocation, suspension and role changes apply to both alike.
 //!
-//! Anyone who can read the hash, from a data directory or an unencrypted backup, can forge tickets until the token is
-//! revoked. Tickets therefore open only read-only streams, and only through a gateway that enables them.
+//! - The MAC's key is derived from the hash of the token's secret. It shows that the ticket was issued for that secret.
+//! - The signature is made with the issuing node's TLS key. A data directory or a backup has the hash, but not that key,
+//!   so it is not enough to forge a ticket. Below feature level 4 there is no signature, because older nodes neither
+//!   make nor accept one.
 
 use std::time::Duration;
 
+use base64::prelude::{BASE64_URL_SAFE_NO_PAD, Engine as _};
 use tonic::codegen::http;
 
 use crate::admission::{Kind, Purpose, Rpc};
 use crate::auth::authenticate::bearer;
 use crate::errors::ApiError;
+use counterfoil_core::rules::SIGNED_TICKETS_SINCE;
 use counterfoil_core::types::{CommandId, PrincipalName};
+use counterfoil_net::tls::Credentials;
 use counterfoil_proto::gateway::{StreamTicket, TICKET_METADATA, TicketAllowed};
 use counterfoil_replication::Principals;
 
@@ -30,13 +34,54 @@ pub(super) static TICKET_HEADER: http::HeaderName = http::HeaderName::from_stati
 const TICKET_INVALID: ApiError =
     ApiError::Unauthenticated("the stream ticket is invalid or has expired, or its token is no longer valid");
 
-/// Returns a ticket for the request's bearer token, or `None` if there is no token. Does not verify the token: the
-/// ticket of an invalid token is invalid too.
-#[must_use]
-pub fn issue(headers: &http::HeaderMap, principals: &Principals) -> Option<StreamTicket> {
-    let (id, secret) = bearer(headers)?.split_once('_')?;
-    let id = CommandId(u128::from_str_radix(id, 16).ok()?);
-    Some(sign(id, blake3::hash(secret.as_bytes()).as_bytes(), now(principals) + LIFETIME))
+/// Issues and verifies stream tickets. Cheap to clone.
+#[derive(Debug, Clone)]
+pub struct Tickets {
+    principals: Principals,
+    /// The credentials for connections between nodes; `None` without TLS.
+    nodes: Option<Credentials>,
+}
+
+impl Tickets {
+    /// Creates the issuer of one node.
+    #[must_use]
+    pub const fn new(principals: Principals, nodes: Option<Credentials>) -> Self {
+        Self { principals, nodes }
+    }
+
+    fn are_signed(&self) -> bool {
+        self.principals.access_policy().level >= SIGNED_TICKETS_SINCE
+    }
+
+    /// Returns a ticket for the request's bearer token, or `None` if there is no token or no TLS. Does not verify the
+    /// token: the ticket of an invalid token is invalid too.
+    #[must_use]
+    pub fn issue(&self, headers: &http::HeaderMap) -> Option<StreamTicket> {
+        let (id, secret) = bearer(headers)?.split_once('_')?;
+        let id = CommandId(u128::from_str_radix(id, 16).ok()?);
+        let mut ticket = unsigned(id, blake3::hash(secret.as_bytes()).as_bytes(), now(&self.principals) + LIFETIME);
+        if self.are_signed() {
+            let signature = self.nodes.as_ref()?.sign(ticket.text.as_bytes())?;
+            ticket.text = format!("{}.{}", ticket.text, BASE64_URL_SAFE_NO_PAD.encode(signature));
+        }
+        Some(ticket)
+    }
+
+    /// Verifies a ticket. Returns its principal and the id of its token.
+    pub(super) fn verify(&self, ticket: &http::HeaderValue) -> Result<(PrincipalName, CommandId), ApiError> {
+        let ticket = ticket.to_str().map_err(|_| TICKET_INVALID)?;
+        let (text, signature) = ticket.split_once('.').unwrap_or((ticket, ""));
+        let ticket = ParsedTicket::parse(text).ok_or(TICKET_INVALID)?;
+        let (name, token) = self.principals.token(ticket.token).ok_or(TICKET_INVALID)?;
+        let is_valid = ticket.is_valid(&token.hash, now(&self.principals))
+            && (!self.are_signed() || self.is_signed_by_node(text, signature));
+        if is_valid { Ok((name, ticket.token)) } else { Err(TICKET_INVALID) }
+    }
+
+    fn is_signed_by_node(&self, text: &str, signature: &str) -> bool {
+        let Ok(signature) = BASE64_URL_SAFE_NO_PAD.decode(signature) else { return false };
+        self.nodes.as_ref().is_some_and(|nodes| nodes.is_signed_by_peer(text.as_bytes(), &signature))
+    }
 }
 
 /// Checks that a request with a ticket came through the gateway and opens a read-only stream.
@@ -50,16 +95,6 @@ pub(crate) fn check_scope<B>(request: &http::Request<B>, (_, purpose, kind): &Rp
     } else {
         Err(ApiError::Unauthenticated("a stream ticket is valid only for opening a read-only stream over HTTP"))
     }
-}
-
-/// Verifies a ticket. Returns its principal and the id of its token.
-pub(super) fn verify(
-    ticket: &http::HeaderValue,
-    principals: &Principals,
-) -> Result<(PrincipalName, CommandId), ApiError> {
-    let ticket = ticket.to_str().ok().and_then(ParsedTicket::parse).ok_or(TICKET_INVALID)?;
-    let (name, token) = principals.token(ticket.token).ok_or(TICKET_INVALID)?;
-    if ticket.is_valid(&token.hash, now(principals)) { Ok((name, ticket.token)) } else { Err(TICKET_INVALID) }
 }
 
 /// The parts of a ticket, before verification.
@@ -90,7 +125,7 @@ impl<'a> ParsedTicket<'a> {
     }
 }
 
-fn sign(token: CommandId, token_hash: &[u8; 32], expiry: Duration) -> StreamTicket {
+fn unsigned(token: CommandId, token_hash: &[u8; 32], expiry: Duration) -> StreamTicket {
     let claims = format!("{:032x}_{}", token.0, expiry.as_secs());
     let text = format!("{claims}_{}", mac(token_hash, &claims).to_hex());
     StreamTicket { text, expires_at: expiry.as_secs().saturating_mul(1_000_000_000) }
@@ -119,7 +154,7 @@ mod tests {
 
     #[test]
     fn ticket_is_valid_only_for_its_token_and_lifetime() {
-        let (ticket, second) = (sign(CommandId(5), &HASH, ISSUED + LIFETIME).text, Duration::from_secs(1));
+        let (ticket, second) = (unsigned(CommandId(5), &HASH, ISSUED + LIFETIME).text, Duration::from_secs(1));
         assert!(is_valid(&ticket, &HASH, ISSUED) && is_valid(&ticket, &HASH, ISSUED + LIFETIME - second));
         assert!(!is_valid(&ticket, &HASH, ISSUED + LIFETIME), "expired");
         assert!(is_valid(&ticket, &HASH, ISSUED - CLOCK_SKEW_MAX));

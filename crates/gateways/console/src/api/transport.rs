@@ -14,9 +14,10 @@ use futures::future::BoxFuture;
 use pb::event_service_client::EventServiceClient;
 use tokio::runtime::Handle;
 use tonic::client::Grpc;
-use tonic::codegen::http::Extensions;
+use tonic::codegen::http::header::AUTHORIZATION;
 use tonic::codegen::http::uri::PathAndQuery;
-use tonic::metadata::{Ascii, MetadataValue};
+use tonic::codegen::http::{Extensions, HeaderMap};
+use tonic::metadata::{Ascii, MetadataMap, MetadataValue};
 use tonic::{Code, Request, Response, Status, Streaming};
 
 /// The timeout for an API call. Users do not wait longer than this for a page.
@@ -35,16 +36,18 @@ pub struct UserTransport {
     api: Api,
     /// The request extensions that describe the user's connection, including its certificate.
     extensions: Extensions,
-    /// The `authorization` header value, if the user signed in with a token.
+    /// The `authorization` header value: the user's session, or else the request's own header.
     token: Option<MetadataValue<Ascii>>,
     /// The denied requests. A page does not repeat them, because each denial adds an entry to the audit trail.
     denials: Arc<Mutex<HashMap<RequestKey, Status>>>,
 }
 
 impl UserTransport {
-    /// Acts as the peer of the connection that `extensions` describes.
-    pub fn new(api: Api, extensions: Extensions) -> Self {
-        Self { api, extensions, token: None, denials: Arc::default() }
+    /// Acts as the peer of the connection that `extensions` describes, with any `Authorization` in `headers`.
+    pub fn new(api: Api, extensions: Extensions, headers: &HeaderMap) -> Self {
+        let authorization = headers.get(AUTHORIZATION).map(|value| (AUTHORIZATION, value.clone()));
+        let token = MetadataMap::from_headers(authorization.into_iter().collect()).remove(AUTHORIZATION.as_str());
+        Self { api, extensions, token, denials: Arc::default() }
     }
 
     /// Sets the bearer token, which is sent unchanged.

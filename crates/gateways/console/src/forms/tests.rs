@@ -45,7 +45,7 @@ fn every_description_shows_values_of_its_own_fields() {
 /// Fills one field that requires no lookup.
 async fn parse<M: Name + Default>(path: &'static str, text: &str) -> Result<M, String> {
     let api = Api::new(tower::service_fn(|_| async { Ok(Status::unimplemented("no lookups").into_http()) }));
-    let client = ApiClient::new(UserTransport::new(api, Default::default()), 0, Arc::default());
+    let client = ApiClient::new(UserTransport::new(api, Default::default(), &Default::default()), 0, Arc::default());
     let mut message = M::default();
     let fields = [Field::required("field", path, "Label")];
     let result = fill_typed(&client, &mut message, &fields, &Query::of(&[("field", text)])).await;

@@ -135,6 +135,7 @@ fn token(token: &pb::Token, now_ms: u64) -> Markup {
     let expiry_ms = token.expires_at / NANOS_PER_MS;
     let expiry = format_with(expiry_ms, "%Y-%m-%d %H:%M");
     html! {
+        @if !token.parent_token_id.is_empty() { "session " }
         code { (hex(&token.token_id)) }
         br;
         @if token.expires_at == 0 {

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use counterfoil_http::{Api, Body};
 use hyper::body::Incoming;
-use hyper::header::{ACCEPT, CONTENT_TYPE, COOKIE, HeaderMap};
+use hyper::header::{ACCEPT, CONTENT_TYPE, HeaderMap};
 use hyper::{Method, Request, Response, StatusCode};
 use tokio::sync::Semaphore;
 use tonic::Status;
@@ -121,6 +121,7 @@ impl Console {
             return refuse("The form was not submitted from this console. Cross-origin requests are not allowed.");
         }
         let mut address = self.address(&request);
+        let token = self.token(&request);
         if let Some(boundary) = boundary {
             return self.upload(address, request.into_body(), boundary).await;
         }
@@ -129,8 +130,8 @@ impl Console {
         };
         address.query = form;
         match address.path.as_str() {
-            sign_in::PATH => sign_in::sign_in(&address).await,
-            sign_in::OUT => sign_in::sign_out(),
+            sign_in::PATH => sign_in::sign_in(&address, token.as_deref()).await,
+            sign_in::OUT => sign_in::sign_out(&address, token.as_deref()).await,
             path => {
                 let kind = path.strip_prefix("/enter/").unwrap_or_default();
                 forms::submit(&address.client, address.viewer().await, kind, &address.query).await
@@ -153,13 +154,17 @@ impl Console {
         })
     }
 
+    fn token(&self, request: &Request<Incoming>) -> Option<String> {
+        sign_in::token(request.headers()).filter(|_| self.is_secure)
+    }
+
     /// Extracts the path, the query and the user's credentials from a request.
     fn address(&self, request: &Request<Incoming>) -> PageRequest {
         let uri = request.uri();
         let query = Query::read(uri.query().unwrap_or_default().as_bytes());
-        let transport = UserTransport::new(self.api.clone(), request.extensions().clone());
+        let transport = UserTransport::new(self.api.clone(), request.extensions().clone(), request.headers());
         let client = ApiClient::new(transport, query.number("after").unwrap_or(0), self.names.clone());
-        let token = request.headers().get(COOKIE).filter(|_| self.is_secure).and_then(sign_in::token);
+        let token = self.token(request);
         let has_token = token.is_some();
         let client = match token {
             Some(token) => client.with_token(&token),

@@ -1,13 +1,22 @@
 //! Token sign-in, used when access control is enabled. A user with a client certificate needs no token.
+//!
+//! Signing in opens a *session*: a short-lived token in the ledger, which ends with the user's token. The cookie holds
+//! only the session, so signing out ends it on every node, and the audit trail records both. Below feature level 4 the
+//! ledger has no sessions, and the cookie holds the user's token.
 
+use counterfoil_client::id_to_bytes;
+use counterfoil_client::tokens::{self, NewToken};
 use counterfoil_http::Body;
-use counterfoil_proto::keys::TOKEN_PREFIX;
+use counterfoil_machine as machine;
+use counterfoil_proto::keys::{SESSIONS_SINCE, TOKEN_PREFIX, is_session_id, session_id};
 use counterfoil_proto::v1 as pb;
-use hyper::header::{HeaderValue, SET_COOKIE};
+use hyper::header::{COOKIE, HeaderMap, HeaderValue, SET_COOKIE};
 use hyper::{Response, StatusCode};
 use maud::{Markup, html};
+use tonic::{Code, Status};
 
 use super::request::PageRequest;
+use crate::api::client::ApiClient;
 use crate::api::viewer::Viewer;
 use crate::http::respond;
 use crate::view::page::{PageError, Section, frame};
@@ -19,16 +28,24 @@ pub const OUT: &str = "/sign-out";
 
 /// The name of the token cookie. Browsers accept a `__Host-` cookie only over TLS and only for this host. Its
 /// attributes hide it from scripts and exclude it from cross-site requests.
-const COOKIE: &str = "__Host-counterfoil-token";
+const TOKEN_COOKIE: &str = "__Host-counterfoil-token";
 const COOKIE_ATTRIBUTES: &str = "Path=/; Secure; HttpOnly; SameSite=Strict";
 
 /// The maximum length of a token, in bytes.
 const TOKEN_BYTES_MAX: usize = 512;
 
-/// Extracts the token from a `Cookie` header.
-pub fn token(cookies: &HeaderValue) -> Option<String> {
-    let mut pairs = cookies.to_str().ok()?.split(';').filter_map(|pair| pair.trim().split_once('='));
-    pairs.find(|(name, _)| *name == COOKIE).map(|(_, token)| token.to_owned()).filter(|token| is_token(token))
+/// Extracts the token from a request's cookies. HTTP/2 may send each cookie in a header of its own.
+pub fn token(headers: &HeaderMap) -> Option<String> {
+    let cookies = headers.get_all(COOKIE).iter().filter_map(|cookies| cookies.to_str().ok());
+    let mut pairs = cookies.flat_map(|cookies| cookies.split(';')).filter_map(|pair| pair.trim().split_once('='));
+    let (_, token) = pairs.find(|(name, token)| *name == TOKEN_COOKIE && !token.is_empty())?;
+    Some(or_invalid(token).to_owned())
+}
+
+/// Replaces a malformed token with one that the API denies and audits. The API could ignore the original, and use the
+/// client certificate instead. The original may also be a password.
+fn or_invalid(token: &str) -> &str {
+    if is_token(token) && token.starts_with(TOKEN_PREFIX) { token } else { TOKEN_PREFIX }
 }
 
 /// Returns whether `text` has a valid length and can be used in a cookie and a header without escaping.
@@ -69,23 +86,47 @@ pub fn page(viewer: &Viewer, to: &str, error: Option<&str>) -> Markup {
     )
 }
 
-/// Validates the submitted token. Stores it in a cookie and redirects if it is valid, or shows the form again if not.
-pub async fn sign_in(address: &PageRequest) -> Response<Body> {
-    let given = address.query.get("token");
-    let result = if is_token(given) && given.starts_with(TOKEN_PREFIX) {
-        address.client.clone().with_token(given).call(pb::GetCallerRequest {}).await
-    } else {
-        Err(tonic::Status::unauthenticated("Invalid token format."))
-    };
-    if let Err(status) = result {
-        let viewer = address.viewer().await.unwrap_or_default();
-        let status = PageError::from(status);
-        return respond::page(status.status(), page(&viewer, address.query.get("to"), Some(status.message())));
+/// Validates the submitted token. Sets the cookie and redirects if it is valid, or shows the form again if not.
+pub async fn sign_in(address: &PageRequest, previous: Option<&str>) -> Response<Body> {
+    let to = address.query.get("to");
+    match open_session(address, address.query.get("token").trim()).await {
+        Ok(token) => {
+            // If this fails, the replaced session still expires.
+            let _ = end_session(address, previous).await;
+            with_cookie(respond::redirect(local_path(to)), &format!("{TOKEN_COOKIE}={token}; {COOKIE_ATTRIBUTES}"))
+        }
+        Err(status) => {
+            let viewer = address.viewer().await.unwrap_or_default();
+            let problem = PageError::from(status);
+            respond::page(problem.status(), page(&viewer, to, Some(problem.message())))
+        }
     }
-    with_cookie(
-        respond::redirect(local_path(address.query.get("to"))),
-        &format!("{COOKIE}={given}; {COOKIE_ATTRIBUTES}"),
-    )
+}
+
+/// Returns the token for the cookie.
+async fn open_session(address: &PageRequest, given: &str) -> Result<String, Status> {
+    let given = or_invalid(given);
+    let signed_in = PageRequest { client: address.client.clone().with_token(given), ..address.clone() };
+    let viewer = signed_in.viewer().await?;
+    if viewer.status.feature_level < SESSIONS_SINCE {
+        return Ok(given.to_owned());
+    }
+    let parent = tokens::id_of(given).filter(|id| !is_session_id(*id));
+    let parent = parent.ok_or_else(|| Status::unauthenticated("This is a session, not a token."))?;
+    // The ledger sets the expiry time.
+    let mut session = NewToken::generate_with_id(session_id(machine::random()), viewer.caller.principal, 0);
+    if let Some(pb::command::Body::AddToken(add)) = &mut session.command.body {
+        add.parent_token_id = id_to_bytes(parent);
+    }
+    execute(&signed_in.client, session.command).await?;
+    Ok(session.text)
+}
+
+async fn execute(client: &ApiClient, command: pb::Command) -> Result<(), Status> {
+    match client.node.execute(command).await?.rejection() {
+        pb::Rejection::Unspecified => Ok(()),
+        rejection => Err(Status::failed_precondition(format!("The ledger rejected it: {}.", rejection.as_str_name()))),
+    }
 }
 
 /// Returns `to` if it is a local path and `/` otherwise, to prevent open redirects. A leading `//` names another host,
@@ -95,9 +136,31 @@ fn local_path(to: &str) -> &str {
     if is_plain && to.starts_with('/') && !to.starts_with("//") { to } else { "/" }
 }
 
-/// Clears the token cookie and redirects to the sign-in page.
-pub fn sign_out() -> Response<Body> {
-    with_cookie(respond::redirect(PATH), &format!("{COOKIE}=; {COOKIE_ATTRIBUTES}; Max-Age=0"))
+/// Ends the session of the request's cookie, if it has one.
+async fn end_session(address: &PageRequest, token: Option<&str>) -> Result<(), Status> {
+    let Some(session) = token.and_then(tokens::id_of).filter(|id| is_session_id(*id)) else { return Ok(()) };
+    let body = Some(pb::command::Body::RemoveToken(pb::RemoveToken { token_id: id_to_bytes(session) }));
+    let command = pb::Command { id: id_to_bytes(session_id(machine::random())), linked: false, body };
+    match execute(&address.client, command).await {
+        // It has already ended.
+        Err(status) if status.code() == Code::Unauthenticated => Ok(()),
+        outcome => outcome,
+    }
+}
+
+/// Ends the session, clears the cookie and redirects to the sign-in page.
+pub async fn sign_out(address: &PageRequest, token: Option<&str>) -> Response<Body> {
+    let response = match end_session(address, token).await.map_err(PageError::from) {
+        Ok(()) => respond::redirect(PATH),
+        Err(problem) => {
+            let message = format!(
+                "This browser is signed out, but the session stays valid until it expires or its token is revoked: {}",
+                problem.message()
+            );
+            respond::page(problem.status(), page(&Viewer::default(), "/", Some(&message)))
+        }
+    };
+    with_cookie(response, &format!("{TOKEN_COOKIE}=; {COOKIE_ATTRIBUTES}; Max-Age=0"))
 }
 
 fn with_cookie(mut response: Response<Body>, cookie: &str) -> Response<Body> {
@@ -120,9 +183,9 @@ mod tests {
 
     #[test]
     fn the_token_is_found_among_cookies() {
-        let found = |text: &str| token(&HeaderValue::from_str(text).expect("valid header value"));
+        let found = |text: &str| token(&HeaderMap::from_iter([(COOKIE, HeaderValue::from_str(text).expect("valid"))]));
         assert_eq!(found("a=b; __Host-counterfoil-token=cf_1a.B-; c=d").as_deref(), Some("cf_1a.B-"));
         assert_eq!((found("a=b"), found("__Host-counterfoil-token=")), (None, None));
-        assert_eq!(found("__Host-counterfoil-token=\"x y\""), None);
+        assert_eq!(found("__Host-counterfoil-token=\"x y\"").as_deref(), Some(TOKEN_PREFIX));
     }
 }

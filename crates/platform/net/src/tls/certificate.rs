@@ -1,4 +1,5 @@
-//! Reads the X.509 certificate fields that rustls does not expose: the validity period and the subject's name.
+//! Reads the X.509 fields that rustls does not expose: a certificate's validity period, name, serial number and public
+//! key, and the entries of a revocation list.
 //!
 //! The structures of RFC 5280, 4.1 are declared here and decoded by the `der` crate. Fields that are not needed stay
 //! opaque, so every certificate that rustls verifies can be read. The complete types of `x509-cert` would reject some
@@ -7,10 +8,11 @@
 use der::asn1::{AnyRef, BitStringRef, GeneralizedTime, UtcTime};
 use der::oid::ObjectIdentifier;
 use der::{Decode as _, Sequence, Tag, TagNumber, Tagged as _};
-use rustls::pki_types::CertificateDer;
+use rustls::pki_types::{CertificateDer, CertificateRevocationListDer};
 
 const COMMON_NAME: ObjectIdentifier = ObjectIdentifier::new_unwrap("2.5.4.3");
 const SUBJECT_ALT_NAME: ObjectIdentifier = ObjectIdentifier::new_unwrap("2.5.29.17");
+const CERTIFICATE_ISSUER: ObjectIdentifier = ObjectIdentifier::new_unwrap("2.5.29.29");
 
 #[derive(Sequence)]
 struct Certificate<'a> {
@@ -53,7 +55,9 @@ struct Extension<'a> {
 /// A validity period, in seconds since the Unix epoch.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Validity {
+    /// The start.
     pub from: u64,
+    /// The end.
     pub until: u64,
 }
 
@@ -61,6 +65,64 @@ pub struct Validity {
 pub fn validity(certificate: &CertificateDer<'_>) -> Option<Validity> {
     let Period { not_before, not_after } = Certificate::from_der(certificate.as_ref()).ok()?.tbs_certificate.validity;
     Some(Validity { from: unix_seconds(not_before), until: unix_seconds(not_after) })
+}
+
+/// The issuer and serial number, which identify a certificate in a revocation list.
+#[derive(Debug, Clone, PartialEq, Eq, Hash)]
+pub struct CertificateId {
+    /// The content of the issuer's encoded name.
+    pub issuer: Vec<u8>,
+    /// The serial number, big-endian.
+    pub serial: Vec<u8>,
+}
+
+/// Returns a certificate's id, or `None` if the certificate is malformed.
+pub fn id(certificate: &CertificateDer<'_>) -> Option<CertificateId> {
+    let fields = Certificate::from_der(certificate.as_ref()).ok()?.tbs_certificate;
+    Some(CertificateId { issuer: fields.issuer.value().to_vec(), serial: fields.serial_number.value().to_vec() })
+}
+
+/// Returns a certificate's public key, without its algorithm.
+pub fn public_key(certificate: &CertificateDer<'_>) -> Option<Vec<u8>> {
+    let info = Certificate::from_der(certificate.as_ref()).ok()?.tbs_certificate.subject_public_key_info;
+    let key: BitStringRef<'_> = elements(info).nth(1)?.decode_as().ok()?;
+    Some(key.as_bytes()?.to_vec())
+}
+
+/// An entry of a certificate revocation list.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Revocation {
+    /// The revoked certificate.
+    pub id: CertificateId,
+    /// The time of the revocation, in seconds since the Unix epoch.
+    pub at: u64,
+}
+
+#[derive(Sequence)]
+struct RevocationEntry<'a> {
+    serial_number: AnyRef<'a>,
+    revocation_date: AnyRef<'a>,
+    extensions: Option<Vec<Extension<'a>>>,
+}
+
+/// Returns the entries of a revocation list of version 1 or 2 (RFC 5280, 5.1). Returns `None` if the list is malformed,
+/// or is indirect: it has entries for the certificates of other issuers.
+pub fn revoked(list: &CertificateRevocationListDer<'_>) -> Option<Vec<Revocation>> {
+    let signed = elements(AnyRef::from_der(list.as_ref()).ok()?).next()?;
+    let fields: Vec<AnyRef<'_>> = signed.decode_as().ok()?;
+    // The sequences among the fields are the signature algorithm, the issuer and, unless there are none, the entries.
+    let mut sequences = fields.into_iter().filter(|field| field.tag() == Tag::Sequence);
+    let issuer = sequences.nth(1)?.value();
+    let Some(entries) = sequences.next() else { return Some(Vec::new()) };
+    let mut revocations = Vec::new();
+    for entry in entries.decode_as::<Vec<RevocationEntry<'_>>>().ok()? {
+        if entry.extensions.iter().flatten().any(|extension| is_oid(extension.id, CERTIFICATE_ISSUER)) {
+            return None;
+        }
+        let id = CertificateId { issuer: issuer.to_vec(), serial: entry.serial_number.value().to_vec() };
+        revocations.push(Revocation { id, at: unix_seconds(entry.revocation_date) });
+    }
+    Some(revocations)
 }
 
 /// Converts a time. A time that is invalid or before 1970 gives 0.

@@ -1,8 +1,9 @@
 //! The certificate, key and trusted CAs of one side of a connection, reloaded when their files change.
 //!
-//! A reload changes nothing if a file is unreadable or invalid. Otherwise it always adopts new CAs. It does not adopt a
-//! new certificate that peers would refuse while they still accept the old one. Peers refuse a certificate that has
-//! expired, is not valid yet, comes from an untrusted CA, or is for another host.
+//! A reload first adopts the revocation lists in the CA files. It changes nothing else if a file is unreadable or
+//! invalid. Otherwise it always adopts new CAs. It does not adopt a new certificate that peers would refuse while they
+//! still accept the old one. Peers refuse a certificate that has expired, is not valid yet, is revoked, comes from an
+//! untrusted CA, or is for another host.
 
 use std::collections::HashSet;
 use std::path::{Path, PathBuf};
@@ -14,28 +15,16 @@ use rustls::pki_types::pem::PemObject as _;
 use rustls::pki_types::{CertificateDer, PrivateKeyDer, UnixTime};
 use rustls::server::danger::ClientCertVerifier;
 use rustls::server::{ParsedCertificate, WebPkiClientVerifier};
+use rustls::sign::SigningKey;
 use rustls::version::TLS13;
 use rustls::{ClientConfig, RootCertStore, ServerConfig};
 
 use super::certificate::{name, validity};
+use super::error::TlsError;
 use super::host_verifier::{AllowedHosts, HostVerifier, Hosts, is_for};
+use super::revocation::Revocations;
+use super::signature::{self, Signature};
 use crate::Identity;
-
-/// The reason a certificate, key or CA file cannot be used.
-#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-#[error("{path}: {reason}")]
-pub struct TlsError {
-    /// The file.
-    pub path: PathBuf,
-    /// The problem with the file.
-    pub reason: String,
-}
-
-impl TlsError {
-    fn new(path: &Path, reason: impl ToString) -> Self {
-        Self { path: path.to_owned(), reason: reason.to_string() }
-    }
-}
 
 /// The PEM files and TLS settings of one side of a connection.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
@@ -53,12 +42,33 @@ pub struct TlsFiles {
 }
 
 impl TlsFiles {
-    fn read(&self) -> Result<Vec<Vec<u8>>, TlsError> {
+    /// Reads the certificate, the key and the CA files, in that order.
+    fn read(&self) -> Vec<Result<Vec<u8>, TlsError>> {
         let paths = [&self.certificate, &self.key].into_iter().chain(&self.authorities);
         paths.map(|path| std::fs::read(path).map_err(|error| TlsError::new(path, error))).collect()
     }
 
-    fn load(&self, contents: &[Vec<u8>], allowed_hosts: &AllowedHosts) -> Result<CredentialState, TlsError> {
+    /// Applies the revocation lists of each readable CA file, even if another file is unusable. Returns all contents.
+    fn apply_revocations(
+        &self,
+        read: Vec<Result<Vec<u8>, TlsError>>,
+        revocations: &Revocations,
+    ) -> Result<Vec<Vec<u8>>, TlsError> {
+        let mut outcome = Ok(());
+        for (path, pem) in self.authorities.iter().zip(&read[read.len() - self.authorities.len()..]) {
+            if let Ok(pem) = pem {
+                outcome = outcome.and(revocations.add(path, pem));
+            }
+        }
+        outcome.and(read.into_iter().collect())
+    }
+
+    fn load(
+        &self,
+        contents: &[Vec<u8>],
+        allowed_hosts: &AllowedHosts,
+        revocations: &Revocations,
+    ) -> Result<CredentialState, TlsError> {
         let [certificate, key, authorities @ ..] = contents else {
             return Err(TlsError::new(&self.certificate, "a certificate and a key are required"));
         };
@@ -86,6 +96,7 @@ impl TlsFiles {
         let accepts = accepts.build().map_err(|error| TlsError::new(&self.certificate, error))?;
         let verifier = Arc::new(HostVerifier {
             chain: Arc::clone(&accepts),
+            revocations: revocations.clone(),
             allowed_hosts: allowed_hosts.clone(),
             is_mandatory: !self.allows_no_client_cert,
         });
@@ -96,19 +107,32 @@ impl TlsFiles {
         // Disable session resumption, so that a returning peer must present its certificate again. The certificate may
         // have expired in the meantime.
         server.send_tls13_tickets = 0;
+        let signing_key = provider.key_provider.load_private_key(key.clone_key()).map_err(unfit)?;
         let client = ClientConfig::builder_with_provider(Arc::clone(&provider)).with_protocol_versions(&[&TLS13]);
         let client = client.map_err(unfit)?.with_root_certificates(Arc::clone(&roots));
         let mut client = client.with_client_auth_cert(chain.clone(), key).map_err(unfit)?;
         client.alpn_protocols = vec![PROTOCOL.to_vec()];
-        let own_verifier = OwnCertVerifier { roots, accepts, provider };
+        let own_verifier = OwnCertVerifier { roots, accepts, provider, revocations: revocations.clone() };
         let (server, client) = (Arc::new(server), Arc::new(client));
-        Ok(CredentialState { read: digest(contents), chain, own_verifier, expiries, server, client })
+        Ok(CredentialState {
+            read: digest(contents.iter()),
+            chain,
+            signing_key,
+            own_verifier,
+            expiries,
+            server,
+            client,
+        })
     }
 }
 
 /// Builds the configuration of a client that trusts `authority` and presents no certificate.
-pub(super) fn config_without_client_cert(authority: &Path) -> Result<Arc<ClientConfig>, TlsError> {
+pub(super) fn config_without_client_cert(
+    authority: &Path,
+    revocations: &Revocations,
+) -> Result<Arc<ClientConfig>, TlsError> {
     let pem = std::fs::read(authority).map_err(|error| TlsError::new(authority, error))?;
+    revocations.add(authority, &pem)?;
     let mut roots = RootCertStore::empty();
     for certificate in certificates(authority, &pem)? {
         roots.add(certificate).map_err(|error| TlsError::new(authority, error))?;
@@ -122,8 +146,8 @@ pub(super) fn config_without_client_cert(authority: &Path) -> Result<Arc<ClientC
 }
 
 /// Hashes the file contents, to detect changes without keeping the key.
-fn digest(contents: &[Vec<u8>]) -> blake3::Hash {
-    let each: Vec<u8> = contents.iter().flat_map(|file| *blake3::hash(file).as_bytes()).collect();
+fn digest<'a>(contents: impl Iterator<Item = &'a Vec<u8>>) -> blake3::Hash {
+    let each: Vec<u8> = contents.flat_map(|file| *blake3::hash(file).as_bytes()).collect();
     blake3::hash(&each)
 }
 
@@ -160,6 +184,7 @@ struct OwnCertVerifier {
     roots: Arc<RootCertStore>,
     accepts: Arc<dyn ClientCertVerifier>,
     provider: Arc<CryptoProvider>,
+    revocations: Revocations,
 }
 
 impl OwnCertVerifier {
@@ -173,6 +198,9 @@ impl OwnCertVerifier {
             if validity.from > now.as_secs() {
                 return Some("the certificate is not valid yet".to_owned());
             }
+        }
+        if self.revocations.lists_any(chain) {
+            return Some("the certificate is revoked".to_owned());
         }
         let algorithms = self.provider.signature_verification_algorithms.all;
         let as_server = ParsedCertificate::try_from(first).and_then(|parsed| {
@@ -198,6 +226,7 @@ pub struct Credentials(Arc<CredentialsInner>);
 struct CredentialsInner {
     files: TlsFiles,
     allowed_hosts: AllowedHosts,
+    revocations: Revocations,
     loaded: RwLock<CredentialState>,
 }
 
@@ -205,6 +234,7 @@ struct CredentialsInner {
 struct CredentialState {
     read: blake3::Hash,
     chain: Vec<CertificateDer<'static>>,
+    signing_key: Arc<dyn SigningKey>,
     own_verifier: OwnCertVerifier,
     expiries: Vec<(PathBuf, Option<u64>)>,
     server: Arc<ServerConfig>,
@@ -216,6 +246,7 @@ impl CredentialState {
     fn keep_certificate(&mut self, before: &Self) {
         self.read = before.read;
         self.chain.clone_from(&before.chain);
+        self.signing_key = Arc::clone(&before.signing_key);
         self.expiries[0] = before.expiries[0].clone();
         let (mut server, mut client) = (ServerConfig::clone(&self.server), ClientConfig::clone(&self.client));
         server.cert_resolver = Arc::clone(&before.server.cert_resolver);
@@ -231,8 +262,10 @@ impl Credentials {
     /// Returns a [`TlsError`] if a file is unreadable or the files do not match each other.
     pub fn load(files: TlsFiles) -> Result<Self, TlsError> {
         let allowed_hosts = AllowedHosts::default();
-        let loaded = files.load(&files.read()?, &allowed_hosts)?;
-        Ok(Self(Arc::new(CredentialsInner { files, allowed_hosts, loaded: RwLock::new(loaded) })))
+        let revocations = Revocations::default();
+        let contents = files.apply_revocations(files.read(), &revocations)?;
+        let loaded = files.load(&contents, &allowed_hosts, &revocations)?;
+        Ok(Self(Arc::new(CredentialsInner { files, allowed_hosts, revocations, loaded: RwLock::new(loaded) })))
     }
 
     /// Additionally requires a peer's certificate to be valid for one of `hosts`.
@@ -246,12 +279,13 @@ impl Credentials {
     /// Returns the errors of [`Self::load`], or an error if peers would refuse the new certificate but accept the old
     /// one. The old certificate then stays in use.
     pub fn renew(&self) -> Result<bool, TlsError> {
-        let CredentialsInner { files, allowed_hosts, loaded } = self.0.as_ref();
-        let contents = files.read()?;
-        if self.with(|loaded| loaded.read == digest(&contents)) {
+        let CredentialsInner { files, allowed_hosts, revocations, loaded } = self.0.as_ref();
+        let read = files.read();
+        if self.with(|loaded| loaded.read == digest(read.iter().flatten())) {
             return Ok(false);
         }
-        let mut new = files.load(&contents, allowed_hosts)?;
+        let contents = files.apply_revocations(read, revocations)?;
+        let mut new = files.load(&contents, allowed_hosts, revocations)?;
         let mut loaded = loaded.write().unwrap_or_else(PoisonError::into_inner);
         let fault = |chain| new.own_verifier.fault(chain, &files.hosts, UnixTime::now());
         let worse = fault(&new.chain).filter(|_| fault(&loaded.chain).is_none());
@@ -279,11 +313,39 @@ impl Credentials {
         self.with(|loaded| loaded.expiries.iter().filter_map(loaded_cas).collect())
     }
 
+    /// Returns the number of certificates that the CA files revoke.
+    #[must_use]
+    pub fn revoked_count(&self) -> usize {
+        self.0.revocations.count()
+    }
+
+    /// Signs a message with this side's key. Returns `None` if the key cannot sign.
+    #[must_use]
+    pub fn sign(&self, message: &[u8]) -> Option<Vec<u8>> {
+        self.with(|loaded| signature::sign(message, &*loaded.signing_key, &loaded.chain, &loaded.own_verifier.provider))
+    }
+
+    /// Returns whether `signature` is the result of [`Self::sign`] for this message, by a peer that this side accepts.
+    #[must_use]
+    pub fn is_signed_by_peer(&self, message: &[u8], signature: &[u8]) -> bool {
+        let provider = self.with(|loaded| Arc::clone(&loaded.own_verifier.provider));
+        Signature::decode(signature).is_some_and(|it| self.accepts_peer(&it.chain) && it.is_of(message, &provider))
+    }
+
+    pub(super) fn revocations(&self) -> Revocations {
+        self.0.revocations.clone()
+    }
+
     /// Returns whether this side accepts a peer that presents the chain `presented`.
-    fn accepts_peer(&self, presented: &[CertificateDer<'static>]) -> bool {
+    fn accepts_peer(&self, presented: &[CertificateDer<'_>]) -> bool {
         let Some((first, intermediates)) = presented.split_first() else { return false };
         let chain = self.with(|loaded| Arc::clone(&loaded.own_verifier.accepts));
-        let verifier = HostVerifier { chain, allowed_hosts: self.0.allowed_hosts.clone(), is_mandatory: true };
+        let verifier = HostVerifier {
+            chain,
+            revocations: self.revocations(),
+            allowed_hosts: self.0.allowed_hosts.clone(),
+            is_mandatory: true,
+        };
         verifier.verify_client_cert(first, intermediates, UnixTime::now()).is_ok()
     }
 
@@ -379,6 +441,24 @@ mod tests {
         let better = node.certify(&ours, "10.0.0.1", 3_001);
         assert_eq!((credentials.renew(), presented(&credentials)), (Ok(true), better));
         assert_eq!(credentials.expiries()[0].1, 32_535_216_000, "3001-01-01");
+    }
+
+    #[test]
+    fn signature_is_valid_only_for_its_message_and_a_trusted_signer() {
+        let load = |by: &Authority| {
+            let node = Node(tempfile::tempdir().expect("a directory"));
+            node.write("ca", &by.pem());
+            node.certify(by, "10.0.0.1", 3_000);
+            Credentials::load(node.files()).expect("valid files")
+        };
+        let ours = authority();
+        let (signer, peer, stranger) = (load(&ours), load(&ours), load(&authority()));
+        let signature = signer.sign(b"message").expect("signed");
+        assert!(peer.is_signed_by_peer(b"message", &signature));
+        assert!(!peer.is_signed_by_peer(b"other", &signature) && !stranger.is_signed_by_peer(b"message", &signature));
+        for length in 0..signature.len() {
+            assert!(!peer.is_signed_by_peer(b"message", &signature[..length]), "{length}");
+        }
     }
 
     #[test]

@@ -1,4 +1,4 @@
-//! Client certificate verification that also checks the host name.
+//! Client certificate verification that also checks revocation and the host name.
 //!
 //! A signature from a trusted CA does not show that a certificate belongs to a node: a company's root CA may issue node
 //! certificates and, through intermediates, certificates for clients or anything else. So between nodes, a certificate
@@ -14,6 +14,8 @@ use rustls::pki_types::{CertificateDer, ServerName, UnixTime};
 use rustls::server::ParsedCertificate;
 use rustls::server::danger::{ClientCertVerified, ClientCertVerifier};
 use rustls::{CertificateError, DigitallySignedStruct, DistinguishedName, Error, OtherError, SignatureScheme};
+
+use super::revocation::Revocations;
 
 /// Returns the allowed hosts; a certificate must be valid for one of them. `None` (not known yet) allows any host.
 pub type Hosts = dyn Fn() -> Option<Vec<String>> + Send + Sync;
@@ -47,10 +49,11 @@ pub(super) fn is_for(certificate: &CertificateDer<'_>, host: &str) -> bool {
     name.is_ok_and(|name| certificate.is_ok_and(|certificate| verify_server_name(&certificate, &name).is_ok()))
 }
 
-/// Verifies the certificate chain, then the host name.
+/// Verifies the certificate chain, that it is not revoked, and the host name.
 #[derive(Debug)]
 pub(super) struct HostVerifier {
     pub chain: Arc<dyn ClientCertVerifier>,
+    pub revocations: Revocations,
     pub allowed_hosts: AllowedHosts,
     pub is_mandatory: bool,
 }
@@ -71,6 +74,9 @@ impl ClientCertVerifier for HostVerifier {
         now: UnixTime,
     ) -> Result<ClientCertVerified, Error> {
         let verified = self.chain.verify_client_cert(end_entity, intermediates, now)?;
+        if self.revocations.lists_any(std::iter::once(end_entity).chain(intermediates)) {
+            return Err(CertificateError::Revoked.into());
+        }
         let hosts = self.allowed_hosts.0.get().and_then(|hosts| hosts());
         if hosts.is_some_and(|hosts| !hosts.iter().any(|host| is_for(end_entity, host))) {
             return Err(CertificateError::Other(OtherError(Arc::new(UnknownHostError))).into());

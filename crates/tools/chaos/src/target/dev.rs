@@ -15,12 +15,14 @@ use counterfoil_node::config::Config;
 pub struct DevCluster {
     members: Vec<Member>,
     configs: Vec<PathBuf>,
+    pub(super) cluster_id: u128,
 }
 
 impl DevCluster {
     /// Reads the nodes' configuration files from `dir`.
     pub fn open(dir: &Path) -> Result<Self, ChaosError> {
         let (mut members, mut configs) = (Vec::new(), Vec::new());
+        let mut cluster_id = None;
         for number in 1.. {
             let file = dir.join(format!("node-{number}.toml"));
             if !file.exists() {
@@ -29,12 +31,13 @@ impl DevCluster {
             let config = Config::load(Some(&file), [], &[])?;
             members.push(Member { id: config.node.id, endpoint: config.node.client_listen.to_string() });
             configs.push(file);
+            cluster_id = Some(counterfoil_node::cluster_id(&config).0);
         }
-        if members.is_empty() {
+        let Some(cluster_id) = cluster_id else {
             let reason = format!("{} holds no cluster of `counterfoil dev`", dir.display());
             return Err(ChaosError::Usage { option: "--dev", reason });
-        }
-        Ok(Self { members, configs })
+        };
+        Ok(Self { members, configs, cluster_id })
     }
 
     pub fn members(&self) -> &[Member] {

@@ -87,6 +87,11 @@ impl Target {
         }
     }
 
+    /// Returns the cluster's id, if the target's configuration gives it.
+    pub const fn cluster_id(&self) -> Option<u128> {
+        if let Self::Dev(target) = self { Some(target.cluster_id) } else { None }
+    }
+
     /// Returns the target's name in the report.
     pub fn name(&self) -> &'static str {
         match self {

@@ -7,6 +7,7 @@ mod traders;
 pub use self::traders::{Traders, VISITOR_ACCOUNTS};
 use crate::ClusterError;
 use counterfoil_client::{Client, api, derived_id, id_to_bytes};
+use counterfoil_core::types::CommandId;
 
 /// The demo data that a cluster has.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -120,11 +121,25 @@ pub async fn fill(client: &Client) -> Result<Demo, ClusterError> {
     Ok(Demo { omission: fill_books(client).await? })
 }
 
+/// Fails unless a ledger has no assets and no accounts, or started with the demo data.
+pub async fn require_empty_or_demo(client: &Client) -> Result<(), ClusterError> {
+    let assets = client.list_assets(api::ListAssetsRequest::default()).await?.assets;
+    let accounts = client.list_accounts(api::ListAccountsRequest::default()).await?.accounts;
+    let first = client.find_command_result(api::CommandScope::Admin, 0, command_id(0)).await?;
+    let is_demo = first.is_some_and(|result| result.rejection == 0);
+    if is_demo || (assets.is_empty() && accounts.is_empty()) { Ok(()) } else { Err(ClusterError::NotEmpty) }
+}
+
+fn command_id(index: usize) -> CommandId {
+    derived_id(&[b"development cluster", &index.to_le_bytes()])
+}
+
 /// Loads only the assets, funded accounts and markets, which are the whole demo data of the earlier releases.
 pub async fn fill_exchange(client: &Client) -> Result<(), ClusterError> {
-    let command = |(index, body): (usize, api::command::Body)| {
-        let id = id_to_bytes(derived_id(&[b"development cluster", &index.to_le_bytes()]));
-        api::Command { id, linked: false, body: Some(body) }
+    let command = |(index, body): (usize, api::command::Body)| api::Command {
+        id: id_to_bytes(command_id(index)),
+        linked: false,
+        body: Some(body),
     };
     let commands: Vec<_> = bodies().into_iter().enumerate().map(command).collect();
     if crate::fixture::is_created(client, &commands[commands.len() - 1]).await {

@@ -27,15 +27,19 @@ impl Parser<'_, '_> {
             "suspend" | "reinstate" => self.principal().map(|principal| {
                 Body::SuspendPrincipal(Box::new(SuspendPrincipal { principal, suspended: verb == "suspend" }))
             }),
-            "token" => self
-                .principal()
-                .map(|principal| Body::AddToken(Box::new(AddToken { principal, hash: [7; 32], expires_at: None }))),
+            "token" => self.token(),
             "revoke-token" => self.label().map(|token| Body::RemoveToken(RemoveToken { token })),
             "access" => Ok(Body::SetAccess(SetAccess { enabled: self.eat("on") || !self.eat("off") })),
             "key-window" => self.key_window(),
             "audit" => self.audit_entry(),
             _ => return None,
         })
+    }
+
+    fn token(&mut self) -> Result<Body> {
+        let principal = self.principal()?;
+        let parent = if self.eat("session-of") { Some(self.label()?) } else { None };
+        Ok(Body::AddToken(Box::new(AddToken { principal, hash: [7; 32], expires_at: None, parent })))
     }
 
     fn key_window(&mut self) -> Result<Body> {
@@ -117,6 +121,7 @@ pub fn event(body: &EventBody, names: &Names) -> Option<String> {
             format!("{} is suspended, orders: {}", name(it.principal), it.cancelled)
         }
         EventBody::PrincipalSuspended(it) => format!("{} is reinstated", name(it.principal)),
+        EventBody::TokenAdded(it) if it.parent.is_some() => format!("session of {}", name(it.principal)),
         EventBody::TokenAdded(it) => format!("token of {}", name(it.principal)),
         EventBody::TokenRemoved(it) => format!("token of {} revoked", name(it.principal)),
         EventBody::AccessSet(it) => format!("access is {}", if it.enabled { "on" } else { "off" }),

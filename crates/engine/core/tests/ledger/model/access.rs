@@ -30,7 +30,7 @@ pub struct Access {
     prefixes: Vec<AccountName>,
     pub account_names: BTreeMap<AccountId, AccountName>,
     suspended: Vec<PrincipalId>,
-    tokens: Vec<(CommandId, PrincipalId)>,
+    tokens: Vec<TokenAdded>,
     /// Every command that was denied without using its id, with its caller and the sequence of its first event.
     denials: Vec<(Command, PrincipalId, u64)>,
 }
@@ -38,6 +38,26 @@ pub struct Access {
 impl Access {
     fn id(&self, name: PrincipalName) -> Option<PrincipalId> {
         self.names.iter().position(|other| *other == name).map(|index| PrincipalId(index as u32 + 1))
+    }
+
+    fn is_own_session(&self, caller: PrincipalId, body: &Body) -> bool {
+        let owner = match body {
+            Body::AddToken(new) => new.parent.and(self.id(new.principal)),
+            Body::RemoveToken(remove) => self.token(remove.token).and_then(|it| it.parent.map(|_| it.principal)),
+            _ => None,
+        };
+        owner == Some(caller) && !self.suspended.contains(&caller)
+    }
+
+    fn token(&self, id: CommandId) -> Option<&TokenAdded> {
+        self.tokens.iter().find(|token| token.token == id)
+    }
+
+    /// Removes the tokens that match, and returns their events, oldest first.
+    fn remove_tokens(&mut self, matches: impl Fn(&TokenAdded) -> bool) -> Vec<EventBody> {
+        let removed: Vec<_> = self.tokens.extract_if(.., |token| matches(token)).collect();
+        let event = |it: TokenAdded| EventBody::TokenRemoved(TokenRemoved { token: it.token, principal: it.principal });
+        removed.into_iter().map(event).collect()
     }
 
     /// Returns the scopes in which a principal can act in this role. Groups do not nest.
@@ -266,6 +286,7 @@ impl Model {
             Body::LinkPurchase(it) => purchase(it.purchase),
             Body::ConfirmPurchase(it) => purchase(it.purchase),
             Body::ReturnPurchase(it) => purchase(it.purchase),
+            Body::AddToken(_) | Body::RemoveToken(_) if self.access.is_own_session(self.caller, body) => None,
             Body::SetRole(_)
             | Body::SuspendPrincipal(_)
             | Body::AddToken(_)
@@ -367,10 +388,14 @@ impl Model {
             Body::AddToken(token) => {
                 rejections.extend(unknown(token.principal));
                 rejections.extend(token.expires_at.filter(|at| *at <= self.time).map(|_| Rejection::AlreadyExpired));
+                let is_parent = |it: &TokenAdded| {
+                    it.name == token.principal && it.parent.is_none() && it.expires_at.is_none_or(|at| at > self.time)
+                };
+                let is_orphan = token.parent.is_some_and(|parent| !access.token(parent).is_some_and(is_parent));
+                rejections.extend(is_orphan.then_some(Rejection::UnknownToken));
             }
             Body::RemoveToken(remove) => {
-                rejections
-                    .extend(access.tokens.iter().all(|(id, _)| *id != remove.token).then_some(Rejection::UnknownToken));
+                rejections.extend(access.token(remove.token).is_none().then_some(Rejection::UnknownToken));
             }
             _ => {}
         }
@@ -396,7 +421,7 @@ impl Model {
 
     pub(super) fn apply_access(&mut self, command: &Command) -> Vec<EventBody> {
         self.access.change(&command.body);
-        let mut events = Vec::new();
+        let (mut events, mut ended) = (Vec::new(), Vec::new());
         let event = match &command.body {
             Body::SetRole(set) => {
                 let SetRole { principal: name, role, granted, .. } = **set;
@@ -414,6 +439,7 @@ impl Model {
                 let principal = self.access.id(name).unwrap();
                 let is_own = |order: &Order| suspended && order.entered_by == principal;
                 let cancelled = self.cancel_all(is_own, CancelReason::PrincipalSuspended, &mut events);
+                ended = self.access.remove_tokens(|it| suspended && it.principal == principal && it.parent.is_some());
                 EventBody::PrincipalSuspended(Box::new(PrincipalSuspended {
                     principal,
                     name,
@@ -423,21 +449,26 @@ impl Model {
                 }))
             }
             Body::AddToken(token) => {
-                let AddToken { principal: name, expires_at, .. } = **token;
+                let AddToken { principal: name, expires_at, parent, .. } = **token;
                 let principal = self.access.id(name).unwrap();
-                self.access.tokens.push((command.id, principal));
-                EventBody::TokenAdded(Box::new(TokenAdded { token: command.id, principal, name, expires_at }))
+                let limit = parent.and_then(|parent| self.access.token(parent).unwrap().expires_at);
+                let lifetime = parent.map(|_| counterfoil_core::types::Timestamp(self.time.0 + 12 * 3_600_000_000_000));
+                let expires_at = [expires_at, limit, lifetime].into_iter().flatten().min();
+                let has_expired = |it: &TokenAdded| it.expires_at.is_some_and(|at| at <= self.time);
+                ended = self.access.remove_tokens(|it| parent.is_some() && it.parent == parent && has_expired(it));
+                let added = TokenAdded { token: command.id, principal, name, expires_at, parent };
+                self.access.tokens.push(added.clone());
+                EventBody::TokenAdded(Box::new(added))
             }
             Body::RemoveToken(remove) => {
-                let index = self.access.tokens.iter().position(|(id, _)| *id == remove.token).unwrap();
-                let (token, principal) = self.access.tokens.remove(index);
-                EventBody::TokenRemoved(TokenRemoved { token, principal })
+                return self.access.remove_tokens(|it| it.token == remove.token || it.parent == Some(remove.token));
             }
             Body::SetAccess(set) => EventBody::AccessSet(AccessSet { enabled: set.enabled }),
             Body::AddAuditEntry(entry) => EventBody::AuditEntryAdded(entry.clone()),
             other => unreachable!("{other:?} is not an access control command"),
         };
         events.push(event);
+        events.extend(ended);
         events
     }
 }

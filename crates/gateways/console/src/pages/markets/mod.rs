@@ -78,7 +78,7 @@ pub async fn list(client: &ApiClient, query: &Query, viewer: &Viewer) -> Result<
                         @for market in &list.markets {
                             @let ticker = tickers.iter().find(|ticker| ticker.market_id == market.market_id);
                             @let instrument = Instrument::new(market.clone(), &assets);
-                            (row(&instrument, &ticker.copied().unwrap_or_default(), query))
+                            (row(&instrument, ticker, query))
                         }
                     }
                 }
@@ -89,7 +89,15 @@ pub async fn list(client: &ApiClient, query: &Query, viewer: &Viewer) -> Result<
     Ok(Page::new(Section::Markets, "Markets").part("markets", table))
 }
 
-fn row(instrument: &Instrument, ticker: &pb::MarketStatistics, query: &Query) -> Markup {
+fn row(instrument: &Instrument, ticker: Option<&pb::MarketStatistics>, query: &Query) -> Markup {
+    let volume = |quantity| {
+        if ticker.is_some() {
+            html! { (instrument.quantity(quantity)) }
+        } else {
+            html! { "–" }
+        }
+    };
+    let ticker = ticker.copied().unwrap_or_default();
     let market = &instrument.market;
     let best = |level: Option<pb::BookLevel>| instrument.known_price(level.unwrap_or_default().price);
     let recent = ticker.last_24_hours.unwrap_or_default();
@@ -102,8 +110,8 @@ fn row(instrument: &Instrument, ticker: &pb::MarketStatistics, query: &Query) ->
             td.number { (change(recent.open, recent.close)) }
             td.number { (best(ticker.best_bid)) }
             td.number { (best(ticker.best_ask)) }
-            td.number { (instrument.quantity(ticker.day.unwrap_or_default().quantity)) }
-            td.number { (instrument.quantity(recent.quantity)) }
+            td.number { (volume(ticker.day.unwrap_or_default().quantity)) }
+            td.number { (volume(recent.quantity)) }
             td { (phase(market)) }
         }
     }

@@ -1,0 +1,258 @@
+//! The readiness report: what makes a running cluster unfit for production, and the remedy for each problem.
+//!
+//! It consists of the [health](crate::health) findings, and of rules about settings that a healthy cluster can have.
+
+use std::time::Duration;
+
+use crate::api;
+use crate::format::duration;
+use crate::health::{Observation, Subject};
+
+const DAY: Duration = Duration::from_secs(24 * 60 * 60);
+/// The remaining validity below which a certificate is reported. `certs renew` renews within the same time.
+const CERTIFICATE_LEFT_MIN: Duration = DAY.saturating_mul(30);
+/// The age above which the last test restore is reported. It allows for a weekly schedule.
+const TEST_RESTORE_AGE_MAX: Duration = DAY.saturating_mul(8);
+/// The number of voters that tolerates the loss of one.
+const VOTERS_MIN: usize = 3;
+
+/// One reason why a cluster is unfit for production.
+#[derive(Debug, Clone, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Problem {
+    /// The area, such as `tls` or `backups`.
+    pub subject: &'static str,
+    /// What is wrong.
+    pub message: String,
+    /// What to do about it.
+    pub remedy: &'static str,
+}
+
+/// What is known about a cluster's backups.
+#[derive(Debug, Clone, Copy)]
+pub enum Backups<'a> {
+    /// No node has a backup target. The observation reports that.
+    Unconfigured,
+    /// A status or the list could not be read, for this reason.
+    Unknown(&'a str),
+    /// The backup status of each node that responded, and the backups in the target.
+    Listed(&'a [(u64, api::GetBackupStatusResponse)], &'a api::ListBackupsResponse),
+}
+
+/// Returns every problem. A cluster that is fit for production has none.
+#[must_use]
+pub fn problems(observation: &Observation<'_>, backups: Backups<'_>) -> Vec<Problem> {
+    let mut report = Report::default();
+    let reference = observation.reference;
+    let now = reference.clock.map(|clock| clock.time).filter(|time| *time != 0).unwrap_or(reference.time);
+    let now = Duration::from_nanos(now);
+    report.check_members(observation);
+    report.check_security(observation, now);
+    report.check_backups(backups, reference.sequence, now);
+    for (subject, finding) in observation.findings_by_subject() {
+        let (subject, remedy) = name_and_remedy(subject);
+        report.add(subject, finding.message.trim_start_matches("backups: ").to_owned(), remedy);
+    }
+    report.0
+}
+
+const fn name_and_remedy(subject: Subject) -> (&'static str, &'static str) {
+    match subject {
+        Subject::Members => ("members", "Read the node's log. Restart it, or replace it with `ctl cluster replace`"),
+        Subject::State => {
+            ("state", "Stop the node, keep its data directory, and replace it with `ctl cluster replace`")
+        }
+        Subject::Disk => ("disk", "Enlarge the disk, or set archive.target to move old history off it"),
+        Subject::Load => ("load", "Find the cause with `counterfoil top`; reduce the load, or use faster machines"),
+        Subject::Archive => ("archive", "Run `ctl archive status`, and restore access to the target"),
+        Subject::Clocks => ("clocks", "Synchronise every machine's clock, for example with chrony"),
+        Subject::Versions => ("versions", "Install one version on every node, then run `ctl cluster upgrade`"),
+        Subject::Backups => ("backups", "Check the [backup] section on every node, and `ctl backup status`"),
+    }
+}
+
+#[derive(Default)]
+struct Report(Vec<Problem>);
+
+impl Report {
+    fn add(&mut self, subject: &'static str, message: String, remedy: &'static str) {
+        self.0.push(Problem { subject, message, remedy });
+    }
+
+    /// Adds one problem for all of these nodes, if there are any.
+    fn add_for(
+        &mut self,
+        nodes: impl Iterator<Item = u64>,
+        subject: &'static str,
+        message: &str,
+        remedy: &'static str,
+    ) {
+        let nodes: Vec<String> = nodes.map(|id| id.to_string()).collect();
+        if !nodes.is_empty() {
+            let noun = if nodes.len() == 1 { "node" } else { "nodes" };
+            self.add(subject, format!("{noun} {}: {message}", nodes.join(", ")), remedy);
+        }
+    }
+
+    fn check_members(&mut self, observation: &Observation<'_>) {
+        let members = &observation.reference.members;
+        let voters = members.iter().filter(|member| member.voter).count();
+        if voters < VOTERS_MIN {
+            let message = format!("with {voters} voter(s), the failure of one node stops the ledger");
+            self.add("members", message, "Run three or five nodes; add each with `ctl cluster add --promote`");
+        }
+        let unseen = members.iter().map(|member| member.node_id).filter(|id| observation.status_of(*id).is_none());
+        let remedy = "Start the node, or list an address of every node in --endpoint";
+        self.add_for(unseen, "members", "not examined, because there was no response", remedy);
+    }
+
+    fn check_security(&mut self, observation: &Observation<'_>, now: Duration) {
+        let unreported = observation.statuses.iter().filter(|it| it.security.is_none()).map(|it| it.node_id);
+        self.add_for(unreported, "tls", "this version does not report its security settings", "Upgrade the node");
+        let all = || observation.statuses.iter().filter_map(|status| Some((status.node_id, status.security?)));
+        let with = |rule: fn(&api::SecurityStatus) -> bool| all().filter(move |(_, it)| rule(it)).map(|(id, _)| id);
+        let remedy = "Issue certificates with `counterfoil certs`, and set the [tls] section on every node";
+        self.add_for(with(|it| !it.tls), "tls", "TLS is disabled, so anyone who can connect has full access", remedy);
+        if observation.reference.security.is_some_and(|it| !it.access_control) {
+            let remedy = "Grant roles with `ctl access grant`, then run `ctl access enable`";
+            self.add("access", "access control is disabled".to_owned(), remedy);
+        }
+        let message = "a request with a malformed token gets the roles of its client certificate";
+        let remedy = "Set server.strict_authorization = true";
+        self.add_for(with(|it| it.tls && !it.strict_authorization), "access", message, remedy);
+        for (id, security) in all().filter(|(_, it)| it.tls) {
+            let left = Duration::from_nanos(security.certificate_expires_at).saturating_sub(now);
+            if left < CERTIFICATE_LEFT_MIN {
+                let when =
+                    if left.is_zero() { "has expired".to_owned() } else { format!("expires in {}", duration(left)) };
+                let remedy = "Run `counterfoil certs renew` or rotate the CA, and copy the files to the node";
+                self.add("certificates", format!("the certificate or a CA of node {id} {when}"), remedy);
+            }
+        }
+        let most = all().map(|(_, it)| it.revoked_certificates).max().unwrap_or(0);
+        let outdated = all().filter(|(_, it)| it.revoked_certificates < most).map(|(id, _)| id);
+        let message = "a certificate that another node has revoked is still accepted";
+        self.add_for(outdated, "certificates", message, "Copy the newest CA files to the node");
+    }
+
+    fn check_backups(&mut self, backups: Backups<'_>, sequence: u64, now: Duration) {
+        let (statuses, listed) = match backups {
+            Backups::Unconfigured => return,
+            Backups::Unknown(reason) => {
+                let remedy = "Use a principal with read access to everything, and check `ctl backup status`";
+                return self.add("backups", format!("the backups were not examined: {reason}"), remedy);
+            }
+            Backups::Listed(statuses, listed) => (statuses, listed),
+        };
+        let (_, remedy) = name_and_remedy(Subject::Backups);
+        let unconfigured = statuses.iter().filter(|(_, status)| status.target.is_empty()).map(|(id, _)| *id);
+        self.add_for(unconfigured, "backups", "backup.target is not set", remedy);
+        let failures = statuses.iter().map(|(_, status)| &status.last_problem).filter(|it| !it.is_empty());
+        for problem in failures.take(1).chain(&listed.problems) {
+            self.add("backups", problem.clone(), remedy);
+        }
+        if let Some(other) = listed.backups.iter().find(|backup| backup.last_sequence > sequence) {
+            let message = format!("backup {} has events that this ledger does not have", other.backup_id);
+            self.add("backups", message, "Restore it if the ledger was lost. Otherwise use another backup.target");
+        }
+        let listed = &listed.backups;
+        let passed = || listed.iter().filter_map(|it| it.check.as_ref()).filter(|check| check.problem.is_empty());
+        if passed().next().is_none() {
+            self.add("backups", "no backup has passed verification".to_owned(), "Run `ctl backup run full --wait 10m`");
+        }
+        let last_test = passed().filter(|check| check.trial).map(|check| Duration::from_millis(check.at_ms)).max();
+        let message = match last_test.map(|at| now.saturating_sub(at)) {
+            None => "no test restore has succeeded".to_owned(),
+            Some(age) if age > TEST_RESTORE_AGE_MAX => format!("the last test restore was {} ago", duration(age)),
+            Some(_) => return,
+        };
+        self.add("backups", message, "Run `ctl backup verify ID --trial`, and keep a schedule in backup.trial");
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const NOW: Duration = DAY.saturating_mul(20_000);
+
+    struct Cluster {
+        nodes: Vec<api::GetStatusResponse>,
+        backup: api::Backup,
+        statuses: Vec<(u64, api::GetBackupStatusResponse)>,
+    }
+
+    impl Cluster {
+        fn fit() -> Self {
+            let security = api::SecurityStatus {
+                tls: true,
+                access_control: true,
+                strict_authorization: true,
+                certificate_expires_at: (NOW + DAY * 90).as_nanos() as u64,
+                revoked_certificates: 1,
+            };
+            let status = |node_id| api::GetStatusResponse {
+                node_id,
+                leader_id: 1,
+                time: NOW.as_nanos() as u64,
+                members: (1..=3).map(|node_id| api::Member { node_id, voter: true, ..Default::default() }).collect(),
+                security: Some(security),
+                ..Default::default()
+            };
+            let check = api::BackupCheck { at_ms: (NOW - DAY).as_millis() as u64, trial: true, ..Default::default() };
+            let backup = api::Backup { check: Some(check), ..Default::default() };
+            let configured = |id| (id, api::GetBackupStatusResponse { target: "/b".to_owned(), ..Default::default() });
+            Self { nodes: (1..=3).map(status).collect(), backup, statuses: (1..=3).map(configured).collect() }
+        }
+
+        fn check(&mut self) -> &mut api::BackupCheck {
+            self.backup.check.get_or_insert_default()
+        }
+
+        fn security(&mut self, index: usize) -> &mut api::SecurityStatus {
+            self.nodes[index].security.get_or_insert_default()
+        }
+
+        fn problems(&self) -> Vec<String> {
+            let listed = api::ListBackupsResponse { backups: vec![self.backup.clone()], ..Default::default() };
+            let found =
+                problems(&Observation::new(&self.nodes[0], &self.nodes), Backups::Listed(&self.statuses, &listed));
+            found.into_iter().map(|problem| format!("{}: {}", problem.subject, problem.message)).collect()
+        }
+    }
+
+    #[test]
+    fn each_rule_reports_its_problem_once() {
+        assert_eq!(Cluster::fit().problems(), [""; 0]);
+        let check = |change: fn(&mut Cluster), expected: &str| {
+            let mut cluster = Cluster::fit();
+            change(&mut cluster);
+            let found = cluster.problems();
+            assert!(found.len() == 1 && found[0].starts_with(expected), "expected {expected:?}, found {found:?}");
+        };
+        check(|it| it.nodes[0].members[2].voter = false, "members: with 2 voter");
+        check(|it| it.nodes.truncate(1), "members: nodes 2, 3: not examined");
+        check(|it| it.nodes[1].security = None, "tls: node 2: this version");
+        check(|it| it.security(1).tls = false, "tls: node 2: TLS is disabled");
+        check(|it| it.security(0).access_control = false, "access: access control is disabled");
+        check(|it| it.security(2).strict_authorization = false, "access: node 3: a request with a malformed token");
+        check(|it| it.security(2).certificate_expires_at = 1, "certificates: the certificate or a CA of node 3 has");
+        check(|it| it.security(1).revoked_certificates = 0, "certificates: node 2: a certificate that another");
+        check(|it| it.check().trial = false, "backups: no test restore");
+        check(|it| it.statuses[1].1.target.clear(), "backups: node 2: backup.target is not set");
+        check(|it| it.statuses[2].1.last_problem = "read-only".to_owned(), "backups: read-only");
+        check(|it| it.backup.last_sequence = 9, "backups: backup  has events that this ledger does not have");
+        check(|it| it.check().at_ms = 1, "backups: the last test restore was");
+        check(|it| it.nodes[2].version = "0.2.0".to_owned(), "versions: the nodes run different versions");
+        check(|it| it.nodes[1].load.get_or_insert_default().disk_free_bytes = Some(1), "disk: node 2 has only");
+    }
+
+    #[test]
+    fn backups_that_failed_or_are_unknown_do_not_count() {
+        let mut cluster = Cluster::fit();
+        cluster.check().problem = "corrupt".to_owned();
+        assert_eq!(cluster.problems().len(), 2, "neither a verified backup nor a test restore");
+        let found = problems(&Observation::new(&cluster.nodes[0], &cluster.nodes), Backups::Unknown("denied"));
+        assert!(matches!(&found[..], [problem] if problem.message.ends_with("not examined: denied")), "{found:?}");
+    }
+}

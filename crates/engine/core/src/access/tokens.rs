@@ -1,0 +1,141 @@
+//! Applies the commands that add and remove tokens and their sessions.
+
+use super::PrincipalEntry;
+use super::records::{Token, TokenSession};
+use super::roles::ROLES_MAX;
+use crate::command::{AddToken, Body, RemoveToken};
+use crate::event::{Effects, EventBody, TokenAdded, TokenRemoved};
+use crate::ledger::Ledger;
+use crate::ledger::pieces::PieceKey;
+use crate::rejection::Rejection;
+use crate::state::Table;
+use crate::table::Slot;
+use crate::types::{CommandId, Timestamp};
+
+impl Ledger {
+    /// Returns whether a command adds or removes a session of the caller.
+    pub(super) fn is_for_own_session(&self, caller: &PrincipalEntry, body: &Body) -> bool {
+        let is_own = match body {
+            Body::AddToken(new) => new.parent.is_some() && new.principal == caller.principal.name,
+            Body::RemoveToken(it) => self.access.token_parent(it.token).is_some() && caller.token(it.token).is_some(),
+            _ => false,
+        };
+        is_own && !caller.is_suspended()
+    }
+
+    pub(crate) fn add_token(&mut self, id: CommandId, new: &AddToken, effects: &mut Effects) -> Result<(), Rejection> {
+        let slot = self.require_principal(new.principal)?;
+        if let Some(at) = new.expires_at {
+            self.check_future(at)?;
+        }
+        let entry = &self.access.principals[slot];
+        let (mut expires_at, mut displaced) = (new.expires_at, Vec::new());
+        if let Some(parent) = new.parent {
+            let is_usable = |token: &&Token| self.access.token_parent(parent).is_none() && !self.has_expired(token);
+            let parent = entry.token(parent).filter(is_usable).ok_or(Rejection::UnknownToken)?;
+            let limit = Timestamp(self.time().0.saturating_add(AddToken::SESSION_LIFETIME_MAX));
+            expires_at = [expires_at, parent.expires_at, Some(limit)].into_iter().flatten().min();
+            displaced = self.displaced_sessions(entry, parent.id);
+        }
+        if entry.tokens.len() - displaced.len() >= ROLES_MAX {
+            return Err(Rejection::RolesAboveMax);
+        }
+        let principal = entry.principal.id;
+        let token = Token { id, principal, hash: new.hash, expires_at };
+        let at = self.access.tokens.insert(token);
+        self.access.principals[slot].tokens.insert(id, token);
+        self.access.token_slots.insert(id, at);
+        self.touch(Table::Token, at);
+        if let Some(parent) = new.parent {
+            let session = TokenSession { parent, added: self.next_sequence() };
+            self.access.sessions.insert(id, session);
+            self.put_pieces(PieceKey::TokenSession(id), Some(&session));
+        }
+        self.access.changed.insert(principal);
+        let payload = TokenAdded { token: id, principal, name: new.principal, expires_at, parent: new.parent };
+        self.emit(EventBody::TokenAdded(Box::new(payload)), effects);
+        displaced.into_iter().for_each(|session| self.delete_token(session, effects));
+        Ok(())
+    }
+
+    fn has_expired(&self, token: &Token) -> bool {
+        token.expires_at.is_some_and(|at| self.check_future(at).is_err())
+    }
+
+    /// Returns the sessions of one token of a principal, or of all its tokens, oldest first.
+    fn sessions_of(&self, entry: &PrincipalEntry, parent: Option<CommandId>) -> Vec<Token> {
+        let sessions = entry.tokens().filter_map(|token| Some((self.access.sessions.get(&token.id)?, *token)));
+        let mut sessions: Vec<_> =
+            sessions.filter(|(session, _)| parent.is_none_or(|it| it == session.parent)).collect();
+        sessions.sort_by_key(|(session, _)| session.added);
+        sessions.into_iter().map(|(_, token)| token).collect()
+    }
+
+    /// Returns the sessions that a new session ends: those that have expired, or else the oldest if there is no room.
+    fn displaced_sessions(&self, entry: &PrincipalEntry, parent: CommandId) -> Vec<CommandId> {
+        let sessions = self.sessions_of(entry, Some(parent));
+        let expired: Vec<_> = sessions.iter().filter(|token| self.has_expired(token)).map(|token| token.id).collect();
+        if expired.is_empty() && sessions.len() >= AddToken::SESSIONS_MAX { vec![sessions[0].id] } else { expired }
+    }
+
+    pub(crate) fn remove_token(&mut self, remove: &RemoveToken, effects: &mut Effects) -> Result<(), Rejection> {
+        let at = *self.access.token_slots.get(&remove.token).ok_or(Rejection::UnknownToken)?;
+        let entry = &self.access.principals[self.access.tokens[at].principal.0 - 1];
+        let sessions = self.sessions_of(entry, Some(remove.token));
+        self.delete_token(remove.token, effects);
+        for session in sessions {
+            self.delete_token(session.id, effects);
+        }
+        Ok(())
+    }
+
+    /// Ends all sessions of a principal.
+    pub(super) fn end_sessions(&mut self, principal: Slot, effects: &mut Effects) {
+        for session in self.sessions_of(&self.access.principals[principal], None) {
+            self.delete_token(session.id, effects);
+        }
+    }
+
+    fn delete_token(&mut self, token: CommandId, effects: &mut Effects) {
+        let at = self.access.token_slots.remove(&token).expect("the token exists");
+        let principal = self.access.tokens.remove(at).principal;
+        self.access.principals[principal.0 - 1].tokens.remove(&token);
+        self.touch(Table::Token, at);
+        if self.access.sessions.remove(&token).is_some() {
+            self.put_pieces(PieceKey::TokenSession(token), None::<&TokenSession>);
+        }
+        self.access.changed.insert(principal);
+        self.emit(EventBody::TokenRemoved(TokenRemoved { token, principal }), effects);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::command::SetRole;
+    use crate::fixture::Exchange;
+    use crate::types::{Over, PrincipalName, Role};
+
+    #[test]
+    fn a_session_expires_and_one_beyond_the_limit_ends_the_oldest() {
+        let mut exchange = Exchange::new();
+        let principal = PrincipalName::new("ann").expect("valid name");
+        let grant = SetRole { principal, role: Role::Reader, over: Over::Everything, granted: true, prefix: None };
+        exchange.accept(Body::SetRole(Box::new(grant)));
+        let add =
+            |parent, expires_at| Body::AddToken(Box::new(AddToken { principal, hash: [7; 32], expires_at, parent }));
+        let parent = Some(exchange.id_of_next(1));
+        exchange.accept(add(None, None));
+        let oldest = exchange.id_of_next(1);
+        for _ in 0..AddToken::SESSIONS_MAX {
+            assert_eq!(exchange.accept(add(parent, None)).len(), 1);
+        }
+        let events = exchange.accept(add(parent, Some(Timestamp(u64::MAX / 4))));
+        let [EventBody::TokenAdded(added), EventBody::TokenRemoved(removed)] = &events[..] else {
+            panic!("{events:?}")
+        };
+        let limit = Timestamp(exchange.ledger.time().0 + AddToken::SESSION_LIFETIME_MAX);
+        assert_eq!((added.expires_at, removed.token), (Some(limit), oldest));
+        assert_eq!(exchange.ledger.access().sessions.len(), AddToken::SESSIONS_MAX);
+    }
+}
