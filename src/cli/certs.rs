@@ -87,10 +87,11 @@ pub fn run(args: &Args) -> Result<(), CliError> {
         }
         Verb::Revoke { name } => {
             let revoked = certs.revoke(name)?;
-            if !revoked.had_serials {
-                warn(
-                    &"warning: an earlier version recorded no serial numbers; certificates that this one renewed stay valid",
-                );
+            if !revoked.had_all_serials {
+                warn(&format!(
+                    "warning: a version before 0.3.0 issued {name} and recorded no serial number, so an earlier \
+                     certificate may still be valid. Suspend the principal and use a new name, or rotate the CA"
+                ));
             }
             let file = revoked.ca_file.display();
             print(&format!(

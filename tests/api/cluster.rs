@@ -289,3 +289,22 @@ async fn health_and_reflection_are_served() {
     assert!(String::from_utf8_lossy(&files.file_descriptor_proto[0]).contains("market_id.base"), "options are lost");
     cluster.stop().await;
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_node_relays_a_request_for_another_members_status() {
+    let cluster = TestCluster::start(3).await;
+    cluster.leader().await;
+    let status_of = async |id: &str| {
+        let mut request = tonic::Request::new(pb::GetStatusRequest {});
+        request.metadata_mut().insert("counterfoil-node-id", id.parse().expect("valid metadata"));
+        let response = ClusterServiceClient::new(cluster.nodes[0].channel.clone()).get_status(request).await;
+        response.map(|it| it.into_inner().node_id).map_err(|status| status.code())
+    };
+    for id in 1..=3 {
+        assert_eq!(status_of(&id.to_string()).await, Ok(id));
+    }
+    for unknown in ["4", "two"] {
+        assert_eq!(status_of(unknown).await, Err(Code::InvalidArgument));
+    }
+    cluster.stop().await;
+}

@@ -1,4 +1,4 @@
-//! The console's sessions: sign-in, sign-out on every node, expiry and the audit trail.
+//! The console's sessions: sign-in, sign-out on every node, expiry; and the audit trail of these and other requests.
 
 use std::time::{Duration, Instant};
 
@@ -16,6 +16,7 @@ use super::console::{form, header, page};
 use super::http::client::HttpClient;
 use super::http::origins::add_reader;
 use super::node::{ANN, TIMEOUT, TestNode, command};
+use super::rights::grant_all_roles;
 
 async fn sign_in(web: &HttpClient, node: usize, token: &str) -> (StatusCode, String) {
     let (status, headers, _) = web.read(node, form("/sign-in", "", "same-origin", &format!("token={token}"))).await;
@@ -58,6 +59,7 @@ async fn a_session_ends_on_every_node_at_sign_out_or_with_its_token() {
         |session: &pb::Token| (session.expires_at - counterfoil::machine::unix_ns()).div_ceil(3_600_000_000_000);
     assert_eq!(sessions.map(hours).collect::<Vec<_>>(), [12, 12]);
 
+    assert_eq!(statuses(&web, &format!("__Host-counterfoil-token={token}")).await, [401; 3], "not a session");
     let session = first.split_once('=').expect("a cookie").1;
     assert_eq!(sign_in(&web, leader, session).await.0, StatusCode::UNAUTHORIZED, "a session cannot renew itself");
     assert_eq!(web.read(follower, form("/sign-out", &first, "same-origin", "")).await.0, StatusCode::SEE_OTHER);
@@ -86,6 +88,24 @@ async fn a_failed_sign_in_is_audited_without_its_text() {
         tokio::time::sleep(Duration::from_millis(200)).await;
     }
     assert!(!format!("{:?}", audited(&administrator).await).contains("my-password"));
+    cluster.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_leader_audits_the_removal_of_the_node_that_forwards_it() {
+    let pki = TestPki::new();
+    let cluster = pki.with_access_control(3).await;
+    let leader = cluster.leader().await;
+    let follower = (leader + 1) % 3;
+    grant_all_roles(&cluster.nodes[leader]).await;
+    let request = pb::RemoveMemberRequest { node_id: follower as u64 + 1 };
+    client(&pki, &cluster.nodes[follower]).remove_member(request).await.expect("the node is removed");
+    let is_removal = |body: &pb::event::Body| matches!(body, pb::event::Body::AuditEntryAdded(it) if it.what.starts_with("RemoveMember") && it.principal == "client");
+    let (administrator, deadline) = (client(&pki, &cluster.nodes[leader]), Instant::now() + TIMEOUT);
+    while !audited(&administrator).await.iter().any(is_removal) {
+        assert!(Instant::now() < deadline, "the removal was not recorded");
+        tokio::time::sleep(Duration::from_millis(200)).await;
+    }
     cluster.stop().await;
 }
 

@@ -7,6 +7,7 @@ mod lagging;
 mod limits;
 mod operations;
 mod prefixes;
+mod private_ids;
 mod random_history;
 mod samples;
 mod stream_equals_queries;

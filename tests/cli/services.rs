@@ -148,7 +148,7 @@ fn revoking_a_certificate_ends_its_open_connections() {
     assert!(read(&revoked.log).contains("CertificateRevoked"), "{}", read(&revoked.log));
     certs(&["client", "ann"]);
     wait_until("the new certificate works", || succeeds("ann", "access whoami"));
-    wait_until("the account is opened", || succeeds("admin", "account open afterwards"));
+    wait_until("the account is opened", || succeeds("admin", "account open afterwards --key afterwards"));
     other.wait_for("afterwards", 1);
 }
 
@@ -178,4 +178,21 @@ fn tools_do_not_write_to_another_cluster() {
     let (code, report, _) = dev.run(&["ctl", "cluster", "readiness"]);
     let subjects: Vec<_> = report.lines().filter_map(|line| Some(line.split_once(": ")?.0)).collect();
     assert!(code == 1 && ["members", "tls", "access", "backups"].iter().all(|it| subjects.contains(it)), "{report}");
+}
+
+#[test]
+fn a_currency_typed_on_a_terminal_requires_its_scale() {
+    let dir = tempfile::tempdir().expect("a temporary directory");
+    let dev = Dev::start_with(dir.path(), free_ports(), &["--nodes", "1", "--bare"]);
+    let endpoint = dev.endpoints().next().expect("a node");
+    let on_terminal = |options: &str| {
+        let line = format!(
+            "'{}' ctl --endpoint {endpoint} asset create --code EUR --kind currency {options}",
+            env!("CARGO_BIN_EXE_counterfoil")
+        );
+        let output = Command::new("script").args(["--quiet", "--return", "--command", &line, "/dev/null"]).output();
+        output.expect("util-linux's script runs").status.code()
+    };
+    assert_eq!(on_terminal(""), Some(2));
+    assert_eq!(on_terminal("--scale 2"), Some(0));
 }

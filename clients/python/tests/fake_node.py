@@ -56,6 +56,7 @@ class FakeNode(
         self.committed_level = 0
         self.status_calls = 0
         self.ledgers: list[str] = []
+        self.clusters: list[str] = []
         self.port = free_port()
         self.endpoint = f"127.0.0.1:{self.port}"
         # Set on shutdown, to release handlers that block to simulate an unresponsive node.
@@ -78,6 +79,7 @@ class FakeNode(
     def _greet(self, context: grpc.ServicerContext) -> None:
         named = dict(context.invocation_metadata()).get("counterfoil-ledger-id", "")
         self.ledgers.append(named)
+        self.clusters.append(dict(context.invocation_metadata()).get("counterfoil-cluster-id", ""))
         if not named:
             context.send_initial_metadata((("counterfoil-ledger-id", LEDGER),))
 

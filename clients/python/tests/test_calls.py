@@ -76,6 +76,16 @@ def test_requests_carry_the_ledger_id_once_it_is_known(fake_node: Start) -> None
     assert node.ledgers == ["", LEDGER]
 
 
+def test_every_request_carries_a_pinned_cluster_id(fake_node: Start) -> None:
+    node = fake_node()
+    with Client(node.endpoint, cluster_id="7" * 32) as client:
+        client.execute(TRANSFER)
+        client.execute(TRANSFER)
+    assert node.clusters == ["7" * 32] * 2
+    with pytest.raises(ValueError, match="cluster_id"):
+        Client(node.endpoint, cluster_id="production")
+
+
 def test_a_request_to_an_unresponsive_node_is_hedged(fake_node: Start) -> None:
     silent, other = fake_node(), fake_node()
     silent.submit = lambda _: [silent.is_over.wait()]

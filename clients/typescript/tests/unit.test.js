@@ -29,6 +29,24 @@ function scripted(t, options = {}) {
   return { client, accept };
 }
 
+test("calls and streams carry a pinned cluster id", async (t) => {
+  const clusterId = "7".repeat(32);
+  const sent = [];
+  const fetch = async (_, { headers }) => {
+    sent.push(headers["counterfoil-cluster-id"]);
+    return Response.json({});
+  };
+  const { client, accept } = scripted(t, { fetch, clusterId });
+  await client.call("ListPositions");
+  const controller = new AbortController();
+  const first = client.stream("Watch", {}, { signal: controller.signal }).next();
+  sent.push((await accept()).sent[0].params.clusterId);
+  controller.abort();
+  await first;
+  assert.deepEqual(sent, [clusterId, clusterId]);
+  assert.throws(() => scripted(t, { clusterId: "production" }), /invalid clusterId/);
+});
+
 test("amounts are converted exactly or refused", () => {
   for (const [text, scale, units] of [
     ["-0.05", 2, -5n],

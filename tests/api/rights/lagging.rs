@@ -175,7 +175,7 @@ impl User {
             }
             Probe::ConsolePage => {
                 let request = hyper::Request::get(format!("/accounts/{ANN}"));
-                let request = request.header("cookie", format!("__Host-counterfoil-token={}", self.token));
+                let request = request.header("authorization", format!("Bearer {}", self.token));
                 match self.web.read(self.node, request.body(Full::default()).expect("a request")).await.0.as_u16() {
                     200 => Ok(()),
                     401 => Err(Status::unauthenticated("")),

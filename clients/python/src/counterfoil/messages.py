@@ -899,8 +899,9 @@ class AddToken:
     # The expiry time, in nanoseconds since the Unix epoch. 0 means that the token never expires.
     expires_at: Timestamp = Timestamp()
     # Makes the new token a session of this token, as the console's sign-in does. The caller must authenticate with the
-    # parent, and needs no administrator role. The command id must start with a zero byte and "session". A session ends
-    # with its parent, and a parent's 33rd session ends the one that expires first.
+    # parent, and needs no administrator role. The command id must start with a zero byte and "session". A session lasts
+    # at most 12 hours, and ends with its parent or when its principal is suspended. A parent's 33rd session ends the
+    # oldest. A caller that authenticates with a session cannot add tokens.
     parent_token_id: Bytes = Bytes()
     # A text key, in place of `parent_token_id`.
     parent_token_key: str = ""
@@ -5160,6 +5161,10 @@ class SecurityStatus:
     certificate_expires_at: Timestamp = Timestamp()
     # The number of certificates that the lists in the node's CA files revoke.
     revoked_certificates: int = 0
+    # A hash of those certificates' issuers and serial numbers. It is equal on nodes that refuse the same certificates.
+    revocations_hash: int = 0
+    # The node's `server.strict_command_ids`.
+    strict_command_ids: bool = False
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -532,8 +532,9 @@ export interface AddToken {
   /** The expiry time, in nanoseconds since the Unix epoch. 0 means that the token never expires. */
   expiresAt: bigint;
   /** Makes the new token a session of this token, as the console's sign-in does. The caller must authenticate with the
-   * parent, and needs no administrator role. The command id must start with a zero byte and "session". A session ends
-   * with its parent, and a parent's 33rd session ends the one that expires first. */
+   * parent, and needs no administrator role. The command id must start with a zero byte and "session". A session lasts
+   * at most 12 hours, and ends with its parent or when its principal is suspended. A parent's 33rd session ends the
+   * oldest. A caller that authenticates with a session cannot add tokens. */
   parentTokenId: string;
 }
 
@@ -545,8 +546,9 @@ export interface AddTokenInput {
   /** The expiry time, in nanoseconds since the Unix epoch. 0 means that the token never expires. */
   expiresAt?: bigint | Date | string;
   /** Makes the new token a session of this token, as the console's sign-in does. The caller must authenticate with the
-   * parent, and needs no administrator role. The command id must start with a zero byte and "session". A session ends
-   * with its parent, and a parent's 33rd session ends the one that expires first. */
+   * parent, and needs no administrator role. The command id must start with a zero byte and "session". A session lasts
+   * at most 12 hours, and ends with its parent or when its principal is suspended. A parent's 33rd session ends the
+   * oldest. A caller that authenticates with a session cannot add tokens. */
   parentTokenId?: string;
   /** A text key, instead of `parentTokenId`. */
   parentTokenKey?: string;
@@ -6227,6 +6229,10 @@ export interface SecurityStatus {
   certificateExpiresAt: bigint;
   /** The number of certificates that the lists in the node's CA files revoke. */
   revokedCertificates: bigint;
+  /** A hash of those certificates' issuers and serial numbers. It is equal on nodes that refuse the same certificates. */
+  revocationsHash: bigint;
+  /** The node's `server.strict_command_ids`. */
+  strictCommandIds: boolean;
 }
 
 /** The leader of a Raft term. A term has at most one leader. */

@@ -339,7 +339,7 @@ export const MESSAGES: Readonly<Record<string, string>> = {
   Load: "commands:bigint rejections:bigint commandTimes:TimesWithin:list calls:bigint failedCalls:bigint connections:bigint openCalls:bigint sessions:bigint streams:bigint queuedCommands:bigint queuedCommandsMax:bigint diskFreeBytes:bigint:optional archiveLagMs:bigint archiveFailing:boolean",
   TimesWithin: "upToUs:bigint count:bigint",
   GetStatusResponse: "clusterId:string nodeId:bigint role:string:optional term:bigint leaderId:bigint leaderEndpoint:string lastLogIndex:bigint committedIndex:bigint appliedIndex:bigint sequence:bigint stateDigest:string snapshotIndex:bigint purgedIndex:bigint members:Member:list version:string time:bigint figures:Figures:optional repair:Repair:optional featureLevel:number featureLevelKnown:number absent:AbsentNode:list ledgerId:string terms:TermLeader:list load:Load:optional commit:string clock:ClockStatus:optional security:SecurityStatus:optional",
-  SecurityStatus: "tls:boolean accessControl:boolean strictAuthorization:boolean certificateExpiresAt:bigint revokedCertificates:bigint",
+  SecurityStatus: "tls:boolean accessControl:boolean strictAuthorization:boolean certificateExpiresAt:bigint revokedCertificates:bigint revocationsHash:bigint strictCommandIds:boolean",
   TermLeader: "term:bigint nodeId:bigint fromMs:bigint untilMs:bigint",
   AbsentNode: "nodeId:bigint raftEndpoint:string reason:string",
   TransferLeadershipRequest: "nodeId:bigint",

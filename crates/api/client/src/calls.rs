@@ -128,6 +128,11 @@ impl Client {
         Self { metadata: self.metadata.with_ledger_id(id), ..self }
     }
 
+    /// Returns a client whose `GetStatus`, `GetBackupStatus` and `ListBackups` are relayed to this member.
+    pub(crate) fn about_node(&self, id: u64) -> Self {
+        Self { metadata: self.metadata.clone().with_node_id(id), ..self.clone() }
+    }
+
     /// Executes one command exactly once and returns its result. A rejection by the ledger is a result, not an error.
     ///
     /// # Errors

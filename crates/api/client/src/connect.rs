@@ -7,11 +7,12 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::task::Poll;
 use std::time::Duration;
 
+use tonic::Status;
 use tonic::transport::{Channel, Endpoint};
-use tonic::{Code, Status};
 
 use crate::error::{ClientError, Refusal};
 use crate::failover::{FailoverDetector, NewLeader};
+use crate::last_failure::LastFailure;
 use counterfoil_core::rules::LEVEL_FIRST;
 use counterfoil_machine::Instant;
 use counterfoil_net::Dial;
@@ -300,27 +301,6 @@ fn jitter(pause: Duration) -> Duration {
     pause / 2 + (pause / 2).mul_f64(f64::from(fraction) / f64::from(u32::MAX))
 }
 
-/// The failure to report when the deadline expires. An error with a reason is more informative than a timeout, so a
-/// later timeout does not replace it.
-#[derive(Debug)]
-struct LastFailure {
-    text: String,
-    is_reason: bool,
-}
-
-impl LastFailure {
-    fn note(&mut self, endpoint: &str, refusal: &Refusal) {
-        let is_reason = !refusal.reason.is_empty() && refusal.code != Code::DeadlineExceeded;
-        if is_reason || !self.is_reason {
-            // If the node knows of no leader, report that. Its own message says only that it is not the leader.
-            let leaderless = refusal.reason == "NOT_LEADER" && refusal.leader.is_none();
-            let what =
-                if leaderless { "the node knows of no leader [NOT_LEADER]".to_owned() } else { refusal.to_string() };
-            *self = Self { text: format!("{endpoint}: {what}"), is_reason };
-        }
-    }
-}
-
 /// A request in flight to one node.
 struct Attempt<F> {
     endpoint: String,
@@ -387,7 +367,7 @@ where
     nodes.require_endpoint()?;
     let started = Instant::now();
     let mut backoff = Backoff::new();
-    let mut last = LastFailure { text: "no request was sent".to_owned(), is_reason: false };
+    let mut last = LastFailure::new();
     let mut attempt = options.attempt;
     let mut in_flight = Vec::new();
     loop {
@@ -453,6 +433,7 @@ where
 mod tests {
     use std::collections::HashMap;
 
+    use tonic::Code;
     use tonic_types::{ErrorDetails, StatusExt as _};
 
     use super::*;

@@ -8,14 +8,14 @@ use counterfoil_core::types::CommandId;
 use counterfoil_proto::keys;
 pub use counterfoil_proto::keys::id_bytes as id_to_bytes;
 
-/// Returns a random, non-zero id.
+/// Returns a non-zero id with 96 random bits. Every principal may use it, even with `server.strict_command_ids`.
 ///
 /// The randomness comes from the standard library's hash keys, which are seeded by the operating system and differ for
 /// each `RandomState`.
 #[must_use]
 pub fn random_id() -> CommandId {
     let half = || u128::from(RandomState::new().hash_one(std::process::id()));
-    CommandId(((half() << 64) | half()).max(1))
+    keys::generated_id((half() << 64) | half())
 }
 
 /// Returns a non-zero id derived deterministically from `parts`. Use it for commands that another process may retry.

@@ -75,6 +75,7 @@ pub mod format;
 pub mod health;
 mod id;
 pub mod items;
+mod last_failure;
 mod levels;
 pub mod load;
 pub mod membership;

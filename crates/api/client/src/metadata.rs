@@ -15,6 +15,9 @@ const CLUSTER_METADATA: &str = "counterfoil-cluster-id";
 /// The metadata key of the ledger id, in requests and responses.
 const LEDGER_METADATA: &str = "counterfoil-ledger-id";
 
+/// The metadata key of the node whose status a request asks for.
+const NODE_METADATA: &str = "counterfoil-node-id";
+
 /// The metadata key of the timeline, in the requests and responses of resumable streams.
 const TIMELINE_METADATA: &str = "counterfoil-timeline";
 
@@ -26,6 +29,7 @@ const TOKEN_METADATA: &str = "authorization";
 pub(crate) struct RequestMetadata {
     cluster: Option<MetadataValue<Ascii>>,
     ledger: Arc<OnceLock<MetadataValue<Ascii>>>,
+    node: Option<MetadataValue<Ascii>>,
     token: Option<MetadataValue<Ascii>>,
 }
 
@@ -46,10 +50,17 @@ impl RequestMetadata {
         Self { ledger: Arc::new(hexadecimal(id).into()), ..self }
     }
 
+    pub fn with_node_id(self, id: u64) -> Self {
+        Self { node: Some(id.into()), ..self }
+    }
+
     /// Adds the ids and the token to a request.
     pub fn attach<T>(&self, mut request: Request<T>) -> Request<T> {
         let (cluster, ledger, token) = (self.cluster.clone(), self.ledger.get().cloned(), self.token.clone());
-        for (name, value) in [(CLUSTER_METADATA, cluster), (LEDGER_METADATA, ledger), (TOKEN_METADATA, token)] {
+        let node = self.node.clone();
+        for (name, value) in
+            [(CLUSTER_METADATA, cluster), (LEDGER_METADATA, ledger), (NODE_METADATA, node), (TOKEN_METADATA, token)]
+        {
             value.map(|value| request.metadata_mut().insert(name, value));
         }
         request

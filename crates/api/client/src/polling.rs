@@ -1,5 +1,5 @@
-//! Discovers a cluster's members and polls their statuses, which [`crate::health`] evaluates. Each node is queried
-//! directly, because only the node itself knows its status.
+//! Discovers a cluster's members and polls their statuses, which [`crate::health`] evaluates. Only a node itself
+//! knows its status. If it cannot be reached directly, another node relays the query.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -29,6 +29,8 @@ pub struct StatusPoller {
     /// The advertised endpoints of the members that could not be reached through any endpoint in `given`.
     learned: BTreeSet<String>,
     clients: BTreeMap<String, Client>,
+    /// A client for each node that responded to the last poll, by node id.
+    nodes: BTreeMap<u64, Client>,
     began: Instant,
     /// The timeout for a node that was queried before.
     repeat_timeout: Duration,
@@ -43,6 +45,7 @@ impl StatusPoller {
             given,
             learned: BTreeSet::new(),
             clients: BTreeMap::new(),
+            nodes: BTreeMap::new(),
             began: Instant::now(),
             repeat_timeout: Duration::MAX,
         }
@@ -67,6 +70,13 @@ impl StatusPoller {
         self.given.iter().cloned().chain(members(samples).into_values()).collect()
     }
 
+    /// Returns a client for each node that responded to the last poll, by node id. `GetStatus`, `GetBackupStatus` and
+    /// `ListBackups` reach that node even through a load balancer.
+    #[must_use]
+    pub const fn nodes(&self) -> &BTreeMap<u64, Client> {
+        &self.nodes
+    }
+
     /// Queries every member once, and omits those that do not respond. `connect` creates the client for a new endpoint;
     /// that client's deadline limits the wait for the node.
     ///
@@ -76,12 +86,16 @@ impl StatusPoller {
         let endpoints: Vec<String> = self.given.iter().chain(&self.learned).cloned().collect();
         let timeout = if self.clients.is_empty() { Duration::MAX } else { self.repeat_timeout };
         self.add_clients(&endpoints, &connect)?;
-        let mut now = self.query(&endpoints, timeout).await;
+        self.nodes.clear();
+        let mut now = self.query(self.clients_of(&endpoints), timeout).await;
         let members = members(&now);
         let silent = members.iter().filter(|(id, _)| !now.contains_key(id)).map(|(_, endpoint)| endpoint.clone());
         let new: Vec<String> = silent.filter(|endpoint| !endpoints.contains(endpoint)).collect();
         self.add_clients(&new, &connect)?;
-        now.extend(self.query(&new, Duration::MAX).await);
+        now.extend(self.query(self.clients_of(&new), Duration::MAX).await);
+        let silent = members.keys().filter(|id| !now.contains_key(id));
+        let relayed = silent.filter_map(|id| Some(self.nodes.values().next()?.about_node(*id))).collect();
+        now.extend(self.query(relayed, timeout).await);
         self.learned.extend(new);
         if !members.is_empty() {
             self.learned.retain(|endpoint| members.values().any(|member| member == endpoint));
@@ -98,18 +112,25 @@ impl StatusPoller {
         Ok(())
     }
 
-    async fn query(&self, endpoints: &[String], timeout: Duration) -> StatusSamples {
-        join_all(endpoints.iter().map(|endpoint| self.query_one(endpoint, timeout)))
-            .await
-            .into_iter()
-            .flatten()
-            .collect()
+    fn clients_of(&self, endpoints: &[String]) -> Vec<Client> {
+        endpoints.iter().filter_map(|endpoint| self.clients.get(endpoint).cloned()).collect()
     }
 
-    async fn query_one(&self, endpoint: &str, timeout: Duration) -> Option<(u64, StatusSample)> {
-        let status = self.clients.get(endpoint)?.get_status(api::GetStatusRequest {});
-        let status = tokio::time::timeout(timeout, status).await.ok()?.ok()?;
-        Some((status.node_id, StatusSample { at: self.began.elapsed(), status }))
+    async fn query(&mut self, clients: Vec<Client>, timeout: Duration) -> StatusSamples {
+        let samples = join_all(clients.iter().map(|client| self.query_one(client, timeout))).await;
+        let mut by_node = StatusSamples::new();
+        for (client, sample) in clients.iter().zip(samples) {
+            let Some(sample) = sample else { continue };
+            let id = sample.status.node_id;
+            self.nodes.insert(id, client.about_node(id));
+            by_node.insert(id, sample);
+        }
+        by_node
+    }
+
+    async fn query_one(&self, client: &Client, timeout: Duration) -> Option<StatusSample> {
+        let status = tokio::time::timeout(timeout, client.get_status(api::GetStatusRequest {})).await.ok()?.ok()?;
+        Some(StatusSample { at: self.began.elapsed(), status })
     }
 }
 

@@ -102,13 +102,18 @@ impl Report {
             self.add("members", message, "Run three or five nodes; add each with `ctl cluster add --promote`");
         }
         let unseen = members.iter().map(|member| member.node_id).filter(|id| observation.status_of(*id).is_none());
-        let remedy = "Start the node, or list an address of every node in --endpoint";
+        let remedy = "Start the node, and check that the other nodes can reach its client address";
         self.add_for(unseen, "members", "not examined, because there was no response", remedy);
     }
 
     fn check_security(&mut self, observation: &Observation<'_>, now: Duration) {
         let unreported = observation.statuses.iter().filter(|it| it.security.is_none()).map(|it| it.node_id);
-        self.add_for(unreported, "tls", "this version does not report its security settings", "Upgrade the node");
+        self.add_for(
+            unreported,
+            "tls",
+            "this version reports no security settings, and accepts revoked certificates",
+            "Upgrade the node",
+        );
         let all = || observation.statuses.iter().filter_map(|status| Some((status.node_id, status.security?)));
         let with = |rule: fn(&api::SecurityStatus) -> bool| all().filter(move |(_, it)| rule(it)).map(|(id, _)| id);
         let remedy = "Issue certificates with `counterfoil certs`, and set the [tls] section on every node";
@@ -120,6 +125,10 @@ impl Report {
         let message = "a request with a malformed token gets the roles of its client certificate";
         let remedy = "Set server.strict_authorization = true";
         self.add_for(with(|it| it.tls && !it.strict_authorization), "access", message, remedy);
+        let message = "one principal can use up another's idempotency keys";
+        let remedy =
+            "Make restricted principals send keys of the form PRINCIPAL/KEY, then set server.strict_command_ids = true";
+        self.add_for(with(|it| it.tls && !it.strict_command_ids), "access", message, remedy);
         for (id, security) in all().filter(|(_, it)| it.tls) {
             let left = Duration::from_nanos(security.certificate_expires_at).saturating_sub(now);
             if left < CERTIFICATE_LEFT_MIN {
@@ -129,10 +138,10 @@ impl Report {
                 self.add("certificates", format!("the certificate or a CA of node {id} {when}"), remedy);
             }
         }
-        let most = all().map(|(_, it)| it.revoked_certificates).max().unwrap_or(0);
-        let outdated = all().filter(|(_, it)| it.revoked_certificates < most).map(|(id, _)| id);
+        let longest = all().map(|(_, it)| (it.revoked_certificates, it.revocations_hash)).max().unwrap_or_default();
+        let different = all().filter(|(_, it)| it.revocations_hash != longest.1).map(|(id, _)| id);
         let message = "a certificate that another node has revoked is still accepted";
-        self.add_for(outdated, "certificates", message, "Copy the newest CA files to the node");
+        self.add_for(different, "certificates", message, "Copy the same CA files, with every list, to all nodes");
     }
 
     fn check_backups(&mut self, backups: Backups<'_>, sequence: u64, now: Duration) {
@@ -188,8 +197,10 @@ mod tests {
                 tls: true,
                 access_control: true,
                 strict_authorization: true,
+                strict_command_ids: true,
                 certificate_expires_at: (NOW + DAY * 90).as_nanos() as u64,
                 revoked_certificates: 1,
+                revocations_hash: 7,
             };
             let status = |node_id| api::GetStatusResponse {
                 node_id,
@@ -235,9 +246,10 @@ mod tests {
         check(|it| it.nodes[1].security = None, "tls: node 2: this version");
         check(|it| it.security(1).tls = false, "tls: node 2: TLS is disabled");
         check(|it| it.security(0).access_control = false, "access: access control is disabled");
+        check(|it| it.security(2).strict_command_ids = false, "access: node 3: one principal can use up");
         check(|it| it.security(2).strict_authorization = false, "access: node 3: a request with a malformed token");
         check(|it| it.security(2).certificate_expires_at = 1, "certificates: the certificate or a CA of node 3 has");
-        check(|it| it.security(1).revoked_certificates = 0, "certificates: node 2: a certificate that another");
+        check(|it| it.security(1).revocations_hash = 5, "certificates: node 2: a certificate that another");
         check(|it| it.check().trial = false, "backups: no test restore");
         check(|it| it.statuses[1].1.target.clear(), "backups: node 2: backup.target is not set");
         check(|it| it.statuses[2].1.last_problem = "read-only".to_owned(), "backups: read-only");

@@ -40,6 +40,27 @@ pub const fn is_session_id(id: CommandId) -> bool {
     (id.0 >> u64::BITS) as u64 == SESSION_ID_PREFIX
 }
 
+/// The bits that mark a generated id, and their value. The hash of a text key has them with a probability of 2^-32.
+const GENERATED_MASK: u128 = (u32::MAX as u128) << u64::BITS;
+const GENERATED_MARK: u128 = (u32::from_be_bytes(*b"\0gen") as u128) << u64::BITS;
+
+/// Returns a marked id that keeps 96 of these random bits, including the lower 64.
+#[must_use]
+pub const fn generated_id(random: u128) -> CommandId {
+    CommandId(random & !GENERATED_MASK | GENERATED_MARK)
+}
+
+/// Returns whether `principal` can use this binary id or text key without using up one that another principal will
+/// choose: it is `PRINCIPAL/KEY`, or has the form of a random id. `KEY` must have no slash, because a name can.
+#[must_use]
+pub fn is_private_to(given: &[u8], principal: &str) -> bool {
+    let Some(text) = as_text(given) else {
+        let id = id_of(given);
+        return is_session_id(id) || id == generated_id(id.0);
+    };
+    text.rsplit_once('/').is_some_and(|(owner, _)| owner == principal)
+}
+
 /// Encodes a client's 128-bit id as 16 big-endian bytes.
 #[must_use]
 pub fn id_bytes(id: CommandId) -> Bytes {
@@ -139,6 +160,18 @@ mod tests {
         // The first half of the published BLAKE3 test vector for one zero byte.
         assert_eq!(id_of(b"\0"), CommandId(0x2d3a_dedf_f11b_61f1_4c88_6e35_afa0_3673));
         assert_eq!(as_text(&id_bytes(CommandId(7))), None);
+    }
+
+    #[test]
+    fn a_key_is_private_to_at_most_one_principal() {
+        let owners = |given: &[u8]| ["ann", "ann/desk", "an"].map(|name| is_private_to(given, name));
+        assert_eq!(owners(b"ann/17"), [true, false, false]);
+        assert_eq!(owners(b"ann/desk/17"), [false, true, false]);
+        assert_eq!(owners(b"ann/sixteen-byte"), [true, false, false]);
+        for shared in [&b"order-17"[..], b"ann", &id_bytes(id_of(b"ann/17")), &id_bytes(CommandId(1))] {
+            assert_eq!(owners(shared), [false; 3], "{shared:?}");
+        }
+        assert_eq!(owners(&id_bytes(generated_id(u128::MAX))), [true; 3]);
     }
 
     #[test]

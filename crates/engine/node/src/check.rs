@@ -17,6 +17,13 @@ pub fn warnings(config: &Config) -> Vec<String> {
                 .to_owned(),
         );
     }
+    if config.tls.is_on() && !config.server.strict_command_ids {
+        warnings.push(
+            "one principal can use up another's idempotency keys; set server.strict_command_ids = true, once every \
+             principal without a role over everything sends keys of the form PRINCIPAL/KEY"
+                .to_owned(),
+        );
+    }
     warnings
 }
 

@@ -7,6 +7,7 @@ use tonic::{Request, Response, Status};
 
 use crate::auth::audit::with_audit_subject;
 use crate::errors::ApiError;
+use crate::forward::Forwarder;
 use counterfoil_proto::convert::{Invalid, Reason};
 use counterfoil_proto::v1 as pb;
 use counterfoil_replication::backup::work::DeclineReason;
@@ -20,13 +21,14 @@ use counterfoil_store::backup::{BackupError, Kind, Manifest};
 #[derive(Debug, Clone)]
 pub struct Backups {
     backup_manager: Option<BackupManager>,
+    forwarder: Forwarder,
 }
 
 impl Backups {
     /// Creates the service. `backup_manager` is `None` on a node without a backup target.
     #[must_use]
-    pub fn new(backup_manager: Option<BackupManager>) -> Self {
-        Self { backup_manager }
+    pub fn new(backup_manager: Option<BackupManager>, forwarder: Forwarder) -> Self {
+        Self { backup_manager, forwarder }
     }
 
     fn backup_manager(&self) -> Result<&BackupManager, ApiError> {
@@ -153,8 +155,11 @@ impl Backups {
 
     pub(crate) async fn list_backups(
         &self,
-        _request: Request<pb::ListBackupsRequest>,
+        request: Request<pb::ListBackupsRequest>,
     ) -> Result<Response<pb::ListBackupsResponse>, Status> {
+        if let Some(response) = self.forwarder.relay(&request).await {
+            return response;
+        }
         let (backups, problems) = self.backup_manager()?.list().await.map_err(ApiError::from)?;
         let backups = backups.iter().map(|(manifest, finding)| backup(manifest, finding.as_ref())).collect();
         let restorable = self.backup_manager()?.restorable_ranges().into_iter().map(restorable_range).collect();
@@ -178,8 +183,11 @@ impl Backups {
 
     pub(crate) async fn get_backup_status(
         &self,
-        _request: Request<pb::GetBackupStatusRequest>,
+        request: Request<pb::GetBackupStatusRequest>,
     ) -> Result<Response<pb::GetBackupStatusResponse>, Status> {
+        if let Some(response) = self.forwarder.relay(&request).await {
+            return response;
+        }
         let Some(backup_manager) = &self.backup_manager else {
             return Ok(Response::new(pb::GetBackupStatusResponse::default()));
         };

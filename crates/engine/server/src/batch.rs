@@ -3,6 +3,7 @@
 use bytes::Bytes;
 
 use crate::auth::authenticate::{Caller, Permission};
+use crate::auth::command_ids::SharedIds;
 use crate::errors::ApiError;
 use crate::limits::{LEG_AMOUNTS_MAX, UTC_OFFSETS_MAX};
 use crate::sequencer::Batch;
@@ -125,11 +126,13 @@ pub fn batch(
     let last = wire.len() - 1;
     let mut chained = false;
     let mut offsets = 0;
+    let shared_ids = SharedIds::of(caller);
     for (command_index, item) in wire.into_iter().enumerate() {
         let in_list = |invalid: Invalid| invalid.within_item("commands", command_index);
         let mut command = convert(&item, &now, in_list)?;
         admit_offsets(&mut command, level, &mut offsets)?;
         check_new_name(&command, caller).map_err(in_list)?;
+        check_id(&item.id, &command, shared_ids).map_err(in_list)?;
         if chained && !command.body.is_linkable() {
             let message = "cannot be part of a linked chain: only transfers and their posts, voids and reversals can";
             return Err(in_list(Invalid::not_allowed("body", message)).into());
@@ -162,6 +165,7 @@ pub fn single(
     }
     admit_offsets(&mut command, caller.access_policy().level, &mut 0)?;
     check_new_name(&command, caller).map_err(|invalid| invalid.within("command"))?;
+    check_id(&wire.id, &command, SharedIds::of(caller)).map_err(|invalid| invalid.within("command"))?;
     if command.linked {
         return Err(Invalid::not_allowed("command.linked", "must not be set: there is no next command").into());
     }
@@ -232,6 +236,15 @@ pub fn level_error(wire: &[pb::Command], caller: &Caller) -> Option<ApiError> {
     let needed = wire.iter().try_fold(0, |needed: u32, wire| Some(needed.max(command(wire).ok()?.since())))?;
     let level = caller.access_policy().level;
     (needed > level).then_some(ApiError::LevelTooLow { needed, level })
+}
+
+/// Refuses an id that could use up another principal's.
+#[inline]
+fn check_id(id: &[u8], command: &Command, shared_ids: SharedIds) -> Result<(), Invalid> {
+    if matches!(shared_ids, SharedIds::All) || command.key().scope == Scope::Trading {
+        return Ok(());
+    }
+    shared_ids.check(id)
 }
 
 /// Refuses to create a principal whose name has hidden characters, because it could pose as another principal. Existing

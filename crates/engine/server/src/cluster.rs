@@ -3,6 +3,8 @@
 
 use std::time::Duration;
 
+use std::sync::Arc;
+
 use tonic::{Code, Request, Response, Status};
 
 use crate::ChangeLogFilter;
@@ -13,6 +15,7 @@ use crate::errors::ApiError;
 use crate::forward::Forwarder;
 use crate::ledger_id::LedgerId;
 use crate::limits::LOG_FILTER_BYTES_MAX;
+use crate::limits::ServerConfig;
 use crate::load::Load;
 use crate::metrics::counters::{BOUNDS_US, CommandOutcome, SESSION};
 use crate::reads::Reads;
@@ -51,7 +54,7 @@ pub struct Cluster {
 pub(crate) struct Security {
     /// The credentials for connections from clients, if TLS is enabled.
     pub credentials: Option<Credentials>,
-    pub strict_authorization: bool,
+    pub config: Arc<ServerConfig>,
 }
 
 impl Security {
@@ -60,9 +63,11 @@ impl Security {
         pb::SecurityStatus {
             tls: self.credentials.is_some(),
             access_control,
-            strict_authorization: self.strict_authorization,
+            strict_authorization: self.config.strict_authorization,
+            strict_command_ids: self.config.strict_command_ids,
             certificate_expires_at: expiry.map_or(0, |seconds| seconds.saturating_mul(1_000_000_000)),
             revoked_certificates: self.credentials.as_ref().map_or(0, Credentials::revoked_count) as u64,
+            revocations_hash: self.credentials.as_ref().map_or(0, Credentials::revocations_hash),
         }
     }
 }
@@ -319,8 +324,11 @@ fn addresses(raft: &str, client: &str) -> Result<Node, ApiError> {
 impl Cluster {
     pub(crate) async fn get_status(
         &self,
-        _request: Request<pb::GetStatusRequest>,
+        request: Request<pb::GetStatusRequest>,
     ) -> Result<Response<pb::GetStatusResponse>, Status> {
+        if let Some(response) = self.forwarder.relay(&request).await {
+            return response;
+        }
         Ok(Response::new(self.status().await?))
     }
 

@@ -1,4 +1,5 @@
-//! Forwards commands and administration from a follower to the leader, over at most one hop.
+//! Forwards commands and administration from a follower to the leader, over at most one hop. Requests for a
+//! node's own status are relayed to that node.
 //!
 //! A forwarded request is marked, and a node that is not the leader refuses marked requests. If the leader changes
 //! while a request is in flight, the call fails immediately instead of timing out. Retrying the commands is safe.
@@ -11,14 +12,16 @@ use futures::{FutureExt, Stream, StreamExt};
 use tokio::sync::{Semaphore, watch};
 use tokio::time::{Instant, sleep, timeout};
 use tonic::transport::{Channel, Endpoint};
-use tonic::{Code, Request, Status};
+use tonic::{Code, Request, Response, Status};
 use tonic_types::StatusExt as _;
 
 use crate::admission::Deadline;
+use crate::auth::audit::AuditedByLeader;
 use crate::auth::authenticate::Caller;
+use crate::connection::Link;
 use crate::errors::{ApiError, is_deadline, not_leader};
 use crate::limits::ServerConfig;
-use counterfoil_net::Dial;
+use counterfoil_proto::convert::{Invalid, Reason};
 use counterfoil_proto::rpc::{self, Payload as _, UnaryRequest};
 use counterfoil_proto::v1 as pb;
 use counterfoil_proto::v1::command_service_client::CommandServiceClient;
@@ -26,6 +29,15 @@ use counterfoil_replication::{Leadership, Node, NodeId, Replica};
 
 /// The request metadata key that marks a forwarded request.
 pub const FORWARDED_METADATA: &str = "counterfoil-forwarded";
+
+/// The metadata key for the address of an administrative request's caller, which the leader audits.
+pub const CALLER_ADDRESS_METADATA: &str = "counterfoil-caller-address";
+
+/// The metadata key of the node whose status a request asks for.
+const NODE_METADATA: &str = "counterfoil-node-id";
+
+/// The feature level from which every leader audits forwarded administration.
+const LEADER_AUDITS_SINCE: u32 = 4;
 
 /// The pause before a retry. A leadership change ends it early.
 const RETRY_PAUSE: Duration = Duration::from_millis(20);
@@ -40,12 +52,12 @@ pub type Client = CommandServiceClient<Channel>;
 #[derive(Clone)]
 pub struct Forwarder {
     me: NodeId,
+    replica: Replica,
     leadership: watch::Receiver<Leadership>,
     /// The cached connection to the most recent leader, with its endpoint.
     connection: Arc<Mutex<Option<(String, Channel)>>>,
     calls: Arc<Semaphore>,
     config: Arc<ServerConfig>,
-    dial: Dial,
 }
 
 impl std::fmt::Debug for Forwarder {
@@ -60,7 +72,7 @@ impl Forwarder {
     pub fn new(replica: &Replica, config: Arc<ServerConfig>) -> Self {
         let (me, leadership) = (replica.status().node, replica.leadership());
         let calls = Arc::new(Semaphore::new(config.forward.calls_max));
-        Self { me, leadership, connection: Arc::default(), calls, config, dial: replica.dial().clone() }
+        Self { me, replica: replica.clone(), leadership, connection: Arc::default(), calls, config }
     }
 
     /// Returns whether this node is the leader and accepts commands.
@@ -117,13 +129,17 @@ impl Forwarder {
             return Ok(run().await?);
         }
         let caller = Caller::of(request)?;
+        let identity = request.extensions().get::<Link>().and_then(|link| link.peer.identity());
+        let address = identity.map_or("", |identity| identity.address.as_str());
+        let audited = request.extensions().get::<AuditedByLeader>();
+        let audited = audited.filter(|_| caller.access_policy().level >= LEADER_AUDITS_SINCE);
         let mut retries = self.retries(Deadline::of(request).map_or(self.config.call_timeout, Deadline::left));
         loop {
             let has_other_leader = self.leadership.borrow().leader.as_ref().is_some_and(|(id, _)| *id != self.me);
             let response = if has_other_leader {
-                // The request itself may change the leader, so its response can still be on its way then.
-                let (message, grace) = (request.get_ref().to_bytes(), Some(ADMINISTRATION_GRACE));
-                let response = self.forward_encoded(Q::PATH, message, &caller, retries.left(), grace).await;
+                let message = request.get_ref().to_bytes();
+                let response = self.forward_encoded(Q::PATH, message, &caller, retries.left(), Some(address)).await;
+                audited.filter(|_| response.is_ok()).inspect(|audited| audited.set());
                 let too_old = || Status::unimplemented(format!("the leader has no method {}", Q::PATH));
                 response.and_then(|response| Q::Response::from_bytes(response.ok_or_else(too_old)?))
             } else {
@@ -136,13 +152,41 @@ impl Forwarder {
         }
     }
 
+    /// Returns the response of the member that the request's metadata names. Returns `None` if the request is for this
+    /// node.
+    pub async fn relay<Q: UnaryRequest>(&self, request: &Request<Q>) -> Option<Result<Response<Q::Response>, Status>> {
+        let named = request.metadata().get(NODE_METADATA)?.to_str().ok().and_then(|id| id.parse().ok());
+        if named == Some(self.me) {
+            return None;
+        }
+        Some(Box::pin(self.call_member(named, request)).await)
+    }
+
+    async fn call_member<Q: UnaryRequest>(
+        &self,
+        id: Option<NodeId>,
+        request: &Request<Q>,
+    ) -> Result<Response<Q::Response>, Status> {
+        let members = self.replica.status().members.clone();
+        let Some((_, member)) = members.into_iter().find(|(member, _)| Some(*member) == id) else {
+            return Err(ApiError::from(Invalid::new(NODE_METADATA, Reason::OutOfRange, "is not a member's id")).into());
+        };
+        let _permit = self.calls.try_acquire().map_err(|_| ApiError::Overloaded("forwarded calls"))?;
+        let mut onward = Request::new(request.get_ref().to_bytes());
+        mark(&mut onward);
+        Caller::of(request)?.pass_on(&mut onward);
+        let channel = self.connect(&member.node.client)?;
+        let response = rpc::call(channel, Q::PATH, onward, self.config.response_bytes_max).await.map_err(explain)?;
+        Q::Response::from_bytes(response.into_inner()).map(Response::new)
+    }
+
     async fn forward_encoded(
         &self,
         path: &'static str,
         message: Bytes,
         caller: &Caller,
         deadline: Duration,
-        grace: Option<Duration>,
+        administered_from: Option<&str>,
     ) -> Result<Option<Bytes>, Status> {
         let bytes_max = self.config.response_bytes_max;
         let call = |channel, request| async move {
@@ -151,16 +195,17 @@ impl Forwarder {
                 response => Ok(Some(response?.into_inner())),
             }
         };
-        self.forward(message, caller, deadline, grace, call).await
+        self.forward(message, caller, deadline, administered_from, call).await
     }
 
-    /// Makes a call, which fails once the leader has changed and `grace` has passed.
+    /// Makes a call, which fails when the leader changes. `administered_from` is the caller's address, if the call is
+    /// administrative.
     async fn forward<T, R, F: Future<Output = Result<R, Status>>>(
         &self,
         message: T,
         caller: &Caller,
         deadline: Duration,
-        grace: Option<Duration>,
+        administered_from: Option<&str>,
         call: impl FnOnce(Channel, Request<T>) -> F,
     ) -> Result<R, Status> {
         let _permit = self.calls.try_acquire().map_err(|_| ApiError::Overloaded("forwarded calls"))?;
@@ -170,11 +215,15 @@ impl Forwarder {
         let mut request = Request::new(message);
         mark(&mut request);
         caller.pass_on(&mut request);
+        if let Some(address) = administered_from.and_then(|address| address.parse().ok()) {
+            request.metadata_mut().insert(CALLER_ADDRESS_METADATA, address);
+        }
         request.set_timeout(deadline);
         let leader_changed = async {
             let api_error = changed(&mut leadership, leader).await;
-            if let Some(grace) = grace {
-                sleep(grace).await;
+            if administered_from.is_some() {
+                // The call itself may have changed the leader, so its response can still be on its way.
+                sleep(ADMINISTRATION_GRACE).await;
             }
             api_error
         };
@@ -264,7 +313,7 @@ impl Forwarder {
             .http2_max_local_error_reset_streams(None)
             .initial_stream_window_size(config.stream_window_bytes)
             .initial_connection_window_size(config.connection_window_bytes);
-        Ok((self.dial)(endpoint))
+        Ok(self.replica.dial()(endpoint))
     }
 }
 

@@ -282,8 +282,9 @@ impl Service {
             reads.clone(),
             (load.clone(), archive.clone(), log_filter),
             commands.forwarder.clone(),
-            Security { credentials: client_credentials, strict_authorization: config.strict_authorization },
+            Security { credentials: client_credentials, config: config.clone() },
         );
+        let backups = Backups::new(backup_manager, commands.forwarder.clone());
         // Commands use tonic's own server, because a session streams its requests.
         routes = routes.add_service(
             pb::command_service_server::CommandServiceServer::new(commands)
@@ -300,7 +301,7 @@ impl Service {
             counterfoil_proto::event_methods!(events),
             counterfoil_proto::cluster_methods!(cluster_service.clone()),
             counterfoil_proto::access_methods!(access),
-            counterfoil_proto::backup_methods!(Backups::new(backup_manager)),
+            counterfoil_proto::backup_methods!(backups),
         ] {
             routes = add_routes(routes, methods, limits);
         }
@@ -309,6 +310,7 @@ impl Service {
             principals: replica.principals(),
             tickets: Tickets::new(replica.principals(), node_credentials),
             is_strict: config.strict_authorization,
+            has_strict_command_ids: config.strict_command_ids,
         };
         let (this, auth_parts) = ((cluster, ledger.clone()), (authenticator, freshness, audit.audit.clone()));
         let access =

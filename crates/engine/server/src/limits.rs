@@ -28,6 +28,8 @@ pub struct ServerConfig {
     pub call_timeout: Duration,
     /// Whether every `Authorization` header that is not a token of this cluster is refused, instead of ignored.
     pub strict_authorization: bool,
+    /// Whether a principal without a role over everything may use only its own command ids.
+    pub strict_command_ids: bool,
     /// How long a read waits for the node to apply the requested sequence.
     pub read_timeout: Duration,
     /// How long a linearizable read waits for a leader, for example during a failover. It is short enough that a client
@@ -119,6 +121,7 @@ impl Default for ServerConfig {
     fn default() -> Self {
         Self {
             strict_authorization: false,
+            strict_command_ids: false,
             request_bytes_max: 4 << 20,
             response_bytes_max: 64 << 20,
             batch_commands_max: 8_190,

@@ -50,9 +50,16 @@ struct Envelope<'a> {
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields, rename_all = "camelCase")]
 struct Credentials {
-    token: Option<String>,
+    /// `Some(None)` if the member is null.
+    #[serde(default, deserialize_with = "present")]
+    #[allow(clippy::option_option, reason = "JSON has both an absent member and null")]
+    token: Option<Option<String>>,
     ledger_id: Option<String>,
     cluster_id: Option<String>,
+}
+
+fn present<'de, D: serde::Deserializer<'de>, T: Deserialize<'de>>(member: D) -> Result<Option<T>, D::Error> {
+    T::deserialize(member).map(Some)
 }
 
 /// Parses a message.
@@ -98,7 +105,9 @@ fn credentials(params: &str) -> Option<HeaderMap> {
     let Credentials { token, ledger_id, cluster_id } = serde_json::from_str(params).ok()?;
     let mut metadata = HeaderMap::new();
     if let Some(token) = token {
-        let mut value = HeaderValue::try_from(format!("Bearer {token}")).ok()?;
+        // Null is a header without a token. The services refuse it if `server.strict_authorization` is set.
+        let header = token.map_or_else(|| "null".to_owned(), |token| format!("Bearer {token}"));
+        let mut value = HeaderValue::try_from(header).ok()?;
         value.set_sensitive(true);
         metadata.insert(AUTHORIZATION, value);
     }
@@ -196,5 +205,11 @@ mod tests {
             let error = parse(text).expect_err(text).to_json();
             assert!(error["reason"] == "MALFORMED" && !error.to_string().contains("secret"), "{text}: {error}");
         }
+    }
+
+    #[test]
+    fn a_null_token_is_not_an_absent_one() {
+        let header = |params| credentials(params).expect("valid parameters").remove(AUTHORIZATION);
+        assert_eq!((header("{}"), header(r#"{"token":null}"#)), (None, Some(HeaderValue::from_static("null"))));
     }
 }

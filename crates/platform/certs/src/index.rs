@@ -46,6 +46,9 @@ pub struct Entry {
     /// recorded none.
     #[serde(default)]
     pub serials: Vec<String>,
+    /// Whether `serials` goes back to the first certificate of this name.
+    #[serde(default)]
+    pub has_all_serials: bool,
 }
 
 /// The contents of the index file.

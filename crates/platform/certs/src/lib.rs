@@ -49,8 +49,8 @@ pub struct IssuedCertificate {
 pub struct RevokedCertificate {
     /// The CA file, which now has the revocation list.
     pub ca_file: PathBuf,
-    /// Whether the index had the serial numbers. Otherwise only the certificate in the directory was revoked.
-    pub had_serials: bool,
+    /// Whether the index had every serial number. Otherwise a certificate of an earlier version may still be valid.
+    pub had_all_serials: bool,
 }
 
 /// A certificate directory.
@@ -129,7 +129,6 @@ impl CertDir {
         let unknown = || CertError::Name(format!("no certificate is named {name:?}; `certs list` shows the names"));
         let entry = index.take(name).ok_or_else(unknown)?;
         let paths = self.files(name);
-        let had_serials = !entry.serials.is_empty();
         let serials = with_serial_in(&paths.certificate, entry.serials);
         let Some(newest) = serials.last() else {
             let path = paths.certificate.display();
@@ -151,7 +150,7 @@ impl CertDir {
             }
         }
         index.write(&self.0)?;
-        Ok(RevokedCertificate { ca_file: ca.certificate, had_serials })
+        Ok(RevokedCertificate { ca_file: ca.certificate, had_all_serials: entry.has_all_serials })
     }
 
     /// Returns the issued certificates that are not revoked.
@@ -164,7 +163,8 @@ impl CertDir {
         let authority = Authority::open(kind, &self.ca_files(kind))?;
         let mut index = Index::read(&self.0)?;
         let paths = self.files(name);
-        let earlier = index.take(name).map(|entry| entry.serials).unwrap_or_default();
+        let (earlier, has_all_serials) =
+            index.take(name).map_or((Vec::new(), true), |it| (it.serials, it.has_all_serials));
         let mut serials = with_serial_in(&paths.certificate, earlier);
         if let Some(current) = serials.last().and_then(|serial| from_hex(serial))
             && authority.has_revoked(&current)?
@@ -182,7 +182,14 @@ impl CertDir {
         files::replace(&paths.certificate, &signed.pem())?;
         let valid_until = until.to_string();
         let shortened_to = (until < in_days(days)).then(|| valid_until.clone());
-        index.certificate.push(Entry { name: name.to_owned(), kind, valid_until, hosts: hosts.to_vec(), serials });
+        index.certificate.push(Entry {
+            name: name.to_owned(),
+            kind,
+            valid_until,
+            hosts: hosts.to_vec(),
+            serials,
+            has_all_serials,
+        });
         index.write(&self.0)?;
         Ok(IssuedCertificate { files: paths, shortened_to, has_new_key })
     }

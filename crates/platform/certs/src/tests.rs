@@ -171,6 +171,16 @@ fn an_interrupted_revocation_is_not_undone_by_a_renewal() {
 }
 
 #[test]
+fn a_renewal_does_not_hide_that_an_earlier_version_recorded_no_serial_number() {
+    let (dir, certs) = prepared();
+    let released = "[[certificate]]\nname = 'ann'\nkind = 'client'\nvalid_until = '2020-01-01'\n";
+    std::fs::write(dir.path().join("certificates.toml"), released).expect("written");
+    certs.issue(Kind::Client, "bob", &[], 1).expect("issued");
+    renew_all(&certs, 100);
+    assert_eq!(["ann", "bob"].map(|name| certs.revoke(name).expect("revoked").had_all_serials), [false, true]);
+}
+
+#[test]
 fn concurrent_callers_share_one_ca_and_one_index() {
     let dir = tempfile::tempdir().expect("a temporary directory");
     let certs = CertDir::at(&dir.path().join("new"));

@@ -1,5 +1,7 @@
 //! `ctl asset`: creates and shows assets.
 
+use std::io::IsTerminal as _;
+
 use crate::cli::ctl::base::options::is_typed;
 use crate::cli::ctl::base::values::new_id;
 use crate::cli::ctl::base::words::{self, AssetKind};
@@ -17,7 +19,8 @@ pub enum Verb {
         /// Unique asset code, such as USD or BOLT-M6: 1 to 24 ASCII characters without spaces
         #[arg(long)]
         code: String,
-        /// Number of decimal places (0 to 12), such as 2 for a currency with cents; cannot be changed later
+        /// Number of decimal places (0 to 12), such as 2 for a currency with cents; cannot be changed later. On a
+        /// terminal, a currency requires this option
         #[arg(long, value_name = "COUNT", default_value_t = 0)]
         scale: u32,
         /// Kind of asset
@@ -41,6 +44,11 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
     match verb {
         Verb::Create { asset_id, code, scale, kind, key } => {
             let wants_cents = !is_typed("--scale") && kind == AssetKind::Currency;
+            // Released scripts rely on the default, so only a person at a terminal is stopped.
+            if wants_cents && std::io::stdin().is_terminal() && std::io::stdout().is_terminal() {
+                let reason = "is required for a currency, because it cannot be changed later: use 2 for cents, or 0";
+                return Err(CliError::usage("--scale", reason.to_owned()));
+            }
             let asset = api::CreateAsset {
                 asset_id: new_id("--asset-id", asset_id)?,
                 code: code.clone(),

@@ -2,7 +2,6 @@
 
 use std::collections::BTreeMap;
 
-use futures::future::join_all;
 use serde_json::json;
 
 use crate::cli::ctl::base::{CliError, Context, print};
@@ -34,10 +33,9 @@ async fn examine(context: &Context) -> Result<Vec<Problem>, CliError> {
     let per_node = ClientOptions { deadline: ClientOptions::default().attempt, ..ClientOptions::default() };
     let connect = |endpoint: &str| connection.client_of(&[endpoint], per_node);
     let mut poller = StatusPoller::new(&connection.endpoints()?);
-    let endpoints = poller.poll(connect).await.map(|samples| poller.all_endpoints(&samples))?;
-    let nodes: Vec<Client> = endpoints.iter().map(|endpoint| connect(endpoint)).collect::<Result<_, _>>()?;
+    poller.poll(connect).await?;
     // Read the backups before the statuses, so that no backup is newer than the ledger that the statuses describe.
-    let backups = backups(&nodes).await;
+    let backups = backups(poller.nodes()).await;
     let samples = poller.poll(connect).await?;
     let reference = samples.values().map(|sample| &sample.status);
     let reference = reference.max_by_key(|it| (it.node_id == it.leader_id, it.sequence)).unwrap_or(&first);
@@ -58,12 +56,12 @@ async fn examine(context: &Context) -> Result<Vec<Problem>, CliError> {
 
 type BackupStatuses = Vec<(u64, api::GetBackupStatusResponse)>;
 
-/// Returns the backup status of each node that responds, and the backups if any of these nodes has a target.
-async fn backups(nodes: &[Client]) -> Result<(BackupStatuses, Option<api::ListBackupsResponse>), CliError> {
-    let responses = join_all(nodes.iter().map(|node| node.get_status(api::GetStatusRequest {}))).await;
-    let responding = nodes.iter().zip(responses).filter_map(|(node, status)| Some((status.ok()?.node_id, node)));
+/// Returns the backup status of each node, and the backups if any of these nodes has a target.
+async fn backups(
+    nodes: &BTreeMap<u64, Client>,
+) -> Result<(BackupStatuses, Option<api::ListBackupsResponse>), CliError> {
     let (mut statuses, mut listed) = (Vec::new(), None);
-    for (id, node) in responding.collect::<BTreeMap<_, _>>() {
+    for (&id, node) in nodes {
         let status = node.get_backup_status(api::GetBackupStatusRequest {}).await?;
         if listed.is_none() && !status.target.is_empty() {
             listed = Some(node.list_backups(api::ListBackupsRequest {}).await?);

@@ -45,11 +45,11 @@ pub enum Verb {
         /// Market symbol or id
         market: String,
         /// Maximum deviation, such as 10%, from the last auction price or a later `market reference` price; 0% disables
-        /// the band
+        /// the band [default: unchanged]
         #[arg(long = "static", value_name = "RATE", value_parser = band_width, group = "bands")]
         static_band: Option<u32>,
         /// Maximum deviation, such as 2%, from the last trade price before the order arrived or a later
-        /// `market reference` price; 0% disables the band
+        /// `market reference` price; 0% disables the band [default: unchanged]
         #[arg(long = "dynamic", value_name = "RATE", value_parser = band_width, group = "bands")]
         dynamic_band: Option<u32>,
         /// When an order that can rest in the book would trade outside a band, hold an auction of this duration
@@ -139,18 +139,15 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
         }
         Verb::Bands { market, static_band, dynamic_band, auction, none, key } => {
             let market = context.names.market(&market).await?.market;
+            let old = market.bands.filter(|_| !none).unwrap_or_default();
             let bands = api::PriceBands {
-                static_band: static_band.unwrap_or(0),
-                dynamic_band: dynamic_band.unwrap_or(0),
+                static_band: static_band.unwrap_or(old.static_band),
+                dynamic_band: dynamic_band.unwrap_or(old.dynamic_band),
                 auction_seconds: auction,
             };
             let set = api::SetPriceBands { market_id: market.market_id, bands: Some(bands) };
             context.execute(key, api::command::Body::SetPriceBands(set)).await?;
-            if let Some(old) = market.bands.filter(|_| !none) {
-                market_admin::warn_of_reset("--static", old.static_band > 0);
-                market_admin::warn_of_reset("--dynamic", old.dynamic_band > 0);
-                market_admin::warn_of_reset("--auction", old.auction_seconds > 0);
-            }
+            market_admin::warn_of_reset("--auction", old.auction_seconds > 0);
             if bands.static_band > 0 && market.auction_price == 0 {
                 let symbol = market.symbol;
                 warn(&format!(

@@ -174,7 +174,7 @@ async fn auction_rules(context: &mut Context, args: Rules) -> Result<(), CliErro
             let reason = "is required with --id or --key, so that a retry sends the same command".to_owned();
             return Err(CliError::usage("--seed", reason));
         }
-        None => u64::try_from(random_id().0 >> u64::BITS).unwrap_or(u64::MAX).max(1),
+        None => u64::try_from(random_id().0 & u128::from(u64::MAX)).unwrap_or(u64::MAX).max(1),
     };
     let market = context.names.market(&args.target.market).await?.market;
     let set = api::SetAuctionRules { market_id: market.market_id, rules: Some(rules), seed };

@@ -227,18 +227,22 @@ class GetStatusResponse(_message.Message):
     def __init__(self, cluster_id: _Optional[str] = ..., node_id: _Optional[int] = ..., role: _Optional[_Union[NodeRole, str]] = ..., term: _Optional[int] = ..., leader_id: _Optional[int] = ..., leader_endpoint: _Optional[str] = ..., last_log_index: _Optional[int] = ..., committed_index: _Optional[int] = ..., applied_index: _Optional[int] = ..., sequence: _Optional[int] = ..., state_digest: _Optional[str] = ..., snapshot_index: _Optional[int] = ..., purged_index: _Optional[int] = ..., members: _Optional[_Iterable[_Union[Member, _Mapping]]] = ..., version: _Optional[str] = ..., time: _Optional[int] = ..., figures: _Optional[_Union[Figures, _Mapping]] = ..., repair: _Optional[_Union[Repair, _Mapping]] = ..., feature_level: _Optional[int] = ..., feature_level_known: _Optional[int] = ..., absent: _Optional[_Iterable[_Union[AbsentNode, _Mapping]]] = ..., ledger_id: _Optional[str] = ..., terms: _Optional[_Iterable[_Union[TermLeader, _Mapping]]] = ..., load: _Optional[_Union[Load, _Mapping]] = ..., commit: _Optional[str] = ..., clock: _Optional[_Union[ClockStatus, _Mapping]] = ..., security: _Optional[_Union[SecurityStatus, _Mapping]] = ...) -> None: ...
 
 class SecurityStatus(_message.Message):
-    __slots__ = ("tls", "access_control", "strict_authorization", "certificate_expires_at", "revoked_certificates")
+    __slots__ = ("tls", "access_control", "strict_authorization", "certificate_expires_at", "revoked_certificates", "revocations_hash", "strict_command_ids")
     TLS_FIELD_NUMBER: _ClassVar[int]
     ACCESS_CONTROL_FIELD_NUMBER: _ClassVar[int]
     STRICT_AUTHORIZATION_FIELD_NUMBER: _ClassVar[int]
     CERTIFICATE_EXPIRES_AT_FIELD_NUMBER: _ClassVar[int]
     REVOKED_CERTIFICATES_FIELD_NUMBER: _ClassVar[int]
+    REVOCATIONS_HASH_FIELD_NUMBER: _ClassVar[int]
+    STRICT_COMMAND_IDS_FIELD_NUMBER: _ClassVar[int]
     tls: bool
     access_control: bool
     strict_authorization: bool
     certificate_expires_at: int
     revoked_certificates: int
-    def __init__(self, tls: bool = ..., access_control: bool = ..., strict_authorization: bool = ..., certificate_expires_at: _Optional[int] = ..., revoked_certificates: _Optional[int] = ...) -> None: ...
+    revocations_hash: int
+    strict_command_ids: bool
+    def __init__(self, tls: bool = ..., access_control: bool = ..., strict_authorization: bool = ..., certificate_expires_at: _Optional[int] = ..., revoked_certificates: _Optional[int] = ..., revocations_hash: _Optional[int] = ..., strict_command_ids: bool = ...) -> None: ...
 
 class TermLeader(_message.Message):
     __slots__ = ("term", "node_id", "from_ms", "until_ms")

@@ -10,7 +10,7 @@ use crate::ledger::pieces::PieceKey;
 use crate::rejection::Rejection;
 use crate::state::Table;
 use crate::table::Slot;
-use crate::types::{CommandId, Timestamp};
+use crate::types::{CommandId, PrincipalId, Timestamp};
 
 impl Ledger {
     /// Returns whether a command adds or removes a session of the caller.
@@ -96,7 +96,19 @@ impl Ledger {
         }
     }
 
+    /// Ends every session without an event. A new timeline does this, because it may have discarded their sign-outs.
+    pub(crate) fn forget_sessions(&mut self) {
+        while let Some(session) = self.access.sessions.keys().next().copied() {
+            self.forget_token(session);
+        }
+    }
+
     fn delete_token(&mut self, token: CommandId, effects: &mut Effects) {
+        let principal = self.forget_token(token);
+        self.emit(EventBody::TokenRemoved(TokenRemoved { token, principal }), effects);
+    }
+
+    fn forget_token(&mut self, token: CommandId) -> PrincipalId {
         let at = self.access.token_slots.remove(&token).expect("the token exists");
         let principal = self.access.tokens.remove(at).principal;
         self.access.principals[principal.0 - 1].tokens.remove(&token);
@@ -105,7 +117,7 @@ impl Ledger {
             self.put_pieces(PieceKey::TokenSession(token), None::<&TokenSession>);
         }
         self.access.changed.insert(principal);
-        self.emit(EventBody::TokenRemoved(TokenRemoved { token, principal }), effects);
+        principal
     }
 }
 

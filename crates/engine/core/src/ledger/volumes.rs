@@ -132,6 +132,7 @@ impl Ledger {
             let fork = Fork { timeline, sequence: self.sequence() };
             self.put_pieces(PieceKey::Fork(self.forks().len() as u32), Some(&fork));
             self.archive.forks.push(fork);
+            self.forget_sessions();
         }
     }
 

@@ -33,6 +33,8 @@ pub struct ServerConfig {
     pub principal_reads_per_second: u64,
     /// Whether every `Authorization` header that is not a token of this cluster is refused, instead of ignored.
     pub strict_authorization: bool,
+    /// Whether a principal without a role over everything may use only its own command ids.
+    pub strict_command_ids: bool,
 }
 
 impl Default for ServerConfig {
@@ -51,6 +53,7 @@ impl Default for ServerConfig {
             principal_commands_per_second: 0,
             principal_reads_per_second: 0,
             strict_authorization: false,
+            strict_command_ids: false,
         }
     }
 }

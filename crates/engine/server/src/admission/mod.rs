@@ -35,7 +35,7 @@ use crate::auth::freshness::{CatchUp, Freshness};
 use crate::auth::quota::Quotas;
 use crate::connection::Link;
 use crate::errors::{ApiError, of_transport};
-use crate::forward::FORWARDED_METADATA;
+use crate::forward::{CALLER_ADDRESS_METADATA, FORWARDED_METADATA};
 use crate::ledger_id::LedgerId;
 use crate::limits::{QUOTA_PAUSE, ServerConfig};
 use crate::load::Load;
@@ -256,8 +256,13 @@ impl Gate {
         }
         // Any client can set this header, so it is trusted only from cluster members.
         let is_forwarded = is_member(&link) && request.headers().contains_key(FORWARDED_METADATA);
-        let is_audited = self.authenticator.principals.access_policy().enforced && !is_forwarded;
-        let audited = is_audited.then(|| self.audit.call(rpc, &link.peer, caller.as_ref().ok()));
+        // The forwarding node audits a call, except a cluster operation, for which it passes on the caller's address.
+        let from = is_forwarded.then(|| request.headers().get(CALLER_ADDRESS_METADATA)?.to_str().ok()).flatten();
+        let is_audited = self.authenticator.principals.access_policy().enforced && (!is_forwarded || from.is_some());
+        let audited = is_audited.then(|| self.audit.call(rpc, &link.peer, from, caller.as_ref().ok()));
+        if let Some(mark) = audited.as_ref().and_then(|audited| audited.by_leader.clone()) {
+            request.extensions_mut().insert(mark);
+        }
         let caller = caller.map(|caller| caller.within(span.as_ref().map(OpenSpan::within)));
         // Only the node that the client called delays a quota error. If the leader delayed a forwarded call, that call
         // would occupy a stream of the shared forwarding connection.

@@ -6,6 +6,7 @@
 //! crashes loses the entries that it has not submitted: those of its last second, or more if there was no leader.
 
 use std::collections::BTreeMap;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
@@ -64,15 +65,22 @@ impl Audit {
         std::mem::take(&mut *self.0.notes.lock().unwrap_or_else(PoisonError::into_inner))
     }
 
-    /// Starts auditing a call. Do not use this for a forwarded call, which the forwarding node audits.
-    pub fn call(&self, rpc: &'static Rpc, peer: &Peer, caller: Option<&Caller>) -> CallAudit {
+    /// Starts auditing a call. `forwarded_from` is the address of the original caller, if another node forwarded it.
+    pub fn call(
+        &self,
+        rpc: &'static Rpc,
+        peer: &Peer,
+        forwarded_from: Option<&str>,
+        caller: Option<&Caller>,
+    ) -> CallAudit {
         let identity = peer.identity().cloned().unwrap_or_default();
         let name = match caller.and_then(Caller::name) {
             Some(name) => name.to_string(),
             None => identity.name.map(certificate_label).unwrap_or_default(),
         };
-        let (principal, address) = (Text::cut(&name), Text::cut(&identity.address));
-        CallAudit { audit: self.clone(), rpc, principal, address }
+        let (principal, address) = (Text::cut(&name), Text::cut(forwarded_from.unwrap_or(&identity.address)));
+        let by_leader = (rpc.1 == Purpose::Operate).then(AuditedByLeader::default);
+        CallAudit { audit: self.clone(), rpc, principal, address, by_leader }
     }
 }
 
@@ -94,13 +102,30 @@ pub struct CallAudit {
     rpc: &'static Rpc,
     principal: Text,
     address: Text,
+    /// The handler's way to report that it forwarded a cluster operation.
+    pub by_leader: Option<AuditedByLeader>,
+}
+
+/// A request extension that marks a cluster operation as audited by the leader. The forwarding node could lose the
+/// entry, because the operation may remove that node.
+#[derive(Debug, Clone, Default)]
+pub struct AuditedByLeader(Arc<AtomicBool>);
+
+impl AuditedByLeader {
+    /// Records that the leader has completed the operation.
+    pub fn set(&self) {
+        self.0.store(true, Ordering::Relaxed);
+    }
 }
 
 impl CallAudit {
     /// Records the outcome if the call was denied, or if it succeeded and operated the cluster or read the audit trail.
     /// Other failures are not recorded.
     pub fn end(self, response: &http::Response<Body>) {
-        let Self { audit, rpc, principal, address } = self;
+        let Self { audit, rpc, principal, address, by_leader } = self;
+        if by_leader.is_some_and(|mark| mark.0.load(Ordering::Relaxed)) {
+            return;
+        }
         let refused = Status::from_header_map(response.headers());
         let (act, why) = match (&refused, rpc.1) {
             (Some(status), _) if matches!(status.code(), Code::PermissionDenied | Code::Unauthenticated) => {

@@ -40,6 +40,8 @@ pub struct Authenticator {
     pub tickets: Tickets,
     /// Whether an `Authorization` header of another service is refused, instead of ignored.
     pub is_strict: bool,
+    /// Whether [`super::command_ids`] applies.
+    pub has_strict_command_ids: bool,
 }
 
 /// The sender of a request.
@@ -55,6 +57,7 @@ pub struct Caller {
     has_malformed_authorization: bool,
     /// The caller is a cluster node acting on its own behalf.
     is_node: bool,
+    has_strict_command_ids: bool,
     quota: Option<Arc<Quota>>,
     /// The request's span, if it is traced.
     within: Option<SpanContext>,
@@ -112,7 +115,7 @@ impl Caller {
     /// Returns [`ApiError::Unauthenticated`] if the request has a token that is invalid or was sent without TLS, or if
     /// its `Authorization` header is malformed while access control is enabled.
     pub fn identify(headers: &http::HeaderMap, peer: &Peer, authenticator: &Authenticator) -> Result<Self, ApiError> {
-        let Authenticator { principals, tickets, is_strict } = authenticator;
+        let Authenticator { principals, tickets, is_strict, has_strict_command_ids } = authenticator;
         let identity = peer.identity();
         let identity_claim = if let Some(token) = bearer(headers) {
             if identity.is_none() {
@@ -153,6 +156,7 @@ impl Caller {
             has_credential: identity.is_some() && !is_anonymous_tls,
             has_malformed_authorization: headers.get(http::header::AUTHORIZATION).is_some_and(is_refused),
             is_node: false,
+            has_strict_command_ids: *has_strict_command_ids,
             quota: None,
             within: None,
         };
@@ -179,6 +183,7 @@ impl Caller {
             has_credential: false,
             has_malformed_authorization: false,
             is_node: true,
+            has_strict_command_ids: false,
             quota: None,
             within: None,
         }
@@ -188,6 +193,18 @@ impl Caller {
     #[must_use]
     pub const fn is_node(&self) -> bool {
         self.is_node
+    }
+
+    /// Returns whether [`super::command_ids`] applies.
+    #[must_use]
+    pub const fn has_strict_command_ids(&self) -> bool {
+        self.has_strict_command_ids
+    }
+
+    /// Returns the caller for commands whose ids the node derives from an id that it has checked.
+    #[must_use]
+    pub fn with_derived_ids(self) -> Self {
+        Self { has_strict_command_ids: false, ..self }
     }
 
     /// Returns whether a change of access control (roles, tokens, or enabling it) can affect the caller. That is so

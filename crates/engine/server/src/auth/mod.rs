@@ -9,6 +9,7 @@
 pub(crate) mod audit;
 pub mod authenticate;
 pub(crate) mod authorized;
+pub mod command_ids;
 pub mod freshness;
 pub(crate) mod permissions;
 pub mod quota;

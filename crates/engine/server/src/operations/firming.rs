@@ -27,6 +27,7 @@ async fn firm_once(operation: Operation, request: FirmRequest) -> Result<FirmRes
     if request.plan_id == 0 {
         return Err(invalid("plan_id", Reason::Missing, "is required"));
     }
+    let operation = operation.with_steps_of(&request.id)?;
     // Only the plan identifies a retry, because a client may retry on a later planning day.
     let operation =
         operation.identified_by(&request.id, &FirmRequest { plan_id: request.plan_id, ..Default::default() });

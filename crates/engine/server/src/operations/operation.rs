@@ -9,6 +9,7 @@ use prost::Message as _;
 use tonic::{Code, Request, Status};
 
 use crate::auth::authenticate::Caller;
+use crate::auth::command_ids::SharedIds;
 use crate::commands::Commands;
 use crate::errors::ApiError;
 use crate::history::{EventReader, History};
@@ -96,6 +97,12 @@ impl Operation {
         let mut bytes = Q::PATH.as_bytes().to_vec();
         bytes.extend_from_slice(&request.to_bytes());
         Self { request: Some(RequestIdentity { id: id.clone(), hash: hash64(&bytes) }), ..self }
+    }
+
+    /// Checks that the caller may use this id, and allows the [`step_id`]s that derive from it.
+    pub fn with_steps_of(self, id: &[u8]) -> Result<Self, ApiError> {
+        SharedIds::of(&self.caller).check(id)?;
+        Ok(Self { caller: self.caller.with_derived_ids(), ..self })
     }
 
     /// Excludes all other production commands until the operation ends. Only the leader can do so.

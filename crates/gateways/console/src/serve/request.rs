@@ -1,5 +1,6 @@
 //! A request and its user.
 
+use counterfoil_proto::keys::SESSIONS_SINCE;
 use counterfoil_proto::v1 as pb;
 use tonic::Status;
 
@@ -14,6 +15,8 @@ pub struct PageRequest {
     pub query: Query,
     pub client: ApiClient,
     pub has_token: bool,
+    /// Whether the cookie holds a token that is not a session, as it does below [`SESSIONS_SINCE`].
+    pub has_plain_token: bool,
     /// See [`Viewer::demo_accounts`].
     pub demo_accounts: Vec<u64>,
 }
@@ -30,6 +33,9 @@ impl PageRequest {
             return Err(Status::unauthenticated("Sign in to view this page."));
         }
         let status = self.client.call(pb::GetStatusRequest {}).await?;
+        if self.has_plain_token && status.feature_level >= SESSIONS_SINCE {
+            return Err(Status::unauthenticated("The cluster was upgraded. Sign in again."));
+        }
         Ok(Viewer { status, caller, has_token: self.has_token, demo_accounts: self.demo_accounts.clone() })
     }
 }

@@ -4,6 +4,7 @@
 //! only the session, so signing out ends it on every node, and the audit trail records both. Below feature level 4 the
 //! ledger has no sessions, and the cookie holds the user's token.
 
+use bytes::Bytes;
 use counterfoil_client::id_to_bytes;
 use counterfoil_client::tokens::{self, NewToken};
 use counterfoil_http::Body;
@@ -106,7 +107,8 @@ pub async fn sign_in(address: &PageRequest, previous: Option<&str>) -> Response<
 /// Returns the token for the cookie.
 async fn open_session(address: &PageRequest, given: &str) -> Result<String, Status> {
     let given = or_invalid(given);
-    let signed_in = PageRequest { client: address.client.clone().with_token(given), ..address.clone() };
+    let signed_in =
+        PageRequest { client: address.client.clone().with_token(given), has_plain_token: false, ..address.clone() };
     let viewer = signed_in.viewer().await?;
     if viewer.status.feature_level < SESSIONS_SINCE {
         return Ok(given.to_owned());
@@ -136,10 +138,15 @@ fn local_path(to: &str) -> &str {
     if is_plain && to.starts_with('/') && !to.starts_with("//") { to } else { "/" }
 }
 
+/// Returns a token's id, if the token is a session.
+pub fn session_of(token: &str) -> Option<Bytes> {
+    tokens::id_of(token).filter(|id| is_session_id(*id)).map(id_to_bytes)
+}
+
 /// Ends the session of the request's cookie, if it has one.
 async fn end_session(address: &PageRequest, token: Option<&str>) -> Result<(), Status> {
-    let Some(session) = token.and_then(tokens::id_of).filter(|id| is_session_id(*id)) else { return Ok(()) };
-    let body = Some(pb::command::Body::RemoveToken(pb::RemoveToken { token_id: id_to_bytes(session) }));
+    let Some(session) = token.and_then(session_of) else { return Ok(()) };
+    let body = Some(pb::command::Body::RemoveToken(pb::RemoveToken { token_id: session }));
     let command = pb::Command { id: id_to_bytes(session_id(machine::random())), linked: false, body };
     match execute(&address.client, command).await {
         // It has already ended.

@@ -319,6 +319,12 @@ impl Credentials {
         self.0.revocations.count()
     }
 
+    /// Returns a hash that is equal for credentials that refuse the same revoked certificates.
+    #[must_use]
+    pub fn revocations_hash(&self) -> u64 {
+        self.0.revocations.hash()
+    }
+
     /// Signs a message with this side's key. Returns `None` if the key cannot sign.
     #[must_use]
     pub fn sign(&self, message: &[u8]) -> Option<Vec<u8>> {

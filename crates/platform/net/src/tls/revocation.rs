@@ -27,6 +27,7 @@ pub(super) struct Revocations(Arc<Mutex<RevocationState>>);
 #[derive(Debug, Default)]
 struct RevocationState {
     revoked: HashSet<CertificateId>,
+    hash: u64,
     peers: Vec<Weak<PeerCertificates>>,
 }
 
@@ -55,7 +56,12 @@ impl Revocations {
     pub fn add(&self, path: &Path, pem: &[u8]) -> Result<(), TlsError> {
         let revoked = parse(path, pem)?;
         let mut state = self.lock();
-        state.revoked.extend(revoked);
+        for id in revoked {
+            let hash = blake3::hash(&[&id.issuer[..], &id.serial].concat());
+            if state.revoked.insert(id) {
+                state.hash ^= u64::from_le_bytes(std::array::from_fn(|index| hash.as_bytes()[index]));
+            }
+        }
         for peer in state.peers.iter().filter_map(Weak::upgrade).filter(|peer| state.lists_any(&peer.ids)) {
             peer.is_revoked.store(true, Ordering::Release);
             peer.reader.wake();
@@ -66,6 +72,11 @@ impl Revocations {
     /// Returns the number of revoked certificates.
     pub fn count(&self) -> usize {
         self.lock().revoked.len()
+    }
+
+    /// Returns a hash of the revoked certificates that does not depend on their order.
+    pub fn hash(&self) -> u64 {
+        self.lock().hash
     }
 
     /// Returns whether any certificate of a chain is revoked.
