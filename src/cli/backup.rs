@@ -150,11 +150,13 @@ pub fn run(args: Args) -> Result<(), CliError> {
     }
 }
 
-/// Prints a new key. A file that receives it is made private first.
+/// Prints a new key. A file that receives it is made private first. One that already has keys keeps its group's access.
 fn print_key() -> Result<(), CliError> {
     let output = File::from(std::io::stdout().as_fd().try_clone_to_owned()?);
-    if output.metadata()?.is_file()
-        && let Err(error) = output.set_permissions(Permissions::from_mode(0o600))
+    let metadata = output.metadata()?;
+    let mode = if metadata.len() == 0 { 0o600 } else { metadata.permissions().mode() & 0o770 };
+    if metadata.is_file()
+        && let Err(error) = output.set_permissions(Permissions::from_mode(mode))
     {
         super::terminal::warn(&format!("warning: failed to make the key's file private: {error}"));
     }

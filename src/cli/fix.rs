@@ -32,6 +32,7 @@ impl From<counterfoil_fix::Error> for CliError {
 
 pub fn run(args: &Args) -> Result<(), CliError> {
     let Some(path) = &args.config else { return Ok(std::io::stdout().write_all(DICTIONARY_XML.as_bytes())?) };
+    service::defer_reloads();
     let config = Config::load(path)?;
     let mut telemetry = TelemetryConfig::default();
     if args.log_messages {

@@ -15,6 +15,7 @@ use crate::telemetry;
 const LEAVE_AFTER: Duration = Duration::from_secs(5);
 
 pub fn run(source: &ConfigSource) -> Result<(), CliError> {
+    service::defer_reloads();
     let config = source.load()?;
     let service = Service {
         telemetry: &config.telemetry,

@@ -4,6 +4,7 @@ use std::os::unix::fs::PermissionsExt as _;
 use std::path::Path;
 use std::time::Duration;
 
+use nix::sys::signal::{SigSet, Signal};
 use nix::sys::stat::{Mode, umask};
 use sd_notify::NotifyState;
 use tokio::signal::unix::{self, SignalKind};
@@ -46,6 +47,11 @@ impl Service<'_> {
     }
 }
 
+/// Holds SIGHUP back until [`Service::run`] listens for it. Call this first, before a configuration is read.
+pub fn defer_reloads() {
+    SigSet::from(Signal::SIGHUP).thread_block().expect("SIGHUP can be blocked");
+}
+
 /// Denies other users all access to the files that this process creates. The group keeps what the inherited umask
 /// allows, so that an administrator can share backups or exports with it.
 pub fn keep_new_files_private() {
@@ -79,11 +85,13 @@ pub struct Signals {
 impl Signals {
     fn listen() -> Result<Self, CliError> {
         let of = |kind| unix::signal(kind).map_err(CliError::Start);
-        Ok(Self {
+        let signals = Self {
             terminate: of(SignalKind::terminate())?,
             interrupt: of(SignalKind::interrupt())?,
             hangup: of(SignalKind::hangup())?,
-        })
+        };
+        SigSet::from(Signal::SIGHUP).thread_unblock().expect("SIGHUP can be unblocked");
+        Ok(signals)
     }
 
     /// Waits for the next signal.

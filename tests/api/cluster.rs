@@ -308,3 +308,31 @@ async fn a_node_relays_a_request_for_another_members_status() {
     }
     cluster.stop().await;
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_follower_does_not_forward_to_another_ledger_at_the_leaders_address() {
+    let (cluster, other) = (TestCluster::start(3).await, TestCluster::exchange().await);
+    let leader = cluster.leader().await;
+    let (follower, node_id) = (&cluster.nodes[(leader + 1) % 3], leader as u64 + 1);
+    set_up(follower).await;
+    let raft_endpoint = follower.status().await.members[leader].raft_endpoint.clone();
+    let request =
+        pb::SetMemberAddressRequest { node_id, client_endpoint: other.only().endpoint.clone(), raft_endpoint };
+    ClusterServiceClient::new(cluster.nodes[leader].channel.clone()).set_member_address(request).await.expect("set");
+    let is_misled =
+        |status: pb::GetStatusResponse| status.leader_endpoint == other.only().endpoint && !status.ledger_id.is_empty();
+    let misled = async {
+        while !is_misled(follower.status().await) {
+            tokio::time::sleep(std::time::Duration::from_millis(20)).await;
+        }
+    };
+    tokio::time::timeout(TIMEOUT, misled).await.expect("the follower learns the address");
+
+    let before = other.only().status().await.sequence;
+    let response = follower.commands().execute(pb::ExecuteRequest { command: Some(transfer_one()) }).await;
+    // The follower may have become the leader meanwhile.
+    assert!(response.err().is_none_or(|status| status.code() == Code::Unavailable));
+    assert_eq!(other.only().status().await.sequence, before);
+    cluster.stop().await;
+    other.stop().await;
+}

@@ -1,6 +1,7 @@
 //! The processes as an operator runs them: signals, file modes, revocation, and which cluster a tool writes to.
 
 use std::fs::{File, Permissions};
+use std::io::Write as _;
 use std::os::unix::fs::PermissionsExt as _;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
@@ -115,6 +116,9 @@ fn a_key_file_is_created_private_and_a_readable_one_is_reported() {
     assert_eq!(warnings(), "");
     std::fs::set_permissions(&key, Permissions::from_mode(0o644)).expect("a mode");
     assert!(warnings().contains("every user may read the secret in"), "{}", warnings());
+    let file = File::options().append(true).open(&key).expect("the file");
+    assert!(counterfoil().args(["backup", "key"]).stdout(file).status().expect("it runs").success());
+    assert_eq!(key.metadata().expect("the file").permissions().mode() & 0o777, 0o640, "the group keeps its access");
 }
 
 #[test]
@@ -195,4 +199,48 @@ fn a_currency_typed_on_a_terminal_requires_its_scale() {
     };
     assert_eq!(on_terminal(""), Some(2));
     assert_eq!(on_terminal("--scale 2"), Some(0));
+}
+
+#[test]
+fn sighup_does_not_stop_a_node_that_is_reading_its_configuration() {
+    let dir = tempfile::tempdir().expect("a temporary directory");
+    let config = dir.path().join("node.toml");
+    nix::unistd::mkfifo(&config, nix::sys::stat::Mode::S_IRWXU).expect("a pipe");
+    let mut command = Command::new(env!("CARGO_BIN_EXE_counterfoil"));
+    command.args(["serve", "--config"]).arg(&config);
+    let mut node = Background::start(command, dir.path().join("log"));
+    // Opening the pipe waits until the node reads it.
+    let mut pipe = File::options().write(true).open(&config).expect("the pipe opens");
+    node.signal(Signal::SIGHUP);
+    pipe.write_all(b"unknown = 1").expect("written");
+    drop(pipe);
+    assert!(node.child.wait().expect("a status").code().is_some(), "a signal ended the node");
+    assert!(read(&node.log).contains("unknown"), "{}", read(&node.log));
+}
+
+#[test]
+fn an_export_keeps_its_credentials_if_the_new_ones_may_read_less() {
+    let dir = tempfile::tempdir().expect("a temporary directory");
+    let dev = Dev::start_with(dir.path(), free_ports(), &["--nodes", "1", "--secure"]);
+    let file = |name: &str| dir.path().join("certificates").join(name);
+    let as_admin = |arguments: &[&str]| {
+        let mut command = dev.command(arguments);
+        command.env("COUNTERFOIL_CA_FILE", file("node-ca.pem")).env("COUNTERFOIL_CERTIFICATE_FILE", file("admin.pem"));
+        command.env("COUNTERFOIL_KEY_FILE", file("admin-key.pem"));
+        command
+    };
+    let succeeds = |arguments: &[&str]| as_admin(arguments).output().expect("it runs").status.success();
+    assert!(succeeds(&["certs", "--dir", &file("").display().to_string(), "client", "ann"]));
+    assert!(succeeds(&["ctl", "access", "grant", "ann", "reader", "--account", "1001"]));
+    let target = dir.path().join("parquet").display().to_string();
+    let mut export =
+        Background::start(as_admin(&["export", "parquet", "--to", &target]), dir.path().join("export.log"));
+    export.wait_for("caught up with the ledger", 1);
+    for suffix in [".pem", "-key.pem"] {
+        std::fs::rename(file(&format!("ann{suffix}")), file(&format!("admin{suffix}"))).expect("renamed");
+    }
+    export.signal(Signal::SIGHUP);
+    export.wait_for("failed to reload", 1);
+    export.signal(Signal::SIGTERM);
+    assert!(export.child.wait().expect("a status").success(), "{}", read(&export.log));
 }

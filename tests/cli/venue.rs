@@ -134,9 +134,10 @@ fn a_market_is_amended_suspended_and_delisted() {
     venue.check(0, "fee-tier rates --account 1001 --market AAPL/USD", &["tier MM maker fee -50 (-0.005%)"]);
 
     venue.check(0, "market bands AAPL/USD --dynamic 200bp", &[]);
-    venue.check(0, "market bands AAPL/USD --static 10%", &[]);
-    venue.check(0, "market bands AAPL/USD", &["10%", "2%"]);
+    venue.check(0, "market bands AAPL/USD --static 10% --key static", &[]);
+    venue.check(0, "market bands AAPL/USD", &["static 10.0000%", "dynamic 2.0000%"]);
     venue.check(0, "market bands AAPL/USD --dynamic 0%", &[]);
+    venue.check(0, "market bands AAPL/USD --static 10% --key static", &[]);
     venue.check(3, "market reference AAPL/USD 100.01", &["price 100.01 USD, tick size 0.05 USD."]);
     venue.check(0, "market reference AAPL/USD 100", &[]);
     venue.check(2, "market auction-rules AAPL/USD --random-end 30 --key rules", &["--seed: is required"]);

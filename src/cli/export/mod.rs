@@ -8,14 +8,14 @@ use std::net::SocketAddr;
 use std::time::Duration;
 
 use clap::Subcommand;
-use counterfoil_export::{ForkPoint, Metrics, Options, Sink, export};
+use counterfoil_export::{ExportError, ForkPoint, Metrics, Options, Sink, export, scope_of};
 use indicatif::ProgressFinish;
 
 use super::args::Connection;
 use super::error::CliError;
 use super::service::{self, Request, Service, Signals};
 use super::terminal::{REFRESH_INTERVAL, progress_bar};
-use crate::client::{ClientOptions, api};
+use crate::client::{Client, ClientOptions, api};
 use crate::config::TelemetryConfig;
 
 /// The help heading of the options that all sinks share.
@@ -57,6 +57,7 @@ enum Destination {
 }
 
 pub fn run(args: &Args) -> Result<(), CliError> {
+    service::defer_reloads();
     let identity = args.connection.identity.with_profile()?;
     let destination_secret = match &args.destination {
         Destination::Postgres(options) => options.password_file.as_deref(),
@@ -93,8 +94,9 @@ async fn serve(args: &Args, mut signals: Signals) -> Result<(), CliError> {
 
 /// Waits for a shutdown signal, or for a reload with which the export could resume.
 async fn wait_for_request(args: &Args, signals: &mut Signals) -> Request {
+    let running = checking_client(args).ok();
     while signals.next().await == Request::Reload {
-        match check_files(args).await {
+        match check_files(args, running.as_ref()).await {
             Err(error) => tracing::error!(%error, "failed to reload; the previous credentials stay in use"),
             Ok(()) if args.until_end => tracing::info!("an export with --until-end does not reload"),
             Ok(()) => return Request::Reload,
@@ -103,18 +105,36 @@ async fn wait_for_request(args: &Args, signals: &mut Signals) -> Request {
     Request::Stop
 }
 
-/// Checks that the files are usable, and that the cluster accepts the credentials in them.
-async fn check_files(args: &Args) -> Result<(), CliError> {
+/// Checks that the files are usable, and that the credentials in them may continue the export of the `running` ones.
+async fn check_files(args: &Args, running: Option<&Client>) -> Result<(), CliError> {
     match &args.destination {
         Destination::Postgres(options) => drop(options.sink()?),
         // Its sink reads no file, and would fail on the lock of the running export.
         Destination::Parquet(_) => {}
         Destination::Webhook(options) => drop(options.sink()?),
     }
-    let options = ClientOptions { deadline: ClientOptions::default().attempt, ..ClientOptions::default() };
-    let client = args.connection.client_of(&args.connection.endpoints()?, options)?;
+    let client = checking_client(args)?;
     client.get_status(api::GetStatusRequest {}).await?;
+    let scope = read_scope(&client).await?;
+    if !scope.is_empty() && !args.allow_restricted {
+        return Err(CliError::failed(ExportError::Restricted));
+    }
+    if let Some(running) = running.filter(|_| !args.allow_permission_change)
+        && read_scope(running).await.is_ok_and(|before| before != scope)
+    {
+        return Err(CliError::failed("the new credentials may read other accounts: pass --allow-permission-change"));
+    }
     Ok(())
+}
+
+/// Returns a client that gives up after one attempt's time.
+fn checking_client(args: &Args) -> Result<Client, CliError> {
+    let options = ClientOptions { deadline: ClientOptions::default().attempt, ..ClientOptions::default() };
+    args.connection.client_of(&args.connection.endpoints()?, options)
+}
+
+async fn read_scope(client: &Client) -> Result<String, CliError> {
+    Ok(scope_of(&client.get_caller(api::GetCallerRequest::default()).await?))
 }
 
 async fn export_to(

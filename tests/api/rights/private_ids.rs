@@ -11,6 +11,8 @@ use tonic::Code;
 
 use super::{channel, grant, grant_all_roles};
 use crate::api::certificates::TestPki;
+use crate::api::console::{form, page};
+use crate::api::http::client::HttpClient;
 use crate::api::node::{ANN, BOB, MARKET, USD, buy, set_up, transfer};
 use crate::api::operations::firming;
 use crate::api::partition::slow_elections;
@@ -20,11 +22,11 @@ use crate::api::production::{CART, PLANT, stock};
 #[tokio::test(flavor = "multi_thread")]
 async fn a_restricted_principal_may_use_only_its_own_ids() {
     let pki = TestPki::new();
-    let cluster = pki.with_access_control_and(3, |config| {
+    let started = HttpClient::with_access_control_and(&pki, 3, |config| {
         slow_elections(config);
         config.server.strict_command_ids = true;
     });
-    let cluster = cluster.await;
+    let (cluster, web) = started.await;
     let node = &cluster.nodes[(cluster.leader().await + 1) % 3];
     grant_all_roles(node).await;
     set_up(node).await;
@@ -55,6 +57,15 @@ async fn a_restricted_principal_may_use_only_its_own_ids() {
     ] {
         assert_eq!(execute(name, command.clone()).await, Ok(pb::Rejection::Unspecified), "{name}: {command:?}");
     }
+
+    let (console, fields) =
+        (web.as_client(&pki, Some("ann"), None), format!("from={ANN}&to={BOB}&asset=USD&quantity=1"));
+    let leader = cluster.leader().await;
+    let (_, _, html) = console.read(leader, page(&format!("/enter/transfer?{fields}"), "")).await;
+    let (_, id) = html.split_once(r#"name="id" value=""#).unwrap_or_else(|| panic!("no id in {html}"));
+    let confirmed = form("/enter/transfer", "", "same-origin", &format!("{fields}&id={}", &id[..32]));
+    let (status, _, html) = console.read(leader, confirmed).await;
+    assert_eq!(status, hyper::StatusCode::SEE_OTHER, "{html}");
 
     // The node derives the ids of an operation's further commands from the caller's id.
     grant(node, "planner", pb::Role::Planner, Over::PlantId(PLANT)).await;

@@ -76,7 +76,9 @@ struct Report(Vec<Problem>);
 
 impl Report {
     fn add(&mut self, subject: &'static str, message: String, remedy: &'static str) {
-        self.0.push(Problem { subject, message, remedy });
+        if self.0.iter().all(|known| known.message != message) {
+            self.0.push(Problem { subject, message, remedy });
+        }
     }
 
     /// Adds one problem for all of these nodes, if there are any.

@@ -26,4 +26,5 @@ pub use exporter::{Options, export};
 pub use metrics::Metrics;
 pub use rows::{Rows, Value};
 pub use sink::{Batch, Cursor, EarlyNames, RecordMark, Rewind, Sink, SinkError};
+pub use source::scope_of;
 pub use timeline::{ForkPoint, Timeline};

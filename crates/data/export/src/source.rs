@@ -384,7 +384,8 @@ fn check_cursor(cursor: &Cursor, ledger_id: &str, end: u64) -> Result<(), Export
 
 /// Returns a hash of what the caller may read, or an empty string if it may read everything. Every role includes
 /// reading.
-fn scope_of(caller: &api::GetCallerResponse) -> String {
+#[must_use]
+pub fn scope_of(caller: &api::GetCallerResponse) -> String {
     let mut scopes = BTreeSet::new();
     for over in caller.rights.iter().chain(&caller.inherited_rights).filter_map(|right| right.over) {
         scopes.insert(match over {

@@ -11,21 +11,24 @@ use bytes::Bytes;
 use futures::{FutureExt, Stream, StreamExt};
 use tokio::sync::{Semaphore, watch};
 use tokio::time::{Instant, sleep, timeout};
+use tonic::metadata::AsciiMetadataValue;
 use tonic::transport::{Channel, Endpoint};
 use tonic::{Code, Request, Response, Status};
 use tonic_types::StatusExt as _;
 
-use crate::admission::Deadline;
+use crate::admission::{CLUSTER_METADATA, Deadline, LEDGER_METADATA};
 use crate::auth::audit::AuditedByLeader;
 use crate::auth::authenticate::Caller;
 use crate::connection::Link;
 use crate::errors::{ApiError, is_deadline, not_leader};
+use crate::ledger_id::LedgerId;
 use crate::limits::ServerConfig;
 use counterfoil_proto::convert::{Invalid, Reason};
 use counterfoil_proto::rpc::{self, Payload as _, UnaryRequest};
 use counterfoil_proto::v1 as pb;
 use counterfoil_proto::v1::command_service_client::CommandServiceClient;
 use counterfoil_replication::{Leadership, Node, NodeId, Replica};
+use counterfoil_store::identity::ClusterId;
 
 /// The request metadata key that marks a forwarded request.
 pub const FORWARDED_METADATA: &str = "counterfoil-forwarded";
@@ -52,6 +55,8 @@ pub type Client = CommandServiceClient<Channel>;
 #[derive(Clone)]
 pub struct Forwarder {
     me: NodeId,
+    cluster: AsciiMetadataValue,
+    ledger: LedgerId,
     replica: Replica,
     leadership: watch::Receiver<Leadership>,
     /// The cached connection to the most recent leader, with its endpoint.
@@ -69,10 +74,11 @@ impl std::fmt::Debug for Forwarder {
 impl Forwarder {
     /// Creates a forwarder from this replica to the current leader.
     #[must_use]
-    pub fn new(replica: &Replica, config: Arc<ServerConfig>) -> Self {
+    pub fn new(cluster: ClusterId, ledger: LedgerId, replica: &Replica, config: Arc<ServerConfig>) -> Self {
         let (me, leadership) = (replica.status().node, replica.leadership());
         let calls = Arc::new(Semaphore::new(config.forward.calls_max));
-        Self { me, replica: replica.clone(), leadership, connection: Arc::default(), calls, config }
+        let cluster = format!("{:032x}", cluster.0).parse().expect("hexadecimal digits are valid metadata");
+        Self { me, cluster, ledger, replica: replica.clone(), leadership, connection: Arc::default(), calls, config }
     }
 
     /// Returns whether this node is the leader and accepts commands.
@@ -172,9 +178,7 @@ impl Forwarder {
             return Err(ApiError::from(Invalid::new(NODE_METADATA, Reason::OutOfRange, "is not a member's id")).into());
         };
         let _permit = self.calls.try_acquire().map_err(|_| ApiError::Overloaded("forwarded calls"))?;
-        let mut onward = Request::new(request.get_ref().to_bytes());
-        mark(&mut onward);
-        Caller::of(request)?.pass_on(&mut onward);
+        let onward = self.request(request.get_ref().to_bytes(), &Caller::of(request)?);
         let channel = self.connect(&member.node.client)?;
         let response = rpc::call(channel, Q::PATH, onward, self.config.response_bytes_max).await.map_err(explain)?;
         Q::Response::from_bytes(response.into_inner()).map(Response::new)
@@ -212,9 +216,7 @@ impl Forwarder {
         let mut leadership = self.leadership.clone();
         let leader = leadership.borrow_and_update().leader.clone();
         let (leader, channel) = self.channel(leader)?;
-        let mut request = Request::new(message);
-        mark(&mut request);
-        caller.pass_on(&mut request);
+        let mut request = self.request(message, caller);
         if let Some(address) = administered_from.and_then(|address| address.parse().ok()) {
             request.metadata_mut().insert(CALLER_ADDRESS_METADATA, address);
         }
@@ -260,9 +262,7 @@ impl Forwarder {
         let leader = leadership.borrow_and_update().leader.clone();
         let (leader, channel) = self.channel(leader)?;
         let mut client = self.client(channel);
-        let mut onward = Request::new(requests);
-        mark(&mut onward);
-        caller.pass_on(&mut onward);
+        let onward = self.request(requests, caller);
         let responses = tokio::select! {
             biased;
             responses = client.session(onward) => responses.map_err(explain)?.into_inner(),
@@ -274,6 +274,18 @@ impl Forwarder {
         // Append an error only if a leader change ended the stream. Other endings need no extra status.
         let last = async move { why.now_or_never().map(|api_error| Err(Status::from(api_error))) };
         Ok(responses.chain(futures::stream::once(last).filter_map(std::future::ready)))
+    }
+
+    /// Builds a forwarded request. It names the cluster and the ledger, because a member's address can lead to another.
+    fn request<T>(&self, message: T, caller: &Caller) -> Request<T> {
+        let mut request = Request::new(message);
+        mark(&mut request);
+        caller.pass_on(&mut request);
+        request.metadata_mut().insert(CLUSTER_METADATA, self.cluster.clone());
+        if let Some(ledger) = self.ledger.header().and_then(|id| id.as_bytes().try_into().ok()) {
+            request.metadata_mut().insert(LEDGER_METADATA, ledger);
+        }
+        request
     }
 
     fn client(&self, channel: Channel) -> Client {
@@ -353,9 +365,11 @@ impl RetryState {
 
 /// Returns whether an error indicates that the leader has changed or is about to.
 fn is_leader_change(refused: &Status) -> bool {
-    let details = refused.get_error_details();
-    let reason = details.error_info().map(|info| info.reason.as_str());
-    matches!(reason, Some("NOT_LEADER" | "LEADER_UNREACHABLE"))
+    has_reason(refused, ["NOT_LEADER", "LEADER_UNREACHABLE"])
+}
+
+fn has_reason(status: &Status, reasons: [&str; 2]) -> bool {
+    status.get_error_details().error_info().is_some_and(|info| reasons.contains(&info.reason.as_str()))
 }
 
 /// Marks a request as forwarded.
@@ -363,12 +377,16 @@ pub fn mark<T>(request: &mut Request<T>) {
     request.metadata_mut().insert(FORWARDED_METADATA, tonic::metadata::MetadataValue::from_static("1"));
 }
 
-/// Converts a transport error to an [`ApiError`]. The leader's own errors carry details and are returned unchanged.
+/// Converts a transport error, or the refusal of another cluster at the leader's address, to an [`ApiError`]. The
+/// leader's own errors carry details and are returned unchanged.
 #[must_use]
 pub fn explain(status: Status) -> Status {
     match status.details().is_empty() {
         true if is_deadline(&status) => ApiError::DeadlineExceeded.into(),
         true => ApiError::LeaderUnreachable(status.message().to_owned()).into(),
+        false if has_reason(&status, ["WRONG_CLUSTER", "WRONG_LEDGER"]) => {
+            ApiError::LeaderUnreachable(format!("its address leads to another ledger: {}", status.message())).into()
+        }
         false => status,
     }
 }

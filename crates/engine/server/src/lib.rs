@@ -249,7 +249,7 @@ impl Service {
             ),
             sequencer: handle,
             freshness: freshness.clone(),
-            forwarder: Forwarder::new(&replica, config.clone()),
+            forwarder: Forwarder::new(cluster, ledger.clone(), &replica, config.clone()),
             tracer: tracer.clone(),
             config: config.clone(),
         };

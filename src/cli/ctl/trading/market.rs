@@ -120,6 +120,18 @@ pub struct Create {
     key: Key,
 }
 
+/// Returns the bands that an earlier attempt with this key set. A retry must repeat the band that it kept.
+async fn bands_set_by(context: &Context, key: &Key) -> Result<Option<api::PriceBands>, CliError> {
+    let Some(id) = key.id() else { return Ok(None) };
+    let result = context.client.find_command_result(api::CommandScope::Admin, 0, id).await?;
+    let Some(position) = result.and_then(|result| result.position) else { return Ok(None) };
+    let events = context.client.record_events(position.sequence).await?;
+    Ok(events.into_iter().find_map(|event| match event.body {
+        Some(api::event::Body::PriceBandsSet(set)) => set.bands,
+        _ => None,
+    }))
+}
+
 pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
     match verb {
         Verb::Create(create) => create_market(context, *create).await,
@@ -139,7 +151,7 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
         }
         Verb::Bands { market, static_band, dynamic_band, auction, none, key } => {
             let market = context.names.market(&market).await?.market;
-            let old = market.bands.filter(|_| !none).unwrap_or_default();
+            let old = bands_set_by(context, &key).await?.or(market.bands).filter(|_| !none).unwrap_or_default();
             let bands = api::PriceBands {
                 static_band: static_band.unwrap_or(old.static_band),
                 dynamic_band: dynamic_band.unwrap_or(old.dynamic_band),

@@ -202,7 +202,7 @@ impl Schedule {
         let late = |lane| {
             let kind = self.late(lane, input, &restorable, self.grace, true)?;
             if input.verified().is_empty() {
-                return Some("no backup has passed verification yet".to_owned());
+                return Some("no backup has passed verification".to_owned());
             }
             Some(format!(
                 "{kind} backup is overdue by more than {:?}: no verified backup has started since it was due",
@@ -322,7 +322,7 @@ mod tests {
         let fine = [good("f", Depth::Parts, now)];
         assert_eq!(alarm(&fine, now + 25 * MINUTE), None);
         assert!(alarm(&fine, now + 45 * MINUTE).is_some_and(|text| text.contains("incremental")));
-        assert_eq!(alarm(&[], now).as_deref(), Some("no backup has passed verification yet"));
+        assert_eq!(alarm(&[], now).as_deref(), Some("no backup has passed verification"));
         let bad = [Finding { problem: Some("a bit".to_owned()), ..good("f", Depth::Parts, now) }];
         assert!(alarm(&bad, now).is_some_and(|text| text.contains("a bit")));
     }

@@ -3,9 +3,8 @@
 //! The confirmation page carries the command id, so a form that is submitted twice takes effect once.
 
 use bytes::Bytes;
-use counterfoil_client::rejections;
+use counterfoil_client::{random_id, rejections};
 use counterfoil_http::Body;
-use counterfoil_machine as machine;
 use counterfoil_proto::v1 as pb;
 use hyper::{Response, StatusCode};
 use maud::{Markup, html};
@@ -23,8 +22,7 @@ use crate::view::page::{self, Page, PageError, Refresh, Section, error_page};
 /// it, so that reloading the page or returning to it cannot create a second command.
 pub async fn confirm(client: &ApiClient, viewer: &Viewer, kind: &str, form: &Query) -> Result<Page, PageError> {
     let entry = Entry::of(client, viewer, kind, form).await?;
-    let random = || (u128::from(machine::random()) << u64::BITS) | u128::from(machine::random().max(1));
-    let id = parse_hex(form.get("id")).map_or_else(|| format!("{:032x}", random()), |id| hex(&id));
+    let id = parse_hex(form.get("id")).map_or_else(|| format!("{:032x}", random_id().0), |id| hex(&id));
     let details = match &entry.subject {
         Subject::Order(order) => order.details(client).await?,
         _ => Markup::default(),

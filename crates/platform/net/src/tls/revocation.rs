@@ -102,8 +102,14 @@ impl Revocations {
 }
 
 fn parse(path: &Path, pem: &[u8]) -> Result<Vec<CertificateId>, TlsError> {
+    let lists: Vec<_> = CertificateRevocationListDer::pem_slice_iter(pem).collect();
+    // The PEM parser skips a section whose first line does not start at the start of a line.
+    if lists.iter().all(Result::is_ok) && lists.len() != String::from_utf8_lossy(pem).matches("BEGIN X509 CRL").count()
+    {
+        return Err(TlsError::new(path, "-----BEGIN X509 CRL----- must be on a line of its own"));
+    }
     let mut ids = Vec::new();
-    for list in CertificateRevocationListDer::pem_slice_iter(pem) {
+    for list in lists {
         let list = list.map_err(|error| TlsError::new(path, error))?;
         let unsupported = || TlsError::new(path, "a certificate revocation list is malformed, or is an indirect list");
         ids.extend(revoked(&list).ok_or_else(unsupported)?.into_iter().map(|entry| entry.id));
@@ -162,5 +168,21 @@ impl<S: AsyncWrite + Unpin> AsyncWrite for Revocable<S> {
 
     fn poll_shutdown(mut self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<io::Result<()>> {
         self.unless_revoked()?.poll_shutdown(context)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_list_that_the_parser_would_skip_is_refused() {
+        let certificate = "-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----";
+        assert!(parse(Path::new("ca.pem"), certificate.as_bytes()).is_ok());
+        for separator in ["", "\n  "] {
+            let pem = format!("{certificate}{separator}-----BEGIN X509 CRL-----\nAAAA\n-----END X509 CRL-----\n");
+            let error = parse(Path::new("ca.pem"), pem.as_bytes()).err().map(|error| error.to_string());
+            assert!(error.is_some_and(|error| error.contains("a line of its own")), "{separator:?}");
+        }
     }
 }
